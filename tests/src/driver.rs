@@ -57,10 +57,10 @@ pub(crate) struct Driver {
 }
 
 impl Driver {
-    /// Starts the driver on an ephemeral port. It creates the browser profile under `folder`.
-    pub(crate) fn start(folder: &Path) -> Driver {
+    /// Starts the driver on an ephemeral port. It creates the browser profile under `dir`.
+    pub(crate) fn start(dir: &Path) -> Driver {
         let program = geckodriver_path().unwrap_or_else(browser::driver_path);
-        let started = Driver::launch(Command::new(&program).arg("--port=0").env("TMPDIR", folder));
+        let started = Driver::launch(Command::new(&program).arg("--port=0").env("TMPDIR", dir));
         started.unwrap_or_else(|why| {
             panic!("cannot start {} (cargo xtask test installs it): {why}", program.display())
         })

@@ -10,15 +10,15 @@ use lab::{CaseOutcome, known_difference, run_case};
 
 /// Asserts that each recording in a directory passes under `profile`, except that known differences
 /// must fail.
-fn check_recordings(folder: &str, profile: &str, recordings_min: usize, commands_min: usize) {
-    let recordings = recordings(folder);
+fn check_recordings(dir: &str, profile: &str, recordings_min: usize, commands_min: usize) {
+    let recordings = recordings(dir);
     assert!(recordings.len() >= recordings_min, "only {} recordings", recordings.len());
     let list = known_differences();
     let (mut commands, mut listed) = (0, 0);
     let mut wrong = Vec::new();
     for (name, text) in &recordings {
         commands += text.lines().filter(|line| line.starts_with("$ ")).count();
-        let reason = known_difference(&list, folder, name);
+        let reason = known_difference(&list, dir, name);
         listed += usize::from(reason.is_some());
         match (run_case(text, profile), reason.is_some()) {
             (CaseOutcome::Passed, false) => {}
@@ -32,7 +32,7 @@ fn check_recordings(folder: &str, profile: &str, recordings_min: usize, commands
             }
         }
     }
-    println!("{folder}: {} recordings, {commands} commands, {listed} listed", recordings.len());
+    println!("{dir}: {} recordings, {commands} commands, {listed} listed", recordings.len());
     assert!(commands > commands_min, "only {commands} commands");
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }

@@ -46,12 +46,12 @@ fn skip_reason(case: &Case) -> Option<&str> {
 fn sample_cases(profile: &str, offset: usize) -> Vec<PageCase> {
     let one_of = sampling_step(SAMPLING_STEP);
     let offset = offset % one_of;
-    let mut folders: BTreeMap<String, Vec<(String, Case)>> = BTreeMap::new();
+    let mut dirs: BTreeMap<String, Vec<(String, Case)>> = BTreeMap::new();
     let list = known_differences();
     for (name, text) in recordings(profile) {
         let case = transcript::parse(&text).unwrap_or_else(|error| panic!("{name}: {error}"));
-        let folder = name.split('/').next().unwrap_or_default().to_owned();
-        let cases = folders.entry(folder).or_default();
+        let dir = name.split('/').next().unwrap_or_default().to_owned();
+        let cases = dirs.entry(dir).or_default();
         match skip_reason(&case).or(known_difference(&list, profile, &name)) {
             Some(why) => println!("{profile} {name} is left out: {why}"),
             None => cases.push((name, case)),
@@ -60,14 +60,14 @@ fn sample_cases(profile: &str, offset: usize) -> Vec<PageCase> {
     let mut found = Vec::new();
     // Cases to skip before the next chosen one.
     let mut skipped = offset;
-    for (folder, cases) in folders {
+    for (dir, cases) in dirs {
         let (before, count) = (found.len(), cases.len());
         let first = skipped.min(count.saturating_sub(1));
         for (name, case) in cases.into_iter().skip(first).step_by(one_of) {
             let plan = CasePlan::read(&case, profile).unwrap_or_else(|why| panic!("{name}: {why}"));
             found.push(PageCase { name, case, plan });
         }
-        assert!(found.len() > before, "{profile}/{folder} is not represented");
+        assert!(found.len() > before, "{profile}/{dir} is not represented");
         skipped = first + (found.len() - before) * one_of - count;
     }
     found

@@ -6,11 +6,11 @@
 //! skipped. The comparison with the model always runs.
 
 mod answer;
-mod draw;
-mod draw_auth;
-mod draw_kv;
 mod model;
 mod ours;
+mod random_auth;
+mod random_kv;
+mod rng;
 mod sequence;
 
 use std::collections::BTreeMap;

@@ -161,12 +161,12 @@ fn write_files(dir: &Path, files: &Files) {
 
 fn read_files(dir: &Path) -> Files {
     let mut files = Files::new();
-    for folder in ["member/wal", "member/snap"] {
-        for entry in fs::read_dir(dir.join(folder)).expect("a folder") {
+    for directory in ["member/wal", "member/snap"] {
+        for entry in fs::read_dir(dir.join(directory)).expect("a folder") {
             let path = entry.expect("an entry").path();
             let name = path.file_name().expect("a name").to_string_lossy().into_owned();
             if !name.ends_with(".tmp") {
-                files.insert(format!("{folder}/{name}"), fs::read(path).expect("a file"));
+                files.insert(format!("{directory}/{name}"), fs::read(path).expect("a file"));
             }
         }
     }

@@ -12,9 +12,9 @@ use serde_json::json;
 const UNTIL_MS: u64 = 60_000;
 
 fn scenes() -> Vec<frame::Scene> {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../lessons/scenes");
+    let dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("../lessons/scenes");
     let mut files = BTreeMap::new();
-    for entry in std::fs::read_dir(folder).expect("the scenes") {
+    for entry in std::fs::read_dir(dir).expect("the scenes") {
         let path = entry.expect("a scene").path();
         let name = path.file_name().expect("a name").to_string_lossy();
         files.insert(format!("scenes/{name}"), std::fs::read_to_string(&path).expect("a text"));

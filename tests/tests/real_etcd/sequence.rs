@@ -6,9 +6,9 @@ use proto::etcdserverpb::AuthDisableRequest;
 use proto::method;
 
 use super::answer::NormalisedResponse;
-use super::draw::Rng;
-use super::draw_auth;
-use super::draw_kv;
+use super::random_auth;
+use super::random_kv;
+use super::rng::Rng;
 
 /// One request.
 #[derive(Clone)]
@@ -104,18 +104,18 @@ impl Sequence {
         }
         let users = self.with_auth && !(self.number / PHASE_REQUESTS).is_multiple_of(3);
         if users && self.rng.one_in(4) {
-            return draw_auth::random_step(&mut self.rng, self.auth_is_on);
+            return random_auth::random_step(&mut self.rng, self.auth_is_on);
         }
         if !self.auth_is_on && self.rng.one_in(25) {
-            let watch = draw_kv::random_watch(&mut self.rng, &self.known);
+            let watch = random_kv::random_watch(&mut self.rng, &self.known);
             return Step::new(method::watch::WATCH, &watch);
         }
         // During an alarm etcd 3.4.23 skips permission checks, but our member does not.
         self.known.alarms = self.with_auth && !self.auth_is_on;
-        let mut steps = draw_kv::random_steps(&mut self.rng, &self.known);
+        let mut steps = random_kv::random_steps(&mut self.rng, &self.known);
         if self.auth_is_on {
             for step in &mut steps {
-                draw_auth::assign_user(&mut self.rng, step);
+                random_auth::assign_user(&mut self.rng, step);
             }
         }
         if self.with_auth && !self.auth_is_on && self.rng.one_in(40) {
@@ -136,7 +136,7 @@ impl Sequence {
             self.queued = vec![off];
             self.auth_is_on = false;
         } else if (self.number / PHASE_REQUESTS) % 3 == 2 {
-            self.queued = draw_auth::enable_auth_steps();
+            self.queued = random_auth::enable_auth_steps();
             self.queued.reverse();
             self.auth_is_on = true;
         }

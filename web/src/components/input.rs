@@ -387,7 +387,7 @@ fn apply_completion(
 ) {
     let (call, completion) = completed;
     let line = typing.line();
-    if !matches!(typing.tab, TabCompletion::Pending { call: asked, .. } if asked == *call) {
+    if !matches!(typing.tab, TabCompletion::Pending { call: pending, .. } if pending == *call) {
         return;
     }
     if let Some(line) = typing.tab.receive_reply(*call, completion, line) {

@@ -21,7 +21,7 @@ fn render_block(lab: &ControllerHandle, lang: &AttrValue, at: usize, block: &Blo
             let items = items.iter().enumerate();
             let items =
                 items.map(|(at, item)| html! { <li key={at}>{ render_inlines(lang, item) }</li> });
-            if is_ordered {
+            if *is_ordered {
                 html! { <ol key={at}>{ for items }</ol> }
             } else {
                 html! { <ul key={at} class="dots">{ for items }</ul> }

@@ -40,7 +40,7 @@ pub(crate) fn TimeControls(props: &Props) -> Html {
         .into_iter()
         .map(|(name, value)| render_speed_option(lab, *chosen, name, value))
         .collect();
-    let (sign, label, title) = if is_paused {
+    let (sign, label, title) = if *is_paused {
         (Icon::Play, say("Play"), say("Play (Space)"))
     } else {
         (Icon::Pause, say("Pause"), say("Pause (Space)"))

@@ -397,8 +397,8 @@ impl Call {
 
     /// Evaluates a function of the v2 store, including its users and roles.
     fn evaluate_v2(&self, facts: &Facts<'_>, key_reply: &KeyReply) -> Value {
-        let stored = |folder: &str| {
-            let path = format!("/{folder}/{}", self.arg(0));
+        let stored = |directory: &str| {
+            let path = format!("/{directory}/{}", self.arg(0));
             key_reply.v2_security.iter().find(|node| node.key == path)
         };
         let value = |node: Option<&NodeView>| {

@@ -173,8 +173,8 @@ impl LessonCompiler<'_> {
 
     /// The languages in the lesson's directory, English first.
     fn languages(&mut self, id: &str) -> Vec<String> {
-        let folder = format!("{id}/");
-        let inside = self.files.keys().filter_map(|path| path.strip_prefix(&folder));
+        let dir = format!("{id}/");
+        let inside = self.files.keys().filter_map(|path| path.strip_prefix(&dir));
         let mut found: Vec<String> = inside.filter_map(file_language).map(str::to_string).collect();
         found.sort_by_key(|language| language != FIRST_LANGUAGE);
         if found.first().is_none_or(|language| language != FIRST_LANGUAGE) {

@@ -23,6 +23,7 @@ pub mod dial;
 mod endpoint;
 mod exit;
 pub mod files;
+mod flag_specs;
 mod globals;
 mod help;
 pub mod lines;

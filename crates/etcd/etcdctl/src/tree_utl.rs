@@ -5,10 +5,10 @@ use proto::Profile;
 
 use crate::command_tree::Command;
 use crate::commands::CommandId;
-use crate::tree::{
-    COMPLETION, INITIAL_ADVERTISE, INITIAL_CLUSTER, INITIAL_CLUSTER_TOKEN, NAME, SKIP_HASH_CHECK,
-    WAL_DIR, command_group, leaf_command,
+use crate::flag_specs::{
+    INITIAL_ADVERTISE, INITIAL_CLUSTER, INITIAL_CLUSTER_TOKEN, NAME, SKIP_HASH_CHECK, WAL_DIR,
 };
+use crate::tree::{COMPLETION, command_group, leaf_command};
 use cobra::pflag::Kind::{Bool, Duration, Int, Text, Uint};
 use cobra::pflag::Spec;
 use cobra::releases::Releases;

@@ -20,8 +20,8 @@ use report::{OutcomeChecker, assert_no_mismatches, load_tables};
 #[test]
 fn majority_and_joint_quorums_match_etcd() {
     let mut wrong = Vec::new();
-    for folder in ["quorum", "raft-rs-quorum"] {
-        let Some(tables) = load_tables(folder) else { continue };
+    for dir in ["quorum", "raft-rs-quorum"] {
+        let Some(tables) = load_tables(dir) else { continue };
         for (file, cases) in &tables {
             let mut judge = OutcomeChecker::new(file, known::QUORUM);
             cases.iter().for_each(|case| judge.check_case(case, quorum::run(case)));

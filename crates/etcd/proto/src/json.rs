@@ -11,20 +11,20 @@ use serde_json::Value;
 use crate::base64::{decode_padded, encode_padded};
 use crate::fields::{ENUMS, MESSAGES, METHODS};
 
-pub(crate) struct MessageSchema {
+pub(crate) struct Message {
     pub(crate) name: &'static str,
-    pub(crate) fields: &'static [FieldSchema],
+    pub(crate) fields: &'static [Field],
 }
 
-pub(crate) struct FieldSchema {
+pub(crate) struct Field {
     pub(crate) name: &'static str,
     pub(crate) number: u32,
     pub(crate) is_repeated: bool,
-    pub(crate) kind: FieldKind,
+    pub(crate) kind: Kind,
 }
 
 #[derive(Clone, Copy)]
-pub(crate) enum FieldKind {
+pub(crate) enum Kind {
     Bool,
     Int64,
     Uint32,
@@ -56,7 +56,7 @@ pub fn method(path: &str) -> Option<(&'static str, &'static str)> {
     METHODS.iter().find(|(known, ..)| *known == path).map(|(_, input, output)| (*input, *output))
 }
 
-fn message_fields(message: &str) -> &'static [FieldSchema] {
+fn message_fields(message: &str) -> &'static [Field] {
     MESSAGES.iter().find(|known| known.name == message).map_or(&[], |known| known.fields)
 }
 
@@ -76,7 +76,7 @@ pub fn to_bytes(message: &str, json: &Value, strict: bool) -> Result<Vec<u8>, Ba
 }
 
 /// `sort_order` is `sortOrder`, too.
-fn matches_field_name(field: &FieldSchema, name: &str) -> bool {
+fn matches_field_name(field: &Field, name: &str) -> bool {
     field.name == name || to_camel_case(field.name) == name
 }
 
@@ -129,7 +129,7 @@ impl ProtobufWriter {
 
     fn write_value(
         self,
-        field: &FieldSchema,
+        field: &Field,
         value: &Value,
         out: &mut Vec<u8>,
         depth: u32,
@@ -140,7 +140,7 @@ impl ProtobufWriter {
             value: value.to_string(),
             is_base64: kind == "bytes" && value.is_string(),
             of: match field.kind {
-                FieldKind::Enum(of) => Some(of),
+                Kind::Enum(of) => Some(of),
                 _ => None,
             },
         };
@@ -155,24 +155,24 @@ impl ProtobufWriter {
             out.extend_from_slice(bytes);
         };
         match field.kind {
-            FieldKind::Bool => varint(u64::from(value.as_bool().ok_or_else(|| bad("bool"))?), out),
-            FieldKind::Int64 => {
+            Kind::Bool => varint(u64::from(value.as_bool().ok_or_else(|| bad("bool"))?), out),
+            Kind::Int64 => {
                 let number = value.as_i64().or_else(|| text?.parse().ok());
                 varint(number.ok_or_else(|| bad("int64"))? as u64, out);
             }
-            FieldKind::Uint32 | FieldKind::Uint64 => {
+            Kind::Uint32 | Kind::Uint64 => {
                 let number = value.as_u64().or_else(|| text?.parse().ok());
                 varint(number.ok_or_else(|| bad("uint64"))?, out);
             }
-            FieldKind::Text => piece(text.ok_or_else(|| bad("string"))?.as_bytes(), out),
-            FieldKind::Bytes => {
+            Kind::Text => piece(text.ok_or_else(|| bad("string"))?.as_bytes(), out),
+            Kind::Bytes => {
                 // Both alphabets are read, with or without padding.
                 let plain = text.ok_or_else(|| bad("bytes"))?.replace('-', "+").replace('_', "/");
                 let plain = plain.trim_end_matches('=');
                 let padded = format!("{plain}{}", "=".repeat((4 - plain.len() % 4) % 4));
                 piece(&decode_padded(&padded).ok_or_else(|| bad("bytes"))?, out);
             }
-            FieldKind::Enum(of) => {
+            Kind::Enum(of) => {
                 let named =
                     text.and_then(|text| enum_values(of).iter().find(|(name, _)| *name == text));
                 let number = named.map(|(_, number)| i64::from(*number)).or(value.as_i64());
@@ -182,7 +182,7 @@ impl ProtobufWriter {
                     None => return Err(bad("enum")),
                 }
             }
-            FieldKind::Message(of) => {
+            Kind::Message(of) => {
                 if !value.is_object() {
                     return Err(bad("message"));
                 }
@@ -227,7 +227,7 @@ fn message_to_json(message: &str, mut bytes: &[u8], out: &mut String, depth: u32
         let Some(place) = place else { continue };
         let (field, shown) = (&fields[place], &mut shown[place]);
         let is_packed = wire == WireType::LengthDelimited
-            && !matches!(field.kind, FieldKind::Text | FieldKind::Bytes | FieldKind::Message(_));
+            && !matches!(field.kind, Kind::Text | Kind::Bytes | Kind::Message(_));
         if is_packed {
             let mut piece = piece;
             while piece.has_remaining() {
@@ -263,15 +263,15 @@ fn message_to_json(message: &str, mut bytes: &[u8], out: &mut String, depth: u32
     Some(())
 }
 
-fn value_to_json(field: &FieldSchema, value: u64, piece: &[u8], depth: u32) -> Option<String> {
+fn value_to_json(field: &Field, value: u64, piece: &[u8], depth: u32) -> Option<String> {
     Some(match field.kind {
-        FieldKind::Bool => (value != 0).to_string(),
-        FieldKind::Uint32 => (value as u32).to_string(),
-        FieldKind::Int64 => format!("\"{}\"", value as i64),
-        FieldKind::Uint64 => format!("\"{value}\""),
-        FieldKind::Text => Value::from(String::from_utf8_lossy(piece)).to_string(),
-        FieldKind::Bytes => format!("\"{}\"", encode_padded(piece)),
-        FieldKind::Enum(of) => {
+        Kind::Bool => (value != 0).to_string(),
+        Kind::Uint32 => (value as u32).to_string(),
+        Kind::Int64 => format!("\"{}\"", value as i64),
+        Kind::Uint64 => format!("\"{value}\""),
+        Kind::Text => Value::from(String::from_utf8_lossy(piece)).to_string(),
+        Kind::Bytes => format!("\"{}\"", encode_padded(piece)),
+        Kind::Enum(of) => {
             match enum_values(of).iter().find(|(_, number)| *number == value as i32) {
                 // Render the default variant as "0", so that it is omitted.
                 Some((_, 0)) if !field.is_repeated => "0".into(),
@@ -279,7 +279,7 @@ fn value_to_json(field: &FieldSchema, value: u64, piece: &[u8], depth: u32) -> O
                 None => (value as i32).to_string(),
             }
         }
-        FieldKind::Message(of) => {
+        Kind::Message(of) => {
             let mut out = String::new();
             message_to_json(of, piece, &mut out, depth + 1)?;
             out

@@ -111,7 +111,7 @@ impl Model {
     fn run(&mut self, op: &Op, value: &str) -> OpResult {
         match op {
             Op::Create { path, dir, unique, ttl } => {
-                let path = if unique {
+                let path = if *unique {
                     clean_path(&format!("{path}/{:020}", self.index + 1))
                 } else {
                     path.clone()

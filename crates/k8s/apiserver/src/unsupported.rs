@@ -91,6 +91,6 @@ pub(crate) fn warnings(resource: &Resource, object: &Value, before: Option<&Valu
     }
     features
         .iter()
-        .map(|feature| format!("{feature} is not in this lab: nobody acts on it"))
+        .map(|feature| format!("{feature} is not in this lab: it has no effect"))
         .collect()
 }

@@ -35,7 +35,7 @@ impl ControllerState {
                     "\"Error starting controllers\"{}",
                     klog::format_key_value("err", &why)
                 );
-                let place = concat!("memory.rs:", line!());
+                let place = concat!("state.rs:", line!());
                 let (wall_us, pid) = (process.kernel.wall_us(), process.proc.pid);
                 process.eprint(klog::format_line(wall_us, pid, 'E', place, &text)).await?;
                 return Err(Exit(1));

@@ -188,59 +188,55 @@ impl DryRun {
 /// Creates the dry-run directory, unless an environment variable names one.
 pub(crate) async fn create_dir(context: &Context, variable: &str, name: &str) -> Outcome<String> {
     let env = context.process.env_texts();
-    if let Some(folder) = env.get(variable).filter(|folder| !folder.is_empty()) {
-        return Ok(folder.trim_end_matches('/').into());
+    if let Some(dir) = env.get(variable).filter(|dir| !dir.is_empty()) {
+        return Ok(dir.trim_end_matches('/').into());
     }
     let number = context.process.kernel.random_u64() % 10_000_000_000;
-    let folder = format!("{KUBERNETES_DIR}/tmp/{name}{number}");
-    context.make_dir(&folder, 0o700)?;
+    let dir = format!("{KUBERNETES_DIR}/tmp/{name}{number}");
+    context.make_dir(&dir, 0o700)?;
     let text = format!(
-        "Using dry-run directory {folder}. To override it, set the environment variable {variable}"
+        "Using dry-run directory {dir}. To override it, set the environment variable {variable}"
     );
     context.warn("constants.go:617", &text).await?;
-    Ok(folder)
+    Ok(dir)
 }
 
 /// Prints a file from the dry-run directory under the path that it would have.
-pub(crate) async fn print_file(context: &Context, folder: &str, path: &str) -> Outcome {
+pub(crate) async fn print_file(context: &Context, dir: &str, path: &str) -> Outcome {
     let name = path.rsplit('/').next().unwrap_or(path);
-    let content = context.read_file(&format!("{folder}/{name}"))?;
+    let content = context.read_file(&format!("{dir}/{name}"))?;
     let content = String::from_utf8_lossy(&content);
     let text = format!("[dryrun] Would write file \"{path}\" with content:\n{content}");
     Ok(context.print(text).await?)
 }
 
 /// Manifests of the control plane, all but etcd's.
-pub(crate) async fn print_manifests(context: &Context, folder: &str) -> Outcome {
+pub(crate) async fn print_manifests(context: &Context, dir: &str) -> Outcome {
     for name in CONTROL_PLANE {
-        print_file(context, folder, &format!("{MANIFESTS_DIR}/{name}.yaml")).await?;
+        print_file(context, dir, &format!("{MANIFESTS_DIR}/{name}.yaml")).await?;
     }
     Ok(())
 }
 
 /// Prints the contents of the dry-run directory at the point where the kubelet would start.
-pub(crate) async fn print_files(
-    context: &Context,
-    folder: &str,
-    is_control_plane: bool,
-) -> Outcome {
+pub(crate) async fn print_files(context: &Context, dir: &str, is_control_plane: bool) -> Outcome {
     let description = if is_control_plane {
         "certificates, kubeconfig files and control plane manifests"
     } else {
         "certificates and kubeconfig files"
     };
     let text = format!(
-        "[dryrun] Wrote {description} to the \"{folder}\" directory\n\
+        "[dryrun] Wrote {description} to the \"{dir}\" directory\n\
          [dryrun] The certificates or kubeconfig files would not be printed due to their sensitive \
          nature\n\
-         [dryrun] Please examine the \"{folder}\" directory for details about what would be written"
+         [dryrun] Please examine the \"{dir}\" directory for details about what would be written"
     );
     context.print_line(text).await?;
     if is_control_plane {
-        print_manifests(context, folder).await?;
+        print_manifests(context, dir).await?;
     }
     for name in [kubelet::CONFIGURATION, kubelet::ENV_FILE] {
-        print_file(context, folder, &format!("{}/{name}", kubelet::DIR)).await?;
+        print_file(context, dir, &format!("{}/{name}", kubelet::DIR)).await?;
     }
     Ok(())
 }

@@ -61,10 +61,10 @@ impl<'c> Etcd<'c> {
         let timeout_us = config.timeout_us("kubernetesAPICall");
         let endpoints = poll(context, timeout_us, async || discover_endpoints(admin).await).await;
         let endpoints = endpoints.wrap_err("could not retrieve the list of etcd endpoints")?;
-        let folder = format!("{}/etcd", config.certificates_dir());
+        let dir = format!("{}/etcd", config.certificates_dir());
         let error_prefix =
             format!("error creating etcd client for [{}] endpoints", endpoints.join(" "));
-        let tls = load_tls(context, &folder).wrap_err(&error_prefix)?;
+        let tls = load_tls(context, &dir).wrap_err(&error_prefix)?;
         let timeout_us = config.timeout_us("etcdAPICall");
         let mut etcd = Etcd { context, tls: Rc::new(tls), endpoints, timeout_us };
         let members = etcd.list_members().await.wrap_err("error syncing endpoints with etcd")?;
@@ -276,8 +276,8 @@ async fn discover_endpoints(admin: &Client) -> Outcome<Vec<String>> {
     if urls.is_empty() { Err("timed out waiting for the condition".into()) } else { Ok(urls) }
 }
 
-fn load_tls(context: &Context, folder: &str) -> Outcome<ClientConfig> {
-    let read = |file: &str| context.read_file(&format!("{folder}/{file}"));
+fn load_tls(context: &Context, dir: &str) -> Outcome<ClientConfig> {
+    let read = |file: &str| context.read_file(&format!("{dir}/{file}"));
     let (certificate, key) = (read("healthcheck-client.crt")?, read("healthcheck-client.key")?);
     Ok(ClientConfig {
         key_pair: Some(KeyPair::parse(&certificate, &key)?),

@@ -95,17 +95,12 @@ pub(crate) fn build(
 }
 
 /// Writes one kubeconfig unless it exists.
-pub(crate) async fn write(
-    context: &Context,
-    config: &Config,
-    folder: &str,
-    spec: &Spec,
-) -> Outcome {
+pub(crate) async fn write(context: &Context, config: &Config, dir: &str, spec: &Spec) -> Outcome {
     let error_prefix = "couldn't create a kubeconfig; the CA files couldn't be loaded";
     let authority =
         disk::load_pair(context, &config.certificates_dir(), "ca").wrap_err(error_prefix)?;
     let server = if spec.is_local { config.local_server_url() } else { config.control_plane_url() };
-    let path = format!("{folder}/{}", spec.file);
+    let path = format!("{dir}/{}", spec.file);
     if context.exists(&path) {
         check_existing(context, &path, &authority, &server).await?;
         let text = format!("[kubeconfig] Using existing kubeconfig file: \"{path}\"");

@@ -14,7 +14,7 @@ pub(crate) const ENV_FILE: &str = "kubeadm-flags.env";
 /// Whether the machine has a kubelet unit.
 pub(crate) fn has_service(context: &Context) -> bool {
     let places = ["/etc/systemd/system", "/usr/lib/systemd/system", "/lib/systemd/system"];
-    places.iter().any(|folder| context.exists(&format!("{folder}/kubelet.service")))
+    places.iter().any(|dir| context.exists(&format!("{dir}/kubelet.service")))
 }
 
 /// Stops the kubelet, so that it does not read a half-written configuration.
@@ -80,10 +80,10 @@ fn env_file_text(context: &Context, config: &Config, with_taints: bool) -> Strin
 async fn write_env_file(
     context: &Context,
     config: &Config,
-    folder: &str,
+    dir: &str,
     with_taints: bool,
 ) -> Outcome {
-    let path = format!("{folder}/{ENV_FILE}");
+    let path = format!("{dir}/{ENV_FILE}");
     let text =
         format!("[kubelet-start] Writing kubelet environment file with flags to file \"{path}\"");
     context.print_line(text).await?;
@@ -91,8 +91,8 @@ async fn write_env_file(
 }
 
 /// Writes the node-specific configuration.
-async fn write_instance_config(context: &Context, config: &Config, folder: &str) -> Outcome {
-    write_config_file(context, folder, "instance-config.yaml", &instance_config(config)).await
+async fn write_instance_config(context: &Context, config: &Config, dir: &str) -> Outcome {
+    write_config_file(context, dir, "instance-config.yaml", &instance_config(config)).await
 }
 
 fn instance_config(config: &Config) -> String {
@@ -100,41 +100,37 @@ fn instance_config(config: &Config) -> String {
 }
 
 /// Writes the shared kubelet configuration, patched with the node-specific one.
-pub(crate) async fn write_shared_config(
-    context: &Context,
-    config: &Config,
-    folder: &str,
-) -> Outcome {
+pub(crate) async fn write_shared_config(context: &Context, config: &Config, dir: &str) -> Outcome {
     let mut whole = config.kubelet.clone();
     merge(&mut whole, &yaml::read(&instance_config(config)).unwrap_or(Value::Null));
     let text = "[patches] Applied patch of type \"application/strategic-merge-patch+json\" to \
                 target \"kubeletconfiguration\"";
     context.print_line(text).await?;
-    write_config_file(context, folder, CONFIGURATION, &yaml::write(&whole)).await
+    write_config_file(context, dir, CONFIGURATION, &yaml::write(&whole)).await
 }
 
-async fn write_config_file(context: &Context, folder: &str, name: &str, text: &str) -> Outcome {
-    let path = format!("{folder}/{name}");
+async fn write_config_file(context: &Context, dir: &str, name: &str, text: &str) -> Outcome {
+    let path = format!("{dir}/{name}");
     let message = format!("[kubelet-start] Writing kubelet configuration to file \"{path}\"");
     context.print_line(message).await?;
     context.write_file(&path, text, 0o644)
 }
 
 /// All files of a control plane's kubelet.
-pub(crate) async fn write_init_files(context: &Context, config: &Config, folder: &str) -> Outcome {
-    write_env_file(context, config, folder, false).await?;
-    write_instance_config(context, config, folder).await?;
-    write_shared_config(context, config, folder).await
+pub(crate) async fn write_init_files(context: &Context, config: &Config, dir: &str) -> Outcome {
+    write_env_file(context, config, dir, false).await?;
+    write_instance_config(context, config, dir).await?;
+    write_shared_config(context, config, dir).await
 }
 
 /// Writes the kubelet's files on a joining node. A worker registers with its taints.
 pub(crate) async fn write_join_files(
     context: &Context,
     config: &Config,
-    folder: &str,
+    dir: &str,
     with_taints: bool,
 ) -> Outcome {
-    write_instance_config(context, config, folder).await?;
-    write_shared_config(context, config, folder).await?;
-    write_env_file(context, config, folder, with_taints).await
+    write_instance_config(context, config, dir).await?;
+    write_shared_config(context, config, dir).await?;
+    write_env_file(context, config, dir, with_taints).await
 }

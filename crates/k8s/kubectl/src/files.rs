@@ -22,13 +22,13 @@ impl FileReader for ProcessFiles<'_> {
     }
 
     fn list(&self, path: &str) -> Option<Vec<String>> {
-        let (files, folder) = (self.0.files(), self.0.absolute_path(path));
-        if !files.is_dir(&folder) {
+        let (files, dir) = (self.0.files(), self.0.absolute_path(path));
+        if !files.is_dir(&dir) {
             return None;
         }
         let is_file = |name: &posix::ByteString| {
-            matches!(files.kind(&posix::path::join(&folder, name)), Ok(Kind::File(_)))
+            matches!(files.kind(&posix::path::join(&dir, name)), Ok(Kind::File(_)))
         };
-        Some(files.list(&folder).into_iter().filter(is_file).map(|name| name.into_text()).collect())
+        Some(files.list(&dir).into_iter().filter(is_file).map(|name| name.into_text()).collect())
     }
 }

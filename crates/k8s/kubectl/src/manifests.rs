@@ -133,13 +133,13 @@ fn expand_path(context: &Context, name: &str) -> Outcome<Vec<String>> {
         return Ok(vec![name.into()]);
     }
     let mut found = Vec::new();
-    let mut folders = vec![name.trim_end_matches('/').to_string()];
-    while let Some(folder) = folders.pop() {
-        for entry in files.list(&context.process.absolute_path(&folder)) {
-            let child = format!("{folder}/{entry}");
-            let is_dir = files.is_dir(&path::join(context.process.absolute_path(&folder), &entry));
+    let mut dirs = vec![name.trim_end_matches('/').to_string()];
+    while let Some(dir) = dirs.pop() {
+        for entry in files.list(&context.process.absolute_path(&dir)) {
+            let child = format!("{dir}/{entry}");
+            let is_dir = files.is_dir(&path::join(context.process.absolute_path(&dir), &entry));
             if is_dir && context.flags.bool("recursive") {
-                folders.push(child);
+                dirs.push(child);
             } else if !is_dir && EXTENSIONS.iter().any(|extension| child.ends_with(extension)) {
                 found.push(child);
             }

@@ -52,20 +52,20 @@ pub(crate) struct Manifests {
 
 impl Manifests {
     /// Polls the directory for changes.
-    pub(crate) async fn poll(&mut self, process: &Process, folder: &str, node: &str) {
+    pub(crate) async fn poll(&mut self, process: &Process, dir: &str, node: &str) {
         let files = process.files();
-        let folder = process.absolute_path(folder);
-        let is_missing = !files.is_dir(&folder);
+        let dir = process.absolute_path(dir);
+        let is_missing = !files.is_dir(&dir);
         if is_missing && !self.has_logged_missing {
-            let folder = folder.text();
-            let why = format!("path does not exist, ignoring {folder}");
-            let pairs = [("err", why.as_str()), ("path", &folder)];
+            let dir = dir.text();
+            let why = format!("path does not exist, ignoring {dir}");
+            let pairs = [("err", why.as_str()), ("path", &dir)];
             log(process, 'E', "file_linux.go:61", "Unable to read config path", &pairs).await;
         }
         self.has_logged_missing = is_missing;
         let mut existing = BTreeMap::new();
-        for name in files.list(&folder).into_iter().filter(|name| !name.starts_with(b".")) {
-            let path = path::join(&folder, &name);
+        for name in files.list(&dir).into_iter().filter(|name| !name.starts_with(b".")) {
+            let path = path::join(&dir, &name);
             let Ok(Kind::File(file)) = files.kind(&path) else { continue };
             existing.insert(path.text().into_owned(), file.borrow().bytes.clone());
         }
@@ -135,7 +135,7 @@ impl Manifests {
 
 /// Reports an unsupported field on the console too, since no client gets a warning for a file.
 async fn warn_unsupported(process: &Process, path: &str, feature: &str) {
-    let text = format!("{feature} is not in this lab: nobody acts on it");
+    let text = format!("{feature} is not in this lab: it has no effect");
     log(process, 'W', "file.go:187", &text, &[("path", path)]).await;
     process.kernel.print(true, format!("Warning: {path}: {text}\n").as_bytes());
 }

@@ -233,13 +233,13 @@ impl Node {
     pub(crate) fn sync_pods(self: &Rc<Self>, static_pods: &[Rc<Value>]) {
         let from_server = self.pods.all().into_iter().filter(|pod| !is_mirror(pod));
         let statics = static_pods.iter().map(|pod| (pod.clone(), true));
-        let wished: Vec<(Rc<Value>, bool)> =
+        let desired: Vec<(Rc<Value>, bool)> =
             statics.chain(from_server.map(|pod| (pod, false))).collect();
         let mut unwanted: BTreeMap<String, Rc<PodWorker>> =
             self.workers.borrow().iter().map(|pod| (pod.uid(), pod.clone())).collect();
         let mut seen = BTreeSet::new();
         // A pod that was copied to another key in etcd has the UID of the original.
-        for (object, is_static) in wished.iter().filter(|(object, _)| seen.insert(object.uid())) {
+        for (object, is_static) in desired.iter().filter(|(object, _)| seen.insert(object.uid())) {
             let uid = object.uid();
             let is_leaving = !object["metadata"]["deletionTimestamp"].is_null();
             match unwanted.remove(uid) {

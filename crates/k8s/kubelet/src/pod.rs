@@ -453,8 +453,8 @@ impl PodWorker {
         if let Some(sandbox) = self.sandbox.take() {
             self.runtime.remove_pod(&sandbox);
         }
-        let folder = format!("/var/lib/kubelet/pods/{}", self.uid());
-        let _ = kernel.files().remove_all(folder.as_bytes());
+        let dir = format!("/var/lib/kubelet/pods/{}", self.uid());
+        let _ = kernel.files().remove_all(dir.as_bytes());
     }
 }
 

@@ -116,7 +116,7 @@ async fn run_standalone(
 
 /// The sync loop. Never returns.
 async fn sync_loop(node: &Rc<Node>, manifests: &mut Manifests) {
-    let (process, folder) = (&node.process, &node.config.static_pod_dir);
+    let (process, dir) = (&node.process, &node.config.static_pod_dir);
     let (runtime, notify) = (node.runtime.clone(), node.notify.clone());
     node.spawn(async move {
         let mut before = runtime.notify.generation();
@@ -130,14 +130,13 @@ async fn sync_loop(node: &Rc<Node>, manifests: &mut Manifests) {
     let mut look_us = 0;
     loop {
         let before = node.notify.generation();
-        if !folder.is_empty() && process.kernel.now_us() >= look_us {
-            manifests.poll(process, folder, &node.config.name).await;
+        if !dir.is_empty() && process.kernel.now_us() >= look_us {
+            manifests.poll(process, dir, &node.config.name).await;
             node.manifest_files.replace(manifests.files());
             look_us = process.kernel.now_us() + POLL_US;
         }
         node.sync_pods(&manifests.pods());
-        node.wait_for_change(&node.notify, before, Some(look_us).filter(|_| !folder.is_empty()))
-            .await;
+        node.wait_for_change(&node.notify, before, Some(look_us).filter(|_| !dir.is_empty())).await;
         node.pods.throttle(&*process.kernel).await;
     }
 }

@@ -71,9 +71,9 @@ fn now_s() -> u64 {
     SystemTime::now().duration_since(UNIX_EPOCH).expect("a clock").as_secs()
 }
 
-fn run_etcdctl(folder: &Path, words: &[&str]) -> Output {
+fn run_etcdctl(dir: &Path, words: &[&str]) -> Output {
     let mut command = Command::new(program_path("etcdctl"));
-    command.args(words).current_dir(folder).env("ETCDCTL_API", "3").stdin(Stdio::null());
+    command.args(words).current_dir(dir).env("ETCDCTL_API", "3").stdin(Stdio::null());
     command.output().expect("etcdctl comes with etcd")
 }
 
@@ -83,14 +83,14 @@ fn real_members_take_certificates_that_were_made_in_the_lab() {
         test_support::skip("there is no etcd on this machine");
         return;
     }
-    let folder = TempDir::new("real-tls");
+    let dir = TempDir::new("real-tls");
     let clock = format!("date -s @{}", now_s() - 60);
     let show = format!("for f in {}; do echo \"== $f\"; cat $f; done", FILES.join(" "));
     let printed = run(&[&clock, CREATE_CERTIFICATES, &show]);
     for part in printed.split("== ").skip(1) {
         let (name, text) = part.split_once('\n').expect("a file");
         assert!(text.starts_with("-----BEGIN "), "{name}: {text}");
-        std::fs::write(folder.0.join(name), text).expect("a file");
+        std::fs::write(dir.0.join(name), text).expect("a file");
     }
     let held = [(); 4].map(|()| TcpListener::bind("127.0.0.1:0").expect("a port"));
     let ports = held.each_ref().map(|port| port.local_addr().expect("an address").port());
@@ -112,8 +112,8 @@ fn real_members_take_certificates_that_were_made_in_the_lab() {
             command.arg(format!("--{side}trusted-ca-file=both.pem"));
             command.arg(format!("--{side}client-cert-auth"));
         }
-        let log = std::fs::File::create(folder.0.join(format!("{name}.log"))).expect("a file");
-        command.current_dir(&folder.0).stdin(Stdio::null()).stdout(Stdio::null()).stderr(log);
+        let log = std::fs::File::create(dir.0.join(format!("{name}.log"))).expect("a file");
+        command.current_dir(&dir.0).stdin(Stdio::null()).stdout(Stdio::null()).stderr(log);
         Member(command.spawn().expect("it ran before"))
     };
     let _members = [start("m1", ports[0], ports[1]), start("m2", ports[2], ports[3])];
@@ -122,16 +122,16 @@ fn real_members_take_certificates_that_were_made_in_the_lab() {
     let known = [&trusted[..], &["--cert=client.pem", "--key=client-key.pem"]].concat();
     let is_healthy = |_: &u32| {
         std::thread::sleep(Duration::from_millis(250));
-        run_etcdctl(&folder.0, &[&known[..], &["endpoint", "health"]].concat()).status.success()
+        run_etcdctl(&dir.0, &[&known[..], &["endpoint", "health"]].concat()).status.success()
     };
-    let log = |name: &str| std::fs::read_to_string(folder.0.join(name)).unwrap_or_default();
+    let log = |name: &str| std::fs::read_to_string(dir.0.join(name)).unwrap_or_default();
     let both = || format!("{}\n{}", log("m1.log"), log("m2.log"));
     assert!((0..TRIES_MAX).any(|at| is_healthy(&at)), "{}", both());
-    let put = run_etcdctl(&folder.0, &[&known[..], &["put", "a", "1"]].concat());
+    let put = run_etcdctl(&dir.0, &[&known[..], &["put", "a", "1"]].concat());
     assert_eq!(String::from_utf8_lossy(&put.stdout), "OK\n", "{}", both());
     // A client without a certificate is refused.
     let anonymous = [&trusted[..], &["--command-timeout=1s", "put", "a", "2"]].concat();
-    assert!(!run_etcdctl(&folder.0, &anonymous).status.success());
+    assert!(!run_etcdctl(&dir.0, &anonymous).status.success());
 }
 
 #[test]
@@ -140,7 +140,7 @@ fn members_of_the_lab_take_certificates_of_the_real_openssl_and_cfssl() {
         test_support::skip("there is no openssl here");
         return;
     }
-    let folder = TempDir::new("real-openssl");
+    let dir = TempDir::new("real-openssl");
     let script = "set -e
         for ca in ca1 ca2; do
             openssl req -x509 -newkey rsa:2048 -nodes -keyout $ca-key.pem -subj /CN=$ca -days 9 -out $ca.pem
@@ -160,12 +160,12 @@ fn members_of_the_lab_take_certificates_of_the_real_openssl_and_cfssl() {
                 cfssljson -bare m2
         fi
         cat ca1.pem ca2.pem > both.pem";
-    let created = Command::new("sh").args(["-c", script]).current_dir(&folder.0).output();
+    let created = Command::new("sh").args(["-c", script]).current_dir(&dir.0).output();
     let created = created.expect("a shell");
     assert!(created.status.success(), "{}", String::from_utf8_lossy(&created.stderr));
     let mut write = format!("date -s @{}\n", now_s() + 60);
     for name in FILES {
-        let text = std::fs::read_to_string(folder.0.join(name)).expect(name);
+        let text = std::fs::read_to_string(dir.0.join(name)).expect(name);
         write += &format!("cat > {name} <<END\n{text}END\n");
     }
     let start = r#"

@@ -2,6 +2,6 @@
 //! recordings under `tests/data/golden`, each as a whole.
 
 mod keys;
-mod said;
-mod told_alike;
+mod normalisation;
+mod transcripts;
 mod written;

@@ -17,12 +17,11 @@ mod handmade;
 mod hints;
 mod joining;
 mod key_history;
+mod key_queries;
 mod kubeadm;
 mod kubelets;
 mod kubernetes_faults;
-mod left_out;
 mod listeners;
-mod looks;
 mod losses;
 mod machines;
 mod managers;
@@ -40,6 +39,7 @@ mod terminal;
 mod tls;
 mod tokens;
 mod typing;
+mod unsupported;
 
 /// As in `etcd-lab`.
 #[global_allocator]

@@ -265,8 +265,8 @@ fn write_site(
     files.push((&worker_name, &worker_name, &worker));
     for (source, name, raw) in files {
         let path = fresh.join(name);
-        if let Some(folder) = path.parent() {
-            fs::create_dir_all(folder)?;
+        if let Some(directory) = path.parent() {
+            fs::create_dir_all(directory)?;
         }
         fs::write(&path, raw).with_context(|| format!("cannot write {}", path.display()))?;
         sizes.insert(source.clone(), precompress(source, &path, raw, purpose)?);

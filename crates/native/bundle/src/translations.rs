@@ -19,8 +19,8 @@ const PSEUDO: &str = "en-XA";
 /// When a file cannot be read.
 pub(crate) fn build_tables(root: &Path) -> Result<Files> {
     let mut sources = Vec::new();
-    for folder in SOURCE_DIRS.iter().chain(&[DIR]) {
-        for path in files_below(&root.join(folder))? {
+    for dir in SOURCE_DIRS.iter().chain(&[DIR]) {
+        for path in files_below(&root.join(dir))? {
             sources.push(Source::read(root, &path)?);
         }
     }

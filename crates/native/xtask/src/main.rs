@@ -32,8 +32,8 @@ usage: cargo xtask COMMAND
 
 fn main() -> ExitCode {
     let words: Vec<_> = std::env::args_os().skip(1).collect();
-    if let Some(folder) = rustc_wrapper::clippy_dir_if_wrapper(&words) {
-        return match rustc_wrapper::compile(&words, &folder) {
+    if let Some(dir) = rustc_wrapper::clippy_dir_if_wrapper(&words) {
+        return match rustc_wrapper::compile(&words, &dir) {
             Ok(status) if status.success() => ExitCode::SUCCESS,
             Ok(_) => ExitCode::FAILURE,
             Err(error) => report_failure(&error),

@@ -30,13 +30,12 @@ pub const INCREMENTAL_VARIABLE: &str = "ETCD_LAB_INCREMENTAL";
 /// # Errors
 /// When clippy's output directory cannot be created.
 pub fn wrapper_env(workspace: &Workspace) -> Result<Vec<(&'static str, OsString)>> {
-    let folder = workspace.scratch_path("clippy");
-    std::fs::create_dir_all(&folder)
-        .with_context(|| format!("cannot make {}", folder.display()))?;
+    let dir = workspace.scratch_path("clippy");
+    std::fs::create_dir_all(&dir).with_context(|| format!("cannot make {}", dir.display()))?;
     let this = std::env::current_exe().context("this program has no path")?;
     Ok(vec![
         ("RUSTC_WORKSPACE_WRAPPER", this.into()),
-        (CLIPPY_DIR_VARIABLE, folder.into()),
+        (CLIPPY_DIR_VARIABLE, dir.into()),
         ("CARGO_PROFILE_DEV_DEBUG", "false".into()),
         ("CARGO_INCREMENTAL", "0".into()),
         // One unit per crate is the least total work.
@@ -129,7 +128,7 @@ fn may_have_tests(root: &Path) -> Result<bool> {
 }
 
 /// Rewrites rustc's arguments for a lint-only run, which generates no code.
-fn clippy_args(arguments: &[OsString], folder: &Path) -> Vec<OsString> {
+fn clippy_args(arguments: &[OsString], dir: &Path) -> Vec<OsString> {
     let mut found: Vec<OsString> = Vec::new();
     let mut arguments = arguments.iter().peekable();
     while let Some(argument) = arguments.next() {
@@ -141,7 +140,7 @@ fn clippy_args(arguments: &[OsString], folder: &Path) -> Vec<OsString> {
             arguments.next();
         } else if text == "--out-dir" {
             arguments.next();
-            found.extend([argument.clone(), folder.into()]);
+            found.extend([argument.clone(), dir.into()]);
         } else if text.starts_with("--emit=") {
             found.push("--emit=dep-info,metadata".into());
         } else if let Some(wanted) = text.strip_prefix("--json=") {

@@ -313,23 +313,19 @@ fn install_packages(workspace: &Workspace, dir: &Path) -> Result<()> {
     install("npm install --offline --no-audit --prefix npm-page", &npm[..1])
 }
 
-fn install_with_cargo(root: &Path, folder: &Path) -> Result<()> {
-    fs::create_dir(folder)?;
-    let target = folder.join("target");
+fn install_with_cargo(root: &Path, dir: &Path) -> Result<()> {
+    fs::create_dir(dir)?;
+    let target = dir.join("target");
     let cargo_install = || {
-        let mut command = cargo(folder);
+        let mut command = cargo(dir);
         command.args(["install", "--locked", "--git", &format!("file://{}", root.display())]);
-        command
-            .args(["etcd-lab", "--force", "--root"])
-            .arg(folder)
-            .arg("--target-dir")
-            .arg(&target);
+        command.args(["etcd-lab", "--force", "--root"]).arg(dir).arg("--target-dir").arg(&target);
         // Cargo set this for xtask, but it would not be set in a user's terminal.
         command.env_remove(CHECKOUT_VARIABLE);
         command
     };
     run_step("cargo install", || run(&mut cargo_install()))?;
-    let program = folder.join("bin").join(format!("etcd-lab{}", std::env::consts::EXE_SUFFIX));
+    let program = dir.join("bin").join(format!("etcd-lab{}", std::env::consts::EXE_SUFFIX));
     println!("   {} bytes", fs::metadata(&program).context("the installed program")?.len());
     run_step("cargo install where the checkout was built", || {
         let mut build = cargo(root);

@@ -432,8 +432,8 @@ mod tests {
         assert_eq!(first.list(b"/home"), [ByteString::from(b"\xff".as_slice())]);
         let node = first.node(path).expect("it was written");
         assert_eq!((node.owner, node.mode), (creator, 0o644));
-        let folder = first.node(parent(path)).expect("it was made");
-        assert_eq!((folder.owner, folder.mode), (User::ROOT, 0o755));
+        let dir = first.node(parent(path)).expect("it was made");
+        assert_eq!((dir.owner, dir.mode), (User::ROOT, 0o755));
         assert!(!second.exists(path));
     }
 

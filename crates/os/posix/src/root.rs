@@ -22,8 +22,8 @@ pub struct ContainerRoot {
 }
 
 /// The rest of `path` after the directory, if `path` is inside it.
-fn strip_dir_prefix<'p>(path: &'p [u8], folder: &[u8]) -> Option<&'p [u8]> {
-    let rest = path.strip_prefix(folder)?;
+fn strip_dir_prefix<'p>(path: &'p [u8], dir: &[u8]) -> Option<&'p [u8]> {
+    let rest = path.strip_prefix(dir)?;
     (rest.is_empty() || rest.starts_with(b"/")).then_some(rest)
 }
 

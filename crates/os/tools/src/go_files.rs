@@ -74,15 +74,15 @@ impl Files for GoFiles {
     fn make_dirs(&self, path: &str) -> Result<(), String> {
         let (files, full) = (self.kernel.files(), self.resolve_path(path));
         let mut new: Vec<&[u8]> = Vec::new();
-        let mut folder: &[u8] = &full;
-        while !files.exists(folder) {
-            new.push(folder);
-            folder = path::parent(folder);
+        let mut dir: &[u8] = &full;
+        while !files.exists(dir) {
+            new.push(dir);
+            dir = path::parent(dir);
         }
         let created = files.make_dirs(&full, self.user);
         created.map_err(|error| path_error("mkdir", path, error))?;
         // etcd's programs create directories with access for the owner only.
-        let closed = new.into_iter().try_for_each(|folder| files.set_mode(folder, DIR_MODE));
+        let closed = new.into_iter().try_for_each(|dir| files.set_mode(dir, DIR_MODE));
         closed.map_err(|error| path_error("chmod", path, error))
     }
 

@@ -121,12 +121,12 @@ impl World {
 
     /// The data directory for a path, and the prefix that the path's files have on its disk. That
     /// is empty unless the path is a separate WAL directory.
-    pub(crate) fn resolve_data_dir(&self, folder: DirKey) -> (DirKey, &'static str) {
+    pub(crate) fn resolve_data_dir(&self, directory: DirKey) -> (DirKey, &'static str) {
         let has_log =
-            |(dir, wal_dir): &(&DirKey, &String)| (dir.0, *wal_dir) == (folder.0, &folder.1);
+            |(dir, wal_dir): &(&DirKey, &String)| (dir.0, *wal_dir) == (directory.0, &directory.1);
         match self.wal_dirs.iter().find(has_log) {
             Some((dir, _)) => (dir.clone(), WAL),
-            None => (folder, ""),
+            None => (directory, ""),
         }
     }
 

@@ -7,13 +7,13 @@ use crate::v2::backup::{BackupDirs, create_backup};
 
 pub(super) async fn backup(invocation: &Invocation<'_>) -> Result<(), Exit> {
     let flags = &invocation.flags;
-    let folders = BackupDirs {
+    let dirs = BackupDirs {
         data_dir: flags.text("data-dir"),
         wal_dir: flags.text("wal-dir"),
         backup_dir: flags.text("backup-dir"),
         backup_wal_dir: flags.text("backup-wal-dir"),
     };
-    let copied = create_backup(invocation.system, &folders, flags.bool("with-v3")).await;
+    let copied = create_backup(invocation.system, &dirs, flags.bool("with-v3")).await;
     copied.map_err(|()| Exit::silent(1))
 }
 

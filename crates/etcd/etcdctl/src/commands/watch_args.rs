@@ -3,7 +3,7 @@
 
 use proto::Profile;
 
-use crate::tree::WATCH;
+use crate::flag_specs::WATCH;
 use cobra::pflag::FlagSet;
 
 const BAD_NUMBER: &str = "bad number of arguments";

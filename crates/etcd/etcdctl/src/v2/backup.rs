@@ -22,22 +22,22 @@ pub(crate) struct BackupDirs<'f> {
 /// Arguments that are no flags are ignored, as by the real tool.
 pub(super) async fn run(context: &Context<'_>) -> Outcome {
     let flag = |name: &str| context.local.text(name);
-    let folders = BackupDirs {
+    let dirs = BackupDirs {
         data_dir: flag("data-dir"),
         wal_dir: flag("wal-dir"),
         backup_dir: flag("backup-dir"),
         backup_wal_dir: flag("backup-wal-dir"),
     };
-    create_backup(context.system, &folders, context.local.bool("with-v3")).await.map_err(|()| 1)
+    create_backup(context.system, &dirs, context.local.bool("with-v3")).await.map_err(|()| 1)
 }
 
 /// Makes the backup, logging to standard error. On failure, the last line gives the reason.
 pub(crate) async fn create_backup(
     system: &dyn System,
-    folders: &BackupDirs<'_>,
+    dirs: &BackupDirs<'_>,
     with_v3: bool,
 ) -> Result<(), ()> {
-    let db = data_dir::db_path(folders.data_dir);
+    let db = data_dir::db_path(dirs.data_dir);
     if with_v3 && !data_dir::lock_within(system, &db, data_dir::LOCK_NOTICE_US).await {
         if system.profile() >= Profile::V3_5 {
             let text = format!("timed out waiting to acquire lock on\t{{\"srcDB\": {db:?}}}");
@@ -47,22 +47,18 @@ pub(crate) async fn create_backup(
         log_line(system, "info", &format!("waiting to acquire lock on {db}"));
         system.lock_file(&db).await;
     }
-    write_backup(system, folders, with_v3).map_err(|why| log_line(system, "fatal", &why))
+    write_backup(system, dirs, with_v3).map_err(|why| log_line(system, "fatal", &why))
 }
 
-fn write_backup(
-    system: &dyn System,
-    folders: &BackupDirs<'_>,
-    with_v3: bool,
-) -> Result<(), String> {
+fn write_backup(system: &dyn System, dirs: &BackupDirs<'_>, with_v3: bool) -> Result<(), String> {
     let files = system.files();
-    let folder = |dir: &str, wal_dir: &str| {
+    let directory = |dir: &str, wal_dir: &str| {
         let snap = join(dir, "member/snap");
         let wal = if wal_dir.is_empty() { join(dir, "member/wal") } else { wal_dir.to_string() };
         (snap, wal)
     };
-    let (from_snap, from_wal) = folder(folders.data_dir, folders.wal_dir);
-    let (to_snap, to_wal) = folder(folders.backup_dir, folders.backup_wal_dir);
+    let (from_snap, from_wal) = directory(dirs.data_dir, dirs.wal_dir);
+    let (to_snap, to_wal) = directory(dirs.backup_dir, dirs.backup_wal_dir);
     create_empty_dir(files, &to_snap)?;
     let mut source = read_dir_files(files, &from_snap, "member/snap")?;
     source.extend(read_dir_files(files, &from_wal, "member/wal")?);

@@ -67,7 +67,7 @@ pub(super) struct WriteOptions<'a> {
 }
 
 impl WriteOptions<'_> {
-    fn to_query(&self) -> String {
+    fn to_query(self) -> String {
         let index = if self.prev_index == 0 { String::new() } else { self.prev_index.to_string() };
         let pairs = [
             ("dir", if self.dir { "true" } else { "" }),

@@ -84,18 +84,18 @@ impl Services {
             StreamKind::Observe { has_request: true }
             | StreamKind::Http { has_request: true }
             | StreamKind::Health { has_request: true } => Ok(()),
-            StreamKind::Health { has_request: asked } => {
-                *asked = true;
+            StreamKind::Health { has_request } => {
+                *has_request = true;
                 health::watch(message).map(|response| ctx.out.send_stream_message(call, response))
             }
-            StreamKind::Http { has_request: asked } => {
-                *asked = true;
+            StreamKind::Http { has_request } => {
+                *has_request = true;
                 let metadata = stream.metadata.clone();
                 self.handle_http_call(ctx, call, &metadata, message);
                 Ok(())
             }
-            StreamKind::Observe { has_request: asked } => {
-                *asked = true;
+            StreamKind::Observe { has_request } => {
+                *has_request = true;
                 let metadata = stream.metadata.clone();
                 let caller = Caller { to: Recipient::Call(call), metadata: &metadata };
                 self.recipes.observe(ctx, &mut self.watch, caller, message)

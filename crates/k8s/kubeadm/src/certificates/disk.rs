@@ -23,20 +23,16 @@ pub(crate) fn first_certificate(bytes: &[u8]) -> Result<Certificate, String> {
     Certificate::parse(&block.bytes).map_err(|error| error.to_string())
 }
 
-pub(crate) fn load_certificate(
-    context: &Context,
-    folder: &str,
-    file: &str,
-) -> Outcome<Certificate> {
-    let path = format!("{folder}/{file}.crt");
+pub(crate) fn load_certificate(context: &Context, dir: &str, file: &str) -> Outcome<Certificate> {
+    let path = format!("{dir}/{file}.crt");
     let read = context.read_file(&path).and_then(|bytes| {
         first_certificate(&bytes).map_err(|why| format!("error reading {path}: {why}"))
     });
     read.wrap_err(&format!("couldn't load the certificate file {path}"))
 }
 
-pub(crate) fn load_key(context: &Context, folder: &str, file: &str) -> Outcome<PrivateKey> {
-    let path = format!("{folder}/{file}.key");
+pub(crate) fn load_key(context: &Context, dir: &str, file: &str) -> Outcome<PrivateKey> {
+    let path = format!("{dir}/{file}.key");
     load_key_file(context, &path).wrap_err(&format!("couldn't load the private key file {path}"))
 }
 
@@ -52,21 +48,21 @@ fn load_key_file(context: &Context, path: &str) -> Outcome<PrivateKey> {
 }
 
 /// An authority's certificate and key.
-pub(crate) fn load_pair(context: &Context, folder: &str, file: &str) -> Outcome<Authority> {
+pub(crate) fn load_pair(context: &Context, dir: &str, file: &str) -> Outcome<Authority> {
     let certificate =
-        load_certificate(context, folder, file).wrap_err("failed to load certificate")?;
-    let key = load_key(context, folder, file).wrap_err("failed to load key")?;
+        load_certificate(context, dir, file).wrap_err("failed to load certificate")?;
+    let key = load_key(context, dir, file).wrap_err("failed to load key")?;
     Ok(Authority { certificate, key })
 }
 
 /// Loads a CA for signing, with the error messages of the phases that use it.
-pub(crate) fn load_authority(context: &Context, folder: &str, file: &str) -> Outcome<Authority> {
-    let exists = ["crt", "key"].iter().any(|end| context.exists(&format!("{folder}/{file}.{end}")));
+pub(crate) fn load_authority(context: &Context, dir: &str, file: &str) -> Outcome<Authority> {
+    let exists = ["crt", "key"].iter().any(|end| context.exists(&format!("{dir}/{file}.{end}")));
     if !exists {
-        return Err(format!("couldn't load {file} certificate authority from {folder}").into());
+        return Err(format!("couldn't load {file} certificate authority from {dir}").into());
     }
     let error_prefix = format!("failure loading {file} certificate authority");
-    let authority = load_pair(context, folder, file).wrap_err(&error_prefix)?;
+    let authority = load_pair(context, dir, file).wrap_err(&error_prefix)?;
     if authority.certificate.can_sign() {
         Ok(authority)
     } else {
@@ -77,13 +73,13 @@ pub(crate) fn load_authority(context: &Context, folder: &str, file: &str) -> Out
 /// Writes a certificate, in DER, and its key.
 pub(crate) fn write_pair(
     context: &Context,
-    folder: &str,
+    dir: &str,
     file: &str,
     certificate: &[u8],
     key: &PrivateKey,
 ) -> Outcome {
-    context.write_file(&format!("{folder}/{file}.key"), key.to_pem(), 0o600)?;
-    context.write_file(&format!("{folder}/{file}.crt"), encode_certificate(certificate), 0o644)
+    context.write_file(&format!("{dir}/{file}.key"), key.to_pem(), 0o600)?;
+    context.write_file(&format!("{dir}/{file}.crt"), encode_certificate(certificate), 0o644)
 }
 
 pub(crate) fn encode_public_key(key: &PublicKey) -> String {

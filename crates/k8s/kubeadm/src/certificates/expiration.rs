@@ -23,8 +23,8 @@ struct Row {
 
 /// Certificates, then authorities.
 fn collect_rows(context: &Context, config: &Config) -> Outcome<[Vec<Row>; 2]> {
-    let folder = config.certificates_dir();
-    let has_key = |file: &str| context.exists(&format!("{folder}/{file}.key"));
+    let dir = config.certificates_dir();
+    let has_key = |file: &str| context.exists(&format!("{dir}/{file}.key"));
     let mut certificates = Vec::new();
     for one in renew::managed_certificates(config) {
         let exists = one.exists(context, config);
@@ -38,9 +38,9 @@ fn collect_rows(context: &Context, config: &Config) -> Outcome<[Vec<Row>; 2]> {
     }
     let mut authorities = Vec::new();
     for spec in ALL.iter().filter(|spec| spec.is_authority() && spec.is_managed(config)) {
-        let exists = context.exists(&format!("{folder}/{}.crt", spec.file));
+        let exists = context.exists(&format!("{dir}/{}.crt", spec.file));
         let certificate =
-            exists.then(|| disk::load_certificate(context, &folder, spec.file)).transpose()?;
+            exists.then(|| disk::load_certificate(context, &dir, spec.file)).transpose()?;
         authorities.push(Row {
             name: spec.name,
             not_after_s: certificate.map(|certificate| certificate.not_after_s),

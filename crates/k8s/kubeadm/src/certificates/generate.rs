@@ -144,9 +144,9 @@ pub(crate) async fn ensure_certificate(
 }
 
 async fn new_authority(context: &Context, config: &Config, spec: &Spec) -> Outcome {
-    let (folder, file) = (config.certificates_dir(), spec.file);
-    if disk::load_certificate(context, &folder, file).is_ok() {
-        let kind = match disk::load_key(context, &folder, file) {
+    let (dir, file) = (config.certificates_dir(), spec.file);
+    if disk::load_certificate(context, &dir, file).is_ok() {
+        let kind = match disk::load_key(context, &dir, file) {
             Ok(_) => "",
             Err(_) => "keyless ",
         };
@@ -157,14 +157,14 @@ async fn new_authority(context: &Context, config: &Config, spec: &Spec) -> Outco
     let key = new_key(context, config)?;
     let certificate = new_self_signed(context, config, &spec.common_name(config), &key);
     context.print_line(format!("[certs] Generating \"{file}\" certificate and key")).await?;
-    disk::write_pair(context, &folder, file, &certificate, &key)
+    disk::write_pair(context, &dir, file, &certificate, &key)
 }
 
 async fn ensure_leaf(context: &Context, config: &Config, spec: &Spec, by: &Spec) -> Outcome {
-    let (folder, file) = (config.certificates_dir(), spec.file);
+    let (dir, file) = (config.certificates_dir(), spec.file);
     let load = format!("couldn't load CA certificate {}", by.name);
-    if let Ok(certificate) = disk::load_certificate(context, &folder, file) {
-        let authority = disk::load_certificate(context, &folder, by.file).wrap_err(&load)?;
+    if let Ok(certificate) = disk::load_certificate(context, &dir, file) {
+        let authority = disk::load_certificate(context, &dir, by.file).wrap_err(&load)?;
         check_signer(&certificate, &authority).wrap_err(&format!(
             "[certs] certificate {file} not signed by CA certificate {}",
             by.file
@@ -172,7 +172,7 @@ async fn ensure_leaf(context: &Context, config: &Config, spec: &Spec, by: &Spec)
         let text = format!("[certs] Using existing {file} certificate and key on disk");
         return Ok(context.print_line(text).await?);
     }
-    let authority = disk::load_authority(context, &folder, by.file).wrap_err(&load)?;
+    let authority = disk::load_authority(context, &dir, by.file).wrap_err(&load)?;
     new_leaf(context, config, spec, &authority).await
 }
 
@@ -183,7 +183,7 @@ pub(crate) async fn new_leaf(
     spec: &Spec,
     authority: &Authority,
 ) -> Outcome {
-    let (folder, file) = (config.certificates_dir(), spec.file);
+    let (dir, file) = (config.certificates_dir(), spec.file);
     let key = new_key(context, config)?;
     let hosts = spec.alt_names(config);
     let wanted = CertConfig {
@@ -194,7 +194,7 @@ pub(crate) async fn new_leaf(
     };
     let certificate = new_signed(context, config, &wanted, &key, authority)?;
     context.print_line(format!("[certs] Generating \"{file}\" certificate and key")).await?;
-    disk::write_pair(context, &folder, file, &certificate, &key)?;
+    disk::write_pair(context, &dir, file, &certificate, &key)?;
     if spec.usages.contains(&pki::extension::SERVER_AUTH) {
         let (names, addresses) = (hosts.names.join(" "), hosts.addresses.join(" "));
         context
@@ -216,10 +216,10 @@ pub(crate) fn check_signer(certificate: &Certificate, authority: &Certificate) -
 
 /// The key that signs the tokens of service accounts.
 pub(crate) async fn ensure_service_account_key(context: &Context, config: &Config) -> Outcome {
-    let folder = config.certificates_dir();
-    let path = format!("{folder}/sa.key");
+    let dir = config.certificates_dir();
+    let path = format!("{dir}/sa.key");
     if context.exists(&path) {
-        if let Err(why) = disk::load_key(context, &folder, "sa") {
+        if let Err(why) = disk::load_key(context, &dir, "sa") {
             let prefix = format!("couldn't load the private key file {path}: ");
             let text = why.text();
             let text = text.strip_prefix(&prefix).unwrap_or(&text);
@@ -232,24 +232,24 @@ pub(crate) async fn ensure_service_account_key(context: &Context, config: &Confi
     context.print_line("[certs] Generating \"sa\" key and public key").await?;
     context.write_file(&path, key.to_pem(), 0o600)?;
     let public = disk::encode_public_key(&key.public_key());
-    context.write_file(&format!("{folder}/sa.pub"), public, 0o600)
+    context.write_file(&format!("{dir}/sa.pub"), public, 0o600)
 }
 
 /// Whether the CA is external, meaning that its key is absent (`UsingExternalCA`). Fails if it is
 /// and some of its certificates are missing.
 pub(crate) fn is_external_ca(context: &Context, config: &Config) -> Outcome<bool> {
-    let folder = config.certificates_dir();
-    let Ok(authority) = disk::load_certificate(context, &folder, "ca") else { return Ok(false) };
-    if context.exists(&format!("{folder}/ca.key")) {
+    let dir = config.certificates_dir();
+    let Ok(authority) = disk::load_certificate(context, &dir, "ca") else { return Ok(false) };
+    if context.exists(&format!("{dir}/ca.key")) {
         return Ok(false);
     }
     for name in ["apiserver", "apiserver-kubelet-client"] {
         let incomplete = "invalid or incomplete external CA";
-        let key = disk::load_key(context, &folder, name);
+        let key = disk::load_key(context, &dir, name);
         key.wrap_err(&format!("failure loading key for {name}")).wrap_err(incomplete)?;
         let description =
             if name == "apiserver" { "API server" } else { "API server kubelet client" };
-        let certificate = disk::load_certificate(context, &folder, name);
+        let certificate = disk::load_certificate(context, &dir, name);
         let certificate = certificate
             .wrap_err(&format!("failure loading certificate for {description}"))
             .wrap_err(incomplete)?;

@@ -79,15 +79,14 @@ impl Renewable {
 
     /// Renews the certificate. Returns false if its CA is external.
     pub(crate) fn renew(self, context: &Context, config: &Config) -> Outcome<bool> {
-        let folder = config.certificates_dir();
+        let dir = config.certificates_dir();
         let by = self.authority().file;
-        if context.exists(&format!("{folder}/{by}.crt"))
-            && !context.exists(&format!("{folder}/{by}.key"))
+        if context.exists(&format!("{dir}/{by}.crt")) && !context.exists(&format!("{dir}/{by}.key"))
         {
             return Ok(false);
         }
         let old = self.read(context, config)?;
-        let authority = disk::load_authority(context, &folder, by)?;
+        let authority = disk::load_authority(context, &dir, by)?;
         let usages = old.extensions.iter().find_map(|extension| match extension.content() {
             Some(Content::ExtKeyUsage(usages)) => Some(usages),
             _ => None,
@@ -106,7 +105,7 @@ impl Renewable {
         let certificate = new_signed(context, config, &wanted, &key, &authority)?;
         match self {
             Renewable::File(spec) => {
-                disk::write_pair(context, &folder, spec.file, &certificate, &key)?
+                disk::write_pair(context, &dir, spec.file, &certificate, &key)?
             }
             Renewable::Kubeconfig(spec) => {
                 let path = format!("{KUBERNETES_DIR}/{}", spec.file);

@@ -15,13 +15,13 @@ const AUTHORITIES: [(&str, &str); 3] =
 /// Fails if a shared certificate is missing. A missing CA key is only a warning, since the CA may
 /// be external.
 pub(crate) async fn check_present(context: &Context, config: &Config) -> Outcome {
-    let folder = config.certificates_dir();
+    let dir = config.certificates_dir();
     let mut faults: Vec<String> = Vec::new();
     for (file, called) in AUTHORITIES {
         if file == "etcd/ca" && config.external_etcd().is_some() {
             continue;
         }
-        match disk::load_certificate(context, &folder, file) {
+        match disk::load_certificate(context, &dir, file) {
             Err(why) => {
                 faults.push(format!("failure loading certificate for {called}: {}", why.text()));
             }
@@ -29,14 +29,14 @@ pub(crate) async fn check_present(context: &Context, config: &Config) -> Outcome
                 faults.push(format!("certificate {called} is not a CA"));
             }
             Ok(_) => {
-                if let Err(why) = disk::load_key(context, &folder, file) {
+                if let Err(why) = disk::load_key(context, &dir, file) {
                     let text = format!("assuming external key for {called}: {}", why.text());
                     context.warn("certs.go:522", &text).await?;
                 }
             }
         }
         if file == "ca"
-            && let Err(why) = check_service_account_key(context, &folder)
+            && let Err(why) = check_service_account_key(context, &dir)
         {
             faults.push(format!("failure loading key for service account: {}", why.text()));
         }
@@ -48,25 +48,25 @@ pub(crate) async fn check_present(context: &Context, config: &Config) -> Outcome
     }
 }
 
-fn check_service_account_key(context: &Context, folder: &str) -> Outcome {
-    disk::load_key(context, folder, "sa")?;
-    let path = format!("{folder}/sa.pub");
+fn check_service_account_key(context: &Context, dir: &str) -> Outcome {
+    disk::load_key(context, dir, "sa")?;
+    let path = format!("{dir}/sa.pub");
     context.read_file(&path).wrap_err(&format!("couldn't load the public key file {path}"))?;
     Ok(())
 }
 
 /// Generates missing certificates and validates existing ones, rejecting those of another machine.
 pub(crate) async fn ensure_certificates(context: &Context, config: &Config) -> Outcome {
-    let folder = config.certificates_dir();
-    context.print_line(format!("[certs] Using certificateDir folder \"{folder}\"")).await?;
+    let dir = config.certificates_dir();
+    context.print_line(format!("[certs] Using certificateDir folder \"{dir}\"")).await?;
     for by in ALL.iter().filter(|spec| spec.is_authority() && spec.is_managed(config)) {
-        let certificate = disk::load_certificate(context, &folder, by.file)?;
-        let key = disk::load_key(context, &folder, by.file).ok();
+        let certificate = disk::load_certificate(context, &dir, by.file)?;
+        let key = disk::load_key(context, &dir, by.file).ok();
         let authority = key.map(|key| Authority { certificate: certificate.clone(), key });
         for spec in ALL.iter().filter(|spec| spec.authority == Some(by.name)) {
             let is_there = ["crt", "key"]
                 .iter()
-                .any(|end| context.exists(&format!("{folder}/{}.{end}", spec.file)));
+                .any(|end| context.exists(&format!("{dir}/{}.{end}", spec.file)));
             match &authority {
                 Some(authority) if !is_there => {
                     new_leaf(context, config, spec, authority).await?;
@@ -91,7 +91,7 @@ pub(crate) async fn ensure_certificates(context: &Context, config: &Config) -> O
             }
         }
     }
-    let text = format!("[certs] Valid certificates and keys now exist in \"{folder}\"");
+    let text = format!("[certs] Valid certificates and keys now exist in \"{dir}\"");
     context.print_line(text).await?;
     generate::ensure_service_account_key(context, config).await
 }
@@ -103,9 +103,9 @@ fn load_and_verify(
     spec: &Spec,
     authority: &pki::Certificate,
 ) -> Outcome<pki::Certificate> {
-    let (folder, file) = (config.certificates_dir(), spec.file);
-    disk::load_key(context, &folder, file).wrap_err(&format!("failure loading {file} key"))?;
-    let certificate = disk::load_certificate(context, &folder, file);
+    let (dir, file) = (config.certificates_dir(), spec.file);
+    disk::load_key(context, &dir, file).wrap_err(&format!("failure loading {file} key"))?;
+    let certificate = disk::load_certificate(context, &dir, file);
     let certificate = certificate.wrap_err(&format!("failure loading {file} certificate"))?;
     check_signer(&certificate, authority).map_err(|_| {
         Failure::from(format!("certificate {file} is not signed by corresponding CA"))

@@ -149,9 +149,9 @@ impl Config {
         };
         let repository = own_text("imageRepository", &repository);
         // CoreDNS has its own subpath in the Kubernetes registry.
-        let folder =
+        let dir =
             if name == "coredns" && repository == defaults::REGISTRY { "/coredns" } else { "" };
-        format!("{repository}{folder}/{name}:{}", own_text("imageTag", tag))
+        format!("{repository}{dir}/{name}:{}", own_text("imageTag", tag))
     }
 
     /// All of them, as `kubeadm config images list` has them.

@@ -55,11 +55,11 @@ async fn create_or_update_all(admin: &Client, objects: &[Value]) -> Outcome {
 }
 
 pub(super) async fn wait_for_control_plane(init: &Init) -> Outcome {
-    if let Some(folder) = &init.dry_run_dir {
-        dry_run::print_files(&init.context, folder, true).await?;
+    if let Some(dir) = &init.dry_run_dir {
+        dry_run::print_files(&init.context, dir, true).await?;
         let text = format!(
             "[wait-control-plane] Waiting for the kubelet to boot up the control plane as static \
-             Pods from directory \"{folder}\"\n\
+             Pods from directory \"{dir}\"\n\
              [dryrun] Would make sure the kubelet returns 'ok' at {}",
             wait::kubelet_url(&init.config)
         );

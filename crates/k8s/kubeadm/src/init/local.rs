@@ -12,8 +12,8 @@ use crate::failure::{Outcome, WrapErr};
 use crate::{dry_run, kubeconfig, kubelet, manifests};
 
 pub(super) async fn announce_certificates_dir(init: &Init) -> Outcome {
-    let folder = init.config_with_cert_dir().certificates_dir();
-    Ok(init.context.print_line(format!("[certs] Using certificateDir folder \"{folder}\"")).await?)
+    let dir = init.config_with_cert_dir().certificates_dir();
+    Ok(init.context.print_line(format!("[certs] Using certificateDir folder \"{dir}\"")).await?)
 }
 
 pub(super) async fn generate_certificate(init: &Init, name: &str) -> Outcome {
@@ -28,11 +28,8 @@ pub(super) async fn generate_service_account_key(init: &Init) -> Outcome {
 }
 
 pub(super) async fn announce_kubeconfig_dir(init: &Init) -> Outcome {
-    let folder = init.kubeconfig_dir();
-    Ok(init
-        .context
-        .print_line(format!("[kubeconfig] Using kubeconfig folder \"{folder}\""))
-        .await?)
+    let dir = init.kubeconfig_dir();
+    Ok(init.context.print_line(format!("[kubeconfig] Using kubeconfig folder \"{dir}\"")).await?)
 }
 
 pub(super) async fn write_kubeconfig(init: &Init, file: &str) -> Outcome {
@@ -60,7 +57,7 @@ pub(crate) fn create_etcd_data_dir(context: &Context, config: &Config) -> Outcom
 }
 
 pub(super) async fn write_etcd_manifest(init: &Init) -> Outcome {
-    let (context, folder) = (&init.context, init.output_dir(MANIFESTS_DIR));
+    let (context, dir) = (&init.context, init.output_dir(MANIFESTS_DIR));
     if init.config.external_etcd().is_some() {
         return Ok(());
     }
@@ -71,22 +68,19 @@ pub(super) async fn write_etcd_manifest(init: &Init) -> Outcome {
     } else {
         create_etcd_data_dir(context, &init.config)?;
     }
-    let text = format!("[etcd] Creating static Pod manifest for local etcd in \"{folder}\"");
+    let text = format!("[etcd] Creating static Pod manifest for local etcd in \"{dir}\"");
     context.print_line(text).await?;
-    manifests::write(context, &init.config, &folder, manifests::ETCD)?;
+    manifests::write(context, &init.config, &dir, manifests::ETCD)?;
     if init.is_dry_run() {
-        dry_run::print_file(context, &folder, &format!("{MANIFESTS_DIR}/etcd.yaml")).await
+        dry_run::print_file(context, &dir, &format!("{MANIFESTS_DIR}/etcd.yaml")).await
     } else {
         Ok(())
     }
 }
 
 pub(super) async fn announce_manifest_dir(init: &Init) -> Outcome {
-    let folder = init.output_dir(MANIFESTS_DIR);
-    Ok(init
-        .context
-        .print_line(format!("[control-plane] Using manifest folder \"{folder}\""))
-        .await?)
+    let dir = init.output_dir(MANIFESTS_DIR);
+    Ok(init.context.print_line(format!("[control-plane] Using manifest folder \"{dir}\"")).await?)
 }
 
 pub(super) async fn write_manifest(init: &Init, name: &str) -> Outcome {
@@ -96,8 +90,8 @@ pub(super) async fn write_manifest(init: &Init, name: &str) -> Outcome {
 }
 
 pub(super) async fn start_kubelet(init: &Init) -> Outcome {
-    if let Some(folder) = &init.dry_run_dir {
-        return kubelet::write_init_files(&init.context, &init.config, folder).await;
+    if let Some(dir) = &init.dry_run_dir {
+        return kubelet::write_init_files(&init.context, &init.config, dir).await;
     }
     kubelet::stop(&init.context).await?;
     kubelet::write_init_files(&init.context, &init.config, kubelet::DIR).await?;
@@ -108,9 +102,9 @@ pub(super) async fn start_kubelet(init: &Init) -> Outcome {
 pub(super) async fn enable_cert_rotation(init: &Init) -> Outcome {
     let context = &init.context;
     let own = config::parse_extra_args(&init.config.init["nodeRegistration"]["kubeletExtraArgs"]);
-    let folder = own.iter().rev().find(|(name, _)| name == "cert-dir");
-    let folder = folder.map_or(format!("{}/pki", kubelet::DIR), |(_, folder)| folder.clone());
-    let current = format!("{folder}/kubelet-client-current.pem");
+    let dir = own.iter().rev().find(|(name, _)| name == "cert-dir");
+    let dir = dir.map_or(format!("{}/pki", kubelet::DIR), |(_, dir)| dir.clone());
+    let current = format!("{dir}/kubelet-client-current.pem");
     if !context.exists(&current) {
         return Ok(());
     }

@@ -69,27 +69,27 @@ impl Init {
 
     /// The configuration, with the certificate directory redirected in a dry run.
     fn config_with_cert_dir(&self) -> Cow<'_, Config> {
-        let Some(folder) = &self.dry_run_dir else { return Cow::Borrowed(&self.config) };
+        let Some(dir) = &self.dry_run_dir else { return Cow::Borrowed(&self.config) };
         let mut config = self.config.clone();
-        config.cluster["certificatesDir"] = folder.as_str().into();
+        config.cluster["certificatesDir"] = dir.as_str().into();
         Cow::Owned(config)
     }
 
     /// Where the kubeconfigs are.
     fn kubeconfig_dir(&self) -> String {
-        if let Some(folder) = &self.dry_run_dir {
-            return folder.clone();
+        if let Some(dir) = &self.dry_run_dir {
+            return dir.clone();
         }
         match self.context.flags.text("kubeconfig-dir") {
             "" => crate::context::KUBERNETES_DIR.into(),
-            folder => folder.trim_end_matches('/').into(),
+            dir => dir.trim_end_matches('/').into(),
         }
     }
 
     /// The admin's kubeconfig.
     fn admin_kubeconfig(&self) -> String {
-        if let Some(folder) = &self.dry_run_dir {
-            return format!("{folder}/admin.conf");
+        if let Some(dir) = &self.dry_run_dir {
+            return format!("{dir}/admin.conf");
         }
         match self.context.flags.text("kubeconfig") {
             "" => crate::context::ADMIN_KUBECONFIG.into(),

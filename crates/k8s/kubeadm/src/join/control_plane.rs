@@ -78,8 +78,8 @@ pub(super) async fn generate_certificates(join: &Join) -> Outcome {
     if !join.is_control_plane() {
         return Ok(());
     }
-    if let Some(folder) = join.dry_run_dir.as_ref().filter(|_| certificate_key(join).is_empty()) {
-        copy_certs::copy_to_dir(&join.context, &join.config().await?.certificates_dir(), folder)?;
+    if let Some(dir) = join.dry_run_dir.as_ref().filter(|_| certificate_key(join).is_empty()) {
+        copy_certs::copy_to_dir(&join.context, &join.config().await?.certificates_dir(), dir)?;
     }
     let done =
         shared::ensure_certificates(&join.context, &join.config_with_cert_dir().await?).await;
@@ -91,11 +91,11 @@ pub(super) async fn write_kubeconfigs(join: &Join) -> Outcome {
         return Ok(());
     }
     let (context, config) = (&join.context, join.config_with_cert_dir().await?);
-    let folder = join.output_dir(KUBERNETES_DIR);
+    let dir = join.output_dir(KUBERNETES_DIR);
     context.print_line("[kubeconfig] Generating kubeconfig files").await?;
-    context.print_line(format!("[kubeconfig] Using kubeconfig folder \"{folder}\"")).await?;
+    context.print_line(format!("[kubeconfig] Using kubeconfig folder \"{dir}\"")).await?;
     for spec in KUBECONFIGS.iter().flat_map(|file| kubeconfig::specs_for_file(file)) {
-        let done = kubeconfig::write(context, &config, &folder, spec).await;
+        let done = kubeconfig::write(context, &config, &dir, spec).await;
         done.wrap_err("error generating kubeconfig files")?;
     }
     Ok(())
@@ -106,13 +106,13 @@ pub(super) async fn write_manifests(join: &Join) -> Outcome {
     if !join.is_control_plane() {
         return Ok(());
     }
-    let (context, config, folder) =
+    let (context, config, dir) =
         (&join.context, join.config().await?, join.output_dir(MANIFESTS_DIR));
-    context.print_line(format!("[control-plane] Using manifest folder \"{folder}\"")).await?;
+    context.print_line(format!("[control-plane] Using manifest folder \"{dir}\"")).await?;
     for name in CONTROL_PLANE {
         let text = format!("[control-plane] Creating static Pod manifest for \"{name}\"");
         context.print_line(text).await?;
-        manifests::write(context, &config, &folder, name)?;
+        manifests::write(context, &config, &dir, name)?;
     }
     Ok(())
 }
@@ -146,7 +146,7 @@ pub(super) async fn join_etcd(join: &Join) -> Outcome {
         return Ok(context.print_line(text).await?);
     }
     let url = peer_url(&config);
-    if let Some(folder) = &join.dry_run_dir {
+    if let Some(dir) = &join.dry_run_dir {
         let text = format!(
             "[control-plane-join] Would ensure that \"{}\" directory is present\n\
              [etcd] Would add etcd member: {url}\n\
@@ -154,8 +154,8 @@ pub(super) async fn join_etcd(join: &Join) -> Outcome {
             config.etcd_data_dir()
         );
         context.print_line(text).await?;
-        manifests::write(context, &config, folder, ETCD)?;
-        dry_run::print_file(context, folder, &format!("{MANIFESTS_DIR}/{ETCD}.yaml")).await?;
+        manifests::write(context, &config, dir, ETCD)?;
+        dry_run::print_file(context, dir, &format!("{MANIFESTS_DIR}/{ETCD}.yaml")).await?;
         let text = "[etcd] Would wait for the new etcd member to join the cluster";
         return Ok(context.print_line(text).await?);
     }

@@ -165,8 +165,8 @@ impl Join {
     /// The configuration, with the certificate directory redirected in a dry run.
     async fn config_with_cert_dir(&self) -> Outcome<Config> {
         let mut config = self.config().await?;
-        if let Some(folder) = &self.dry_run_dir {
-            config.cluster["certificatesDir"] = folder.as_str().into();
+        if let Some(dir) = &self.dry_run_dir {
+            config.cluster["certificatesDir"] = dir.as_str().into();
         }
         Ok(config)
     }

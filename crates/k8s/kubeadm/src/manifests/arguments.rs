@@ -62,8 +62,8 @@ fn kubeconfig_args(file: &str) -> Vec<Argument> {
 
 /// Flags whose values are files in the certificate directory.
 fn certificate_args<const N: usize>(config: &Config, files: [(&str, &str); N]) -> Vec<Argument> {
-    let folder = config.certificates_dir();
-    files.map(|(name, file)| (name.into(), format!("{folder}/{file}"))).into()
+    let dir = config.certificates_dir();
+    files.map(|(name, file)| (name.into(), format!("{dir}/{file}"))).into()
 }
 
 fn api_server_args(config: &Config) -> Vec<Argument> {

@@ -115,20 +115,20 @@ fn health_endpoint(config: &Config, name: &str) -> HealthEndpoint {
 }
 
 fn mounts(context: &Context, config: &Config, name: &str) -> Vec<Mount> {
-    let folder = config.certificates_dir();
+    let dir = config.certificates_dir();
     let kubeconfig = |file: &str| {
         Mount::new("kubeconfig", &format!("{KUBERNETES_DIR}/{file}"), true, "FileOrCreate")
     };
     let mut mounts = match name {
         ETCD => vec![
             Mount::new("etcd-data", &config.etcd_data_dir(), false, "DirectoryOrCreate"),
-            Mount::new("etcd-certs", &format!("{folder}/etcd"), false, "DirectoryOrCreate"),
+            Mount::new("etcd-certs", &format!("{dir}/etcd"), false, "DirectoryOrCreate"),
         ],
         SCHEDULER => vec![kubeconfig("scheduler.conf")],
         _ => {
             let mut mounts = vec![
                 Mount::directory("ca-certs", "/etc/ssl/certs"),
-                Mount::directory("k8s-certs", &folder),
+                Mount::directory("k8s-certs", &dir),
             ];
             let existing = CA_DIRS.into_iter().filter(|path| context.exists(path));
             mounts
@@ -136,14 +136,14 @@ fn mounts(context: &Context, config: &Config, name: &str) -> Vec<Mount> {
             if name == CONTROLLER_MANAGER {
                 mounts.push(kubeconfig("controller-manager.conf"));
             } else if let Some(external) = config.external_etcd() {
-                let mut folders: Vec<&str> = EXTERNAL_FILES
+                let mut dirs: Vec<&str> = EXTERNAL_FILES
                     .iter()
                     .filter_map(|field| Some(external[field].as_str()?.rsplit_once('/')?.0))
                     .collect();
-                folders.sort_unstable();
-                for (at, folder) in folders.into_iter().enumerate() {
-                    if !mounts.iter().any(|mount| folder.starts_with(&mount.path)) {
-                        mounts.push(Mount::directory(&format!("etcd-certs-{at}"), folder));
+                dirs.sort_unstable();
+                for (at, dir) in dirs.into_iter().enumerate() {
+                    if !mounts.iter().any(|mount| dir.starts_with(&mount.path)) {
+                        mounts.push(Mount::directory(&format!("etcd-certs-{at}"), dir));
                     }
                 }
             }
@@ -266,9 +266,9 @@ pub(crate) fn api_endpoint(config: &Config) -> String {
 }
 
 /// Writes a component's manifest into a directory.
-pub(crate) fn write(context: &Context, config: &Config, folder: &str, name: &str) -> Outcome {
+pub(crate) fn write(context: &Context, config: &Config, dir: &str, name: &str) -> Outcome {
     let pod = yaml::write(&build_static_pod(context, config, name));
-    context.write_file(&format!("{folder}/{name}.yaml"), pod, 0o600)
+    context.write_file(&format!("{dir}/{name}.yaml"), pod, 0o600)
 }
 
 /// The program and its flags in a manifest.

@@ -91,19 +91,19 @@ impl Bench {
             "[Service]\nExecStart=/usr/bin/kubelet\n",
         );
         // The system CA directories of the machine on which the recordings were made.
-        for folder in [
+        for dir in [
             "/etc/ca-certificates",
             "/usr/share/ca-certificates",
             "/usr/local/share/ca-certificates",
         ] {
-            self::make_dir(&bench.machine, folder);
+            self::make_dir(&bench.machine, dir);
         }
         bench
     }
 
     pub(super) fn write(&self, path: &str, text: &str) {
-        let folder = posix::path::parent(path.as_bytes());
-        self.machine.make_dirs(folder, User::ROOT).unwrap();
+        let dir = posix::path::parent(path.as_bytes());
+        self.machine.make_dirs(dir, User::ROOT).unwrap();
         Files::write(&self.machine, path.as_bytes(), text.as_bytes(), User::ROOT).unwrap();
     }
 

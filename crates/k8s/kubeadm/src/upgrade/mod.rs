@@ -113,12 +113,12 @@ async fn update_kubelet_config(context: &Context, config: &Config) -> Outcome {
     let backup =
         format!("{KUBERNETES_DIR}/tmp/kubeadm-kubelet-config{number}/{}", kubelet::CONFIGURATION);
     if context.flags.bool("dry-run") {
-        let folder = create_dry_run_dir(context).await?;
+        let dir = create_dry_run_dir(context).await?;
         context
             .print_line(format!("[dryrun] Would back up kubelet config file to {backup}"))
             .await?;
-        kubelet::write_shared_config(context, config, &folder).await?;
-        dry_run::print_file(context, &folder, &path).await?;
+        kubelet::write_shared_config(context, config, &dir).await?;
+        dry_run::print_file(context, &dir, &path).await?;
     } else {
         context.print_line(format!("[upgrade] Backing up kubelet config file to {backup}")).await?;
         let old = context.read_file(&path).wrap_err("error backing up the kubelet config file")?;

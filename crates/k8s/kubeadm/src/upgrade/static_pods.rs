@@ -20,12 +20,12 @@ pub(super) async fn print_dry_run(context: &Context, config: &Config) -> Outcome
         "[dryrun] Would upgrade your static Pod-hosted control plane to version \"{version}\""
     );
     context.print(text).await?;
-    let folder = create_dry_run_dir(context).await?;
+    let dir = create_dry_run_dir(context).await?;
     for name in CONTROL_PLANE {
-        manifests::write(context, config, &folder, name)?;
+        manifests::write(context, config, &dir, name)?;
     }
-    dry_run::print_manifests(context, &folder).await?;
-    context.remove(&folder)
+    dry_run::print_manifests(context, &dir).await?;
+    context.remove(&dir)
 }
 
 /// Certificates that a program of the control plane uses.
@@ -48,11 +48,11 @@ fn component_certificates(name: &str) -> &'static [&'static str] {
 pub(super) async fn upgrade(context: &Context, config: &Config, client: &Client) -> Outcome {
     let phase = "error execution phase control-plane: couldn't complete the static pod upgrade";
     let now_us = context.now_s().saturating_mul(1_000_000);
-    let folder = format!("{KUBERNETES_DIR}/tmp");
+    let dir = format!("{KUBERNETES_DIR}/tmp");
     let number = context.process.kernel.random_u64() % 10_000_000_000;
-    let new = format!("{folder}/kubeadm-upgraded-manifests{number}");
+    let new = format!("{dir}/kubeadm-upgraded-manifests{number}");
     let time = format_time(now_us, "%Y-%m-%d-%H-%M-%S");
-    let old = format!("{folder}/kubeadm-backup-manifests-{time}");
+    let old = format!("{dir}/kubeadm-backup-manifests-{time}");
     context
         .print_line(format!("[upgrade/staticpods] Writing new Static Pod manifests to \"{new}\""))
         .await?;

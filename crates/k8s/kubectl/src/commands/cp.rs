@@ -63,8 +63,8 @@ fn clean_path(path: &str) -> String {
 fn split_path(path: &str) -> (String, String) {
     let whole = clean_path(path);
     match whole.rsplit_once('/') {
-        Some((folder, "")) => (format!("{folder}/"), "/".into()),
-        Some((folder, name)) => (clean_path(&format!("{folder}/")), name.into()),
+        Some((dir, "")) => (format!("{dir}/"), "/".into()),
+        Some((dir, name)) => (clean_path(&format!("{dir}/")), name.into()),
         None => (".".into(), whole),
     }
 }
@@ -99,13 +99,13 @@ async fn copy_to_pod(context: &Context, file: &str, to: &FileSpec<'_>) -> Outcom
     if remote.is_dir(&path).await? {
         path = clean_path(&format!("{path}/{}", split_path(file).1));
     }
-    let (folder, name) = split_path(&path);
+    let (dir, name) = split_path(&path);
     let archive = ustar::write(&archive_entries(context, &local, &name)?);
     let mut command = vec!["tar"];
     if context.flags.bool("no-preserve") {
         command.extend(["--no-same-permissions", "--no-same-owner"]);
     }
-    command.extend(["-xmf", "-", "-C", &folder]);
+    command.extend(["-xmf", "-", "-C", &dir]);
     let mut out = Vec::new();
     let end = remote.exec(&command, Some(archive), &mut out, true).await?;
     context.print(out).await?;
@@ -191,8 +191,8 @@ async fn copy_from_pod(context: &Context, from: &FileSpec<'_>, file: &str) -> Ou
         match entry.bytes {
             None => files.make_dirs(&path, user).map_err(|error| failed("mkdir", error))?,
             Some(bytes) => {
-                let folder = posix::path::parent(&path);
-                files.make_dirs(folder, user).map_err(|error| failed("mkdir", error))?;
+                let dir = posix::path::parent(&path);
+                files.make_dirs(dir, user).map_err(|error| failed("mkdir", error))?;
                 files.write(&path, &bytes, user).map_err(|error| failed("open", error))?;
             }
         }
@@ -321,14 +321,14 @@ mod tests {
         ] {
             assert_eq!(clean_path(path), name, "{path}");
         }
-        for (path, folder, name) in [
+        for (path, dir, name) in [
             ("/a/b/", "/a", "b"),
             ("/a", "/", "a"),
             ("a", ".", "a"),
             ("/", "/", "/"),
             (".", ".", "."),
         ] {
-            assert_eq!(split_path(path), (folder.to_string(), name.to_string()), "{path}");
+            assert_eq!(split_path(path), (dir.to_string(), name.to_string()), "{path}");
         }
     }
 

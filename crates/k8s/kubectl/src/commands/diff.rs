@@ -37,11 +37,11 @@ pub(super) async fn run(context: &Context) -> Outcome {
     }
     let root = context.process.env.get("TMPDIR").cloned().unwrap_or_else(|| "/tmp".into());
     let number = context.process.kernel.random_u64() % 10_000_000_000;
-    let folders = ["LIVE", "MERGED"].map(|side| path::join(&root, format!("{side}-{number}")));
+    let dirs = ["LIVE", "MERGED"].map(|side| path::join(&root, format!("{side}-{number}")));
     let (files, user) = (context.process.files(), context.process.user);
     let failed = |error| format!("mkdir {root}: {}", crate::files::go_error(error));
-    for folder in &folders {
-        files.make_dirs(folder, user).map_err(failed)?;
+    for dir in &dirs {
+        files.make_dirs(dir, user).map_err(failed)?;
     }
     let mut differs = false;
     for (name, live, merged) in pairs {
@@ -50,7 +50,7 @@ pub(super) async fn run(context: &Context) -> Outcome {
         if texts[0] == texts[1] {
             continue;
         }
-        let sides = folders.each_ref().map(|folder| path::join(folder, &name));
+        let sides = dirs.each_ref().map(|dir| path::join(dir, &name));
         for (side, text) in sides.iter().zip(&texts) {
             if let Some(text) = text {
                 files.write(side, text.as_bytes(), user).map_err(failed)?;
@@ -64,8 +64,8 @@ pub(super) async fn run(context: &Context) -> Outcome {
             ["diff".into(), "-u".into(), "-N".into(), left.clone(), right.clone()];
         context.process.child(words).run().await;
     }
-    for folder in &folders {
-        let _ = files.remove_all(folder);
+    for dir in &dirs {
+        let _ = files.remove_all(dir);
     }
     if differs { Err(Failure::Silent(1)) } else { Ok(()) }
 }

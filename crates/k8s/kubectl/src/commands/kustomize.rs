@@ -5,12 +5,12 @@ use crate::failure::Outcome;
 use crate::kustomize::build;
 
 pub(super) async fn run(context: &Context) -> Outcome {
-    let folder = match &context.args[..] {
+    let dir = match &context.args[..] {
         [] => ".",
-        [folder] => folder,
+        [dir] => dir,
         _ => return Err("specify one path to kustomization.yaml".into()),
     };
-    let built = build(&context.process, folder)?;
+    let built = build(&context.process, dir)?;
     for warning in built.warnings {
         context.eprint(warning + "\n").await?;
     }

@@ -19,7 +19,7 @@ pub(super) const CLUSTER_IP: Generator = Generator {
         TCP,
         Spec::new("clusterip", Kind::Text, "", "An address of your own, or None for no address."),
     ],
-    generate: |asked| service(asked, "ClusterIP"),
+    generate: |input| service(input, "ClusterIP"),
 };
 
 pub(super) const NODE_PORT: Generator = Generator {
@@ -27,7 +27,7 @@ pub(super) const NODE_PORT: Generator = Generator {
     aliases: &[],
     usage: "nodeport NAME [--tcp=port:targetPort] [--dry-run=server|client|none]",
     flags: &[TCP, Spec::new("node-port", Kind::Int, "0", "The port on every node.")],
-    generate: |asked| service(asked, "NodePort"),
+    generate: |input| service(input, "NodePort"),
 };
 
 pub(super) const LOAD_BALANCER: Generator = Generator {
@@ -35,7 +35,7 @@ pub(super) const LOAD_BALANCER: Generator = Generator {
     aliases: &[],
     usage: "loadbalancer NAME [--tcp=port:targetPort] [--dry-run=server|client|none]",
     flags: &[TCP],
-    generate: |asked| service(asked, "LoadBalancer"),
+    generate: |input| service(input, "LoadBalancer"),
 };
 
 pub(super) const EXTERNAL_NAME: Generator = Generator {
@@ -46,7 +46,7 @@ pub(super) const EXTERNAL_NAME: Generator = Generator {
         TCP,
         Spec::new("external-name", Kind::Text, "", "What the service's name leads to.").required(),
     ],
-    generate: |asked| service(asked, "ExternalName"),
+    generate: |input| service(input, "ExternalName"),
 };
 
 fn service(args: &GeneratorArgs<'_>, kind: &str) -> Result<Vec<Value>, String> {

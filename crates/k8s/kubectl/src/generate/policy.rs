@@ -15,8 +15,8 @@ pub(super) const NAMESPACE: Generator = Generator {
     aliases: &["ns"],
     usage: "namespace NAME [--dry-run=server|client|none]",
     flags: &[],
-    generate: |asked| {
-        let metadata = metadata(required_name(asked, NAMESPACE.name)?, None);
+    generate: |input| {
+        let metadata = metadata(required_name(input, NAMESPACE.name)?, None);
         Ok(vec![json!({
             "apiVersion": "v1", "kind": "Namespace", "metadata": metadata, "spec": {}, "status": {},
         })])

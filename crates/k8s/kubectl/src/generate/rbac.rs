@@ -28,8 +28,8 @@ pub(super) const SERVICE_ACCOUNTS: Generator = Generator {
     aliases: &["sa"],
     usage: "serviceaccount NAME [--dry-run=server|client|none]",
     flags: &[],
-    generate: |asked| {
-        let metadata = metadata(required_name(asked, SERVICE_ACCOUNTS.name)?, asked.namespace);
+    generate: |input| {
+        let metadata = metadata(required_name(input, SERVICE_ACCOUNTS.name)?, input.namespace);
         Ok(vec![json!({"apiVersion": "v1", "kind": "ServiceAccount", "metadata": metadata})])
     },
 };
@@ -56,7 +56,7 @@ pub(super) const CLUSTER_ROLE: Generator = Generator {
             "non-resource-url",
             Kind::Slice,
             "",
-            "A path that may be asked for; its end may be *.",
+            "A path that may be input for; its end may be *.",
         ),
         Spec::new("aggregation-rule", Kind::Text, "", "Labels of the roles that it is made of."),
     ],
@@ -75,16 +75,16 @@ pub(super) const ROLE_BINDING: Generator = Generator {
         USERS,
         SERVICE_ACCOUNT,
     ],
-    generate: |asked| {
-        let name = required_name(asked, ROLE_BINDING.name)?;
-        let role = match [asked.flags.text("role"), asked.flags.text("clusterrole")] {
+    generate: |input| {
+        let name = required_name(input, ROLE_BINDING.name)?;
+        let role = match [input.flags.text("role"), input.flags.text("clusterrole")] {
             ["", ""] => None,
             [role, ""] => Some(("Role", role)),
             ["", role] => Some(("ClusterRole", role)),
             _ => None,
         };
         let (kind, role) = role.ok_or("exactly one of clusterrole or role must be specified")?;
-        build_binding("RoleBinding", metadata(name, asked.namespace), kind, role, asked)
+        build_binding("RoleBinding", metadata(name, input.namespace), kind, role, input)
     },
 };
 
@@ -99,13 +99,13 @@ pub(super) const CLUSTER_ROLE_BINDING: Generator = Generator {
         USERS,
         SERVICE_ACCOUNT,
     ],
-    generate: |asked| {
+    generate: |input| {
         build_binding(
             "ClusterRoleBinding",
-            metadata(required_name(asked, CLUSTER_ROLE_BINDING.name)?, None),
+            metadata(required_name(input, CLUSTER_ROLE_BINDING.name)?, None),
             "ClusterRole",
-            asked.flags.text("clusterrole"),
-            asked,
+            input.flags.text("clusterrole"),
+            input,
         )
     },
 };

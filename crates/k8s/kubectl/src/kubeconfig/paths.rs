@@ -144,8 +144,8 @@ fn modify_file(
     let target = process.absolute_path(name);
     let is_new = files.node(&target).is_err();
     let failed = |action: &str, error| format!("{action} {name}: {}", go_error(error));
-    let folder = path::parent(&target);
-    files.make_dirs(folder, process.user).map_err(|error| failed("mkdir", error))?;
+    let dir = path::parent(&target);
+    files.make_dirs(dir, process.user).map_err(|error| failed("mkdir", error))?;
     let text = apimachinery::yaml::write(&config.to_value());
     files.write(&target, text.as_bytes(), process.user).map_err(|error| failed("open", error))?;
     if is_new {

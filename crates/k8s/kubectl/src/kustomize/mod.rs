@@ -64,10 +64,9 @@ pub(crate) struct BuildOutput {
     pub(crate) warnings: Vec<String>,
 }
 
-pub(crate) fn build(process: &Process, folder: &str) -> Result<BuildOutput, String> {
-    let root = process.absolute_path(folder).to_string();
-    check_is_dir(process, folder, &root)
-        .map_err(|why| format!("must build at directory: {why}"))?;
+pub(crate) fn build(process: &Process, dir: &str) -> Result<BuildOutput, String> {
+    let root = process.absolute_path(dir).to_string();
+    check_is_dir(process, dir, &root).map_err(|why| format!("must build at directory: {why}"))?;
     let mut warnings = Vec::new();
     let mut resources = Kustomization::load(process, root, &mut warnings)?.build(&mut warnings)?;
     names::finish_build(&mut resources);
@@ -232,9 +231,9 @@ impl<'a> Kustomization<'a> {
                     self.root
                 ));
             }
-            let folder = Kustomization::load(self.process, full.clone(), warnings)
+            let dir = Kustomization::load(self.process, full.clone(), warnings)
                 .map_err(|why| format!("couldn't make target for path '{full}': {why}"))?;
-            let built = folder.build(warnings);
+            let built = dir.build(warnings);
             let built =
                 built.map_err(|why| format!("recursed accumulation of path '{full}': {why}"))?;
             append_resources(resources, built)

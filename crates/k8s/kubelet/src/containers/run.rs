@@ -44,11 +44,10 @@ pub(crate) fn start(
     let id = new_id(&**kernel);
     let root = Rc::new(build_rootfs(&**kernel, &id, &config));
     let pod = &config.pod;
-    let folder =
-        format!("/var/log/pods/{}_{}_{}/{}", pod.namespace, pod.name, pod.uid, config.name);
-    let log = format!("{folder}/{}.log", config.attempt);
+    let dir = format!("/var/log/pods/{}_{}_{}/{}", pod.namespace, pod.name, pod.uid, config.name);
+    let log = format!("{dir}/{}.log", config.attempt);
     let files = kernel.files();
-    let _ = files.make_dirs(folder.as_bytes(), User::ROOT);
+    let _ = files.make_dirs(dir.as_bytes(), User::ROOT);
     let _ = files.make_dirs(b"/var/log/containers", User::ROOT);
     let link =
         format!("/var/log/containers/{}_{}_{}-{id}.log", pod.name, pod.namespace, config.name);

@@ -105,23 +105,19 @@ impl ErrorList {
     }
 
     fn check_mounts(&mut self, container: &Value, path: &str, volumes: &[&str]) {
-        let mut folders = Vec::new();
+        let mut dirs = Vec::new();
         for (at, mount) in container["volumeMounts"].items().iter().enumerate() {
             let path = format!("{path}.volumeMounts[{at}]");
-            let (name, folder) = (mount["name"].text(), mount["mountPath"].text());
+            let (name, dir) = (mount["name"].text(), mount["mountPath"].text());
             self.check_required(mount, &path, "name");
             if !volumes.contains(&name) {
                 self.add(&format!("{path}.name"), format!("Not found: {}", quote(name.as_bytes())));
             }
             self.check_required(mount, &path, "mountPath");
-            if folders.contains(&folder) {
-                self.add_invalid(
-                    folder,
-                    &format!("{path}.mountPath"),
-                    vec!["must be unique".into()],
-                );
+            if dirs.contains(&dir) {
+                self.add_invalid(dir, &format!("{path}.mountPath"), vec!["must be unique".into()]);
             }
-            folders.push(folder);
+            dirs.push(dir);
         }
     }
 }

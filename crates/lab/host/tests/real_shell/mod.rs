@@ -68,19 +68,19 @@ fn run_in_lab(script: &str) -> (String, i32) {
 }
 
 /// Runs several scripts in the system's bash. `None` if bash is not installed.
-fn run_in_real_bash(scripts: &[String], folder: &Path) -> Option<Vec<(String, i32)>> {
+fn run_in_real_bash(scripts: &[String], dir: &Path) -> Option<Vec<(String, i32)>> {
     let mut all = String::new();
     for (at, script) in scripts.iter().enumerate() {
-        let own = folder.join(format!("{at}"));
+        let own = dir.join(format!("{at}"));
         fs::create_dir_all(&own).expect("a folder");
-        fs::write(folder.join(format!("{at}.sh")), script).expect("a file");
+        fs::write(dir.join(format!("{at}.sh")), script).expect("a file");
         all.push_str(&format!(
             "cd {at}; timeout 20 bash ../{at}.sh; echo '{SEPARATOR}'$?; cd \"$OLDPWD\"\n"
         ));
     }
     let output = Command::new("bash")
         .args(["-c", &all])
-        .current_dir(folder)
+        .current_dir(dir)
         .env_clear()
         .env("PATH", "/usr/bin:/bin")
         .env("HOME", "/root")
@@ -102,9 +102,9 @@ fn run_in_real_bash(scripts: &[String], folder: &Path) -> Option<Vec<(String, i3
 }
 
 fn scratch_dir() -> PathBuf {
-    let folder = std::env::temp_dir().join(format!("etcd-lab-shell-{}", std::process::id()));
-    fs::create_dir_all(&folder).expect("a folder for scripts");
-    folder
+    let dir = std::env::temp_dir().join(format!("etcd-lab-shell-{}", std::process::id()));
+    fs::create_dir_all(&dir).expect("a folder for scripts");
+    dir
 }
 
 /// The scripts of the corpus: one per paragraph, each preceded by a line describing it.
@@ -133,11 +133,11 @@ fn scripts_behave_as_in_bash() {
     scripts.extend(error_scripts());
     let written = scripts.len();
     scripts.extend((first..first + count.unwrap_or(SCRIPTS)).map(grammar::random_script));
-    let folder = scratch_dir();
+    let dir = scratch_dir();
     let (mut differ, mut report) = (0, String::new());
     let mut compared = 0;
     for (batch, scripts) in scripts.chunks(BATCH).enumerate() {
-        let own = folder.join(format!("batch{batch}"));
+        let own = dir.join(format!("batch{batch}"));
         let Some(results) = run_in_real_bash(scripts, &own) else {
             test_support::skip("there is no bash on this machine to compare with");
             return;
@@ -161,7 +161,7 @@ fn scripts_behave_as_in_bash() {
             }
         }
     }
-    fs::remove_dir_all(&folder).expect("the folder goes");
+    fs::remove_dir_all(&dir).expect("the folder goes");
     println!("{} scripts, {written} of them written by hand; {differ} differ", scripts.len());
     assert!(compared * 10 >= scripts.len() * 9, "bash finished only {compared} scripts");
     assert!(differ == 0, "{differ} of {} scripts differ:\n{report}", scripts.len());

@@ -49,7 +49,7 @@ enum OpResult {
 pub(crate) struct OpRecord {
     key: u64,
     op: Op,
-    asked_us: Micros,
+    sent_us: Micros,
     /// The result, its time, and the index of the change (0 for none).
     answered: Option<(OpResult, Micros, u64)>,
 }
@@ -87,7 +87,7 @@ impl V2Client {
         let request = build_request(key, op).encode_to_vec().into();
         let call = ctx.call(address, User::Root, METHOD, request);
         let deadline_us = now + self.rng.pick(&[500_000, 2_000_000, 9_000_000]);
-        let record = OpRecord { key, op, asked_us: now, answered: None };
+        let record = OpRecord { key, op, sent_us: now, answered: None };
         self.state = State::Waiting { call, record, deadline_us };
     }
 
@@ -274,7 +274,7 @@ pub(crate) fn find_violations(history: &[OpRecord]) -> Vec<String> {
         .iter()
         .map(|done| Operation {
             input: (done.key, done.op),
-            call: done.asked_us,
+            call: done.sent_us,
             response: done.answered.map(|(answer, at_us, _)| (answer, at_us)),
         })
         .collect();
@@ -292,18 +292,18 @@ fn find_order_violation(history: &[OpRecord]) -> Option<String> {
     let mut changes: Vec<(Micros, Micros, u64)> = history
         .iter()
         .filter_map(|done| match done.answered {
-            Some((OpResult::Changed, at_us, index)) => Some((at_us, done.asked_us, index)),
+            Some((OpResult::Changed, at_us, index)) => Some((at_us, done.sent_us, index)),
             _ => None,
         })
         .collect();
     changes.sort_unstable();
     // By the end of each; the highest index of all that ended before a change began counts.
     let mut by_start = changes.clone();
-    by_start.sort_unstable_by_key(|(_, asked_us, _)| *asked_us);
+    by_start.sort_unstable_by_key(|(_, sent_us, _)| *sent_us);
     let mut ended = changes.iter().peekable();
     let mut highest = 0;
-    for (_, asked_us, index) in by_start {
-        while let Some((_, _, index)) = ended.next_if(|(at_us, ..)| *at_us < asked_us) {
+    for (_, sent_us, index) in by_start {
+        while let Some((_, _, index)) = ended.next_if(|(at_us, ..)| *at_us < sent_us) {
             highest = highest.max(*index);
         }
         if index <= highest {
@@ -317,14 +317,8 @@ fn find_order_violation(history: &[OpRecord]) -> Option<String> {
 mod tests {
     use super::*;
 
-    fn op_record(
-        op: Op,
-        asked_us: Micros,
-        answer: OpResult,
-        at_us: Micros,
-        index: u64,
-    ) -> OpRecord {
-        OpRecord { key: 1, op, asked_us, answered: Some((answer, at_us, index)) }
+    fn op_record(op: Op, sent_us: Micros, answer: OpResult, at_us: Micros, index: u64) -> OpRecord {
+        OpRecord { key: 1, op, sent_us, answered: Some((answer, at_us, index)) }
     }
 
     #[test]
@@ -343,7 +337,7 @@ mod tests {
 
     #[test]
     fn a_write_with_an_unknown_outcome_may_be_read_later() {
-        let unknown = OpRecord { key: 1, op: Op::Set(9), asked_us: 0, answered: None };
+        let unknown = OpRecord { key: 1, op: Op::Set(9), sent_us: 0, answered: None };
         let read = op_record(Op::Get, 20, OpResult::Found(9), 30, 0);
         assert_eq!(find_violations(&[unknown, read]), Vec::<String>::new());
     }

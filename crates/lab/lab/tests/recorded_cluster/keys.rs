@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use regex_lite::Regex;
 
-use super::told_alike::Normaliser;
+use super::normalisation::Normaliser;
 use crate::kubeadm::{ETCDCTL, Session};
 
 /// Expected differences and their reasons. Keys only in the recording have a `-`.

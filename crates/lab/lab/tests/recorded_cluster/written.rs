@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use frame::kubernetes::WriteKind;
 use lab::InProcess;
 
-use super::told_alike::Normaliser;
+use super::normalisation::Normaliser;
 use crate::registry;
 
 /// The recording's sections in order, each with its command.

@@ -28,7 +28,7 @@ pub fn compute_checksums(root: &Path) -> Result<String> {
 fn checksum_lines(sources: &[Source]) -> Vec<String> {
     let summed = |source: &&Source| {
         source.path != CHECKSUM_FILE
-            && CHECKSUMMED_DIRS.iter().any(|folder| source.path.starts_with(folder))
+            && CHECKSUMMED_DIRS.iter().any(|dir| source.path.starts_with(dir))
     };
     let mut lines: Vec<String> = sources.iter().filter(summed).map(checksum_line).collect();
     lines.sort_by(|a, b| a[64..].cmp(&b[64..]));

@@ -6,12 +6,12 @@ const AUTOTESTS_OFF: &str = "autotests = false";
 
 /// Reports test files that no test binary of their crate includes.
 pub fn findings(sources: &[Source]) -> Vec<String> {
-    let folder = |source: &Source| {
+    let directory = |source: &Source| {
         let dir = source.path.strip_suffix("Cargo.toml")?;
         let is_off = source.text.contains(AUTOTESTS_OFF);
         is_off.then(|| unlisted_findings(sources, &format!("{dir}tests/"), &source.text))
     };
-    sources.iter().filter_map(folder).flatten().collect()
+    sources.iter().filter_map(directory).flatten().collect()
 }
 
 fn unlisted_findings(sources: &[Source], dir: &str, manifest: &str) -> Vec<String> {

@@ -11,7 +11,7 @@ mod policy;
 use pki::extension::{Content, Extension};
 use pki::name::StringStyle;
 use pki::{
-    Certificate, Digest, PrivateKey, PublicKey, Request, Template, format_decimal, pem, request,
+    Certificate, Digest, PrivateKey, PublicKey, Request, Template, format_decimal, pem, create_request,
 };
 use posix::{OptionSupport, Process, ToolResult, format_time};
 

@@ -423,7 +423,7 @@ pub(super) fn format_private_key(key: &PrivateKey) -> String {
 
 #[cfg(test)]
 mod tests {
-    use pki::{Digest, KeyPair, pem, request};
+    use pki::{Digest, KeyPair, pem, create_request};
     use test_support::mutations;
 
     use super::*;

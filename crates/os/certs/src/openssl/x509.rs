@@ -2,7 +2,7 @@
 
 use pki::extension::Extension;
 use pki::name::Name;
-use pki::{Certificate, PublicKey, Request, pem, request};
+use pki::{Certificate, PublicKey, Request, pem, create_request};
 use posix::format_time;
 
 use super::Invocation;

@@ -90,7 +90,7 @@ impl Log<'_> {
         let IncompatibleVersion { cluster, from, to, is_too_high } = version;
         if self.is_capnslog() {
             let (limit, than, which) =
-                if is_too_high { (to, "higher", "maximum") } else { (from, "lower", "minimal") };
+                if *is_too_high { (to, "higher", "maximum") } else { (from, "lower", "minimal") };
             let text = format!(
                 "the running cluster version({cluster}) is {than} than the {which} cluster \
                  version({limit}) supported"
@@ -98,7 +98,7 @@ impl Log<'_> {
             return self.write_capnslog('W', "etcdserver", &text).await;
         }
         let (lines, mismatch) =
-            if is_too_high { ([260, 229, 229], "too high") } else { ([251, 220, 220], "too low") };
+            if *is_too_high { ([260, 229, 229], "too high") } else { ([251, 220, 220], "too low") };
         // 3.5 names the wrong limit.
         let limit = if *is_too_high && self.profile() >= Profile::V3_6 {
             ("maximum-cluster-version-supported", json_string(to))

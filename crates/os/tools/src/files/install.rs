@@ -38,11 +38,11 @@ pub(super) async fn install(process: Process) -> ToolResult {
     let mut status = 0;
     if options.has('d') {
         for name in &options.operands {
-            let folder = process.absolute_path(name);
-            let folder = files.real_path(&folder).unwrap_or(folder);
-            let created = files.make_dirs(&folder, process.user);
-            let created = created.and_then(|()| files.set_mode(&folder, mode));
-            if let Err(error) = created.and_then(|()| files.set_owner(&folder, owner)) {
+            let dir = process.absolute_path(name);
+            let dir = files.real_path(&dir).unwrap_or(dir);
+            let created = files.make_dirs(&dir, process.user);
+            let created = created.and_then(|()| files.set_mode(&dir, mode));
+            if let Err(error) = created.and_then(|()| files.set_owner(&dir, owner)) {
                 status =
                     process.fail(1, format!("cannot create directory '{name}': {error}")).await?;
             } else if options.has('v') {

@@ -33,8 +33,8 @@ pub(super) async fn mktemp(process: Process) -> ToolResult {
         return process.fail(1, format!("too few X's in template ‘{name}’")).await;
     }
     let temporary = || process.env.get("TMPDIR").map_or("/tmp".into(), ToString::to_string);
-    let folder = match options.value('p').or(options.value('P')) {
-        Some(folder) => Some(folder),
+    let dir = match options.value('p').or(options.value('P')) {
+        Some(dir) => Some(dir),
         None if template.is_none() || options.has('t') || options.has('P') => Some(temporary()),
         None => None,
     };
@@ -48,7 +48,7 @@ pub(super) async fn mktemp(process: Process) -> ToolResult {
             })
             .collect();
         let name = format!("{}{letters}{}{suffix}", &name[..end - count], &name[end..]);
-        let shown = folder.as_ref().map_or(name.clone().into(), |folder| path::join(folder, &name));
+        let shown = dir.as_ref().map_or(name.clone().into(), |dir| path::join(dir, &name));
         let full = process.absolute_path(&shown);
         if process.files().exists(&full) {
             continue;

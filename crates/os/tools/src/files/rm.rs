@@ -44,11 +44,8 @@ pub(super) async fn rm(process: Process) -> ToolResult {
         if options.has('v') && all && is_folder {
             let below = process.files().descendants(&path).into_iter().rev();
             gone.extend(below.map(|(below, node)| {
-                let folder = if matches!(node.kind, Kind::Directory) { "directory " } else { "" };
-                format!(
-                    "removed {folder}'{name}{}'\n",
-                    String::from_utf8_lossy(&below[path.len()..])
-                )
+                let dir = if matches!(node.kind, Kind::Directory) { "directory " } else { "" };
+                format!("removed {dir}'{name}{}'\n", String::from_utf8_lossy(&below[path.len()..]))
             }));
         }
         if is_folder && all && *path == *b"/" {

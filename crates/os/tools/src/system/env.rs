@@ -48,10 +48,10 @@ pub(super) async fn env(mut process: Process) -> ToolResult {
         }
         return Ok(0);
     }
-    if let Some(folder) = options.value_bytes('C') {
-        let path = process.absolute_path(folder);
+    if let Some(dir) = options.value_bytes('C') {
+        let path = process.absolute_path(dir);
         if !process.files().is_dir(&path) {
-            let text = format!("cannot change directory to '{folder}': No such file or directory");
+            let text = format!("cannot change directory to '{dir}': No such file or directory");
             return process.fail(125, text).await;
         }
         process.cwd = path;

@@ -97,7 +97,7 @@ async fn diff_directories(
     let mut status = 0;
     let mut left = vec![(first.clone(), second.clone())];
     while let Some((first, second)) = left.pop() {
-        let names = |folder: &ByteString| process.files().list(&process.absolute_path(folder));
+        let names = |dir: &ByteString| process.files().list(&process.absolute_path(dir));
         let (a, b) = (names(&first), names(&second));
         let mut all: Vec<&ByteString> = a.iter().chain(&b).collect();
         all.sort();
@@ -113,8 +113,8 @@ async fn diff_directories(
             let is_folder =
                 |name: &ByteString| process.files().is_dir(&process.absolute_path(name));
             let (first_is, second_is) = (is_folder(&pair.0), is_folder(&pair.1));
-            if let Some(folder) = only_in.filter(|_| !options.has('N')) {
-                process.print(format!("Only in {folder}: {name}\n")).await?;
+            if let Some(dir) = only_in.filter(|_| !options.has('N')) {
+                process.print(format!("Only in {dir}: {name}\n")).await?;
                 status = 1;
             } else if first_is && second_is {
                 if options.has('r') {

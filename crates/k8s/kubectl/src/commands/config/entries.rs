@@ -61,12 +61,12 @@ fn set_file_field(context: &Context, stanza: &mut Stanza, field: &str) -> Outcom
             "" => super::display_path(context),
             origin => origin.to_string(),
         };
-        let folder = posix::path::parent(&context.process.absolute_path(&file)).to_vec();
+        let dir = posix::path::parent(&context.process.absolute_path(&file)).to_vec();
         let path = path.into_text();
-        let folder = format!("{}/", String::from_utf8_lossy(&folder).trim_end_matches('/'));
+        let dir = format!("{}/", String::from_utf8_lossy(&dir).trim_end_matches('/'));
         stanza.set(
             field,
-            if name.is_empty() { "" } else { path.strip_prefix(&folder).unwrap_or(&path) },
+            if name.is_empty() { "" } else { path.strip_prefix(&dir).unwrap_or(&path) },
         );
         stanza.set(&data, "");
         return Ok(());

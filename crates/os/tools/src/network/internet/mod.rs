@@ -170,9 +170,9 @@ fn archive_dir_name(release: Release, processor: &str) -> String {
 }
 
 fn build_archive(release: Release, processor: &str) -> Vec<u8> {
-    let folder = archive_dir_name(release, processor);
+    let dir = archive_dir_name(release, processor);
     let entry = |name: &str, mode: u32, bytes: Option<Vec<u8>>| Entry {
-        name: format!("{folder}/{name}").into_bytes(),
+        name: format!("{dir}/{name}").into_bytes(),
         mode,
         owner: 1000,
         group: 1000,

@@ -403,7 +403,7 @@ impl Wget<'_> {
             self.print_summary(summary("-")).await?;
             return Ok(0);
         }
-        let folder = self.options.value('P').unwrap_or_default();
+        let dir = self.options.value('P').unwrap_or_default();
         // Downloads are never partial, so `-c` finds the whole file or none.
         let replaces = output.is_some() || self.options.has('N') || self.options.has('c');
         let base = shown.clone();
@@ -416,9 +416,7 @@ impl Wget<'_> {
         let path = process.absolute_path(&shown);
         let files = process.files();
         let created = match output {
-            None if !folder.is_empty() => {
-                files.make_dirs(&process.absolute_path(&folder), process.user)
-            }
+            None if !dir.is_empty() => files.make_dirs(&process.absolute_path(&dir), process.user),
             _ => Ok(()),
         };
         if let Err(error) = created.and_then(|()| files.write(&path, body, process.user)) {

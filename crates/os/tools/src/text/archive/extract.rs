@@ -13,7 +13,7 @@ use super::{
 pub(super) async fn extract(
     process: &Process,
     options: &ParsedArgs,
-    folder: &ByteString,
+    dir: &ByteString,
     entries: Vec<Entry>,
 ) -> ToolResult {
     let strip = options.value(STRIP).unwrap_or("0".into());
@@ -36,10 +36,10 @@ pub(super) async fn extract(
     let target_of = |name: &[u8]| {
         let parts = name.split(|byte| *byte == b'/').filter(|part| !part.is_empty());
         let parts: Vec<&[u8]> = parts.skip(strip).collect();
-        let top: &[u8] = if options.has('P') && name.starts_with(b"/") { b"/" } else { folder };
+        let top: &[u8] = if options.has('P') && name.starts_with(b"/") { b"/" } else { dir };
         (!parts.is_empty()).then(|| path::normalise(top, parts.join(&b'/')))
     };
-    process.kernel.fetch_data_dirs(std::slice::from_ref(folder)).await;
+    process.kernel.fetch_data_dirs(std::slice::from_ref(dir)).await;
     let (mut status, mut width, mut directories) = (0, 19, Vec::new());
     for entry in entries.iter().filter(is_wanted) {
         let name = String::from_utf8_lossy(&entry.name);

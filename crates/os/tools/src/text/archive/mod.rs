@@ -121,10 +121,10 @@ pub(crate) async fn tar(process: Process) -> ToolResult {
         process.eprint(format!("tar: {text}\n{hint}")).await?;
         return Ok(2);
     }
-    let mut folder = process.cwd.clone();
+    let mut dir = process.cwd.clone();
     for name in options.all_values('C') {
-        folder = posix::path::normalise(&folder, &name);
-        if !process.files().is_dir(&folder) {
+        dir = posix::path::normalise(&dir, &name);
+        if !process.files().is_dir(&dir) {
             let text = format!("tar: {name}: Cannot open: No such file or directory\n");
             return report_fatal_error(&process, &text).await;
         }
@@ -163,7 +163,7 @@ pub(crate) async fn tar(process: Process) -> ToolResult {
             return report_fatal_error(&process, "tar: Unexpected EOF in archive\n").await;
         }
     };
-    extract::extract(&process, &options, &folder, entries).await
+    extract::extract(&process, &options, &dir, entries).await
 }
 
 async fn report_fatal_error(process: &Process, text: &str) -> ToolResult {

@@ -12,7 +12,7 @@ use proto::etcdserverpb::{
 };
 use proto::method;
 
-use super::draw::Rng;
+use super::rng::Rng;
 use super::sequence::{KnownState, Step};
 
 /// At most 12 keys: the Go sort in Debian's etcd 3.4.23 is stable only up to that length, and ours

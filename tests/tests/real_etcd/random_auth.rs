@@ -17,7 +17,7 @@ use proto::etcdserverpb::{
 };
 use proto::method;
 
-use super::draw::Rng;
+use super::rng::Rng;
 use super::sequence::Step;
 
 const USERS: [&str; 4] = ["alice", "bob", "carol", ""];

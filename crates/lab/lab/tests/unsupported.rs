@@ -31,7 +31,7 @@ fn omitted_paths_are_reported_and_unknown_paths_are_not_found() {
 
     assert_eq!(
         session.run_ok("kubectl create quota q --hard=pods=1"),
-        "Warning: enforcing resource quotas is not in this lab: nobody acts on it\nresourcequota/q created\n"
+        "Warning: enforcing resource quotas is not in this lab: it has no effect\nresourcequota/q created\n"
     );
     assert_eq!(session.run_ok("kubectl get quota q -o name"), "resourcequota/q\n");
     let label = "kubectl label --overwrite namespace default pod-security.kubernetes.io/enforce";

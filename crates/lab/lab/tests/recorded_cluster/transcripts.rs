@@ -3,7 +3,7 @@
 
 use host::transcript;
 
-use super::told_alike::Normaliser;
+use super::normalisation::Normaliser;
 use crate::kubeadm::Session;
 
 const SCENE: &str = include_str!("../../../../../lessons/scenes/kubeadm.toml");

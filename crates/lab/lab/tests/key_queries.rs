@@ -1,4 +1,4 @@
-//! A look shows all of the cluster's stored state and has no effect that an actor can observe.
+//! A key query shows all of the cluster's stored state and has no effect that an actor can observe.
 
 use frame::{KeyQuery, KeyQueryRange};
 use lab::{InProcess, Lab, SessionOptions};
@@ -76,17 +76,17 @@ fn it_shows_a_part_of_the_keys_and_draws_a_tree() {
 
 #[test]
 fn it_changes_nothing() {
-    let mut key_reply = session();
-    let mut unlooked = session();
+    let mut observed = session();
+    let mut unobserved = session();
     let tree = KeyQueryRange { as_tree: true, ..KeyQueryRange::all() };
     let ranges = vec![KeyQueryRange::all(), tree];
     let everything = KeyQuery { ranges, leases: true, auth: true, v2: true, revision: 0 };
-    for session in [&mut key_reply, &mut unlooked] {
+    for session in [&mut observed, &mut unobserved] {
         session.run_until(session.lab().now() + 500_000);
     }
-    assert!(key_reply.look(&everything).is_some());
-    for session in [&mut key_reply, &mut unlooked] {
+    assert!(observed.look(&everything).is_some());
+    for session in [&mut observed, &mut unobserved] {
         session.run_until(session.lab().now() + 2_000_000);
     }
-    assert_eq!(key_reply.lab().trace_hash(), unlooked.lab().trace_hash());
+    assert_eq!(observed.lab().trace_hash(), unobserved.lab().trace_hash());
 }

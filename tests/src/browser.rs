@@ -1,8 +1,8 @@
 //! The fixture of every end-to-end test: a real browser on the built page.
 //!
-//! [`LabPage::start`] serves the page on a free port and opens a tab with no stored data in a headless
-//! Chromium. The methods block, and panic on failure. Only one tab is open at a time, even across
-//! test programs, so that tests do not compete for the CPU.
+//! [`LabPage::start`] serves the page on a free port and opens a tab with no stored data in a
+//! headless Chromium. The methods block, and panic on failure. Only one tab is open at a time, even
+//! across test programs, so that tests do not compete for the CPU.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -113,8 +113,8 @@ impl LabPage {
         ))
     }
 
-    /// Like [`LabPage::start_animated`], but with a visitor's faster, signal-based wasm bounds checks.
-    /// No module may trap.
+    /// Like [`LabPage::start_animated`], but with a visitor's faster, signal-based wasm bounds
+    /// checks. No module may trap.
     pub fn start_as_visitor() -> Option<LabPage> {
         let dist = dist_dir()?;
         Some(LabPage::without_service_worker(

@@ -6,8 +6,8 @@
 //! commands (almost none did in the recording). Single-line commands are typed and longer ones
 //! pasted. The simulation then resumes and the blocks are read from the DOM.
 //!
-//! [`sample_cases`] takes every twelfth case of each directory, with a different offset for each profile.
-//! It skips cases whose members listen on `https`, which no URL parameter can request
+//! [`sample_cases`] takes every twelfth case of each directory, with a different offset for each
+//! profile. It skips cases whose members listen on `https`, which no URL parameter can request
 //! ([`skip_reason`]). `conformance.rs` runs all cases natively.
 
 use std::collections::BTreeMap;

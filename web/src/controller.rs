@@ -327,7 +327,8 @@ impl Controller {
         deferred
     }
 
-    /// Like `submit_action`, but a member that runs as a service on a machine is started with `systemctl`.
+    /// Like `submit_action`, but a member that runs as a service on a machine is started with
+    /// `systemctl`.
     pub(crate) fn submit_button_action(self: &Rc<Self>, action: Action) {
         let machine = match &action {
             Action::Member { kind: ProcessAction::Start, member } => {
@@ -394,7 +395,7 @@ impl Controller {
         deferred
     }
 
-    /// Runs a benchmark in a scratch session. The `Honest` dialog shows the results for puts.
+    /// Runs a benchmark in a scratch session. The `WhatIsReal` dialog shows the results for puts.
     pub(crate) fn run_benchmark(self: &Rc<Self>, load: benchmark::Load) -> Deferred {
         benchmark::measure_load(self, load)
     }

@@ -6,8 +6,8 @@
 //! frame is fetched per animation frame.
 //!
 //! Visitors wait for this module, and it is close to its size budget. It therefore avoids float
-//! formatting and non-ASCII case conversion: [`render_component`] formats coordinates by hand, and searches
-//! ignore case only for ASCII.
+//! formatting and non-ASCII case conversion: [`render_component`] formats coordinates by hand, and
+//! searches ignore case only for ASCII.
 
 #![deny(clippy::unwrap_used)]
 

@@ -6,7 +6,7 @@ use draw::texts;
 use frame::{MEMBERS_MAX, PROFILES, Scene, SessionOptions};
 use std::rc::Rc;
 
-/// A pseudo-locale for tests, not offered in the selector. See `draw::pseudo`.
+/// A pseudo-locale for tests, not offered in the selector. See `draw::pseudo_localise`.
 const PSEUDO_LOCALE: &str = "en-XA";
 
 /// The parsed URL parameters, and messages for the invalid ones.

@@ -46,7 +46,7 @@ impl Player {
         self.lines.len() + usize::from(self.entered.is_some())
     }
 
-    /// The line to enter now, if any. Call [`Player::entered`] after entering it.
+    /// The line to enter now, if any. Call [`Player::mark_entered`] after entering it.
     pub(crate) fn next_line(&mut self, moment: ConsoleStatus) -> Option<String> {
         let is_key = self.lines.front().is_some_and(|line| line == CTRL_C || line == CTRL_D);
         if self.entered.as_ref().is_some_and(|entered| entered.is_finished(moment, is_key)) {

@@ -1,8 +1,8 @@
 //! The console's line editor: the common readline keys, on a text and a cursor. Pure, no DOM.
 //!
-//! The text field handles plain typing and input methods. Before each key, [`LineEditor::sync_from_field`]
-//! copies its text and cursor, and the result is written back. Readline's configuration, macros,
-//! undo and vi mode are not implemented.
+//! The text field handles plain typing and input methods. Before each key,
+//! [`LineEditor::sync_from_field`] copies its text and cursor, and the result is written back.
+//! Readline's configuration, macros, undo and vi mode are not implemented.
 
 mod edit;
 mod history;
@@ -113,7 +113,8 @@ impl LineEditor {
         history.suggest_suffix(&self.text)
     }
 
-    /// Handles a key. `shows_suggestion` is true if the suggestion from [`LineEditor::suggestion`] is shown.
+    /// Handles a key. `shows_suggestion` is true if the suggestion from [`LineEditor::suggestion`]
+    /// is shown.
     pub(crate) fn handle_key(
         &mut self,
         key: &Key,

@@ -1,8 +1,8 @@
 //! Keeps an [`Explorer`] up to date with the keys in a running member.
 //!
 //! A round first reads the key count and newest revision of each directory, then reads only the
-//! directories in which one of the two has changed. No reply has values or more than [`PAGE_KEYS`] keys.
-//! The replies of a round may be of different revisions; the next round corrects that.
+//! directories in which one of the two has changed. No reply has values or more than [`PAGE_KEYS`]
+//! keys. The replies of a round may be of different revisions; the next round corrects that.
 
 use draw::registry::ROOT;
 use draw::registry::explorer::Explorer;

@@ -2,7 +2,8 @@
 //!
 //! Crate `session-format` has the formats. This module converts the page's state to them, [`save`]
 //! writes to the browser's storage, and [`open`] reads. [`open`] and the compressor are in the second
-//! wasm module, behind [`LazyFunctions`]. Writing is not, because a command can end before that has loaded.
+//! wasm module, behind [`LazyFunctions`]. Writing is not, because a command can end before that has
+//! loaded.
 
 pub(crate) mod open;
 pub(crate) mod save;

@@ -78,7 +78,7 @@ pub fn encode_string(text: &str) -> String {
     quoted
 }
 
-/// Like [`string`], but appends to `out`.
+/// Like [`encode_string`], but appends to `out`.
 pub fn push_string(out: &mut String, text: &str) {
     out.push('"');
     // Copy runs that need no escaping in one piece.

@@ -1,8 +1,8 @@
 //! Go's strings, which hold any bytes, as Rust strings. The shell's variables and words use the same
 //! encoding.
 
-/// Encodes bytes losslessly as a string; [`decode_lossless`] is the inverse. Each invalid UTF-8 byte maps
-/// to a character at the end of the last private use plane.
+/// Encodes bytes losslessly as a string; [`decode_lossless`] is the inverse. Each invalid UTF-8
+/// byte maps to a character at the end of the last private use plane.
 pub fn encode_lossless(bytes: &[u8]) -> String {
     let mut text = String::with_capacity(bytes.len());
     for chunk in bytes.utf8_chunks() {

@@ -223,7 +223,8 @@ impl StepEvaluator {
         elsewhere
     }
 
-    /// Evaluates the step. `situation` must contain the state that [`StepEvaluator::key_query`] requests.
+    /// Evaluates the step. `situation` must contain the state that [`StepEvaluator::key_query`]
+    /// requests.
     pub fn evaluate(&self, situation: &CheckContext, files: &dyn HostState) -> StepEvaluation {
         let look = self.key_query();
         let facts = Facts { situation, key_query: &look, files };

@@ -15,12 +15,13 @@
 //!
 //! A request goes through these steps:
 //!
-//! 1. [`AuthStore::info_from_token`] turns its token into an [`AuthInfo`]. Without a token, a client
-//!    certificate may be used ([`AuthStore::info_from_common_name`]).
+//! 1. [`AuthStore::info_from_token`] turns its token into an [`AuthInfo`]. Without a token, a
+//!    client certificate may be used ([`AuthStore::info_from_common_name`]).
 //! 2. The member proposes it, with that name and revision in the header.
 //! 3. At apply, [`AuthStore::check_request`] authorises it. Reads that bypass raft use
 //!    [`AuthStore::check_range`] and the other `check_` methods.
-//! 4. After an auth request is applied, [`SimpleTokens::invalidate_for_request`] drops the tokens it invalidates.
+//! 4. After an auth request is applied, [`SimpleTokens::invalidate_for_request`] drops the tokens
+//!    it invalidates.
 //!
 //! JWT tokens need real cryptography, so a host supplies them as a [`TokenProvider`].
 

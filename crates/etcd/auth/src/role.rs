@@ -33,7 +33,8 @@ impl AuthStore {
         Ok(AuthRoleAddResponse::default())
     }
 
-    /// A role's permissions, sorted by key. From [`PatchLevel::Late`] on, `root` reports full access.
+    /// A role's permissions, sorted by key. From [`PatchLevel::Late`] on, `root` reports full
+    /// access.
     ///
     /// # Errors
     /// No such role, even for `root`.

@@ -132,7 +132,7 @@ impl<'s> MemorySystem<'s> {
         self.run_until(args, u64::MAX)
     }
 
-    /// As [`run`](Memory::run), but gives up (`None`) when the clock passes `end_us`.
+    /// As [`run`](MemorySystem::run), but gives up (`None`) when the clock passes `end_us`.
     pub fn run_until(&self, args: &[&str], end_us: u64) -> Option<i32> {
         let args: Vec<String> = args.iter().map(|arg| arg.to_string()).collect();
         self.drive_process(Box::pin(crate::run(self, &args)), end_us)

@@ -3,7 +3,7 @@
 //!
 //! The real tool gets these from the operating system and grpc-go. Here they come through
 //! [`System`], so that the same commands run in the lab (virtual time and network), natively, and
-//! in tests against [`MemorySystem`](crate::memory::Memory). Files and real connections have
+//! in tests against [`MemorySystem`](crate::memory::MemorySystem). Files and real connections have
 //! separate traits.
 
 use std::future::Future;
@@ -104,8 +104,8 @@ pub trait System {
     fn resolve(&self, _name: &str) -> Option<String> {
         None
     }
-    /// The host's real network. Without one, `call` and `open_stream` carry all traffic, including a
-    /// simulated TLS handshake. With one, they are never used.
+    /// The host's real network. Without one, `call` and `open_stream` carry all traffic, including
+    /// a simulated TLS handshake. With one, they are never used.
     fn dialer(&self) -> Option<&dyn Dialer> {
         None
     }

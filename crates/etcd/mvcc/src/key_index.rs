@@ -148,7 +148,7 @@ impl KeyIndex {
 
     /// Drops the revisions that no read at `at` or later can see, and adds the one retained
     /// revision at or before `at` to `available`. `tombstone_stays` keeps a tombstone exactly at
-    /// `at`: see [`ReleaseRules::tombstone_at_compaction_stays`](crate::Rules).
+    /// `at`: see [`ReleaseRules::tombstone_at_compaction_stays`](crate::ReleaseRules).
     pub fn compact(&mut self, at: i64, tombstone_stays: bool, available: &mut BTreeSet<Revision>) {
         // Generations that ended before `over` are dropped entirely.
         let over = if tombstone_stays { at } else { at.saturating_add(1) };

@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 /// A version profile: the defaults, commands, printers, messages and version strings of one
 /// release. Raft and MVCC are shared by all profiles, apart from a few flags such as those in
-/// `mvcc::Rules`.
+/// `mvcc::ReleaseRules`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Profile {
     V3_3,

@@ -10,8 +10,8 @@
 //! Times are nanoseconds since 1970, as in the log and the snapshot file. `now_ns` is used only to
 //! compute remaining TTLs.
 //!
-//! Writes queue watch notifications, which [`Store::take_notifications`] returns in order. The caller
-//! handles slow watchers; etcd drops one that lags [`WATCHER_LAG_EVENTS_MAX`] events behind.
+//! Writes queue watch notifications, which [`Store::take_notifications`] returns in order. The
+//! caller handles slow watchers; etcd drops one that lags [`WATCHER_LAG_EVENTS_MAX`] events behind.
 //!
 //! Left out: metrics, and etcd's random order of unsorted listings, which are sorted here.
 

@@ -60,7 +60,7 @@ const UNSUPPORTED: &[(&str, &str, &str)] = &[
 ];
 
 /// The unsupported features that a pod or workload uses, each as a path or a name. The object must
-/// have been through [`kinds::typed`], which drops empty fields.
+/// have been through [`kinds::to_typed`], which drops empty fields.
 pub fn unsupported_features(object: &Value) -> Vec<String> {
     let mut found = Vec::new();
     let Some(kind) = kinds::find_kind(object["apiVersion"].text(), object["kind"].text()) else {

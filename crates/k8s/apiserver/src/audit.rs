@@ -1,10 +1,10 @@
 //! Records which client requested each write, like an audit log (`k8s.io/apiserver/pkg/audit`). It
 //! is kept in memory and read out of band.
 //!
-//! Each request is served with its [`RequestOrigin`] set, so transactions can be attributed to it. A write
-//! that the watch cache sees but no server made came from another client, such as `etcdctl`; such
-//! writes go unnoticed for unwatched resources. The log belongs to the machine, so it survives
-//! server restarts.
+//! Each request is served with its [`RequestOrigin`] set, so transactions can be attributed to it.
+//! A write that the watch cache sees but no server made came from another client, such as
+//! `etcdctl`; such writes go unnoticed for unwatched resources. The log belongs to the machine, so
+//! it survives server restarts.
 
 use std::cell::RefCell;
 use std::collections::VecDeque;

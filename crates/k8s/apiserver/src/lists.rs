@@ -229,8 +229,8 @@ impl ListScope<'_> {
         }
     }
 
-    /// The newest objects with their revision, which is at least `min_revision`. Without `min_revision` the read
-    /// is consistent: it sees every write that etcd has acknowledged.
+    /// The newest objects with their revision, which is at least `min_revision`. Without
+    /// `min_revision` the read is consistent: it sees every write that etcd has acknowledged.
     async fn list_latest(
         &self,
         request: &Request,

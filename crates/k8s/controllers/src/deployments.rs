@@ -129,8 +129,9 @@ async fn sync_deployment(api: &Api, stores: &Stores, deployment: &Value) {
     sync_status(api, stores, deployment, &hash, false).await;
 }
 
-/// The new sizes of the old sets, keeping `min_available` pods available (`reconcileOldReplicaSets`).
-/// Unready pods are removed first, within a budget that allows for the new set's unavailable pods.
+/// The new sizes of the old sets, keeping `min_available` pods available
+/// (`reconcileOldReplicaSets`). Unready pods are removed first, within a budget that allows for the
+/// new set's unavailable pods.
 fn scale_down_old_sets<'s>(
     sets: &'s [Rc<Value>],
     hash: &str,

@@ -1,5 +1,6 @@
 //! Creates the default objects in each namespace (`pkg/controller/serviceaccount`,
-//! `certificates/rootcacertpublisher`). A deleted namespace is emptied by [`crate::namespace_deletion`].
+//! `certificates/rootcacertpublisher`). A deleted namespace is emptied by
+//! [`crate::namespace_deletion`].
 
 use std::task::Poll;
 

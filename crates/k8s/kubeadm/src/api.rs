@@ -70,7 +70,7 @@ impl Client {
 
     /// A client from an in-memory kubeconfig.
     pub(crate) fn from_kubeconfig(context: &Context, document: &Value) -> Outcome<Client> {
-        // `Config::read` only reads files.
+        // `Config::load` only reads files.
         let path = format!("/tmp/kubeadm{}.conf", context.process.kernel.random_u64());
         context.write_file(&path, yaml::write(document), 0o600)?;
         let config = Config::load(&context.process, &path, "");

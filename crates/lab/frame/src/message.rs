@@ -104,7 +104,8 @@ pub enum ToLab {
     EvaluateStep {
         call: u64,
     },
-    /// A [`crate::kubernetes::KubeQuery`] to every machine. Answered with [`FromLab::Kubernetes`]. Never an input.
+    /// A [`crate::kubernetes::KubeQuery`] to every machine. Answered with [`FromLab::Kubernetes`].
+    /// Never an input.
     Kubernetes {
         call: u64,
         question: Vec<u8>,

@@ -1,8 +1,8 @@
 //! The messages that record and replay a session's inputs.
 //!
-//! The page owns the [`SessionLog`] of each branch. The conductor knows nothing about branches: it is
-//! given a list of inputs and a [`Moment`] in it, and gets there as fast as it can. None of these
-//! types is a stored format.
+//! The page owns the [`SessionLog`] of each branch. The conductor knows nothing about branches: it
+//! is given a list of inputs and a [`Moment`] in it, and gets there as fast as it can. None of
+//! these types is a stored format.
 
 use std::collections::BTreeMap;
 

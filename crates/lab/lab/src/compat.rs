@@ -1,4 +1,5 @@
-//! The parts of the stable API that have a successor: former names, and methods whose errors are text.
+//! The parts of the stable API that have a successor: former names, and methods whose errors are
+//! text.
 
 use cluster::{Console, HostOptions};
 use member::MemberConfig;

@@ -2,8 +2,8 @@
 //!
 //! This is the only pure crate that the front ends call. [`Lab`] is the session. [`InProcess`] runs
 //! it with all members in the caller's process, and crate `lab-wasm` runs it with one worker per
-//! member. A run is fully determined by its options and the user's inputs ([`RecordedInput`]), which
-//! [`Lab::trace_hash`] verifies.
+//! member. A run is fully determined by its options and the user's inputs ([`RecordedInput`]),
+//! which [`Lab::trace_hash`] verifies.
 //!
 //! Module `step` runs the steps of lessons. Not in this crate: memory images, branches and links.
 

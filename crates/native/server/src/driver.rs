@@ -1,5 +1,5 @@
-//! The loop around [`Member::turn`]: gathers everything that has arrived, runs one turn, and carries
-//! out its outputs.
+//! The loop around [`Member::step`]: gathers everything that has arrived, runs one turn, and
+//! carries out its outputs.
 //!
 //! Requests that arrive while a turn runs are all part of the next one, so the member batches
 //! proposals, reads and disk writes by itself as the load grows.

@@ -2,7 +2,7 @@
 //!
 //! The flags and the log are crate `etcdmain`'s, as on a simulated machine. One thread runs the
 //! member and all connections, and two more write the WAL and the database. `program` is the
-//! start-up and the exit, `driver` the loop around `Member::turn`, and `listeners`, `peers` and
+//! start-up and the exit, `driver` the loop around `Member::step`, and `listeners`, `peers` and
 //! `disk` carry out the member's outputs.
 //!
 //! Members talk to each other in the protocol of `peers::link`, so they cannot form a cluster with

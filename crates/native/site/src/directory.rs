@@ -7,7 +7,8 @@ use std::time::Duration;
 
 use crate::server::{FileLookup, Pages};
 
-/// Serves the files in a directory. Clones share the set of pending files ([`DirPages::later`]).
+/// Serves the files in a directory. Clones share the set of pending files
+/// ([`DirPages::mark_pending`]).
 #[derive(Clone)]
 pub struct DirPages {
     root: PathBuf,
@@ -26,8 +27,8 @@ impl DirPages {
         DirPages { root, pending: Arc::default() }
     }
 
-    /// Marks a file as still being built. Until [`DirPages::mark_finished`], a request for it waits up to
-    /// `timeout` and then gets a response asking it to retry.
+    /// Marks a file as still being built. Until [`DirPages::mark_finished`], a request for it waits
+    /// up to `timeout` and then gets a response asking it to retry.
     pub fn mark_pending(&self, name: &str, timeout: Duration) {
         let mut files = self.pending.files.lock().unwrap_or_else(PoisonError::into_inner);
         files.insert(name.to_owned(), timeout);

@@ -101,7 +101,7 @@ pub fn encode_os_str(name: &std::ffi::OsStr) -> String {
     golang::strings::encode_lossless(name.as_encoded_bytes())
 }
 
-/// The reverse of [`carry`].
+/// The reverse of [`encode_os_str`].
 pub fn decode_path(text: &str) -> PathBuf {
     #[cfg(unix)]
     {

@@ -78,8 +78,8 @@ impl Platform {
     }
 }
 
-/// Writes all packages into [`output_dir`]. Returns the platform of the program, unless this machine
-/// is none of [`PLATFORMS`] and only the page was packaged.
+/// Writes all packages into [`output_dir`]. Returns the platform of the program, unless this
+/// machine is none of [`PLATFORMS`] and only the page was packaged.
 ///
 /// # Errors
 /// A bad option, or the first step that fails.

@@ -1,7 +1,7 @@
 //! The file system calls, with their permission checks.
 //!
 //! Modes apply to all users except root, and [`posix::Attributes::restrictions`] to everyone.
-//! Links are followed in every path component. Containers see a subtree ([`posix::Root`]).
+//! Links are followed in every path component. Containers see a subtree ([`posix::ContainerRoot`]).
 
 use actor::Volume;
 use posix::path::{ancestors, file_name, is_within, parent};

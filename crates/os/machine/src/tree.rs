@@ -28,7 +28,8 @@ pub(crate) const LINK_MODE: u32 = 0o777;
 #[derive(Debug)]
 pub(crate) struct FileTree {
     pub(crate) nodes: BTreeMap<ByteString, Node>,
-    /// Whether there may be links other than [`USR_MERGED_DIRS`]. If not, most paths need no resolution.
+    /// Whether there may be links other than [`USR_MERGED_DIRS`]. If not, most paths need no
+    /// resolution.
     pub(crate) has_links: bool,
 }
 

@@ -71,8 +71,8 @@ pub enum Kind {
     Directory,
     File(FileRef),
     Device(Device),
-    /// A symbolic link with its unresolved target. Only [`Files::descendants`] and [`Files::symlink_node`] return
-    /// links; the other methods follow them.
+    /// A symbolic link with its unresolved target. Only [`Files::descendants`] and
+    /// [`Files::symlink_node`] return links; the other methods follow them.
     Link(ByteString),
 }
 

@@ -162,7 +162,8 @@ impl OpenFile {
 /// The file descriptors of a process, or of one command within a shell.
 ///
 /// A command's redirections form a layer over those of the enclosing commands, and `exec` writes
-/// through to the layer below ([`Io::persist_redirections`]). A clone is an independent table, as after `fork`.
+/// through to the layer below ([`Io::persist_redirections`]). A clone is an independent table, as
+/// after `fork`.
 pub struct Io {
     layer: Rc<FdLayer>,
 }

@@ -4,8 +4,8 @@
 //! A program is a function of a [`Process`]: arguments, environment, working directory, user, file
 //! descriptors and machine. It sees the machine as a [`Kernel`], which has one small trait per
 //! subsystem: [`Files`], [`Processes`], [`Time`], [`Terminal`], [`Sockets`], [`DataDirs`],
-//! [`Members`], [`LabServices`]. It starts other programs through [`Programs`], so tools depend neither on
-//! each other nor on the shell.
+//! [`Members`], [`LabServices`]. It starts other programs through [`Programs`], so tools depend
+//! neither on each other nor on the shell.
 //!
 //! Words, arguments and paths are bytes ([`ByteString`]); tools that work on text convert them.
 //!

@@ -109,7 +109,7 @@ pub struct Options {
     pub stops_at_operand: bool,
     /// A dash before a digit begins a number.
     pub allows_negative_numbers: bool,
-    /// Letters after a `+` turn an option off ([`ParsedArgs::unset`]).
+    /// Letters after a `+` turn an option off ([`ParsedArgs::has_plus_flag`]).
     pub allows_plus: bool,
     /// Exit status for a rejected option.
     pub status: i32,

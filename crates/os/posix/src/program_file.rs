@@ -13,8 +13,8 @@ pub struct ProgramFile {
     pub release: Release,
 }
 
-/// The programs that a machine's image installed as files, stored in [`crate::Extensions`]. Once such
-/// a file is removed, the program is gone.
+/// The programs that a machine's image installed as files, stored in [`crate::Extensions`]. Once
+/// such a file is removed, the program is gone.
 pub struct PreinstalledPrograms(pub Vec<&'static str>);
 
 /// The ELF header for little-endian x86-64.

@@ -1,8 +1,8 @@
 //! The kernel's side of processes: pids, process groups, signals and exit statuses.
 //!
 //! A process is a future under [`Proc::run_main`]. An unhandled signal drops that future and
-//! everything running in it. A program handles SIGINT and SIGTERM with [`Proc::catch_signals`]; a shell
-//! traps or ignores signals with [`Proc::set_disposition`].
+//! everything running in it. A program handles SIGINT and SIGTERM with [`Proc::catch_signals`]; a
+//! shell traps or ignores signals with [`Proc::set_disposition`].
 //!
 //! Ctrl-C goes to every process of the foreground group. As in bash, a shell that is waiting for a
 //! program defers SIGINT and dies only if the program did.

@@ -66,7 +66,7 @@ pub fn console_turn(bytes: &[u8]) -> Vec<u8> {
     })
 }
 
-/// Answers a query outside the turns: [`actor::Ask`] in, [`actor::Answer`] out.
+/// Answers a query outside the turns: [`actor::HostQuery`] in, [`actor::HostReply`] out.
 #[wasm_bindgen]
 pub fn console_ask(bytes: &[u8]) -> Vec<u8> {
     let question: actor::HostQuery =

@@ -2,8 +2,8 @@
 //!
 //! At real speed a write takes 25 ms, so the request, appends, acknowledgements and response appear
 //! at once. A replay consists only of recorded messages. It groups them into the protocol's steps,
-//! which all take equally long. [`Replay::frame_at`] is one moment of it: the final state with every
-//! effect of a later message taken back. It is drawn like any other frame.
+//! which all take equally long. [`Replay::frame_at`] is one moment of it: the final state with
+//! every effect of a later message taken back. It is drawn like any other frame.
 //!
 //! Left out: unrelated heartbeats, concurrent requests, and lost messages.
 

@@ -78,7 +78,8 @@ fn member(name: &str, id: u64, cluster_id: u64, state: (Role, Status, &str)) -> 
 }
 
 /// Clusters of the given sizes. Members cycle through the states starting at `turn`, or all have
-/// the same state if `same_state`. If `absent`, each cluster has one more member that never started.
+/// the same state if `same_state`. If `absent`, each cluster has one more member that never
+/// started.
 fn frame(sizes: &[u32], turn: usize, same_state: bool, absent: bool) -> Frame {
     let mut members: Vec<MemberView> = Vec::new();
     for (cluster_id, size) in (0xef37_ad9d_c622_a7c4..).zip(sizes) {

@@ -392,7 +392,8 @@ impl Conductor {
     }
 
     /// Reads stored state from the leader of the lab's own cluster or, without one, from the
-    /// running member with the highest applied index. The result goes to [`Conductor::handle_key_reply`].
+    /// running member with the highest applied index. The result goes to
+    /// [`Conductor::handle_key_reply`].
     pub(crate) fn send_key_query(&mut self, look: &KeyQuery, purpose: QueryPurpose) {
         self.lab.catch_up();
         let running = |actor| self.has_live_instance(actor);

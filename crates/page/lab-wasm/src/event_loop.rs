@@ -349,7 +349,8 @@ impl Conductor {
         }
     }
 
-    /// Lets the load run as fast as it can; the answer comes from [`Conductor::poll_load_benchmark`].
+    /// Lets the load run as fast as it can; the answer comes from
+    /// [`Conductor::poll_load_benchmark`].
     fn start_load_benchmark(&mut self, call: u64, warm_ms: u32, wall_ms: u32, in_flight: u32) {
         self.control.pace.set_speed(Speed::Max);
         self.control.pace.play();

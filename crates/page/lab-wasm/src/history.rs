@@ -1,7 +1,7 @@
 //! Collects the History view's report from the members.
 //!
-//! Keys and leases come from the member that `ToLab::KeyQuery` would read. Watchers are not replicated,
-//! so every running member is asked for its own.
+//! Keys and leases come from the member that `ToLab::KeyQuery` would read. Watchers are not
+//! replicated, so every running member is asked for its own.
 
 use frame::FromLab;
 use mvcc_report::{Query, Report};

@@ -49,7 +49,7 @@ pub(crate) struct BatchReply {
 
 impl BatchReply {
     /// Encodes the reply into `buffer`, replacing its contents. The outputs' payloads are moved out
-    /// of `self` and appended raw ([`cluster::take_parts`]).
+    /// of `self` and appended raw ([`cluster::take_payloads`]).
     fn encode_into(&mut self, buffer: &mut Vec<u8>) {
         let parts = take_payloads(&mut self.done);
         let sizes: Vec<usize> = parts.iter().map(Bytes::len).collect();

@@ -1,8 +1,8 @@
 //! Goes to a moment of a session: restores the nearest checkpoint and replays the inputs since.
 //!
-//! A checkpoint includes this instance's own memory. [`ControlState`] holds everything that must not be
-//! rewound, and crosses a restore as bytes. Members run in local instances during a seek, and move
-//! back to their workers when time next advances.
+//! A checkpoint includes this instance's own memory. [`ControlState`] holds everything that must
+//! not be rewound, and crosses a restore as bytes. Members run in local instances during a seek,
+//! and move back to their workers when time next advances.
 
 use std::collections::VecDeque;
 

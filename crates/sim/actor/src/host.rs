@@ -150,7 +150,7 @@ pub enum HostQuery {
     Judge { step: Step, situation: Option<Box<CheckContext>> },
     /// Requests a drill, or the list of drills to repeat.
     Drill(DrillQuery),
-    /// A `KubeAsk`, which only a machine with Kubernetes reads.
+    /// A `KubeQuery`, which only a machine with Kubernetes reads.
     Kubernetes(Vec<u8>),
 }
 
@@ -165,7 +165,7 @@ pub enum HostReply {
     /// The error describes the part of the step that cannot be parsed.
     Judged(Result<StepEvaluation, String>),
     Drill(Result<Box<DrillReply>, String>),
-    /// A `KubeTold`; empty without Kubernetes.
+    /// A `KubeReply`; empty without Kubernetes.
     Kubernetes(Vec<u8>),
 }
 

@@ -1,9 +1,9 @@
 //! A member's simulated disk: its files, their durable parts, and pending operations.
 //!
 //! Operations complete in the order issued. A crash decides at random how many pending operations
-//! took effect ([`CrashEffect::done_ops`]) and which unsynced bytes survive: none, a prefix, or some
-//! sectors ([`CrashEffect::tear`]). Replace, rename and remove are atomic and durable, except for
-//! snapshot files, which etcd writes in place.
+//! took effect ([`CrashEffect::done_ops`]) and which unsynced bytes survive: none, a prefix, or
+//! some sectors ([`CrashEffect::tear`]). Replace, rename and remove are atomic and durable, except
+//! for snapshot files, which etcd writes in place.
 
 mod file;
 
@@ -56,8 +56,8 @@ pub(crate) enum TornWrite {
 const SECTOR_BYTES: usize = 512;
 
 impl Disk {
-    /// Issues operations, which finish when [`Disk::complete`] is called for `op`. Op 0 is not
-    /// awaited and finishes with the operations before or after it.
+    /// Issues operations, which finish when [`Disk::complete_up_to`] is called for `op`. Op 0 is
+    /// not awaited and finishes with the operations before or after it.
     ///
     /// # Errors
     /// Returns the error text when the disk is full. Operations before the first that does not fit

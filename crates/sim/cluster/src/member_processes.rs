@@ -11,7 +11,8 @@ use crate::slot::{ListenSockets, MemberSlot};
 use crate::{ActorId, DataDir, HostInput, MemberEnd, MemberEvent, MemberStart, Micros, World};
 use actor::Socket;
 
-/// Takes the member's identity from its command line (`command_line`) and all other settings from `flags`.
+/// Takes the member's identity from its command line (`command_line`) and all other settings from
+/// `flags`.
 fn merge_config(flags: Option<&MemberConfig>, command_line: MemberConfig) -> MemberConfig {
     let Some(flags) = flags else { return command_line };
     MemberConfig {

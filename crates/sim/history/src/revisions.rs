@@ -1,7 +1,7 @@
 //! A store's history: each key's value at every retained revision, and the events.
 //!
-//! [`RevisionHistory`] answers reads of old revisions. [`Replay`] holds a state, its past and its events,
-//! built by applying the persisted requests in order.
+//! [`RevisionHistory`] answers reads of old revisions. [`Replay`] holds a state, its past and its
+//! events, built by applying the persisted requests in order.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -13,12 +13,12 @@ use crate::request::{RangeAnswer, RangeRequest, Request, Response};
 /// A key's value from a revision on. `None` means that it was deleted.
 type Version = (i64, Option<StoredValue>);
 
-/// The keys at every revision from [`RevisionHistory::oldest`] on.
+/// The keys at every revision from [`RevisionHistory::oldest_revision`] on.
 #[derive(Clone, Debug)]
 pub struct RevisionHistory {
     oldest: i64,
     newest: i64,
-    /// Oldest first; at most the first is older than [`RevisionHistory::oldest`].
+    /// Oldest first; at most the first is older than [`RevisionHistory::oldest_revision`].
     keys: BTreeMap<Bytes, VecDeque<Version>>,
     /// Which key changed at which revision, for those that can still be forgotten.
     changes: VecDeque<(i64, Bytes)>,

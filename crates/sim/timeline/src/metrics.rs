@@ -37,7 +37,8 @@ pub struct Metrics {
     pub members: Vec<Series>,
     /// The pending and firing alerts.
     pub alerts: Vec<Alert>,
-    /// Whether a member exports `grpc_server_handling_seconds`, the input of [`AlertRule::SlowRequests`].
+    /// Whether a member exports `grpc_server_handling_seconds`, the input of
+    /// [`AlertRule::SlowRequests`].
     pub has_handling_times: bool,
 }
 

@@ -40,7 +40,7 @@ const TICK_MS: u32 = 250;
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
     pub(crate) lab: ControllerHandle,
-    /// See [`crate::lab::Controller::epoch`]. A new one resets the state.
+    /// See [`crate::controller::Controller::epoch`]. A new one resets the state.
     pub(crate) session: u64,
     pub(crate) view: View,
     /// See [`revision`]. It is `None` while these views are hidden.

@@ -78,7 +78,7 @@ pub(crate) struct Session<'c, 'a> {
 }
 
 impl<'c, 'a> Session<'c, 'a> {
-    /// Grants a lease of `ttl_s` seconds. The caller must poll [`keep_alive`](Session::keep).
+    /// Grants a lease of `ttl_s` seconds. The caller must poll [`keep_alive`](Session::keep_alive).
     pub(crate) async fn new(client: &'c Client<'a>, ttl_s: i64) -> Result<Self, ClientError> {
         let request = LeaseGrantRequest { ttl: ttl_s, id: 0 };
         let method = method::lease::LEASE_GRANT;

@@ -2,8 +2,8 @@
 //!
 //! The layers, from the outside in: `cli`, `tree` and `help` (urfave/cli v1), `context` (flags,
 //! variables, endpoints, errors), the commands (one file per family), `keys` (the `/v2/keys` API),
-//! `http` (endpoints, failover, timeouts) and `output` (output formats). Left out: DNS discovery and
-//! redirects, which members never send.
+//! `http` (endpoints, failover, timeouts) and `output` (output formats). Left out: DNS discovery
+//! and redirects, which members never send.
 
 mod auth;
 pub(crate) mod backup;

@@ -5,8 +5,8 @@
 //! entries and hard state are written and synced before the messages that depend on them are sent.
 //!
 //! The member drives it: each [`Consensus::ready`] is followed by [`Consensus::save_ready`] and
-//! [`Consensus::advance`], and all of them by one [`Consensus::submit_batch`]. Completed disk operations
-//! come back through [`Consensus::take_synced_batch`] and [`Consensus::finish_batch`].
+//! [`Consensus::advance`], and all of them by one [`Consensus::submit_batch`]. Completed disk
+//! operations come back through [`Consensus::take_synced_batch`] and [`Consensus::finish_batch`].
 //!
 //! Left out: joint configurations, which etcd's server does not use, and chunking and pacing of a
 //! snapshot transfer, which is a single message here.

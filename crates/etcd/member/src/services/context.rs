@@ -65,7 +65,8 @@ impl ServiceContext<'_> {
         Ok(Disposition::Wait)
     }
 
-    /// Like `propose`, for requests that use space: a full database raises the NOSPACE alarm instead.
+    /// Like `propose`, for requests that use space: a full database raises the NOSPACE alarm
+    /// instead.
     pub(super) fn propose_within_quota(
         &mut self,
         caller: Caller<'_>,

@@ -7,8 +7,8 @@
 //! keeps its own state in a struct that no other service touches.
 //!
 //! Requests are validated before they enter the log, in etcd's order and with etcd's messages. A
-//! service returns its result as a value ([`Answer`]). Only [`Services`] delivers results, because
-//! the recipient may be another service ([`Recipient`]).
+//! service returns its result as a value ([`ServiceResult`]). Only [`Services`] delivers results,
+//! because the recipient may be another service ([`Recipient`]).
 //!
 //! TLS between members is modelled outside this crate, in `cluster::peer_tls`.
 

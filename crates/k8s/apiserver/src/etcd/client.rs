@@ -279,7 +279,8 @@ impl Client {
         Err(Failure::TimedOut)
     }
 
-    /// Opens a watch stream on the current endpoint's existing connection. Also returns its `failover_count`.
+    /// Opens a watch stream on the current endpoint's existing connection. Also returns its
+    /// `failover_count`.
     pub(super) fn open_watch(&self) -> (Box<dyn Stream>, usize) {
         let metadata = Metadata { require_leader: true, ..Metadata::default() };
         let stream = self.current_endpoint().peer().open_stream(

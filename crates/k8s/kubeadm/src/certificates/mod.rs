@@ -1,9 +1,9 @@
 //! The certificates of a control plane node, with their subjects and CAs
 //! (`phases/certs/certlist.go`).
 //!
-//! [`generate`] generates missing ones, [`disk`] reads and writes them, [`shared`] completes those of a
-//! joining control plane node, [`expiration`] reports their expiry and [`renew`] renews them. Left
-//! out: CSRs for an external CA, and curves other than P-256.
+//! [`generate`] generates missing ones, [`disk`] reads and writes them, [`shared`] completes those
+//! of a joining control plane node, [`expiration`] reports their expiry and [`renew`] renews them.
+//! Left out: CSRs for an external CA, and curves other than P-256.
 
 pub(crate) mod disk;
 pub(crate) mod expiration;

@@ -1,8 +1,8 @@
 //! kubeadm's configuration, `kubeadm.k8s.io/v1beta4`, from flags or a file, plus defaults.
 //!
 //! It stays a JSON tree, so that `kubeadm-config` and `kubeadm config print` show exactly the
-//! values in use. [`load`] reads files, [`validation`] validates, and [`defaults`] has the defaults.
-//! Left out: patches, feature gates, and dual stack.
+//! values in use. [`load`] reads files, [`validation`] validates, and [`defaults`] has the
+//! defaults. Left out: patches, feature gates, and dual stack.
 
 mod defaults;
 mod load;

@@ -1,5 +1,5 @@
-//! The command tree, with one file per command. `Action::Unsupported` marks kubectl commands that are not
-//! implemented.
+//! The command tree, with one file per command. `Action::Unsupported` marks kubectl commands that
+//! are not implemented.
 
 mod apply;
 mod certificate;
@@ -38,7 +38,7 @@ use crate::command_tree::{Action, Command};
 use crate::flags;
 use crate::generate::GENERATORS;
 
-/// Wraps an async function as a `Action::Program`.
+/// Wraps an async function as an `Action::Program`.
 macro_rules! program {
     ($run:path) => {
         crate::command_tree::Action::Program(|context| Box::pin($run(context)))

@@ -1,8 +1,8 @@
 //! Kustomize (`kustomize/api`): builds the objects of a directory with a `kustomization.yaml`.
 //!
-//! [`Kustomization`] is one such directory. Its objects pass through the transformers in [`transform`], and
-//! finally [`names`] updates name references. Rejected with an error: components, replacements,
-//! variables, Helm charts, plugins, remote bases.
+//! [`Kustomization`] is one such directory. Its objects pass through the transformers in
+//! [`transform`], and finally [`names`] updates name references. Rejected with an error:
+//! components, replacements, variables, Helm charts, plugins, remote bases.
 
 mod generate;
 mod names;

@@ -1,8 +1,8 @@
 //! A machine's containers, as containerd manages them. They keep running without a kubelet.
 //!
-//! A container is a process with its own root filesystem and mounts ([`posix::Root`]). Its output
-//! goes to `/var/log/pods`, in the format that the kubelet and `crictl` read. Left out: traffic to
-//! pod addresses, limits, PID and user namespaces, and containers outside pods.
+//! A container is a process with its own root filesystem and mounts ([`posix::ContainerRoot`]). Its
+//! output goes to `/var/log/pods`, in the format that the kubelet and `crictl` read. Left out:
+//! traffic to pod addresses, limits, PID and user namespaces, and containers outside pods.
 
 mod images;
 mod log;

@@ -1,8 +1,9 @@
 //! Tips: one or two sentences after a command, explaining why it failed or what was probably meant.
 //! A tip is never part of a tool's output, and none is shown if it would be a guess.
 //!
-//! A rule inspects a [`FinishedLine`]: the line, its words, exit status and output, and the active API and
-//! release. Rules are listed in tables, one file per category. The first matching rule wins.
+//! A rule inspects a [`FinishedLine`]: the line, its words, exit status and output, and the active
+//! API and release. Rules are listed in tables, one file per category. The first matching rule
+//! wins.
 
 mod api_versions;
 mod connection;

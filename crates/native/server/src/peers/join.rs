@@ -19,7 +19,8 @@ pub(crate) async fn bootstrap(dialer: &Dialer, config: &MemberConfig) -> Result<
     join::check_not_bootstrapped(id, &members).map(|()| id)
 }
 
-/// The identity of a member that joins an existing cluster. Failed queries are added to `log_events`.
+/// The identity of a member that joins an existing cluster. Failed queries are added to
+/// `log_events`.
 pub(crate) async fn join(
     dialer: &Dialer,
     config: &MemberConfig,

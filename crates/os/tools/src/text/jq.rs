@@ -1,7 +1,7 @@
 //! The `jq` command line: parses the options and passes them to the interpreter.
 //!
 //! The interpreter is crate `jq`. Native builds call it directly; in the browser it is a separate
-//! module, which the console's worker fetches on first use ([`posix::Lab::jq`]).
+//! module, which the console's worker fetches on first use ([`posix::LabServices::jq`]).
 //!
 //! The interpreter takes its input at once. So that `etcdctl watch -w json | jq` prints events as
 //! they arrive, it is also run whenever the input pauses after a complete value.

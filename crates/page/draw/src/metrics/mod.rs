@@ -31,7 +31,7 @@ type Values = [Option<u64>; 2];
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Reading {
     pub member: String,
-    /// See [`colour`].
+    /// See [`colour_class`].
     pub colour: String,
     pub text: String,
     /// The solid line's value: a count, bytes, microseconds, or thousandths per second.

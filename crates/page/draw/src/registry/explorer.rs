@@ -1,8 +1,8 @@
 //! The state that links the key tree, the treemap and the value inspector: the keys, the filter,
 //! the open directories, the zoom and the selection.
 //!
-//! It does not know where the keys come from. A source feeds it with [`Explorer::replace_range`], or
-//! with [`Explorer::load_all`] if it is not limited to `/registry`.
+//! It does not know where the keys come from. A source feeds it with [`Explorer::replace_range`],
+//! or with [`Explorer::load_all`] if it is not limited to `/registry`.
 
 use super::ROOT;
 use super::index::{Child, Entry, KeyIndex, Totals};
@@ -155,8 +155,8 @@ impl Explorer {
         self.matches.as_ref().unwrap_or(&self.all)
     }
 
-    /// Replaces a range of keys, as [`KeyIndex::replace_range`] does. Call [`Explorer::refresh`] after
-    /// the last range of an update.
+    /// Replaces a range of keys, as [`KeyIndex::replace_range`] does. Call [`Explorer::refresh`]
+    /// after the last range of an update.
     pub fn replace_range(&mut self, from: &[u8], to: &[u8], entries: Vec<Entry>) {
         if let Some(matches) = &mut self.matches {
             let own = entries.iter().filter(|entry| is_match(entry, &self.filter));

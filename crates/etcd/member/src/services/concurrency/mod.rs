@@ -45,7 +45,8 @@ enum RecipeRequest {
 /// A recipe's next action. It has one request or one watch open at a time.
 enum RecipeAction {
     Request(RecipeRequest),
-    /// Like [`RecipeAction::Request`], but without credentials: clientv3 cleans up with the client's context.
+    /// Like [`RecipeAction::Request`], but without credentials: clientv3 cleans up with the
+    /// client's context.
     RequestWithoutCredentials(RecipeRequest),
     /// Opens a watch, replacing the previous one.
     Watch(WatchCreateRequest),

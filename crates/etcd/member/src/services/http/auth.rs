@@ -1,5 +1,5 @@
 //! `/v2/auth` (`v2http/client_auth.go`). Reads are answered at once; writes become a
-//! [`AuthJob`](super::job::Job).
+//! [`AuthJob`](super::auth_job::AuthJob).
 
 use super::access::{has_root_access, is_v2_auth_enabled, v2_names, v2_role, v2_user};
 use super::auth_job::Op;

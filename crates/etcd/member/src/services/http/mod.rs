@@ -2,9 +2,9 @@
 //! (`etcdserver/api/etcdhttp` and `etcdserver/api/v2http` of 3.4).
 //!
 //! A request is answered at once, when its entry is applied or, for a watch, when an event occurs.
-//! [`PendingCall`] records the reason that a call is waiting. Left out: `/debug` and transport headers
-//! (`Date`, `Content-Length`). Stream readers are never slow here, so no watcher is dropped for
-//! lagging.
+//! [`PendingCall`] records the reason that a call is waiting. Left out: `/debug` and transport
+//! headers (`Date`, `Content-Length`). Stream readers are never slow here, so no watcher is dropped
+//! for lagging.
 
 mod access;
 mod auth;

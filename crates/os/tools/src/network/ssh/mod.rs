@@ -1,8 +1,8 @@
 //! `ssh` and `scp` between the lab's machines. The user has keys for all of them.
 //!
 //! An interactive session is a new console on the other machine, which the user is switched to
-//! ([`posix::Terminal::attach_console`]). Left out: password and host key prompts, tunnels, agents, and
-//! keyboard input for a remote command.
+//! ([`posix::Terminal::attach_console`]). Left out: password and host key prompts, tunnels, agents,
+//! and keyboard input for a remote command.
 
 mod config;
 mod copy;

@@ -14,7 +14,7 @@ pub const COPY: &str = "/ssh/copy";
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Login {
     pub user: String,
-    /// Encoded with [`posix::carry`]. `None` requests an interactive shell.
+    /// Encoded with [`posix::encode_lossless`]. `None` requests an interactive shell.
     pub command: Option<String>,
 }
 
@@ -57,7 +57,7 @@ pub struct Target {
     pub preserves: bool,
 }
 
-/// Paths are encoded with [`posix::carry`].
+/// Paths are encoded with [`posix::encode_lossless`].
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum CopyRequest {
     Put {

@@ -50,7 +50,8 @@ impl Printer {
         }
     }
 
-    /// Writes a node from the current position, which is at `column`. Its [`head`] is written.
+    /// Writes a node from the current position, which is at `column`. Its [`head_comments`] are
+    /// written.
     fn write_node_body(&mut self, node: &Node, column: usize) {
         let next_line = |printer: &mut Printer, at: usize, head: &[String]| {
             if at > 0 {

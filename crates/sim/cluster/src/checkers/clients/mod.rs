@@ -8,8 +8,8 @@
 //! Every entry must come from a client's write, except those that members propose themselves: lease
 //! expiry, automatic compaction, and keys under the name of a requested lock or election.
 //!
-//! The checks are behind the [`ClientChecker`] trait, so a build that does not use them links none of this
-//! code. Only the simulation enables them, because tracing every entry in full reduces put
+//! The checks are behind the [`ClientChecker`] trait, so a build that does not use them links none
+//! of this code. Only the simulation enables them, because tracing every entry in full reduces put
 //! throughput. In the page, clients are checked by revision order.
 //!
 //! Not checked: auth responses and a member's reports about itself (Status, MemberList).

@@ -143,3 +143,15 @@ fn a_hidden_tab_keeps_time_and_answers_commands() {
     let after_ms = lab.state()["time_ms"].as_u64().expect("a time");
     assert!(after_ms > before_ms + 1000, "virtual time stopped: {before_ms} to {after_ms} ms");
 }
+
+#[test]
+fn a_pane_chosen_during_a_lessons_set_up_stays_shown_on_a_phone() {
+    let Some(lab) = LabPage::start() else { return };
+    lab.resize(390, 844);
+    lab.goto("?lesson=v1&step=end");
+    lab.wait_until("the quiz", || lab.count("[data-testid=quiz-option]") > 0);
+    lab.click("nav.tabs button:last-child");
+    lab.wait_until("the end of the set-up", || lab.count("[data-testid=lesson-reset-step]") == 0);
+    assert_eq!(lab.count("nav.tabs button:last-child[aria-current]"), 1);
+    lab.assert_clean();
+}

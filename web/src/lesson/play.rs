@@ -267,7 +267,9 @@ impl Controller {
                     (run.evaluation_call, run.phase) = (0, Phase::Open);
                 });
                 self.restore_speed();
-                if !self.state().library.open {
+                // During a set-up the end was already shown, and the learner may have left its pane.
+                let was_set_up = self.state().learning.active_run().target >= at;
+                if !was_set_up && !self.state().library.open {
                     self.dispatch(Event::Show(Pane::Lesson));
                 }
             }

@@ -40,8 +40,8 @@ fn main() {
     println!("cargo::rerun-if-env-changed={EMBED_VARIABLE}");
     println!("cargo::rerun-if-env-changed={CHECKOUT_VARIABLE}");
     enlarge_windows_stack();
-    let dir = |name: &str| PathBuf::from(std::env::var_os(name).expect("cargo sets it"));
-    let (out, manifest) = (dir("OUT_DIR"), dir("CARGO_MANIFEST_DIR"));
+    let folder = |name: &str| PathBuf::from(std::env::var_os(name).expect("cargo sets it"));
+    let (out, manifest) = (folder("OUT_DIR"), folder("CARGO_MANIFEST_DIR"));
     let root = manifest.ancestors().nth(3).expect("crates/native/cli is in the checkout");
     let is_cargos_own = is_cargo_git_checkout(&manifest);
     if let Err(why) = check_target_dir(root, &out.join("checkout"), is_cargos_own) {
@@ -90,8 +90,8 @@ fn check_target_dir(root: &Path, note: &Path, is_cargos_own: bool) -> Result<(),
         println!("cargo::rerun-if-changed={}", note.with_extension("never").display());
         if let Some(other) = std::fs::read_to_string(note).ok().filter(|other| *other != builder) {
             return Err(format!(
-                "the target dir (CARGO_TARGET_DIR) holds a build of {other}, which cargo would install \
-                 instead of this one: please add `--target-dir FOLDER` with a new dir"
+                "the target folder (CARGO_TARGET_DIR) holds a build of {other}, which cargo would install \
+                 instead of this one: please add `--target-dir FOLDER` with a new folder"
             ));
         }
     }

@@ -477,8 +477,8 @@ const _: fn(history::Lease) -> history::Lease = |value| history::Lease {
 };
 
 const _: fn() = || {
-    let _ = TokenProvider::assign;
-    let _ = TokenProvider::info;
+    let _ = <dyn TokenProvider>::assign;
+    let _ = <dyn TokenProvider>::info;
     let _ = TICK_US;
     let _ = MemberConfig::peer_urls;
     let _ = MemberConfig::version;

@@ -185,7 +185,7 @@ struct ModuleLoadError;
 
 /// Code that is reachable only from here goes into the second module.
 #[cfg(feature = "split")]
-mod cut {
+mod split_point {
     use super::{
         ControllerHandle, LazyComponent, LazyFunctions, ModuleLoadError, State, render_component,
     };
@@ -199,22 +199,22 @@ mod cut {
     }
 
     #[wasm_split(later, preload(fetch), fallible)]
-    pub(super) fn made(
+    pub(super) fn render(
         part: LazyComponent,
         lab: &ControllerHandle,
         state: &State,
     ) -> Result<Html, ModuleLoadError> {
-        Ok(draw(part, lab, state))
+        Ok(render_component(part, lab, state))
     }
 
     #[wasm_split(later, fallible)]
-    pub(super) fn sharing() -> Result<LazyFunctions, ModuleLoadError> {
+    pub(super) fn functions() -> Result<LazyFunctions, ModuleLoadError> {
         Ok(LazyFunctions::new())
     }
 }
 
 #[cfg(not(feature = "split"))]
-mod cut {
+mod split_point {
     use super::{
         ControllerHandle, LazyComponent, LazyFunctions, ModuleLoadError, State, render_component,
     };
@@ -224,11 +224,11 @@ mod cut {
         Ok(())
     }
 
-    pub(super) async fn sharing() -> Result<LazyFunctions, ModuleLoadError> {
+    pub(super) async fn functions() -> Result<LazyFunctions, ModuleLoadError> {
         Ok(LazyFunctions::new())
     }
 
-    pub(super) async fn made(
+    pub(super) async fn render(
         part: LazyComponent,
         lab: &ControllerHandle,
         state: &State,
@@ -244,7 +244,7 @@ pub(crate) fn render_lazy(lab: &ControllerHandle, state: &State, part: LazyCompo
         return nothing();
     }
     // The module has loaded, so the future is ready on its first poll.
-    let mut rendering = std::pin::pin!(cut::made(part, lab, state));
+    let mut rendering = std::pin::pin!(split_point::render(part, lab, state));
     match rendering.as_mut().poll(&mut Context::from_waker(Waker::noop())) {
         Poll::Ready(Ok(drawn)) => drawn,
         _ => nothing(),
@@ -266,8 +266,8 @@ pub(crate) fn use_second_module(lab: &ControllerHandle, wanted: bool) {
 pub(crate) async fn load_second_module(lab: &Rc<Controller>) -> LazyFunctions {
     let mut has_reported = false;
     loop {
-        if cut::fetch().await.is_ok()
-            && let Ok(code) = cut::sharing().await
+        if split_point::fetch().await.is_ok()
+            && let Ok(code) = split_point::functions().await
         {
             lab.sharing.lazy_functions.set(Some(code));
             if !lab.state().params.is_attached {

@@ -117,7 +117,7 @@ async fn scheduling_loop(api: Rc<Api>, instance: &str) -> ToolResult {
         }
         // Retry after a delay, since no further change may trigger a pass.
         if has_failed {
-            drop(with_timeout(&*api.kernel, RETRY_US, notify.notified_since(before)).await)
+            _ = with_timeout(&*api.kernel, RETRY_US, notify.notified_since(before)).await;
         } else {
             notify.notified_since(before).await
         }

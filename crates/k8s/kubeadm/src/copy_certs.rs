@@ -200,7 +200,7 @@ pub(crate) async fn download(
     }
     let folder = config.certificates_dir();
     context
-        .print_line(format!("[download-certs] Saving the certificates to the dir: \"{dir}\""))
+        .print_line(format!("[download-certs] Saving the certificates to the folder: \"{folder}\""))
         .await?;
     for (path, bytes) in files {
         let mode = match PrivateKey::parse_pem(&bytes) {

@@ -59,10 +59,10 @@ pub(crate) async fn confirm(context: &Context, action: &str) -> Outcome {
 }
 
 /// Empties a directory.
-fn clean_dir(context: &Context, dir: &str) -> Outcome {
-    let path = context.process.absolute_path(dir);
+fn clean_dir(context: &Context, folder: &str) -> Outcome {
+    let path = context.process.absolute_path(folder);
     for name in context.process.files().list(&path) {
-        context.remove(&format!("{dir}/{name}"))?;
+        context.remove(&format!("{folder}/{name}"))?;
     }
     Ok(())
 }
@@ -210,7 +210,7 @@ impl Reset {
 
     async fn clean_node(&self) -> Outcome {
         let context = &*self.context;
-        let mut dirs = vec![MANIFESTS_DIR.to_string()];
+        let mut folders = vec![MANIFESTS_DIR.to_string()];
         if self.is_dry_run {
             let text = format!(
                 "[dryrun] Would stop the kubelet service\n\
@@ -233,20 +233,20 @@ impl Reset {
             }
             if context.exists(kubelet::DIR) {
                 let folder = kubelet::DIR;
-                let text = format!("[reset] Unmounting mounted directories in \"{dir}\"");
+                let text = format!("[reset] Unmounting mounted directories in \"{folder}\"");
                 context.print_line(text).await?;
-                dirs.push(dir.into());
+                folders.push(folder.into());
             }
         }
-        dirs.push(match self.config.as_ref().filter(|_| !context.flags.changed("cert-dir")) {
+        folders.push(match self.config.as_ref().filter(|_| !context.flags.changed("cert-dir")) {
             Some(config) => config.certificates_dir(),
             None => context.flags.text("cert-dir").into(),
         });
         if context.flags.bool("cleanup-tmp-dir") {
-            dirs.push(format!("{KUBERNETES_DIR}/tmp"));
+            folders.push(format!("{KUBERNETES_DIR}/tmp"));
         }
         let files = FILES.map(|file| format!("{KUBERNETES_DIR}/{file}"));
-        let (all_folders, all_files) = (dirs.join(" "), files.join(" "));
+        let (all_folders, all_files) = (folders.join(" "), files.join(" "));
         if self.is_dry_run {
             let text = format!(
                 "[dryrun] Would delete contents of directories: [{all_folders}]\n\

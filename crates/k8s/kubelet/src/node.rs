@@ -247,7 +247,7 @@ impl Node {
                     if is_leaving {
                         self.terminate_pod(&pod);
                     }
-                    if is_static {
+                    if *is_static {
                         pod.observe_mirror(self.pods.get(object.namespace(), object.name()))
                     } else {
                         pod.update(object.clone())

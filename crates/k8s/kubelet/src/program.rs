@@ -100,9 +100,10 @@ async fn run_standalone(
     server::start(&running.0).await.map_err(|()| Exit(1))?;
     process.proc.notify_ready();
     let mut certificate = pin!(async {
-        match config.is_standalone() {
-            true => std::future::pending().await,
-            false => bootstrap::run(process, config).await,
+        if config.is_standalone() {
+            std::future::pending().await
+        } else {
+            bootstrap::run(process, config).await
         }
     });
     let mut pods = pin!(sync_loop(&running.0, manifests));

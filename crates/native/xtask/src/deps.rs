@@ -34,7 +34,7 @@ pub const ADVISORIES: [(&str, &str, &str); 2] = [
     (
         "RUSTSEC-2024-0437",
         "protobuf",
-        "protobuf 2 recurses on hostile input; raft 0.7 needs it, and its peers are our own members",
+        "protobuf 2 recurses on hostile input; raft 0.7 needs it, so the peer port must be trusted",
     ),
     (
         "RUSTSEC-2025-0141",

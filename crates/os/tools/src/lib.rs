@@ -51,14 +51,14 @@ macro_rules! tool {
         $crate::Tool {
             names: &$names,
             program: |process| Box::pin($function(process)),
-            words: $crate::ArgParser::Options(&$options),
+            arg_parser: $crate::ArgParser::Options(&$options),
         }
     };
     ($names:expr, $function:path, own $absent:expr) => {
         $crate::Tool {
             names: &$names,
             program: |process| Box::pin($function(process)),
-            words: $crate::ArgParser::Custom($absent),
+            arg_parser: $crate::ArgParser::Custom($absent),
         }
     };
 }

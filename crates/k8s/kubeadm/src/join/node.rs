@@ -48,7 +48,7 @@ pub(super) async fn start_kubelet(join: &Join) -> Outcome {
     let error_prefix = "couldn't save bootstrap-kubelet.conf to disk";
     context.write_file(&bootstrap, yaml::write(&kubeconfig), 0o600).wrap_err(error_prefix)?;
     let authority = match &join.dry_run_dir {
-        Some(dir) => format!("{dir}/ca.crt"),
+        Some(folder) => format!("{folder}/ca.crt"),
         None => join.join["caCertPath"].string(),
     };
     if !context.exists(&authority) {
@@ -73,7 +73,7 @@ pub(super) async fn start_kubelet(join: &Join) -> Outcome {
         context.print_line("[kubelet-start] Would stop the kubelet").await?;
         kubelet::write_join_files(context, &config, folder, is_worker).await?;
         context.print_line("[kubelet-start] Would start the kubelet").await?;
-        return dry_run::print_files(context, dir, !is_worker).await;
+        return dry_run::print_files(context, folder, !is_worker).await;
     }
     kubelet::stop(context).await?;
     kubelet::write_join_files(context, &config, kubelet::DIR, is_worker).await?;

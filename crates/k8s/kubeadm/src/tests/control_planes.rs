@@ -75,7 +75,7 @@ fn uploaded_certificates_can_be_downloaded_with_the_key() {
     let before = bench.read("/etc/kubernetes/pki/etcd/ca.key");
     bench.remove("/etc/kubernetes/pki/etcd");
     let done = join(&bench, &format!("--certificate-key {KEY} --ignore-preflight-errors=all"));
-    let saved = "[download-certs] Saving the certificates to the dir: \"/etc/kubernetes/pki\"\n";
+    let saved = "[download-certs] Saving the certificates to the folder: \"/etc/kubernetes/pki\"\n";
     assert!(done.out.contains(saved), "{done:?}");
     assert_eq!(bench.read("/etc/kubernetes/pki/etcd/ca.key"), before);
     assert_eq!(bench.mode("/etc/kubernetes/pki/etcd/ca.key"), 0o600);
@@ -139,16 +139,16 @@ fn a_cluster_without_an_endpoint_has_one_control_plane() {
 #[test]
 fn certificates_copied_by_hand_must_be_all_there_and_only_the_shared_ones() {
     let bench = joinable_cluster();
-    let dir = "/etc/kubernetes/pki";
+    let folder = "/etc/kubernetes/pki";
     let missing = |called: &str, noun: &str, file: &str| {
         format!(
-            "failure loading {noun} for {called}: couldn't load the {} file {dir}/{file}: open \
-             {dir}/{file}: no such file or directory",
+            "failure loading {noun} for {called}: couldn't load the {} file {folder}/{file}: open \
+             {folder}/{file}: no such file or directory",
             if noun == "key" { "private key" } else { noun }
         )
     };
-    bench.remove(&format!("{dir}/sa.key"));
-    bench.remove(&format!("{dir}/etcd/ca.crt"));
+    bench.remove(&format!("{folder}/sa.key"));
+    bench.remove(&format!("{folder}/etcd/ca.crt"));
     let why = format!(
         "[{}, {}]",
         missing("service account", "key", "sa.key"),

@@ -6,7 +6,7 @@ use super::{bench, run_ok};
 /// The step lines of the output, with the dry-run directory replaced by `DIR`.
 fn step_lines(out: &str) -> Vec<String> {
     let path = out.split('"').find(|word| word.starts_with("/etc/kubernetes/tmp/"));
-    let folder: Vec<&str> = path.expect("a dir").split('/').take(5).collect();
+    let folder: Vec<&str> = path.expect("a folder").split('/').take(5).collect();
     let out = out.replace(&folder.join("/"), "DIR");
     let lines = out.lines().filter(|line| line.starts_with('['));
     lines.filter(|line| !line.ends_with("Attached object:")).map(String::from).collect()

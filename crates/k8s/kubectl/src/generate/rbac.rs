@@ -56,7 +56,7 @@ pub(super) const CLUSTER_ROLE: Generator = Generator {
             "non-resource-url",
             Kind::Slice,
             "",
-            "A path that may be input for; its end may be *.",
+            "A path that may be asked for; its end may be *.",
         ),
         Spec::new("aggregation-rule", Kind::Text, "", "Labels of the roles that it is made of."),
     ],

@@ -135,7 +135,7 @@ impl Printer {
                 format!("error executing template {}: {why}", golang::quote::quote(text.as_bytes()))
             })?,
             Format::JsonPath { template, text, as_json } => {
-                let filled = if as_json {
+                let filled = if *as_json {
                     template.execute_as_json(object)
                 } else {
                     template.execute(object)

@@ -79,7 +79,7 @@ fn complete_flag(typed: Prefix<'_>, place: &CompletionContext) -> Candidates {
     let mut offers = Candidates::new(typed);
     for (name, letter, takes_value) in &place.flags {
         let name = format!("--{name}");
-        if takes_value {
+        if *takes_value {
             offers.add_labelled(&format!("{name}="), &name, "", Suffix::Open)
         } else {
             offers.add(&name, "", Suffix::Space)

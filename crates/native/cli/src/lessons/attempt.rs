@@ -63,7 +63,7 @@ pub(super) fn run(matches: &ArgMatches) -> Result<u8> {
     outln!("{output}exit status {code}")?;
     let evaluation = session.judge()?;
     for GoalView { text, met, reason } in &evaluation.goals {
-        if met { outln!("met: {text}")? } else { outln!("not met: {text} ({reason})")? }
+        if *met { outln!("met: {text}")? } else { outln!("not met: {text} ({reason})")? }
     }
     let guidance = compiled.guidance.first().and_then(|steps| steps.get(at));
     for condition in

@@ -11,7 +11,8 @@ mod policy;
 use pki::extension::{Content, Extension};
 use pki::name::StringStyle;
 use pki::{
-    Certificate, Digest, PrivateKey, PublicKey, Request, Template, format_decimal, pem, create_request,
+    Certificate, Digest, PrivateKey, PublicKey, Request, Template, create_request, format_decimal,
+    pem,
 };
 use posix::{OptionSupport, Process, ToolResult, format_time};
 

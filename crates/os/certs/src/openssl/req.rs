@@ -1,7 +1,7 @@
 //! `openssl req`: certificate signing requests, and certificates made in one step.
 
 use pki::name::StringStyle;
-use pki::{PrivateKey, Request, pem, create_request};
+use pki::{PrivateKey, Request, create_request, pem};
 
 use super::Invocation;
 use super::config::{Config, DEFAULT, KeyIds};

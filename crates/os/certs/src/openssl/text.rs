@@ -423,7 +423,7 @@ pub(super) fn format_private_key(key: &PrivateKey) -> String {
 
 #[cfg(test)]
 mod tests {
-    use pki::{Digest, KeyPair, pem, create_request};
+    use pki::{Digest, KeyPair, create_request, pem};
     use test_support::mutations;
 
     use super::*;

@@ -2,7 +2,7 @@
 
 use pki::extension::Extension;
 use pki::name::Name;
-use pki::{Certificate, PublicKey, Request, pem, create_request};
+use pki::{Certificate, PublicKey, Request, create_request, pem};
 use posix::format_time;
 
 use super::Invocation;

@@ -212,7 +212,7 @@ async fn print_entries(
     for (entry, cells) in entries.iter().zip(&table) {
         let mut row = String::new();
         for ((text, is_number), width) in cells.iter().zip(&widths) {
-            if is_number {
+            if *is_number {
                 row.push_str(&format!("{text:>width$} "))
             } else {
                 row.push_str(&format!("{text:<width$} "))

@@ -98,7 +98,7 @@ fn parse_settings(options: &ParsedArgs) -> Result<(Dump, usize, usize), String> 
     }
     let number = |letter, default| match options.value(letter) {
         Some(text) => {
-            parse_byte_count(&text).ok_or_else(|| format!("invalid -{letter} argument '{text}'"))
+            parse_offset(&text).ok_or_else(|| format!("invalid -{letter} argument '{text}'"))
         }
         None => Ok(default),
     };
@@ -144,7 +144,7 @@ fn parse_formats(word: &str, formats: &mut Vec<Format>) -> Result<(), String> {
 }
 
 /// A count of bytes: octal after a 0, hexadecimal after 0x, else with a unit.
-fn parse_byte_count(text: &str) -> Option<usize> {
+fn parse_offset(text: &str) -> Option<usize> {
     match (text.strip_prefix("0x"), text.strip_prefix('0')) {
         (Some(digits), _) => usize::from_str_radix(digits, 16).ok(),
         (None, Some(digits)) if !digits.is_empty() => usize::from_str_radix(digits, 8).ok(),

@@ -21,7 +21,7 @@ enum Step {
     /// Reading the first key in the queue.
     ReadLeader,
     /// The queue is empty; waiting for the next put.
-    AwaitLeader,
+    AwaitPut,
     /// The leader's key is being watched.
     WatchLeader,
 }
@@ -61,7 +61,7 @@ impl Recipe for Observe {
         match range.kvs.into_iter().next() {
             Some(leader) => self.watch_leader(range.header, leader),
             None => {
-                self.step = Step::AwaitLeader;
+                self.step = Step::AwaitPut;
                 let revision = range.header.map_or(0, |header| header.revision);
                 vec![RecipeAction::Watch(requests::watch_queue(&self.prefix, revision))]
             }
@@ -81,8 +81,8 @@ impl Recipe for Observe {
             let at = header.map(|h| ResponseHeader { revision: kv.mod_revision, ..h });
             match self.step {
                 // A delete does not identify a leader.
-                Step::AwaitLeader if deleted => {}
-                Step::AwaitLeader => return self.watch_leader(at, kv),
+                Step::AwaitPut if deleted => {}
+                Step::AwaitPut => return self.watch_leader(at, kv),
                 Step::WatchLeader if deleted => {
                     next.extend(self.read_leader());
                     return next;

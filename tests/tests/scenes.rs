@@ -80,7 +80,7 @@ fn the_scene_picker_opens_other_clusters_and_restarts_them() {
     let down = || page.count("[data-testid=member][data-status=stopped]");
     page.wait_until("the scene", || down() == 2);
     page.exec_api("lab start m2");
-    page.wait_until("somebody back", || down() == 1);
+    page.wait_until("a restarted member", || down() == 1);
     page.click("[data-testid=scene-again]");
     page.wait_until("the scene again", || down() == 2);
     page.assert_clean();

@@ -14,7 +14,7 @@ fn run(session: &mut InProcess, line: &str) -> String {
 
 fn session() -> InProcess {
     let mut session = InProcess::new(Lab::new(SessionOptions::default()).expect("good options"));
-    session.run_to_first_leader(UNTIL_US).expect("somebody leads");
+    session.run_to_first_leader(UNTIL_US).expect("a first leader");
     for line in [
         "etcdctl lease grant 100",
         "for n in 1 2 3 4 5 6 7 8; do etcdctl put /registry/pods/p$n x; done",

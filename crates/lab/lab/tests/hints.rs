@@ -30,7 +30,7 @@ fn session(profile: &str, members: u32, v2: bool) -> InProcess {
 
 fn start_session(lab: Lab) -> InProcess {
     let mut session = InProcess::new(lab);
-    session.run_to_first_leader(UNTIL_US).expect("somebody leads");
+    session.run_to_first_leader(UNTIL_US).expect("a first leader");
     session
 }
 

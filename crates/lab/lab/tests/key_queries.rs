@@ -7,7 +7,7 @@ const UNTIL_US: u64 = 60_000_000;
 
 fn session() -> InProcess {
     let mut session = InProcess::new(Lab::new(SessionOptions::default()).expect("good options"));
-    session.run_to_first_leader(UNTIL_US).expect("somebody leads");
+    session.run_to_first_leader(UNTIL_US).expect("a first leader");
     for line in [
         "etcdctl lease grant 100",
         "for k in a/1 a/2 b; do etcdctl put $k x$k; done",

@@ -20,7 +20,7 @@ fn run_lab_profile(terminal: bool, word: &str) -> (i32, String, Option<String>) 
         Box::new(Host::new(HostOptions { terminal, ..options }))
     });
     let mut session = InProcess::new(lab.expect("good options"));
-    session.run_to_first_leader(60_000_000).expect("somebody leads");
+    session.run_to_first_leader(60_000_000).expect("a first leader");
     let until = session.lab().now() + 60_000_000;
     let line = format!("lab profile {word}");
     let exec = session.lab_mut().exec("client", &line).expect("there is a client");

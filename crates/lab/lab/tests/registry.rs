@@ -38,7 +38,7 @@ pub(crate) fn session_from_scene(scene: &str) -> InProcess {
             Box::new(Host::new(HostOptions { terminal: false, ..it }))
         });
     let mut session = InProcess::new(lab.expect("good options"));
-    session.run_to_first_leader(UNTIL_US).expect("somebody leads");
+    session.run_to_first_leader(UNTIL_US).expect("a first leader");
     run(&mut session, "source start.sh");
     session
 }

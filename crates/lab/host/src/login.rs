@@ -23,9 +23,9 @@ pub(crate) fn accept_connection(consoles: &Rc<Consoles>, visit: ServerCall) {
         match visit.method.as_str() {
             LOGIN => serve_login(&consoles, visit).await,
             COPY => {
-                let copied = visit.request.as_ref().and_then(|copy| primitives::decode(copy).ok());
-                let copied = copied.map(|copy| copy_files(&consoles, copy));
-                visit.end(copied.unwrap_or_else(|| Err(unknown_method_error("copy"))));
+                let copy = visit.request.as_ref().and_then(|copy| primitives::decode(copy).ok());
+                let Some(copy) = copy else { return visit.end(Err(unknown_method_error("copy"))) };
+                visit.end(copy_files(&consoles, copy).await);
             }
             method => visit.end(Err(unknown_method_error(method))),
         }
@@ -150,7 +150,7 @@ async fn run_command(
     visit.end(Ok(Bytes::copy_from_slice(&[status as u8])));
 }
 
-fn copy_files(consoles: &Consoles, copy: CopyRequest) -> Result<Bytes, Status> {
+async fn copy_files(consoles: &Consoles, copy: CopyRequest) -> Result<Bytes, Status> {
     let name = match &copy {
         CopyRequest::Put { user, .. } | CopyRequest::Get { user, .. } => user,
     };
@@ -159,11 +159,12 @@ fn copy_files(consoles: &Consoles, copy: CopyRequest) -> Result<Bytes, Status> {
     let home = account.home.as_bytes();
     let copied: CopyReply = match copy {
         CopyRequest::Put { to, tree, .. } => {
-            serve_upload(&machine, home, to, &tree).err().map(Err).into_iter().collect()
+            serve_upload(&machine, home, to, &tree).await.err().map(Err).into_iter().collect()
         }
         CopyRequest::Get { from, recursive, .. } => {
-            serve_download(&machine, home, &from, recursive)
+            serve_download(&machine, home, &from, recursive).await
         }
     };
+    machine.kernel().write_back_data_dirs();
     Ok(primitives::encode(&copied).into())
 }

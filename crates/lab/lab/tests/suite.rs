@@ -8,6 +8,7 @@ mod control_planes;
 mod controllers;
 mod course_notes;
 mod cut_off;
+mod data_dir_model;
 mod data_dirs;
 mod deletions;
 mod drills;

@@ -37,8 +37,15 @@ impl World {
         time: Micros,
         host: u16,
         process: u64,
-        start: MemberStart,
+        mut start: MemberStart,
     ) {
+        // The machine has handed these files over, so they are stored even if the start fails.
+        let data = (Some(start.data_dir.clone()), start.files.take());
+        for (path, files) in [data, (start.wal_dir.clone(), start.wal_files.take())] {
+            if let Some((path, files)) = path.zip(files) {
+                self.write_data_dir(host, DataDir { path, files, in_use: false });
+            }
+        }
         if let Err(end) = self.try_start_member(time, host, process, start) {
             self.send_exit_notice(time, host, process, end);
         }
@@ -58,13 +65,6 @@ impl World {
             .flatten()
         {
             self.check_address(machine, address).map_err(unbound)?;
-        }
-        for (path, files) in
-            [(Some(&start.data_dir), &start.files), (start.wal_dir.as_ref(), &start.wal_files)]
-        {
-            if let Some((path, files)) = path.zip(files.clone()) {
-                self.write_data_dir(host, DataDir { path: path.clone(), files, in_use: false });
-            }
         }
         let dir = (machine, start.data_dir.clone());
         let has_log = self.has_wal(&dir, &start);

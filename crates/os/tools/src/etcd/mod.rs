@@ -60,6 +60,8 @@ pub(super) async fn etcd(process: Process) -> ToolResult {
                 process.kernel.sleep_us(LOCK_WARNING_US).await;
                 log.database_locked(&db.text()).await?;
                 process.kernel.until_data_dir_unlocked(&db).await;
+                // The first attempt has stored them, and they are outdated by now.
+                (start.files, start.wal_files) = (None, None);
                 continue;
             }
             // It stopped without a signal, so it was removed from the cluster.

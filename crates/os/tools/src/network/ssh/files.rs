@@ -82,7 +82,7 @@ fn expand_tilde(files: &dyn Files, text: &str) -> String {
 ///
 /// # Errors
 /// scp's exit status and message.
-pub fn serve_upload(
+pub async fn serve_upload(
     kernel: &dyn Kernel,
     home: &[u8],
     mut to: Target,
@@ -91,6 +91,7 @@ pub fn serve_upload(
     let files = kernel.files();
     to.path = expand_tilde(files, &to.path);
     let (shown, full) = (&to.path, path::normalise(home, decode_lossless(&to.path)));
+    kernel.fetch_data_dirs(std::slice::from_ref(&full)).await;
     // SFTP has codes for only a few errors.
     let reason =
         |error| if [NOT_FOUND, posix::DENIED].contains(&error) { error } else { "Failure" };
@@ -117,11 +118,20 @@ pub fn serve_upload(
 }
 
 /// The server's side of a download: everything that a pattern matches.
-pub fn serve_download(files: &dyn Files, home: &[u8], from: &str, recursive: bool) -> CopyReply {
+pub async fn serve_download(
+    kernel: &dyn Kernel,
+    home: &[u8],
+    from: &str,
+    recursive: bool,
+) -> CopyReply {
+    let files = kernel.files();
     let from = expand_tilde(files, from);
     let full = |name: &str| path::normalise(home, decode_lossless(name));
     let mut found = vec![String::new()];
     for part in from.split_inclusive('/') {
+        if part.contains(['*', '?', '[']) {
+            kernel.fetch_data_dirs(&Vec::from_iter(found.iter().map(|dir| full(dir)))).await;
+        }
         let wanted = part.trim_end_matches('/');
         let slash = &part[wanted.len()..];
         let matching = |dir: &String| -> Vec<String> {
@@ -135,6 +145,7 @@ pub fn serve_download(files: &dyn Files, home: &[u8], from: &str, recursive: boo
         };
         found = found.iter().flat_map(matching).collect();
     }
+    kernel.fetch_data_dirs(&Vec::from_iter(found.iter().map(|name| full(name)))).await;
     found.retain(|name| !matches!(files.node(&full(name)), Err(NOT_FOUND | posix::NOT_DIRECTORY)));
     if found.is_empty() {
         return vec![Err((1, format!("scp: {from}: {NOT_FOUND}")))];

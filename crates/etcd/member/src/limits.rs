@@ -72,3 +72,6 @@ pub(crate) const SLOW_SYNC_US: Micros = 1_000_000;
 pub(crate) const PROBE_TICKS: u64 = 50;
 /// zap's sampling: it logs this many events of a kind per second, and then one in this many.
 pub(crate) const LOG_SAMPLE: u32 = 100;
+/// A WAL sync that takes longer stalls raft's loop. In etcd every sync does, but a short one has no
+/// visible effect there.
+pub(crate) const WAL_STALL_US: Micros = 100_000;

@@ -503,8 +503,8 @@ proptest! {
             }
         }
         lab.run_for(3 * S);
-        for seat in &lab.members {
-            if let Some(Output::Fatal { reason }) = &seat.exit {
+        for node in &lab.members {
+            if let Some(Output::Fatal { reason }) = &node.exit {
                 let known =
                     ["out of range", "unmarshal", "failed to read", "voters", "restore", "conf change"];
                 prop_assert!(known.iter().any(|text| reason.contains(text)), "{}", reason);
@@ -626,4 +626,37 @@ proptest! {
         let reason = start_with_files(to_disk_files(disk));
         prop_assert!(reason.is_none_or(|reason| !reason.is_empty()));
     }
+}
+
+/// RUSTSEC-2024-0437 concerns nested groups in unknown fields, which protobuf 2.28 does not descend
+/// into. Requests in entries are decoded by prost, which limits their depth.
+#[test]
+fn deeply_nested_peer_messages_are_ignored() {
+    let field = |number, bytes| encode_fields(vec![(number, Ok(bytes))]);
+    let start_groups = vec![15 << 3 | 3; 1 << 20];
+    // A transaction whose first operation is a transaction, and so on.
+    let txn = (0..5_000).fold(Vec::new(), |inner, _| field(2, field(4, inner)));
+    let proposal = |data: Vec<u8>| {
+        let mut message = Message::default();
+        message.set_msg_type(MessageType::MsgPropose);
+        message.set_entries(vec![Entry { data: data.into(), ..Entry::default() }].into());
+        message.write_to_bytes().expect("it encodes")
+    };
+    let messages = [
+        field(7, start_groups.clone()),
+        field(9, field(2, field(1, start_groups.clone()))),
+        proposal(start_groups.clone()),
+        proposal(field(6, txn)),
+        start_groups,
+    ];
+    let mut lab = TestCluster::new(3);
+    let leader = lab.leader();
+    let from = lab.members[lab.follower()].id;
+    let last_index = lab.status(leader).last_index;
+    for bytes in messages {
+        lab.deliver_input(leader, Input::Peer { from, bytes: bytes.into() });
+    }
+    lab.run_for(S);
+    assert_eq!(lab.status(leader).last_index, last_index);
+    assert_eq!(lab.put(leader, "a", "1"), 2);
 }

@@ -35,7 +35,7 @@ use crate::conf_change::{Change, Kind};
 use crate::effect::FatalKind;
 use crate::log::Id;
 use crate::outbox::Outbox;
-use crate::{LogMessage, MemberBug, MemberConfig};
+use crate::{LogMessage, MemberBug, MemberConfig, Micros};
 
 use node::Node;
 use ready::{Batch, UnsyncedBatch};
@@ -100,8 +100,10 @@ impl Consensus {
         RaftView::new(self)
     }
 
-    pub(crate) fn tick(&mut self) {
-        self.node.tick();
+    pub(crate) fn tick(&mut self, now: Micros) {
+        if !self.is_stalled(now) {
+            self.node.tick();
+        }
     }
 
     pub(crate) fn reseed(&mut self, seed: u64) {

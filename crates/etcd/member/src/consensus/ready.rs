@@ -4,6 +4,9 @@
 //! the sync. A leader's appends do not depend on their Ready and are sent at once. The exception is
 //! a sole voter, which leads before its vote is durable: after a crash it could forget the term and
 //! reuse it for different entries, so it waits for the disk too (etcd 3.4 and 3.5 do not).
+//!
+//! etcd's loop blocks while it syncs. This one goes on during a short sync, and stalls during a long
+//! one: no ticks, messages, commits or read indexes. A leader with a stalled disk is then replaced.
 
 use raft::ReadState;
 use raft::eraftpb::{Entry, Message, MessageType};
@@ -12,10 +15,10 @@ use super::node::Ready;
 use super::report::digest;
 use super::snapshot::ReceivedSnapshot;
 use super::{Consensus, is_conf_change};
-use crate::MemberBug;
 use crate::effect::FatalKind;
 use crate::io::{DiskOp, Trace};
 use crate::outbox::Outbox;
+use crate::{MemberBug, Micros, limits};
 
 /// The writes of all Readies of one turn, submitted as one disk operation.
 #[derive(Default)]
@@ -39,6 +42,7 @@ pub(super) struct Batch {
 pub(crate) struct UnsyncedBatch {
     /// The disk operation that completes it.
     op: u64,
+    submitted_us: Micros,
     number: u64,
     persisted_messages: Vec<Message>,
     /// A snapshot to install once the batch is durable.
@@ -50,8 +54,12 @@ pub(crate) struct UnsyncedBatch {
 
 impl Consensus {
     /// The next Ready, if any.
-    pub(crate) fn ready(&mut self) -> Option<Ready> {
-        self.node.ready()
+    pub(crate) fn ready(&mut self, now: Micros) -> Option<Ready> {
+        if self.is_stalled(now) { None } else { self.node.ready() }
+    }
+
+    pub(super) fn is_stalled(&self, now: Micros) -> bool {
+        self.unsynced.front().is_some_and(|batch| now > batch.submitted_us + limits::WAL_STALL_US)
     }
 
     /// Adds a Ready to the batch and sends the messages that need no sync. Returns the committed
@@ -108,7 +116,7 @@ impl Consensus {
 
     /// Submits this turn's batch. Returns an operation that an injected bug treats as already
     /// complete.
-    pub(crate) fn submit_batch(&mut self, out: &mut Outbox) -> Option<u64> {
+    pub(crate) fn submit_batch(&mut self, now: Micros, out: &mut Outbox) -> Option<u64> {
         let Batch { number, bytes, mut files, must_sync, persisted_messages, snapshot, new_term } =
             std::mem::take(&mut self.batch);
         let saved_snapshot = !files.is_empty();
@@ -121,6 +129,7 @@ impl Consensus {
             self.next_op += 1;
             self.unsynced.push_back(UnsyncedBatch {
                 op,
+                submitted_us: now,
                 number,
                 persisted_messages,
                 snapshot,

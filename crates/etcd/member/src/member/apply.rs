@@ -19,7 +19,7 @@ use crate::{LogMessage, Micros, limits};
 impl MemberProcess {
     /// Works through everything that raft has ready. All bytes of a turn make one disk operation.
     pub(super) fn process_ready(&mut self, now: Micros) {
-        while let Some(ready) = self.consensus.ready() {
+        while let Some(ready) = self.consensus.ready(now) {
             self.consensus.log_elections(&mut self.out);
             self.trace_role(now);
             let (entries, read_states) = self.consensus.save_ready(ready, &mut self.out);
@@ -32,7 +32,7 @@ impl MemberProcess {
             self.consensus.advance(&mut self.out);
         }
         self.save_snapshot_when_due();
-        if let Some(op) = self.consensus.submit_batch(&mut self.out) {
+        if let Some(op) = self.consensus.submit_batch(now, &mut self.out) {
             self.on_disk_done(now, op);
         }
     }

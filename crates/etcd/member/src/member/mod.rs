@@ -8,6 +8,7 @@
 //! ticks of 100 ms.
 
 mod apply;
+mod backlog;
 mod events;
 mod history;
 pub(crate) mod sample;
@@ -33,6 +34,7 @@ use crate::services::{Clients, Requests, ServiceContext, Services};
 use crate::state::{self, State};
 use crate::version::ClusterVersion;
 use crate::{LogMessage, MemberConfig, MemberStatus, Micros, limits};
+use backlog::Backlog;
 
 /// One etcd member. Made empty; it begins with [`Input::Start`].
 #[derive(Default)]
@@ -41,11 +43,18 @@ pub struct Member {
     last_status: MemberStatus,
     fatal_error: Option<FatalError>,
     token_provider: Option<Arc<dyn TokenProvider>>,
+    retries_reads_with_same_context: bool,
 }
 
 impl Member {
     pub fn new() -> Self {
         Member::default()
+    }
+
+    /// A member with an injected bug: it retries a ReadIndex request with the same context, as etcd
+    /// did before 3.4.42, 3.5.28 and 3.6.9.
+    pub fn retrying_reads_with_same_context() -> Self {
+        Member { retries_reads_with_same_context: true, ..Member::default() }
     }
 
     /// Replaces simple tokens from the next start on.
@@ -63,6 +72,9 @@ impl Member {
                     match MemberProcess::start(*config, &disk, now) {
                         Ok((mut running, outputs)) => {
                             running.clients.token_provider = self.token_provider.clone();
+                            if self.retries_reads_with_same_context {
+                                running.requests.retry_reads_with_same_context();
+                            }
                             self.running = Some(Box::new(running));
                             self.fatal_error = None;
                             out.extend(outputs.into_iter().map(Effect::Output));
@@ -107,8 +119,8 @@ impl Member {
         }
     }
 
-    /// Whether the member has applied the entry that publishes its name and client URLs. etcd serves
-    /// clients from then on.
+    /// Whether the member has applied the entry that publishes its name and client URLs. Until then,
+    /// calls at its client listeners wait.
     pub fn is_ready(&self) -> bool {
         self.running.as_ref().is_some_and(|running| running.services.is_published())
     }
@@ -140,6 +152,7 @@ struct MemberProcess {
     /// Calls whose token comes from an Authenticate entry that is not applied here yet, with that
     /// entry's index.
     parked: Vec<(u64, Input)>,
+    backlog: Backlog,
     /// (role, term, leader) and vote as last traced.
     traced: (primitives::Role, u64, u64),
     traced_vote: (u64, u64),
@@ -201,6 +214,7 @@ impl MemberProcess {
             out: Outbox::new(config.options.logs),
             replayed_to,
             parked: Vec::new(),
+            backlog: Backlog::default(),
             cluster_version: ClusterVersion::default(),
             leader_elected_us: 0,
             election_ticks_advanced: false,
@@ -245,6 +259,9 @@ impl MemberProcess {
     }
 
     fn handle_input(&mut self, now: Micros, input: Input) {
+        let input =
+            if self.services.is_published() { Some(input) } else { self.backlog.intercept(input) };
+        let Some(input) = input else { return };
         match input {
             Input::Start { .. } => {}
             Input::Tick => self.tick(now),
@@ -333,7 +350,7 @@ impl MemberProcess {
                 let (services, ctx) = self.services(now);
                 services.set_backpressure(&ctx, call, is_blocked);
             }
-            Input::RaftTick => self.consensus.tick(),
+            Input::RaftTick => self.consensus.tick(now),
         }
     }
 
@@ -347,7 +364,7 @@ impl MemberProcess {
         self.tick_us = now;
         let ticks = self.out.ticks();
         for _ in 0..self.raft_ticks(ticks) {
-            self.consensus.tick();
+            self.consensus.tick(now);
         }
         if self.removed_stop_us.is_some() {
             self.consensus.send_final_heartbeats(&mut self.out);
@@ -359,7 +376,7 @@ impl MemberProcess {
                 self.election_ticks_advanced = true;
                 let ticks = self.config.election_ticks();
                 for _ in limits::INITIAL_ADVANCE_LESS_TICKS..ticks {
-                    self.consensus.tick();
+                    self.consensus.tick(now);
                 }
             }
             self.election_ticks_advanced |= ticks * limits::TICK_US >= limits::PEER_SILENCE_US;
@@ -481,14 +498,15 @@ impl MemberProcess {
     fn finish_turn(&mut self, now: Micros) -> Option<Output> {
         let (services, mut ctx) = self.services(now);
         services.publish(&mut ctx);
+        services.abandon_proposals_of_deposed_lessor(&mut ctx);
         loop {
             self.propose_pending();
-            if let Some((context, is_retry)) = self.requests.next_read_round(now) {
-                if is_retry {
+            if let Some(request) = self.requests.next_read_round(now) {
+                if let Some(context) = request.unanswered {
                     self.counters.slow_read_indexes += 1;
                     self.out.log(LogMessage::ReadIndexRetry, &[&context]);
                 }
-                self.consensus.read_index(context);
+                self.consensus.read_index(request.context);
             }
             self.process_ready(now);
             let unparked = self.resume_parked_calls(now);
@@ -544,16 +562,15 @@ impl MemberProcess {
         }
     }
 
-    /// Resumes parked calls whose Authenticate entry is now applied. Returns whether there were
-    /// any.
+    /// Resumes the calls that waited for the publication or for their Authenticate entry. Returns
+    /// whether there were any.
     fn resume_parked_calls(&mut self, now: Micros) -> bool {
-        if self.parked.is_empty() {
-            return false;
-        }
+        let mut ready = if self.services.is_published() { self.backlog.take() } else { Vec::new() };
         let applied = self.state.applied_index();
-        let ready: Vec<_> = self.parked.extract_if(.., |(index, _)| *index <= applied).collect();
+        let logged_in = self.parked.extract_if(.., |(index, _)| *index <= applied);
+        ready.extend(logged_in.map(|(_, input)| input));
         let any = !ready.is_empty();
-        for (_, input) in ready {
+        for input in ready {
             self.handle_input(now, input);
         }
         any

@@ -140,7 +140,7 @@ pub(super) fn expire_and_checkpoint(ctx: &mut ServiceContext<'_>) {
             lease_revoke: Some(LeaseRevokeRequest { id }),
             ..InternalRaftRequest::default()
         };
-        ctx.submit_internal(Waiter::NoReply, request);
+        ctx.submit_internal(Waiter::Lessor, request);
     }
     if ctx.flags.lease_checkpoint {
         let due = ctx.state.due_checkpoints(ctx.now);
@@ -160,5 +160,5 @@ fn propose_checkpoints(ctx: &mut ServiceContext<'_>, due: Vec<(i64, i64)>) {
         })),
         ..InternalRaftRequest::default()
     };
-    ctx.submit_internal(Waiter::NoReply, request);
+    ctx.submit_internal(Waiter::Lessor, request);
 }

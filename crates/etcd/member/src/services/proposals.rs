@@ -62,6 +62,8 @@ pub(super) enum Waiter {
     Publish,
     /// An automatic compaction up to this revision.
     Compactor(i64),
+    /// A revocation or checkpoint, which only the primary lessor may propose.
+    Lessor,
     /// An internal request with no response.
     NoReply,
 }
@@ -73,7 +75,7 @@ impl Waiter {
             | Waiter::NoSpace(to)
             | Waiter::Downgrade(to)
             | Waiter::Login { to, .. } => to.call_id(),
-            Waiter::Publish | Waiter::Compactor(_) | Waiter::NoReply => None,
+            Waiter::Publish | Waiter::Compactor(_) | Waiter::Lessor | Waiter::NoReply => None,
         }
     }
 }
@@ -122,16 +124,13 @@ impl Proposals {
         !self.unsent.is_empty() || !self.unsent_changes.is_empty()
     }
 
-    /// Takes all unsent requests, in order. Cancelled and expired ones are dropped and never reach
-    /// the log.
+    /// Takes all unsent requests, in order.
     pub(crate) fn take_unsent(&mut self) -> Vec<(u64, Vec<u8>)> {
-        let unsent = std::mem::take(&mut self.unsent);
-        unsent.into_iter().filter(|(id, _)| self.pending.contains_key(id)).collect()
+        std::mem::take(&mut self.unsent)
     }
 
     pub(crate) fn take_unsent_changes(&mut self) -> Vec<Change> {
-        let unsent = std::mem::take(&mut self.unsent_changes);
-        unsent.into_iter().filter(|change| self.pending.contains_key(&change.id)).collect()
+        std::mem::take(&mut self.unsent_changes)
     }
 
     /// Requeues requests that raft dropped.
@@ -152,7 +151,23 @@ impl Proposals {
 
     /// Returns the number of proposals that were still pending.
     pub(super) fn cancel(&mut self, call: CallId) -> usize {
-        self.pending.extract_if(.., |_, pending| pending.waiter.call_id() == Some(call)).count()
+        self.abandon(|waiter| waiter.call_id() == Some(call))
+    }
+
+    /// Stops waiting for some requests, and returns their number.
+    pub(super) fn abandon(&mut self, is_abandoned: impl Fn(&Waiter) -> bool) -> usize {
+        let count = self.pending.extract_if(.., |_, it| is_abandoned(&it.waiter)).count();
+        if count > 0 {
+            self.free_abandoned();
+        }
+        count
+    }
+
+    /// An unsent request without a waiter never reaches the log. It is freed at once, because clients
+    /// that retry would otherwise fill the memory of a member without a leader.
+    fn free_abandoned(&mut self) {
+        self.unsent.retain(|(id, _)| self.pending.contains_key(id));
+        self.unsent_changes.retain(|change| self.pending.contains_key(&change.id));
     }
 
     /// Removes and returns the requests that have timed out.
@@ -164,13 +179,34 @@ impl Proposals {
             return Vec::new();
         }
         let unsent = &self.unsent;
-        self.pending
+        let expired = self
+            .pending
             .extract_if(.., |_, pending| is_over(pending))
             .map(|(id, pending)| ExpiredProposal {
                 waiter: pending.waiter,
                 start_us: pending.start_us,
                 unsent: unsent.iter().any(|(unsent_id, _)| *unsent_id == id),
             })
-            .collect()
+            .collect();
+        self.free_abandoned();
+        expired
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn cancelled_and_expired_requests_are_freed_without_a_leader() {
+        let mut proposals = Proposals::default();
+        for id in 1..=3 {
+            proposals.add(id, Waiter::Client(Recipient::Call(id)), vec![0; 8], id * 10);
+        }
+        let ids = |proposals: &Proposals| Vec::from_iter(proposals.unsent.iter().map(|it| it.0));
+        assert_eq!(proposals.cancel(2), 1);
+        assert_eq!(ids(&proposals), [1, 3]);
+        assert!(proposals.take_expired(110, 100)[0].unsent);
+        assert_eq!(ids(&proposals), [3]);
     }
 }

@@ -3,6 +3,10 @@
 //!
 //! raft-rs drops a ReadIndex if there is no leader or the leader has not committed an entry in its
 //! term, so the round is retried every 500 ms, as in etcd.
+//!
+//! Every retry has a new context. The leader matches heartbeat responses by context alone, so a late
+//! response for one attempt would otherwise confirm the next, and with it every read that the leader
+//! has queued in between, even if it has been deposed (etcd issue 20418).
 
 use std::collections::VecDeque;
 
@@ -66,8 +70,16 @@ impl PendingRead {
     }
 }
 
+/// One attempt of a round.
+pub(crate) struct ReadIndexRequest {
+    pub(crate) context: u64,
+    /// For a retry, the context of the attempt before.
+    pub(crate) unanswered: Option<u64>,
+}
+
 struct Round {
-    context: u64,
+    /// The contexts of the attempts so far.
+    contexts: Vec<u64>,
     requested_us: Micros,
     reads: Vec<PendingRead>,
 }
@@ -78,6 +90,8 @@ pub(super) struct Reads {
     round: Option<Round>,
     /// Reads whose index is known, in the order of their rounds.
     confirmed: VecDeque<(u64, Vec<PendingRead>)>,
+    /// An injected bug.
+    pub(super) retries_same_context: bool,
 }
 
 impl Reads {
@@ -85,31 +99,37 @@ impl Reads {
         self.waiting.push(read);
     }
 
-    /// The context for a ReadIndex request, if a round is due, and whether it is a retry.
+    /// The next request, if a round is due to start or to be retried.
     pub(super) fn next_round(
         &mut self,
         now: Micros,
         fresh: impl FnOnce() -> u64,
-    ) -> Option<(u64, bool)> {
+    ) -> Option<ReadIndexRequest> {
         if let Some(round) = &mut self.round {
             if now < round.requested_us + limits::READ_INDEX_RETRY_US {
                 return None;
             }
             round.requested_us = now;
-            return Some((round.context, true));
+            let unanswered = *round.contexts.last()?;
+            // A random context would shift the member's later random numbers, and so change how
+            // stored sessions replay.
+            let context = unanswered.wrapping_add(u64::from(!self.retries_same_context));
+            round.contexts.push(context);
+            return Some(ReadIndexRequest { context, unanswered: Some(unanswered) });
         }
         if self.waiting.is_empty() {
             return None;
         }
         let context = fresh();
-        self.round =
-            Some(Round { context, requested_us: now, reads: std::mem::take(&mut self.waiting) });
-        Some((context, false))
+        let reads = std::mem::take(&mut self.waiting);
+        self.round = Some(Round { contexts: vec![context], requested_us: now, reads });
+        Some(ReadIndexRequest { context, unanswered: None })
     }
 
-    /// Raft's answer to a round; answers to older rounds are ignored.
+    /// Raft's answer to any attempt of the round; answers to older rounds are ignored.
     pub(super) fn confirm(&mut self, context: &[u8], index: u64) {
-        let Some(round) = self.round.take_if(|r| r.context.to_be_bytes() == *context) else {
+        let is_answered = |sent: &u64| sent.to_be_bytes() == *context;
+        let Some(round) = self.round.take_if(|round| round.contexts.iter().any(is_answered)) else {
             return;
         };
         self.confirmed.push_back((index, round.reads));

@@ -3,7 +3,7 @@
 
 use super::ids::IdGenerator;
 use super::proposals::Proposals;
-use super::reads::Reads;
+use super::reads::{ReadIndexRequest, Reads};
 use crate::{CallId, Micros};
 
 pub(crate) struct Requests {
@@ -24,8 +24,12 @@ impl Requests {
         }
     }
 
-    /// The context for a ReadIndex request, if a round is due to start or be retried.
-    pub(crate) fn next_read_round(&mut self, now: Micros) -> Option<(u64, bool)> {
+    pub(crate) fn retry_reads_with_same_context(&mut self) {
+        self.reads.retries_same_context = true;
+    }
+
+    /// The next ReadIndex request, if a round is due to start or be retried.
+    pub(crate) fn next_read_round(&mut self, now: Micros) -> Option<ReadIndexRequest> {
         let ids = &mut self.ids;
         self.reads.next_round(now, || ids.random_u64())
     }

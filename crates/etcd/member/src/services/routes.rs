@@ -248,7 +248,7 @@ impl Services {
                 }
                 Waiter::NoSpace(to) => self.send_result(ctx, to, 0, Err(error::no_space())),
                 Waiter::Publish => self.publication = Publication::Due,
-                Waiter::Compactor(_) | Waiter::NoReply => {}
+                Waiter::Compactor(_) | Waiter::Lessor | Waiter::NoReply => {}
             }
         }
         let reads = ctx.requests.reads.take_expired(ctx.now);
@@ -269,6 +269,14 @@ impl Services {
             versions::update_storage_version(ctx);
         }
         self.publication.propose_if_due(ctx);
+    }
+
+    /// Must precede proposing. A deposed leader would otherwise forward revocations to its successor,
+    /// for leases that clients have renewed there (etcd issue 15247).
+    pub(crate) fn abandon_proposals_of_deposed_lessor(&self, ctx: &mut ServiceContext<'_>) {
+        if self.is_primary && !ctx.raft.is_leader() {
+            ctx.requests.proposals.abandon(|waiter| *waiter == Waiter::Lessor);
+        }
     }
 
     /// A new leader was elected: fails the reads that were sent to the previous one.
@@ -382,7 +390,7 @@ impl Services {
             Waiter::NoSpace(to) => self.send_result(ctx, to, 0, Err(error::no_space())),
             Waiter::Publish => self.publication = Publication::Done,
             Waiter::Compactor(revision) => compactor::log_completed(ctx, revision),
-            Waiter::NoReply => {}
+            Waiter::Lessor | Waiter::NoReply => {}
         }
     }
 

@@ -62,7 +62,7 @@ fn grant_request(name: &str, key: &str, range_end: &str) -> AuthRoleGrantPermiss
 }
 
 /// Root may do everything, alice reads and writes a to b.
-fn cluster_with_auth(members: usize) -> (TestCluster, Metadata, Metadata) {
+pub(super) fn cluster_with_auth(members: usize) -> (TestCluster, Metadata, Metadata) {
     let mut lab = TestCluster::with_config(members, |config| config.client_cert_auth = true);
     add_user(&mut lab, "root", "r").unwrap();
     add_role(&mut lab, "root");
@@ -78,7 +78,7 @@ fn cluster_with_auth(members: usize) -> (TestCluster, Metadata, Metadata) {
     (lab, root, alice)
 }
 
-fn put_as(
+pub(super) fn put_as(
     lab: &mut TestCluster,
     caller: &Metadata,
     at: usize,

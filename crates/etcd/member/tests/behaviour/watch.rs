@@ -13,18 +13,18 @@ use proto::{error, method};
 use crate::support::build::{bytes, del_op, put_op, require_leader, txn_then, watch, watch_key};
 use crate::support::{S, TestCluster};
 
-fn open(lab: &mut TestCluster, at: usize, create: WatchCreateRequest) -> CallId {
+pub(super) fn open(lab: &mut TestCluster, at: usize, create: WatchCreateRequest) -> CallId {
     let call = lab.open_stream(at, method::watch::WATCH);
     lab.send_message(call, &watch(create));
     call
 }
 
-fn watch_from(key: &str, start_revision: i64) -> WatchCreateRequest {
+pub(super) fn watch_from(key: &str, start_revision: i64) -> WatchCreateRequest {
     WatchCreateRequest { key: bytes(key), start_revision, ..WatchCreateRequest::default() }
 }
 
 /// Key, value and revision of each event; a delete has `-` for a value.
-fn format_events(responses: &[WatchResponse]) -> Vec<String> {
+pub(super) fn format_events(responses: &[WatchResponse]) -> Vec<String> {
     let all = responses.iter().flat_map(|response| &response.events);
     all.map(|event| {
         let kv = event.kv.clone().unwrap();
@@ -37,7 +37,7 @@ fn format_events(responses: &[WatchResponse]) -> Vec<String> {
     .collect()
 }
 
-fn receive_events(lab: &mut TestCluster, call: CallId) -> Vec<String> {
+pub(super) fn receive_events(lab: &mut TestCluster, call: CallId) -> Vec<String> {
     format_events(&lab.receive_messages(call))
 }
 

@@ -17,6 +17,7 @@ use member::{
     CallId, Input, Join, Member, MemberConfig, MemberInfo, MemberStatus, Micros, Output,
     PeerConfig, Profile, TICK_US, Trace,
 };
+use primitives::MessageKind;
 use proto::etcdserverpb::{MemberAddRequest, MemberAddResponse};
 use proto::{Metadata, Status, method};
 
@@ -36,6 +37,9 @@ pub(crate) struct TestMember {
     pub(crate) running: bool,
     /// How its last process exited, unless it was killed.
     pub(crate) exit: Option<Output>,
+    pub(crate) sync_us: Micros,
+    /// The inputs that have arrived since it was paused.
+    backlog: Option<Vec<Input>>,
     /// The process generation; inputs sent to an earlier one are dropped.
     generation: u64,
 }
@@ -58,6 +62,9 @@ pub(crate) struct TestCluster {
     messages: BTreeMap<CallId, VecDeque<Bytes>>,
     /// Partitioned links, as (from, to).
     partitions: BTreeSet<(usize, usize)>,
+    /// The messages that wait on held links, by (from, to).
+    held: BTreeMap<(usize, usize), VecDeque<(MessageKind, Input)>>,
+    pub(crate) snapshots_sent: u32,
     digests: BTreeMap<u64, u64>,
     compares_digests: bool,
     /// Maps the fuzzer's stream numbers to call ids.
@@ -92,7 +99,7 @@ impl TestCluster {
     pub(crate) fn unstarted(members: usize, set: impl Fn(&mut MemberConfig)) -> TestCluster {
         let peers = |at| PeerConfig { name: member_name(at), peer_urls: vec![peer_url(at)] };
         let initial_cluster: Vec<PeerConfig> = (0..members).map(peers).collect();
-        let seats = (0..members).map(|at| {
+        let nodes = (0..members).map(|at| {
             let mut config = MemberConfig {
                 name: member_name(at),
                 initial_cluster: initial_cluster.clone(),
@@ -109,7 +116,7 @@ impl TestCluster {
             TestMember::new(member::id::member_id(own, token, None), config)
         });
         TestCluster {
-            members: seats.collect(),
+            members: nodes.collect(),
             now: 0,
             queue: BTreeMap::new(),
             next_event: 0,
@@ -118,6 +125,8 @@ impl TestCluster {
             answers: BTreeMap::new(),
             messages: BTreeMap::new(),
             partitions: BTreeSet::new(),
+            held: BTreeMap::new(),
+            snapshots_sent: 0,
             digests: BTreeMap::new(),
             compares_digests: true,
             streams: BTreeMap::new(),
@@ -193,6 +202,39 @@ impl TestCluster {
         self.partitions.clear();
     }
 
+    /// Keeps the messages that are sent on a link from now on.
+    pub(crate) fn hold(&mut self, from: usize, to: usize) {
+        self.held.insert((from, to), VecDeque::new());
+    }
+
+    /// Delivers a held link's messages, up to and including the first of this kind.
+    pub(crate) fn release_up_to(&mut self, from: usize, to: usize, kind: MessageKind) {
+        let waiting = self.held.get_mut(&(from, to)).expect("the link is held");
+        let last = waiting.iter().position(|(found, _)| *found == kind).expect("such a message");
+        for (_, input) in Vec::from_iter(waiting.drain(..=last)) {
+            self.deliver_input(to, input);
+        }
+        self.run_for(1_000);
+    }
+
+    /// Delivers all held messages, and holds no more.
+    pub(crate) fn release_all(&mut self) {
+        for ((_, to), waiting) in std::mem::take(&mut self.held) {
+            waiting.into_iter().for_each(|(_, input)| self.deliver_input(to, input));
+        }
+    }
+
+    /// SIGSTOP.
+    pub(crate) fn pause(&mut self, at: usize) {
+        self.members[at].backlog = Some(Vec::new());
+    }
+
+    /// SIGCONT: the member gets one overdue tick and everything that has arrived, in one turn.
+    pub(crate) fn resume(&mut self, at: usize) {
+        let backlog = self.members[at].backlog.take().expect("it is paused");
+        self.run_turn(at, backlog);
+    }
+
     /// Runs all events of the next instant.
     fn step(&mut self) {
         let Some(((time, _), _)) = self.queue.first_key_value() else { return };
@@ -214,6 +256,9 @@ impl TestCluster {
     }
 
     fn run_turn(&mut self, at: usize, inputs: Vec<Input>) {
+        if let Some(backlog) = &mut self.members[at].backlog {
+            return backlog.extend(inputs);
+        }
         for input in &inputs {
             match input {
                 Input::Tick => self.schedule_input(self.now + TICK_US, at, Input::Tick),
@@ -228,12 +273,16 @@ impl TestCluster {
 
     fn handle_output(&mut self, at: usize, output: Output) {
         match output {
-            Output::Peer { to, bytes, .. } => {
+            Output::Peer { to, bytes, label } => {
+                self.snapshots_sent += u32::from(label.kind == MessageKind::Snapshot);
                 let other = self.members.iter().position(|node| node.id == to);
                 if let Some(other) = other.filter(|other| !self.partitions.contains(&(at, *other)))
                 {
-                    let from = self.members[at].id;
-                    self.schedule_input(self.now + LATENCY_US, other, Input::Peer { from, bytes });
+                    let input = Input::Peer { from: self.members[at].id, bytes };
+                    match self.held.get_mut(&(at, other)) {
+                        Some(waiting) => waiting.push_back((label.kind, input)),
+                        None => self.schedule_input(self.now + LATENCY_US, other, input),
+                    }
                 }
             }
             Output::Message { call, message } => {
@@ -246,7 +295,8 @@ impl TestCluster {
             Output::Disk { op, ops } => {
                 self.members[at].disk.issue(op, ops);
                 if op > 0 {
-                    self.schedule_input(self.now + SYNC_US, at, Input::DiskDone { op });
+                    let done_us = self.now + self.members[at].sync_us;
+                    self.schedule_input(done_us, at, Input::DiskDone { op });
                 }
             }
             Output::Trace(Trace::State { index, digest }) if self.compares_digests => {
@@ -470,7 +520,7 @@ impl TestCluster {
 
 /// Members added at run time.
 impl TestCluster {
-    /// Calls `member add` and creates a seat for the new member, without starting it.
+    /// Calls `member add` and creates the new member, without starting it.
     pub(crate) fn add_member(
         &mut self,
         endpoint: usize,
@@ -484,7 +534,7 @@ impl TestCluster {
         Ok(new)
     }
 
-    /// Creates a seat for an added member.
+    /// Creates an added member.
     fn register_member(&mut self, added: MemberAddResponse) {
         let new = self.members.len();
         let members = added.members.iter().map(|member| MemberInfo {
@@ -535,6 +585,8 @@ impl TestMember {
             member: Member::new(),
             running: false,
             exit: None,
+            sync_us: SYNC_US,
+            backlog: None,
             generation: 0,
         }
     }

@@ -10,6 +10,7 @@ use crate::{Lab, LabEvent, Micros, stepping};
 pub struct InProcess {
     lab: Lab,
     members: Vec<Option<Member>>,
+    new_member: fn() -> Member,
     /// Each member's last status, shown after its process has ended.
     last_statuses: Vec<MemberStatus>,
     /// Inputs of each running member since its start, when they are wanted.
@@ -25,10 +26,15 @@ pub struct InProcess {
 
 impl InProcess {
     pub fn new(lab: Lab) -> Self {
+        InProcess::with_members(lab, Member::new)
+    }
+
+    pub(crate) fn with_members(lab: Lab, new_member: fn() -> Member) -> Self {
         let count = lab.world().member_count();
         let mut this = InProcess {
             lab,
             members: (0..count).map(|_| None).collect(),
+            new_member,
             last_statuses: vec![MemberStatus::default(); count],
             recorded: None,
             width_us: Micros::MAX,
@@ -120,7 +126,7 @@ impl InProcess {
             match event {
                 LabEvent::MemberStarted { actor } => {
                     self.ensure_actor_slot(actor);
-                    self.members[usize::from(actor)] = Some(Member::new());
+                    self.members[usize::from(actor)] = Some((self.new_member)());
                     if let Some(recorded) = &mut self.recorded {
                         recorded[usize::from(actor)].clear();
                     }

@@ -45,8 +45,8 @@ pub use conform::{CaseOutcome, CasePlan, known_difference, run_case};
 pub use drills::{DrillCase, begin_drill, check_drill};
 pub use frame::session::{LineResult, Moment, RecordedInput, SessionInput, SessionLog};
 pub use frame::{
-    Action, CommandEnd, Frame, LoadKind, Measurement, ProcessAction, SessionOptions, Speed,
-    StepTarget,
+    Action, CommandEnd, Frame, KeyQuery, KeyQueryRange, KeyReply, LoadKind, Measurement,
+    ProcessAction, SessionOptions, Speed, StepTarget,
 };
 pub use in_process::InProcess;
 pub use inputs::Applied;
@@ -59,4 +59,4 @@ pub use pace::Pace;
 pub use script::{Script, ScriptLine, parse_time_us};
 pub use session::{EPOCH_US, Lab, LabConfig, LabEvent, RawOutput};
 #[cfg(feature = "host")]
-pub use sim::{SimOptions, SimReport, simulate, simulate_scene};
+pub use sim::{SimBug, SimOptions, SimReport, simulate, simulate_scene, simulate_with_bug};

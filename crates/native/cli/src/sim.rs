@@ -10,7 +10,7 @@ use std::sync::{Mutex, mpsc};
 use clap::{ArgMatches, Command};
 use frame::Scene;
 use lab::{
-    DiskTally, InjectedBug, Micros, OpCount, SimOptions, SimReport, simulate, simulate_scene,
+    DiskTally, Micros, OpCount, SimBug, SimOptions, SimReport, simulate_scene, simulate_with_bug,
 };
 
 use crate::error::Result;
@@ -62,18 +62,17 @@ pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
     let seeds = seeds.cloned().unwrap_or(1..=100);
     let count = (seeds.end() - seeds.start()).saturating_add(1);
     let try_each_bug = args::optional_text(matches, "planted") == Some("each");
+    let bug = args::optional_text(matches, "planted").filter(|_| !try_each_bug);
+    let bug = bug.map(find_bug).transpose()?;
     let options = SimOptions {
-        planted: args::optional_text(matches, "planted")
-            .filter(|_| !try_each_bug)
-            .map(find_bug)
-            .transpose()?,
         upgrades: args::required_value(matches, "upgrades"),
         machines: args::required_value(matches, "machines"),
         kubernetes: args::required_value(matches, "kubernetes"),
         ..SimOptions::new(*seeds.start(), args::required_value(matches, "for"))
     };
-    let scene =
-        args::optional_text(matches, "scene").map(|name| find_scene(name, options)).transpose()?;
+    let scene = args::optional_text(matches, "scene")
+        .map(|name| find_scene(name, options, bug))
+        .transpose()?;
     if try_each_bug {
         return detect_each_bug(&seeds, options);
     }
@@ -83,7 +82,7 @@ pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
     let started = std::time::Instant::now();
     let (mut totals, mut failed) = (Totals::default(), 0u64);
     let progress = Progress::bar(count, "seeds");
-    let run_seed = |seed| simulate_seed(SimOptions { seed, ..options }, scene.as_ref());
+    let run_seed = |seed| simulate_seed(SimOptions { seed, ..options }, bug, scene.as_ref());
     map_in_order(seeds, run_seed, |report| {
         totals.add(&report);
         progress.advance();
@@ -105,8 +104,11 @@ pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
 }
 
 /// Runs one seed. A panic fails that seed only, so that a long run names it and continues.
-fn simulate_seed(options: SimOptions, scene: Option<&Scene>) -> SimReport {
-    let run = || scene.map_or_else(|| simulate(options), |scene| simulate_scene(options, scene));
+fn simulate_seed(options: SimOptions, bug: Option<SimBug>, scene: Option<&Scene>) -> SimReport {
+    let run = || match scene {
+        Some(scene) => simulate_scene(options, scene),
+        None => simulate_with_bug(options, bug),
+    };
     catch_unwind(AssertUnwindSafe(run)).unwrap_or_else(|panic| {
         let text = panic.downcast_ref::<String>().map(String::as_str);
         let text = text.or(panic.downcast_ref::<&str>().copied()).unwrap_or("no message");
@@ -281,10 +283,10 @@ fn parse_seeds(text: &str) -> Result<RangeInclusive<u64>, &'static str> {
 }
 
 /// Loads a scene to simulate in place of a randomly generated cluster.
-fn find_scene(name: &str, options: SimOptions) -> Result<Scene, String> {
+fn find_scene(name: &str, options: SimOptions, bug: Option<SimBug>) -> Result<Scene, String> {
     let scene = scenes::load(name)?.scene;
-    let SimOptions { planted, upgrades, machines, kubernetes, .. } = options;
-    if planted.is_some() || upgrades || machines || kubernetes {
+    let SimOptions { upgrades, machines, kubernetes, .. } = options;
+    if bug.is_some() || upgrades || machines || kubernetes {
         let others = "--machines, --upgrades, --kubernetes or --planted";
         return Err(format!("--scene cannot be used with {others}"));
     }
@@ -294,8 +296,8 @@ fn find_scene(name: &str, options: SimOptions) -> Result<Scene, String> {
     Ok(scene)
 }
 
-fn find_bug(name: &str) -> Result<InjectedBug, String> {
-    let all = InjectedBug::all();
+fn find_bug(name: &str) -> Result<SimBug, String> {
+    let all = SimBug::all();
     let found = all.iter().find(|(known, _)| known == name).map(|(_, bug)| *bug);
     found.ok_or_else(|| {
         let names: Vec<&str> = all.iter().map(|(name, _)| name.as_str()).collect();
@@ -305,11 +307,11 @@ fn find_bug(name: &str) -> Result<InjectedBug, String> {
 
 /// Injects each bug in turn, and prints how many seeds the checkers needed to detect it.
 fn detect_each_bug(seeds: &RangeInclusive<u64>, options: SimOptions) -> Result<u8> {
-    let bugs = InjectedBug::all();
+    let bugs = SimBug::all();
     let progress = Progress::bar(bugs.len() as u64, "bugs");
     let mut missed = false;
     for (name, bug) in bugs {
-        let run = |seed| simulate(SimOptions { seed, planted: Some(bug), ..options });
+        let run = |seed| simulate_seed(SimOptions { seed, ..options }, Some(bug), None);
         match seeds.clone().map(run).find(|report| !report.failures.is_empty()) {
             Some(report) => {
                 let needed = report.seed - seeds.start() + 1;

@@ -8,6 +8,7 @@ mod checkers;
 mod compat;
 mod data_dir_report;
 mod data_dirs;
+mod delays;
 mod disk;
 mod disk_faults;
 mod error;
@@ -47,6 +48,7 @@ pub use actor::{
 pub use checkers::{CheckedCounts, EventCounts};
 pub use compat::*;
 pub use data_dir_report::{DATABASE, count_keys};
+pub use delays::{Delay, DelayKind, Trigger};
 pub use disk_faults::DiskTally;
 pub use error::{LabError, LabErrorKind};
 pub use executor;

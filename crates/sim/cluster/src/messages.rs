@@ -104,8 +104,11 @@ impl World {
             }
             Delivery::Lost(at) => (at, true),
         };
-        if !lost && self.has_network() {
-            self.add_remote(from, to);
+        if !lost {
+            self.check_trigger([from, to], label.kind, time, arrives_us);
+            if self.has_network() {
+                self.add_remote(from, to);
+            }
         }
         let flight =
             FlightRecord { from: source, to: target, label, sent_us: time, arrives_us, lost };

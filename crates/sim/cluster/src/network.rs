@@ -47,6 +47,21 @@ struct Link {
     filter: Filter,
     /// A snapshot came in the opposite direction, and its response uses the same connection.
     snapshot_response_due: bool,
+    /// Messages that are sent before `slow_until_us` take this much longer.
+    extra_latency_us: Micros,
+    slow_until_us: Micros,
+    hold: Hold,
+}
+
+/// A link delivers the messages that it has held within this time, however many there are.
+const DRAIN_US_MAX: Micros = 500_000;
+
+#[derive(Clone, Copy, Debug, Default)]
+struct Hold {
+    /// No message is delivered earlier.
+    next_release_us: Micros,
+    gap_us: Micros,
+    drained_us: Micros,
 }
 
 impl Link {
@@ -88,12 +103,14 @@ pub(crate) struct Network {
     seed: u64,
     pub(crate) options: NetworkOptions,
     links: BTreeMap<(ActorId, ActorId), Link>,
+    /// No link holds a message from then on, which saves a lookup for every delivery.
+    drained_us: Micros,
 }
 
 impl Network {
     pub(crate) fn new(seed: u64, options: NetworkOptions) -> Self {
         assert!(options.latency_us >= LATENCY_US_MIN, "latency below the lookahead");
-        Network { seed, options, links: BTreeMap::new() }
+        Network { seed, options, links: BTreeMap::new(), drained_us: 0 }
     }
 
     /// Sends a message between members. A snapshot is a separate HTTP request (`rafthttp`), so the
@@ -131,6 +148,9 @@ impl Network {
             ppm > 0 && random_range(seed, purpose, stream_id, number, 0, 1_000_000) < ppm
         };
         let mut arrives = now + options.latency_us;
+        if now < link.slow_until_us {
+            arrives += link.extra_latency_us;
+        }
         if options.jitter_us > 0 {
             arrives +=
                 random_range(seed, Purpose::Latency, stream_id, number, 0, options.jitter_us + 1);
@@ -166,6 +186,35 @@ impl Network {
         let arrives = (now + latency_us).max(link.last_arrival_us);
         link.last_arrival_us = arrives;
         Delivery::Arrives(arrives)
+    }
+
+    pub(crate) fn slow(&mut self, from: ActorId, to: ActorId, extra_us: Micros, until_us: Micros) {
+        let link = self.links.entry((from, to)).or_default();
+        link.extra_latency_us = extra_us;
+        link.slow_until_us = until_us;
+    }
+
+    pub(crate) fn hold(&mut self, from: ActorId, to: ActorId, gap_us: Micros, until_us: Micros) {
+        let hold = &mut self.links.entry((from, to)).or_default().hold;
+        let next_release_us = hold.next_release_us.max(until_us);
+        *hold = Hold { next_release_us, gap_us, drained_us: next_release_us + DRAIN_US_MAX };
+        self.drained_us = self.drained_us.max(hold.drained_us);
+    }
+
+    /// When to deliver a message that arrives now, if its link holds it.
+    pub(crate) fn release_time(
+        &mut self,
+        now: Micros,
+        from: ActorId,
+        to: ActorId,
+    ) -> Option<Micros> {
+        if now >= self.drained_us {
+            return None;
+        }
+        let hold = &mut self.links.get_mut(&(from, to))?.hold;
+        let release_us = Some(hold.next_release_us).filter(|release_us| now < *release_us)?;
+        hold.next_release_us = (release_us + hold.gap_us).min(hold.drained_us);
+        Some(release_us)
     }
 
     pub(crate) fn set_cut(&mut self, from: ActorId, to: ActorId, cut: bool) {
@@ -206,4 +255,31 @@ fn link_id(from: ActorId, to: ActorId) -> u64 {
         ActorId::Host(n) => 0x1_0000 | u64::from(n),
     };
     word(from) << 32 | word(to)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const ONE: ActorId = ActorId::Member(0);
+    const OTHER: ActorId = ActorId::Member(1);
+
+    #[test]
+    fn a_slow_link_keeps_its_order_when_it_recovers() {
+        let mut network = Network::new(1, NetworkOptions::default());
+        network.slow(ONE, OTHER, 300_000, 100_000);
+        assert_eq!(network.send(0, OTHER, ONE), Delivery::Arrives(5_000));
+        let arrivals = [0, 100_000, 400_000].map(|now| network.send(now, ONE, OTHER));
+        assert_eq!(arrivals, [305_000, 305_000, 405_000].map(Delivery::Arrives));
+    }
+
+    #[test]
+    fn a_held_link_releases_in_order_and_within_a_bound() {
+        let mut network = Network::new(1, NetworkOptions::default());
+        network.hold(ONE, OTHER, 300_000, 1_000_000);
+        assert_eq!(network.release_time(0, OTHER, ONE), None);
+        let releases = [0, 1, 1_100_000, 1_400_000, 1_500_000]
+            .map(|now| network.release_time(now, ONE, OTHER).unwrap_or(0));
+        assert_eq!(releases, [1_000_000, 1_300_000, 1_500_000, 1_500_000, 0]);
+    }
 }

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, VecDeque};
 use member::Input;
 use session_input::Action;
 
-use crate::{HostInput, Micros};
+use crate::{Delay, HostInput, Micros};
 
 /// An actor's index in the world. Hosts and members are numbered separately.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -23,6 +23,8 @@ pub(crate) enum Event {
         action: Action,
         origin: Option<(u16, u64)>,
     },
+    /// The start of a delay.
+    Delay(Delay),
     /// Input for one incarnation of a member. Dropped if that process has ended.
     Member {
         incarnation: u32,

@@ -30,7 +30,7 @@ use crate::queue::{Event, Queue};
 use crate::slot::{HostSlot, MemberSlot};
 use crate::tamper::{InjectedBug, Tampering};
 use crate::trace::{TurnResult, run_digest};
-use crate::{ActorId, HostInput, HostOutput, Micros};
+use crate::{ActorId, HostInput, HostOutput, Micros, Trigger};
 
 /// Settings of a world.
 #[derive(Clone, Debug)]
@@ -170,6 +170,7 @@ pub struct World {
     /// Number of votes cast.
     pub(crate) votes: u64,
     pub(crate) tampering: Tampering,
+    pub(crate) trigger: Option<Trigger>,
     /// Number of losses already in the event log.
     losses_logged: usize,
     /// Set if the world runs in real time for real clients.
@@ -213,6 +214,7 @@ impl World {
             shared_appends: SharedAppends::default(),
             votes: 0,
             tampering: Tampering::default(),
+            trigger: None,
             losses_logged: 0,
             external_clients: None,
         }

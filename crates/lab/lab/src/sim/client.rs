@@ -13,6 +13,10 @@ use crate::Micros;
 
 /// Pause after something went wrong.
 const BACK_OFF_US: Micros = 100_000;
+const TIMEOUTS_US: &[Micros] = &[500_000, 2_000_000, 9_000_000];
+/// Some clients give up early. Otherwise all of them would wait at a stalled member, and none would
+/// send a request during the fault.
+const SHORT_TIMEOUTS_US: &[Micros] = &[100_000, 300_000];
 
 enum State {
     Idle { until_us: Micros },
@@ -25,6 +29,7 @@ pub(crate) struct Client {
     user: User,
     weights: Vec<u64>,
     pause_us: Micros,
+    timeouts_us: &'static [Micros],
     /// Its preferred endpoint.
     preferred_endpoint: Option<String>,
     state: State,
@@ -34,8 +39,10 @@ impl Client {
     pub(crate) fn new(mut rng: Rng, mix: &Workload) -> Self {
         let user = if rng.roll_percent(60) { User::Root } else { User::Limited };
         let until_us = rng.in_range(100_000, 2_000_000);
+        let timeouts_us = rng.pick(&[TIMEOUTS_US, SHORT_TIMEOUTS_US]);
         Client {
             rng,
+            timeouts_us,
             user,
             weights: mix.weights.clone(),
             pause_us: mix.pause_us,
@@ -56,7 +63,7 @@ impl Client {
         };
         self.preferred_endpoint.get_or_insert(address.clone());
         let call = ctx.call(address, self.user, method, request);
-        let timeout_us = self.rng.pick(&[500_000, 2_000_000, 9_000_000]);
+        let timeout_us = self.rng.pick(self.timeouts_us);
         self.state = State::Waiting { call, kind, deadline_us: now + timeout_us };
     }
 

@@ -4,8 +4,10 @@
 //! every watch catches up.
 
 mod admin;
+mod bugs;
 mod client;
 mod contender;
+mod delays;
 mod faults;
 mod host;
 mod hosting;
@@ -28,7 +30,9 @@ use cluster::{DiskTally, EventCounts, InjectedBug};
 use member::MemberInfo;
 
 use crate::clients::OpCount;
-use crate::{InProcess, Lab, Micros};
+use crate::{InProcess, Micros};
+pub use bugs::SimBug;
+use delays::Delays;
 use hosting::Hosting;
 use machines::Machines;
 use operator::Task;
@@ -110,10 +114,16 @@ impl SimOptions {
 
 /// Runs one seed.
 pub fn simulate(options: SimOptions) -> SimReport {
+    simulate_with_bug(options, options.planted.map(SimBug::from))
+}
+
+/// Runs one seed with `bug` in place of [`SimOptions::planted`].
+pub fn simulate_with_bug(options: SimOptions, bug: Option<SimBug>) -> SimReport {
+    let swarm = SwarmConfig::generate(options.seed, bug);
     if options.kubernetes {
-        return kubernetes::simulate(options);
+        return kubernetes::simulate(options, swarm);
     }
-    simulate_swarm(options, SwarmConfig::generate(options.seed, options.planted))
+    simulate_swarm(options, swarm)
 }
 
 fn simulate_swarm(options: SimOptions, mut swarm: SwarmConfig) -> SimReport {
@@ -139,15 +149,14 @@ fn simulate_swarm(options: SimOptions, mut swarm: SwarmConfig) -> SimReport {
     } else {
         Box::new(Processes::new(options.seed, &swarm))
     };
-    let lab = Lab::with_flags(swarm.session.clone(), swarm.world.clone(), swarm.flags.clone());
-    let mut run = InProcess::new(lab.expect("simulated sessions have good options"));
+    let mut run = swarm.start_session();
     run.lab_mut().world_mut().judge_clients();
     let endpoints = site.endpoints(run.lab());
     let clients = host::Clients::new(options.seed, &swarm.workload, endpoints);
     run.lab_mut().add_clients(Box::new(clients));
     let (faults, planned) = faults::generate(options, &swarm);
     site.schedule_faults(&mut run, planned);
-    let mut driver = Driver { run, site };
+    let mut driver = Driver { run, site, delays: Delays::generate(options) };
     driver.run_until(options.duration_us);
     driver.heal_all();
     // A member that was stopping may have exited only now.
@@ -168,7 +177,8 @@ fn simulate_swarm(options: SimOptions, mut swarm: SwarmConfig) -> SimReport {
         let next = driver.run.lab().now() + POLL_US;
         driver.run_until(next);
     }
-    driver.report(options, &swarm, faults, Vec::new())
+    let episodes = driver.delays.as_ref().map_or(0, |delays| delays.episodes);
+    driver.report(options, &swarm, faults + episodes, Vec::new())
 }
 
 /// Runs one seed on a scene's cluster, which must be Kubernetes on machines. Uses the same
@@ -181,6 +191,7 @@ pub fn simulate_scene(options: SimOptions, scene: &frame::Scene) -> SimReport {
 struct Driver {
     run: InProcess,
     site: Box<dyn Hosting>,
+    delays: Option<Delays>,
 }
 
 /// The world's index of the member with this id.
@@ -199,6 +210,9 @@ impl Driver {
             }
             self.run.run_until(next);
             self.site.run_due_actions(&mut self.run);
+            if let Some(delays) = &mut self.delays {
+                delays.begin_episode_if_due(self.run.lab_mut().world_mut());
+            }
             let lost = self.run.lab_mut().clients_mut().map(|clients| clients.take_losses());
             self.site.destroy_members(&mut self.run, lost.unwrap_or_default());
             let members = self.members();

@@ -5,10 +5,12 @@ use cluster::{InjectedBug, NetworkOptions, WorldOptions};
 use frame::SessionOptions;
 use member::{AutoCompaction, MemberConfig};
 
+use super::bugs::{SimBug, member_constructor};
 use super::machines::MemberMachine;
 use super::operator::Task;
 use super::ops::Kind;
 use super::rng::Rng;
+use crate::{InProcess, Lab};
 
 /// All settings generated before a run.
 #[derive(Clone, Debug)]
@@ -17,6 +19,7 @@ pub(crate) struct SwarmConfig {
     pub(crate) world: WorldOptions,
     pub(crate) flags: MemberConfig,
     pub(crate) workload: Workload,
+    bug: Option<SimBug>,
 }
 
 /// The clients' workload.
@@ -47,10 +50,14 @@ pub(crate) struct Workload {
 }
 
 impl SwarmConfig {
-    pub(crate) fn generate(seed: u64, injected_bug: Option<InjectedBug>) -> Self {
+    pub(crate) fn generate(seed: u64, bug: Option<SimBug>) -> Self {
+        let injected_bug = match bug {
+            Some(SimBug::Injected(bug)) => Some(bug),
+            _ => None,
+        };
         let mut rng = Rng::for_faults(seed, 1);
         let members = rng.pick(&[1, 3, 3, 3, 3, 5]);
-        let profile = rng.pick(&["3.4", "3.5"]);
+        let profile = rng.pick(&["3.3", "3.4", "3.5", "3.6", "3.7"]);
         let network = NetworkOptions {
             latency_us: 1_000 + rng.below(9_000),
             jitter_us: rng.pick(&[20_000, 20_000, 100_000]) * rng.below(1_000) / 1_000,
@@ -102,7 +109,13 @@ impl SwarmConfig {
             profile: profile.to_string(),
             ..SessionOptions::default()
         };
-        SwarmConfig { session, world, flags, workload }
+        SwarmConfig { session, world, flags, workload, bug }
+    }
+
+    pub(crate) fn start_session(&self) -> InProcess {
+        let lab = Lab::with_flags(self.session.clone(), self.world.clone(), self.flags.clone());
+        let lab = lab.expect("simulated sessions have good options");
+        InProcess::with_members(lab, member_constructor(self.bug))
     }
 }
 

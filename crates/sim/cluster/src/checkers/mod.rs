@@ -275,7 +275,7 @@ impl Checkers {
         self.now = time;
         if self.client_checker.is_some() {
             let text = format!("{}: {reason}", self.members[usize::from(member)].name);
-            self.report_violation("nobody crashes", &text);
+            self.report_violation("no crashes", &text);
         }
     }
 

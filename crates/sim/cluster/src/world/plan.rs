@@ -40,6 +40,7 @@ impl World {
             Some(Event::ReadDataDirs { host, call, paths }) => {
                 return self.reply_data_dirs(start, host, call, paths);
             }
+            Some(Event::Delay(delay)) => return self.start_delay(start, delay),
             _ => return,
         };
         match &action {
@@ -126,7 +127,7 @@ impl World {
         }
     }
 
-    /// Returns the input unless the process has ended, is paused or is partitioned from the sender.
+    /// Returns the input unless the process has ended or is paused, or the link is cut or holds it.
     fn filter_deliverable(
         &mut self,
         time: Micros,
@@ -149,6 +150,12 @@ impl World {
                 let event = Event::Member { incarnation, from: Some(from), input };
                 self.held.push((from, ActorId::Member(to), event));
             }
+            return None;
+        }
+        let target = ActorId::Member(to);
+        if let Some(at) = from.and_then(|from| self.network.release_time(time, from, target)) {
+            // Without a sender, it is not held a second time.
+            self.queue.push(at, Some(target), Event::Member { incarnation, from: None, input });
             return None;
         }
         if slot.process == Process::Paused {

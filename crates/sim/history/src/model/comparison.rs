@@ -51,7 +51,8 @@ fn compare_op_answers(op: &Op, due: &Answer, seen: &Answer) -> Result<(), String
             if due != seen {
                 return Err(format!("answered {seen} deleted where {due} was due"));
             }
-            compare_kvs(due_prev, seen_prev).map_err(|reason| format!("{reason} before it"))
+            compare_kvs(due_prev, seen_prev, compare_kv)
+                .map_err(|reason| format!("{reason} before it"))
         }
         (
             Op::Txn(txn),
@@ -100,8 +101,13 @@ fn compare_ranges(
     {
         return Err(format!("answered more={seen} where {due} was due"));
     }
+    // etcd 3.7 answers a keys-only range from its index, which has no leases.
+    let compare = |due: &KeyValue, seen: &KeyValue| match seen.lease {
+        Some(0) if range.keys_only => compare_kv(due, &KeyValue { lease: None, ..seen.clone() }),
+        _ => compare_kv(due, seen),
+    };
     if range.order != Order::Other {
-        return compare_kvs(&due.kvs, &seen.kvs);
+        return compare_kvs(&due.kvs, &seen.kvs, compare);
     }
     // In an unjudged order, the model gives all pairs and the limit may have cut off any.
     let limit = if range.limit > 0 { range.limit } else { i64::MAX };
@@ -113,14 +119,18 @@ fn compare_ranges(
         let Some(due) = due.kvs.iter().find(|due| due.key == seen.key) else {
             return Err(format!("answered {}, which is not there", format_key(seen)));
         };
-        compare_kv(due, seen)?;
+        compare(due, seen)?;
     }
     Ok(())
 }
 
-fn compare_kvs(due: &[KeyValue], seen: &[KeyValue]) -> Result<(), String> {
+fn compare_kvs(
+    due: &[KeyValue],
+    seen: &[KeyValue],
+    compare: impl Fn(&KeyValue, &KeyValue) -> Result<(), String>,
+) -> Result<(), String> {
     for (due, seen) in due.iter().zip(seen) {
-        compare_kv(due, seen)?;
+        compare(due, seen)?;
     }
     if due.len() != seen.len() {
         return Err(format!("answered {} pairs where {} were due", seen.len(), due.len()));

@@ -26,7 +26,7 @@ use super::operator::Task;
 use super::processes::Processes;
 use super::swarm::SwarmConfig;
 use super::{AFTER_HEALING_US, Driver, SimOptions, SimReport, faults};
-use crate::{InProcess, Lab, LabEvent, Micros};
+use crate::{LabEvent, Micros};
 use checks::KeyRevisions;
 use concurrent_updates::Editors;
 use control_plane::ControlPlane;
@@ -43,8 +43,7 @@ const QUIESCENCE_US: Micros = 20_000_000;
 const QUIESCENCE_TIMEOUT_US: Micros = 240_000_000;
 
 /// Runs one seed.
-pub(crate) fn simulate(options: SimOptions) -> SimReport {
-    let mut swarm = SwarmConfig::generate(options.seed, options.planted);
+pub(crate) fn simulate(options: SimOptions, mut swarm: SwarmConfig) -> SimReport {
     swarm.session.members = 3;
     swarm.session.profile = "3.7".into();
     swarm.session.kubernetes = true;
@@ -59,7 +58,7 @@ pub(crate) fn simulate(options: SimOptions) -> SimReport {
 
 /// Runs one seed over the cluster that a scene begins.
 pub(crate) fn simulate_scene(options: SimOptions, scene: &Scene) -> SimReport {
-    let mut swarm = SwarmConfig::generate(options.seed, options.planted);
+    let mut swarm = SwarmConfig::generate(options.seed, options.planted.map(Into::into));
     swarm.session = SessionOptions { seed: options.seed, ..scene.options.clone() };
     let members = scene.options.machines.iter().filter(|machine| machine.has_etcd).count();
     let plane = nodes::generate_plan(options, scene);
@@ -76,10 +75,8 @@ fn run(
     planned: Vec<Fault>,
 ) -> SimReport {
     plane.faults += count;
-    let lab = Lab::with_flags(swarm.session.clone(), swarm.world.clone(), swarm.flags.clone());
-    let run = InProcess::new(lab.expect("simulated sessions have good options"));
     let mut cluster = Cluster {
-        driver: Driver { run, site },
+        driver: Driver { run: swarm.start_session(), site, delays: None },
         users: Users::new(options.seed, &plane),
         editors: Editors::new(options.seed, &plane),
         plane,

@@ -209,7 +209,7 @@ impl ClientProperties {
         found: &mut Vec<(&'static str, String)>,
     ) {
         if first_index > self.applied + 1 {
-            let text = format!("entry {} was applied by nobody", self.applied + 1);
+            let text = format!("no member has applied entry {}", self.applied + 1);
             found.push((self.linearizable.name(), text));
         }
         for (index, entry) in (first_index..).zip(entries) {

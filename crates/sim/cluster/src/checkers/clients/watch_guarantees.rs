@@ -103,7 +103,7 @@ impl WatchGuarantees {
         let revision = response.header.as_ref().map_or(0, |header| header.revision);
         if response.created {
             let Some(create_request) = stream.pending.pop_front() else {
-                return vec![name("was created, but nobody asked for it")];
+                return vec![name("was created without a request")];
             };
             if response.canceled {
                 return Vec::new();

@@ -204,8 +204,26 @@ pub enum PageFault {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum OpenError {
     Empty,
-    /// With the name of the format, such as `gzip`.
+    /// An archive that cannot be unpacked, with the name of its format, such as `zstd`.
     Archive(String),
+    /// With the name of the outermost format.
+    DamagedArchive(String),
+    EncryptedArchive,
+    /// With the number of a compression method other than Deflate.
+    ZipMethod(u16),
+    /// The archive, or all its files together, exceed the limit.
+    ArchiveTooLarge {
+        limit_bytes: u64,
+    },
+    /// The content of a pipe exceeds the limit.
+    StreamTooLarge {
+        limit_bytes: u64,
+    },
+    /// An archive without a database.
+    NoDatabase,
+    /// With the paths of the archive's first two databases.
+    SeveralDatabases([String; 2]),
+    Sqlite,
     Text,
     Wal,
     /// A `.snap` file, which holds the v2 store.

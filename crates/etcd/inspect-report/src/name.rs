@@ -9,6 +9,27 @@ use serde::{Deserialize, Serialize, Serializer};
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Deserialize)]
 pub struct Name(pub Vec<u8>);
 
+impl Name {
+    /// The inverse of displaying a name. A backslash that starts no escape stands for itself.
+    pub fn unescape(mut text: &[u8]) -> Name {
+        let digit = |byte: u8| char::from(byte).to_digit(16).map(|digit| digit as u8);
+        let mut bytes = Vec::new();
+        loop {
+            let (byte, length) = match *text {
+                [] => return Name(bytes),
+                [b'\\', b'\\', ..] => (b'\\', 2),
+                [b'\\', b'x', high, low, ..] => match (digit(high), digit(low)) {
+                    (Some(high), Some(low)) => (high << 4 | low, 4),
+                    _ => (b'\\', 1),
+                },
+                [byte, ..] => (byte, 1),
+            };
+            bytes.push(byte);
+            text = &text[length..];
+        }
+    }
+}
+
 impl fmt::Display for Name {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let escape = |f: &mut fmt::Formatter<'_>, bytes: &[u8]| {

@@ -11,14 +11,16 @@ pub(crate) const CHECKSUM_BYTES: u64 = 32;
 /// etcd takes a file to have a checksum if it is that much longer than a multiple of this.
 const SECTOR_BYTES: u64 = 512;
 /// Enough for a meta page's content, and for the signature of every format below.
-const PROBE_BYTES: u64 = 512;
+pub(crate) const PROBE_BYTES: u64 = 512;
 /// The number of pages whose headers are searched for the page size when both meta pages are lost.
 const PROBED_PAGES: u64 = 64;
 
 /// The offset and signature of formats in which backups are often kept.
-const ARCHIVES: [(usize, &[u8], &str); 6] = [
+const ARCHIVES: [(usize, &[u8], &str); 8] = [
     (0, b"\x1f\x8b", "gzip"),
     (0, b"PK\x03\x04", "zip"),
+    (0, b"PK\x05\x06", "zip"),
+    (0, b"7z\xbc\xaf\x27\x1c", "7z"),
     (0, b"\x28\xb5\x2f\xfd", "zstd"),
     (0, b"\xfd7zXZ\0", "xz"),
     (0, b"BZh", "bzip2"),
@@ -88,10 +90,22 @@ fn guess_page_size<S: Source>(reader: &mut Reader<S>) -> Result<u64, OpenError> 
     Err(failure)
 }
 
-/// Names the format of a file without a valid meta page, from its first bytes.
-fn identify_format(start: &[u8]) -> OpenError {
+/// The name of the archive format that a file starts with.
+pub(crate) fn archive_format(start: &[u8]) -> Option<&'static str> {
     let has = |at: usize, bytes: &[u8]| start.get(at..).is_some_and(|it| it.starts_with(bytes));
-    if let Some((.., name)) = ARCHIVES.iter().find(|(at, signature, _)| has(*at, signature)) {
+    let archive = ARCHIVES.iter().find(|(at, signature, _)| has(*at, signature));
+    archive.map(|(.., name)| *name)
+}
+
+/// Whether a page has the magic number of a meta page.
+pub(crate) fn has_bolt_magic(page: &[u8]) -> bool {
+    page.get(16..20) == Some(b"\xed\xda\x0c\xed")
+}
+
+/// Names the format of a file without a valid meta page, from its first bytes.
+pub(crate) fn identify_format(start: &[u8]) -> OpenError {
+    let has = |at: usize, bytes: &[u8]| start.get(at..).is_some_and(|it| it.starts_with(bytes));
+    if let Some(name) = archive_format(start) {
         return OpenError::Archive(name.to_string());
     }
     // The probe may end within a character.
@@ -106,9 +120,8 @@ fn identify_format(start: &[u8]) -> OpenError {
         [0x08, ..] if after_checksum.is_some_and(|at| has(at + 2, b"\x12")) => {
             OpenError::RaftSnapshot
         }
-        _ if has(16, b"\xed\xda\x0c\xed") && start.len() < PROBE_BYTES as usize => {
-            OpenError::TooShort
-        }
+        _ if has_bolt_magic(start) && start.len() < PROBE_BYTES as usize => OpenError::TooShort,
+        _ if has(0, b"SQLite format 3\0") => OpenError::Sqlite,
         _ if is_text => OpenError::Text,
         _ if start.iter().all(|byte| *byte == 0) => OpenError::Zeros,
         _ => OpenError::Unknown,

@@ -5,6 +5,7 @@ use std::ops::ControlFlow;
 
 use inspect_report::OpenError;
 use inspect_report::messages::{ListedKey, Revision};
+use sha2::{Digest, Sha256};
 
 use crate::index::{Index, hash};
 use crate::record::{Record, elements};
@@ -20,6 +21,18 @@ pub struct Pair {
     pub lease: i64,
     /// The lease's granted TTL, or 0 if the lease is gone.
     pub lease_ttl_s: i64,
+}
+
+/// The newest revision of a key, in a form that can be compared between files.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct KeyDigest {
+    pub key: Vec<u8>,
+    /// The revision of its last put, or of its deletion.
+    pub mod_revision: i64,
+    pub is_deleted: bool,
+    pub value_bytes: u64,
+    /// The first 8 bytes of the value's SHA-256, as a big-endian number.
+    pub value_hash: u64,
 }
 
 /// Keys in the order of their bytes.
@@ -68,6 +81,26 @@ impl<S: Source> Database<S> {
         })?;
         listing.sort_unstable_by(|a, b| a.key.cmp(&b.key));
         Ok(listing)
+    }
+
+    /// All keys, including the deleted ones, in the order of their bytes.
+    ///
+    /// # Errors
+    /// The source fails.
+    pub fn digest_keys(&mut self) -> Result<Vec<KeyDigest>, OpenError> {
+        let mut digests = Vec::new();
+        self.visit_newest((0..self.index.key_count).collect(), |_, _, record| {
+            let hash = Sha256::digest(record.value);
+            digests.push(KeyDigest {
+                key: record.key.into(),
+                mod_revision: record.revision.0,
+                is_deleted: record.is_tombstone,
+                value_bytes: record.value.len() as u64,
+                value_hash: u64::from_be_bytes(std::array::from_fn(|at| hash[at])),
+            });
+        })?;
+        digests.sort_unstable_by(|a, b| a.key.cmp(&b.key));
+        Ok(digests)
     }
 
     /// Up to `limit` revisions of a key below the revision `before`, newest first.

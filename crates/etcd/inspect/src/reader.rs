@@ -2,10 +2,14 @@
 
 use inspect_report::OpenError;
 
+use crate::MemoryFile;
+
 /// The most that is read ahead. A read costs a browser about as much as copying [`GAP_BYTES`].
 pub(crate) const SLICE_BYTES: u64 = 4 << 20;
 /// The largest gap between two wanted ranges that is read rather than skipped.
 const GAP_BYTES: u64 = 256 << 10;
+/// The share of the progress that unpacking an archive accounts for.
+pub(crate) const UNPACKING_PERCENT: u8 = 70;
 
 /// A file with random access.
 pub trait Source {
@@ -34,6 +38,8 @@ impl Source for &[u8] {
 
 pub(crate) struct Reader<S> {
     source: S,
+    /// The database, if the source is an archive.
+    unpacked: Option<MemoryFile>,
     pub(crate) size: u64,
     buffer: Vec<u8>,
     /// The range of the file that is at the start of the buffer.
@@ -45,10 +51,11 @@ pub(crate) struct Reader<S> {
 }
 
 impl<S: Source> Reader<S> {
-    pub(crate) fn new(source: S) -> Reader<S> {
-        let size = source.size();
+    pub(crate) fn new(source: S, unpacked: Option<MemoryFile>) -> Reader<S> {
+        let size = unpacked.as_ref().map_or(source.size(), MemoryFile::size);
         Reader {
             source,
+            unpacked,
             size,
             buffer: Vec::new(),
             cached: 0..0,
@@ -82,7 +89,11 @@ impl<S: Source> Reader<S> {
             let wanted = (until - offset) as usize;
             self.buffer.resize(self.buffer.len().max(wanted), 0);
             self.cached = 0..0;
-            self.source.read(offset, &mut self.buffer[..wanted]).map_err(OpenError::Read)?;
+            let source: &mut dyn Source = match &mut self.unpacked {
+                Some(unpacked) => unpacked,
+                None => &mut self.source,
+            };
+            source.read(offset, &mut self.buffer[..wanted]).map_err(OpenError::Read)?;
             self.cached = offset..until;
         }
         Ok(&self.buffer[(offset - self.cached.start) as usize..][..(end - offset) as usize])
@@ -91,7 +102,9 @@ impl<S: Source> Reader<S> {
     /// Counts bytes as processed.
     pub(crate) fn advance_progress(&mut self, bytes: u64) {
         self.done_bytes += bytes;
-        let percent = (self.done_bytes * 100 / self.total_bytes.max(1)).min(99) as u8;
+        let start = if self.unpacked.is_some() { UNPACKING_PERCENT.into() } else { 0 };
+        let percent = start + self.done_bytes * (100 - start) / self.total_bytes.max(1);
+        let percent = percent.min(99) as u8;
         if percent > self.percent {
             self.percent = percent;
             self.source.report_progress(percent);

@@ -25,7 +25,8 @@ fn other_formats_are_named() {
     other.begin_bucket(b"containers").unwrap();
     for (file, failure) in [
         (&b""[..], OpenError::Empty),
-        (b"\x1f\x8b\x08\0\0\0", OpenError::Archive("gzip".into())),
+        (b"\x28\xb5\x2f\xfd\0\0", OpenError::Archive("zstd".into())),
+        (b"SQLite format 3\0\x10\0", OpenError::Sqlite),
         ("Error: context deadline exceeded \u{e9}\n".repeat(999).as_bytes(), OpenError::Text),
         (b"\x04\0\0\0\0\0\0\x84\x08\x04\x10\0\0\0\0\0", OpenError::Wal),
         (b"\x08\xa1\xb2\xc3\xd4\x01\x12\x05hello", OpenError::RaftSnapshot),

@@ -1,5 +1,6 @@
 //! All integration tests of the crate, linked as one program with a module per file.
 
+mod archives;
 mod damaged;
 mod intact;
 mod real;

@@ -12,6 +12,30 @@ pub fn describe_failure(failure: &OpenError, language: &Language) -> String {
         OpenError::Archive(_) => {
             "This is a {0} archive, not a database. Unpack it and open the file inside."
         }
+        OpenError::DamagedArchive(_) => {
+            "The {0} archive is truncated or damaged. Copy it again, or unpack what is left and open that."
+        }
+        OpenError::EncryptedArchive => {
+            "The zip archive is encrypted. Unpack it with its password and open the database inside."
+        }
+        OpenError::ZipMethod(_) => {
+            "The zip archive uses compression method {0}, and only Deflate is supported. Unpack it and open the database inside."
+        }
+        OpenError::ArchiveTooLarge { .. } => {
+            "The archive is too large: the limit is {0} unpacked. Unpack it and open the database, which may have any size."
+        }
+        OpenError::StreamTooLarge { .. } => {
+            "The input is too large: the limit for a pipe is {0}. Save the database to a file, which may have any size."
+        }
+        OpenError::NoDatabase => {
+            "The archive contains no etcd database. It needs a snapshot or a member's member/snap/db."
+        }
+        OpenError::SeveralDatabases(_) => {
+            "The archive contains several databases, including {0} and {1}. Unpack it and open one of them."
+        }
+        OpenError::Sqlite => {
+            "This is a SQLite database, not an etcd database. k3s uses SQLite by default. Open it with sqlite3."
+        }
         OpenError::Text => {
             "This is a text file, not an etcd database. Open a snapshot or a member's member/snap/db."
         }
@@ -36,7 +60,14 @@ pub fn describe_failure(failure: &OpenError, language: &Language) -> String {
         OpenError::Read(_) => "The file could not be read: {0}.",
     });
     match failure {
-        OpenError::Archive(detail) | OpenError::Read(detail) => language.fill(text, &[detail]),
+        OpenError::Archive(detail)
+        | OpenError::DamagedArchive(detail)
+        | OpenError::Read(detail) => language.fill(text, &[detail]),
+        OpenError::ZipMethod(method) => language.fill(text, &[method]),
+        OpenError::ArchiveTooLarge { limit_bytes } | OpenError::StreamTooLarge { limit_bytes } => {
+            language.fill(text, &[&format_bytes(*limit_bytes)])
+        }
+        OpenError::SeveralDatabases([first, second]) => language.fill(text, &[first, second]),
         _ => language.fill(text, &[]),
     }
 }

@@ -1,67 +1,96 @@
-//! `etcd-lab inspect`: prints the snapshot explorer's summary of a database file.
+//! `etcd-lab inspect`: prints the snapshot explorer's summary of a database file, lists its keys,
+//! or extracts one value.
 
+use std::ffi::OsString;
 use std::fmt::Write as _;
 use std::fs::File;
-use std::io::{Read, Seek, SeekFrom};
-use std::path::PathBuf;
+use std::io::{IsTerminal, Read, Seek, SeekFrom};
+use std::path::{Path, PathBuf};
 
+use apimachinery::{protobuf, yaml};
 use clap::{Arg, ArgAction, ArgMatches, Command, value_parser};
 use draw::wording::{ellipsise, format_bytes};
 use draw::{Language, snapshot};
-use inspect::{Database, Source};
-use inspect_report::Summary;
+use inspect::{Database, KeyDigest, MemoryFile, Source, UNPACKED_BYTES_MAX};
+use inspect_report::{Name, OpenError, Summary};
 
 use crate::args;
 use crate::error::Result;
-use crate::output::{Progress, out, outln};
+use crate::output::{Progress, errln, out, outln, write_stdout};
 
+/// The file name that stands for standard input.
+const STDIN: &str = "-";
 /// Exit status for a damaged file, whose readable part has been summarised.
 const STATUS_DAMAGED: u8 = 1;
 /// The rows of each list, and the longest key, in the text output. JSON has them all.
 const ROWS_MAX: usize = 10;
 const KEY_CHARS_MAX: usize = 200;
+/// The lines of `--keys` in one write.
+const BATCH_LINES: usize = 1000;
 
 const EXAMPLES: &str = "\
-It reads files of etcd 3.3 to 3.7, never changes them, and prints no values.
-The exit status is 0 for an intact file, 1 for a damaged one, and 2 if it is not a database.
+It reads files of etcd 3.3 to 3.7 and never changes them. Only --value prints a value.
+The database can be in a gzip, zip or tar archive. An archive or a pipe is limited to 1 GiB unpacked.
+The exit status is 0 for an intact file, 1 for a damaged one, and 2 if there is no database or value.
+
+--keys prints these columns, separated by tabs: the key, 'live' or 'deleted', the revision of its
+last change, the size of its value, and the start of the value's SHA-256.
 
 Examples:
   etcd-lab inspect backup.db
-  etcd-lab inspect /var/lib/etcd/member/snap/db --json | jq .space";
+  etcd-lab inspect /var/lib/etcd/member/snap/db --json | jq .space
+  ssh node1 cat backup.db.gz | etcd-lab inspect -
+  diff <(etcd-lab inspect monday.db.gz --keys) <(etcd-lab inspect tuesday.db.gz --keys)
+  etcd-lab inspect backup.zip --value /registry/configmaps/shop/settings --yaml";
 
 pub(crate) fn command() -> Command {
-    let file = Arg::new("file").value_name("FILE").help("A snapshot, or a member's member/snap/db");
+    let flag = |name: &'static str, help: &'static str| {
+        Arg::new(name).long(name).action(ArgAction::SetTrue).help(help)
+    };
+    let file = Arg::new("file").value_name("FILE").required(true).help(
+        "A snapshot, a member's member/snap/db, or an archive with either; - for standard input",
+    );
+    let value =
+        args::option("value", "KEY", "Print the last value of a key, even of a deleted one");
+    let revision =
+        args::option("revision", "N", "With --value, the last value up to this revision");
+    let value_options = [
+        revision.value_parser(value_parser!(i64).range(1..)),
+        flag("yaml", "With --value, decode a Kubernetes object"),
+    ];
     args::command("inspect", "Show what fills a real etcd snapshot or database file")
-        .arg(file.required(true).value_parser(value_parser!(PathBuf)))
-        .arg(
-            Arg::new("json")
-                .long("json")
-                .action(ArgAction::SetTrue)
-                .help("Print the summary as JSON"),
-        )
+        .arg(file.value_parser(value_parser!(PathBuf)))
+        .arg(flag("json", "Print the summary as JSON"))
+        .arg(flag("keys", "List all keys, including deleted ones").conflicts_with("json"))
+        .arg(value.value_parser(value_parser!(OsString)).conflicts_with_all(["json", "keys"]))
+        .args(value_options.map(|it| it.requires("value").conflicts_with_all(["json", "keys"])))
         .after_help(EXAMPLES)
 }
 
 pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
     let path: PathBuf = args::required_value(matches, "file");
-    let failed = |why: &dyn std::fmt::Display| format!("{}: {why}", path.display());
-    // Checked before opening, because opening a named pipe blocks.
-    let metadata = std::fs::metadata(&path).map_err(|error| failed(&error))?;
-    if metadata.is_dir() {
-        return Err(failed(&"This is a directory. A member's database is member/snap/db.").into());
+    let name = if path == Path::new(STDIN) { Path::new("standard input") } else { &path };
+    let failed = |why: String| format!("{}: {why}", name.display());
+    let content = open_content(&path).map_err(failed)?;
+    let input = Input { content, progress: Progress::bar(100, "Reading the file"), percent: 0 };
+    let mut database = Database::open(input).map_err(|why| failed(describe_failure(why)))?;
+    let summary = database.summary().clone();
+    let key = matches.get_one::<OsString>("value");
+    if key.is_some() || matches.get_flag("keys") {
+        for problem in &summary.problems {
+            let problem = snapshot::describe_problem(*problem, &Language::ENGLISH);
+            errln!("etcd-lab inspect: {}", failed(problem));
+        }
     }
-    if !metadata.is_file() {
-        return Err(
-            failed(&"This is a pipe or a device. Save the snapshot to a file first.").into()
-        );
-    }
-    let file = File::open(&path).map_err(|error| failed(&error))?;
-    let progress = Progress::bar(100, "Reading the file");
-    let source = DiskFile { file, size: metadata.len(), progress, percent: 0 };
-    let summary = Database::open(source).map(|database| database.summary().clone());
-    let summary =
-        summary.map_err(|why| failed(&snapshot::describe_failure(&why, &Language::ENGLISH)))?;
-    if matches.get_flag("json") {
+    if let Some(key) = key {
+        let key = Name::unescape(key.as_encoded_bytes());
+        print_value(&extract_value(&mut database, &key, matches).map_err(failed)?)?;
+    } else if matches.get_flag("keys") {
+        let keys = database.digest_keys().map_err(|why| failed(describe_failure(why)))?;
+        for batch in keys.chunks(BATCH_LINES) {
+            write_stdout(batch.iter().map(format_key).collect::<String>().as_bytes())?;
+        }
+    } else if matches.get_flag("json") {
         outln!("{}", format_json(&summary).map_err(|error| error.to_string())?)?
     } else {
         out!("{}", format_text(&summary))?
@@ -69,11 +98,38 @@ pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
     Ok(if summary.problems.is_empty() { 0 } else { STATUS_DAMAGED })
 }
 
+fn describe_failure(failure: OpenError) -> String {
+    snapshot::describe_failure(&failure, &Language::ENGLISH)
+}
+
+/// Opens a regular file, or reads anything else into memory. A temporary file would leave Secrets
+/// on the disk.
+fn open_content(path: &Path) -> Result<Box<dyn Source>, String> {
+    if path == Path::new(STDIN) {
+        return read_stream(std::io::stdin());
+    }
+    let metadata = std::fs::metadata(path).map_err(|error| error.to_string())?;
+    if metadata.is_dir() {
+        return Err("This is a directory. A member's database is member/snap/db.".into());
+    }
+    let file = File::open(path).map_err(|error| error.to_string())?;
+    if !metadata.is_file() {
+        return read_stream(file);
+    }
+    Ok(Box::new(DiskFile { file, size: metadata.len() }))
+}
+
+fn read_stream(mut stream: impl Read + IsTerminal) -> Result<Box<dyn Source>, String> {
+    if stream.is_terminal() {
+        return Err("This is a terminal. Pipe a snapshot into the command, or name a file.".into());
+    }
+    let content = MemoryFile::from_stream(&mut stream, UNPACKED_BYTES_MAX);
+    Ok(Box::new(content.map_err(describe_failure)?))
+}
+
 struct DiskFile {
     file: File,
     size: u64,
-    progress: Progress,
-    percent: u8,
 }
 
 impl Source for DiskFile {
@@ -85,11 +141,84 @@ impl Source for DiskFile {
         let sought = self.file.seek(SeekFrom::Start(offset));
         sought.and_then(|_| self.file.read_exact(buffer)).map_err(|error| error.to_string())
     }
+}
+
+/// The file or pipe, with a progress bar.
+struct Input {
+    content: Box<dyn Source>,
+    progress: Progress,
+    percent: u8,
+}
+
+impl Source for Input {
+    fn size(&self) -> u64 {
+        self.content.size()
+    }
+
+    fn read(&mut self, offset: u64, buffer: &mut [u8]) -> Result<(), String> {
+        self.content.read(offset, buffer)
+    }
 
     fn report_progress(&mut self, percent: u8) {
-        (std::mem::replace(&mut self.percent, percent)..percent)
-            .for_each(|_| self.progress.advance());
+        (self.percent..percent).for_each(|_| self.progress.advance());
+        self.percent = self.percent.max(percent);
     }
+}
+
+/// One line of `--keys`. The key's tabs and line breaks are escaped.
+fn format_key(digest: &KeyDigest) -> String {
+    let KeyDigest { mod_revision, value_bytes, value_hash, .. } = digest;
+    let key = Name(digest.key.clone());
+    if digest.is_deleted {
+        format!("{key}\tdeleted\t{mod_revision}\t-\t-\n")
+    } else {
+        format!("{key}\tlive\t{mod_revision}\t{value_bytes}\t{value_hash:016x}\n")
+    }
+}
+
+/// The output of `--value`. If the key has been deleted, a note on standard error says so.
+fn extract_value(
+    database: &mut Database<Input>,
+    key: &Name,
+    matches: &ArgMatches,
+) -> Result<Vec<u8>, String> {
+    let revision = matches.get_one::<i64>("revision").copied();
+    let until = revision.unwrap_or(i64::MAX);
+    let newest =
+        database.revisions(&key.0, until.saturating_add(1), 1).map_err(describe_failure)?;
+    let pair = database.value(&key.0, until).map_err(describe_failure)?;
+    let Some(newest) = newest.first() else {
+        let scope = revision.map(|it| format!(" up to revision {it}")).unwrap_or_default();
+        return Err(format!("The file has no key '{key}'{scope}. List the keys with --keys."));
+    };
+    let deleted = format!("'{key}' was deleted at revision {}", newest.revision);
+    let pair = pair.ok_or_else(|| format!("{deleted}, and its last value is not in the file."))?;
+    if newest.revision > pair.mod_revision {
+        errln!(
+            "etcd-lab inspect: {deleted}. This is its value from revision {}.",
+            pair.mod_revision
+        );
+    }
+    if !matches.get_flag("yaml") {
+        return Ok(pair.value);
+    }
+    if pair.value.starts_with(b"k8s:enc:") {
+        return Err(format!("'{key}' is encrypted at rest. Omit --yaml to get its bytes."));
+    }
+    let object = protobuf::decode(&pair.value).or_else(|_| protobuf::decode_custom(&pair.value));
+    let object = object.map_err(|_| {
+        format!("'{key}' is not a Kubernetes object of a known kind. Omit --yaml to get its bytes.")
+    })?;
+    Ok(yaml::write(&object).into_bytes())
+}
+
+/// Writes the exact bytes, except to a terminal, which they could otherwise control.
+fn print_value(value: &[u8]) -> Result<()> {
+    if !std::io::stdout().is_terminal() {
+        return write_stdout(value);
+    }
+    let mut lines = value.strip_suffix(b"\n").unwrap_or(value).split(|byte| *byte == b'\n');
+    lines.try_for_each(|line| outln!("{}", Name(line.into())))
 }
 
 /// The summary, with its problems as sentences.
@@ -134,7 +263,7 @@ fn format_text(summary: &Summary) -> String {
                 .collect(),
         );
     }
-    let fact = |(label, value)| format!("{label:<18}{value}");
+    let fact = |(label, value)| format!("{label:<20}{value}");
     section("Database", snapshot::file_facts(summary, language).into_iter().map(fact).collect());
     let status = snapshot::status_fields(summary, language);
     section("etcdutl snapshot status", status.into_iter().map(fact).collect());

@@ -28,3 +28,32 @@ fn a_snapshot_is_summarised_without_values_and_damage_sets_the_exit_status() {
         assert!(status == 2 && errors.contains(cause), "{errors}");
     }
 }
+
+#[test]
+fn keys_and_values_are_read_from_archives_and_standard_input() {
+    let dir = TempDir::new("inspect-keys");
+    let lab = |args: &[&str]| run(etcd_lab(args).current_dir(&dir.0));
+    let script = r#"etcdctl put $'a\tb\n' old; etcdctl put $'a\tb\n' hello
+        etcdctl put gone '{"apiVersion":"x.io/v1","kind":"Oven"}'; etcdctl del gone
+        etcdctl snapshot save s.db; tar czf s.tgz s.db"#;
+    assert_eq!(lab(&["sh", "--copy-out", "s.tgz", "-c", script]).0, 0);
+    let keys = "a\\x09b\\x0a\tlive\t3\t5\t2cf24dba5fb0a30e\ngone\tdeleted\t5\t-\t-\n";
+    assert_eq!(lab(&["inspect", "s.tgz", "--keys"]), (0, keys.into(), String::new()));
+    let archive = std::fs::File::open(dir.0.join("s.tgz")).unwrap();
+    assert_eq!(run(etcd_lab(&["inspect", "-", "--keys"]).stdin(archive)).1, keys);
+    assert!(lab(&["inspect", "s.tgz"]).1.contains("Compacted revision  never"));
+
+    let value = |args: &[&str]| lab(&[&["inspect", "s.tgz", "--value"], args].concat());
+    assert_eq!(value(&["a\\x09b\\x0a"]), (0, "hello".into(), String::new()));
+    assert_eq!(value(&["a\tb\n", "--revision", "2"]).1, "old");
+    let (status, yaml, note) = value(&["gone", "--yaml"]);
+    assert_eq!((status, &*yaml), (0, "apiVersion: x.io/v1\nkind: Oven\n"));
+    assert!(note.contains("deleted at revision 5"), "{note}");
+    for ((status, output, errors), cause) in [
+        (value(&["other"]), "has no key 'other'"),
+        (value(&["a\tb\n", "--yaml"]), "not a Kubernetes object"),
+        (lab(&["inspect", "-"]), "standard input: The file is empty"),
+    ] {
+        assert!(status == 2 && output.is_empty() && errors.contains(cause), "{errors}");
+    }
+}

@@ -1,6 +1,10 @@
 //! Browser test of the snapshot explorer, on a small database with a Secret.
 
+use std::io::Write;
+
 use etcd_lab_tests::browser::LabPage;
+use flate2::Compression;
+use flate2::write::GzEncoder;
 use serde_json::{Value, json};
 
 const SECRET_KEY: &str = "/registry/secrets/shop/db";
@@ -81,6 +85,34 @@ fn a_snapshot_opens_with_its_secrets_masked_and_leaves_the_session_alone() {
             .to_string()
             .contains("shop")
     );
+    lab.assert_clean();
+}
+
+#[test]
+fn a_compressed_snapshot_opens_and_the_filter_points_to_deleted_keys() {
+    let Some(lab) = LabPage::start() else { return };
+    lab.open("");
+    // The suffix `t` marks a tombstone.
+    let changes = [(2_u64, "kept", ""), (3, "gone", ""), (4, "gone", "t")];
+    let entries = changes.map(|(main, key, suffix)| {
+        let key = key.to_string().into();
+        let pair = proto::mvccpb::KeyValue { key, version: 1, ..Default::default() };
+        let revision = [&main.to_be_bytes()[..], b"_", &[0; 8], suffix.as_bytes()].concat();
+        (revision, prost::Message::encode_to_vec(&pair))
+    });
+    let mut encoder = GzEncoder::new(Vec::new(), Compression::fast());
+    encoder.write_all(&bolt::write([("key", entries)], 0).unwrap()).unwrap();
+    open_snapshot(&lab, &encoder.finish().unwrap(), "open");
+    assert!(lab.text(&testid_selector("snapshot-facts")).contains("1 live, 1 deleted"));
+    assert_eq!(lab.count(&format!("{}[hidden]", testid_selector("snapshot-start"))), 1);
+
+    lab.click(&testid_selector("snapshot-tab-keys"));
+    let keys = format!("{}[aria-busy=false]", testid_selector("snapshot-keys"));
+    lab.wait_until("the keys", || lab.count(&keys) == 1);
+    lab.clear_and_type(&format!("{keys} {}", testid_selector("registry-filter")), "gone");
+    lab.wait_until("the hint", || lab.text(&keys).contains("Choose With history"));
+    lab.click(&testid_selector("snapshot-scope-history"));
+    lab.wait_until("the deleted key", || lab.count(&format!("{keys} .tree-row")) > 0);
     lab.assert_clean();
 }
 

@@ -11,12 +11,14 @@ pub(crate) struct Props {
     pub(crate) explorer: ExplorerHandle,
     /// A message about the source of the keys.
     pub(crate) status: Option<AttrValue>,
+    /// Replaces the message for a filter that matches no key.
+    pub(crate) no_match: Option<AttrValue>,
     /// The value inspector, while a key is selected.
     pub(crate) inspector: Option<Html>,
 }
 
 #[component]
-pub(crate) fn KeyBrowser(Props { explorer, status, inspector }: &Props) -> Html {
+pub(crate) fn KeyBrowser(Props { explorer, status, no_match, inspector }: &Props) -> Html {
     // On a small screen, the tree and the treemap take turns.
     let shows_tree = use_state(|| false);
     let on_switch = use_callback(shows_tree.clone(), |_: MouseEvent, it| it.set(!**it));
@@ -27,7 +29,7 @@ pub(crate) fn KeyBrowser(Props { explorer, status, inspector }: &Props) -> Html 
     html! {
         <div ref={panel} class={classes!("registry", has_key.then_some("has-key"), shows_tree.then_some("shows-tree"))}>
             <div class="registry-explorer">
-                <KeyTree explorer={explorer.clone()} on_switch={on_switch.clone()} />
+                <KeyTree explorer={explorer.clone()} on_switch={on_switch.clone()} no_match={no_match.clone()} />
                 <Treemap explorer={explorer.clone()} {status} {on_switch} is_large=false />
             </div>
             { render_inspector_pane(explorer, has_key, false, content) }

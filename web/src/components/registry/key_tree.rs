@@ -22,10 +22,13 @@ pub(super) struct Props {
     pub(super) explorer: ExplorerHandle,
     /// Shows the treemap instead, on a small screen.
     pub(super) on_switch: Callback<MouseEvent>,
+    /// Replaces the message for a filter that matches no key.
+    #[prop_or_default]
+    pub(super) no_match: Option<AttrValue>,
 }
 
 #[component]
-pub(super) fn KeyTree(Props { explorer: handle, on_switch }: &Props) -> Html {
+pub(super) fn KeyTree(Props { explorer: handle, on_switch, no_match }: &Props) -> Html {
     let list = use_node_ref();
     let (_, height) = use_size(&list);
     let (top_row, row_px) = (use_state_eq(|| 0), use_state_eq(|| ROW_PX));
@@ -96,7 +99,7 @@ pub(super) fn KeyTree(Props { explorer: handle, on_switch }: &Props) -> Html {
                 />
                 <button class="registry-switch" onclick={on_switch}>{ say("Treemap") }</button>
             </div>
-            <p class="hint" role="status" hidden={rows > 0 || explorer.filter.is_empty()}>{ say("No keys match this filter.") }</p>
+            <p class="hint" role="status" hidden={rows > 0 || explorer.filter.is_empty()}>{ no_match.clone().unwrap_or_else(|| say("No keys match this filter.")) }</p>
             <div
                 ref={list}
                 class="key-tree-rows"

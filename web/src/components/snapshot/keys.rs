@@ -41,6 +41,10 @@ pub(super) fn render_keys(
         let onclick = controller.update_callback(move |it, _| it.show_keys(with_history));
         html! { <button aria-pressed={(snapshot.with_history == with_history).to_string()} data-testid={testid} {onclick}>{ text }</button> }
     };
+    let hides_deleted_keys = !snapshot.with_history && summary.deleted_keys > 0;
+    let no_match = hides_deleted_keys.then(|| {
+        say("No live keys match this filter. Choose With history to search deleted keys too.")
+    });
     let inspector =
         snapshot.selection.as_ref().map(|selection| render_inspector(selection, controller));
     html! {
@@ -52,7 +56,7 @@ pub(super) fn render_keys(
                 </span>
                 <p class="hint">{ note }</p>
             </div>
-            <KeyBrowser {explorer} {status} {inspector} />
+            <KeyBrowser {explorer} {status} {no_match} {inspector} />
         </div>
     }
 }

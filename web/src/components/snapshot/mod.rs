@@ -182,6 +182,7 @@ fn render_file_prompt(lab: &ControllerHandle, error: Option<(&File, String)>) ->
             <div>{ error }</div>
             <h3>{ say("See what fills your etcd database") }</h3>
             <p>{ render_code_spans(&say("Drop a snapshot or a member's `member/snap/db` here, from etcd 3.3 to 3.7.")) }</p>
+            <p class="hint">{ say("It can be in a gzip, zip or tar archive that unpacks to at most 1 GiB.") }</p>
             { render_file_button(lab, say("Choose a file"), Some("primary")) }
             <p class="hint">{ say("The file stays in this browser tab. It is not uploaded, saved or put into links.") }</p>
             <p class="hint">{ render_code_spans(&say("To take a snapshot, run `etcdctl snapshot save backup.db`.")) }</p>
@@ -209,6 +210,8 @@ fn render_toolbar(
 ) -> Html {
     let shows_keys = controller.snapshot.borrow().shows_keys;
     let is_small = summary.file_bytes <= SNAPSHOT_MAX_BYTES as u64;
+    // A cluster is restored from the chosen file itself, so that must not be an archive.
+    let is_archive = summary.file_bytes != file.size() as u64;
     let on_start = {
         let release = etcd_release(summary).unwrap_or_default().to_string();
         let (lab, file, controller) = (lab.clone(), file.clone(), controller.clone());
@@ -235,7 +238,7 @@ fn render_toolbar(
             <span class="snapshot-name" translate="no" title={file.name()} data-testid="snapshot-name">{ file.name() }</span>
             <div class="verbs">
                 <button
-                    hidden={!is_small || summary.status.is_none()}
+                    hidden={!is_small || is_archive || summary.status.is_none()}
                     title={say("Restore this file into a new simulated cluster")}
                     data-testid="snapshot-start"
                     onclick={on_start}

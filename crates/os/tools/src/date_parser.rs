@@ -2,8 +2,8 @@
 //!
 //! It accepts dates (`2024-01-09`, `1/9/2024`, `9 Jan 2024`, `Jan 9`), times (`12:30`, `2:30pm`,
 //! `08:00:00.5Z`), numeric zones or `UTC`, `@seconds`, weekdays, and relative items such as `-7
-//! days`, `next month`, `2 hours ago` and `yesterday`. Left out: other zone names, and a year
-//! alone.
+//! days`, `next month`, `2 hours ago` and `yesterday`. The year may follow the time, as in
+//! the output of `openssl` and of `date` itself. Left out: other zone names, and a year alone.
 
 use golang::date::{civil_from_days, days_from_civil};
 
@@ -276,6 +276,20 @@ impl DateParts {
                 self.date = Some((date / 10_000, date / 100 % 100, date % 100));
                 Some(1)
             }
+            // Jan 9 12:30:00 2024
+            [Number(year, None), ..]
+                if self.day.is_some() && (self.time_us.is_some() || year.len() > 2) =>
+            {
+                let (month, day) = self.day.take()?;
+                let number: i64 = year.parse().ok().filter(|number| *number <= 9_999)?;
+                let century = match (year.len(), number) {
+                    (2, ..69) => 2000,
+                    (2, _) => 1900,
+                    _ => 0,
+                };
+                self.date = Some((century + number, month, day));
+                Some(1)
+            }
             // 12 and 1230 alone are a time.
             [Number(time, None), ..]
                 if self.time_us.is_none() && [1, 2, 4].contains(&time.len()) =>
@@ -424,6 +438,8 @@ mod tests {
             ("2024-03-10 08:00 +02:00", "2024-03-10 06:00:00"),
             ("Jan 5 2023 14:00", "2023-01-05 14:00:00"),
             ("5 January 2023 2:30pm", "2023-01-05 14:30:00"),
+            ("Jan  5 14:00:01 2023 GMT", "2023-01-05 14:00:01"),
+            ("Thu Jan  5 02:00:01 PM UTC 2023", "2023-01-05 14:00:01"),
             ("1/9/2024", "2024-01-09 00:00:00"),
             ("20240109", "2024-01-09 00:00:00"),
             ("now", "2024-05-15 10:20:30"),

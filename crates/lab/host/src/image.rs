@@ -23,8 +23,9 @@ const FILES: [(&str, &str); 4] = [
 ];
 
 /// The names of the programs that are not in crate `tools`.
-const OTHER_PROGRAMS: &str = "apt apt-get apt-mark auger bash cfssl cfssljson containerd crictl crontab \
-    journalctl kubeadm kubectl kubelet logger openssl reboot run-parts service sh shutdown systemctl systemd-analyze";
+const OTHER_PROGRAMS: &str = "apt apt-get apt-mark auger bash cfssl cfssl-certinfo cfssljson \
+    containerd crictl crontab journalctl kubeadm kubectl kubelet logger openssl reboot run-parts \
+    service sh shutdown systemctl systemd-analyze";
 
 /// The programs that Debian puts in `/usr/sbin`, which is not on cron's `PATH`.
 const SYSTEM_PROGRAMS: &str = "addgroup adduser groupadd groupdel iptables iptables-restore \

@@ -30,6 +30,7 @@ pub fn find_program(name: &str) -> Option<Program> {
     match name {
         "openssl" => Some(|process| Box::pin(openssl::openssl(process))),
         "cfssl" => Some(|process| Box::pin(cfssl::cfssl(process))),
+        "cfssl-certinfo" => Some(|process| Box::pin(cfssl::cfssl_certinfo(process))),
         "cfssljson" => Some(|process| Box::pin(cfssl::cfssljson(process))),
         _ => None,
     }

@@ -93,7 +93,17 @@ struct Invocation<'a> {
 }
 
 pub(crate) async fn cfssl(process: Process) -> ToolResult {
-    match run(&process).await {
+    run_and_report(&process, &process.text_arguments()).await
+}
+
+/// `cfssl-certinfo` is `cfssl certinfo` as a program of its own.
+pub(crate) async fn cfssl_certinfo(process: Process) -> ToolResult {
+    let words = [vec!["certinfo".to_string()], process.text_arguments()].concat();
+    run_and_report(&process, &words).await
+}
+
+async fn run_and_report(process: &Process, words: &[String]) -> ToolResult {
+    match run(process, words).await {
         Ok(status) => Ok(status),
         Err(EarlyExit::Exit(exit)) => Err(exit),
         Err(EarlyExit::Message(text)) => {
@@ -103,8 +113,7 @@ pub(crate) async fn cfssl(process: Process) -> ToolResult {
     }
 }
 
-async fn run(process: &Process) -> Outcome {
-    let words = process.text_arguments();
+async fn run(process: &Process, words: &[String]) -> Outcome {
     let Some((command, words)) = words.split_first() else {
         let text = format!("No command is given.\nUsage:\nAvailable commands:\n{COMMANDS}");
         return Err(EarlyExit::Message(text));

@@ -3,7 +3,8 @@
 //!
 //! The library versions reorder differently. From 1.22.5 on (etcd 3.4.23), a flag without `=` takes
 //! any word that is not one of the command's flags, and `--` is moved before the arguments. 1.22.4
-//! (etcd 3.5.1) leaves words with a dash, and `--`, in place. Left out: defaults from variables,
+//! (etcd 3.5.1) leaves words with a dash, and `--`, in place. 1.18 (etcd 3.3) moves everything from
+//! the first word with a dash, whether it is a flag or not. Left out: defaults from variables,
 //! completion and nested slices, which etcdctl does not use.
 
 use proto::Profile;
@@ -169,12 +170,19 @@ fn check_value(kind: Kind, name: &str, value: &str) -> Result<(), String> {
 
 /// `reorderArgs` of the release's library.
 fn reorder_args(flags: &'static [Flag], words: &[String], profile: Profile) -> Vec<String> {
+    if profile == Profile::V3_3 {
+        let end = words.iter().position(|word| word == "--").unwrap_or(words.len());
+        let first = words[..end].iter().position(|word| word.starts_with('-') && word != "-");
+        let mut words = words.to_vec();
+        words[..end].rotate_left(first.unwrap_or(0));
+        return words;
+    }
     let is_flag = |word: &str| {
         let name = word.strip_prefix("--").or(word.strip_prefix('-')).unwrap_or_default();
         let name = name.split('=').next().unwrap_or(name);
         !name.is_empty() && find_flag(flags.iter().chain([&HELP]), name).is_some()
     };
-    let later = profile <= Profile::V3_4;
+    let later = profile == Profile::V3_4;
     let (mut moved, mut others) = (Vec::new(), Vec::new());
     let mut value_follows = false;
     for (at, word) in words.iter().enumerate() {

@@ -12,6 +12,7 @@ use apimachinery::{ResourceExt, Value};
 use posix::{ByteString, Notify};
 
 use crate::containers::{Container, Image, Runtime, Sandbox, State, start, stop};
+use crate::klog::log;
 use crate::node::{Node, PodUpdate};
 use crate::probes::{self, ProbeEvent, ProbeStatus};
 use crate::volumes::{self, SetupError};
@@ -260,14 +261,44 @@ impl PodWorker {
             }
             let policy = if restarts == "Never" { "Never" } else { "OnFailure" };
             // Init containers run one at a time.
-            return self.sync_container(node, &object, container_spec, policy).await;
+            let again_us = self.sync_container(node, &object, container_spec, policy).await;
+            return self
+                .log_sync_errors(node, std::slice::from_ref(container_spec), again_us)
+                .await;
         }
         let mut next_us = None;
         for container_spec in spec["containers"].items() {
             let again_us = self.sync_container(node, &object, container_spec, restarts).await;
             next_us = next_us.into_iter().chain(again_us).min();
         }
-        next_us
+        self.log_sync_errors(node, spec["containers"].items(), next_us).await
+    }
+
+    /// Logs why any of these containers could not be started. Returns `next_us`, or an earlier time
+    /// after an error, because a failed sync is repeated even while a container backs off.
+    async fn log_sync_errors(
+        &self,
+        node: &Node,
+        specs: &[Value],
+        next_us: Option<u64>,
+    ) -> Option<u64> {
+        let describe = |spec: &Value| {
+            let name = spec["name"].text();
+            let (reason, message) = self.waiting_reason(name)?;
+            let message = golang::quote::quote(message.as_bytes());
+            Some(format!("failed to \"StartContainer\" for \"{name}\" with {reason}: {message}"))
+        };
+        let errors: Vec<String> = specs.iter().filter_map(describe).collect();
+        let error = match &errors[..] {
+            [] => return next_us,
+            [only] => only.clone(),
+            all => format!("[{}]", all.join(", ")),
+        };
+        let object = self.object();
+        let pod = format!("{}/{}", object.namespace(), object.name());
+        let pairs = [("err", error.as_str()), ("pod", &pod), ("podUID", object.uid())];
+        log(&node.process, 'E', "pod_workers.go:1324", "Error syncing pod, skipping", &pairs).await;
+        next_us.map(|next_us| next_us.min(node.kernel().now_us() + SYNC_US + SYNC_US / 2))
     }
 
     async fn sync_container(

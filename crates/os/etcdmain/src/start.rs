@@ -1,5 +1,7 @@
 //! Turns validated flags into the settings with which a host starts a member.
 
+use std::collections::BTreeSet;
+
 use actor::{DeferredFlagErrors, MemberStart};
 use member::{Bootstrap, MemberConfig, PeerConfig, ServerOptions};
 
@@ -52,12 +54,12 @@ pub fn build_member_start(system: &dyn System, flags: EtcdFlags) -> MemberStart 
         }
     };
     let addresses = |urls: &[String]| -> Vec<String> {
-        let address = |url: &String| {
-            let (scheme, rest) = url.split_once("://")?;
-            let address = rest.replace("localhost:", "127.0.0.1:");
-            (!scheme.starts_with("unix")).then_some(address)
-        };
-        urls.iter().filter_map(address).collect()
+        // URLs share a listener only if they spell its address alike.
+        let mut seen = BTreeSet::new();
+        let urls = urls.iter().filter_map(|url| url.split_once("://"));
+        urls.filter(|(scheme, address)| !scheme.starts_with("unix") && seen.insert(*address))
+            .map(|(_, address)| address.replace("localhost:", "127.0.0.1:"))
+            .collect()
     };
     let dir = |dir: &str| system.absolute_path(dir);
     let clients = [&flags.listen_client_urls[..], &flags.listen_client_http_urls].concat();

@@ -53,11 +53,10 @@ impl World {
     ) -> Result<(), MemberEnd> {
         let machine = self.hosts[usize::from(host)].machine;
         let unbound = |reason: String| MemberEnd::Unbound { reason };
-        for address in [&start.peer_addresses, &start.client_addresses, &start.metrics_addresses]
-            .into_iter()
-            .flatten()
-        {
-            self.check_address(machine, address).map_err(unbound)?;
+        let lists = [&start.peer_addresses, &start.client_addresses, &start.metrics_addresses];
+        let addresses: Vec<&String> = lists.into_iter().flatten().collect();
+        for (at, address) in addresses.iter().enumerate() {
+            self.check_address(machine, address, &addresses[..at]).map_err(unbound)?;
         }
         for (path, files) in
             [(Some(&start.data_dir), &start.files), (start.wal_dir.as_ref(), &start.wal_files)]
@@ -136,14 +135,25 @@ impl World {
         }
     }
 
-    /// Checks that the address belongs to the machine and is free.
-    fn check_address(&self, machine: u16, address: &str) -> Result<(), String> {
+    /// Checks that the address belongs to the machine and is free, also of the addresses that the
+    /// same member has `bound` before it.
+    fn check_address(&self, machine: u16, address: &str, bound: &[&String]) -> Result<(), String> {
         let Some(socket) = Socket::parse(address) else { return Ok(()) };
         let failed = |why: &str| Err(format!("listen tcp {address}: bind: {why}"));
         if !self.has_address(machine, socket.ip) {
             return failed("cannot assign requested address");
         }
-        if self.is_socket_in_use(machine, socket) {
+        let collides = |other: &&String| {
+            // `Socket` has no IPv6 addresses, so it takes `[::1]` for `127.0.0.1`.
+            let is_same_family = other.starts_with('[') == address.starts_with('[');
+            Socket::parse(other).is_some_and(|other| {
+                other.collides(socket)
+                    && (is_same_family || other != socket || other.ip.is_unspecified())
+            })
+        };
+        if self.is_socket_in_use(machine, socket)
+            || (socket.port != 0 && bound.iter().any(collides))
+        {
             failed("address already in use")
         } else {
             Ok(())

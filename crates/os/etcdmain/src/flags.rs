@@ -165,7 +165,9 @@ fn build_flags(profile: Profile, given: RawFlags, log: LogFlags) -> EtcdFlags {
         force_new_cluster: given.is_on("force-new-cluster"),
         pre_vote: given.has("pre-vote").then(|| given.is_on("pre-vote")),
         strict_reconfig_check: given.bool("strict-reconfig-check", true),
-        grpc_gateway: given.bool("enable-grpc-gateway", true),
+        // A file starts from `embed.NewConfig()`, which in 3.4 lacks this default of the flags.
+        grpc_gateway: given
+            .bool("enable-grpc-gateway", !given.is_from_file || profile != Profile::V3_4),
         enable_v2: given.bool("enable-v2", MemberConfig::serves_v2_by_default(profile)),
         lease_checkpoint: options::is_enabled(profile, &given, options::LEASE_CHECKPOINT),
         client_tls: TlsFlags::for_clients(&given),

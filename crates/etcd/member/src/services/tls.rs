@@ -7,15 +7,16 @@
 //! finds its connection closed, and the client reconnects. Left out: connections between members,
 //! and revocation lists.
 
+use core::net::Ipv4Addr;
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
-use pki::handshake::ServerConfig;
+use pki::handshake::{ClientAuthError, ServerConfig};
 use pki::sessions::Sessions;
-use pki::{KeyPair, parse_cert_pool};
+use pki::{ExtKeyUsage, KeyPair, VerifyOptions, parse_cert_pool, verify};
 use prost::Message as _;
-use proto::tls::{ClientFinished, HELLO, Offer, ServerHello, alert, closed};
-use proto::{Connection, Listener, Metadata};
+use proto::tls::{ClientFinished, HELLO, Offer, ServerHello, TLS_1_3, alert, closed};
+use proto::{Code, Connection, Listener, Metadata, Profile, Status};
 
 use super::context::ServiceContext;
 use crate::rng::{Purpose, random_u64};
@@ -40,6 +41,8 @@ struct TlsListener {
     load_error: Option<String>,
     /// Handshakes that wait for the client, by session.
     handshakes: BTreeMap<u64, PendingHandshake>,
+    /// Whether the HTTP gateway is connected to this listener; `None` before its first attempt.
+    is_gateway_connected: Option<bool>,
 }
 
 struct PendingHandshake {
@@ -66,7 +69,26 @@ impl TlsListener {
             info: info.clone(),
             load_error: None,
             handshakes: BTreeMap::new(),
+            is_gateway_connected: None,
         }))
+    }
+
+    /// Checks the listener's own certificate as if a client had presented it.
+    fn check_own_certificate(
+        &self,
+        ctx: &ServiceContext<'_>,
+        version: u32,
+    ) -> Result<(), Rejection> {
+        let ServerConfig { key_pair, client_roots } = &self.sessions.config;
+        let Some((roots, leaf)) = client_roots.as_ref().zip(key_pair.chain.first()) else {
+            return Ok(());
+        };
+        let now_s = ctx.unix_ns() / 1_000_000_000;
+        let options = VerifyOptions { roots, host: None, now_s, usage: ExtKeyUsage::ClientAuth };
+        verify(&key_pair.chain, &options).map_err(|error| {
+            tls_policy::reject(ctx.flags, version, &ClientAuthError::Refused(error))
+        })?;
+        tls_policy::check_allowed(&self.info, leaf)
     }
 
     fn handle_hello(
@@ -180,8 +202,45 @@ impl Listeners {
         ctx.reply(call, result);
     }
 
+    /// Connects the HTTP gateway, unless it is connected. It dials the client listener with the
+    /// server's own certificate (`embed/serve.go`), which the listener may reject.
+    pub(super) fn connect_gateway(
+        &mut self,
+        ctx: &mut ServiceContext<'_>,
+        call: CallId,
+        connection: Connection,
+    ) -> Result<(), Status> {
+        let tls = self.for_connection(connection);
+        let Some(tls) = tls.filter(|tls| tls.is_gateway_connected != Some(true)) else {
+            return Ok(());
+        };
+        let version = tls_policy::offer(ctx.flags, &tls.info).max_version;
+        let checked = tls.check_own_certificate(ctx, version);
+        tls.is_gateway_connected = Some(checked.is_ok());
+        checked.map_err(|Rejection { error, alert }| {
+            let own = Connection { remote: Some(Ipv4Addr::LOCALHOST), ..connection };
+            log_rejection(ctx, call, own, &error);
+            // With TLS 1.3 a client learns of the rejection only after its handshake.
+            let step = match version {
+                TLS_1_3 => "error reading server preface",
+                _ => "transport: authentication handshake failed",
+            };
+            let text = format!("connection error: desc = \"{step}: remote error: tls: {alert}\"");
+            Status::new(Code::Unavailable, text)
+        })
+    }
+
     /// Logs the handshakes that clients have abandoned.
     pub(super) fn tick(&mut self, ctx: &mut ServiceContext<'_>) {
+        // Before 3.7 the gateway dials as soon as the member serves, not at its first request.
+        let is_due = self.clients.as_ref().is_some_and(|tls| tls.is_gateway_connected.is_none());
+        if is_due
+            && ctx.flags.grpc_gateway
+            && ctx.flags.profile < Profile::V3_7
+            && ctx.raft.leader().is_some()
+        {
+            let _logged = self.connect_gateway(ctx, 0, Connection::default());
+        }
         let now = ctx.now;
         for tls in self.clients.iter_mut().chain(&mut self.peers) {
             for (_, it) in

@@ -129,7 +129,11 @@ impl Services {
         let Some(path) = path.filter(|_| request.method != "OPTIONS") else {
             return self.http.handle_call(ctx, &self.watch, call, metadata, bytes);
         };
-        match to_grpc_call(ctx.flags.profile, path, &request, metadata) {
+        let grpc_call = to_grpc_call(ctx.flags.profile, path, &request, metadata).and_then(|it| {
+            let connected = self.tls.connect_gateway(ctx, call, metadata.connection);
+            connected.map(|()| it).map_err(|status| error_response(ctx.flags.profile, &status))
+        });
+        match grpc_call {
             Ok(grpc_call) => self.handle_gateway_call(ctx, call, grpc_call),
             Err(page) => self.http.respond(ctx, call, page),
         }

@@ -117,7 +117,8 @@ impl<'a> DataDir<'a> {
         index: u64,
         consistent_index: impl Fn(&Bytes) -> Result<u64, String>,
     ) -> Result<(Option<&'a Bytes>, Option<DiskOp>), String> {
-        let db = self.file(DB);
+        // bbolt takes an empty file for a new database.
+        let db = self.file(DB).filter(|file| !file.is_empty());
         let reached = db.map_or(Ok(0), consistent_index)?;
         if reached >= index {
             return Ok((db, None));

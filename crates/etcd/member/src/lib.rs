@@ -59,8 +59,8 @@ pub use member_config::{
 };
 pub use mvcc_report as history;
 pub use offline::{
-    Backup, FileHash, Migrated, Restore, Restored, Schema, backup, corrupt, hash_kv, live_keys,
-    migrate, restore, snapshot_db, without_checksum,
+    Backup, CustomV2Content, FileHash, Migrated, Restore, Restored, Schema, backup, corrupt,
+    find_custom_v2_content, hash_kv, live_keys, migrate, restore, snapshot_db, without_checksum,
 };
 pub use proto::Profile;
 pub use services::HEALTH_WATCH;

@@ -151,6 +151,7 @@ impl MemberProcess {
             .map_err(|e| format!("failed to unmarshal entry {}: {e}", entry.index))?;
         let unix_ns = self.config.unix_ns(now);
         if let Some(v2) = &request.v2 {
+            state::check_v2_request(&self.config, v2)?;
             let applied = self.state.apply_v2(v2, unix_ns);
             if member_id_from_path(&v2.path).is_some() && v2.method == "PUT" {
                 self.trace_membership();
@@ -161,7 +162,11 @@ impl MemberProcess {
         }
         let is_full = is_over_quota(&self.config, &self.state, &request);
         let outcome = self.state.apply(&request, now, unix_ns);
-        if request.cluster_member_attr_set.is_some() {
+        if let Some(set) = &request.cluster_member_attr_set {
+            let (id, members) = (self.owner.member_id, self.state.membership());
+            if set.member_id == id && members.get(id).is_none() && !members.is_removed(id) {
+                return Err("failed to update; member unknown".into());
+            }
             self.trace_membership();
         }
         let Some(outcome) = outcome else { return Ok(nothing) };

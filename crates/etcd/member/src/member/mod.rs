@@ -177,7 +177,7 @@ impl MemberProcess {
             State::check_backend(&dir, found.recorded_snapshot).map_err(recovery_error)?;
         }
         let (snapshot_index, snapshot_data) = found.snapshot();
-        let (state, db) =
+        let (mut state, db) =
             State::recover(&config, &dir, snapshot_index, snapshot_data).map_err(recovery_error)?;
         let services = Services::new(&config, now).map_err(config_error)?;
         let mut outputs = vec![Output::Trace(found.startup_trace())];
@@ -186,7 +186,13 @@ impl MemberProcess {
             outputs.push(Output::Disk { op: 0, ops });
         }
         let (owner, replayed_to) = (found.owner, found.commit_index());
-        let consensus = Consensus::new(&config, found).map_err(config_error)?;
+        let mut consensus = Consensus::new(&config, found).map_err(config_error)?;
+        // 3.7 also takes Raft's configuration from the backend.
+        if config.profile >= Profile::V3_7 {
+            for change in state.take_overridden_members() {
+                consensus.apply_change(&change, true).map_err(recovery_error)?;
+            }
+        }
         let raft_view = consensus.raft_view();
         let mut running = MemberProcess {
             traced: (primitives::Role::Follower, 0, 0),

@@ -2,12 +2,14 @@
 //! the `etcdctl` commands that contact no server).
 
 mod backup;
+mod check_v2;
 mod corrupt;
 mod inspect;
 mod migrate;
 mod restore;
 
 pub use backup::{Backup, backup};
+pub use check_v2::{CustomV2Content, find_custom_v2_content};
 pub use corrupt::corrupt;
 pub use inspect::{FileHash, Schema, hash_kv, live_keys};
 pub use migrate::{Migrated, migrate};

@@ -3,8 +3,8 @@
 //!
 //! The directory belongs to a member of a new cluster: ids come from the flags, and the log begins
 //! with the members listed there. Keys with their revisions, leases, users, roles and alarms are
-//! kept. The old membership is dropped, even for 3.4, where the real tool leaves it in the database
-//! and uses the membership that it writes outside the database.
+//! kept. Up to 3.4 the old members stay in the database: etcd up to 3.5 uses the members in the
+//! snapshot file instead, but later releases do not.
 
 use bytes::Bytes;
 use proto::{Profile, raftpb};
@@ -88,8 +88,8 @@ pub fn restore(db: &Bytes, restore: &Restore) -> Result<Restored, String> {
         since_3_5: since_3_5.then_some((1, conf_state)),
         ..LogPosition::default()
     };
-    let (db, bumped) =
-        files::with_membership(db, state.membership(), &place, restore.bump_revision)?;
+    let membership = since_3_5.then(|| state.membership());
+    let (db, bumped) = files::with_membership(db, membership, &place, restore.bump_revision)?;
     let mut files = vec![DiskFile { path: DB.into(), bytes: db }];
     files.extend(restored_log_files(&initial, state.v2_image(), since_3_5)?);
     let members = initial.members.iter().map(|m| (m.id, m.peer_urls.clone())).collect();

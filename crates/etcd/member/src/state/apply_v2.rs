@@ -12,16 +12,19 @@ use proto::etcdserverpb::Request;
 use proto::membershippb::Attributes;
 use v2store::{Code, Error, Event, Precondition, TtlOptionSet};
 
-use super::State;
 use super::attributes::{
     MEMBERS, REMOVED_MEMBERS, VERSION, attributes_json, attributes_path, member_id_from_path,
     raft_attributes_json, read_attributes,
 };
+use super::{PERMS, State};
+use crate::MemberConfig;
 use crate::conf_change::{Change, Kind};
 use crate::version::Version;
 
 /// The result of a request: an event, or `None` if no client waits for it.
 pub(crate) type V2Result = Result<Option<Arc<Event>>, Error>;
+
+const V2_STAGE: &str = "for stage --v2-deprecation=write-only";
 
 const PERMANENT: TtlOptionSet = TtlOptionSet { expire_ns: None, refresh: false };
 
@@ -123,6 +126,24 @@ impl State {
         }
     }
 
+    /// Whether the v2 store has a user's keys, users or roles (`IsMetaStoreOnly`, negated).
+    pub(crate) fn has_custom_v2_content(&self) -> bool {
+        let dirs =
+            [v2store::KEYS_PREFIX.into(), format!("{PERMS}/users"), format!("{PERMS}/roles")];
+        dirs.iter().any(|dir| self.v2.child_names(dir).next().is_some())
+    }
+
+    /// 3.6 refuses a snapshot with custom v2 content (`AssertNoV2StoreContent`). 3.7 does not check.
+    ///
+    /// # Errors
+    /// etcd's message.
+    pub(super) fn check_v2_content(&self, config: &MemberConfig) -> Result<(), String> {
+        if refuses_v2(config) && self.has_custom_v2_content() {
+            return Err(format!("detected disallowed custom content in v2store {V2_STAGE}"));
+        }
+        Ok(())
+    }
+
     /// Mirrors a change that is already decided. Errors are ignored: they mean that the tree
     /// disagrees, which only a foreign snapshot can cause.
     fn mirror_to_v2(
@@ -131,6 +152,28 @@ impl State {
     ) {
         let _recorded = write(&mut self.v2);
     }
+}
+
+/// Whether a v2 request is anything but a member's attributes or the cluster version.
+pub(crate) fn is_custom_v2_request(request: &Request) -> bool {
+    let is_about_cluster = member_id_from_path(&request.path).is_some() || request.path == VERSION;
+    request.method != "PUT" || !is_about_cluster
+}
+
+/// 3.6 cannot apply a custom v2 request (`v2ToV3Request`).
+///
+/// # Errors
+/// The text of etcd's panic.
+pub(crate) fn check_v2_request(config: &MemberConfig, request: &Request) -> Result<(), String> {
+    if refuses_v2(config) && is_custom_v2_request(request) {
+        return Err(format!("detected disallowed v2 WAL {V2_STAGE}"));
+    }
+    Ok(())
+}
+
+/// A session can enable the v2 API in any profile, although 3.6 has no flag for it.
+fn refuses_v2(config: &MemberConfig) -> bool {
+    config.profile == Profile::V3_6 && !config.enable_v2
 }
 
 /// Since 3.5 an update checks the result of writing the value, which fails for a directory even if

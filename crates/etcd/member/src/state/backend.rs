@@ -175,6 +175,7 @@ impl State {
         let version = find_value(&meta, STORAGE_VERSION);
         let storage_version = version.map(|text| String::from_utf8_lossy(&text).into_owned());
         Ok(State {
+            overridden_members: Vec::new(),
             storage_version,
             ..State::from_parts(parts, read_consistent_index(&db)?, config)
         })

@@ -134,18 +134,18 @@ fn all_buckets(db: &Db) -> Result<BTreeMap<Bytes, Pairs>, String> {
     Ok(buckets)
 }
 
-/// The file with a new log position and a replaced membership. If a revision bump is requested,
-/// also returns the old and the new revision.
+/// The file with a new log position and, if given, a new membership. If a revision bump is
+/// requested, also returns the old and the new revision.
 pub(crate) fn with_membership(
     file: &Bytes,
-    membership: &Membership,
+    membership: Option<&Membership>,
     place: &LogPosition,
     bump_revision: u64,
 ) -> Result<(Bytes, Option<(i64, i64)>), String> {
     let db = open_as_tool(file)?;
     db.check().map_err(|_| "invalid database".to_string())?;
     let mut buckets = all_buckets(&db)?;
-    for (name, pairs) in membership.buckets() {
+    for (name, pairs) in membership.into_iter().flat_map(Membership::buckets) {
         if name != "cluster" {
             buckets.insert(Bytes::from_static(name.as_bytes()), pairs);
         }

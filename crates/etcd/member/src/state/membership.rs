@@ -241,6 +241,22 @@ impl Membership {
         Ok(this)
     }
 
+    /// Takes the members of `stored` if it has any and their ids differ. Returns the equivalent
+    /// changes, additions first so that a voter always remains.
+    pub(super) fn replace_if_different(&mut self, stored: Membership) -> Vec<Change> {
+        if stored.members.is_empty() || stored.members.keys().eq(self.members.keys()) {
+            return Vec::new();
+        }
+        let added = stored
+            .members()
+            .map(|member| (member.id, Kind::Add { member: member.clone(), promote: false }));
+        let gone = self.members.keys().filter(|id| stored.get(**id).is_none());
+        let changes = added.chain(gone.map(|id| (*id, Kind::Remove)));
+        let changes = changes.map(|(node_id, kind)| Change { id: 0, node_id, kind }).collect();
+        self.members = stored.members;
+        changes
+    }
+
     /// The reverse of [`Membership::buckets`].
     pub(super) fn from_buckets<'a>(
         find: impl Fn(&str) -> &'a [(Vec<u8>, Vec<u8>)],

@@ -37,6 +37,7 @@ use mvcc::{Lessor, ReleaseRules, Revision, Store};
 use proto::Profile;
 use xxhash_rust::xxh3::Xxh3;
 
+use crate::conf_change::Change;
 use crate::data_dir::{DB, DataDir};
 use crate::io::DiskOp;
 use crate::version::DEFAULT_STORAGE_VERSION;
@@ -46,7 +47,7 @@ use alarms::Alarms;
 use commit::CommitState;
 
 pub(crate) use apply::Outcome;
-pub(crate) use apply_v2::V2Result;
+pub(crate) use apply_v2::{V2Result, check_v2_request, is_custom_v2_request};
 pub(crate) use attributes::{
     VERSION, cluster_version_request, json_strings, member_id_from_path, publish_request,
 };
@@ -86,6 +87,8 @@ pub(crate) struct State {
     /// The storage version recorded in the backend (since 3.6). Local to each member.
     storage_version: Option<String>,
     injected_bug: Option<MemberBug>,
+    /// The changes from the snapshot's members to the backend's, if recovery preferred the latter.
+    overridden_members: Vec<Change>,
 }
 
 /// The directories of the v2 store's root.
@@ -170,6 +173,7 @@ impl State {
             commits: CommitState::new(backend_index),
             storage_version: None,
             injected_bug: config.planted,
+            overridden_members: Vec::new(),
         }
     }
 
@@ -193,7 +197,18 @@ impl State {
         };
         // Membership is rebuilt from the log, which continues from the snapshot, not from the
         // backend.
+        let stored = state.membership.clone();
         state.recover_v2(v2_image)?;
+        state.check_v2_content(config)?;
+        // Since 3.6 the backend is authoritative. It differs from the snapshot at the same index
+        // after a restore by etcdctl 3.4.
+        if config.profile >= Profile::V3_6
+            && !config.force_new_cluster
+            && index > 0
+            && state.backend_index == index
+        {
+            state.overridden_members = state.membership.replace_if_different(stored);
+        }
         state.applied = index;
         state.commits = CommitState::new(index.max(state.backend_index));
         if dir.has_log() || db.is_some() {
@@ -201,6 +216,11 @@ impl State {
         }
         let bytes = state.build_db_file(&LogPosition::default())?;
         Ok((state, Some(DiskOp::Replace { path: DB.into(), bytes })))
+    }
+
+    /// Takes the changes that bring Raft's configuration in line with the recovered membership.
+    pub(crate) fn take_overridden_members(&mut self) -> Vec<Change> {
+        std::mem::take(&mut self.overridden_members)
     }
 
     /// 3.7 takes its snapshot from the WAL's record, so it notices a missing database even if the
@@ -232,6 +252,7 @@ impl State {
     ) -> Result<(), String> {
         let mut state = State::from_db(db, config)?;
         state.recover_v2(v2_image)?;
+        state.check_v2_content(config)?;
         state.v2.adopt_watchers(&mut self.v2);
         state.applied = index;
         state.commits = CommitState::new(index);

@@ -3,10 +3,12 @@
 //!
 //! zap prints the caller, so the numbers here are line numbers in each release's
 //! `etcdmain/etcd.go`, `embed/etcd.go` and `pkg/flags/flag.go`. This file has the lines of the start
-//! and the exit, `events` and `peers` those of a running member, and `flags` the settings.
+//! and the exit, `events` and `peers` those of a running member, `failures` those about damaged or
+//! refused data, and `flags` the settings.
 
 mod directory;
 mod events;
+mod failures;
 mod flags;
 mod peers;
 
@@ -311,13 +313,14 @@ impl<'p> Log<'p> {
     }
 
     /// Logs the error that stopped the member or kept it from starting.
+    ///
+    /// # Errors
+    /// The exit status, if etcd ends on the spot for this error, as in a panic.
     pub async fn fatal(&self, place: FatalSource, text: &str) -> Result<(), Exit> {
         if let Some((_, version)) = text.split_once("determined cluster version: ") {
             return self.version_too_old(text, version.trim_end_matches([')', '.'])).await;
         }
-        if let Some(error) = text.strip_prefix("recovering backend from snapshot error: ") {
-            return self.backend_missing(text, error).await;
-        }
+        self.exit_on_bad_data(text).await?;
         if self.is_capnslog() {
             return self.write_capnslog('C', "etcdmain", text).await;
         }
@@ -332,25 +335,6 @@ impl<'p> Log<'p> {
         };
         let fields = [("error", json_string(text)), ("stacktrace", json_string(STACK_TRACE))];
         self.write_zap("fatal", false, &format!("etcdmain/etcd.go:{line}"), message, &fields).await
-    }
-
-    /// Logs the panic for a database that is older than the newest snapshot, and exits with Go's
-    /// status for a panic.
-    async fn backend_missing(&self, text: &str, error: &str) -> Result<(), Exit> {
-        let message =
-            if self.is_capnslog() { text } else { "failed to recover v3 backend from snapshot" };
-        if self.is_capnslog() {
-            self.write_capnslog('C', "etcdserver", text).await?;
-        } else {
-            let place = match self.source_line([0, 424, 446]) {
-                0 => "etcdserver/server.go:515".into(),
-                line => format!("etcdserver/bootstrap.go:{line}"),
-            };
-            let fields = [("error", json_string(error)), ("stacktrace", json_string(STACK_TRACE))];
-            self.write_zap("panic", false, &place, message, &fields).await?;
-        }
-        self.system.print(true, format!("panic: {message}\n")).await?;
-        Err(Exit(2))
     }
 
     /// Logs a bootstrap failure. 3.5 omits its warning unless the data directory is new.
@@ -389,7 +373,8 @@ impl<'p> Log<'p> {
             ("stacktrace", json_string(STACK_TRACE)),
         ];
         let text = "invalid downgrade; server version is lower than determined cluster version";
-        self.write_zap(level, false, place, text, &fields).await
+        self.write_zap(level, false, place, text, &fields).await?;
+        if level == "panic" { self.panic(text).await } else { Ok(()) }
     }
 
     /// Logs that another process holds the database lock.

@@ -45,7 +45,6 @@ async fn a_foreign_data_directory_is_left_alone() {
     const WAL: &str = "data/member/wal/0000000000000000-0000000000000000.wal";
     for (names, message) in [
         (&["data"][..], "readdirent data: not a directory"),
-        (&["data/member/snap/db"], "invalid database"),
         (&["data/member/x", "data/proxy/x"], "both member and proxy directories exist"),
         // etcd empties this file and then crashes.
         (&[WAL], "wal: max entry size limit exceeded"),
@@ -57,6 +56,20 @@ async fn a_foreign_data_directory_is_left_alone() {
         }
         assert_refused(&mut etcd, message).await;
     }
+}
+
+#[tokio::test]
+async fn a_foreign_database_is_left_alone_in_a_panic() {
+    let mut etcd = Etcd::new();
+    fs::create_dir_all(etcd.path("data/member/snap")).unwrap();
+    etcd.dir.write("data/member/snap/db", "another program's file\n".repeat(2000));
+    let before = read_files(&etcd.path("data"));
+    etcd.spawn();
+    assert_eq!(etcd.wait_for_exit().await.code(), Some(2));
+    let log = etcd.log();
+    assert!(log.contains(r#""error":"invalid database""#), "{log}");
+    assert_eq!(log.lines().last(), Some("panic: failed to open database"));
+    assert!(read_files(&etcd.path("data")) == before, "the files have changed");
 }
 
 #[tokio::test]

@@ -46,6 +46,9 @@ impl LogFlags {
         flags.check_outputs().or_else(|text| error(text).map(drop))?;
         let level = given.text("log-level").filter(|level| !level.is_empty()).unwrap_or("info");
         let level = if given.is_on("debug") { "debug" } else { level };
+        // The zap that 3.7 is built with has this alias.
+        let is_alias = profile >= Profile::V3_7 && level.eq_ignore_ascii_case("warning");
+        let level = if is_alias { "warn" } else { level };
         let known = ZAP_LEVELS.iter().position(|known| known.eq_ignore_ascii_case(level));
         flags.level = known.ok_or_else(|| {
             let message =

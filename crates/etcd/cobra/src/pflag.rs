@@ -3,7 +3,7 @@
 //! Supports long and short forms, `=`, clustered shorthands, `--`, flags between arguments,
 //! optional values, and the value types of etcdctl and kubectl. Left out: deprecation warnings.
 
-use proto::Profile;
+use proto::{Profile, Release};
 
 use crate::releases::Releases;
 use golang::{csv, duration, number, quote};
@@ -77,6 +77,11 @@ impl Spec {
 
     pub const fn since(mut self, first: Profile) -> Self {
         self.releases = self.releases.since(first);
+        self
+    }
+
+    pub const fn backported(mut self, backports: &'static [Release]) -> Self {
+        self.releases = self.releases.backported(backports);
         self
     }
 
@@ -172,8 +177,8 @@ pub struct FlagSet {
 }
 
 impl FlagSet {
-    pub fn add(&mut self, specs: &'static [Spec], inherited: bool, profile: Profile) {
-        let available = specs.iter().filter(|spec| spec.releases.contains(profile));
+    pub fn add(&mut self, specs: &'static [Spec], inherited: bool, release: Release) {
+        let available = specs.iter().filter(|spec| spec.releases.contains(release));
         self.flags.extend(available.map(|spec| Flag::new(spec, inherited)));
     }
 

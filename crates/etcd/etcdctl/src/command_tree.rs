@@ -2,7 +2,7 @@
 //!
 //! Left out: aliases, and the argument validators that etcd's tools do not use.
 
-use proto::Profile;
+use proto::Release;
 
 use crate::commands::CommandId;
 use cobra::pflag::{FlagSet, Spec};
@@ -49,9 +49,9 @@ impl Command {
     /// The subcommands of a release.
     pub(crate) fn children_in(
         &self,
-        profile: Profile,
+        release: Release,
     ) -> impl Iterator<Item = &'static Command> + use<> {
-        let is_there = move |child: &&Command| child.releases.contains(profile);
+        let is_there = move |child: &&Command| child.releases.contains(release);
         self.children.iter().filter(is_there)
     }
 }
@@ -70,13 +70,13 @@ pub(crate) fn full_name(path: &[&'static Command]) -> String {
 }
 
 /// The flags of the last command of `path`, without `--help`.
-pub(crate) fn command_flags(path: &[&Command], profile: Profile) -> FlagSet {
+pub(crate) fn command_flags(path: &[&Command], release: Release) -> FlagSet {
     let mut flags = FlagSet::default();
     let (command, parents) = path.split_last().expect("a path begins with the root");
-    flags.add(command.flags, false, profile);
-    flags.add(command.persistent, false, profile);
+    flags.add(command.flags, false, release);
+    flags.add(command.persistent, false, release);
     for parent in parents {
-        flags.add(parent.persistent, true, profile);
+        flags.add(parent.persistent, true, release);
     }
     flags
 }
@@ -84,16 +84,16 @@ pub(crate) fn command_flags(path: &[&Command], profile: Profile) -> FlagSet {
 /// The command that `args` name and the words left for it. The error is cobra's text.
 pub(crate) fn find_command(
     root: &'static Command,
-    profile: Profile,
+    release: Release,
     args: &[String],
 ) -> Result<(CommandPath, Vec<String>), String> {
-    let cobra::Match { command, parents: mut path, words, .. } = cobra::find(root, profile, args)?;
+    let cobra::Match { command, parents: mut path, words, .. } = cobra::find(root, release, args)?;
     path.push(command);
     Ok((path, words))
 }
 
 impl cobra::Command for Command {
-    type Context = Profile;
+    type Context = Release;
     const PREFIX_MATCHING: bool = true;
 
     fn name(&self) -> &str {
@@ -104,11 +104,11 @@ impl cobra::Command for Command {
         self.run != CommandId::Help
     }
 
-    fn subcommands(&self, profile: Profile) -> impl Iterator<Item = &Self> {
-        self.children.iter().filter(move |child| child.releases.contains(profile))
+    fn subcommands(&self, release: Release) -> impl Iterator<Item = &Self> {
+        self.children.iter().filter(move |child| child.releases.contains(release))
     }
 
-    fn flag_set(&self, parents: &[&Self], profile: Profile) -> FlagSet {
-        command_flags(&[parents, &[self]].concat(), profile)
+    fn flag_set(&self, parents: &[&Self], release: Release) -> FlagSet {
+        command_flags(&[parents, &[self]].concat(), release)
     }
 }

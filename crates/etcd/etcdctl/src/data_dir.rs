@@ -44,6 +44,22 @@ pub(crate) fn read_dir_files(
     names.into_iter().map(file).collect()
 }
 
+/// The files of the member that `--data-dir` and `--wal-dir` name.
+///
+/// # Errors
+/// Go's message.
+pub(crate) fn read_snapshots_and_wal(invocation: &Invocation<'_>) -> Result<Vec<DiskFile>, String> {
+    let files = invocation.system.files();
+    let dir = invocation.flags.text("data-dir");
+    let mut found = read_dir_files(files, &join(dir, "member/snap"), "member/snap")?;
+    let wal = match invocation.flags.text("wal-dir") {
+        "" => join(dir, "member/wal"),
+        wal => wal.to_string(),
+    };
+    found.extend(read_dir_files(files, &wal, "member/wal")?);
+    Ok(found)
+}
+
 /// Writes a file of a data directory. Only Raft snapshots are readable by others.
 ///
 /// # Errors

@@ -1,8 +1,9 @@
 //! The flags of etcdctl's commands. Names and defaults follow upstream; the descriptions were
 //! written for the lab.
 
-use cobra::pflag::Kind::{Bool, Duration, Int, Slice, Text};
+use cobra::pflag::Kind::{Bool, Duration, Int, Slice, Text, Uint};
 use cobra::pflag::Spec;
+use cobra::releases::{v3_4, v3_5};
 use proto::Profile;
 
 pub(crate) const RESTORE: &[Spec] = &[
@@ -13,7 +14,22 @@ pub(crate) const RESTORE: &[Spec] = &[
     INITIAL_ADVERTISE,
     NAME,
     SKIP_HASH_CHECK,
+    MEMORY_MAP_SIZE,
+    BUMP_REVISION,
+    MARK_COMPACTED,
 ];
+pub(crate) const MEMORY_MAP_SIZE: Spec =
+    Spec::new("initial-memory-map-size", Uint, "10737418240", "bytes to map of the database")
+        .since(Profile::V3_6)
+        .backported(&[v3_5(14)]);
+pub(crate) const BUMP_REVISION: Spec =
+    Spec::new("bump-revision", Uint, "0", "by how much the revision goes up")
+        .since(Profile::V3_6)
+        .backported(&[v3_4(27), v3_5(10)]);
+pub(crate) const MARK_COMPACTED: Spec =
+    Spec::new("mark-compacted", Bool, "false", "compact up to the new revision (goes with a bump)")
+        .since(Profile::V3_6)
+        .backported(&[v3_4(27), v3_5(10)]);
 pub(crate) const WAL_DIR: Spec =
     Spec::new("wal-dir", Text, "", "where the log goes, if not into it");
 pub(crate) const INITIAL_CLUSTER: Spec = Spec::new(
@@ -83,7 +99,8 @@ pub(crate) const GET: &[Spec] = &[
     Spec::new("rev", Int, "0", "read the store as of this revision"),
     Spec::new("keys-only", Bool, "false", "keys without their values"),
     Spec::new("count-only", Bool, "false", "only how many there are (fields format only)")
-        .since(Profile::V3_5),
+        .since(Profile::V3_5)
+        .backported(&[v3_4(24)]),
     Spec::new("min-create-rev", Int, "0", "only keys made at this revision or later")
         .since(Profile::V3_6),
     Spec::new("max-create-rev", Int, "0", "only keys made at this revision or before")
@@ -105,7 +122,8 @@ pub(crate) const PUT: &[Spec] = &[
 
 pub(crate) const DEL: &[Spec] = &[
     Spec::new("range", Bool, "false", "delete all keys from KEY up to END, and do not ask")
-        .since(Profile::V3_6),
+        .since(Profile::V3_6)
+        .backported(&[v3_5(6)]),
     Spec::new("prefix", Bool, "false", "all keys that begin with KEY"),
     Spec::new("prev-kv", Bool, "false", "also show the deleted pairs"),
     Spec::new("from-key", Bool, "false", "all keys from KEY on, in byte order"),

@@ -5,7 +5,7 @@
 
 use std::fmt::Write;
 
-use proto::Profile;
+use proto::{Profile, Release};
 
 use crate::command_tree::{Command, full_name, leaf_command};
 use crate::commands::CommandId;
@@ -27,20 +27,20 @@ const GROUPS: [(&str, &[&str]); 5] = [
 ];
 
 /// Whether a tool has the layout that etcdctl got with 3.7.
-fn has_groups(path: &[&'static Command], profile: Profile) -> bool {
-    path[0].name == ROOT.name && profile >= Profile::V3_7
+fn has_groups(path: &[&'static Command], release: Release) -> bool {
+    path[0].name == ROOT.name && release.profile >= Profile::V3_7
 }
 
 /// Whether a flag is listed only in `etcdctl options`.
-fn is_hidden(path: &[&'static Command], profile: Profile, flag: &Flag) -> bool {
-    has_groups(path, profile)
+fn is_hidden(path: &[&'static Command], release: Release, flag: &Flag) -> bool {
+    has_groups(path, release)
         && (path.len() == 1 || ROOT.persistent.iter().any(|spec| spec.name == flag.spec.name))
 }
 
 /// The output of `--help` and `help` for the last command of `path`.
-pub(crate) fn format_help(path: &[&'static Command], flags: &FlagSet, profile: Profile) -> String {
-    let usage = format_usage(path, flags, profile);
-    if !has_groups(path, profile) {
+pub(crate) fn format_help(path: &[&'static Command], flags: &FlagSet, release: Release) -> String {
+    let usage = format_usage(path, flags, release);
+    if !has_groups(path, release) {
         return usage;
     }
     let command = leaf_command(path);
@@ -50,38 +50,38 @@ pub(crate) fn format_help(path: &[&'static Command], flags: &FlagSet, profile: P
 }
 
 /// `etcdctl options`.
-pub(crate) fn format_global_options(profile: Profile) -> String {
+pub(crate) fn format_global_options(release: Release) -> String {
     let mut flags = FlagSet::default();
-    flags.add(ROOT.persistent, false, profile);
+    flags.add(ROOT.persistent, false, release);
     let list = format_flag_usages(&flags.sorted());
     format!("The following options can be passed to any command:\n\n{list}")
 }
 
 /// The usage text of the last command of `path`, also printed after a usage error.
-pub(crate) fn format_usage(path: &[&'static Command], flags: &FlagSet, profile: Profile) -> String {
-    if path[0].name != ROOT.name || has_groups(path, profile) {
-        return format_cobra_usage(path, flags, profile);
+pub(crate) fn format_usage(path: &[&'static Command], flags: &FlagSet, release: Release) -> String {
+    if path[0].name != ROOT.name || has_groups(path, release) {
+        return format_cobra_usage(path, flags, release);
     }
-    let indent = if profile >= Profile::V3_6 { "  " } else { "\t" };
+    let indent = if release.profile >= Profile::V3_6 { "  " } else { "\t" };
     let command = leaf_command(path);
     let is_root = path.len() == 1;
     let name = full_name(if is_root { path } else { &path[1..] });
     let mut text = format!("NAME:\n{indent}{name} - {}\n", command.short);
     push_formatted(&mut text, format_args!("\nUSAGE:\n{indent}{}\n", usage_line(path)));
     if is_root {
-        push_formatted(&mut text, format_args!("\nVERSION:\n{indent}{}\n", profile.version()));
+        push_formatted(&mut text, format_args!("\nVERSION:\n{indent}{release}\n"));
     }
     if !command.children.is_empty() {
-        let api = profile.minor_version();
+        let api = release.profile.minor_version();
         // One empty line more up to 3.5.
-        let gap = if profile >= Profile::V3_6 { "" } else { "\n" };
+        let gap = if release.profile >= Profile::V3_6 { "" } else { "\n" };
         push_formatted(
             &mut text,
             format_args!("\nAPI VERSION:\n{indent}{api}\n\n{gap}COMMANDS:\n"),
         );
         push_formatted(
             &mut text,
-            format_args!("{}", format_commands(command, profile, indent, "")),
+            format_args!("{}", format_commands(command, release, indent, "")),
         );
     }
     if !command.long.is_empty() {
@@ -106,16 +106,16 @@ pub(crate) fn format_usage(path: &[&'static Command], flags: &FlagSet, profile: 
 }
 
 /// The usage text in cobra's default layout.
-fn format_cobra_usage(path: &[&'static Command], flags: &FlagSet, profile: Profile) -> String {
+fn format_cobra_usage(path: &[&'static Command], flags: &FlagSet, release: Release) -> String {
     let command = leaf_command(path);
     let name = full_name(path);
     let mut text = "Usage:\n".to_string();
     if command.run == CommandId::Group {
         push_formatted(&mut text, format_args!("  {name} [command]\n"));
-        let mut children: Vec<&Command> = command.children_in(profile).collect();
+        let mut children: Vec<&Command> = command.children_in(release).collect();
         children.sort_by_key(|child| child.name);
         children.retain(|child| child.run != CommandId::SnapshotSaveHint);
-        let is_grouped = has_groups(path, profile) && path.len() == 1;
+        let is_grouped = has_groups(path, release) && path.len() == 1;
         let all: Vec<&str> = children.iter().map(|child| child.name).collect();
         let groups = if is_grouped { &GROUPS[..] } else { &[("Available Commands:", &all[..])] };
         for (title, names) in groups {
@@ -141,7 +141,7 @@ fn format_cobra_usage(path: &[&'static Command], flags: &FlagSet, profile: Profi
     let is_root = path.len() == 1;
     for (heading, inherited) in [("Flags", false), ("Global Flags", true)] {
         let of_this = |flag: &&Flag| {
-            (flag.inherited && !is_root) == inherited && !is_hidden(path, profile, flag)
+            (flag.inherited && !is_root) == inherited && !is_hidden(path, release, flag)
         };
         let list: Vec<&Flag> = flags.sorted().into_iter().filter(of_this).collect();
         if !list.is_empty() {
@@ -166,8 +166,8 @@ fn usage_line(path: &[&'static Command]) -> String {
 }
 
 /// Lists every leaf command by its full name, sorted.
-fn format_commands(command: &Command, profile: Profile, indent: &str, prefix: &str) -> String {
-    let mut children: Vec<&Command> = command.children_in(profile).collect();
+fn format_commands(command: &Command, release: Release, indent: &str, prefix: &str) -> String {
+    let mut children: Vec<&Command> = command.children_in(release).collect();
     children.sort_by_key(|child| child.name);
     let mut lines = String::new();
     for child in children {
@@ -175,7 +175,7 @@ fn format_commands(command: &Command, profile: Profile, indent: &str, prefix: &s
         if child.children.is_empty() {
             push_formatted(&mut lines, format_args!("{indent}{name}\t{}\n", child.short));
         } else {
-            lines.push_str(&format_commands(child, profile, indent, &format!("{name} ")));
+            lines.push_str(&format_commands(child, release, indent, &format!("{name} ")));
         }
     }
     lines

@@ -88,6 +88,7 @@ fn context_from_root(
     profile: Profile,
     words: &[String],
 ) -> Option<CompletionContext> {
+    let release = profile.release();
     let mut path: Vec<&'static Command> = vec![root];
     let mut place = CompletionContext::default();
     for word in words {
@@ -99,9 +100,9 @@ fn context_from_root(
         } else if word == "--" {
             place.flags_ended = true;
         } else if word.len() > 1 && word.starts_with('-') {
-            place.pending_flag = flag_awaiting_value(&flags_with_help(&path, profile), word)?;
+            place.pending_flag = flag_awaiting_value(&flags_with_help(&path, release), word)?;
         } else if let Some(next) =
-            cobra::find_subcommand(command_tree::leaf_command(&path), profile, word)
+            cobra::find_subcommand(command_tree::leaf_command(&path), release, word)
             && place.args == 0
         {
             path.push(next);
@@ -114,9 +115,9 @@ fn context_from_root(
     let leaf = command_tree::leaf_command(&path);
     let parent = if leaf.run == CommandId::Help && place.args == 0 { root } else { leaf };
     let line = |child: &'static Command| CommandSummary { name: child.name, about: child.short };
-    place.commands = parent.children_in(profile).map(line).collect();
+    place.commands = parent.children_in(release).map(line).collect();
     place.path = path[1..].iter().map(|command| command.name).collect();
-    place.flags = flag_summaries(&flags_with_help(&path, profile));
+    place.flags = flag_summaries(&flags_with_help(&path, release));
     Some(place)
 }
 

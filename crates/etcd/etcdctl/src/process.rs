@@ -1,7 +1,7 @@
 //! One run of the tool: selects the API and the command, and reports errors (`etcdctl/main.go`,
 //! `ctlv3/ctl.go` and cobra's `ExecuteC`).
 
-use proto::Profile;
+use proto::{Profile, Release};
 
 use crate::command_tree::{self, Command, CommandPath};
 use crate::commands::{self, CommandId};
@@ -80,7 +80,7 @@ pub fn run_etcdutl<'a>(system: &'a dyn System, args: &'a [String]) -> LocalFutur
 }
 
 async fn run_tool(system: &dyn System, root: &'static Command, args: &[String]) -> i32 {
-    let (path, words) = match command_tree::find_command(root, system.profile(), args) {
+    let (path, words) = match command_tree::find_command(root, system.release(), args) {
         Ok(found) => found,
         Err(why) => {
             let hint = format!("Error: {why}\nRun '{} --help' for usage.\n", root.name);
@@ -125,14 +125,14 @@ async fn execute(system: &dyn System, path: CommandPath, words: &[String]) -> Re
     if command.run == CommandId::Unsupported {
         return Err(Exit::silent(report_unsupported(system, &command_tree::full_name(&path[1..]))));
     }
-    let profile = system.profile();
-    let mut flags = flags_with_help(&path, profile);
+    let release = system.release();
+    let mut flags = flags_with_help(&path, release);
     let args = match flags.parse(words) {
         Ok(args) => args,
         Err(why) => return Err(report_usage_error(system, &path, &flags, why)),
     };
     if flags.bool("help") || command.run == CommandId::Group {
-        system.print(false, help::format_help(&path, &flags, profile).as_bytes());
+        system.print(false, help::format_help(&path, &flags, release).as_bytes());
         return Ok(());
     }
     match command.run {
@@ -141,7 +141,7 @@ async fn execute(system: &dyn System, path: CommandPath, words: &[String]) -> Re
             return Ok(());
         }
         CommandId::Options => {
-            system.print(false, help::format_global_options(profile).as_bytes());
+            system.print(false, help::format_global_options(release).as_bytes());
             return Ok(());
         }
         _ => {}
@@ -164,29 +164,29 @@ fn report_usage_error(
 ) -> Exit {
     system.print(true, format!("Error: {why}\n").as_bytes());
     let goes_past = path[0].name == ROOT.name && system.profile() <= Profile::V3_6;
-    system.print(!goes_past, help::format_usage(path, flags, system.profile()).as_bytes());
+    system.print(!goes_past, help::format_usage(path, flags, system.release()).as_bytes());
     system.print(true, b"\n");
     cobra_error(system, path[0], why)
 }
 
 /// The flags of a command and `--help`, which every command has. cobra adds it only after it has
 /// found the command, so `-h WORD` takes WORD for a value on the way there.
-pub(crate) fn flags_with_help(path: &[&'static Command], profile: Profile) -> FlagSet {
+pub(crate) fn flags_with_help(path: &[&'static Command], release: Release) -> FlagSet {
     const HELP: &[Spec] = &[Spec::new("help", Kind::Bool, "false", "show this help").short('h')];
-    let mut flags = command_tree::command_flags(path, profile);
-    flags.add(HELP, false, profile);
+    let mut flags = command_tree::command_flags(path, release);
+    flags.add(HELP, false, release);
     flags
 }
 
 fn print_help_topic(system: &dyn System, root: &'static Command, topic: &[String]) {
-    let profile = system.profile();
-    let text = match command_tree::find_command(root, profile, topic) {
-        Ok((path, _)) => help::format_help(&path, &flags_with_help(&path, profile), profile),
+    let release = system.release();
+    let text = match command_tree::find_command(root, release, topic) {
+        Ok((path, _)) => help::format_help(&path, &flags_with_help(&path, release), release),
         Err(_) => {
             let quoted: Vec<String> = topic.iter().map(|word| raw_quote(word)).collect();
             let line = format!("Unknown help topic [{}]\n", quoted.join(" "));
             system.print(true, line.as_bytes());
-            help::format_usage(&[root], &flags_with_help(&[root], profile), profile)
+            help::format_usage(&[root], &flags_with_help(&[root], release), release)
         }
     };
     system.print(false, text.as_bytes());

@@ -6,12 +6,13 @@ use proto::Profile;
 use crate::command_tree::Command;
 use crate::commands::CommandId;
 use crate::flag_specs::{
-    INITIAL_ADVERTISE, INITIAL_CLUSTER, INITIAL_CLUSTER_TOKEN, NAME, SKIP_HASH_CHECK, WAL_DIR,
+    BUMP_REVISION, INITIAL_ADVERTISE, INITIAL_CLUSTER, INITIAL_CLUSTER_TOKEN, MARK_COMPACTED,
+    MEMORY_MAP_SIZE, NAME, SKIP_HASH_CHECK, WAL_DIR,
 };
 use crate::tree::{COMPLETION, command_group, leaf_command};
-use cobra::pflag::Kind::{Bool, Duration, Int, Text, Uint};
+use cobra::pflag::Kind::{Bool, Duration, Int, Text};
 use cobra::pflag::Spec;
-use cobra::releases::Releases;
+use cobra::releases::{Releases, v3_5};
 
 const NO_FLAGS: &[Spec] = &[];
 
@@ -47,17 +48,22 @@ const RESTORE: &[Spec] = &[
     INITIAL_ADVERTISE,
     NAME,
     SKIP_HASH_CHECK,
-    Spec::new("initial-memory-map-size", Uint, "10737418240", "bytes to map of the database")
-        .since(Profile::V3_6),
-    Spec::new("bump-revision", Uint, "0", "by how much the revision goes up").since(Profile::V3_6),
-    Spec::new("mark-compacted", Bool, "false", "compact up to the new revision (goes with a bump)")
-        .since(Profile::V3_6),
+    MEMORY_MAP_SIZE,
+    BUMP_REVISION,
+    MARK_COMPACTED,
 ];
 
 const MIGRATE: &[Spec] = &[
     DATA_DIR,
     Spec::new("target-version", Text, "", "release that is to read it, such as 3.6").required(),
     Spec::new("force", Bool, "false", "write the version down even where that is not safe"),
+];
+
+const CHECK_V2_STORE: &[Spec] = &[
+    DATA_DIR,
+    Spec::new("wal-dir", Text, "", "where its log is, if not in there")
+        .since(Profile::V3_6)
+        .backported(&[v3_5(25)]),
 ];
 
 const HASH_KV: &[Spec] = &[Spec::new("rev", Int, "0", "hash up to this revision; 0 is the last")];
@@ -78,6 +84,22 @@ pub(crate) static ROOT: Command = Command {
 const COMMANDS: &[Command] = &[
     leaf_command("backup", "", "[legacy] Copies a data directory", BACKUP, CommandId::Backup)
         .until(Profile::V3_5),
+    // Only late patches of 3.5 have it.
+    Command {
+        releases: Releases::NONE.backported(&[v3_5(18)]),
+        ..command_group(
+            "check",
+            "Checks a data directory",
+            NO_FLAGS,
+            &[leaf_command(
+                "v2store",
+                "",
+                "Looks for v2 data that keeps 3.6 from starting",
+                CHECK_V2_STORE,
+                CommandId::CheckV2Store,
+            )],
+        )
+    },
     leaf_command(
         "defrag",
         "",

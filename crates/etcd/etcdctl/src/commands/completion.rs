@@ -48,7 +48,7 @@ fn command_names_pattern(root: &'static Command, invocation: &Invocation<'_>) ->
     let mut names = Vec::new();
     let mut left: Vec<CommandPath> = vec![vec![root]];
     while let Some(path) = left.pop() {
-        for child in leaf_command(&path).children_in(invocation.profile()) {
+        for child in leaf_command(&path).children_in(invocation.system.release()) {
             let path: CommandPath = path.iter().copied().chain([child]).collect();
             names.push(format!("'{}'", full_name(&path)));
             left.push(path);
@@ -60,9 +60,9 @@ fn command_names_pattern(root: &'static Command, invocation: &Invocation<'_>) ->
 
 /// Appends a `case` arm with the completions of each command.
 fn add_cases(text: &mut String, path: &mut CommandPath, invocation: &Invocation<'_>) {
-    let profile = invocation.profile();
-    let children: Vec<&'static Command> = leaf_command(path).children_in(profile).collect();
-    let flags = flags_with_help(path, profile);
+    let release = invocation.system.release();
+    let children: Vec<&'static Command> = leaf_command(path).children_in(release).collect();
+    let flags = flags_with_help(path, release);
     let mut choices: Vec<String> = children.iter().map(|child| child.name.to_string()).collect();
     choices.extend(flags.sorted().iter().map(|flag| format!("--{}", flag.spec.name)));
     writeln!(text, "        '{}') choices=\"{}\" ;;", full_name(path), choices.join(" "))

@@ -22,11 +22,17 @@ pub(super) async fn plan(invocation: &Invocation<'_>) -> Result<CallPlan, Exit> 
 }
 
 /// From 3.6 on, an END without `--range` causes a warning and a two-second delay, also in `txn`.
+/// The patches of 3.5 that have the flag only announce this.
 pub(super) async fn warn_range_delete(invocation: &Invocation<'_>) {
-    if invocation.profile() < Profile::V3_6 || invocation.flags.bool("range") {
+    if invocation.flags.find("range").is_none() || invocation.flags.bool("range") {
         return;
     }
     let [key, end] = &invocation.args[..] else { return };
+    if invocation.profile() < Profile::V3_6 {
+        return invocation.print_stderr(
+            "In etcd v3.6, the operation will be suspended for a few seconds to provide the user time to verify range.\n",
+        );
+    }
     let [key, end] = [key, end].map(|word| quote(&decode_lossless(word)));
     invocation.print_stderr(format!(
         "Warning: Keys between {key} and {end} will be deleted. Please interrupt the command within next 2 seconds to cancel. You can provide `--range` flag to avoid the delay.\n"

@@ -3,7 +3,7 @@
 
 use member::{Migrated, migrate};
 
-use crate::data_dir::{self, join, read_dir_files};
+use crate::data_dir::{self, read_snapshots_and_wal};
 use crate::exit::Exit;
 use crate::process::{Invocation, report_unsupported};
 
@@ -14,13 +14,7 @@ pub(super) async fn run(invocation: Invocation<'_>) -> Result<(), Exit> {
     invocation.print("using default transformer\n");
     let files = invocation.system.files();
     let dir = invocation.flags.text("data-dir");
-    let mut found =
-        read_dir_files(files, &join(dir, "member/snap"), "member/snap").map_err(Exit::error)?;
-    let wal = match invocation.flags.text("wal-dir") {
-        "" => join(dir, "member/wal"),
-        wal => wal.to_string(),
-    };
-    found.extend(read_dir_files(files, &wal, "member/wal").map_err(Exit::error)?);
+    let mut found = read_snapshots_and_wal(&invocation).map_err(Exit::error)?;
     let wall_us = invocation.system.wall_us();
     let unix_ns = i64::try_from(wall_us.saturating_mul(1_000)).unwrap_or(i64::MAX);
     let no_ttl = invocation.flags.bool("no-ttl");

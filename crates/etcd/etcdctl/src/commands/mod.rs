@@ -53,6 +53,7 @@ pub(crate) enum CommandId {
     Backup,
     CheckDatascale,
     CheckPerf,
+    CheckV2Store,
     Compaction,
     /// Writes a completion script.
     Completion,
@@ -115,6 +116,7 @@ pub(crate) async fn run(invocation: Invocation<'_>) -> Result<(), Exit> {
         CommandId::AuthEnable => auth::enable(invocation).await,
         CommandId::CheckDatascale => check::datascale(invocation).await,
         CommandId::CheckPerf => check::perf(invocation).await,
+        CommandId::CheckV2Store => utl::check_v2_store(&invocation),
         CommandId::Backup => utl::backup(&invocation).await,
         CommandId::Completion => completion::run(&invocation),
         CommandId::Defrag => defrag::run(invocation).await,

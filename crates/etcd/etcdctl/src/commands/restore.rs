@@ -156,7 +156,7 @@ fn log_phase(invocation: &Invocation<'_>, line: RestorePhase, path: &str, places
         ("data-dir", encode_string(&places.data_dir)),
         ("snap-dir", encode_string(&snap_dir)),
     ];
-    if invocation.profile() >= Profile::V3_6 {
+    if invocation.flags.find("initial-memory-map-size").is_some() {
         fields.push(("initial-memory-map-size", map_bytes));
     }
     let place =

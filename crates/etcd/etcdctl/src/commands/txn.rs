@@ -107,13 +107,13 @@ async fn parse_operation(invocation: &Invocation<'_>, line: &str) -> Result<Requ
         return Err(Exit::bad_input(format!("invalid txn compare request: {line}")));
     }
     let invalid = || Exit::bad_input(format!("invalid txn request: {line}"));
-    let profile = invocation.profile();
+    let release = invocation.system.release();
     let (path, words) =
-        command_tree::find_command(&TXN_OPERATIONS, profile, &words).map_err(|_| invalid())?;
-    let mut flags = flags_with_help(&path, profile);
+        command_tree::find_command(&TXN_OPERATIONS, release, &words).map_err(|_| invalid())?;
+    let mut flags = flags_with_help(&path, release);
     let parsed = flags.parse(&words);
     let Some(args) = parsed.ok().filter(|_| !flags.bool("help")) else {
-        invocation.print_stderr(help::format_usage(&path, &flags, profile) + "\n");
+        invocation.print_stderr(help::format_usage(&path, &flags, release) + "\n");
         return Err(invalid());
     };
     let run = command_tree::leaf_command(&path).run;

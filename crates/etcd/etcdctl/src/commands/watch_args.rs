@@ -72,7 +72,7 @@ pub fn parse_interactive_line(
     }
     let (words, command) = split_at_dashes(words)?;
     let mut flags = FlagSet::default();
-    flags.add(WATCH, false, profile);
+    flags.add(WATCH, false, profile.release());
     let keys = flags.parse(words)?;
     if command.is_none() && keys.is_empty() && env.is_empty() {
         return Err(BAD_NUMBER.into());

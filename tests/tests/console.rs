@@ -48,9 +48,7 @@ fn a_put_without_a_value_shows_that_it_waits_for_stdin() {
     wait_for_leader(&lab);
     lab.click(INPUT);
     lab.type_keys(TypingData::from("etcdctl put name") + Key::Enter);
-    lab.wait_until("the teacher", || {
-        lab.text("[data-testid=console-log]").contains("press Ctrl-D")
-    });
+    lab.wait_until("the tip", || lab.text("[data-testid=console-log]").contains("press Ctrl-D"));
     lab.wait_until("an empty prompt, as no shell reads now", || {
         lab.text("label.prompt").trim() == ""
     });

@@ -126,7 +126,7 @@ fn a_write_appears_automatically_and_flashes_once() {
     lab.click(&row_selector("b"));
     lab.wait_until("the value", || lab.text("[data-testid=key-value]") == "4");
     lab.exec_api("etcdctl del b");
-    lab.wait_until("it is told", || {
+    lab.wait_until("the notice of the deletion", || {
         lab.text("[data-testid=key-detail]").contains("has been deleted")
     });
     lab.click("[data-testid=key-back]");

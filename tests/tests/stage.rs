@@ -369,7 +369,7 @@ fn a_demonstration_is_shown_with_a_remote() {
     });
     lab.type_keys(Key::Right);
     lab.wait_until("the answer", || lab.count(".predict:not([hidden]) .right") == 1);
-    assert!(at("who"), "it is told again first");
+    assert!(at("who"), "the replay comes first");
     lab.type_keys(Key::PageDown);
     lab.wait_until("the next step", || at("back"));
     assert!(lab.text("[data-testid=present-bar]").contains("Step 2 of 3"));

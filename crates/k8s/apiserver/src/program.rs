@@ -44,7 +44,7 @@ pub(crate) async fn run_kube_apiserver(process: Process) -> ToolResult {
     run(process, true).await
 }
 
-async fn run(process: Process, has_all: bool) -> ToolResult {
+async fn run(process: Process, serves_built_in_kinds: bool) -> ToolResult {
     let (kernel, log) = (process.kernel.clone(), Log::new(&process));
     let flags = match Flags::parse(&process.name(), &process.text_arguments()) {
         Ok(flags) => Rc::new(flags),
@@ -97,7 +97,7 @@ async fn run(process: Process, has_all: bool) -> ToolResult {
     let running = ShutdownGuard(server.clone());
     let own = crds::crd_resource(&server.prefix);
     server.registry.add(own);
-    if has_all {
+    if serves_built_in_kinds {
         report::register(&server);
         let others = builtin().iter().filter(|it| it.kind != "CustomResourceDefinition");
         // `events.k8s.io` is only another view of core events.

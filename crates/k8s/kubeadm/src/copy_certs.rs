@@ -69,7 +69,7 @@ fn new_cipher(key: &str) -> Outcome<Aes256Gcm> {
 
 /// Encrypts a file. The nonce comes first, then the ciphertext.
 fn encrypt(cipher: &Aes256Gcm, nonce: &[u8], file: &[u8]) -> Vec<u8> {
-    let nonce: [u8; NONCE_BYTES] = nonce.try_into().expect("as much chance as it takes");
+    let nonce: [u8; NONCE_BYTES] = nonce.try_into().expect("the nonce has this length");
     let sealed = cipher.encrypt(&nonce.into(), file).expect("no file is too large");
     [&nonce[..], &sealed].concat()
 }

@@ -1,4 +1,4 @@
-//! The jq language, as one function from a [`Request`] to an [`Response`].
+//! The jq language, as one function from a [`Request`] to a [`Response`].
 //!
 //! [`run`] wraps the jaq crates with the options, output layout and most common errors of jq 1.6.
 //! It is a pure function: the clock, environment and time zone are part of the request or left out,

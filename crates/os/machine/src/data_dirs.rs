@@ -191,7 +191,8 @@ impl Machine {
         }
         let has_all =
             |dir: &String| copy.open.iter().all(|(name, file)| self.is_file_at(file, dir, name));
-        let moved_to = self.path_of(database).and_then(|path| data_dir_of(&path)).filter(has_all);
+        let moved_to =
+            self.path_of_file(database).and_then(|path| data_dir_of(&path)).filter(has_all);
         let copy = std::mem::take(copy);
         let change = match moved_to {
             Some(to) => {
@@ -209,7 +210,7 @@ impl Machine {
         matches!(found, Ok(Kind::File(found)) if Rc::ptr_eq(&found, file))
     }
 
-    fn path_of(&self, file: &FileRef) -> Option<String> {
+    fn path_of_file(&self, file: &FileRef) -> Option<String> {
         let tree = self.shared.tree.borrow();
         let is_it = |kind: &Kind| matches!(kind, Kind::File(found) if Rc::ptr_eq(found, file));
         tree.nodes.iter().find(|(_, node)| is_it(&node.kind)).map(|(path, _)| path.text().into())

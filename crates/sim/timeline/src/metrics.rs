@@ -117,7 +117,7 @@ pub enum AlertRule {
     Fragmentation,
 }
 
-/// The parameters of a [`AlertRule`].
+/// The parameters of an [`AlertRule`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RuleDefinition {
     pub name: &'static str,

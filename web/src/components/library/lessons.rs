@@ -41,7 +41,7 @@ impl Listing<'_> {
         let paths: Vec<&Path> = self.contents.paths.iter().filter(is_shown).collect();
         // Under a filter, the tracks come in the order of that audience's path.
         let on_path =
-            paths.iter().filter(|_| audience.is_some()).flat_map(|it| self.path_cards(it));
+            paths.iter().filter(|_| audience.is_some()).flat_map(|it| self.lessons_of_path(it));
         let cards =
             on_path.chain(&self.index.lessons).filter(|card| suits_audience(card, audience));
         let cards: Vec<&LessonCard> = cards.collect();
@@ -69,7 +69,7 @@ impl Listing<'_> {
         }
     }
 
-    fn path_cards(&self, path: &Path) -> Vec<&LessonCard> {
+    fn lessons_of_path(&self, path: &Path) -> Vec<&LessonCard> {
         let card = |id: &String| self.index.lessons.iter().find(|card| card.id == *id);
         path.lessons.iter().filter_map(card).collect()
     }
@@ -84,7 +84,7 @@ impl Listing<'_> {
     }
 
     fn render_path(&self, path: &Path, is_primary: bool) -> Html {
-        let (progress, cards) = (&self.learning.progress, self.path_cards(path));
+        let (progress, cards) = (&self.learning.progress, self.lessons_of_path(path));
         let done = cards.iter().filter(|card| progress.is_finished(card)).count();
         let next = self.next_lesson(&cards);
         let verb = say(match next {

@@ -317,7 +317,7 @@ impl Env {
                 return;
             }
         }
-        panic!("a room that never comes to rest");
+        panic!("the members never become idle");
     }
 
     fn format_log(&self, id: u64) -> Vec<String> {

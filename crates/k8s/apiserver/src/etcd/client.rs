@@ -88,17 +88,23 @@ impl Backoff {
 
 /// One of gRPC's channels, while none of them has a connection.
 struct Channel {
-    /// The channel and subchannel numbers.
-    numbers: (u32, u32),
+    id: ChannelId,
     backoff: Backoff,
 }
 
+/// The numbers in gRPC's log lines.
+#[derive(Clone, Copy)]
+struct ChannelId {
+    channel: u32,
+    subchannel: u32,
+}
+
 /// The channel used for the server's own requests.
-const MAIN_CHANNEL: (u32, u32) = (5, 6);
+const MAIN_CHANNEL: ChannelId = ChannelId { channel: 5, subchannel: 6 };
 
 impl Channel {
-    fn new(numbers: (u32, u32)) -> Channel {
-        Channel { numbers, backoff: Backoff::default() }
+    fn new(id: ChannelId) -> Channel {
+        Channel { id, backoff: Backoff::default() }
     }
 }
 
@@ -156,7 +162,8 @@ impl Client {
     pub(crate) async fn wait_until_connected(&self) -> Result<(), String> {
         let until_us = self.kernel.now_us() + DIAL_US;
         // Two of the channels are for etcd health checks.
-        let mut channels = [Channel::new((1, 3)), Channel::new((2, 4)), Channel::new(MAIN_CHANNEL)];
+        let [first, second] = [1, 2].map(|channel| ChannelId { channel, subchannel: channel + 2 });
+        let mut channels = [first, second, MAIN_CHANNEL].map(Channel::new);
         loop {
             let next = channels.iter_mut().min_by_key(|channel| channel.backoff.next_us);
             let channel = next.expect("there are three");
@@ -173,7 +180,7 @@ impl Client {
                         self.failover_count.set(turn);
                         return Ok(());
                     }
-                    Some(Err(why)) => self.log_dial_error(channel.numbers, endpoint, &why).await,
+                    Some(Err(why)) => self.log_dial_error(channel.id, endpoint, &why).await,
                     None => {}
                 }
             }
@@ -181,8 +188,8 @@ impl Client {
         }
     }
 
-    async fn log_dial_error(&self, numbers: (u32, u32), endpoint: &Endpoint, why: &DialError) {
-        let (channel, subchannel) = numbers;
+    async fn log_dial_error(&self, id: ChannelId, endpoint: &Endpoint, why: &DialError) {
+        let ChannelId { channel, subchannel } = id;
         let host = &endpoint.host;
         let text = format!(
             "[core] [Channel #{channel} SubChannel #{subchannel}]grpc: addrConn.createTransport failed to connect to \

@@ -36,7 +36,10 @@ pub(crate) struct State<'a> {
     pub(crate) files: &'a dyn Files,
     pub(crate) key_reply: Option<&'a KeyReply>,
     /// Whether the Kubernetes programs are installed.
-    #[cfg_attr(not(feature = "kubernetes"), expect(dead_code, reason = "nobody else asks"))]
+    #[cfg_attr(
+        not(feature = "kubernetes"),
+        expect(dead_code, reason = "only kubectl completion reads it")
+    )]
     pub(crate) has_kubernetes: bool,
 }
 

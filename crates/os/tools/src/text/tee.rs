@@ -19,8 +19,8 @@ pub(super) async fn tee(process: Process) -> ToolResult {
             files.extend(fd.map(|fd| (name, fd)));
             continue;
         }
-        let made = process.files().create(&process.absolute_path(name), process.user);
-        match made {
+        let created = process.files().create(&process.absolute_path(name), process.user);
+        match created {
             Ok(Kind::File(file)) => {
                 if !options.has('a') {
                     file.borrow_mut().bytes.clear();

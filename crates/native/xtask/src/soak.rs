@@ -329,7 +329,8 @@ fn install_with_cargo(root: &Path, dir: &Path) -> Result<()> {
     println!("   {} bytes", fs::metadata(&program).context("the installed program")?.len());
     run_step("cargo install where the checkout was built", || {
         let mut build = cargo(root);
-        build.args(["build", "--release", "--locked", "--package", "etcd-lab", "--target-dir"]);
+        // The build script notes the checkout, and a check runs it too.
+        build.args(["check", "--release", "--locked", "--package", "etcd-lab", "--target-dir"]);
         run(build.arg(&target))?;
         let refused = cargo_install().output()?;
         let text = String::from_utf8_lossy(&refused.stderr);

@@ -9,7 +9,7 @@ use std::time::Instant;
 
 use lab::{
     Action, Frame, InProcess, InjectedBug, Lab, LabEvent, MemberBug, ProcessAction, SessionOptions,
-    SimOptions, SimReport, WorldOptions, simulate,
+    SimBug, SimOptions, SimReport, WorldOptions, simulate, simulate_with_bug,
 };
 
 const SECOND_US: u64 = 1_000_000;
@@ -77,6 +77,8 @@ fn eighty_seeds_of_clients_faults_and_membership_changes_break_nothing() {
     for (label, times) in happened {
         assert!(times > 20, "hardly any {label}: {times}");
     }
+    let profiles = BTreeSet::from_iter(reports.iter().map(|report| report.profile.as_str()));
+    assert_eq!(Vec::from_iter(profiles), ["3.3", "3.4", "3.5", "3.6", "3.7"]);
     // Every kind of client operation succeeds in at least one run.
     let names: BTreeSet<&str> = reports.iter().flat_map(|r| r.ops.keys().copied()).collect();
     for name in names {
@@ -187,6 +189,15 @@ fn injected_member_bugs_are_found() {
         let well = simulate(SimOptions::new(seed, 30 * SECOND_US));
         assert!(well.failures.is_empty(), "seed {seed}: {:?}", well.failures);
     }
+}
+
+#[test]
+fn delays_expose_a_read_retry_with_the_same_context() {
+    let options = SimOptions::new(54, 30 * SECOND_US);
+    let fired =
+        failures_by_checker(&[simulate_with_bug(options, Some(SimBug::ReadRetrySameContext))]);
+    assert!(fired.contains_key("linearizable history"), "{fired:?}");
+    assert_eq!(simulate(options).failures, Vec::<String>::new());
 }
 
 #[test]

@@ -54,11 +54,11 @@ impl Delays {
         let leader = world.leader().filter(|_| rng.roll_percent(80));
         let member = leader.unwrap_or_else(|| rng.pick(&peers));
         peers.retain(|peer| *peer != member);
-        let trigger_us = now + rng.below(1_500_000);
+        let trigger_us = now + rng.in_range(500_000, 1_500_000);
         for peer in &peers {
             slow_links(rng, member, *peer).into_iter().for_each(|it| world.schedule_delay(it));
         }
-        let duration_us = rng.in_range(500_000, 4_500_000);
+        let duration_us = rng.in_range(1_000_000, 4_500_000);
         let mut delays = held_links(rng, member, &peers, duration_us);
         if rng.roll_percent(65) {
             delays.push(Delay { kind: DelayKind::Pause { member }, duration_us });
@@ -75,7 +75,7 @@ fn slow_links(rng: &mut Rng, member: u16, peer: u16) -> Vec<Delay> {
     let links = [(member, peer), (peer, member)];
     let links = rng.pick(&[&links[..], &links, &links[..1], &links[1..], &[], &[]]);
     let extra_us = rng.in_range(20_000, 900_000);
-    let duration_us = rng.in_range(1_000_000, 3_000_000);
+    let duration_us = rng.in_range(2_000_000, 3_000_000);
     let slow =
         |&(from, to)| Delay { kind: DelayKind::SlowLink { from, to, extra_us }, duration_us };
     links.iter().map(slow).collect()
@@ -85,9 +85,9 @@ fn slow_links(rng: &mut Rng, member: u16, peer: u16) -> Vec<Delay> {
 /// time, in a random order.
 fn held_links(rng: &mut Rng, member: u16, peers: &[u16], duration_us: Micros) -> Vec<Delay> {
     let inbound_percent = rng.pick(&[100, 100, 100, 50, 0]);
-    let outbound_percent = rng.pick(&[100, 50, 0]);
+    let outbound_percent = rng.pick(&[100, 50, 0, 0]);
     let spread_us = rng.pick(&[30_000, 300_000]);
-    let gap_us = rng.pick(&[0, 200, 1_000, 5_000]);
+    let gap_us = rng.pick(&[0, 500, 2_000, 5_000, 10_000]);
     let mut holds = Vec::new();
     for &peer in peers {
         for (from, to, percent) in

@@ -87,6 +87,9 @@ impl Clients {
         for _ in 0..mix.v2_clients {
             agents.push(Box::new(v2::V2Client::new(rng(), mix.pause_us)));
         }
+        for _ in 0..mix.readers {
+            agents.push(Box::new(client::Client::reader(rng(), mix)));
+        }
         Clients {
             shared: SharedState::new(endpoints, mix),
             agents,

@@ -26,6 +26,8 @@ pub(crate) struct SwarmConfig {
 #[derive(Clone, Debug)]
 pub(crate) struct Workload {
     pub(crate) clients: u64,
+    /// Further clients that only read. They stay busy while writes are stuck.
+    pub(crate) readers: u64,
     /// Longest pause between two operations of a client.
     pub(crate) pause_us: u64,
     pub(crate) keys: u64,
@@ -140,6 +142,7 @@ impl Workload {
             quota: rng.roll_percent(12),
             value_bytes: rng.pick(&[8, 100, 1000]),
             contenders: rng.pick(&[0, 2, 3, 5]),
+            readers: rng.pick(&[0, 6, 10]),
             v2_clients: 0,
             machines: Vec::new(),
         }

@@ -1,5 +1,5 @@
 # args: --scene one-machine
-# source: recorded cfssl-certinfo
+# source: own output
 # cfssl-certinfo, which guides install with cfssl, works or says that it is not in this lab.
 echo '{"CN":"etcd-ca"}' | cfssl gencert -initca - 2> /dev/null | cfssljson -bare ca
 cfssl-certinfo -cert ca.pem 2>&1 | grep -q -E 'etcd-ca|not in this lab'; echo "known $?"

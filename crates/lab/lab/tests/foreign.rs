@@ -27,12 +27,13 @@ fn a_member_with_another_clusters_data_is_refused_by_its_peers() {
     ] {
         assert_eq!(exec(&mut session, line).0, 0, "{line}");
     }
-    // It has no leader and holds only the restored data.
+    // It holds only the restored data, and without a leader it never begins to serve clients.
+    assert_eq!(session.statuses()[1].revision, 2);
     let (code, output) =
         exec(&mut session, "etcdctl --endpoints :22379 get a --command-timeout 1s");
     assert_eq!(code, 1, "{output}");
-    let stale = exec(&mut session, "etcdctl --endpoints :22379 get a --consistency=s");
-    assert_eq!(stale, (0, "a\n1\n".to_string()));
+    let (code, output) = exec(&mut session, "etcdctl --endpoints :22379 get a --consistency=s");
+    assert!(code == 1 && output.ends_with("Error: context deadline exceeded\n"), "{output}");
     assert_eq!(exec(&mut session, "etcdctl get a"), (0, "a\n3\n".to_string()));
     let frame = session.lab().frame(&session.statuses(), 0);
     let refused = frame.log.iter().any(|line| line.text.contains("request cluster ID mismatch"));

@@ -6,15 +6,21 @@
 
 use proto::Listener;
 
-use crate::{CallId, Input};
+use crate::{CallId, Input, MemberConfig, Micros, TICK_US};
 
-#[derive(Default)]
 pub(super) struct Backlog {
     /// In the order of arrival.
     inputs: Vec<(CallId, Input)>,
 }
 
 impl Backlog {
+    /// `None` for the members with which a session begins. They stand for a cluster that is already
+    /// up, so a script may kill the first leader before the others have published themselves.
+    pub(super) fn for_start(config: &MemberConfig, now: Micros) -> Option<Backlog> {
+        let is_etcd_process = config.options.logs;
+        (is_etcd_process || now >= TICK_US).then(|| Backlog { inputs: Vec::new() })
+    }
+
     /// Keeps a client's input for later, and returns any other input.
     pub(super) fn intercept(&mut self, input: Input) -> Option<Input> {
         let has_call = |call: &CallId| self.inputs.iter().any(|(waiting, _)| waiting == call);
@@ -43,7 +49,7 @@ impl Backlog {
         None
     }
 
-    pub(super) fn take(&mut self) -> Vec<Input> {
-        self.inputs.drain(..).map(|(_, input)| input).collect()
+    pub(super) fn into_inputs(self) -> Vec<Input> {
+        self.inputs.into_iter().map(|(_, input)| input).collect()
     }
 }

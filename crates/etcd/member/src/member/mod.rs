@@ -119,8 +119,8 @@ impl Member {
         }
     }
 
-    /// Whether the member has applied the entry that publishes its name and client URLs. Until then,
-    /// calls at its client listeners wait.
+    /// Whether the member has applied the entry that publishes its name and client URLs. etcd serves
+    /// clients from then on.
     pub fn is_ready(&self) -> bool {
         self.running.as_ref().is_some_and(|running| running.services.is_published())
     }
@@ -152,7 +152,8 @@ struct MemberProcess {
     /// Calls whose token comes from an Authenticate entry that is not applied here yet, with that
     /// entry's index.
     parked: Vec<(u64, Input)>,
-    backlog: Backlog,
+    /// `None` once clients are served.
+    backlog: Option<Backlog>,
     /// (role, term, leader) and vote as last traced.
     traced: (primitives::Role, u64, u64),
     traced_vote: (u64, u64),
@@ -220,7 +221,7 @@ impl MemberProcess {
             out: Outbox::new(config.options.logs),
             replayed_to,
             parked: Vec::new(),
-            backlog: Backlog::default(),
+            backlog: Backlog::for_start(&config, now),
             cluster_version: ClusterVersion::default(),
             leader_elected_us: 0,
             election_ticks_advanced: false,
@@ -265,8 +266,10 @@ impl MemberProcess {
     }
 
     fn handle_input(&mut self, now: Micros, input: Input) {
-        let input =
-            if self.services.is_published() { Some(input) } else { self.backlog.intercept(input) };
+        let input = match &mut self.backlog {
+            Some(backlog) => backlog.intercept(input),
+            None => Some(input),
+        };
         let Some(input) = input else { return };
         match input {
             Input::Start { .. } => {}
@@ -571,7 +574,8 @@ impl MemberProcess {
     /// Resumes the calls that waited for the publication or for their Authenticate entry. Returns
     /// whether there were any.
     fn resume_parked_calls(&mut self, now: Micros) -> bool {
-        let mut ready = if self.services.is_published() { self.backlog.take() } else { Vec::new() };
+        let backlog = self.backlog.take_if(|_| self.services.is_published());
+        let mut ready = backlog.map(Backlog::into_inputs).unwrap_or_default();
         let applied = self.state.applied_index();
         let logged_in = self.parked.extract_if(.., |(index, _)| *index <= applied);
         ready.extend(logged_in.map(|(_, input)| input));

@@ -15,6 +15,7 @@ fn serializable_get(key: &str) -> RangeRequest {
 #[test]
 fn calls_wait_until_the_member_has_had_a_quorum() {
     let mut lab = TestCluster::unstarted(3, |_| {});
+    lab.run_for(S);
     lab.start(0);
     let status = lab.begin_call(0, method::maintenance::STATUS, &StatusRequest {});
     let watch = open(&mut lab, 0, watch_from("a", 0));

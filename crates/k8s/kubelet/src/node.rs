@@ -21,7 +21,7 @@ use crate::containers::{Runtime, Sandbox};
 use crate::klog::log;
 use crate::manifests::ManifestFile;
 use crate::pod::PodWorker;
-use crate::status::pod_status;
+use crate::status::{is_ready, pod_status};
 
 pub(crate) const NAME: &str = "kubelet";
 /// Between two attempts to reach the server.
@@ -373,6 +373,8 @@ impl Node {
         let status = pod_status(pod, &object["status"], self.kernel().wall_us());
         if pod.reported_status.borrow().as_ref() == Some(&(status.clone()))
             && !object["status"]["containerStatuses"].is_null()
+            // The node controller also writes this condition (`needsReconcile`).
+            && is_ready(&object["status"]) == is_ready(&status)
         {
             return true;
         }

@@ -7,6 +7,11 @@ use serde_json::json;
 use crate::containers::{Container, State};
 use crate::pod::PodWorker;
 
+/// Whether a pod's status has the condition `Ready`.
+pub(crate) fn is_ready(status: &Value) -> bool {
+    status["conditions"].items().iter().any(|it| it["type"] == "Ready" && it["status"] == "True")
+}
+
 /// The current status. Timestamps of unchanged parts are kept from `old`, the server's copy.
 pub(crate) fn pod_status(pod: &PodWorker, old: &Value, now_us: u64) -> Value {
     let object = pod.object();

@@ -161,18 +161,15 @@ fn injected_faults_are_caught() {
     }
 }
 
-/// Each injected bug, a seed that exposes it, and a checker that must report it (empty for any).
-const INJECTED_BUGS: [(MemberBug, u64, &str); 10] = [
+/// Injected bugs, a seed that exposes each, and a checker that must report it (empty for any).
+const INJECTED_BUGS: [(MemberBug, u64, &str); 7] = [
     (MemberBug::AckBeforeSync, 3, ""),
-    (MemberBug::VoteBeforeSync, 340, "one leader per term"),
     (MemberBug::SnapshotWithoutMembers, 1, ""),
     (MemberBug::BackendWithoutIndex, 1, ""),
     (MemberBug::BackendIndexTooHigh, 1, ""),
-    (MemberBug::TornTailKept, 11, "no crashes"),
-    (MemberBug::PurgedTooEarly, 286, "no crashes"),
+    (MemberBug::TornTailKept, 1, "no crashes"),
     (MemberBug::BackendWithoutLeases, 1, ""),
-    (MemberBug::BackendWithoutCompaction, 1, ""),
-    (MemberBug::RotNotLookedFor, 74, "equal states"),
+    (MemberBug::BackendWithoutCompaction, 2, ""),
 ];
 
 #[test]
@@ -193,7 +190,7 @@ fn injected_member_bugs_are_found() {
 
 #[test]
 fn delays_expose_a_read_retry_with_the_same_context() {
-    let options = SimOptions::new(54, 30 * SECOND_US);
+    let options = SimOptions::new(419, 30 * SECOND_US);
     let fired =
         failures_by_checker(&[simulate_with_bug(options, Some(SimBug::ReadRetrySameContext))]);
     assert!(fired.contains_key("linearizable history"), "{fired:?}");
@@ -221,9 +218,9 @@ fn members_on_machines_survive_operator_actions() {
 
 /// Each injected bug and the first seed that exposes it on machines.
 const EXPOSING_SEEDS: [(&str, u64); 27] = [
-    ("lying-disk", 2),
+    ("lying-disk", 1),
     ("tampered-entry", 1),
-    ("stale-read", 9),
+    ("stale-read", 1),
     ("wrong-value", 1),
     ("dropped-event", 1),
     ("doubled-event", 1),
@@ -231,23 +228,30 @@ const EXPOSING_SEEDS: [(&str, u64); 27] = [
     ("long-leases", 1),
     ("no-compares", 1),
     ("no-healing", 2),
-    ("ack-before-sync", 3),
+    ("ack-before-sync", 4),
     ("vote-before-sync", 41),
-    ("snapshot-without-members", 1),
+    ("snapshot-without-members", 3),
     ("backend-without-index", 1),
     ("backend-index-too-high", 1),
-    ("torn-tail-kept", 10),
-    ("purged-too-early", 20),
+    ("torn-tail-kept", 11),
+    ("purged-too-early", 101),
     ("backend-without-leases", 1),
-    ("backend-without-compaction", 1),
-    ("rot-not-looked-for", 89),
-    ("full-disk-not-noticed", 15),
-    ("read-without-quorum", 62),
+    ("backend-without-compaction", 2),
+    ("rot-not-looked-for", 31),
+    ("full-disk-not-noticed", 12),
+    ("read-without-quorum", 6),
     ("boastful-candidate", 2),
     ("retried-proposal", 1),
-    ("removed-still-counts", 5),
-    ("leases-by-wall-clock", 2),
+    ("removed-still-counts", 8),
+    ("leases-by-wall-clock", 1),
     ("watch-without-past", 1),
+];
+
+/// The checkers that must report the bugs that take hundreds of seeds to expose without machines.
+const REPORTING_CHECKERS: [(&str, &str); 3] = [
+    ("vote-before-sync", "one leader per term"),
+    ("purged-too-early", "no crashes"),
+    ("rot-not-looked-for", "equal states"),
 ];
 
 #[test]
@@ -261,6 +265,10 @@ fn every_injected_bug_is_found_on_machines() {
         .map(|((_, injected), (_, seed))| SimOptions { planted: Some(*injected), ..run(seed) });
     for ((name, seed), report) in EXPOSING_SEEDS.iter().zip(simulate_all(injected.collect())) {
         assert!(!report.failures.is_empty(), "{name} is not found by seed {seed}");
+        let fired = failures_by_checker(&[report]);
+        for (_, checker) in REPORTING_CHECKERS.iter().filter(|(bug, _)| bug == name) {
+            assert!(fired.contains_key(*checker), "{name}: {fired:?}");
+        }
     }
     // The same runs pass without the bugs.
     let mut seeds = EXPOSING_SEEDS.map(|(_, seed)| seed).to_vec();

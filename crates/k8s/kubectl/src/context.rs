@@ -137,7 +137,7 @@ impl Context {
 
     /// The bytes of a file, or of standard input for `-`. The error is Go's, without the file's name.
     pub(crate) async fn read_file(&self, name: &str) -> Result<Vec<u8>, String> {
-        match self.process.open(name) {
+        match self.process.open(name).await {
             Ok(mut reader) => Ok(reader.read_to_end().await),
             Err(error) => Err(crate::files::go_error(error)),
         }

@@ -165,6 +165,5 @@ async fn copy_files(consoles: &Consoles, copy: CopyRequest) -> Result<Bytes, Sta
             serve_download(&machine, home, &from, recursive).await
         }
     };
-    machine.kernel().write_back_data_dirs();
     Ok(primitives::encode(&copied).into())
 }

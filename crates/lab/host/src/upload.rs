@@ -54,9 +54,6 @@ async fn upload(
     let target = path::normalise(cwd.as_bytes(), name);
     kernel.fetch_data_dirs(std::slice::from_ref(&target)).await;
     let written = write_atomically(&**kernel, &target, &content);
-    kernel.write_back_data_dirs();
-    // A running command may still change the directories that it has fetched.
-    kernel.mark_data_dirs_dirty();
     let (place, size) = (format!("{}:{}", kernel.name(), sanitise_name(&target)), content.len());
     let saved = format!("Saved {place} ({size} byte{})\n", if size == 1 { "" } else { "s" });
     Ok(match written? {

@@ -120,3 +120,43 @@ fn the_checkers_treat_a_restored_snapshot_as_a_new_cluster() {
     );
     assert_eq!(session.lab().world().violations(), Vec::<String>::new());
 }
+
+#[test]
+fn every_way_to_reach_a_data_directory_sees_its_current_files() {
+    const DB: &str = "$LAB/m1.data/member/snap/db";
+    for (line, wanted) in [
+        ("find / -name db | wc -l", "3\n"),
+        ("cd $LAB; find -name db | wc -l", "3\n"),
+        ("cd $LAB; grep -rl needle | grep -c /db$", "3\n"),
+        ("cd $LAB; du -a -d 5 | grep -c /db$", "3\n"),
+        ("du -a / | grep -c /db$", "3\n"),
+        ("ls -R / | grep -c ^db$", "3\n"),
+        ("tar -cf - / 2> /dev/null | tar -tf - | grep -c /db$", "3\n"),
+        ("[[ -s DB ]] && echo yes", "yes\n"),
+        ("( [[ DB -nt /nothing ]] ) && echo yes", "yes\n"),
+        ("printf '%064d  %s\\n' 0 DB > sums; sha256sum -c sums 2>&1 | grep -c 'FAILED$'", "1\n"),
+        ("echo DB > list; xargs grep -l needle < list | wc -l", "1\n"),
+        ("ln -s $(dirname DB) l; grep -q needle l/db && echo yes", "yes\n"),
+    ] {
+        let mut session = session();
+        assert_prints(&mut session, "etcdctl put k needle; sleep 1", "OK\n");
+        assert_prints(&mut session, &line.replace("DB", DB), wanted);
+    }
+}
+
+#[test]
+fn a_program_that_has_not_waited_for_a_data_directory_is_refused() {
+    let mut session = session();
+    assert_prints(&mut session, "lab kill m1; ls $LAB/m1.data", "member\n");
+    let (_, output) = run(&mut session, "echo x | sed -n \"w $LAB/m1.data/member/snap/db\"");
+    assert!(output.ends_with("Stale file handle\n"), "{output}");
+    assert_prints(&mut session, "lab start m1; lab wait m1; etcdctl put k v", "OK\n");
+}
+
+#[test]
+fn a_write_through_an_open_descriptor_reaches_the_members_disk() {
+    let mut session = session();
+    assert_prints(&mut session, "lab kill m2; exec 3> $LAB/m2.data/member/note; sleep 1", "");
+    assert_prints(&mut session, "echo late >&3; lab start m2; lab wait m2", "");
+    assert_prints(&mut session, "cat $LAB/m2.data/member/note", "late\n");
+}

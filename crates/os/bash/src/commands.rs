@@ -228,7 +228,6 @@ async fn run_tool(process: Process, program: Program, ended: ExitHook) -> i32 {
     kernel.sleep_us(START_US).await;
     kernel.fetch_data_dirs(&process.referenced_paths()).await;
     let (Ok(status) | Err(Exit(status))) = program(process).await;
-    kernel.write_back_data_dirs();
     ended(kernel.now_us(), &words, status);
     status
 }

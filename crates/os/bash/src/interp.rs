@@ -349,10 +349,6 @@ impl Shell {
             self.depth += 1;
             let run = Box::pin(self.run_compound(&command.kind, &io)).await;
             self.depth -= 1;
-            if !command.redirects.is_empty() {
-                self.kernel.mark_data_dirs_dirty();
-                self.kernel.write_back_data_dirs();
-            }
             run
         })
     }

@@ -80,7 +80,7 @@ pub(crate) async fn sh(process: Process) -> ToolResult {
             Ok(run(shell, &process, &name, rest.get(1..).unwrap_or_default(), text).await)
         }
         [file, rest @ ..] if !reads_stdin && file != "-" => {
-            match process.open(decode_lossless(file)) {
+            match process.open(decode_lossless(file)).await {
                 Ok(mut reader) => {
                     let bytes = reader.read_to_end().await;
                     drop(reader);

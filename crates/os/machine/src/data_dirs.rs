@@ -1,15 +1,21 @@
 //! Exposes members' data directories in the machine's file system.
 //!
-//! Members write to separate simulated disks. The files here are a copy, fetched when a command
-//! names a path in or above a data directory and written back if the command changed them. So `ls`,
-//! `rm`, `mv` and the offline tools work normally. Copies are made in turn order, so they do not
-//! depend on how time is divided into windows.
+//! The world's disk owns a data directory, and the files here are a cache of it. The file system
+//! keeps that cache coherent, so that no program has to:
+//!
+//! - Every change is sent to the disk at the end of its turn.
+//! - A process cannot use a member's file unless the directory was fetched during its life. It gets
+//!   `ESTALE` instead of old or missing data.
+//!
+//! A fetch is a message and takes time, so that runs do not depend on how time is divided into
+//! windows. It happens when a program is started with a path in or above the directory, and when it
+//! opens or walks such a path.
 //!
 //! A running member holds its files open. Their copies keep their identity when they are renamed,
 //! which distinguishes a move from a deletion ([`OpenFileChange`]).
 //!
-//! Left out: a running command seeing a member's later writes, `/` as a parent of all data
-//! directories, and directory names that are not UTF-8.
+//! Left out: a running command seeing a member's later writes, and directory names that are not
+//! UTF-8.
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -27,8 +33,8 @@ use crate::Machine;
 #[derive(Default)]
 pub(crate) struct DirCopies {
     known: RefCell<BTreeMap<String, DirCopy>>,
-    /// Fetched for a command that has not ended.
-    touched: RefCell<BTreeSet<String>>,
+    /// Possibly changed since the last write-back.
+    dirty: RefCell<BTreeSet<String>>,
     waiting: RefCell<BTreeMap<u64, Completer<Vec<DataDir>>>>,
     waiting_for_volumes: RefCell<BTreeMap<u64, Completer<Vec<Volume>>>>,
 }
@@ -43,6 +49,10 @@ struct DirCopy {
     in_use: bool,
     /// The files that this member has open: the database and the WAL.
     open: Vec<(String, FileRef)>,
+    /// The copy is older than the processes from this pid on.
+    stale_from_pid: u32,
+    /// The number of changes sent to the disk.
+    writes: u64,
 }
 
 /// Interval between attempts to take a lock.
@@ -59,13 +69,15 @@ const RENAMED: &str = "/..";
 impl DataDirs for Machine {
     fn add_data_dir(&self, path: &[u8]) -> Option<Vec<DiskFile>> {
         let path = self.physical_path(path).into_text();
-        let files = self.root_view().member_files(&path);
+        let files = self.cache_view().member_files(&path);
         let mut known = self.shared.data_dirs.known.borrow_mut();
-        let copy = known.entry(path).or_default();
+        let stale_from_pid = self.shared.process_table.next_pid();
+        let copy = known.entry(path).or_insert(DirCopy { stale_from_pid, ..DirCopy::default() });
         if !copy.in_use {
             copy.owner = Some(self.user());
         }
         (copy.files != files).then(|| {
+            copy.writes += 1;
             copy.files.clone_from(&files);
             files
         })
@@ -95,18 +107,53 @@ impl DataDirs for Machine {
         )
     }
 
-    fn mark_data_dirs_dirty(&self) {
-        let dirs = &self.shared.data_dirs;
-        dirs.touched.borrow_mut().extend(dirs.known.borrow().keys().cloned());
-    }
-
-    fn write_back_data_dirs(&self) {
-        let touched = std::mem::take(&mut *self.shared.data_dirs.touched.borrow_mut());
-        self.write_back_dirs(&touched);
+    fn is_stale(&self, path: &[u8]) -> bool {
+        self.overlaps_stale_dir(&self.physical_path(path))
     }
 }
 
 impl Machine {
+    /// The view for maintaining the copies. Like the lab's own observers, it has no process.
+    fn cache_view(&self) -> Machine {
+        let mut view = self.root_view();
+        view.pid = 0;
+        view
+    }
+
+    fn has_stale_dir(&self, matches: impl Fn(&str) -> bool) -> bool {
+        let is_stale =
+            |(dir, copy): (&String, &DirCopy)| self.pid >= copy.stale_from_pid && matches(dir);
+        self.pid != 0 && self.shared.data_dirs.known.borrow().iter().any(is_stale)
+    }
+
+    /// Whether a physical path is in or above a copy that is older than this process.
+    pub(crate) fn overlaps_stale_dir(&self, path: &[u8]) -> bool {
+        self.has_stale_dir(|dir| overlaps_dir(dir, path))
+    }
+
+    /// Whether a physical path is a member's file in a copy that is older than this process.
+    pub(crate) fn is_stale_file(&self, path: &[u8]) -> bool {
+        self.has_stale_dir(|dir| etcd_file_name(dir, path).is_some())
+    }
+
+    /// Notes a change at or below a physical path.
+    pub(crate) fn mark_changed(&self, path: &[u8]) {
+        self.mark_dirty(|dir| overlaps_dir(dir, path));
+    }
+
+    pub(crate) fn mark_file_changed(&self, file: &FileRef) {
+        let tree = self.shared.tree.borrow();
+        self.mark_dirty(|dir| {
+            tree.descendants(top(dir)).any(|(_, node)| is_file(&node.kind, file))
+        });
+    }
+
+    fn mark_dirty(&self, matches: impl Fn(&str) -> bool) {
+        let dirs = &self.shared.data_dirs;
+        let known = dirs.known.borrow();
+        dirs.dirty.borrow_mut().extend(known.keys().filter(|dir| matches(dir)).cloned());
+    }
+
     async fn fetch_dir_copies(&self, paths: &[ByteString]) {
         let dirs = &self.shared.data_dirs;
         if dirs.known.borrow().is_empty() {
@@ -119,16 +166,27 @@ impl Machine {
             return;
         }
         // Send earlier changes first, or the fetched files would overwrite them.
-        let changed = dirs.touched.borrow().iter().cloned().chain(named()).collect();
-        self.write_back_dirs(&changed);
+        self.write_back_data_dirs();
+        let writes = |dir: &str| dirs.known.borrow().get(dir).map(|copy| copy.writes);
+        let before: Vec<_> = named().iter().map(|dir| writes(dir)).collect();
+        let next_pid = self.shared.process_table.next_pid();
         let (completer, waiting) = completion();
         let call = self.shared.calls.next_id();
         dirs.waiting.borrow_mut().insert(call, completer);
         self.push_output(HostOutput::ReadDataDirs { call, paths: named() });
-        for dir in waiting.await.unwrap_or_default() {
-            dirs.touched.borrow_mut().insert(dir.path.clone());
-            self.root_view().update_dir_copy(dir);
+        let fetched = waiting.await.unwrap_or_default();
+        self.write_back_data_dirs();
+        for (dir, before) in fetched.into_iter().zip(before) {
+            if let Some(copy) = dirs.known.borrow_mut().get_mut(&dir.path) {
+                copy.stale_from_pid = copy.stale_from_pid.max(next_pid);
+            }
+            // Otherwise a program changed the files while they were being fetched.
+            if writes(&dir.path) == before {
+                self.cache_view().update_dir_copy(dir);
+            }
         }
+        // Updating a copy is not a change to send back.
+        dirs.dirty.borrow_mut().clear();
     }
 
     /// Whether a running member has its database at or below this path.
@@ -156,16 +214,18 @@ impl Machine {
         }
     }
 
-    /// Sends the changes in these directories to the world.
-    fn write_back_dirs(&self, paths: &BTreeSet<String>) {
+    /// Sends the programs' changes to the world.
+    pub(crate) fn write_back_data_dirs(&self) {
+        let paths = std::mem::take(&mut *self.shared.data_dirs.dirty.borrow_mut());
         // Moves come first, because one directory may have taken the place of another.
         paths.iter().for_each(|path| self.track_open_files(path));
-        for path in paths {
-            let files = self.root_view().member_files(path);
+        for path in &paths {
+            let files = self.cache_view().member_files(path);
             let mut known = self.shared.data_dirs.known.borrow_mut();
             let Some(copy) = known.get_mut(path).filter(|copy| copy.files != files) else {
                 continue;
             };
+            copy.writes += 1;
             let (before, path) = (std::mem::replace(&mut copy.files, files.clone()), path.clone());
             self.push_output(if copy.in_use {
                 let is_gone = |old: &&DiskFile| files.iter().all(|file| file.path != old.path);
@@ -193,7 +253,9 @@ impl Machine {
             |dir: &String| copy.open.iter().all(|(name, file)| self.is_file_at(file, dir, name));
         let moved_to =
             self.path_of_file(database).and_then(|path| data_dir_of(&path)).filter(has_all);
-        let copy = std::mem::take(copy);
+        let (stale_from_pid, writes) = (copy.stale_from_pid, copy.writes + 1);
+        let copy =
+            std::mem::replace(copy, DirCopy { stale_from_pid, writes, ..DirCopy::default() });
         let change = match moved_to {
             Some(to) => {
                 known.insert(to.clone(), copy);
@@ -206,27 +268,21 @@ impl Machine {
 
     /// Whether a data directory has this very file under that name.
     fn is_file_at(&self, file: &FileRef, dir: &str, name: &str) -> bool {
-        let found = self.root_view().kind(&file_path(dir, name));
-        matches!(found, Ok(Kind::File(found)) if Rc::ptr_eq(&found, file))
+        self.cache_view().kind(&file_path(dir, name)).is_ok_and(|kind| is_file(&kind, file))
     }
 
     fn path_of_file(&self, file: &FileRef) -> Option<String> {
         let tree = self.shared.tree.borrow();
-        let is_it = |kind: &Kind| matches!(kind, Kind::File(found) if Rc::ptr_eq(found, file));
-        tree.nodes.iter().find(|(_, node)| is_it(&node.kind)).map(|(path, _)| path.text().into())
+        let found = tree.nodes.iter().find(|(_, node)| is_file(&node.kind, file));
+        found.map(|(path, _)| path.text().into())
     }
 
     /// Updates the local directory to match the fetched files.
     fn update_dir_copy(&self, dir: DataDir) {
         let DataDir { path: name, files, in_use } = dir;
-        let mut known = self.shared.data_dirs.known.borrow_mut();
-        let copy = known.entry(name.clone()).or_default();
-        let present = self.member_files(&name);
-        // A program changed them while they were being fetched. Its change is written back later.
-        if present != copy.files {
-            return;
-        }
-        for gone in present.iter().filter(|old| files.iter().all(|file| file.path != old.path)) {
+        let known = &self.shared.data_dirs.known;
+        let copy = known.borrow_mut().remove(&name).unwrap_or_default();
+        for gone in copy.files.iter().filter(|old| files.iter().all(|file| file.path != old.path)) {
             let _ = self.remove_file(&file_path(&name, &gone.path));
         }
         if files.is_empty() {
@@ -258,18 +314,16 @@ impl Machine {
                 open.push(before.cloned().unwrap_or((file.path.clone(), data)));
             }
         }
-        (copy.files, copy.in_use, copy.open) = (files, in_use, open);
+        known.borrow_mut().insert(name, DirCopy { files, in_use, open, ..copy });
     }
 
     /// The member's regular files in a data directory, sorted by relative path. Excludes files that
     /// users have put there, such as a snapshot.
     fn member_files(&self, dir: &str) -> Vec<DiskFile> {
-        let (top, prefix) = dir.strip_suffix(RENAMED).map_or((dir, ""), |top| (top, "member/"));
         let mut files = Vec::new();
-        for (path, node) in self.descendants(top.as_bytes()) {
-            let path = format!("{prefix}{}", String::from_utf8_lossy(&path[top.len() + 1..]));
+        for (path, node) in self.descendants(top(dir)) {
             if let Kind::File(file) = node.kind
-                && is_etcd_file(&path)
+                && let Some(path) = etcd_file_name(dir, &path)
             {
                 files.push(DiskFile { path, bytes: file.borrow().bytes.clone().into() });
             }
@@ -292,15 +346,27 @@ fn data_dir_of(database: &str) -> Option<String> {
     Some(member.strip_suffix("/member").map_or_else(|| format!("{member}{RENAMED}"), Into::into))
 }
 
-/// Whether etcd owns this file: it is under `member/`, or a WAL file in a dedicated WAL directory.
-fn is_etcd_file(path: &str) -> bool {
+fn is_file(kind: &Kind, file: &FileRef) -> bool {
+    matches!(kind, Kind::File(found) if Rc::ptr_eq(found, file))
+}
+
+/// The directory that holds a data directory's files.
+fn top(dir: &str) -> &[u8] {
+    dir.strip_suffix(RENAMED).unwrap_or(dir).as_bytes()
+}
+
+/// The name of a file within a data directory, if etcd owns it: it is under `member/`, or a WAL
+/// file in a dedicated WAL directory.
+fn etcd_file_name(dir: &str, path: &[u8]) -> Option<String> {
+    let inner = path.strip_prefix(top(dir))?.strip_prefix(b"/")?;
+    let prefix = if dir.ends_with(RENAMED) { "member/" } else { "" };
+    let path = format!("{prefix}{}", String::from_utf8_lossy(inner));
     let in_log = [".wal", ".wal.tmp", ".wal.broken", ".tmp"].iter().any(|end| path.ends_with(end));
-    path.starts_with("member/") || in_log && !path.contains('/')
+    (path.starts_with("member/") || in_log && !path.contains('/')).then_some(path)
 }
 
 fn overlaps_dir(dir: &str, path: &[u8]) -> bool {
-    let dir = dir.strip_suffix(RENAMED).unwrap_or(dir).as_bytes();
-    path != b"/" && (is_within(path, dir) || is_within(dir, path))
+    is_within(path, top(dir)) || is_within(top(dir), path)
 }
 
 #[cfg(test)]
@@ -315,7 +381,7 @@ mod tests {
             ("/var/lib/etcd/member/snap/db", true),
             ("/var/lib", true),
             ("/var/lib/etcd2", false),
-            ("/", false),
+            ("/", true),
             ("/root", false),
         ] {
             assert_eq!(overlaps_dir(dir, path.as_bytes()), yes, "{path}");

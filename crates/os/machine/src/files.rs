@@ -6,9 +6,9 @@
 use actor::Volume;
 use posix::path::{ancestors, file_name, is_within, parent};
 use posix::{
-    Access, ByteString, DENIED, EXECUTE, EXISTS, FileData, Files, FsError, IS_DIRECTORY, Kernel,
-    Kind, NO_SPACE, NOT_DIRECTORY, NOT_EMPTY, NOT_FOUND, NOT_PERMITTED, Node, READ, READ_ONLY,
-    User, WRITE,
+    Access, ByteString, DENIED, EXECUTE, EXISTS, FileData, FileRef, Files, FsError, IS_DIRECTORY,
+    Kernel, Kind, NO_SPACE, NOT_DIRECTORY, NOT_EMPTY, NOT_FOUND, NOT_PERMITTED, Node, READ,
+    READ_ONLY, STALE, User, WRITE,
 };
 
 use crate::Machine;
@@ -27,17 +27,6 @@ struct ResolvedPath {
     /// The path in the machine's tree.
     path: ByteString,
     access: Access,
-}
-
-impl ResolvedPath {
-    /// Checks that the mount allows changes.
-    fn into_writable(self) -> Result<ByteString, FsError> {
-        match self.access {
-            Access::ReadWrite if !is_within(&self.path, PROC) => Ok(self.path),
-            Access::ReadOnly => Err(READ_ONLY),
-            _ => Err(DENIED),
-        }
-    }
 }
 
 fn node_bytes(node: &Node) -> usize {
@@ -59,6 +48,9 @@ impl Machine {
         {
             return Err(DENIED);
         }
+        if self.is_stale_file(&real) {
+            return Err(STALE);
+        }
         // One directory can be mounted twice, so prefer the name that the caller used.
         let access = if real == outside {
             self.attributes().access(path)
@@ -69,6 +61,24 @@ impl Machine {
             Access::Inaccessible => Err(DENIED),
             access => Ok(ResolvedPath { path: real, access }),
         }
+    }
+
+    /// Checks that the mount allows changes. Every change goes through here.
+    fn writable_path(&self, place: ResolvedPath) -> Result<ByteString, FsError> {
+        match place.access {
+            Access::ReadWrite if !is_within(&place.path, PROC) => {
+                self.mark_changed(&place.path);
+                Ok(place.path)
+            }
+            Access::ReadOnly => Err(READ_ONLY),
+            _ => Err(DENIED),
+        }
+    }
+
+    /// Resolves a path that is removed or renamed with everything below it.
+    fn resolve_subtree(&self, path: &[u8]) -> Result<ResolvedPath, FsError> {
+        let place = self.resolve_path(path, false)?;
+        if self.overlaps_stale_dir(&place.path) { Err(STALE) } else { Ok(place) }
     }
 
     /// Translates a container path to the machine's path.
@@ -137,7 +147,7 @@ impl Machine {
             Err(NOT_FOUND) if tree.is_dir(parent(&place.path)) => {}
             Err(error) => return Err(error),
         }
-        let path = place.into_writable()?;
+        let path = self.writable_path(place)?;
         self.check_entry_writable(&tree, &path)?;
         let (directory, mut owner) = (tree.node(parent(&path))?, creator);
         if directory.mode & SET_GROUP != 0 {
@@ -159,7 +169,8 @@ impl Machine {
     ) -> Result<(), FsError> {
         let mut tree = self.shared.tree.borrow_mut();
         tree.node(&place.path)?;
-        let node = tree.nodes.get_mut(&place.into_writable()?).filter(|node| self.is_owner(node));
+        let node =
+            tree.nodes.get_mut(&self.writable_path(place)?).filter(|node| self.is_owner(node));
         change(node.ok_or(NOT_PERMITTED)?)
     }
 
@@ -169,10 +180,10 @@ impl Machine {
         path: &[u8],
         check: fn(&Kind, bool) -> Result<(), FsError>,
     ) -> Result<(), FsError> {
-        let place = self.resolve_path(path, false)?;
+        let place = self.resolve_subtree(path)?;
         let mut tree = self.shared.tree.borrow_mut();
         check(&tree.node(&place.path)?.kind, tree.descendants(&place.path).next().is_some())?;
-        let path = place.into_writable()?;
+        let path = self.writable_path(place)?;
         if *path == *b"/" || is_within(&path, b"/dev") {
             return Err(DENIED);
         }
@@ -222,7 +233,7 @@ impl Files for Machine {
         let tree = self.shared.tree.borrow();
         let node = tree.node(&place.path)?;
         if access & WRITE != 0 && !matches!(node.kind, Kind::Device(_)) {
-            place.into_writable()?;
+            self.writable_path(place)?;
         }
         if self.can_access(node, access) { Ok(()) } else { Err(DENIED) }
     }
@@ -256,6 +267,10 @@ impl Files for Machine {
 
     fn check_space(&self, more: usize) -> Result<(), FsError> {
         if self.used_bytes().saturating_add(more) > CAPACITY_BYTES { Err(NO_SPACE) } else { Ok(()) }
+    }
+
+    fn mark_written(&self, file: &FileRef) {
+        self.mark_file_changed(file);
     }
 
     fn open_for_read(&self, path: &[u8]) -> Result<Kind, FsError> {
@@ -361,7 +376,7 @@ impl Files for Machine {
     }
 
     fn rename(&self, from: &[u8], to: &[u8]) -> Result<(), FsError> {
-        let (from, to) = (self.resolve_path(from, false)?, self.resolve_path(to, false)?);
+        let (from, to) = (self.resolve_subtree(from)?, self.resolve_subtree(to)?);
         let mut tree = self.shared.tree.borrow_mut();
         let node = tree.node(&from.path)?.clone();
         if !tree.is_dir(parent(&to.path)) {
@@ -370,7 +385,7 @@ impl Files for Machine {
         if from.path == to.path {
             return Ok(());
         }
-        let (from, to) = (from.into_writable()?, to.into_writable()?);
+        let (from, to) = (self.writable_path(from)?, self.writable_path(to)?);
         self.check_entry_writable(&tree, &from)?;
         self.check_entry_writable(&tree, &to)?;
         match (tree.is_dir(&from), tree.is_dir(&to)) {

@@ -255,6 +255,7 @@ impl Machine {
     /// Ends the turn and returns its outputs.
     pub fn take_outputs(&self) -> Vec<HostOutput> {
         self.shared.printed_bytes.set(0);
+        self.write_back_data_dirs();
         // A new certificate must reach its member before any call of this turn does.
         let mut outputs = self.changed_key_files();
         outputs.append(&mut self.shared.outputs.borrow_mut());

@@ -19,7 +19,7 @@ const FIRST_PID: u32 = 101;
 impl Processes for Machine {
     fn add_process(&self, parent: u32, group: Option<ProcessGroup>) -> Rc<Proc> {
         let table = self.shared.process_table.clone();
-        let pid = table.next_pid.get().max(FIRST_PID);
+        let pid = table.next_pid();
         table.next_pid.set(pid + 1);
         let on_change = {
             let (table, parts) = (table.clone(), Rc::downgrade(&self.shared));
@@ -53,6 +53,11 @@ impl Processes for Machine {
 }
 
 impl ProcessTable {
+    /// A pid above those of all processes so far.
+    pub(crate) fn next_pid(&self) -> u32 {
+        self.next_pid.get().max(FIRST_PID)
+    }
+
     pub(crate) fn get(&self, pid: u32) -> Option<Rc<Proc>> {
         self.alive.borrow().get(&pid).cloned()
     }

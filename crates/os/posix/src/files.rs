@@ -100,6 +100,8 @@ pub const READ_ONLY: FsError = "Read-only file system";
 pub const NOT_PERMITTED: FsError = "Operation not permitted";
 pub const TOO_MANY_LINKS: FsError = "Too many levels of symbolic links";
 /// `/dev/tty` where there is no terminal.
+/// A member's file in a data directory that the process has not waited for ([`crate::DataDirs`]).
+pub const STALE: FsError = "Stale file handle";
 pub const NO_DEVICE: FsError = "No such device or address";
 
 /// The files of a machine, as far as its user may see and change them. All paths are absolute and normal
@@ -118,6 +120,9 @@ pub trait Files {
 
     /// Checks that there is space for `more` bytes.
     fn check_space(&self, more: usize) -> Result<(), FsError>;
+
+    /// Reports a write through an open descriptor.
+    fn mark_written(&self, file: &FileRef);
 
     /// Opens a regular file or device for writing. A missing file is created, owned by `creator`.
     fn create(&self, path: &[u8], creator: User) -> Result<Kind, FsError>;

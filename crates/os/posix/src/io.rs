@@ -146,6 +146,7 @@ async fn print(kernel: &dyn Kernel, stderr: bool, bytes: &[u8]) {
 impl OpenFile {
     fn write(&self, bytes: &[u8]) -> Result<(), WriteError> {
         self.kernel.check_space(bytes.len()).map_err(|_| WriteError::NoSpace)?;
+        self.kernel.mark_written(&self.file);
         let mut file = self.file.borrow_mut();
         let start = if self.append { file.bytes.len() } else { self.offset.get() };
         let end = start + bytes.len();

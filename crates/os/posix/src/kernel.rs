@@ -207,8 +207,9 @@ pub trait Stream {
 
 /// Data directories, which members write to while this machine's programs access them.
 ///
-/// Programs see a copy. It is fetched before a command that names a path in the directory, and
-/// written back if the command changed it.
+/// The file system sends every change to the member's disk. Reading that disk takes time, and
+/// [`Files`] does not block, so a process first waits for the directory, usually through
+/// [`Process::open`] or [`Process::locate`]. Until then, the member's files give [`crate::STALE`].
 pub trait DataDirs {
     /// Registers `path` as a data directory. Returns its files if they differ from the last fetch.
     fn add_data_dir(&self, path: &[u8]) -> Option<Vec<DiskFile>>;
@@ -216,11 +217,8 @@ pub trait DataDirs {
     /// Fetches every data directory that contains, or is below, one of these paths.
     fn fetch_data_dirs<'a>(&'a self, paths: &'a [ByteString]) -> LocalFuture<'a, ()>;
 
-    /// Marks all data directories as possibly changed, for redirections shared by several commands.
-    fn mark_data_dirs_dirty(&self);
-
-    /// Writes back a command's changes.
-    fn write_back_data_dirs(&self);
+    /// Whether this process must fetch a data directory before it uses `path` or anything below it.
+    fn is_stale(&self, path: &[u8]) -> bool;
 
     /// The root file system, followed by the data directories that have limited space.
     fn volumes(&self) -> LocalFuture<'_, Vec<Volume>>;

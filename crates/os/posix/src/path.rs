@@ -49,7 +49,7 @@ pub fn is_within(path: &[u8], directory: &[u8]) -> bool {
 }
 
 /// The paths that a command's arguments may refer to. Includes the working directory if there are
-/// no operands.
+/// no operands. Excludes `/`, which is usually a key prefix.
 pub fn referenced_paths(cwd: &[u8], words: &[ByteString]) -> Vec<ByteString> {
     let word = |word: &ByteString| {
         // `--data-dir=x` and `VAR=x`.
@@ -60,6 +60,7 @@ pub fn referenced_paths(cwd: &[u8], words: &[ByteString]) -> Vec<ByteString> {
     if words.iter().all(|word| word.starts_with(b"-")) {
         paths.push(normalise(cwd, "."));
     }
+    paths.retain(|path| path != "/");
     paths
 }
 
@@ -75,6 +76,7 @@ mod tests {
         };
         let paths = paths_of(&["--data-dir=x", "snap.db", "-w"]);
         assert_eq!(paths, ["/root/x", "/root/snap.db", "/root/-w"]);
+        assert_eq!(paths_of(&["get", "/"]), ["/root/get"]);
         assert_eq!(paths_of(&["-l"]), ["/root/-l", "/root"]);
     }
 }

@@ -160,25 +160,41 @@ impl Process {
         path::referenced_paths(&self.cwd, self.arguments())
     }
 
+    /// The absolute path, once everything at or below it can be used. Only data directories take
+    /// time ([`crate::DataDirs`]).
+    pub fn locate(&self, name: &[u8]) -> LocalFuture<'_, ByteString> {
+        let path = self.absolute_path(name);
+        Box::pin(async move {
+            if self.kernel.is_stale(&path) {
+                self.kernel.fetch_data_dirs(std::slice::from_ref(&path)).await;
+            }
+            path
+        })
+    }
+
     /// Opens a file for reading; `-` is standard input.
-    pub fn open(&self, name: impl AsRef<[u8]>) -> Result<Reader, FsError> {
-        let name = name.as_ref();
-        if name == b"-" {
-            return Ok(self.stdin());
-        }
-        if let Some(fd) = self.open_fd(name) {
-            return fd.map(|fd| Reader::for_process(self, fd));
-        }
-        if name.is_empty() {
-            return Err(NOT_FOUND);
-        }
-        match self.kernel.open_for_read(&self.absolute_path(name))? {
-            Kind::Directory => Err(IS_DIRECTORY),
-            Kind::File(file) => Ok(Reader::for_process(self, Fd::file(&self.kernel, file, false))),
-            Kind::Device(device) => Ok(Reader::for_process(self, Fd::device(&self.kernel, device))),
-            // `open_for_read` follows links, so it never returns one.
-            Kind::Link(_) => Err(NOT_FOUND),
-        }
+    pub fn open(&self, name: impl AsRef<[u8]>) -> LocalFuture<'_, Result<Reader, FsError>> {
+        self.open_name(name.as_ref().into())
+    }
+
+    fn open_name(&self, name: ByteString) -> LocalFuture<'_, Result<Reader, FsError>> {
+        Box::pin(async move {
+            if name == "-" {
+                return Ok(self.stdin());
+            }
+            let fd = match self.open_fd(&name) {
+                Some(fd) => fd?,
+                None if name.is_empty() => return Err(NOT_FOUND),
+                None => match self.kernel.open_for_read(&self.locate(&name).await)? {
+                    Kind::Directory => return Err(IS_DIRECTORY),
+                    Kind::File(file) => Fd::file(&self.kernel, file, false),
+                    Kind::Device(device) => Fd::device(&self.kernel, device),
+                    // `open_for_read` follows links, so it never returns one.
+                    Kind::Link(_) => return Err(NOT_FOUND),
+                },
+            };
+            Ok(Reader::for_process(self, fd))
+        })
     }
 
     /// The descriptor for `/dev/stdin`, `/dev/stdout`, `/dev/stderr` or `/dev/fd/N`; `None` for any
@@ -205,7 +221,7 @@ impl Process {
         let (mut all, mut fine) = (Vec::new(), true);
         let stdin = ["-".into()];
         for name in if names.is_empty() { &stdin } else { names } {
-            match self.open(name) {
+            match self.open(name).await {
                 Ok(mut reader) => {
                     all.extend(reader.read_to_end().await);
                     if let Err(error) = limits::INPUT.check(all.len()) {

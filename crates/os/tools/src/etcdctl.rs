@@ -30,16 +30,27 @@ struct Adapter {
 }
 
 pub(super) async fn etcdctl(process: Process) -> ToolResult {
-    let (adapter, args) = adapter_and_args(process);
+    let (adapter, args) = adapter_and_args(process).await;
     run_with_output(&adapter, ::etcdctl::run(&adapter, &args)).await
 }
 
 pub(super) async fn etcdutl(process: Process) -> ToolResult {
-    let (adapter, args) = adapter_and_args(process);
+    let (adapter, args) = adapter_and_args(process).await;
     run_with_output(&adapter, ::etcdctl::run_etcdutl(&adapter, &args)).await
 }
 
-fn adapter_and_args(process: Process) -> (Adapter, Vec<String>) {
+async fn adapter_and_args(process: Process) -> (Adapter, Vec<String>) {
+    // The offline commands also take directories from variables, and a restore defaults to one in
+    // the working directory.
+    let is_dir_flag = |name: &str| {
+        (name.starts_with("ETCDCTL_") || name.starts_with("ETCDUTL_")) && name.ends_with("_DIR")
+    };
+    for (_, dir) in process.env.iter().filter(|(name, _)| is_dir_flag(name)) {
+        process.locate(dir).await;
+    }
+    if process.arguments().iter().any(|word| word == "restore") {
+        process.locate(b".").await;
+    }
     let args = process.arguments().iter().map(|word| encode_lossless(word)).collect();
     let stdin = process.stdin();
     (Adapter::new(process, Some(stdin)), args)

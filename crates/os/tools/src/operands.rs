@@ -35,7 +35,7 @@ pub(crate) async fn resolve_targets(
         process.eprint(format!("{name}: {text}\n{hint}")).await?;
         return Err(Exit(1));
     }
-    let target = process.absolute_path(last);
+    let target = process.locate(last).await;
     let is_folder = process.files().is_dir(&target);
     let into = is_folder && !options.has('T');
     if !into && (sources.len() > 1 || options.has('t')) {

@@ -129,6 +129,9 @@ impl Shell {
                     if op == "-t" {
                         Ok(is_terminal(io, &word))
                     } else {
+                        if !matches!(op.as_str(), "-z" | "-n" | "-o" | "-v") {
+                            self.fetch_operands(&[&word]).await;
+                        }
                         eval_unary(self, op, &word)
                     }
                 }
@@ -159,6 +162,9 @@ impl Shell {
                                 let right = if right.is_empty() { "''" } else { &*right };
                                 self.print_xtrace(&format!("[[ {shown} {op} {right} ]]"), io).await;
                             }
+                            if op.starts_with('-') {
+                                self.fetch_operands(&[&left, &right]).await;
+                            }
                             eval_binary(self, &left, op, &right)
                                 .map(|is_true| is_true.unwrap_or(false))
                         }
@@ -179,6 +185,12 @@ impl Shell {
                 }
             })
         })
+    }
+
+    /// Waits for the data directories that the file tests of `[[` refer to.
+    async fn fetch_operands(&self, words: &[&str]) {
+        let path = |word: &&str| path::normalise(&self.cwd, decode_lossless(word));
+        self.kernel.fetch_data_dirs(&Vec::from_iter(words.iter().map(path))).await;
     }
 }
 

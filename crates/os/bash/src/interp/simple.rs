@@ -93,7 +93,6 @@ impl Shell {
             false => Box::pin(self.run_with_assigns(values, args, &io)).await,
         };
         self.array_operands.clear();
-        self.kernel.write_back_data_dirs();
         run
     }
 

@@ -173,7 +173,7 @@ impl Invocation<'_> {
 
     /// A file's bytes, with Go's error.
     async fn read_file(&self, name: &str) -> Result<Vec<u8>, Error> {
-        match self.process.open(name) {
+        match self.process.open(name).await {
             Ok(mut reader) => Ok(reader.read_to_end().await),
             Err(error) => {
                 let (first, rest) = error.split_at(1.min(error.len()));

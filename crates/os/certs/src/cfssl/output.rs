@@ -179,7 +179,7 @@ pub(crate) async fn cfssljson(process: Process) -> ToolResult {
         }
     }
     let base = base.unwrap_or("cert".into());
-    let bytes = match process.open(&input) {
+    let bytes = match process.open(&input).await {
         Ok(mut reader) => reader.read_to_end().await,
         Err(error) => {
             let error = error.to_lowercase();

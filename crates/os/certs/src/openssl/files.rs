@@ -27,7 +27,7 @@ impl Invocation<'_> {
     pub(super) async fn read_file_or_stdin(&self, name: &str) -> Result<Vec<u8>, FsError> {
         let mut reader = match name {
             "" => self.process.stdin(),
-            name => self.process.open(name)?,
+            name => self.process.open(name).await?,
         };
         Ok(reader.read_to_end().await)
     }

@@ -78,7 +78,7 @@ pub(crate) async fn crontab(process: Process) -> ToolResult {
         }
         (None, ..) => {
             let source = options.input_files().remove(0);
-            match process.open(&source) {
+            match process.open(&source).await {
                 Ok(mut reader) => (source, reader.read_to_end().await),
                 Err(why) => return fail(&process, 1, &format!("{source}: {why}")).await,
             }

@@ -106,7 +106,6 @@ impl PurgeDirs {
                 // The copy may be older than the member's first write.
                 if !files.exists(&path[0]) {
                     process.kernel.fetch_data_dirs(&path).await;
-                    process.kernel.write_back_data_dirs();
                 }
                 if let Err(error) = files.access(&path[0], READ) {
                     return PurgeFailure {

@@ -62,7 +62,7 @@ pub(super) async fn chmod(process: Process) -> ToolResult {
     }
     let mut status = 0;
     for name in &operands {
-        let path = process.absolute_path(name);
+        let path = process.locate(name).await;
         let node = match process.files().node(&path) {
             Ok(node) => node,
             Err(error) => {

@@ -68,7 +68,7 @@ pub(super) async fn chown(process: Process) -> ToolResult {
     for name in names {
         // With `-R`, links are changed themselves, even the operand. A trailing slash follows it.
         let follows = !options.has('h') && !options.has('R') || name.ends_with(b"/");
-        let top = process.absolute_path(name);
+        let top = process.locate(name).await;
         let top = if follows { files.real_path(&top).unwrap_or(top) } else { top };
         let link = files.symlink_node(&top);
         let below =

@@ -58,7 +58,7 @@ pub(super) async fn du(process: Process) -> ToolResult {
     };
     let (mut status, mut sum) = (0, 0);
     for name in names {
-        let path = process.absolute_path(&name);
+        let path = process.locate(&name).await;
         let follows = name.ends_with(b"/") || matches!(options.last_of("DHP"), Some('D' | 'H'));
         let link = process.files().symlink_node(&path).filter(|_| !follows);
         let node = match link.map_or_else(|| process.files().node(&path), Ok) {

@@ -412,7 +412,7 @@ pub(super) async fn find(process: Process) -> ToolResult {
 
 impl Search<'_> {
     async fn walk(&mut self, start: &str, settings: &Settings, expr: &Expr) -> Result<(), Exit> {
-        let path = self.process.absolute_path(start);
+        let path = self.process.locate(start.as_bytes()).await;
         let follows = settings.follows_operands || start.ends_with(['/', '.']);
         let link = self.process.files().symlink_node(&path).filter(|_| !follows);
         let below =

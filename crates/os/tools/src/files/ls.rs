@@ -79,7 +79,7 @@ pub(super) async fn ls(process: Process) -> ToolResult {
         if options.operands.is_empty() { vec![".".into()] } else { options.operands.clone() };
     let (mut status, mut plain, mut directories) = (0, Vec::new(), Vec::new());
     for name in names {
-        let node = process.files().node(&process.absolute_path(&name));
+        let node = process.files().node(&process.locate(&name).await);
         match node {
             Ok(node) if matches!(node.kind, Kind::Directory) && !options.has('d') => {
                 directories.push(Entry { name, node });

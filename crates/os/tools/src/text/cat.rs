@@ -37,7 +37,7 @@ pub(super) async fn cat(process: Process) -> ToolResult {
     // How many line ends came in a row.
     let mut newlines = 1;
     for name in options.input_files() {
-        let mut reader = match process.open(&name) {
+        let mut reader = match process.open(&name).await {
             Ok(reader) => reader,
             Err(error) => {
                 process.fail(1, format!("{name}: {error}")).await?;

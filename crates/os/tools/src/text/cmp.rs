@@ -25,7 +25,7 @@ pub(super) async fn cmp(process: Process) -> ToolResult {
     };
     let mut files = Vec::new();
     for name in &names {
-        match process.open(name) {
+        match process.open(name).await {
             Ok(mut reader) => files.push(reader.read_to_end().await),
             Err(error) if options.has('s') => {
                 let _ = error;

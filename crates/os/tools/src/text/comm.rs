@@ -43,7 +43,7 @@ async fn read_both_files(
     };
     let mut files = [Vec::new(), Vec::new()];
     for (lines, name) in files.iter_mut().zip([first, second]) {
-        match process.open(name) {
+        match process.open(name).await {
             Ok(mut reader) => {
                 let bytes = reader.read_to_end().await;
                 super::input::enforce_line_limit(process, &bytes, b'\n').await?;

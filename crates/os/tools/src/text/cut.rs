@@ -75,7 +75,7 @@ pub(super) async fn cut(process: Process) -> ToolResult {
     let between = posix::decode_lossless(&output.unwrap_or_default());
     let mut status = 0;
     for name in options.input_files() {
-        let mut reader = match process.open(&name) {
+        let mut reader = match process.open(&name).await {
             Ok(reader) => reader,
             Err(error) => {
                 process.fail(1, format!("{name}: {error}")).await?;

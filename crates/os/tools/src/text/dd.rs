@@ -88,7 +88,7 @@ pub(super) async fn dd(process: Process) -> ToolResult {
     let began_us = process.kernel.now_us();
     let mut input = match &settings.input {
         None => process.stdin(),
-        Some(name) => match process.open(name) {
+        Some(name) => match process.open(name).await {
             Ok(reader) => reader,
             Err(error) => {
                 return process.fail(1, format!("failed to open '{name}': {error}")).await;

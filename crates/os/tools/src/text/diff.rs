@@ -154,7 +154,7 @@ async fn diff_files(
 ) -> ToolResult {
     let mut texts = Vec::new();
     for name in [first, second] {
-        match process.open(name) {
+        match process.open(name).await {
             Ok(mut reader) => texts.push(reader.read_to_end().await),
             Err(NOT_FOUND) if options.has('N') => texts.push(Vec::new()),
             Err(error) => return process.fail(2, format!("{name}: {error}")).await,

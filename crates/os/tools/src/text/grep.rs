@@ -97,7 +97,7 @@ pub(super) async fn grep(process: Process) -> ToolResult {
     let mut options = process.parse_options(&GREP).await?;
     let mut from_files = Vec::new();
     for name in options.all_values('f') {
-        match process.open(&name) {
+        match process.open(&name).await {
             Ok(mut reader) => {
                 let text = String::from_utf8_lossy(&reader.read_to_end().await).into_owned();
                 from_files.extend(text.lines().map(String::from));
@@ -195,9 +195,9 @@ impl Search<'_> {
         let mut files = Vec::new();
         for name in options.input_files() {
             if recursive && options.operands.is_empty() {
-                files.extend(self.files_under(None));
+                files.extend(self.files_under(None).await);
             } else if recursive && process.files().is_dir(&process.absolute_path(&name)) {
-                files.extend(self.files_under(Some(&name)));
+                files.extend(self.files_under(Some(&name)).await);
             } else {
                 files.push(name);
             }
@@ -205,7 +205,7 @@ impl Search<'_> {
         let many = files.len() > 1 || recursive;
         let named = (many || options.has('H')) && !options.has('h');
         for name in &files {
-            let mut reader = match process.open(name) {
+            let mut reader = match process.open(name).await {
                 Ok(reader) => reader,
                 Err(error) => {
                     if !options.has('s') {
@@ -244,8 +244,8 @@ impl Search<'_> {
 
     /// The files below a directory, prefixed with the operand. The default is the working
     /// directory.
-    fn files_under(&self, name: Option<&ByteString>) -> Vec<ByteString> {
-        let directory = self.process.absolute_path(name.map_or(b".".as_slice(), |name| name));
+    async fn files_under(&self, name: Option<&ByteString>) -> Vec<ByteString> {
+        let directory = self.process.locate(name.map_or(b".".as_slice(), |name| name)).await;
         let included = |path: &[u8]| {
             let name = String::from_utf8_lossy(path::file_name(path)).into_owned();
             let any = |letter, name: &str| {

@@ -19,7 +19,7 @@ impl<'a> Input<'a> {
         while self.reader.is_none()
             && let Some(name) = self.names.next()
         {
-            match self.process.open(&name) {
+            match self.process.open(&name).await {
                 Ok(reader) => self.reader = Some(reader),
                 Err(error) => {
                     self.status = self.process.fail(1, format!("{name}: {error}")).await?

@@ -91,6 +91,7 @@ async fn extract_arguments(process: &Process) -> Result<(Vec<ByteString>, Argume
                     _ => {
                         let mut reader = process
                             .open(value)
+                            .await
                             .map_err(|error| format!("jq: Bad JSON in --{option} {name} {value}: Could not open {value}: {error}"))?;
                         let file =
                             String::from_utf8_lossy(&reader.read_to_end().await).into_owned();
@@ -162,7 +163,7 @@ pub(super) async fn jq(process: Process) -> ToolResult {
     };
     let mut options = process.parse_options_from(&words, &JQ).await?;
     let program = match options.value('f') {
-        Some(name) => match process.open(&name) {
+        Some(name) => match process.open(&name).await {
             Ok(mut reader) => String::from_utf8_lossy(&reader.read_to_end().await).into_owned(),
             Err(error) => {
                 return process.fail(2, format!("error: Could not open {name}: {error}")).await;

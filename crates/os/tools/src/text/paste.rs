@@ -25,7 +25,7 @@ pub(super) async fn paste(process: Process) -> ToolResult {
             readers.push(None);
             continue;
         }
-        match process.open(&name) {
+        match process.open(&name).await {
             Ok(reader) => readers.push(Some(reader)),
             Err(error) => return process.fail(1, format!("{name}: {error}")).await,
         }

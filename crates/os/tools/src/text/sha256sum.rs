@@ -27,7 +27,7 @@ pub(super) async fn sha256sum(process: Process) -> ToolResult {
     let program = process.program_name();
     let (mut status, mut bad, mut lost) = (0, 0, 0);
     for name in options.input_files() {
-        let mut reader = match process.open(&name) {
+        let mut reader = match process.open(&name).await {
             Ok(reader) => reader,
             Err(error) => {
                 process.fail(1, format!("{name}: {error}")).await?;
@@ -53,7 +53,7 @@ pub(super) async fn sha256sum(process: Process) -> ToolResult {
             };
             let file = file.strip_prefix([' ', '*']).unwrap_or(file);
             has_lines = true;
-            let found = match process.open(file) {
+            let found = match process.open(file).await {
                 Ok(reader) => compute_checksum(&program, reader).await,
                 Err(_) if options.has(IGNORE_MISSING) => continue,
                 Err(error) => {

@@ -145,7 +145,7 @@ pub(super) async fn sort(process: Process) -> ToolResult {
         Some(text) => return process.fail(2, format!("multi-character tab ‘{text}’")).await,
     };
     for name in &options.operands {
-        if let Err(error) = process.open(name) {
+        if let Err(error) = process.open(name).await {
             return process.fail(2, format!("cannot read: {name}: {error}")).await;
         }
     }
@@ -199,7 +199,7 @@ pub(super) async fn sort(process: Process) -> ToolResult {
     }
     match options.value_bytes('o') {
         Some(name) => {
-            let written = process.files().write(&process.absolute_path(name), &out, process.user);
+            let written = process.files().write(&process.locate(name).await, &out, process.user);
             if let Err(error) = written {
                 return process.fail(2, format!("open failed: {name}: {error}")).await;
             }

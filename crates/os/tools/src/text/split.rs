@@ -55,7 +55,7 @@ pub(super) async fn split(process: Process) -> ToolResult {
     };
     let name = options.operands.first().cloned().unwrap_or("-".into());
     let prefix = options.operands.get(1).map_or("x".into(), |word| word.text().into_owned());
-    let all = match process.open(&name) {
+    let all = match process.open(&name).await {
         Ok(mut reader) => reader.read_to_end().await,
         Err(error) => {
             return process.fail(1, format!("cannot open '{name}' for reading: {error}")).await;

@@ -27,7 +27,7 @@ pub(super) async fn strings(process: Process) -> ToolResult {
     }
     let mut status = 0;
     for name in options.input_files() {
-        let mut reader = match process.open(&name) {
+        let mut reader = match process.open(&name).await {
             Ok(reader) => reader,
             Err(error) => {
                 let error = error.trim_end_matches(" or directory");

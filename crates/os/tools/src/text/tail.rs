@@ -35,7 +35,7 @@ pub(super) async fn tail(process: Process) -> ToolResult {
     let files = options.input_files();
     let mut status = 0;
     for (at, name) in files.iter().enumerate() {
-        let mut reader = match process.open(name) {
+        let mut reader = match process.open(name).await {
             Ok(reader) => reader,
             Err(error) => {
                 let text = format!("cannot open '{name}' for reading: {error}");

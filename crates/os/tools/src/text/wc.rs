@@ -17,7 +17,7 @@ pub(super) async fn wc(process: Process) -> ToolResult {
     let (mut rows, mut status) = (Vec::new(), 0);
     let mut total = [0u64; 5];
     for name in options.input_files() {
-        let counts = match process.open(&name) {
+        let counts = match process.open(&name).await {
             Ok(reader) => {
                 count(reader, every || "lwmL".chars().any(|flag| options.has(flag))).await
             }

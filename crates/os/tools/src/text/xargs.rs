@@ -148,7 +148,7 @@ fn split_quoted_words(text: &str) -> Result<Vec<String>, &'static str> {
 pub(super) async fn xargs(process: Process) -> ToolResult {
     let (settings, file) = parse_settings(&process).await?;
     let name = file.unwrap_or("-".into());
-    let mut reader = match process.open(&name) {
+    let mut reader = match process.open(&name).await {
         Ok(reader) => reader,
         Err(error) => {
             return process.fail(1, format!("Cannot open input file ‘{name}’: {error}")).await;

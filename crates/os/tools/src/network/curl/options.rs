@@ -293,7 +293,7 @@ impl Options {
 }
 
 async fn read_file(process: &Process, name: &str) -> Result<Vec<u8>, String> {
-    match process.open(decode_lossless(name)) {
+    match process.open(decode_lossless(name)).await {
         Ok(mut reader) => Ok(reader.read_to_end().await),
         Err(_) => Err(format!("Failed to open {name}")),
     }

@@ -83,7 +83,7 @@ impl Transfer<'_> {
 
     async fn write_file(&self, name: &str, bytes: &[u8], appends: bool) -> Result<(), Exit> {
         let (process, files) = (self.process, self.process.files());
-        let path = process.absolute_path(decode_lossless(name));
+        let path = process.locate(&decode_lossless(name)).await;
         if self.options.create_dirs {
             // A failure shows when the file is written.
             let _ = files.make_dirs(path::parent(&path), process.user);

@@ -71,7 +71,7 @@ how to fix it, please visit the web page mentioned above.";
 
 async fn load_config(process: &Process, options: &Options) -> Result<ClientConfig, Failure> {
     let mut config = ClientConfig::default();
-    let read = async |name: &str| match process.open(name) {
+    let read = async |name: &str| match process.open(name).await {
         Ok(mut reader) => Ok(reader.read_to_end().await),
         Err(error) => Err(error),
     };

@@ -125,7 +125,7 @@ pub(super) async fn wget(process: Process) -> ToolResult {
     }
     let mut urls = posix::to_strings(&options.operands);
     if let Some(name) = options.value_bytes('i') {
-        let list = match process.open(name) {
+        let list = match process.open(name).await {
             Ok(mut reader) => reader.read_to_end().await,
             Err(error) => {
                 process.eprint(format!("{name}: {error}\n")).await?;

@@ -15,7 +15,8 @@ const FILE_ERROR: i32 = -64;
 impl Wget<'_> {
     /// Loads the CA and client certificate files before the first connection.
     pub(super) async fn load_tls_config(&self) -> Result<ClientConfig, Exit> {
-        let read = async |letter: char| match self.process.open(&self.options.value(letter)?) {
+        let read = async |letter: char| match self.process.open(&self.options.value(letter)?).await
+        {
             Ok(mut reader) => Some(reader.read_to_end().await),
             Err(_) => None,
         };

@@ -115,7 +115,7 @@ pub(crate) async fn gzip(process: Process) -> ToolResult {
         {
             file = packed;
         }
-        let own = match process.open(&file) {
+        let own = match process.open(&file).await {
             Ok(reader) => convert_file(&process, &options, &file, reader).await?,
             Err(error) => report_error(&process, 1, format!("{file}: {error}")).await?,
         };

@@ -133,7 +133,7 @@ pub(crate) async fn tar(process: Process) -> ToolResult {
     if ways == "c" {
         return create::create(&process, &options, &words, &file).await;
     }
-    let bytes = match process.open(&file) {
+    let bytes = match process.open(&file).await {
         Ok(mut reader) => reader.read_to_end().await,
         Err(error) => {
             return report_fatal_error(&process, &format!("tar: {file}: Cannot open: {error}\n"))

@@ -41,7 +41,7 @@ pub(super) async fn awk(process: Process) -> ToolResult {
     let mut words = posix::to_strings(&options.operands);
     let mut text = Vec::new();
     for name in options.all_values('f') {
-        match process.open(&name) {
+        match process.open(&name).await {
             Ok(mut reader) => {
                 text.push(String::from_utf8_lossy(&reader.read_to_end().await).into_owned())
             }
@@ -108,7 +108,7 @@ async fn run_program(
         }
         awk.set_var("FILENAME", name);
         awk.number_in_file = 0.0;
-        let mut reader = match process.open(name) {
+        let mut reader = match process.open(name).await {
             Ok(reader) => reader,
             Err(error) => return Ok(Err(format!("cannot open {name} ({error})"))),
         };

@@ -35,7 +35,7 @@ pub(super) async fn sed(process: Process) -> ToolResult {
     let mut options = process.parse_options(&SED).await?;
     let mut text: Vec<String> = options.all_values(EXPRESSION).collect();
     for name in options.all_values(FILE) {
-        match process.open(&name) {
+        match process.open(&name).await {
             Ok(mut reader) => {
                 let file = String::from_utf8_lossy(&reader.read_to_end().await).into_owned();
                 text.push(file.trim_end_matches('\n').into());
@@ -69,7 +69,7 @@ pub(super) async fn sed(process: Process) -> ToolResult {
     let (mut status, mut inputs) = (0, Vec::new());
     for name in options.input_files() {
         let is_folder = name != "-" && process.files().is_dir(&process.absolute_path(&name));
-        match process.open(&name) {
+        match process.open(&name).await {
             Ok(reader) if !is_folder => inputs.push((name, reader)),
             _ if is_folder && in_place => {
                 process.fail(0, format!("couldn't edit {name}: not a regular file")).await?;

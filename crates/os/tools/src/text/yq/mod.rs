@@ -141,7 +141,7 @@ async fn read_documents(
         return yaml::parse("null");
     }
     for name in if files.is_empty() { &stdin } else { files } {
-        let reader = process.open(name);
+        let reader = process.open(name).await;
         let bytes = reader
             .map_err(|error| format!("open {name}: {}", error.to_lowercase()))?
             .read_to_end()

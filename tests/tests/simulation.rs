@@ -198,6 +198,12 @@ fn delays_expose_a_read_retry_with_the_same_context() {
 }
 
 #[test]
+fn a_streams_messages_keep_their_order_when_a_paused_member_resumes() {
+    // A watch is created just after the resume, on a stream that was opened during the pause.
+    assert_eq!(simulate(SimOptions::new(1_000_967, 30 * SECOND_US)).failures, Vec::<String>::new());
+}
+
+#[test]
 fn members_on_machines_survive_operator_actions() {
     let mut runs: Vec<SimOptions> = options_for_seeds(1..=24, 30 * SECOND_US);
     runs.extend(options_for_seeds(25..=36, 40 * SECOND_US));

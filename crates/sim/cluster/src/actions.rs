@@ -11,6 +11,7 @@ use crate::LabErrorKind::{
 };
 use crate::events::format_role_change;
 use crate::external_clients::ExternalClients;
+use crate::messages::input_call_id;
 use crate::queue::Event;
 use crate::slot::Process;
 use crate::tamper::InjectedBug;
@@ -324,6 +325,8 @@ impl World {
         slot.process = Process::Running;
         let incarnation = slot.incarnation;
         let name = slot.name.clone();
+        slot.backlog_read_us = at;
+        slot.backlog_calls = slot.backlog.iter().filter_map(input_call_id).collect();
         for input in std::mem::take(&mut slot.backlog) {
             let event = Event::Member { incarnation, from: None, input };
             self.queue.push(at, Some(ActorId::Member(actor)), event);

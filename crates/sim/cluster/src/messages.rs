@@ -222,13 +222,24 @@ impl World {
     ) {
         match arrives_us {
             Some(at) => self.queue.push(at, Some(to), event),
-            None => self.held.push((from, to, event)),
+            None => self.held.push(HeldData { from, to, event, was_in_flight: false }),
         }
+    }
+
+    /// Holds data that a partition caught on its way, ahead of what its call has sent since.
+    pub(crate) fn hold_in_flight(&mut self, from: ActorId, to: ActorId, event: Event) {
+        let call_of = |event: &Event| event_call_id(event).map(|(call, _)| call);
+        let is_later = |held: &HeldData| {
+            !held.was_in_flight
+                && call_of(&event).is_some_and(|it| call_of(&held.event) == Some(it))
+        };
+        let at = self.held.iter().position(is_later).unwrap_or(self.held.len());
+        self.held.insert(at, HeldData { from, to, event, was_in_flight: true });
     }
 
     /// Resends the held data after a partition heals.
     pub(crate) fn resend_held(&mut self, time: Micros) {
-        for (from, to, event) in std::mem::take(&mut self.held) {
+        for HeldData { from, to, event, .. } in std::mem::take(&mut self.held) {
             let arrives_us = match self.network.send_on_connection(time, from, to) {
                 Delivery::Arrives(at) | Delivery::Duplicated(at, _) => Some(at),
                 Delivery::Lost(_) => None,
@@ -440,9 +451,9 @@ impl World {
         let Some((call, target)) = self.find_open_call(host, host_call) else { return };
         self.take_call(call);
         // A call that is cancelled before it gets through never reaches the server.
-        if self.held.iter().any(|(_, _, event)| event_call_id(event) == Some((call, true))) {
+        if self.held.iter().any(|held| event_call_id(&held.event) == Some((call, true))) {
             let is_of_it = |event: &Event| event_call_id(event).is_some_and(|(own, _)| own == call);
-            self.held.retain(|(_, _, event)| !is_of_it(event));
+            self.held.retain(|held| !is_of_it(&held.event));
             return;
         }
         self.send_to_server(
@@ -486,14 +497,33 @@ pub(crate) enum ServerInput {
     Host(HostInput),
 }
 
+/// Connection data that waits for a partition to heal.
+pub(crate) struct HeldData {
+    from: ActorId,
+    to: ActorId,
+    event: Event,
+    /// It was sent before the partition began.
+    was_in_flight: bool,
+}
+
+/// The call that a client's input belongs to.
+pub(crate) fn input_call_id(input: &Input) -> Option<CallId> {
+    match input {
+        Input::Call { call, .. }
+        | Input::Open { call, .. }
+        | Input::Message { call, .. }
+        | Input::CloseSend { call }
+        | Input::CancelCall { call } => Some(*call),
+        _ => None,
+    }
+}
+
 /// The call that a server-bound event belongs to, and whether the event starts it.
 fn event_call_id(event: &Event) -> Option<(CallId, bool)> {
     match event {
-        Event::Member { input, .. } => match input {
-            Input::Call { call, .. } | Input::Open { call, .. } => Some((*call, true)),
-            Input::Message { call, .. } | Input::CloseSend { call } => Some((*call, false)),
-            _ => None,
-        },
+        Event::Member { input, .. } => {
+            Some((input_call_id(input)?, matches!(input, Input::Call { .. } | Input::Open { .. })))
+        }
         Event::Host(HostInput::Served { call, .. }) => Some((*call, true)),
         Event::Host(HostInput::ServedMessage { call, .. } | HostInput::ServedEnd { call, .. }) => {
             Some((*call, false))

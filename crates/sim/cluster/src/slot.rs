@@ -1,6 +1,6 @@
 //! The world's state for each actor.
 
-use member::{ClusterVersion, Input, MemberConfig, MemberInfo};
+use member::{CallId, ClusterVersion, Input, MemberConfig, MemberInfo};
 use primitives::Role;
 use proto::{Listener, Metadata};
 
@@ -111,6 +111,9 @@ pub(crate) struct MemberSlot {
     pub(crate) disk_is_lost: bool,
     /// Input that arrived while it was paused.
     pub(crate) backlog: Vec<Input>,
+    /// When it read its backlog after the last pause, and the calls that had data in it.
+    pub(crate) backlog_read_us: Micros,
+    pub(crate) backlog_calls: Vec<CallId>,
     pub(crate) facts: RaftState,
     /// The revision of its store at its last applied entry.
     pub(crate) revision: i64,
@@ -182,6 +185,8 @@ impl MemberSlot {
             started_on_corrupt_disk: false,
             disk_is_lost: false,
             backlog: Vec::new(),
+            backlog_read_us: 0,
+            backlog_calls: Vec::new(),
             facts: RaftState::default(),
             revision: 0,
             trace: ActorTrace::default(),

@@ -24,7 +24,7 @@ use crate::disk::{Disk, SharedAppends};
 use crate::disk_faults::DiskTally;
 use crate::events::EventLog;
 use crate::flights::Flights;
-use crate::messages::OpenCall;
+use crate::messages::{HeldData, OpenCall};
 use crate::network::{Network, NetworkOptions};
 use crate::queue::{Event, Queue};
 use crate::slot::{HostSlot, MemberSlot};
@@ -151,8 +151,8 @@ pub struct World {
     /// The same calls by (host, the host's own number).
     pub(crate) host_calls: BTreeMap<(u16, u64), CallId>,
     pub(crate) next_call: CallId,
-    /// Connection data blocked by a partition: (sender, receiver, event) in send order.
-    pub(crate) held: Vec<(ActorId, ActorId, Event)>,
+    /// Connection data blocked by a partition, in the order in which each call's data was sent.
+    pub(crate) held: Vec<HeldData>,
     pub(crate) flights: Flights,
     pub(crate) sequence: crate::sequence::Recorder,
     /// The seed of the last `lab reseed`, for members that start later.

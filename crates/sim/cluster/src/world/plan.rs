@@ -7,6 +7,7 @@ use session_input::{Action, StepTarget};
 
 use super::{Batch, Turn, Window, World, WorldEvent};
 use crate::external_clients::ExternalClients;
+use crate::messages::input_call_id;
 use crate::network::Delivery;
 use crate::queue::Event;
 use crate::slot::Process;
@@ -148,12 +149,17 @@ impl World {
             // Raft messages are lost, but a client connection keeps its data.
             if matches!(from, ActorId::Host(_)) {
                 let event = Event::Member { incarnation, from: Some(from), input };
-                self.held.push((from, ActorId::Member(to), event));
+                self.hold_in_flight(from, ActorId::Member(to), event);
             }
             return None;
         }
         let target = ActorId::Member(to);
-        if let Some(at) = from.and_then(|from| self.network.release_time(time, from, target)) {
+        // A call's new data must not overtake what a process that has just resumed has yet to read.
+        let is_behind_backlog = time <= slot.backlog_read_us
+            && input_call_id(&input).is_some_and(|call| slot.backlog_calls.contains(&call));
+        let backlog_us = is_behind_backlog.then_some(slot.backlog_read_us);
+        let release_us = |from| self.network.release_time(time, from, target).or(backlog_us);
+        if let Some(at) = from.and_then(release_us) {
             // Without a sender, it is not held a second time.
             self.queue.push(at, Some(target), Event::Member { incarnation, from: None, input });
             return None;

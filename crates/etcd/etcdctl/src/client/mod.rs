@@ -24,7 +24,7 @@ use std::fmt;
 use bytes::Bytes;
 use prost::Message;
 use proto::etcdserverpb::{AuthenticateRequest, AuthenticateResponse};
-use proto::{Code, Metadata, Profile, Status, error, method};
+use proto::{Code, Metadata, Profile, Release, Status, error, method};
 
 use crate::dial::{DialError, KeepAlive};
 use crate::endpoint::Endpoint;
@@ -357,12 +357,26 @@ impl<'a> Client<'a> {
             }
             let again = of_context
                 || stale
+                || self.can_try_a_voter(&status)
                 || (retry == Retry::Repeatable && status.code == Code::Unavailable);
             if !again || attempt == MAX_ATTEMPTS {
                 return Err(ClientError::Status(status));
             }
             self.wait_before_retry(attempt, deadline).await?;
         }
+    }
+
+    /// Whether a learner refused the call and another endpoint may serve it (`isSafeRetry`).
+    fn can_try_a_voter(&self, status: &Status) -> bool {
+        let Release { profile, patch } = self.system.release();
+        let has_retry = match profile {
+            Profile::V3_4 => patch >= 32,
+            Profile::V3_5 => patch >= 14,
+            _ => profile >= Profile::V3_6,
+        };
+        has_retry
+            && self.endpoints.len() > 1
+            && status.message == error::not_supported_for_learner().message
     }
 
     /// Whether logging in again may help: the token is invalid or, from 3.5 on, its auth revision

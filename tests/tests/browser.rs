@@ -1,6 +1,7 @@
 //! The test binary of all browser tests. Each test file is a module.
 
 mod accessibility;
+mod activities;
 mod attached;
 mod console;
 mod console_messages;

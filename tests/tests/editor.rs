@@ -219,3 +219,23 @@ fn a_touch_screen_gets_the_plain_editor_at_the_top_of_the_file() {
     assert!(read_file(&lab, "f").starts_with(":wq 1\n2\n"));
     lab.assert_clean();
 }
+
+#[test]
+fn unsaved_text_survives_a_reload_but_not_a_discard() {
+    let Some(lab) = LabPage::start() else { return };
+    lab.open("");
+    open_editor(&lab, "vi notes");
+    type_keys(&lab, "isaved⎋:w⏎");
+    wait_for_text(&lab, "editor-status", "written");
+    type_keys(&lab, "A and unsaved⎋");
+    lab.reload();
+    wait_for_text(&lab, "editor-screen", "saved and unsaved");
+    type_keys(&lab, ":q⏎");
+    wait_for_text(&lab, "editor-status", "E37");
+    type_keys(&lab, ":q!⏎");
+    wait_until_closed(&lab);
+    assert_eq!(read_file(&lab, "notes"), "saved\n");
+    let drafts = "return Object.keys(localStorage).filter((key) => key.includes('.draft.')).length";
+    lab.wait_until("no draft", || lab.eval(drafts) == 0);
+    lab.assert_clean();
+}

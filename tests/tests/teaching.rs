@@ -121,6 +121,45 @@ fn an_assigned_exam_runs_with_the_assignments_limit() {
 }
 
 #[test]
+fn a_second_learner_starts_afresh_and_the_first_finds_their_result_by_name() {
+    let Some(lab) = LabPage::start() else { return };
+    lab.open("?seed=1");
+    assign_and_join(&lab, &testid_selector("assign-v1"));
+    let link = lab.eval("return location.search").as_str().expect("a query").to_string();
+    let hand_in_as = |name: &str| {
+        click(&lab, "assignment-open-1");
+        wait_for_element(&lab, "[data-step=put] [data-met=false]");
+        click(&lab, "assignment-button");
+        click(&lab, "assignment-name");
+        lab.type_keys(name);
+        click(&lab, "assignment-hand-in");
+        field_value(&lab, "assignment-code")
+    };
+    let first = hand_in_as("Ann");
+    // A write that the browser refuses is not reported as a copy.
+    lab.eval("navigator.clipboard.writeText = () => (window.asked = Promise.reject(new Error()))");
+    click(&lab, "assignment-copy");
+    lab.await_promise("asked.catch(() => new Promise((go) => setTimeout(go, 200, true)))", vec![]);
+    assert_eq!(lab.text(&testid_selector("assignment-copy")), "Copy code");
+    click(&lab, "assignment-leave");
+    lab.open(&link);
+    wait_for_element(&lab, "dialog[open] [data-testid=assignment-open-1]");
+    assert_eq!(field_value(&lab, "assignment-name"), "");
+    assert_eq!(lab.count(&testid_selector("assignment-code")), 0);
+    let second = hand_in_as("Bo");
+    assert_ne!(first, second);
+    click(&lab, "assignment-new-learner");
+    lab.wait_until("a fresh start", || lab.count(&testid_selector("assignment-code")) == 0);
+    click(&lab, "assignment-earlier");
+    for (name, code) in [("ann", first), ("Bo", second)] {
+        lab.clear_and_type(&testid_selector("assignment-earlier-name"), name);
+        click(&lab, "assignment-earlier-open");
+        lab.wait_until(name, || field_value(&lab, "assignment-code") == code);
+    }
+    lab.assert_clean();
+}
+
+#[test]
 fn a_hundred_dropped_files_make_a_table_and_bad_ones_are_named() {
     let Some(lab) = LabPage::start() else { return };
     lab.open("?seed=1");
@@ -181,5 +220,10 @@ fn the_presenter_window_drives_the_lesson_and_a_blocked_one_is_reported() {
     wait_for_element(&lab, "[data-lesson=v1][data-step=get]");
     wait_for_text("presenter-solution", "etcdctl get name");
     assert_eq!(lab.eval("return typeof second.etcdlab"), "undefined");
+    lab.reload();
+    wait_for_element(&lab, "[data-presenting=true]");
+    lab.eval("window.second = open('', 'etcd-lab-presenter')");
+    wait_for_text("presenter-solution", "etcdctl get name");
+    lab.eval("second.close()");
     lab.assert_clean();
 }

@@ -6,13 +6,15 @@
 
 use crate::components::ByIdentity;
 use crate::controller::Controller;
+use crate::exam::now_ms;
+use crate::exam::store::{self, AssignedPlace};
 use crate::language::{fill, say};
 use crate::lesson::{LearningState, StepOutcome};
-use crate::scenario::now_ms;
 use crate::settings;
 use crate::state::{Dialog, Event};
+use crate::storage::Stores;
 use classroom::{Assignment, DecodeError, Item, ItemResult, Outcome, Score, Submission, Work};
-use practice::{Attempt, Exam, Reference, Task, TaskAttempt};
+use practice::{Attempt, Exam, Reference, TaskAttempt};
 use std::rc::Rc;
 
 const ACTIVE_KEY: &str = "etcd-lab.assignment";
@@ -31,37 +33,74 @@ pub(crate) struct ClassroomState {
 #[derive(Clone, Debug)]
 pub(crate) struct ActiveAssignment {
     pub(crate) assignment: Assignment,
+    /// Each learner on this computer has their own work. They are numbered from 0.
+    learner: usize,
     pub(crate) work: Work,
-    /// It is stored apart from the learner's own attempts at the same exam.
+    /// The stored attempt at its exam.
     attempt: Option<Attempt>,
 }
 
 impl ActiveAssignment {
-    fn new(assignment: Assignment) -> ActiveAssignment {
-        ActiveAssignment { work: Work::new(assignment.limit_minutes), attempt: None, assignment }
-    }
-
-    fn storage_keys(&self) -> (String, String) {
-        let key = format!("{ACTIVE_KEY}.{}", self.assignment.to_code());
-        (format!("{key}.exam"), key)
-    }
-
-    /// Takes over the stored work, which another tab may have changed.
-    fn with_stored_work(self) -> ActiveAssignment {
-        let (exam_key, key) = self.storage_keys();
-        let work = settings::read(&key).and_then(|text| Work::parse(&text));
-        let attempt = settings::read(&exam_key).and_then(|text| Attempt::parse(&text));
-        ActiveAssignment {
-            work: work.unwrap_or(self.work),
-            attempt: attempt.or(self.attempt),
-            ..self
+    fn load(assignment: &Assignment, learner: usize) -> ActiveAssignment {
+        let mut active = ActiveAssignment {
+            assignment: assignment.clone(),
+            learner,
+            work: Work::new(assignment.limit_minutes),
+            attempt: None,
+        };
+        let stores = Stores::of_browser();
+        if let Some(work) = stores.read(&active.key()).and_then(|text| Work::parse(&text)) {
+            active.work = work;
         }
+        active.attempt = store::read(&stores, &active.exam_key());
+        active
     }
 
-    fn store(&self) {
-        let (exam_key, key) = self.storage_keys();
-        settings::write(&key, &self.work.to_text());
-        self.attempt.iter().for_each(|attempt| settings::write(&exam_key, &attempt.to_text()));
+    /// The work of every learner who has begun the assignment on this computer.
+    fn load_all(assignment: &Assignment) -> Vec<ActiveAssignment> {
+        let all = (0..).map(|learner| ActiveAssignment::load(assignment, learner));
+        all.take_while(|it| Stores::of_browser().read(&it.key()).is_some()).collect()
+    }
+
+    /// The work of this tab's learner, or else the latest. A result that was handed in is not shown
+    /// in another tab or after leaving, because somebody else may be at the computer now.
+    fn load_current(assignment: &Assignment, was_left: bool) -> ActiveAssignment {
+        let stores = Stores::of_browser();
+        let key = learner_key(assignment);
+        if let Some(learner) = stores.tab.read(&key).and_then(|text| text.parse().ok()) {
+            return ActiveAssignment::load(assignment, learner);
+        }
+        // Older versions did not record which tab the learner used.
+        let is_other_tab = was_left || stores.shared.read(&key).is_some();
+        let mut all = ActiveAssignment::load_all(assignment);
+        let count = all.len();
+        let latest = all.pop().filter(|it| !(is_other_tab && it.has_result()));
+        latest.unwrap_or_else(|| ActiveAssignment::load(assignment, count))
+    }
+
+    fn has_result(&self) -> bool {
+        self.work.ended_ms.is_some() && !self.work.name.trim().is_empty()
+    }
+
+    /// Whether somebody else has begun the assignment on this computer.
+    pub(crate) fn has_other_learners(&self) -> bool {
+        self.learner > 0 || ActiveAssignment::load_all(&self.assignment).len() > 1
+    }
+
+    fn key(&self) -> String {
+        let key = format!("{ACTIVE_KEY}.{}", self.assignment.to_code());
+        if self.learner == 0 { key } else { format!("{key}.{}", self.learner) }
+    }
+
+    fn exam_key(&self) -> String {
+        format!("{}.exam", self.key())
+    }
+
+    /// Returns whether the work outlives the tab.
+    fn store(&self) -> bool {
+        let stores = Stores::of_browser();
+        stores.shared.write(&learner_key(&self.assignment), "");
+        stores.write(&self.key(), &self.work.to_text())
     }
 
     /// The index of the item that a lesson id names. Another seed is not the assigned item.
@@ -84,9 +123,7 @@ impl ActiveAssignment {
     }
 
     fn attempt(&self, exam: &Exam) -> Attempt {
-        let new = Attempt::new(exam, self.assignment.seed);
-        let new = Attempt { limit_s: self.work.limit_s.unwrap_or(new.limit_s), ..new };
-        self.attempt.clone().map_or(new, |attempt| attempt.with_tasks_of(exam))
+        self.attempt.clone().unwrap_or_default().with_tasks_of(exam)
     }
 
     /// The result so far. `None` until the lesson index and the catalogue have loaded.
@@ -105,12 +142,11 @@ impl ActiveAssignment {
                     result.steps.extend(catalogue.incident(id).map(|_| step(INCIDENT_STEP)))
                 }
                 Item::Exam(id) => {
-                    let score = |(task, done): (&Task, TaskAttempt)| {
-                        let points = done.points(task.weight) as u8;
-                        (done.id, Score { points, maximum: task.weight })
+                    let score = |task: TaskAttempt| {
+                        let score = Score { points: task.points(), maximum: task.maximum() };
+                        (task.id, score)
                     };
-                    let tasks =
-                        catalogue.exam(id).map(|it| it.tasks.iter().zip(self.attempt(it).tasks));
+                    let tasks = catalogue.exam(id).map(|exam| self.attempt(exam).tasks);
                     result.tasks = tasks.into_iter().flatten().map(score).collect();
                 }
             }
@@ -158,9 +194,7 @@ impl LearningState {
 impl Controller {
     /// Joins the assignment in the URL, or continues the one that was active.
     pub(crate) fn restore_assignment(self: &Rc<Self>) {
-        if self.state().has_second_module {
-            return;
-        }
+        let stored = settings::read(ACTIVE_KEY).and_then(|code| Assignment::from_code(&code).ok());
         let linked = self.state().params.assignment.clone();
         let assignment = match linked.as_deref().map(Assignment::from_code) {
             Some(Ok(assignment)) => {
@@ -174,9 +208,10 @@ impl Controller {
             }
             None => None,
         };
-        let stored = || Assignment::from_code(&settings::read(ACTIVE_KEY)?).ok();
-        if let Some(assignment) = assignment.or_else(stored) {
-            self.set_active_assignment(Some(ActiveAssignment::new(assignment).with_stored_work()));
+        if let Some(assignment) = assignment.as_ref().or(stored.as_ref()) {
+            let was_left = stored.as_ref() != Some(assignment);
+            self.set_active_assignment(Some(ActiveAssignment::load_current(assignment, was_left)));
+            settings::request_persistence();
             self.fetch_lesson_index();
             self.with_catalogue(drop);
         }
@@ -185,21 +220,50 @@ impl Controller {
     /// Ends the assignment's rules. The work stays stored, and its link continues it.
     pub(crate) fn leave_assignment(self: &Rc<Self>) {
         self.dispatch(Event::Open(Dialog::None));
-        if self.state().learning.assigned_item().is_some() {
-            self.leave_lesson();
-        }
-        if self.has_assigned_attempt() {
-            self.update_learning(|learning| learning.practice.attempt = None);
+        self.leave_assigned_item();
+        if let Some(active) = self.active_assignment() {
+            Stores::of_browser().tab.remove(&learner_key(&active.assignment));
         }
         settings::write(ACTIVE_KEY, "");
         self.set_active_assignment(None);
         self.update_url();
     }
 
+    fn leave_assigned_item(self: &Rc<Self>) {
+        if self.state().activities.learning.assigned_item().is_some() {
+            self.leave_lesson();
+        }
+        if self.has_assigned_attempt() {
+            self.update_exam(|exam| exam.attempt = None);
+        }
+    }
+
+    /// Begins the assignment afresh for somebody else. The current work stays stored.
+    pub(crate) fn start_as_new_learner(self: &Rc<Self>) {
+        let Some(active) = self.active_assignment() else { return };
+        let learner = ActiveAssignment::load_all(&active.assignment).len();
+        self.leave_assigned_item();
+        self.set_active_assignment(Some(ActiveAssignment::load(&active.assignment, learner)));
+    }
+
+    /// Continues the latest work with this name. Returns false if there is none.
+    pub(crate) fn continue_as_learner(self: &Rc<Self>, name: &str) -> bool {
+        let Some(active) = self.active_assignment() else { return false };
+        let is_theirs = |it: &ActiveAssignment| {
+            it.learner != active.learner && it.work.name.trim().eq_ignore_ascii_case(name.trim())
+        };
+        let found = ActiveAssignment::load_all(&active.assignment).into_iter().rfind(is_theirs);
+        let Some(found) = found else { return false };
+        self.leave_assigned_item();
+        self.set_active_assignment(Some(found));
+        true
+    }
+
     /// Opens an item. A lesson opens at its first step that the assignment has no outcome for.
     pub(crate) fn open_assigned_item(self: &Rc<Self>, at: usize) {
         let Some(active) = self.active_assignment() else { return };
-        let (seed, learning) = (active.assignment.seed, Rc::clone(&self.state().learning));
+        let (seed, learning) =
+            (active.assignment.seed, Rc::clone(&self.state().activities.learning));
         self.dispatch(Event::Open(Dialog::None));
         match active.assignment.items.get(at).cloned() {
             Some(Item::Lesson(id)) => {
@@ -229,7 +293,7 @@ impl Controller {
 
     /// Records that the learner asks for a hint or the solution. Returns false if that is not allowed.
     pub(crate) fn request_help(self: &Rc<Self>) -> bool {
-        let is_allowed = self.state().learning.allows_help();
+        let is_allowed = self.state().activities.learning.allows_help();
         if is_allowed {
             self.record_work(|work, item, step| work.record_help(item, step, now_ms()));
         }
@@ -246,7 +310,7 @@ impl Controller {
     }
 
     pub(crate) fn record_assigned_answers(self: &Rc<Self>) {
-        let learning = Rc::clone(&self.state().learning);
+        let learning = Rc::clone(&self.state().activities.learning);
         let questions = learning.lesson.iter().flat_map(|lesson| &lesson.quiz);
         let answers = questions.zip(&learning.answers);
         let answers: Vec<_> =
@@ -256,7 +320,7 @@ impl Controller {
 
     /// Calls `change` with the open item and step, if they are an assigned lesson's or incident's.
     fn record_work(self: &Rc<Self>, change: impl FnOnce(&mut Work, usize, &str)) {
-        let learning = Rc::clone(&self.state().learning);
+        let learning = Rc::clone(&self.state().activities.learning);
         let Some(at) = learning.assigned_item() else { return };
         self.update_assignment(|active| match active.assignment.items[at] {
             Item::Lesson(_) => {
@@ -267,33 +331,26 @@ impl Controller {
         });
     }
 
-    /// The attempt with the assignment's time limit, if this exam and seed are assigned.
-    pub(crate) fn assigned_attempt(&self, exam: &Exam, seed: u64) -> Option<Attempt> {
-        Some(self.active_assignment().filter(|it| it.assigns_exam(&exam.id, seed))?.attempt(exam))
+    /// Where the attempt is stored, if this exam and seed are assigned.
+    pub(crate) fn assigned_attempt_place(&self, exam: &str, seed: u64) -> Option<AssignedPlace> {
+        let active = self.active_assignment().filter(|it| it.assigns_exam(exam, seed))?;
+        Some(AssignedPlace { key: active.exam_key(), limit_s: active.work.limit_s })
     }
 
-    /// Stores an attempt with the assignment. Returns false if it is not the assigned one.
-    pub(crate) fn record_assigned_attempt(self: &Rc<Self>, attempt: &Attempt) -> bool {
-        let is_assigned =
-            self.active_assignment().is_some_and(|it| it.assigns_exam(&attempt.exam, attempt.seed));
-        if is_assigned {
-            self.update_assignment(|active| {
-                // Another tab may have handed it in.
-                if active.work.ended_ms.is_some() {
-                    return;
-                }
-                let Work { limit_s, started_ms, ended_ms, .. } = &mut active.work;
-                (*limit_s, *started_ms, *ended_ms) =
-                    (Some(attempt.limit_s), attempt.started_ms, attempt.ended_ms);
-                active.attempt = Some(attempt.clone());
+    /// Copies the clock of an attempt to the assignment, if it is the assigned one.
+    pub(crate) fn record_assigned_attempt(self: &Rc<Self>, attempt: &Attempt) {
+        if attempt.started_ms.is_some() && self.has_assigned_attempt() {
+            self.update_assignment(|ActiveAssignment { work, .. }| {
+                work.limit_s = Some(attempt.limit_s);
+                work.started_ms = attempt.started_ms;
+                work.ended_ms = work.ended_ms.or(attempt.ended_ms);
             });
         }
-        is_assigned
     }
 
     /// Whether the exam that was opened last is the assigned one.
     pub(crate) fn has_assigned_attempt(&self) -> bool {
-        let attempt = self.state().learning.practice.attempt.clone();
+        let attempt = self.state().activities.learning.exam.attempt.clone();
         self.active_assignment()
             .zip(attempt)
             .is_some_and(|(active, it)| active.assigns_exam(&it.exam, it.seed))
@@ -301,29 +358,44 @@ impl Controller {
 
     /// Stops the clock and shows the result to hand in.
     pub(crate) fn hand_in_assignment(self: &Rc<Self>) {
-        if self.has_assigned_attempt() {
+        if self.has_assigned_attempt() && self.shown_exam_task().is_some() {
             return self.hand_in_exam();
         }
-        self.update_assignment(|active| {
-            active.work.hand_in(now_ms());
-            active.attempt.iter_mut().for_each(|it| it.ended_ms = active.work.ended_ms);
+        let learning = Rc::clone(&self.state().activities.learning);
+        let Some(active) = self.active_assignment() else { return };
+        let seed = active.assignment.seed;
+        let exam = active.assignment.exam().and_then(|id| learning.practice.catalogue()?.exam(id));
+        let unsettled = exam.filter(|exam| {
+            let end = &mut |attempt: &mut Attempt| _ = attempt.ended_ms.get_or_insert(now_ms());
+            let (attempt, _) = self.attempt_place(exam, seed).update(end);
+            crate::exam::run::unsettled_task(&attempt, exam).is_some()
         });
+        self.update_assignment(|active| active.work.hand_in(now_ms()));
         self.dispatch(Event::Open(Dialog::Assignment));
+        // The exam grades its remaining tasks once it is shown.
+        unsettled.inspect(|exam| self.open_exam(exam.id.clone(), Some(seed)));
     }
 
     pub(crate) fn update_assignment(self: &Rc<Self>, change: impl FnOnce(&mut ActiveAssignment)) {
         let Some(active) = self.active_assignment() else { return };
-        let mut active = (*active).clone().with_stored_work();
+        // Another tab may have changed the work.
+        let mut active = ActiveAssignment::load(&active.assignment, active.learner);
         change(&mut active);
-        active.store();
+        if !active.store() {
+            self.warn_about_work_in_tab();
+        }
         self.set_active_assignment(Some(active));
     }
 
     pub(crate) fn active_assignment(&self) -> Option<ByIdentity<ActiveAssignment>> {
-        self.state().learning.classroom.active.clone()
+        self.state().activities.learning.classroom.active.clone()
     }
 
     fn set_active_assignment(self: &Rc<Self>, active: Option<ActiveAssignment>) {
+        if let Some(active) = &active {
+            let key = learner_key(&active.assignment);
+            Stores::of_browser().tab.write(&key, &active.learner.to_string());
+        }
         let unaided = active.iter().filter(|it| !it.assignment.allows_hints);
         let unaided = unaided.flat_map(|it| &it.assignment.items).map(Item::name).collect();
         let active = active.map(|active| ByIdentity(Rc::new(active)));
@@ -331,6 +403,11 @@ impl Controller {
             (learning.classroom.active, learning.classroom.unaided) = (active, unaided)
         });
     }
+}
+
+/// In `sessionStorage`, the number of the tab's learner. In `localStorage`, a sign that tabs have it.
+fn learner_key(assignment: &Assignment) -> String {
+    format!("{ACTIVE_KEY}.{}.learner", assignment.to_code())
 }
 
 /// An assignment's title for display.

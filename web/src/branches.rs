@@ -114,9 +114,12 @@ impl Branches {
         self.applied = index + 1;
     }
 
-    fn record_result(&mut self, index: u32, result: session::LineResult) {
+    /// A result that contradicts the recorded one does not replace it, so every replay reports it.
+    fn record_result(&mut self, index: u32, mut result: session::LineResult) {
         if self.log().contradicts(index, &result) {
             self.diverged_at = Some(self.diverged_at.map_or(index, |first| first.min(index)));
+            result =
+                session::LineResult { ended_us: result.ended_us, ..self.log().results[&index] };
         }
         if self.log().results.get(&index) != Some(&result) {
             self.log_mut().results.insert(index, result);
@@ -297,5 +300,6 @@ mod tests {
         branches.record_result(2, result(1));
         branches.record_result(1, result(1));
         assert_eq!(branches.diverged_at, Some(1));
+        assert_eq!(branches.log().results[&1], result(0), "the recorded result stays");
     }
 }

@@ -4,13 +4,15 @@
 //! sees it at once. Components see it at the next animation frame, which is also when the next
 //! frame is requested from the worker.
 
+use crate::activity::ActivityKind;
+use crate::activity::switch::Switcher;
 use crate::benchmark;
 use crate::branches::SeekTarget;
 use crate::cheat_sheet::{self, CheatSheetState};
 use crate::conductor::{self, Conductor};
 use crate::language::fill;
 use crate::lesson_event::LessonEvent;
-use crate::params::{self, LessonLink, Params};
+use crate::params::{self, Params};
 use crate::promise::Deferred;
 use crate::replay::ReplayEvent;
 use crate::settings::{self, Settings};
@@ -18,7 +20,6 @@ use crate::settlement::Settlement;
 use crate::setup::{Input, InputQueue};
 use crate::share::{LogChange, ShareState};
 use crate::state::{BenchmarkState, Dialog, Event, HOST, State};
-use crate::suspend::SuspendedSession;
 use crate::throttle::RenderThrottle;
 use frame::{Action, FromLab, ProcessAction, ToLab, session};
 use gloo::render::{AnimationFrame, request_animation_frame};
@@ -38,8 +39,7 @@ const SAVE_DELAY_MS: u32 = 1000;
 pub(crate) struct Controller {
     state: RefCell<State>,
     session: RefCell<Option<Session>>,
-    /// The stack of suspended sessions.
-    pub(crate) suspended: RefCell<Vec<SuspendedSession>>,
+    pub(crate) switcher: Switcher,
     last_session: Cell<u64>,
     last_call: Cell<u64>,
     /// Pending calls.
@@ -92,7 +92,7 @@ impl Controller {
         Rc::new(Controller {
             state: RefCell::new(State::new(params)),
             session: RefCell::default(),
-            suspended: RefCell::default(),
+            switcher: Switcher::default(),
             last_session: Cell::new(0),
             last_call: Cell::new(0),
             pending_calls: RefCell::default(),
@@ -260,12 +260,18 @@ impl Controller {
     /// Whether the cluster runs in `etcd-lab up`. If so, a notice says that the user's request is not
     /// available.
     pub(crate) fn refuse_if_attached(self: &Rc<Self>) -> bool {
-        let (is_attached, notice) =
-            (self.state().params.is_attached, fill(conductor::NOT_WHEN_ATTACHED, &[]));
-        if is_attached && !self.state().notices.contains(&notice) {
-            self.dispatch(Event::Notice(notice));
+        let is_attached = self.state().params.is_attached;
+        if is_attached {
+            self.show_notice(fill(conductor::NOT_WHEN_ATTACHED, &[]));
         }
         is_attached
+    }
+
+    /// Shows a notice in the banner, unless it is there already.
+    pub(crate) fn show_notice(self: &Rc<Self>, text: String) {
+        if !self.state().notices.contains(&text) {
+            self.dispatch(Event::Notice(text));
+        }
     }
 
     /// The name of the active console.
@@ -410,25 +416,19 @@ impl Controller {
         let location = web_sys::window().map(|w| w.location());
         let origin = location.as_ref().and_then(|l| l.origin().ok()).unwrap_or_default();
         let path = location.and_then(|l| l.pathname().ok()).unwrap_or_default();
-        let mut params = (*self.state.borrow().params).clone();
-        // A drill started during a lesson links to the drill.
-        let is_drilling = self.state.borrow().drill.has_session;
-        let place = self.state.borrow().learning.lesson_and_step().filter(|_| !is_drilling);
-        params.lesson = place.map(|(lesson, step)| LessonLink { lesson, step: Some(step) });
-        format!("{origin}{path}{}", params::to_query_string(&params))
+        format!("{origin}{path}{}", params::to_query_string(&self.activity_params()))
     }
 
-    /// Reloads the page with another etcd release, asking first if the session was used.
-    pub(crate) fn switch_profile(self: &Rc<Self>, profile: &str) {
-        if self.confirm_end_session(&fill(
+    /// Reloads the page with another etcd release. Returns false if the user keeps a used session.
+    pub(crate) fn switch_profile(self: &Rc<Self>, profile: &str) -> bool {
+        let is_confirmed = self.confirm_end_session(&fill(
             "Start a new cluster with etcd {0}? You can resume the current one under Share.",
             &[&profile],
-        )) {
-            self.reload_with_profile(profile)
-        } else {
-            // Redraw to reset the selector to the running release.
-            self.schedule_redraw()
+        ));
+        if is_confirmed {
+            self.reload_with_profile(profile);
         }
+        is_confirmed
     }
 
     /// Keeps the running release and stops offering another.
@@ -442,7 +442,7 @@ impl Controller {
 
     fn reload_with_profile(&self, profile: &str) {
         self.state.borrow().settings.with_profile(profile).save();
-        let mut params = (*self.state.borrow().params).clone();
+        let mut params = self.activity_params();
         params.options.profile = profile.into();
         // Lessons and scenes fix their profile, so switching leaves them.
         (params.lesson, params.scene) = (None, None);
@@ -550,8 +550,9 @@ impl Controller {
         if is_ready {
             self.show_scene_highlights();
         }
-        self.handle_drill_event(&event);
-        self.handle_lesson_event(&event);
+        for kind in ActivityKind::ALL {
+            (kind.hooks().on_event)(self, &event);
+        }
         self.refresh_overview();
         self.poll_setup();
         if let Some(profile) = profile {
@@ -561,7 +562,7 @@ impl Controller {
 
     fn apply_settlement(&self, answer: Settlement, calls: Vec<u64>) {
         match answer {
-            Settlement::Ready if self.state().drill.resume_target.is_some() => {}
+            Settlement::Ready if self.state().activities.drill.resume_target.is_some() => {}
             Settlement::Ready => self.ready.resolve(&JsValue::UNDEFINED),
             Settlement::Settle { call, value } => {
                 for call in calls.into_iter().chain([call]) {

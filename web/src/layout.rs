@@ -174,7 +174,7 @@ impl State {
     pub(crate) fn layout(&self) -> Layout {
         let options = &self.params.options;
         let has_machines = options.kubernetes || !options.machines.is_empty();
-        let lesson = self.learning.lesson.as_ref().filter(|_| self.learning.open);
+        let lesson = self.activities.learning.shown_lesson();
         // The first step of a lesson about Raft already shows messages or members.
         let is_about_commands = lesson.is_some_and(|lesson| {
             let spots = || lesson.steps.iter().flat_map(|step| &step.highlights);
@@ -188,7 +188,7 @@ impl State {
             None if has_machines
                 || self.view().shows_kubernetes_data()
                 || is_about_commands
-                || self.drill.open =>
+                || self.activities.drill.open =>
             {
                 Layout::Terminal
             }
@@ -228,7 +228,7 @@ mod tests {
         let step = LessonStep { highlights: spots.to_vec(), ..LessonStep::default() };
         let lesson = Rc::new(Lesson { steps: vec![step], ..Lesson::default() });
         let mut state = State::new(crate::params::parse(""));
-        state.learning =
+        state.activities.learning =
             Rc::new(LearningState { open: true, lesson: Some(lesson), ..LearningState::default() });
         state
     }

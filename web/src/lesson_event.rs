@@ -15,6 +15,8 @@ pub(crate) enum LessonEvent {
     SeekFinished,
     /// Playing in the past has begun or passed a step.
     StepReplayed,
+    /// The conductor has recorded a new input.
+    InputRecorded,
     /// A command ended.
     CommandFinished(u64),
     /// An action finished.
@@ -37,6 +39,7 @@ impl LessonEvent {
                 what: SessionInput::StepBegins { .. } | SessionInput::StepPassed,
                 ..
             }) => LessonEvent::StepReplayed,
+            FromLab::Session(Event::Recorded { .. }) => LessonEvent::InputRecorded,
             FromLab::Done { call, .. } => LessonEvent::CommandFinished(*call),
             FromLab::Acted { .. } => LessonEvent::ActionFinished,
             FromLab::Unfinished { .. } => LessonEvent::LineUnfinished,

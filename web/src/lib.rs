@@ -11,6 +11,7 @@
 
 #![deny(clippy::unwrap_used)]
 
+mod activity;
 mod api;
 mod assignment;
 mod benchmark;
@@ -24,6 +25,7 @@ mod consoles;
 mod control_plane;
 mod controller;
 mod drill;
+mod exam;
 mod experiment;
 mod fetch;
 mod files;
@@ -56,7 +58,7 @@ mod share;
 mod snapshot;
 mod stable_frame;
 mod state;
-mod suspend;
+mod storage;
 mod throttle;
 mod timeline;
 

@@ -3,11 +3,11 @@
 //! A scene is a cluster prepared by a script. The script runs before the cluster is shown and
 //! appears as the console's first block, so the user can see how it was set up.
 
+use crate::activity::Activity;
 use crate::controller::Controller;
 use crate::language::fill;
 use crate::params::{self, Params};
 use crate::state::{Dialog, Event, State};
-use crate::suspend::OutgoingPolicy;
 use draw::texts;
 use frame::{HighlightTarget, OpeningScript, Scene};
 use std::rc::Rc;
@@ -103,25 +103,14 @@ impl Controller {
         }
     }
 
-    /// Leaves any drill and lesson, which resumes the sessions that were suspended for them.
-    pub(crate) fn leave_drill_and_lesson(self: &Rc<Self>) {
-        if self.state().drill.has_session {
-            self.leave_drill();
-        }
-        if self.state().learning.lesson.is_some() {
-            self.leave_lesson();
-        }
-    }
-
     fn replace_cluster(self: &Rc<Self>, params: Params) {
         self.dispatch(Event::Open(Dialog::None));
-        self.leave_drill_and_lesson();
-        let params = Params { drill: None, lesson: None, is_bare: false, ..params };
-        match self.start_another_session(params, OutgoingPolicy::End) {
+        self.discard_queued_input();
+        match self.start_activity(Activity::default(), Params { is_bare: false, ..params }) {
             Ok(_) => self.update_url(),
             Err(text) => self.dispatch(Event::Notice(text)),
         }
-        self.offer_last_session();
+        self.offer_last_playground();
     }
 }
 

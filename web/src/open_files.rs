@@ -31,6 +31,13 @@ pub(crate) struct OpenFile {
     pub(crate) session: Rc<OnceCell<Rc<dyn Any>>>,
 }
 
+impl OpenFile {
+    /// Whether a replay opened it, and not a command that was entered on this page.
+    pub(crate) fn is_replayed(&self) -> bool {
+        self.call >= frame::session::REPLAYED_CALL_MIN
+    }
+}
+
 impl PartialEq for OpenFile {
     fn eq(&self, other: &OpenFile) -> bool {
         let replies = |editing: &OpenFile| editing.reply.as_ref().map(|(count, _)| *count);

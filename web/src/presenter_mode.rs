@@ -8,8 +8,10 @@ use crate::controller::Controller;
 use crate::keyboard;
 use crate::lesson::Phase;
 use crate::state::Event;
+use crate::storage::Stores;
 use draw::library::Category;
 use frame::{Action, StepTarget};
+use gloo::events::EventListener;
 use std::rc::Rc;
 
 /// The effect of the "next" key.
@@ -26,7 +28,28 @@ pub(crate) enum NextAction {
     Nothing,
 }
 
+/// In `sessionStorage`, while the page goes away in presenter mode.
+const PRESENTING_KEY: &str = "etcd-lab.presenting";
+
 impl Controller {
+    /// Returns to presenter mode after a reload, and prepares for the next one.
+    pub(crate) fn restore_presentation(self: &Rc<Self>) {
+        let Some(window) = web_sys::window() else { return };
+        let storage = Stores::of_browser().tab;
+        if storage.read(PRESENTING_KEY).is_some() && crate::share::save::is_reload(&window) {
+            self.dispatch(Event::Present(true));
+            crate::components::teaching::presenter::reattach_window(self);
+        }
+        storage.remove(PRESENTING_KEY);
+        let lab = Rc::clone(self);
+        EventListener::new(&window, "pagehide", move |_| {
+            if lab.state().is_presenting {
+                storage.write(PRESENTING_KEY, "1");
+            }
+        })
+        .forget();
+    }
+
     pub(crate) fn set_presenting(self: &Rc<Self>, on: bool) {
         self.dispatch(Event::Present(on));
         // The remote's keys only work outside the console's input field.
@@ -35,7 +58,7 @@ impl Controller {
 
     pub(crate) fn next_presenter_action(&self) -> NextAction {
         let state = self.state();
-        let learning = &state.learning;
+        let learning = &state.activities.learning;
         let run = learning.active_run();
         let has_replay = state.replays.last.is_some();
         let has_question = learning.current_step().is_some_and(|step| step.prediction.is_some());

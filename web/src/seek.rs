@@ -1,12 +1,12 @@
 //! Moves the session to another moment or branch, and opens a recorded session.
 
+use crate::activity::{Activity, ActivityKind};
 use crate::branches::{BranchEvent, Branches, PendingSeek, SeekTarget};
 use crate::controller::Controller;
 use crate::language::fill;
 use crate::params::Params;
 use crate::promise::Deferred;
 use crate::state::{Event, State};
-use crate::suspend::OutgoingPolicy;
 use frame::session::{Moment, Seek, SessionInput};
 use frame::{Action, Micros, ToLab};
 use std::rc::Rc;
@@ -23,10 +23,13 @@ pub(crate) struct Recording {
 impl State {
     /// The goals of the session's drill or of its lesson's steps, by id.
     pub(crate) fn step_goals(&self) -> Vec<(String, frame::Step)> {
-        if let Some(drill) = self.drill.drill.as_ref().filter(|_| self.drill.has_session) {
+        if let Some(drill) =
+            self.activities.drill.drill.as_ref().filter(|_| self.activities.drill.has_session)
+        {
             return vec![(drill.id.clone(), drill.step.clone())];
         }
-        let steps = self.learning.lesson.iter().flat_map(|lesson| &lesson.steps);
+        let steps =
+            self.activities.learning.shown_lesson().into_iter().flat_map(|lesson| &lesson.steps);
         steps.map(|step| (step.id.clone(), step.step.clone())).collect()
     }
 }
@@ -44,7 +47,8 @@ impl Controller {
     /// Goes to a moment. While another seek is running, only the newest request is kept, so a drag
     /// can call this for every movement. The promise resolves when the page has stopped seeking.
     pub(crate) fn seek(self: &Rc<Self>, target: SeekTarget) -> Deferred {
-        let is_refused = self.state().is_scripted() || self.state().learning.demo_run.is_some();
+        let is_refused =
+            self.state().is_scripted() || self.state().activities.learning.is_showing_solution();
         if is_refused || !(self.state().ready || self.state().seek_count > 0) {
             let text = "the timeline is locked while a set-up or a solution is running";
             return Deferred::rejected(text);
@@ -108,7 +112,6 @@ impl Controller {
         recording: Recording,
         worker: Option<web_sys::Worker>,
     ) -> Deferred {
-        self.leave_drill_and_lesson();
         let (lab, deferred) = (Rc::clone(self), Deferred::new());
         let (scene, lesson) = (recording.params.scene.clone(), recording.params.lesson.clone());
         let result = deferred.clone();
@@ -140,7 +143,12 @@ impl Controller {
         let options = branches.log().options.clone();
         let params = Params { options, is_bare: false, ..params };
         let state = State { branches: Rc::new(branches), ..State::new(params) };
-        let started = self.replace_session(state, OutgoingPolicy::End, worker);
+        let owner = match (&lesson, &drill) {
+            (Some(lesson), _) => ActivityKind::Lesson.with_id(&lesson.id),
+            (None, Some(id)) => ActivityKind::Drill.with_id(id),
+            (None, None) => Activity::default(),
+        };
+        let started = self.replace_session(owner, state, worker);
         let (call, deferred) = self.register_call();
         match started {
             Ok(_) => {
@@ -151,6 +159,7 @@ impl Controller {
                     self.adopt_drill_session(id, target);
                     target = SeekTarget { moment: Moment::default(), plays: false, ..target };
                 }
+                self.notify_activities();
                 let seek = self.begin_seek(call, target);
                 let Params { options, workers, .. } = (*self.state().params).clone();
                 self.send(&ToLab::Resume { options, workers, seek });

@@ -5,7 +5,10 @@
 
 use crate::lesson::StorageRetention;
 use crate::line_editor::History;
+use crate::share::stored::write_making_room;
+use crate::storage::Stores;
 use frame::PROFILES;
+use js_sys::{Function, Reflect};
 
 const SETTINGS_KEY: &str = "etcd-lab.settings";
 const HISTORY_KEY: &str = "etcd-lab.history";
@@ -122,38 +125,43 @@ pub(crate) fn save_history(history: &History) {
     write(HISTORY_KEY, &history.to_storage());
 }
 
-fn storage() -> Option<web_sys::Storage> {
-    // Even accessing storage throws if the browser blocks it.
-    web_sys::window()?.local_storage().ok().flatten()
+/// Safari deletes script-written storage after seven days of use without a visit.
+fn is_safari() -> bool {
+    let vendor = web_sys::window()
+        .and_then(|window| Reflect::get(&window.navigator(), &"vendor".into()).ok()?.as_string());
+    vendor.is_some_and(|vendor| vendor.starts_with("Apple"))
 }
 
 /// Detects whether stored data survives until the next visit.
 pub(crate) fn detect_retention() -> StorageRetention {
-    let is_writable = |storage: &web_sys::Storage| {
-        storage.set_item(PROBE_KEY, "1").is_ok() && storage.remove_item(PROBE_KEY).is_ok()
-    };
-    let is_apples = || {
-        let navigator = web_sys::window()?.navigator();
-        js_sys::Reflect::get(&navigator, &"vendor".into()).ok()?.as_string()
-    };
-    match storage().is_some_and(|storage| is_writable(&storage)) {
-        false => StorageRetention::Unavailable,
-        true if is_apples().is_some_and(|vendor| vendor.starts_with("Apple")) => {
-            StorageRetention::SevenDays
-        }
-        true => StorageRetention::Permanent,
+    let storage = Stores::of_browser().shared;
+    let is_writable = storage.write(PROBE_KEY, "1");
+    storage.remove(PROBE_KEY);
+    if !is_writable {
+        StorageRetention::Unavailable
+    } else if is_safari() {
+        StorageRetention::SevenDays
+    } else {
+        StorageRetention::Permanent
     }
+}
+
+/// Asks Safari to keep the stored data. Other browsers keep it anyway, and Firefox would prompt.
+pub(crate) fn request_persistence() -> Option<()> {
+    let navigator = web_sys::window().filter(|_| is_safari())?.navigator();
+    let manager = Reflect::get(&navigator, &"storage".into()).ok()?;
+    let persist: Function = Reflect::get(&manager, &"persist".into()).ok()?.into();
+    crate::promise::mark_handled(&persist.call0(&manager).ok()?.into());
+    Some(())
 }
 
 pub(crate) fn read(name: &str) -> Option<String> {
-    storage()?.get_item(name).ok().flatten()
+    Stores::of_browser().shared.read(name)
 }
 
+/// If storage is full the write is lost, which is not worth reporting.
 pub(crate) fn write(name: &str, text: &str) {
-    if let Some(storage) = storage() {
-        // If storage is full the write is lost, which is not worth reporting.
-        let _ = storage.set_item(name, text);
-    }
+    write_making_room(&*Stores::of_browser().shared, name, text);
 }
 
 #[cfg(test)]

@@ -75,11 +75,14 @@ impl State {
         if self.fatal.is_some() {
             return None;
         }
-        if self.drill.phase == drill::Phase::Preparing {
-            let done = usize::from(self.drill.has_session) + usize::from(self.ready);
+        if self.activities.drill.phase == drill::Phase::Preparing {
+            let done = usize::from(self.activities.drill.has_session) + usize::from(self.ready);
             return Some(SetupProgress { stage: 1, stages: 1, done, total: 3 });
         }
-        self.learning.setup_progress(self.ready).filter(|_| !self.drill.has_session)
+        self.activities
+            .learning
+            .setup_progress(self.ready)
+            .filter(|_| self.activities.learning.open)
     }
 
     /// Whether input must wait.
@@ -91,11 +94,11 @@ impl State {
     /// Whether a lesson or a drill is entering commands. Besides set-up, that covers the short start
     /// of each step and the solution that "Show me" plays.
     pub(crate) fn is_scripted(&self) -> bool {
-        let learning = &self.learning;
+        let learning = &self.activities.learning;
         let run = learning.active_run();
         let is_playing =
             run.phase == Phase::Preparing || (learning.demo_run.is_some() && run.is_playing());
-        let is_active = learning.lesson.is_some() && !self.drill.has_session;
+        let is_active = learning.shown_lesson().is_some();
         self.setup_progress().is_some() || (is_active && is_playing && self.fatal.is_none())
     }
 }
@@ -186,7 +189,7 @@ impl Controller {
     fn abandon_setup(self: &Rc<Self>) {
         let text =
             fill("Set-up stopped because it made no progress for {0} seconds.", &[&STALLED_MAX_S]);
-        if self.state().drill.phase == drill::Phase::Preparing {
+        if self.state().activities.drill.phase == drill::Phase::Preparing {
             self.fail_drill(text);
         } else {
             self.fail_lesson(text);

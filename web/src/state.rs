@@ -2,6 +2,7 @@
 
 mod messages;
 
+use crate::activity::Activities;
 use crate::branches::{BranchEvent, Branches, PendingSeek};
 use crate::cheat_sheet::CheatSheetState;
 use crate::console::Console;
@@ -82,8 +83,7 @@ pub(crate) struct State {
     pub(crate) diagram_announcement: String,
     /// For the live region of the console.
     pub(crate) console_announcement: String,
-    pub(crate) drill: Rc<DrillState>,
-    pub(crate) learning: Rc<LearningState>,
+    pub(crate) activities: Activities,
     pub(crate) library: Rc<Library>,
     pub(crate) keyspace: Rc<Keyspace>,
     pub(crate) control_plane: crate::control_plane::Replies,
@@ -255,8 +255,7 @@ impl State {
             fatal: None,
             diagram_announcement: String::new(),
             console_announcement: String::new(),
-            drill: Rc::default(),
-            learning: Rc::default(),
+            activities: Activities::default(),
             library: Rc::default(),
             keyspace: Rc::default(),
             control_plane: Rc::default(),
@@ -285,8 +284,7 @@ impl State {
             is_presenting: other.is_presenting,
             dialog: other.dialog,
             notices: Rc::clone(&other.notices),
-            drill: Rc::clone(&other.drill),
-            learning: Rc::clone(&other.learning),
+            activities: other.activities.clone(),
             library: Rc::new(other.library.to_closed()),
             keyspace: Rc::new(other.keyspace.without_results()),
             has_second_module: other.has_second_module,
@@ -298,7 +296,7 @@ impl State {
     /// Whether to offer the newest release: none was chosen here or in the URL, and no lesson or
     /// drill is open.
     pub(crate) fn should_offer_release(&self) -> bool {
-        let is_busy = self.drill.open || self.learning.open;
+        let is_busy = self.activities.drill.open || self.activities.learning.open;
         let is_newest = self.params.options.profile == RECOMMENDED_PROFILE;
         self.params.is_bare && self.settings.profile.is_none() && !is_busy && !is_newest
     }
@@ -306,7 +304,8 @@ impl State {
     /// Whether to load the second module: start-up is over, or the user opened something that needs
     /// it.
     pub(crate) fn needs_second_module(&self) -> bool {
-        let has_opened = self.has_open_dialog() || self.drill.open || self.learning.open;
+        let has_opened =
+            self.has_open_dialog() || self.activities.drill.open || self.activities.learning.open;
         self.ready
             || has_opened
             || self.library.open
@@ -356,8 +355,8 @@ impl State {
             Event::Opening(on) => self.is_opening = on,
             Event::Timeline(event) => self.reduce_timeline(event),
             Event::CheatSheet(cheats) => self.cheat_sheet = Rc::new(cheats),
-            Event::Drill(drill) => self.drill = Rc::new(drill),
-            Event::Learning(learning) => self.learning = Rc::new(*learning),
+            Event::Drill(drill) => self.activities.drill = Rc::new(drill),
+            Event::Learning(learning) => self.activities.learning = Rc::new(*learning),
             Event::StepChanged => (self.selected, self.replays) = Default::default(),
             Event::Library(library) => self.library = Rc::new(library),
             Event::Keys(event) => Rc::make_mut(&mut self.keyspace).reduce(event),

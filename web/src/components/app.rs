@@ -42,7 +42,7 @@ pub(crate) fn App(props: &AppProps) -> Html {
     let console = ConsoleProps::from_state(lab, &state, state.pane == Pane::Console);
     let scene =
         state.params.scene.as_ref().and_then(|scene| super::start_dialog::scene_text(scene));
-    let has_task = state.learning.open || state.drill.open;
+    let has_task = state.activities.learning.open || state.activities.drill.open;
     let layout = state.layout();
     let edge = match layout {
         Layout::Diagram => SplitterId::MainPane,
@@ -59,13 +59,13 @@ pub(crate) fn App(props: &AppProps) -> Html {
             data-tall={(state.view().shows_kubernetes_data() || state.tab == Some(crate::layout::Tab::Sequence)).to_string()}
             data-maximised={state.maximised.map(Pane::as_str)}
             data-pane={state.pane.as_str()}
-            data-drilling={state.drill.open.to_string()}
+            data-drilling={state.activities.drill.open.to_string()}
             data-comparing={state.timeline.comparison.is_some().to_string()}
             data-lanes={state.lane_count().to_string()}
             data-presenting={state.is_presenting.to_string()}
             data-learning={has_task.to_string()}
             data-library={state.library.open.to_string()}
-            data-spots={state.learning.highlight_tokens()}
+            data-spots={state.activities.learning.highlight_tokens()}
         >
             <button class="unseen skip" onclick={click_callback(lab, focus_console)}>{ say("Skip to the terminal") }</button>
             <Header
@@ -80,8 +80,8 @@ pub(crate) fn App(props: &AppProps) -> Html {
             { render_lazy(lab, &state, LazyComponent::Teaching) }
             <Welcome
                 lab={lab.clone()}
-                learning={state.learning.clone()}
-                hidden={state.drill.open || state.params.scene.is_some() || state.params.is_attached}
+                learning={state.activities.learning.clone()}
+                hidden={state.activities.drill.open || state.params.scene.is_some() || state.params.is_attached}
             />
             { render_lazy(lab, &state, LazyComponent::Attached) }
             { render_lazy(lab, &state, LazyComponent::SceneIntro) }
@@ -101,7 +101,7 @@ pub(crate) fn App(props: &AppProps) -> Html {
                 }
                 <Splitter key="stage" lab={lab.clone()} {edge} {panes} />
             </main>
-            { tabs::render_bottom_nav(lab, state.pane, &state.learning) }
+            { tabs::render_bottom_nav(lab, state.pane, &state.activities.learning) }
             { render_lazy(lab, &state, LazyComponent::PresentBar) }
             { render_lazy(lab, &state, LazyComponent::Title) }
             { render_lazy(lab, &state, LazyComponent::Handout) }

@@ -207,34 +207,38 @@ fn copy_callback(props: &Props, pre: NodeRef) -> Callback<MouseEvent> {
     let (lab, block) = (props.lab.clone(), props.block.clone());
     Callback::from(move |event: MouseEvent| {
         event.stop_propagation();
-        let message = if write_clipboard(&block.output.text()) {
-            fill("{0} lines copied", &[&block.output.line_count()])
-        } else {
-            let selection = web_sys::window().and_then(|w| w.get_selection().ok().flatten());
-            if let (Some(selection), Some(pre)) = (selection, pre.cast::<Element>()) {
-                // It fails only for a node that is not in the document.
-                let _ = selection.select_all_children(&pre);
+        let (lab, pre, lines) = (lab.clone(), pre.clone(), block.output.line_count());
+        write_clipboard(&block.output.text(), move |is_written| {
+            let message = if is_written {
+                fill("{0} lines copied", &[&lines])
+            } else {
+                let selection = web_sys::window().and_then(|w| w.get_selection().ok().flatten());
+                if let (Some(selection), Some(pre)) = (selection, pre.cast::<Element>()) {
+                    // It fails only for a node that is not in the document.
+                    let _ = selection.select_all_children(&pre);
+                }
+                fill("The output is selected. Press Ctrl-C to copy it.", &[])
+            };
+            if let Some(button) = event.target().and_then(|t| t.dyn_into::<Element>().ok()) {
+                button.set_attribute("title", &message).unwrap_or_default();
             }
-            fill("The output is selected. Press Ctrl-C to copy it.", &[])
-        };
-        if let Some(button) = event.target().and_then(|t| t.dyn_into::<Element>().ok()) {
-            button.set_attribute("title", &message).unwrap_or_default();
-        }
-        lab.0.dispatch(Event::Announce(message));
+            lab.0.dispatch(Event::Announce(message));
+        });
     })
 }
 
-/// Returns false if there is no clipboard API, as in an insecure context.
-pub(super) fn write_clipboard(text: &str) -> bool {
+/// Calls `then` with whether the text was copied. An insecure context has no clipboard, and the
+/// browser may refuse the write, as in a frame.
+pub(super) fn write_clipboard(text: &str, then: impl Fn(bool) + Clone + 'static) {
     let write = || {
         let navigator = web_sys::window()?.navigator();
         let clipboard = Reflect::get(&navigator, &"clipboard".into()).ok()?;
         let write: Function =
             Reflect::get(&clipboard, &"writeText".into()).ok()?.dyn_into().ok()?;
-        let promise = write.call1(&clipboard, &JsValue::from_str(text)).ok()?;
-        // Ignore a rejected write.
-        crate::promise::mark_handled(&promise.dyn_into().ok()?);
-        Some(())
+        write.call1(&clipboard, &JsValue::from_str(text)).ok()?.dyn_into().ok()
     };
-    write().is_some()
+    match write() {
+        Some(promise) => crate::fetch::when_settled(&promise, move |result| then(result.is_ok())),
+        None => then(false),
+    }
 }

@@ -8,11 +8,12 @@ use super::release_offer::render_release_offer;
 use super::resume::render_resume_chip;
 use crate::controller::Controller;
 use crate::language::{self, LANGUAGES, fill, say};
-use crate::share::save::Summary;
+use crate::share::stored::Summary;
 use crate::state::{Dialog, Event as Change};
 use draw::plural;
 use frame::Frame;
 use std::rc::Rc;
+use web_sys::HtmlSelectElement;
 use yew::prelude::*;
 
 /// The same in every language.
@@ -32,6 +33,14 @@ pub(crate) struct Props {
 #[component]
 pub(crate) fn Header(props: &Props) -> Html {
     let Props { lab, frame, .. } = props;
+    let release = use_node_ref();
+    use_effect_with(frame.profile.clone(), {
+        let release = release.clone();
+        // Once a `select` has been drawn, Firefox ignores its options' `selected` attribute.
+        move |profile| {
+            release.cast::<HtmlSelectElement>().iter().for_each(|it| it.set_value(profile))
+        }
+    });
     let count = frame.members.len() as u64;
     let members = || match count {
         0 => say("Cluster"),
@@ -66,7 +75,7 @@ pub(crate) fn Header(props: &Props) -> Html {
                        { render_release_offer(lab, &frame.profile) }
                    }
                    <span class="group">
-                       { render_release_select(props) }
+                       { render_release_select(props, &release) }
                        <button
                            class="opens"
                            title={say("This cluster's seed and checks; start a new cluster or a scene")}
@@ -98,13 +107,15 @@ pub(crate) fn Header(props: &Props) -> Html {
 }
 
 /// The etcd release selector. Changing it starts a new session with the same seed.
-fn render_release_select(props: &Props) -> Html {
+fn render_release_select(props: &Props, node: &NodeRef) -> Html {
     let present = &props.frame.profile;
     let onchange = {
-        let lab = props.lab.clone();
+        let (lab, present) = (props.lab.clone(), present.clone());
         Callback::from(move |event: Event| {
-            if let Some(select) = event.target_dyn_into::<web_sys::HtmlSelectElement>() {
-                lab.0.switch_profile(&select.value());
+            if let Some(select) = event.target_dyn_into::<HtmlSelectElement>()
+                && !lab.0.switch_profile(&select.value())
+            {
+                select.set_value(&present);
             }
         })
     };
@@ -117,6 +128,7 @@ fn render_release_select(props: &Props) -> Html {
     };
     html! {
         <select
+            ref={node}
             aria-label={say("etcd release")}
             title={say("Changing the release starts a new cluster")}
             data-testid="profile"
@@ -133,7 +145,7 @@ fn render_language_select(props: &Props) -> Html {
     let onchange = {
         let lab = props.lab.clone();
         Callback::from(move |event: Event| {
-            if let Some(select) = event.target_dyn_into::<web_sys::HtmlSelectElement>() {
+            if let Some(select) = event.target_dyn_into::<HtmlSelectElement>() {
                 lab.0.switch_language(select.value());
             }
         })

@@ -109,22 +109,26 @@ fn render_component(part: LazyComponent, lab: &ControllerHandle, state: &State) 
         LazyComponent::Comparison => render_comparison(lab, state),
         LazyComponent::Timeline => html! { <Timeline ..TimelineProps::from_state(lab, state) /> },
         LazyComponent::StartDialog => {
-            html! { <StartDialog {lab} open={state.dialog == Dialog::Start} frame={state.stable_frame.clone()} options={state.params.options.clone()} learning={state.learning.clone()} /> }
+            html! { <StartDialog {lab} open={state.dialog == Dialog::Start} frame={state.stable_frame.clone()} options={state.params.options.clone()} learning={state.activities.learning.clone()} /> }
         }
         LazyComponent::Editor => {
             html! { <Editor {lab} editing={state.edited_file().cloned()} is_paused={state.shown_frame.held} /> }
         }
         LazyComponent::DrillPanel => {
-            html! { <DrillPanel {lab} drill={state.drill.clone()} setup={state.setup_progress()} /> }
+            html! { <DrillPanel {lab} drill={state.activities.drill.clone()} setup={state.setup_progress()} /> }
         }
         LazyComponent::Events => {
             html! { <Events {lab} frame={state.stable_frame.clone()} is_visible={state.tab == Some(Tab::Events)} /> }
         }
         LazyComponent::Handout => {
             // A scenario's handout would print its solution.
-            let lesson =
-                state.learning.lesson.clone().filter(|it| !crate::params::is_scenario(&it.id));
-            let lesson = lesson.filter(|_| state.learning.allows_help());
+            let lesson = state
+                .activities
+                .learning
+                .lesson
+                .clone()
+                .filter(|it| !crate::params::is_scenario(&it.id));
+            let lesson = lesson.filter(|_| state.activities.learning.allows_help());
             html! { <Handout {lab} {lesson} /> }
         }
         LazyComponent::Help => html! { <Help {lab} open={state.dialog == Dialog::Help} /> },
@@ -150,7 +154,7 @@ fn render_component(part: LazyComponent, lab: &ControllerHandle, state: &State) 
         }
         LazyComponent::Metrics => html! { <MetricsTab ..MetricsProps::from_state(lab, state) /> },
         LazyComponent::StepBar => {
-            html! { <StepBar {lab} learning={state.learning.clone()} hidden={state.drill.open} /> }
+            html! { <StepBar {lab} learning={state.activities.learning.clone()} hidden={state.activities.drill.open} /> }
         }
         LazyComponent::PresentBar => render_present_bar(&lab, state),
         LazyComponent::Teaching => super::teaching::render_teaching(lab, state),
@@ -161,7 +165,7 @@ fn render_component(part: LazyComponent, lab: &ControllerHandle, state: &State) 
             html! { <SnapshotExplorer {lab} open={state.dialog == Dialog::Snapshot} file={super::snapshot_input::chosen_file()} /> }
         }
         LazyComponent::Title => {
-            html! { <DocumentTitle {lab} learning={state.learning.clone()} drill={state.drill.clone()} params={state.params.clone()} in_library={state.library.open} /> }
+            html! { <DocumentTitle {lab} learning={state.activities.learning.clone()} drill={state.activities.drill.clone()} params={state.params.clone()} in_library={state.library.open} /> }
         }
         LazyComponent::Upload => html! { <Upload {lab} /> },
         LazyComponent::Registry => {
@@ -174,7 +178,7 @@ fn render_component(part: LazyComponent, lab: &ControllerHandle, state: &State) 
             html! { <SequenceTab ..SequenceProps::from_state(lab, state) /> }
         }
         LazyComponent::SceneIntro => {
-            html! { <SceneIntro {lab} scene={state.params.scene.clone()} hidden={state.drill.open || state.learning.open} /> }
+            html! { <SceneIntro {lab} scene={state.params.scene.clone()} hidden={state.activities.drill.open || state.activities.learning.open} /> }
         }
     }
 }
@@ -270,8 +274,8 @@ pub(crate) async fn load_second_module(lab: &Rc<Controller>) -> LazyFunctions {
             && let Ok(code) = split_point::functions().await
         {
             lab.sharing.lazy_functions.set(Some(code));
-            if !lab.state().params.is_attached {
-                (code.restore_assignment)(lab);
+            if !lab.state().params.is_attached && !lab.state().has_second_module {
+                (code.restore)(lab);
             }
             lab.dispatch(Event::SecondModuleLoaded);
             lab.save_session();

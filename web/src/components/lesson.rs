@@ -46,9 +46,9 @@ impl Props {
     pub(crate) fn from_state(lab: ControllerHandle, state: &State) -> Props {
         Props {
             lab,
-            learning: Rc::clone(&state.learning),
+            learning: Rc::clone(&state.activities.learning),
             library: Rc::clone(&state.library),
-            drill: Rc::clone(&state.drill),
+            drill: Rc::clone(&state.activities.drill),
             setup: state.setup_progress(),
             history: incident::debrief_history(state),
             shows_exam_result: state.dialog == Dialog::ExamResult,

@@ -65,7 +65,7 @@ mod splitter;
 mod start_dialog;
 mod step_bar;
 mod tabs;
-mod teaching;
+pub(crate) mod teaching;
 mod time_controls;
 mod timeline;
 mod title;

@@ -2,6 +2,7 @@
 
 use super::ControllerHandle;
 use super::goals::click_callback;
+use crate::activity::ActivityKind;
 use crate::controller::Controller;
 use crate::language::say;
 use crate::state::{Dialog, Event, State};
@@ -21,11 +22,11 @@ pub(crate) enum Section {
 
 impl Section {
     pub(crate) fn from_state(state: &State) -> Section {
-        let category = match (state.drill.open, state.learning.open) {
+        let category = match (state.activities.drill.open, state.activities.learning.open) {
             _ if state.library.shows_lessons_for(Some(TEACHER_AUDIENCE)) => return Section::Teach,
             _ if state.library.open => state.library.category,
             (true, _) => Category::Drills,
-            (false, true) => state.learning.category(),
+            (false, true) => state.activities.learning.category(),
             (false, false) => return Section::Playground,
         };
         match category {
@@ -64,10 +65,5 @@ fn open_teach_page(lab: &Rc<Controller>) {
 
 fn open_playground(lab: &Rc<Controller>) {
     lab.close_library();
-    if lab.state().drill.open {
-        lab.leave_drill();
-    }
-    if lab.state().learning.open {
-        lab.hide_lesson();
-    }
+    lab.show_activity(ActivityKind::Playground);
 }

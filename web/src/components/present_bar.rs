@@ -11,8 +11,8 @@ pub(super) fn render_present_bar(lab: &ControllerHandle, state: &State) -> Html 
     if !state.is_presenting {
         return html! { <div class="present-bar" hidden=true></div> };
     }
-    let learning = &state.learning;
-    let lesson = learning.lesson.as_ref().filter(|_| learning.open && !state.drill.open);
+    let learning = &state.activities.learning;
+    let lesson = learning.lesson.as_ref().filter(|_| learning.open && !state.activities.drill.open);
     let position = lesson.map(|lesson| {
         html! {
             <>

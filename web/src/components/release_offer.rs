@@ -16,7 +16,7 @@ pub(super) fn render_release_offer(lab: &ControllerHandle, running: &str) -> Htm
             <button
                 title={fill("This cluster runs etcd {0}. Start one with the latest release, {1}", &[&running, &RECOMMENDED_PROFILE])}
                 data-testid="offer-take"
-                onclick={click_callback(lab, |lab| lab.switch_profile(RECOMMENDED_PROFILE))}
+                onclick={click_callback(lab, |lab| _ = lab.switch_profile(RECOMMENDED_PROFILE))}
             >
                 { fill("Try {0}", &[&RECOMMENDED_PROFILE]) }
             </button>

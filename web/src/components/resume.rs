@@ -5,7 +5,7 @@ use super::goals::click_callback;
 use super::icons::{Icon, render_icon_button};
 use crate::controller::Controller;
 use crate::language::{fill, say};
-use crate::share::save::Summary;
+use crate::share::stored::Summary;
 use yew::prelude::*;
 
 pub(super) fn render_resume_chip(lab: &ControllerHandle, offer: Option<&Summary>) -> Html {

@@ -28,7 +28,7 @@ pub(super) fn render_progress_bar(progress: Option<SetupProgress>) -> Html {
 /// The notice that floats over the terminal while input has to wait.
 pub(super) fn render_terminal_notice(lab: &ControllerHandle, state: &State) -> Html {
     let (progress, queued) = (state.setup_progress(), lab.0.queued_commands());
-    if progress.is_none() && (queued.is_empty() || state.learning.demo_run.is_none()) {
+    if progress.is_none() && (queued.is_empty() || state.activities.learning.demo_run.is_none()) {
         return html! { <div class="setup-notice" hidden=true></div> };
     }
     let shown = queued.iter().skip(queued.len().saturating_sub(QUEUED_SHOWN));

@@ -12,7 +12,7 @@ use crate::language::{self, fill, say};
 use crate::lesson::IndexState;
 use crate::share::Source;
 use crate::share::open::explain_problem;
-use crate::share::save::Summary;
+use crate::share::stored::Summary;
 use crate::state::{Dialog, Event as Change};
 use draw::plural;
 use frame::session::SessionInput;
@@ -177,7 +177,13 @@ pub(super) fn LinkField(props: &LinkProps) -> Html {
     };
     let copy = {
         let (link, is_copied, select) = (props.link.clone(), is_copied.clone(), select.clone());
-        Callback::from(move |_| if write_clipboard(&link) { is_copied.set(true) } else { select() })
+        let show_result = move |is_written: bool| {
+            is_copied.set(is_written);
+            if !is_written {
+                select();
+            }
+        };
+        Callback::from(move |_| write_clipboard(&link, show_result.clone()))
     };
     html! {
         <div class="share-link">
@@ -232,7 +238,7 @@ fn render_earlier_session(lab: &ControllerHandle, summary: &Summary) -> Html {
 
 fn export_script(lab: &Rc<Controller>) {
     let log = lab.session_until_now().log_until_moment();
-    let scenes = match &lab.state().learning.index {
+    let scenes = match &lab.state().activities.learning.index {
         IndexState::Loaded(index) => index.scenes.clone(),
         _ => Vec::new(),
     };

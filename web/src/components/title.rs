@@ -21,7 +21,7 @@ pub(crate) struct Props {
 
 #[component]
 pub(crate) fn DocumentTitle(props: &Props) -> Html {
-    let lesson = props.learning.lesson.as_ref().filter(|_| props.learning.open);
+    let lesson = props.learning.shown_lesson();
     let subject = match (&props.drill.drill, lesson, &props.params.scene) {
         _ if props.in_library => Some(fill("Library", &[])),
         (Some(drill), ..) => Some(drill.title.clone()),

@@ -12,7 +12,11 @@ const ROW_CHARS: usize = 60;
 pub(crate) fn suggestions(state: &State) -> Vec<String> {
     let is_reading =
         state.stable_frame.hosts.iter().any(|it| it.name == *state.consoles.host && it.reading);
-    if state.learning.open || state.drill.open || is_reading || !is_nearly_empty(&state.console) {
+    if state.activities.learning.open
+        || state.activities.drill.open
+        || is_reading
+        || !is_nearly_empty(&state.console)
+    {
         return Vec::new();
     }
     let mut left = ROW_CHARS;
@@ -105,7 +109,7 @@ mod tests {
         assert_eq!(suggestions(&state)[0], "k get pods -A");
         state.reduce(Event::SwitchConsole("node01".into()));
         assert_eq!(suggestions(&state)[0], "crictl ps");
-        Rc::make_mut(&mut state.learning).open = true;
+        Rc::make_mut(&mut state.activities.learning).open = true;
         assert!(suggestions(&state).is_empty());
     }
 }

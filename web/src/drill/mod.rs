@@ -5,7 +5,7 @@ mod run;
 use frame::{Drill, DrillOutcome, DrillResult, GoalView};
 use std::rc::Rc;
 
-pub(crate) use run::{random_seed, today};
+pub(crate) use run::{HOOKS, random_seed, today};
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct DrillState {
@@ -24,6 +24,8 @@ pub(crate) struct DrillState {
     pub(crate) has_session: bool,
     /// The moment to replay to once the drill of a recorded session is known.
     pub(crate) resume_target: Option<crate::branches::SeekTarget>,
+    /// The panel was opened from a lesson, to which leaving it returns.
+    returns_to_lesson: bool,
     /// The outcome has been recorded.
     recorded: bool,
     /// The etcd API version to practise: 2 or 3, or 0 for both.
@@ -70,6 +72,7 @@ impl DrillState {
             phase: Phase::Preparing,
             drill: Some(Rc::new(drill)),
             has_session: true,
+            returns_to_lesson: self.returns_to_lesson,
             topic: self.topic.clone(),
             api: self.api,
             progress: self.progress.clone(),
@@ -81,7 +84,6 @@ impl DrillState {
     /// The state after leaving the drill.
     fn without_drill(&self) -> DrillState {
         DrillState {
-            open: self.open,
             api: self.api,
             progress: self.progress.clone(),
             to_repeat: self.to_repeat.clone(),

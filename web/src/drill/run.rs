@@ -2,6 +2,8 @@
 //! per second of virtual time.
 
 use super::{DrillState, Phase, Progress, Topic};
+use crate::activity::sessions::Presence;
+use crate::activity::{ActivityKind, Hooks};
 use crate::branches::SeekTarget;
 use crate::controller::Controller;
 use crate::keyboard;
@@ -12,7 +14,6 @@ use crate::params::Params;
 use crate::settings;
 use crate::setup::Input;
 use crate::state::{Event, HOST};
-use crate::suspend::OutgoingPolicy;
 use frame::session::{Moment, RecordedInput, SessionInput};
 use frame::{
     Action, DrillOutcome, DrillPreferences, DrillQuery, DrillReply, Speed, StepEvaluation, ToLab,
@@ -23,7 +24,50 @@ const PROGRESS_KEY: &str = "etcd-lab.drills";
 /// Keeps drill seeds short enough to read aloud.
 const SEED_RANGE: f64 = 1_000_000.0;
 
+pub(crate) static HOOKS: Hooks = Hooks {
+    parameters: &["drill"],
+    add_to_link: |_, id, params| params.drill = Some(id.into()),
+    can_suspend: |state| {
+        state.seeking.is_none()
+            && matches!(state.activities.drill.phase, Phase::Open | Phase::Passed)
+    },
+    on_transition: Controller::on_drill_transition,
+    on_event: Controller::handle_drill_event,
+};
+
 impl Controller {
+    fn on_drill_transition(self: &Rc<Self>, presence: Presence) {
+        let is_shown = presence == Presence::Shown;
+        self.update_drill(|drill_state| {
+            if presence == Presence::Absent {
+                *drill_state = drill_state.without_drill();
+            } else if !is_shown {
+                // The replies go to the suspended session.
+                (drill_state.request_call, drill_state.evaluation_call) = (0, 0);
+            }
+            (drill_state.open, drill_state.has_session) = (is_shown, is_shown);
+        });
+    }
+
+    /// Opens the panel for a drill that is about to be requested from the shown session.
+    fn prepare_drill_panel(self: &Rc<Self>, profile: Option<String>) {
+        let before = Rc::clone(&self.state().activities.drill);
+        let owner = self.current_activity().kind;
+        if before.has_session && self.state().fatal.is_some() {
+            self.end_activity(ActivityKind::Drill, ActivityKind::Playground);
+        } else if self.presence_of(ActivityKind::Drill) == Presence::Suspended {
+            self.end_activity(ActivityKind::Drill, owner);
+        }
+        self.dispatch(Event::Show(Pane::Console));
+        self.update_drill(|drill_state| {
+            drill_state.returns_to_lesson =
+                if before.open { before.returns_to_lesson } else { owner == ActivityKind::Lesson };
+            drill_state.topic.clone_from(&before.topic);
+            drill_state.profile = profile;
+            (drill_state.open, drill_state.phase) = (true, Phase::Preparing);
+        });
+    }
+
     /// Loads the stored results and starts the drill named in the URL, if any.
     pub(crate) fn start_drill_from_url(self: &Rc<Self>) {
         let progress = settings::read(PROGRESS_KEY).map(|text| Progress::parse(&text));
@@ -42,11 +86,16 @@ impl Controller {
         if self.refuse_if_attached() {
             return;
         }
-        self.dispatch(Event::Show(Pane::Console));
-        if self.state().drill.open {
-            return;
+        if self.state().activities.drill.open {
+            return self.dispatch(Event::Show(Pane::Console));
         }
-        self.update_drill(|drill_state| drill_state.open = true);
+        let returns_to_lesson = self.current_activity().kind == ActivityKind::Lesson;
+        // Without a drill, the panel stands beside the playground.
+        self.show_activity(ActivityKind::Drill);
+        self.dispatch(Event::Show(Pane::Console));
+        self.update_drill(|drill_state| {
+            (drill_state.open, drill_state.returns_to_lesson) = (true, returns_to_lesson);
+        });
         self.send_drill_request(|criteria| DrillQuery::Repeat { wish: criteria });
     }
 
@@ -58,13 +107,9 @@ impl Controller {
 
     /// Starts the next drill, chosen from the learner's results.
     pub(crate) fn start_next_drill(self: &Rc<Self>) {
-        let (seed, topic) = (random_seed(), self.state().drill.topic.clone());
+        let (seed, topic) = (random_seed(), self.state().activities.drill.topic.clone());
         let profile = topic.as_ref().and_then(|topic| topic.profile.clone());
-        self.dispatch(Event::Show(Pane::Console));
-        self.update_drill(|drill_state| {
-            (drill_state.open, drill_state.phase) = (true, Phase::Preparing);
-            drill_state.profile.clone_from(&profile);
-        });
+        self.prepare_drill_panel(profile.clone());
         self.send_drill_request(|mut criteria| match topic {
             Some(topic) => {
                 criteria.profile = profile.unwrap_or(criteria.profile);
@@ -81,12 +126,7 @@ impl Controller {
     }
 
     fn start_seeded_drill(self: &Rc<Self>, id: String, seed: u64, profile: Option<String>) {
-        self.dispatch(Event::Show(Pane::Console));
-        self.update_drill(|drill_state| {
-            drill_state.open = true;
-            drill_state.phase = Phase::Preparing;
-            drill_state.profile.clone_from(&profile);
-        });
+        self.prepare_drill_panel(profile.clone());
         self.send_drill_request(|criteria| DrillQuery::Named {
             id,
             seed,
@@ -111,9 +151,9 @@ impl Controller {
 
     /// Restarts the drill with the same values.
     pub(crate) fn reset_drill(self: &Rc<Self>) {
-        let drill = self.state().drill.drill.clone();
+        let drill = self.state().activities.drill.drill.clone();
         if let Some(drill) = drill {
-            let recorded = self.state().drill.recorded;
+            let recorded = self.state().activities.drill.recorded;
             let start = {
                 let state = self.state();
                 let log = state.branches.log();
@@ -142,18 +182,20 @@ impl Controller {
     pub(crate) fn adopt_drill_session(self: &Rc<Self>, id: String, target: SeekTarget) {
         self.dispatch(Event::Show(Pane::Console));
         self.update_drill(|drill_state| {
-            (drill_state.open, drill_state.has_session) = (true, true);
-            (drill_state.phase, drill_state.resume_target) = (Phase::Preparing, Some(target));
-            drill_state.drill = Some(Rc::new(frame::Drill { id, ..frame::Drill::default() }));
+            *drill_state = drill_state.with_new_drill(frame::Drill { id, ..Default::default() });
+            drill_state.resume_target = Some(target);
         });
     }
 
     /// Checks the goals at the moment that a seek has reached.
     fn sync_drill_after_seek(self: &Rc<Self>) {
+        if self.state().activities.drill.drill.is_none() {
+            return;
+        }
         let Some(is_passed) = self.state().branches.current_step().map(|(_, is_passed)| is_passed)
         else {
             // A recording that ends during the set-up starts again.
-            if self.state().drill.phase == Phase::Preparing {
+            if self.state().activities.drill.phase == Phase::Preparing {
                 self.reset_drill();
             }
             return;
@@ -165,26 +207,17 @@ impl Controller {
         self.request_drill_evaluation();
     }
 
-    /// Leaves the drill and resumes the suspended session.
+    /// Ends the drill, and returns to the activity from which its panel was opened.
     pub(crate) fn leave_drill(self: &Rc<Self>) {
+        let returns_to_lesson = self.state().activities.drill.returns_to_lesson;
+        let next = if returns_to_lesson { ActivityKind::Lesson } else { ActivityKind::Playground };
         self.discard_queued_input();
-        let had_session = self.state().drill.has_session;
-        self.update_drill(|drill_state| {
-            *drill_state = DrillState { open: false, ..drill_state.without_drill() }
-        });
-        if had_session {
-            self.resume_suspended();
-            // The suspended session has the drill's id if the page was opened with it.
-            let params = Params { drill: None, ..(*self.state().params).clone() };
-            self.dispatch(Event::Params(params));
-            self.update_url();
-            self.resume_lesson();
-        }
+        self.end_activity(ActivityKind::Drill, next);
     }
 
     /// Stops the drill's set-up with an error.
     pub(crate) fn fail_drill(self: &Rc<Self>, text: String) {
-        if self.state().drill.setup_call != 0 {
+        if self.state().activities.drill.setup_call != 0 {
             self.perform_input(Input::Interrupt { host: HOST.into() });
             self.act_without_echo(Action::Speed { value: Speed::default() });
         }
@@ -205,19 +238,14 @@ impl Controller {
         self: &Rc<Self>,
         build_request: impl FnOnce(DrillPreferences) -> DrillQuery,
     ) {
-        let is_over = self.state().fatal.is_some() && self.state().drill.has_session;
-        if is_over {
-            self.update_drill(|drill_state| drill_state.has_session = false);
-            self.resume_suspended();
-        }
         let call = self.next_call_id();
         let criteria = {
             let state = self.state();
             let profile = state.params.options.profile.clone();
             DrillPreferences {
-                api: state.drill.api,
+                api: state.activities.drill.api,
                 profile,
-                results: state.drill.progress.results(),
+                results: state.activities.drill.progress.results(),
             }
         };
         self.update_drill(|drill_state| drill_state.request_call = call);
@@ -225,26 +253,18 @@ impl Controller {
     }
 
     fn start_drill_session(self: &Rc<Self>, drill: frame::Drill) {
-        let profile = self.state().drill.profile.clone();
+        let profile = self.state().activities.drill.profile.clone();
         let profile = profile.unwrap_or_else(|| self.state().params.options.profile.clone());
         let options = drill.session_options(&profile);
         // The learner's next step is to type a command.
         keyboard::focus_console(self);
-        let params = {
-            let state = self.state();
-            let drill = Some(drill.id.clone());
-            Params { options, drill, scene: None, ..(*state.params).clone() }
-        };
-        let before = if self.state().drill.has_session {
-            OutgoingPolicy::End
-        } else {
-            OutgoingPolicy::Suspend
-        };
+        let params = Params { options, scene: None, ..(*self.state().params).clone() };
+        let owner = ActivityKind::Drill.with_id(&drill.id);
+        let had_session = self.state().activities.drill.has_session;
         self.update_drill(|drill_state| *drill_state = drill_state.with_new_drill(drill));
-        if let Err(text) = self.start_another_session(params, before) {
+        if let Err(text) = self.start_activity(owner, params) {
             self.update_drill(|drill_state| {
-                (drill_state.phase, drill_state.has_session) =
-                    (Phase::Failed(text), before == OutgoingPolicy::End);
+                (drill_state.phase, drill_state.has_session) = (Phase::Failed(text), had_session);
             });
         }
         self.update_url();
@@ -252,7 +272,7 @@ impl Controller {
 
     /// Advances the drill in response to a message from the lab.
     pub(crate) fn handle_drill_event(self: &Rc<Self>, event: &LessonEvent) {
-        let drill_state = Rc::clone(&self.state().drill);
+        let drill_state = Rc::clone(&self.state().activities.drill);
         let is_seeking = self.state().seeking.is_some();
         match event {
             LessonEvent::DrillReply(call, reply) if *call == drill_state.request_call => {
@@ -268,7 +288,7 @@ impl Controller {
                     profile: criteria.profile,
                 });
             }
-            _ if is_seeking || drill_state.resume_target.is_some() => {}
+            _ if is_seeking || drill_state.resume_target.is_some() || !drill_state.has_session => {}
             LessonEvent::SeekFinished if drill_state.has_session => self.sync_drill_after_seek(),
             LessonEvent::Ready
                 if drill_state.phase == Phase::Preparing && drill_state.has_session =>
@@ -307,13 +327,17 @@ impl Controller {
 
     fn handle_drill_reply(self: &Rc<Self>, reply: Result<Box<DrillReply>, String>) {
         self.update_drill(|drill_state| drill_state.request_call = 0);
-        let resumes = self.state().drill.resume_target;
+        let resumes = self.state().activities.drill.resume_target;
         if let Some(target) = resumes {
             // The cluster still opens if this build no longer has the drill.
             let drill = reply.ok().and_then(|reply| reply.drill);
             self.update_drill(|drill_state| match drill {
                 Some(drill) => *drill_state = drill_state.with_new_drill(drill),
-                None => *drill_state = DrillState { open: false, ..drill_state.without_drill() },
+                None => {
+                    drill_state.resume_target = None;
+                    drill_state.drill = None;
+                    drill_state.phase = Phase::Failed(fill("This drill no longer exists.", &[]));
+                }
             });
             return drop(self.seek_now(target));
         }
@@ -326,7 +350,7 @@ impl Controller {
                 }
                 match drill {
                     Some(drill) => self.start_drill_session(drill),
-                    None if self.state().drill.phase == Phase::Preparing => {
+                    None if self.state().activities.drill.phase == Phase::Preparing => {
                         let text = fill("This etcd release has no drills for that API.", &[]);
                         self.update_drill(|drill_state| drill_state.phase = Phase::Failed(text));
                     }
@@ -380,7 +404,7 @@ impl Controller {
         });
         if passed {
             self.record_step_passed();
-            let hinted = self.state().drill.shows_hint;
+            let hinted = self.state().activities.drill.shows_hint;
             self.record_drill_outcome(if hinted {
                 DrillOutcome::Hinted
             } else {
@@ -392,15 +416,23 @@ impl Controller {
 
     fn record_drill_outcome(self: &Rc<Self>, outcome: DrillOutcome) {
         let mut is_new = false;
-        self.update_drill(|drill_state| is_new = drill_state.record_outcome(outcome, today()));
+        self.update_drill(|drill_state| {
+            // Another tab may have stored results meanwhile.
+            let stored = settings::read(PROGRESS_KEY).map(|text| Progress::parse(&text));
+            let is_newer = |it: &Progress| it.results.len() >= drill_state.progress.results.len();
+            if let Some(stored) = stored.filter(is_newer) {
+                drill_state.progress = stored;
+            }
+            is_new = drill_state.record_outcome(outcome, today());
+        });
         if is_new {
-            settings::write(PROGRESS_KEY, &self.state().drill.progress.to_text());
+            settings::write(PROGRESS_KEY, &self.state().activities.drill.progress.to_text());
             self.send_drill_request(|criteria| DrillQuery::Repeat { wish: criteria });
         }
     }
 
     fn update_drill(self: &Rc<Self>, change: impl FnOnce(&mut DrillState)) {
-        let mut drill_state = (*self.state().drill).clone();
+        let mut drill_state = (*self.state().activities.drill).clone();
         change(&mut drill_state);
         self.dispatch(Event::Drill(drill_state));
     }

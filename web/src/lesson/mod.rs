@@ -11,6 +11,7 @@ mod run;
 
 use crate::branches::{Branch, SeekTarget};
 use crate::components::ByIdentity;
+use crate::exam::ExamState;
 use crate::params::is_scenario;
 use crate::scenario::Practice;
 use crate::setup::SetupProgress;
@@ -20,14 +21,13 @@ use frame::{
 use practice::{Condition, Guidance};
 use std::rc::Rc;
 
-pub(crate) use play::FAST_FORWARD_PPM;
 pub(crate) use player::{ConsoleStatus, Player};
 pub(crate) use progress::{Progress, StepOutcome};
-pub(crate) use run::library_category;
+pub(crate) use run::{HOOKS, library_category};
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct LearningState {
-    /// The pane is shown.
+    /// The lesson owns the shown session, or is being fetched.
     pub(crate) open: bool,
     pub(crate) index: IndexState,
     pub(crate) lesson: Option<Rc<Lesson>>,
@@ -51,6 +51,7 @@ pub(crate) struct LearningState {
     pub(crate) progress: Progress,
     pub(crate) retention: StorageRetention,
     pub(crate) practice: Practice,
+    pub(crate) exam: ExamState,
     pub(crate) classroom: crate::assignment::ClassroomState,
 }
 
@@ -138,6 +139,16 @@ pub(crate) enum Phase {
 }
 
 impl LearningState {
+    /// The lesson, unless its session is suspended.
+    pub(crate) fn shown_lesson(&self) -> Option<&Rc<Lesson>> {
+        self.lesson.as_ref().filter(|_| self.open)
+    }
+
+    /// Whether the page shows the temporary branch of "Show me".
+    pub(crate) fn is_showing_solution(&self) -> bool {
+        self.open && self.demo_run.is_some()
+    }
+
     /// The run that is on the page.
     pub(crate) fn active_run(&self) -> &Run {
         self.demo_run.as_ref().unwrap_or(&self.run)
@@ -274,7 +285,7 @@ impl LearningState {
 
     /// Lesson and step, as a link names them.
     pub(crate) fn lesson_and_step(&self) -> Option<(String, String)> {
-        let lesson = self.lesson.as_ref().filter(|_| self.open)?;
+        let lesson = self.shown_lesson()?;
         if is_scenario(&lesson.id) {
             return Some((lesson.id.clone(), String::new()));
         }

@@ -6,7 +6,7 @@
 //! therefore do not carry over. The same happens if a skipped step's solution fails because of
 //! earlier changes.
 
-use super::rewind::END_STEP_ID;
+use super::rewind::{END_STEP_ID, step_index};
 use super::run::restore_lost_focus;
 use super::{ConsoleStatus, Phase, Player, Run, progress_id};
 use crate::controller::Controller;
@@ -16,13 +16,14 @@ use crate::layout::{Pane, Tab, View};
 use crate::lesson_event::{EVALUATION_INTERVAL_US, LessonEvent};
 use crate::setup::Input;
 use crate::state::{Event, HOST};
+use draw::library::Category;
 use frame::session::SessionInput;
 use frame::{Action, CTRL_C, CTRL_D, HighlightTarget, Speed, StepEvaluation, ToLab};
 use gloo::timers::callback::Timeout;
 use std::rc::Rc;
 
 /// The speed while steps are played invisibly. It is limited, since time also passes between lines.
-pub(crate) const FAST_FORWARD_PPM: u64 = 20_000_000;
+const FAST_FORWARD_PPM: u64 = 20_000_000;
 /// The wall-clock delay before each visibly played line.
 const LINE_DELAY_MS: u32 = 900;
 /// A solution that has not passed this long after its last line is rerun in a fresh session.
@@ -46,7 +47,7 @@ impl Controller {
     }
 
     pub(crate) fn advance_lesson(self: &Rc<Self>, event: &LessonEvent) {
-        let learning = Rc::clone(&self.state().learning);
+        let learning = Rc::clone(&self.state().activities.learning);
         let run = learning.active_run();
         let has_failed = matches!(run.phase, Phase::Failed(_));
         if learning.lesson.is_none() || run.session != self.session_number() || has_failed {
@@ -61,6 +62,7 @@ impl Controller {
             LessonEvent::Ready => self.play_lesson_setup(),
             _ if run.is_recorded => {}
             LessonEvent::SeekFinished => self.sync_lesson_after_seek(),
+            LessonEvent::InputRecorded => self.record_exam_task(None),
             LessonEvent::StepReplayed => self.sync_step_with_log(),
             LessonEvent::LineUnfinished => self.update_player(Player::mark_unfinished),
             LessonEvent::LineConsumed(call) => {
@@ -95,30 +97,41 @@ impl Controller {
 
     /// Continues a recorded lesson. One that was saved during its set-up goes on with that.
     fn resume_recorded_lesson(self: &Rc<Self>) {
-        let target = self.state().learning.run.target;
+        let target = self.state().activities.learning.run.target;
         self.update_learning(|learning| learning.run.is_recorded = false);
+        let missing = {
+            let state = self.state();
+            let recorded =
+                state.branches.current_step().zip(state.activities.learning.lesson.as_ref());
+            let missing = recorded.filter(|((id, _), lesson)| step_index(lesson, id).is_none());
+            missing.map(|((id, _), _)| id.to_string())
+        };
+        if let Some(id) = missing {
+            self.report_missing_step(&id);
+            return self.restart_lesson_at(0);
+        }
         self.sync_step_with_log();
         let has_begun = self.state().branches.current_step().is_some();
-        let is_short = !has_begun || self.state().learning.run.step_index < target;
+        let is_short = !has_begun || self.state().activities.learning.run.step_index < target;
         if is_short && !self.state().is_in_the_past() {
             return self.restart_lesson_at(target);
         }
-        let step = self.state().learning.current_step().cloned();
+        let step = self.state().activities.learning.current_step().cloned();
         step.iter().for_each(|step| self.open_highlighted_tab(&step.highlights));
     }
 
     /// Speeds up time while steps are played invisibly.
-    pub(super) fn speed_up(self: &Rc<Self>) {
+    pub(crate) fn speed_up(self: &Rc<Self>) {
         self.act_without_echo(Action::Speed { value: Speed::Ppm(FAST_FORWARD_PPM) });
         self.update_learning(|learning| learning.active_run_mut().is_fast = true);
     }
 
     /// Once the session is ready, plays the setup and the steps before the learner's.
     pub(super) fn play_lesson_setup(self: &Rc<Self>) {
-        let Some(lesson) = self.state().learning.lesson.clone() else { return };
+        let Some(lesson) = self.state().activities.learning.lesson.clone() else { return };
         let plays = {
             let state = self.state();
-            let run = state.learning.active_run();
+            let run = state.activities.learning.active_run();
             run.target > 0 || run.shows_solution || !lesson.start.is_empty()
         };
         if !plays {
@@ -206,7 +219,7 @@ impl Controller {
     fn on_player_finished(self: &Rc<Self>) {
         let (phase, judging) = {
             let state = self.state();
-            let run = state.learning.active_run();
+            let run = state.activities.learning.active_run();
             (run.phase.clone(), run.evaluation_call)
         };
         match phase {
@@ -230,7 +243,7 @@ impl Controller {
 
     /// Begins a step, or shows the lesson's end.
     pub(super) fn begin_lesson_step(self: &Rc<Self>, at: usize) {
-        let lesson = self.state().learning.lesson.clone();
+        let lesson = self.state().activities.learning.lesson.clone();
         let step = lesson.as_ref().and_then(|lesson| lesson.steps.get(at));
         self.show_lesson_step(at, Some(step.map_or(END_STEP_ID, |step| &step.id)));
     }
@@ -239,7 +252,7 @@ impl Controller {
     pub(super) fn show_lesson_step(self: &Rc<Self>, at: usize, id: Option<&str>) {
         let step = {
             let state = self.state();
-            let lesson = state.learning.lesson.as_ref();
+            let lesson = state.activities.learning.lesson.as_ref();
             lesson.and_then(|lesson| lesson.steps.get(at)).map(|step| step.step.clone())
         };
         // Clear the previous step's key filter.
@@ -268,7 +281,7 @@ impl Controller {
                 });
                 self.restore_speed();
                 // During a set-up the end was already shown, and the learner may have left its pane.
-                let was_set_up = self.state().learning.active_run().target >= at;
+                let was_set_up = self.state().activities.learning.active_run().target >= at;
                 if !was_set_up && !self.state().library.open {
                     self.dispatch(Event::Show(Pane::Lesson));
                 }
@@ -279,7 +292,7 @@ impl Controller {
     }
 
     /// Restores normal speed once invisible playback reaches the learner's step.
-    pub(super) fn restore_speed(self: &Rc<Self>) {
+    pub(crate) fn restore_speed(self: &Rc<Self>) {
         let mut was_fast = false;
         self.update_learning(|learning| {
             was_fast = std::mem::take(&mut learning.active_run_mut().is_fast);
@@ -292,10 +305,10 @@ impl Controller {
 
     /// Stops the lesson with an error, until the learner resets the step.
     pub(crate) fn fail_lesson(self: &Rc<Self>, text: String) {
-        if self.state().learning.is_loading() {
+        if self.state().activities.learning.is_loading() {
             return self.report_lesson_load_failure(text);
         }
-        if self.state().learning.active_run().is_playing() {
+        if self.state().activities.learning.active_run().is_playing() {
             self.perform_input(Input::Interrupt { host: HOST.into() });
         }
         self.restore_speed();
@@ -306,22 +319,23 @@ impl Controller {
     }
 
     /// Continues after the lesson's session was suspended, during which it missed all messages.
-    pub(crate) fn resume_lesson(self: &Rc<Self>) {
-        let learning = Rc::clone(&self.state().learning);
+    pub(super) fn resume_lesson(self: &Rc<Self>) {
+        let learning = Rc::clone(&self.state().activities.learning);
         let run = learning.active_run();
         if learning.lesson.is_none() || run.session != self.session_number() {
             return;
         }
         if run.phase == Phase::Preparing || run.step_index < run.target || run.is_playing() {
-            return self.reset_step();
+            return self.restart_step();
         }
+        self.restore_speed();
         self.update_learning(|learning| learning.active_run_mut().evaluation_call = 0);
     }
 
     fn request_lesson_evaluation(self: &Rc<Self>) {
         // The user may have rewound into the set-up, or the lesson is over.
         if self.state().branches.current_step().is_none()
-            || self.state().learning.current_step().is_none()
+            || self.state().activities.learning.current_step().is_none()
         {
             return;
         }
@@ -338,7 +352,8 @@ impl Controller {
         let now_us = self.state().frame.time_us;
         let (mut has_begun, mut passed) = (false, false);
         // An exam grades the final state, so its tasks are never passed while they are open.
-        let is_exam = self.record_exam_goals(&evaluation.goals);
+        let is_exam = self.state().activities.learning.category() == Category::Exams;
+        let goals = evaluation.goals.clone();
         self.update_learning(|learning| {
             let run = learning.active_run_mut();
             (run.evaluation_call, run.evaluated_us) = (0, now_us);
@@ -355,14 +370,15 @@ impl Controller {
         if passed {
             self.on_step_passed();
         }
+        self.record_exam_task(Some(&goals));
     }
 
     /// Called once a step is set up. Hands over to the learner or plays the solution.
     fn on_step_ready(self: &Rc<Self>) {
-        let Some(step) = self.state().learning.current_step().cloned() else { return };
+        let Some(step) = self.state().activities.learning.current_step().cloned() else { return };
         let (at, target, shows_solution) = {
             let state = self.state();
-            let run = state.learning.active_run();
+            let run = state.activities.learning.active_run();
             (run.step_index, run.target, run.shows_solution)
         };
         if at >= target {
@@ -400,9 +416,8 @@ impl Controller {
 
     /// Applies the open step's key filter again, which the library had cleared.
     pub(crate) fn restore_key_filter(self: &Rc<Self>) {
-        let learning = Rc::clone(&self.state().learning);
-        let step =
-            learning.current_step().filter(|_| learning.open && !self.state().drill.has_session);
+        let learning = Rc::clone(&self.state().activities.learning);
+        let step = learning.current_step().filter(|_| learning.open);
         let prefix = step.and_then(|step| step.highlights.iter().find_map(highlighted_prefix));
         self.dispatch(Event::Keys(KeysEvent::LessonPrefix(prefix.map(Into::into))));
     }
@@ -410,7 +425,7 @@ impl Controller {
     fn on_step_passed(self: &Rc<Self>) {
         let (run, is_copy, lesson) = {
             let state = self.state();
-            let learning = &state.learning;
+            let learning = &state.activities.learning;
             (learning.active_run().clone(), learning.demo_run.is_some(), learning.lesson.clone())
         };
         let Some(lesson) = lesson else { return };
@@ -455,7 +470,7 @@ impl Controller {
     }
 
     fn update_player(self: &Rc<Self>, change: impl FnOnce(&mut Player)) {
-        if self.state().learning.active_run().is_playing() {
+        if self.state().activities.learning.active_run().is_playing() {
             self.update_learning(|learning| change(&mut learning.active_run_mut().player));
         }
     }

@@ -77,7 +77,7 @@ impl Controller {
     /// whose index is returned.
     fn find_clean_branch(&self, target: usize) -> Option<(usize, Branch)> {
         let state = self.state();
-        let (learning, branches) = (&state.learning, &state.branches);
+        let (learning, branches) = (&state.activities.learning, &state.branches);
         let is_usable = learning.run.session == self.session_number() && state.fatal.is_none();
         let lesson = learning.lesson.as_ref().filter(|_| is_usable && state.seeking.is_none())?;
         let own = branches.all.iter().enumerate().map(|(index, branch)| (Some(index), branch));
@@ -120,7 +120,10 @@ impl Controller {
         let (target, back) = {
             let state = self.state();
             let (branch, plays) = (state.branches.current, !state.frame.held);
-            (state.learning.run.step_index, SeekTarget { branch, moment: state.moment(), plays })
+            (
+                state.activities.learning.run.step_index,
+                SeekTarget { branch, moment: state.moment(), plays },
+            )
         };
         let Some(copy) = self.branch_for_step(target, true) else { return };
         self.update_learning(|learning| {
@@ -132,7 +135,8 @@ impl Controller {
 
     /// Ends "Show me" and returns to the learner's branch.
     pub(crate) fn end_solution_demo(self: &Rc<Self>) {
-        let Some(back) = self.state().learning.return_target.filter(|_| self.is_lesson_shown())
+        let Some(back) =
+            self.state().activities.learning.return_target.filter(|_| self.is_lesson_shown())
         else {
             return self.discard_solution_demo();
         };
@@ -148,12 +152,12 @@ impl Controller {
     }
 
     fn is_lesson_shown(&self) -> bool {
-        self.state().learning.run.session == self.session_number()
+        self.state().activities.learning.run.session == self.session_number()
     }
 
     /// Continues the lesson at the moment that a seek has reached.
     pub(super) fn sync_lesson_after_seek(self: &Rc<Self>) {
-        let run = self.state().learning.active_run().clone();
+        let run = self.state().activities.learning.active_run().clone();
         if run.is_rewinding {
             self.dispatch(Event::ClearTerminals);
             self.update_learning(|learning| learning.active_run_mut().is_rewinding = false);
@@ -183,13 +187,13 @@ impl Controller {
     pub(super) fn sync_step_with_log(self: &Rc<Self>) {
         let recorded = {
             let state = self.state();
-            let lesson = state.learning.lesson.as_ref();
+            let lesson = state.activities.learning.lesson.as_ref();
             let recorded = state.branches.current_step().zip(lesson);
             recorded.and_then(|((id, passed), lesson)| Some((step_index(lesson, id)?, passed)))
         };
         let (at, is_passed) = recorded.unwrap_or_default();
         let (has_step, is_other) = {
-            let learning = &self.state().learning;
+            let learning = &self.state().activities.learning;
             let count = learning.lesson.as_ref().map_or(0, |lesson| lesson.steps.len());
             (at < count, learning.active_run().step_index != at)
         };

@@ -6,6 +6,8 @@ use super::{
     IndexState, LearningState, Phase, Player, Progress, Run, StepOutcome, localised_card_text,
     progress_id,
 };
+use crate::activity::sessions::Presence;
+use crate::activity::{ActivityKind, Hooks};
 use crate::controller::Controller;
 use crate::fetch::fetch;
 use crate::keyboard;
@@ -15,7 +17,6 @@ use crate::layout::Pane;
 use crate::params::{self, LessonLink, Params};
 use crate::settings;
 use crate::state::{Event, HOST};
-use crate::suspend::OutgoingPolicy;
 use draw::library::Category;
 use frame::{Lesson, LessonIndex};
 use gloo::timers::callback::Timeout;
@@ -24,6 +25,17 @@ use std::rc::Rc;
 use wasm_bindgen::JsCast;
 
 const PROGRESS_KEY: &str = "etcd-lab.lessons";
+
+pub(crate) static HOOKS: Hooks = Hooks {
+    parameters: &["lesson", "incident", "exam"],
+    add_to_link: |state, id, params| {
+        let place = state.activities.learning.lesson_and_step().filter(|(lesson, _)| lesson == id);
+        params.lesson = Some(LessonLink { lesson: id.into(), step: place.map(|(_, step)| step) });
+    },
+    can_suspend: |state| state.seeking.is_none() && !state.activities.learning.run.is_recorded,
+    on_transition: Controller::on_lesson_transition,
+    on_event: Controller::handle_lesson_event,
+};
 
 impl Controller {
     /// Loads the saved progress and opens the lesson named in the URL, or the one last open.
@@ -44,7 +56,7 @@ impl Controller {
         match link {
             Some(link) => self.open_lesson_at(link.lesson, link.step),
             None if is_bare => {
-                let place = self.state().learning.progress.last_position.clone();
+                let place = self.state().activities.learning.progress.last_position.clone();
                 if let Some((lesson, step)) = place {
                     self.open_lesson_at(lesson, Some(step));
                 }
@@ -58,7 +70,7 @@ impl Controller {
     pub(crate) fn sync_lesson_with_url(self: &Rc<Self>) {
         let search = web_sys::window().and_then(|window| window.location().search().ok());
         let link = params::parse(&search.unwrap_or_default()).lesson;
-        let place = self.state().learning.lesson_and_step();
+        let place = self.state().activities.learning.lesson_and_step();
         match link {
             Some(link)
                 if place != Some((link.lesson.clone(), link.step.clone().unwrap_or_default())) =>
@@ -70,12 +82,34 @@ impl Controller {
         }
     }
 
-    /// Hides the pane. The lesson's session keeps running, and the library can resume it.
-    pub(crate) fn hide_lesson(self: &Rc<Self>) {
-        self.update_learning(|learning| learning.open = false);
-        self.dispatch(Event::Show(Pane::Cluster));
-        self.dispatch(Event::Keys(KeysEvent::LessonPrefix(None)));
-        self.update_url();
+    fn on_lesson_transition(self: &Rc<Self>, presence: Presence) {
+        let learning = Rc::clone(&self.state().activities.learning);
+        if presence == Presence::Shown {
+            self.update_learning(|learning| (learning.open, learning.loading_id) = (true, None));
+            let code = self.sharing.lazy_functions.get();
+            return code.into_iter().for_each(|code| (code.on_lesson_shown)(self, !learning.open));
+        }
+        if learning.open {
+            self.update_learning(|learning| (learning.open, learning.loading_id) = (false, None));
+            self.dispatch(Event::Keys(KeysEvent::LessonPrefix(None)));
+            if self.state().pane == Pane::Lesson {
+                self.dispatch(Event::Show(Pane::Cluster));
+            }
+        }
+        if presence == Presence::Absent && learning.lesson.is_some() {
+            self.update_learning(LearningState::leave);
+            self.update_progress(|_| {});
+        }
+    }
+
+    /// Called whenever the lesson's session is shown, for the first time or again.
+    pub(crate) fn on_lesson_shown(self: &Rc<Self>, was_suspended: bool) {
+        self.on_exam_task_shown();
+        if was_suspended {
+            self.dispatch(Event::Show(Pane::Lesson));
+            self.restore_key_filter();
+            self.resume_lesson();
+        }
     }
 
     /// Starts a lesson as part of a path, which then decides the next lesson.
@@ -86,12 +120,9 @@ impl Controller {
 
     /// Opens a lesson at its first step, or where the learner left it.
     pub(crate) fn begin_lesson(self: &Rc<Self>, id: String) {
-        if self.state().drill.open {
-            self.leave_drill();
-        }
-        if self.state().learning.lesson.as_ref().is_some_and(|lesson| lesson.id == id) {
+        if self.state().activities.learning.lesson.as_ref().is_some_and(|lesson| lesson.id == id) {
             // It is still running, so keep its session.
-            self.update_learning(|learning| (learning.open, learning.loading_id) = (true, None));
+            self.show_activity(ActivityKind::Lesson);
             self.dispatch(Event::Show(Pane::Lesson));
             self.restore_key_filter();
             focus_title();
@@ -99,8 +130,8 @@ impl Controller {
         }
         let step = {
             let state = self.state();
-            let LearningState { progress, .. } = &*state.learning;
-            let card = state.learning.cards().iter().find(|card| card.id == id);
+            let LearningState { progress, .. } = &*state.activities.learning;
+            let card = state.activities.learning.cards().iter().find(|card| card.id == id);
             card.filter(|card| !progress.is_finished(card)).and_then(|card| {
                 card.steps.iter().find(|step| progress.step_outcome(&id, step).is_none()).cloned()
             })
@@ -111,14 +142,14 @@ impl Controller {
 
     /// Opens a lesson at a step, whatever the learner's progress is.
     pub(crate) fn begin_lesson_at(self: &Rc<Self>, id: String, step: String) {
-        if self.state().drill.open {
-            self.leave_drill();
-        }
         push_history_entry();
         self.open_lesson_at(id, Some(step));
     }
 
     fn open_lesson_at(self: &Rc<Self>, id: String, step: Option<String>) {
+        if self.state().activities.drill.open {
+            self.show_activity(ActivityKind::Playground);
+        }
         self.update_learning(|learning| {
             learning.open = true;
             (learning.loading_id, learning.load_error) = (Some(id), None);
@@ -129,11 +160,9 @@ impl Controller {
 
     /// Shows the error in the library, where the user can choose again.
     pub(super) fn report_lesson_load_failure(self: &Rc<Self>, text: String) {
-        let category = library_category(self.state().learning.loading_id.as_deref());
-        self.update_learning(|learning| {
-            (learning.loading_id, learning.load_error) = (None, Some(text));
-            learning.open = learning.lesson.is_some();
-        });
+        let category = library_category(self.state().activities.learning.loading_id.as_deref());
+        self.notify_activities();
+        self.update_learning(|learning| learning.load_error = Some(text));
         self.dispatch(Event::Show(Pane::Cluster));
         self.open_library(category, None);
     }
@@ -149,7 +178,7 @@ impl Controller {
         self: &Rc<Self>,
         then: impl Fn(Result<Rc<LessonIndex>, String>) + Clone + 'static,
     ) {
-        let index = self.state().learning.index.clone();
+        let index = self.state().activities.learning.index.clone();
         if let IndexState::Loaded(index) = index {
             return then(Ok(index));
         }
@@ -212,15 +241,15 @@ impl Controller {
     }
 
     pub(crate) fn fetch_awaited_lesson(self: &Rc<Self>, step: Option<String>) {
-        let Some(awaited) = self.state().learning.loading_id.clone() else { return };
+        let Some(awaited) = self.state().activities.learning.loading_id.clone() else { return };
         let lab = Rc::clone(self);
         self.fetch_lesson(awaited.clone(), move |lesson| {
             // The user may have chosen another lesson meanwhile.
-            if lab.state().learning.loading_id.as_deref() != Some(awaited.as_str()) {
+            if lab.state().activities.learning.loading_id.as_deref() != Some(awaited.as_str()) {
                 return;
             }
             match lesson {
-                Ok(lesson) if lab.resume_exam_task(&lesson) => {}
+                Ok(lesson) if !lab.is_running(&lesson) && lab.replay_exam_task(&lesson.id) => {}
                 Ok(lesson) => lab.on_lesson_loaded(lesson, step.as_deref()),
                 Err(text) => lab.report_lesson_load_failure(text),
             }
@@ -230,76 +259,99 @@ impl Controller {
     /// Switches the open lesson to the page language, if it is translated. The position is kept;
     /// the reasons for unmet goals switch with the next step.
     pub(crate) fn switch_lesson_language(self: &Rc<Self>) {
-        let Some(lesson) = self.state().learning.lesson.clone() else { return };
-        let card = self.state().learning.cards().iter().find(|card| card.id == lesson.id).cloned();
+        let Some(lesson) = self.state().activities.learning.lesson.clone() else { return };
+        let card = self
+            .state()
+            .activities
+            .learning
+            .cards()
+            .iter()
+            .find(|card| card.id == lesson.id)
+            .cloned();
         let has_other = card
             .as_ref()
             .and_then(|card| localised_card_text(card, &language::current_code()))
             .is_some_and(|text| text.language != lesson.language);
         if has_other || params::is_scenario(&lesson.id) {
-            self.update_learning(|learning| learning.loading_id = Some(lesson.id.clone()));
-            self.with_second_module(|lab, code| (code.fetch_awaited_lesson)(lab, None));
+            self.with_second_module(move |lab, code| (code.fetch_translation)(lab, &lesson.id));
         }
     }
 
+    pub(crate) fn fetch_translation(self: &Rc<Self>, id: &str) {
+        let lab = Rc::clone(self);
+        self.fetch_lesson(id.into(), move |lesson| match lesson {
+            Ok(lesson) if lab.is_running(&lesson) => {
+                lab.update_learning(|learning| learning.lesson = Some(Rc::new(lesson)));
+            }
+            Ok(_) => {}
+            Err(text) => lab.show_notice(text),
+        });
+    }
+
+    /// Whether this lesson has a session, shown or suspended.
+    fn is_running(&self, lesson: &Lesson) -> bool {
+        self.state()
+            .activities
+            .learning
+            .lesson
+            .as_ref()
+            .is_some_and(|running| running.id == lesson.id)
+    }
+
     fn on_lesson_loaded(self: &Rc<Self>, lesson: Lesson, step: Option<&str>) {
-        let open = self.state().learning.lesson.clone();
-        // A scenario is fetched again for every language, whether or not it has a translation.
-        let is_translated = |open: &Rc<Lesson>| {
-            open.id == lesson.id
-                && (open.language != lesson.language || params::is_scenario(&open.id))
-        };
-        if open.as_ref().is_some_and(is_translated) {
-            return self.update_learning(|learning| {
-                (learning.lesson, learning.loading_id) = (Some(Rc::new(lesson)), None);
-            });
+        // A link to an exam names no task, so only now is it known to be the running one.
+        if params::is_scenario(&lesson.id) && self.is_running(&lesson) {
+            return self.show_activity(ActivityKind::Lesson);
         }
-        let target = step.and_then(|id| step_index(&lesson, id)).unwrap_or(0);
-        self.discard_solution_demo();
-        let had_lesson = open.is_some();
+        let target = step.map_or(Some(0), |id| step_index(&lesson, id));
+        if target.is_none() {
+            self.report_missing_step(step.unwrap_or_default());
+        }
+        if self.presence_of(ActivityKind::Lesson) == Presence::Shown {
+            self.restore_speed();
+        }
         let quiz = lesson.quiz.len();
         self.update_learning(|learning| {
             learning.lesson = Some(Rc::new(lesson));
             learning.loading_id = None;
             learning.answers = vec![None; quiz];
         });
-        self.start_lesson_session(target, had_lesson);
+        self.start_lesson_session(target.unwrap_or(0));
     }
 
-    /// Starts the lesson's session and goes to a step. The page's session is reused if it is unused
-    /// and has the lesson's options; otherwise it is suspended.
-    fn start_lesson_session(self: &Rc<Self>, target: usize, is_lessons: bool) {
-        let Some(lesson) = self.state().learning.lesson.clone() else { return };
-        self.update_learning(|learning| learning.spare_branch = None);
-        let (params, is_fresh) = {
-            let state = self.state();
-            let link = LessonLink { lesson: lesson.id.clone(), step: None };
-            let params = Params {
-                options: lesson.options.clone(),
-                drill: None,
-                scene: None,
-                lesson: Some(link),
-                ..(*state.params).clone()
-            };
-            let is_same = state.params.options == lesson.options;
-            (params, is_same && state.branches.log().inputs.is_empty() && state.fatal.is_none())
+    pub(super) fn report_missing_step(self: &Rc<Self>, id: &str) {
+        self.show_notice(fill(
+            "This lesson no longer has the step \u{2018}{0}\u{2019}, so it starts at its first step.",
+            &[&id],
+        ));
+    }
+
+    /// Starts the lesson's session and goes to a step. It takes over an unused playground that has
+    /// the lesson's options.
+    pub(crate) fn start_lesson_session(self: &Rc<Self>, target: usize) {
+        let Some(lesson) = self.state().activities.learning.lesson.clone() else { return };
+        self.update_learning(|learning| {
+            (learning.demo_run, learning.return_target, learning.spare_branch) = (None, None, None);
+            learning.run = Run::new(0, target, false);
+        });
+        let owner = ActivityKind::Lesson.with_id(&lesson.id);
+        let params = (*self.state().params).clone();
+        let fits = target == 0 && params.options == lesson.options && params.scene.is_none();
+        let is_claimed = fits && self.claim_unused_session(owner.clone());
+        let started = if is_claimed {
+            Ok(self.session_number())
+        } else {
+            self.start_activity(
+                owner,
+                Params { options: lesson.options.clone(), scene: None, ..params },
+            )
         };
-        if is_fresh && !is_lessons && target == 0 && self.suspended.borrow().is_empty() {
-            let number = self.session_number();
-            self.update_learning(|learning| learning.run = Run::new(number, target, false));
-            if self.state().ready {
-                self.play_lesson_setup();
-            }
-            return self.update_url();
-        }
-        let is_used = !self.state().console.blocks.is_empty();
-        let before =
-            if is_used && !is_lessons { OutgoingPolicy::Suspend } else { OutgoingPolicy::End };
-        match self.start_another_session(params, before) {
-            Ok(number) => {
-                self.update_learning(|learning| learning.run = Run::new(number, target, false));
-            }
-            Err(text) => self.update_learning(|learning| learning.run.phase = Phase::Failed(text)),
+        self.update_learning(|learning| match started {
+            Ok(number) => learning.run.session = number,
+            Err(text) => learning.run.phase = Phase::Failed(text),
+        });
+        if is_claimed && self.state().ready {
+            self.play_lesson_setup();
         }
         self.update_url();
     }
@@ -314,7 +366,7 @@ impl Controller {
         };
         self.update_learning(|learning| {
             (learning.open, learning.answers) = (true, vec![None; lesson.quiz.len()]);
-            learning.loading_id = None;
+            (learning.demo_run, learning.return_target, learning.spare_branch) = (None, None, None);
             (learning.lesson, learning.run) = (Some(Rc::new(lesson)), run);
         });
         self.dispatch(Event::Show(Pane::Lesson));
@@ -322,8 +374,10 @@ impl Controller {
 
     /// Plays the solution in the learner's session and moves to the next step.
     pub(crate) fn skip_step(self: &Rc<Self>) {
-        let Some(step) = self.state().learning.current_step().cloned() else { return };
-        let Some(id) = self.state().learning.lesson.as_ref().map(|lesson| lesson.id.clone()) else {
+        let Some(step) = self.state().activities.learning.current_step().cloned() else { return };
+        let Some(id) =
+            self.state().activities.learning.lesson.as_ref().map(|lesson| lesson.id.clone())
+        else {
             return;
         };
         if !self.request_help() {
@@ -344,7 +398,7 @@ impl Controller {
 
     /// Plays the step's solution in the current session, so that a presenter need not type.
     pub(crate) fn play_step_solution(self: &Rc<Self>) {
-        let Some(step) = self.state().learning.current_step().cloned() else { return };
+        let Some(step) = self.state().activities.learning.current_step().cloned() else { return };
         self.update_learning(|learning| {
             let run = &mut learning.run;
             run.is_helped = true;
@@ -368,12 +422,12 @@ impl Controller {
     pub(crate) fn go_to_next_step(self: &Rc<Self>) {
         let can = {
             let state = self.state();
-            let learning = &state.learning;
+            let learning = &state.activities.learning;
             learning.demo_run.is_none() && learning.run.phase == Phase::Passed
-        } && self.state().learning.run.session == self.session_number();
+        } && self.state().activities.learning.run.session == self.session_number();
         if can {
             push_history_entry();
-            let at = self.state().learning.run.step_index + 1;
+            let at = self.state().activities.learning.run.step_index + 1;
             self.begin_lesson_step(at);
             focus_title();
         }
@@ -383,7 +437,7 @@ impl Controller {
     pub(crate) fn record_step_attempt(self: &Rc<Self>, command: &str) {
         let is_open = {
             let state = self.state();
-            let run = state.learning.active_run();
+            let run = state.activities.learning.active_run();
             run.session == self.session_number() && run.phase == Phase::Open
         };
         if is_open {
@@ -395,15 +449,20 @@ impl Controller {
         }
     }
 
-    /// Restarts the current step.
+    /// Restarts the current step at the learner's request.
     pub(crate) fn reset_step(self: &Rc<Self>) {
-        let run = self.state().learning.run.clone();
+        self.reset_exam_task();
+        self.restart_step();
+    }
+
+    pub(super) fn restart_step(self: &Rc<Self>) {
+        let run = self.state().activities.learning.run.clone();
         // During set-up, `step_index` is still one of the earlier steps.
         self.restart_lesson_at(run.step_index.max(run.target));
     }
 
     pub(crate) fn reset_lesson(self: &Rc<Self>) {
-        let quiz = self.state().learning.answers.len();
+        let quiz = self.state().activities.learning.answers.len();
         self.update_learning(|learning| learning.answers = vec![None; quiz]);
         self.restart_lesson_at(0);
     }
@@ -412,32 +471,23 @@ impl Controller {
         self.discard_solution_demo();
         match self.branch_for_step(target, false) {
             Some(run) => self.update_learning(|learning| learning.run = run),
-            None => self.start_lesson_session(target, true),
+            None => self.start_lesson_session(target),
         }
     }
 
     /// Ends the lesson and shows the library.
     pub(crate) fn exit_to_library(self: &Rc<Self>) {
         let audience = self.state().library.audience;
-        let category =
-            library_category(self.state().learning.lesson.as_ref().map(|it| it.id.as_str()));
+        let category = library_category(
+            self.state().activities.learning.lesson.as_ref().map(|it| it.id.as_str()),
+        );
         self.leave_lesson();
         self.open_library(category, audience);
     }
 
-    /// Ends the lesson. A suspended session is resumed; otherwise the lesson's session stays.
+    /// Ends the lesson's session, and shows the playground.
     pub(crate) fn leave_lesson(self: &Rc<Self>) {
-        self.discard_queued_input();
-        self.end_solution_demo();
-        self.update_learning(LearningState::leave);
-        self.dispatch(Event::Show(Pane::Cluster));
-        self.dispatch(Event::Keys(KeysEvent::LessonPrefix(None)));
-        let mut params = (*self.state().params).clone();
-        params.lesson = None;
-        self.dispatch(Event::Params(params));
-        self.resume_suspended();
-        self.update_progress(|_| {});
-        self.update_url();
+        self.end_activity(ActivityKind::Lesson, ActivityKind::Playground);
     }
 
     pub(crate) fn show_lesson_hint(self: &Rc<Self>) {
@@ -463,14 +513,14 @@ impl Controller {
         });
         self.record_assigned_answers();
         // After the last answer, focusing its reason would scroll the finish card out of view.
-        restore_lost_focus(if self.state().learning.is_quiz_answered() {
+        restore_lost_focus(if self.state().activities.learning.is_quiz_answered() {
             "[data-testid=lesson-finish]".into()
         } else {
             format!(".predict:nth-of-type({}) [data-testid=quiz-why]", question + 1)
         });
         let (id, right, of) = {
             let state = self.state();
-            let learning = &state.learning;
+            let learning = &state.activities.learning;
             let Some(lesson) = &learning.lesson else { return };
             if !learning.is_quiz_answered() {
                 return;
@@ -496,7 +546,7 @@ impl Controller {
     }
 
     pub(crate) fn progress_text(&self) -> String {
-        self.state().learning.progress.to_text()
+        self.state().activities.learning.progress.to_text()
     }
 
     /// Imports a progress file.
@@ -520,7 +570,10 @@ impl Controller {
     }
 
     pub(super) fn update_progress(self: &Rc<Self>, change: impl FnOnce(&mut Progress)) {
+        let stored = settings::read(PROGRESS_KEY).and_then(|text| Progress::parse(&text).ok());
         self.update_learning(|learning| {
+            // Another tab may have stored progress meanwhile.
+            learning.progress.merge(stored.unwrap_or_default());
             change(&mut learning.progress);
             if let Some(place) = learning.lesson_and_step() {
                 learning.progress.last_position = Some(place);
@@ -530,7 +583,7 @@ impl Controller {
     }
 
     pub(crate) fn update_learning(self: &Rc<Self>, change: impl FnOnce(&mut LearningState)) {
-        let mut learning = (*self.state().learning).clone();
+        let mut learning = (*self.state().activities.learning).clone();
         change(&mut learning);
         self.dispatch(Event::Learning(Box::new(learning)));
     }

@@ -3,29 +3,21 @@
 //!
 //! Only the second wasm module calls this code.
 
-mod exam;
-
-pub(crate) use exam::{now_ms, stored_attempt};
-
 use crate::components::ByIdentity;
 use crate::controller::Controller;
 use crate::fetch::fetch;
 use crate::language::{self, fill};
 use frame::Lesson;
 use js_sys::Uint8Array;
-use practice::{Attempt, Catalogue, Guidance, Reference, Scenario};
+use practice::{Catalogue, Guidance, Reference, Scenario};
 use std::rc::Rc;
 use wasm_bindgen::JsValue;
 
-/// The parts are compared by identity, which keeps their comparison code out of the first download.
+/// The catalogue is compared by identity, which keeps its comparison code out of the first download.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Practice {
     /// `None` until a download has finished.
     pub(crate) catalogue: Option<Result<ByIdentity<Catalogue>, String>>,
-    /// The attempt at the exam that was opened last.
-    pub(crate) attempt: Option<ByIdentity<Attempt>>,
-    /// The open task's cluster is settling before it is graded.
-    pub(crate) is_grading: bool,
 }
 
 impl Practice {
@@ -40,7 +32,7 @@ impl Controller {
         self: &Rc<Self>,
         then: impl Fn(Result<ByIdentity<Catalogue>, String>) + Clone + 'static,
     ) {
-        let known = self.state().learning.practice.catalogue.clone();
+        let known = self.state().activities.learning.practice.catalogue.clone();
         if let Some(Ok(catalogue)) = known {
             return then(Ok(catalogue));
         }
@@ -93,15 +85,15 @@ impl Controller {
             Reference::Exam { id, seed, task } => {
                 let unknown = || fill("There is no exam {0}. Choose one below.", &[id]);
                 let exam = catalogue.exam(id).ok_or_else(unknown)?;
-                let at = self.select_exam_task(exam, *seed, task.as_deref());
-                let scenario = &exam.tasks.get(at).ok_or_else(unknown)?.scenario;
+                let attempt = self.attempt_place(exam, *seed).load();
+                let position_of =
+                    |id: &String| exam.tasks.iter().position(|it| it.scenario.id == *id);
+                let mut ids = task.iter().chain(&attempt.open_task);
+                let position = ids.find_map(position_of).unwrap_or(0);
+                let scenario = &exam.tasks.get(position).ok_or_else(unknown)?.scenario;
                 let task = Some(scenario.id.clone());
                 let reference = Reference::Exam { id: id.clone(), seed: *seed, task };
-                Ok((
-                    reference,
-                    scenario.clone(),
-                    practice::select_variant(*seed, at, scenario.variants),
-                ))
+                Ok((reference, scenario.clone(), attempt.variant(exam, position)))
             }
         }
     }

@@ -7,6 +7,7 @@
 
 pub(crate) mod open;
 pub(crate) mod save;
+pub(crate) mod stored;
 
 use crate::branches::SeekTarget;
 use crate::components::lazy;
@@ -30,6 +31,11 @@ pub(crate) enum Source {
     File(String),
     /// The text of `act({kind: "load"})`. It is opened completely or not at all.
     Api(String),
+    /// An exam task's recorded session, and the task's lesson id.
+    Task {
+        recording: String,
+        lesson: String,
+    },
     Stored(save::StoredSession),
 }
 
@@ -39,8 +45,11 @@ pub(crate) struct LazyFunctions {
     open: fn(&Rc<Controller>, Source, Option<Worker>) -> Deferred,
     encode_link: fn(&Session) -> String,
     pub(crate) fetch_awaited_lesson: fn(&Rc<Controller>, Option<String>),
+    pub(crate) fetch_translation: fn(&Rc<Controller>, &str),
+    pub(crate) on_lesson_shown: fn(&Rc<Controller>, bool),
     pub(crate) advance_lesson: fn(&Rc<Controller>, &LessonEvent),
-    pub(crate) restore_assignment: fn(&Rc<Controller>),
+    /// Restores what was active at the last page load.
+    pub(crate) restore: fn(&Rc<Controller>),
     pub(crate) draw_attached: fn(&frame::Frame, &draw::View) -> draw::Drawing,
 }
 
@@ -51,8 +60,14 @@ impl LazyFunctions {
             open: open::open,
             encode_link: link::encode,
             fetch_awaited_lesson: Controller::fetch_awaited_lesson,
+            fetch_translation: Controller::fetch_translation,
+            on_lesson_shown: Controller::on_lesson_shown,
             advance_lesson: Controller::advance_lesson,
-            restore_assignment: Controller::restore_assignment,
+            restore: |lab| {
+                lab.restore_assignment();
+                lab.find_running_exam();
+                lab.restore_presentation();
+            },
             draw_attached: draw::external_clients::draw,
         }
     }

@@ -7,7 +7,7 @@ use crate::controller::Controller;
 use crate::fetch::{fetch, when_settled};
 use crate::language::fill;
 use crate::layout::{Layout, Pane, Tab, View};
-use crate::params::{self, Params};
+use crate::params::{self, LessonLink, Params};
 use crate::promise::Deferred;
 use crate::seek::Recording;
 use crate::state::Event;
@@ -25,6 +25,14 @@ pub(super) fn open(lab: &Rc<Controller>, source: Source, worker: Option<Worker>)
         (matches!(source, Source::Url(_)), matches!(source, Source::Api(_)));
     let (mut decoded, is_file) = match source {
         Source::Stored(stored) => return open_stored(lab, stored, worker),
+        Source::Task { recording, lesson } => {
+            let mut decoded = session_format::decode(&recording);
+            // Older versions recorded a plain place after a click on Playground.
+            let lesson = Some(LessonLink { lesson, step: None });
+            let query = params::to_query_string(&Params { lesson, ..params::parse("") });
+            decoded.session.iter_mut().for_each(|session| session.url_query.clone_from(&query));
+            (decoded, false)
+        }
         // A text file may also hold a link.
         Source::File(text) if !text.contains("#s=") => (file::decode(&text), true),
         Source::Url(text) | Source::File(text) | Source::Api(text) => {
@@ -123,7 +131,6 @@ fn open_decoded(lab: &Rc<Controller>, decoded: DecodeOutcome, opening: OpenOptio
         (recording.params.workers, recording.params.completion) = (workers, completion);
     }
     let query = params::to_query_string(&recording.params);
-    // Opening leaves any lesson or drill, which ends its session without saving it.
     lab.save_session();
     lab.dispatch(Event::Opening(true));
     if !is_from_url && let Some(history) = web_sys::window().and_then(|it| it.history().ok()) {
@@ -147,7 +154,6 @@ fn open_decoded(lab: &Rc<Controller>, decoded: DecodeOutcome, opening: OpenOptio
             .borrow_mut()
             .take_if(|it| it.replaced_session == replaced_session);
         if result.is_ok() {
-            // Leaving the previous lesson has overwritten the address.
             if !is_from_url {
                 lab.update_url();
             }

@@ -4,10 +4,12 @@
 //! The one in `localStorage` can be resumed by a later visit. Its key is unique to this page load, so
 //! two tabs never write to the same key. Large uploads go to IndexedDB (`web/uploads.js`).
 
+use super::stored::{self, KEY_PREFIX, Summary};
 use crate::controller::Controller;
 use crate::fetch::call_boot;
 use crate::language::fill;
 use crate::state::{Event, State};
+use crate::storage::Stores;
 use frame::Micros;
 use frame::session::{SessionInput, SessionLog};
 use gloo::timers::callback::Timeout;
@@ -17,18 +19,11 @@ use session_format::file::{self, UploadPolicy};
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 use wasm_bindgen::JsValue;
-use web_sys::{Storage, Window};
+use web_sys::Window;
 
-const KEY_PREFIX: &str = "etcd-lab.session.";
 /// In `sessionStorage`: the session's key and the page's URL, and the session's text.
 const TAB_KEY: &str = "etcd-lab.tab";
 const TAB_TEXT: &str = "etcd-lab.tab-session";
-
-/// Older sessions are deleted beyond these limits, which leave room for settings and progress.
-const SESSIONS_MAX: usize = 8;
-const TOTAL_CHARS_MAX: usize = 2_000_000;
-/// Each drill is a session, and a few of them must not push out the playground that they suspended.
-const OTHER_TASKS_MAX: usize = 3;
 
 /// The virtual time that is kept after the last command of a running session, and of a paused one.
 const IDLE_TAIL_US: Micros = 5 * 60_000_000;
@@ -41,18 +36,6 @@ const SAVE_COST_FACTOR: f64 = 20.0;
 pub(crate) struct StoredSession {
     pub(super) key: String,
     pub(super) text: String,
-}
-
-/// The first line of a session in `localStorage`.
-#[derive(Clone, Debug, PartialEq)]
-pub(crate) struct Summary {
-    pub(crate) key: String,
-    pub(crate) saved_ms: u64,
-    pub(crate) commands: u64,
-    /// The query string of its plain link.
-    pub(crate) query: String,
-    pub(crate) last_command: String,
-    chars: usize,
 }
 
 /// A recorded session whose replay has not arrived yet.
@@ -77,6 +60,7 @@ pub(crate) struct Saver {
     next_save_ms: Cell<f64>,
     is_scheduled: Cell<bool>,
     has_warned: Cell<bool>,
+    has_warned_of_work: Cell<bool>,
 }
 
 impl Default for Saver {
@@ -90,99 +74,53 @@ impl Default for Saver {
             next_save_ms: Cell::new(0.0),
             is_scheduled: Cell::new(false),
             has_warned: Cell::new(false),
+            has_warned_of_work: Cell::new(false),
         }
     }
 }
 
-// Even accessing storage throws if the browser blocks it.
-fn local_storage() -> Option<Storage> {
-    web_sys::window()?.local_storage().ok().flatten()
-}
-
-fn session_storage() -> Option<Storage> {
-    web_sys::window()?.session_storage().ok().flatten()
-}
-
-/// The resumable sessions, newest first.
-fn summaries() -> Vec<Summary> {
-    let Some(storage) = local_storage() else { return Vec::new() };
-    let summary = |index: u32| {
-        let key = storage.key(index).ok()?.filter(|key| key.starts_with(KEY_PREFIX))?;
-        let text = storage.get_item(&key).ok()??;
-        let mut fields = text.split_once('\n')?.0.splitn(4, '\t');
-        let (saved_ms, commands) = (fields.next()?.parse().ok()?, fields.next()?.parse().ok()?);
-        let (query, last_command) = (fields.next()?.into(), fields.next()?.into());
-        Some(Summary { key, saved_ms, commands, query, last_command, chars: text.len() })
-    };
-    // An insertion sort, because the standard sort would add kilobytes to the first download.
-    let mut sorted: Vec<Summary> = Vec::new();
-    for summary in (0..storage.length().unwrap_or(0)).filter_map(summary) {
-        sorted.insert(sorted.partition_point(|it| it.saved_ms > summary.saved_ms), summary);
-    }
-    sorted
-}
-
 fn load_resumable(key: &str) -> Option<StoredSession> {
-    let text = local_storage()?.get_item(key).ok()??;
-    Some(StoredSession { key: key.into(), text: text.split_once('\n')?.1.into() })
+    Some(StoredSession { key: key.into(), text: stored::read(&*Stores::of_browser().shared, key)? })
+}
+
+fn summaries() -> Vec<Summary> {
+    stored::summaries(&*Stores::of_browser().shared)
+}
+
+/// How this page was reached, as `PerformanceNavigationTiming` names it.
+fn navigation_type(window: &Window) -> Option<String> {
+    let performance = window.performance()?;
+    let entries: Function = Reflect::get(&performance, &"getEntriesByType".into()).ok()?.into();
+    let entries: js_sys::Array = entries.call1(&performance, &"navigation".into()).ok()?.into();
+    Reflect::get(&entries.get(0), &"type".into()).ok()?.as_string()
+}
+
+pub(crate) fn is_reload(window: &Window) -> bool {
+    navigation_type(window).is_some_and(|kind| kind == "reload")
 }
 
 /// The tab's session, if this page load is a reload or a return through the history.
 pub(super) fn load_tab_session(window: &Window) -> Option<StoredSession> {
-    let performance = window.performance()?;
-    let entries: Function = Reflect::get(&performance, &"getEntriesByType".into()).ok()?.into();
-    let entries: js_sys::Array = entries.call1(&performance, &"navigation".into()).ok()?.into();
-    let kind = Reflect::get(&entries.get(0), &"type".into()).ok()?.as_string()?;
-    let storage = session_storage()?;
-    let tab = storage.get_item(TAB_KEY).ok()??;
+    let kind = navigation_type(window)?;
+    let storage = Stores::of_browser().tab;
+    let tab = storage.read(TAB_KEY)?;
     let (key, url) = tab.split_once('\n')?;
     // A duplicated tab also counts as `back_forward`.
     if kind != "reload" && (kind != "back_forward" || window.location().href().ok()? != url) {
         return None;
     }
-    let text = storage.get_item(TAB_TEXT).ok()?;
+    let text = storage.read(TAB_TEXT);
     text.map(|text| StoredSession { key: key.into(), text }).or_else(|| load_resumable(key))
 }
 
 /// Writes the tab's copy. If that fails, a reload falls back to the resumable one.
-fn write_tab_session(key: &str, text: &str) -> Option<()> {
-    let (storage, url) = (session_storage()?, web_sys::window()?.location().href().ok()?);
-    storage.remove_item(TAB_TEXT).ok()?;
-    storage.set_item(TAB_KEY, &format!("{key}\n{url}")).ok()?;
-    let _ = storage.set_item(TAB_TEXT, text);
-    Some(())
-}
-
-/// Writes the resumable copy, after deleting the oldest sessions beyond the limits.
-fn write_resumable(key: &str, value: &str, replaces: Option<&str>) -> Option<()> {
-    let storage = local_storage()?;
-    if value.len() > TOTAL_CHARS_MAX {
-        return None;
-    }
-    let is_other = |it: &Summary| it.key != key && Some(it.key.as_str()) != replaces;
-    let others = summaries().into_iter().filter(is_other).collect();
-    for old in sessions_to_evict(others, value.len()) {
-        storage.remove_item(&old.key).ok()?;
-    }
-    storage.set_item(key, value).ok()?;
-    replaces.map_or(Some(()), |old| storage.remove_item(old).ok())
-}
-
-/// The sessions to delete, given the others (newest first) and the size of the one being written.
-fn sessions_to_evict(mut others: Vec<Summary>, mut chars: usize) -> Vec<Summary> {
-    let (mut sessions, mut tasks) = (1, 0);
-    others.retain(|other| {
-        let is_task = other.query.starts_with("lesson=") || other.query.starts_with("drill=");
-        let fits = sessions < SESSIONS_MAX
-            && chars + other.chars <= TOTAL_CHARS_MAX
-            && (!is_task || tasks < OTHER_TASKS_MAX);
-        if fits {
-            (sessions, tasks) = (sessions + 1, tasks + usize::from(is_task));
-            chars += other.chars;
-        }
-        !fits
-    });
-    others
+fn write_tab_session(key: &str, text: &str) -> bool {
+    let storage = Stores::of_browser().tab;
+    let url = web_sys::window().and_then(|it| it.location().href().ok()).unwrap_or_default();
+    storage.remove(TAB_TEXT);
+    let has_key = storage.write(TAB_KEY, &format!("{key}\n{url}"));
+    storage.write(TAB_TEXT, text);
+    has_key
 }
 
 /// Whether the input came from the user, and not from a scene, a lesson or a drill.
@@ -254,7 +192,10 @@ impl Controller {
     /// Stores the active session synchronously.
     pub(crate) fn save_session(self: &Rc<Self>) {
         let state = self.state().clone();
-        if state.is_opening || state.learning.demo_run.is_some() || state.params.is_attached {
+        if state.is_opening
+            || state.activities.learning.is_showing_solution()
+            || state.params.is_attached
+        {
             return;
         }
         let is_replaying = state.seeking.is_some() || self.pending_restore().is_some();
@@ -265,8 +206,7 @@ impl Controller {
             self.write_session(&state, &self.query_string());
         } else {
             // The address alone starts the same session.
-            let _ =
-                session_storage().map(|tab| (tab.remove_item(TAB_KEY), tab.remove_item(TAB_TEXT)));
+            [TAB_KEY, TAB_TEXT].iter().for_each(|key| Stores::of_browser().tab.remove(key));
         }
     }
 
@@ -304,10 +244,12 @@ impl Controller {
         let file::EncodedFile { text, referenced } =
             file::encode(&session, UploadPolicy::Reference);
         let key = self.storage_key();
-        let is_in_tab = write_tab_session(&key, &text).is_some();
-        if state.is_used() {
+        let is_in_tab = write_tab_session(&key, &text);
+        // An exam's attempt holds the sessions of its tasks.
+        if state.is_used() && !query.starts_with("exam=") {
             let value = format!("{}\n{text}", state.summary_line(query));
-            if write_resumable(&key, &value, replaces.as_deref()).is_none() || !is_in_tab {
+            let shared = Stores::of_browser().shared;
+            if !stored::write(&*shared, &key, &value, replaces.as_deref()) || !is_in_tab {
                 self.warn_about_storage();
             }
         }
@@ -333,6 +275,16 @@ impl Controller {
         });
     }
 
+    /// Reports, once, that graded work could only be stored in this tab.
+    pub(crate) fn warn_about_work_in_tab(self: &Rc<Self>) {
+        if !self.sharing.saver.has_warned_of_work.replace(true) {
+            self.show_notice(fill(
+                "The browser's storage is full or blocked, so only this tab has your latest work. Keep it open until you have your result.",
+                &[],
+            ));
+        }
+    }
+
     fn warn_about_storage(self: &Rc<Self>) {
         if !self.sharing.saver.has_warned.replace(true) {
             self.dispatch(Event::Notice(fill(
@@ -348,9 +300,15 @@ impl Controller {
         summaries().into_iter().filter(|summary| summary.key != own).collect()
     }
 
-    /// Offers the newest stored session. Called when a new one starts.
+    /// Offers the newest stored session. Called when the page starts with a new one.
     pub(crate) fn offer_last_session(&self) {
         *self.sharing.saver.offer.borrow_mut() = summaries().into_iter().next();
+    }
+
+    /// Offers the newest stored playground. Called when a new one replaces another session.
+    pub(crate) fn offer_last_playground(&self) {
+        *self.sharing.saver.offer.borrow_mut() =
+            summaries().into_iter().find(Summary::is_playground);
     }
 
     pub(crate) fn withdraw_resume_offer(self: &Rc<Self>) {
@@ -360,7 +318,8 @@ impl Controller {
 
     /// The session to offer. The offer ends when the user starts working.
     pub(crate) fn resume_offer(&self, state: &State) -> Option<Summary> {
-        let is_busy = state.is_opening || state.learning.open || state.drill.open;
+        let is_busy =
+            state.is_opening || state.activities.learning.open || state.activities.drill.open;
         self.sharing.saver.offer.borrow().clone().filter(|_| !is_busy && !state.is_used())
     }
 
@@ -381,25 +340,6 @@ impl Controller {
 mod tests {
     use super::*;
     use frame::session::{LineResult, Moment, RecordedInput};
-
-    #[test]
-    fn the_oldest_sessions_are_deleted_but_drills_do_not_push_out_a_playground() {
-        let deleted = |queries: &[&str], chars: usize| {
-            let summary = |(index, query): (usize, &&str)| Summary {
-                key: index.to_string(),
-                saved_ms: 0,
-                commands: 1,
-                query: (*query).into(),
-                last_command: String::new(),
-                chars,
-            };
-            let others = queries.iter().enumerate().map(summary).collect();
-            sessions_to_evict(others, chars).into_iter().map(|it| it.key).collect::<String>()
-        };
-        assert_eq!(deleted(&["seed=1"; 9], 100), "78");
-        assert_eq!(deleted(&["seed=1"; 3], TOTAL_CHARS_MAX / 2), "12");
-        assert_eq!(deleted(&[&["drill=a"; 8][..], &["seed=1"]].concat(), 100), "34567");
-    }
 
     #[test]
     fn days_of_idling_are_cut_but_a_moment_in_the_past_is_kept() {

@@ -4,6 +4,7 @@
 //! therefore writes past the harness, and `cargo xtask test` counts the test as skipped.
 
 mod mutations;
+pub mod wandering;
 
 use std::fmt::Display;
 use std::io::Write;

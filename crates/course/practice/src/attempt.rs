@@ -5,15 +5,18 @@
 //! ```text
 //! etcd-lab exam 1
 //! attempt EXAM SEED LIMIT_S STARTED_MS ENDED_MS
+//! graded ID VARIANT HASH WEIGHT KEPT_POINTS INPUTS_HASH GRADED_US SETTLING
 //! task ID FLAGGED OPEN SESSION
 //! check MET_AT_START MET REASON
 //! ```
 //!
-//! Flags are `0` or `1`, a missing value is `-`, and a check belongs to the task above it.
+//! Flags are `0` or `1`, a missing value is `-`, and a check belongs to the task above it. A task's
+//! `graded` line is optional.
 
-use host_query::GoalView;
+use std::fmt::Display;
 
 use crate::Exam;
+use crate::task::{GoalState, InputsHash, TaskAttempt, TaskVersion};
 
 const HEADER: &str = "etcd-lab exam 1";
 
@@ -25,54 +28,10 @@ pub struct Attempt {
     /// Wall-clock times, in milliseconds since 1970.
     pub started_ms: Option<u64>,
     pub ended_ms: Option<u64>,
-    /// The index of the task that was open last.
-    pub open_task: usize,
-    /// In the exam's order.
+    /// The id of the task that was open last.
+    pub open_task: Option<String>,
+    /// In the exam's order, followed by those that an update has removed but that have points.
     pub tasks: Vec<TaskAttempt>,
-}
-
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct TaskAttempt {
-    pub id: String,
-    pub is_flagged: bool,
-    /// The task's session as the fragment of a link, once the candidate has entered a command.
-    pub session: Option<String>,
-    /// Empty until the task has been opened.
-    pub checks: Vec<GoalState>,
-}
-
-/// The latest state of one goal.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct GoalState {
-    /// Such a check guards against damage, and earns no points.
-    pub was_met_at_start: bool,
-    pub is_met: bool,
-    pub reason: String,
-}
-
-impl TaskAttempt {
-    /// The first call also records which goals are met from the start.
-    pub fn record(&mut self, goals: &[GoalView]) {
-        let check = |(at, goal): (usize, &GoalView)| GoalState {
-            was_met_at_start: self.checks.get(at).map_or(goal.met, |it| it.was_met_at_start),
-            is_met: goal.met,
-            reason: goal.reason.replace(['\n', '\r'], " "),
-        };
-        self.checks = goals.iter().enumerate().map(check).collect();
-    }
-
-    pub fn is_solved(&self) -> bool {
-        !self.checks.is_empty() && self.checks.iter().all(|check| check.is_met)
-    }
-
-    /// The points earned out of `weight`, rounded down. The checks that were unmet at the start
-    /// share the weight equally, and breaking any other check costs one such share.
-    pub fn points(&self, weight: u8) -> u32 {
-        let required = self.checks.iter().filter(|check| !check.was_met_at_start).count();
-        let missed = self.checks.iter().filter(|check| !check.is_met).count();
-        let earned = usize::from(weight) * required.saturating_sub(missed);
-        earned.checked_div(required).unwrap_or(0) as u32
-    }
 }
 
 impl Attempt {
@@ -88,17 +47,67 @@ impl Attempt {
 
     /// Matches the tasks to the exam's, which may have changed since the attempt was stored.
     #[must_use]
-    pub fn with_tasks_of(self, exam: &Exam) -> Attempt {
-        let task = |id: &String| {
-            let stored = self.tasks.iter().find(|task| task.id == *id).cloned();
-            stored.unwrap_or_else(|| TaskAttempt { id: id.clone(), ..TaskAttempt::default() })
-        };
-        let tasks: Vec<_> = exam.tasks.iter().map(|it| task(&it.scenario.id)).collect();
-        Attempt { open_task: self.open_task.min(tasks.len().saturating_sub(1)), tasks, ..self }
+    pub fn with_tasks_of(mut self, exam: &Exam) -> Attempt {
+        let mut stored = std::mem::take(&mut self.tasks);
+        for current in &exam.tasks {
+            let id = &current.scenario.id;
+            let mut task = match stored.iter().position(|task| task.id == *id) {
+                Some(at) => stored.remove(at),
+                None => TaskAttempt { id: id.clone(), ..TaskAttempt::default() },
+            };
+            if task.weight > current.weight && task.points() > 0 {
+                task.keep_points();
+            }
+            task.weight = current.weight;
+            self.tasks.push(task);
+        }
+        self.tasks.extend(stored.into_iter().filter(|task| task.points() > 0));
+        self
+    }
+
+    pub fn task(&self, id: &str) -> Option<&TaskAttempt> {
+        self.tasks.iter().find(|task| task.id == id)
+    }
+
+    /// The variant of the task at this position: the one that was graded, or else the seed's.
+    pub fn variant(&self, exam: &Exam, position: usize) -> usize {
+        let count = exam.tasks[position].scenario.variants;
+        let graded = self.tasks[position].version.map(|version| version.variant);
+        let graded = graded.filter(|variant| *variant < count.into());
+        graded.unwrap_or_else(|| crate::select_variant(self.seed, position, count))
+    }
+
+    pub fn task_mut(&mut self, id: &str) -> Option<&mut TaskAttempt> {
+        self.tasks.iter_mut().find(|task| task.id == id)
+    }
+
+    /// Combines two copies of `base` by task. A task that both have changed keeps the better result.
+    /// If they are different attempts, the one started later wins.
+    #[must_use]
+    pub fn merged_with(mut self, other: Attempt, base: &Attempt) -> Attempt {
+        if self.started_ms != other.started_ms {
+            return if self.started_ms > other.started_ms { self } else { other };
+        }
+        self.ended_ms = self.ended_ms.into_iter().chain(other.ended_ms).min();
+        self.open_task = other.open_task;
+        for theirs in other.tasks.into_iter().filter(|task| base.task(&task.id) != Some(task)) {
+            match self.task_mut(&theirs.id) {
+                Some(ours) if base.task(&ours.id) == Some(ours) => *ours = theirs,
+                Some(ours) if theirs.points() >= ours.points() => *ours = theirs,
+                Some(_) => {}
+                None => self.tasks.push(theirs),
+            }
+        }
+        self
     }
 
     pub fn is_running(&self) -> bool {
         self.started_ms.is_some() && self.ended_ms.is_none()
+    }
+
+    /// Whether it was handed in or its time is up.
+    pub fn is_over(&self, now_ms: u64) -> bool {
+        self.ended_ms.is_some() || self.remaining_s(now_ms) == 0
     }
 
     /// The time used, which never exceeds the limit.
@@ -113,17 +122,21 @@ impl Attempt {
     }
 
     /// The score in percent, since an exam's weights add up to 100.
-    pub fn score(&self, exam: &Exam) -> u32 {
-        self.tasks.iter().zip(&exam.tasks).map(|(attempt, task)| attempt.points(task.weight)).sum()
+    pub fn score(&self) -> u32 {
+        self.tasks.iter().map(|task| u32::from(task.points())).sum::<u32>().min(100)
     }
 
     pub fn to_text(&self) -> String {
-        let time = |time_ms: Option<u64>| time_ms.map_or("-".into(), |it| it.to_string());
-        let (started, ended) = (time(self.started_ms), time(self.ended_ms));
+        let started = format_optional(self.started_ms);
+        let ended = format_optional(self.ended_ms);
         let Attempt { exam, seed, limit_s, .. } = self;
         let mut text = format!("{HEADER}\nattempt {exam} {seed} {limit_s} {started} {ended}\n");
-        for (at, task) in self.tasks.iter().enumerate() {
-            let (flagged, open) = (u8::from(task.is_flagged), u8::from(at == self.open_task));
+        for task in &self.tasks {
+            text += &format_grading(task);
+        }
+        for task in &self.tasks {
+            let flagged = u8::from(task.is_flagged);
+            let open = u8::from(self.open_task.as_ref() == Some(&task.id));
             let session = task.session.as_deref().unwrap_or("-");
             text += &format!("task {} {flagged} {open} {session}\n", task.id);
             for GoalState { was_met_at_start, is_met, reason } in &task.checks {
@@ -147,18 +160,19 @@ impl Attempt {
             ended_ms: ended.parse().ok(),
             ..Attempt::default()
         };
+        let gradings: Vec<TaskAttempt> = lines.clone().filter_map(parse_grading).collect();
         for line in lines {
             let limit = if line.starts_with("check ") { 4 } else { 5 };
             match line.splitn(limit, ' ').collect::<Vec<_>>()[..] {
                 ["task", id, flagged, open, session] => {
                     if open == "1" {
-                        attempt.open_task = attempt.tasks.len();
+                        attempt.open_task = Some(id.into());
                     }
                     attempt.tasks.push(TaskAttempt {
                         id: id.into(),
                         is_flagged: flagged == "1",
                         session: (session != "-").then(|| session.into()),
-                        checks: Vec::new(),
+                        ..gradings.iter().find(|task| task.id == id).cloned().unwrap_or_default()
                     });
                 }
                 ["check", at_start, met, reason] => {
@@ -175,30 +189,55 @@ impl Attempt {
     }
 }
 
+fn format_optional(value: Option<impl Display>) -> String {
+    value.map_or("-".into(), |value| value.to_string())
+}
+
+fn format_grading(task: &TaskAttempt) -> String {
+    let TaskAttempt { id, weight, graded_us, .. } = task;
+    let variant = format_optional(task.version.map(|version| version.variant));
+    let hash = format_optional(task.version.map(|version| version.hash));
+    let kept = format_optional(task.kept_points);
+    let inputs = format_optional(task.inputs.map(|inputs| inputs.0));
+    let settling = u8::from(task.is_settling);
+    format!("graded {id} {variant} {hash} {weight} {kept} {inputs} {graded_us} {settling}\n")
+}
+
+/// A task with only the fields of its `graded` line.
+fn parse_grading(line: &str) -> Option<TaskAttempt> {
+    let words: Vec<&str> = line.strip_prefix("graded ")?.split(' ').collect();
+    let [id, variant, hash, weight, kept, inputs, graded_us, settling, ..] = words[..] else {
+        return None;
+    };
+    let version = variant.parse().ok().zip(hash.parse().ok());
+    Some(TaskAttempt {
+        id: id.into(),
+        version: version.map(|(variant, hash)| TaskVersion { variant, hash }),
+        weight: weight.parse().ok()?,
+        kept_points: kept.parse().ok(),
+        inputs: inputs.parse().ok().map(InputsHash),
+        graded_us: graded_us.parse().ok()?,
+        is_settling: settling == "1",
+        ..TaskAttempt::default()
+    })
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::{Scenario, Task};
 
-    /// A task whose goals were first in one state and then in another.
-    fn task(start: &[bool], end: &[bool]) -> TaskAttempt {
-        let mut task = TaskAttempt { id: "backup".into(), ..TaskAttempt::default() };
-        for state in [start, end] {
-            let goal =
-                |met: &bool| GoalView { met: *met, reason: "a\nb c".into(), text: String::new() };
-            task.record(&state.iter().map(goal).collect::<Vec<_>>());
-        }
-        task
+    fn exam(tasks: &[(&str, u8)]) -> Exam {
+        let task = |(id, weight): &(&str, u8)| Task {
+            scenario: Scenario { id: (*id).into(), variants: 5, ..Scenario::default() },
+            weight: *weight,
+        };
+        Exam { tasks: tasks.iter().map(task).collect(), ..Exam::default() }
     }
 
-    #[test]
-    fn only_checks_that_were_unmet_earn_points_and_damage_costs_points() {
-        let start = [false, false, true];
-        assert_eq!(task(&start, &start).points(10), 0);
-        assert_eq!(task(&start, &[true, false, true]).points(10), 5);
-        assert_eq!(task(&start, &[true, true, true]).points(10), 10);
-        assert_eq!(task(&start, &[true, true, false]).points(10), 5);
-        assert_eq!(task(&start, &[false, false, false]).points(10), 0);
-        assert_eq!(TaskAttempt::default().points(10), 0);
+    fn solve(attempt: &mut Attempt, id: &str) {
+        let check = GoalState { was_met_at_start: false, is_met: true, reason: "a b".into() };
+        attempt.task_mut(id).unwrap().checks = vec![check];
     }
 
     #[test]
@@ -213,19 +252,45 @@ mod tests {
     }
 
     #[test]
+    fn two_copies_merge_by_task() {
+        let base = Attempt::new(&exam(&[("a", 60), ("b", 40)]), 1);
+        let [mut one, mut other] = [base.clone(), base.clone()];
+        solve(&mut one, "a");
+        solve(&mut other, "b");
+        other.task_mut("a").unwrap().is_flagged = true;
+        let merged = one.clone().merged_with(other.clone(), &base);
+        assert_eq!(merged.score(), 100);
+        let mut reset = merged.clone();
+        reset.task_mut("a").unwrap().reset();
+        assert_eq!(merged.clone().merged_with(reset, &merged).score(), 40);
+        other.started_ms = Some(5);
+        assert_eq!(one.merged_with(other, &base).score(), 40);
+    }
+
+    #[test]
+    fn points_survive_a_smaller_weight_and_the_removal_of_their_task() {
+        let mut attempt = Attempt::new(&exam(&[("a", 30), ("b", 20), ("c", 50)]), 1);
+        solve(&mut attempt, "a");
+        solve(&mut attempt, "b");
+        let updated = attempt.with_tasks_of(&exam(&[("d", 95), ("b", 5)]));
+        assert_eq!((updated.score(), updated.tasks.len()), (50, 3));
+    }
+
+    #[test]
     fn an_attempt_survives_storage_and_no_truncation_panics() {
-        let session = Some("s=1.abc".into());
-        let second =
-            TaskAttempt { is_flagged: true, session, ..task(&[false, true], &[true, false]) };
-        let attempt = Attempt {
-            exam: "cka".into(),
-            seed: 7,
-            limit_s: 3600,
-            started_ms: Some(5),
-            ended_ms: None,
-            open_task: 1,
-            tasks: vec![task(&[], &[]), second],
-        };
+        let mut attempt = Attempt::new(&exam(&[("a", 60), ("b", 40)]), 7);
+        attempt.exam = "cka".into();
+        attempt.started_ms = Some(5);
+        attempt.open_task = Some("b".into());
+        solve(&mut attempt, "b");
+        let task = attempt.task_mut("b").unwrap();
+        task.is_flagged = true;
+        task.session = Some("s=1.abc".into());
+        task.version = Some(TaskVersion { variant: 3, hash: 9 });
+        task.kept_points = Some(4);
+        task.inputs = Some(InputsHash::default().then(1, "ls"));
+        task.graded_us = 8;
+        task.is_settling = true;
         let text = attempt.to_text();
         assert_eq!(Attempt::parse(&text), Some(attempt));
         assert!((0..HEADER.len()).all(|end| Attempt::parse(&text[..end]).is_none()));

@@ -8,13 +8,15 @@ mod attempt;
 pub mod debrief;
 mod guidance;
 mod reference;
+mod task;
 
 use lesson_data::CardText;
 use serde::{Deserialize, Serialize};
 
-pub use attempt::{Attempt, GoalState, TaskAttempt};
+pub use attempt::Attempt;
 pub use guidance::{Condition, Guidance};
 pub use reference::Reference;
+pub use task::{GoalState, InputsHash, Observation, TaskAttempt, TaskVersion, Verdict};
 
 /// Name of the [`Catalogue`]'s file, relative to the page.
 pub const CATALOGUE_FILE: &str = "lessons/practice.bin";

@@ -76,16 +76,16 @@ impl InProcess {
     }
 
     /// Applies the inputs of a log with this session's options, and runs to its end. Returns the index
-    /// of the first command line whose result differs from the recorded one.
+    /// of the first command line or action whose result differs from the recorded one.
     pub fn replay(&mut self, log: &SessionLog) -> Option<u32> {
         for input in log.inputs.iter().skip(self.lab.record().len()) {
             self.run_until(input.time_us);
-            // The effect of a refused input shows in the results of later lines.
+            // A refused action has a result, and other refused inputs show in later results.
             let _ = self.lab.apply_recorded(input.what.clone());
         }
         self.run_until(log.end_us);
-        let mut results = self.lab.results().iter();
-        results.find(|(index, result)| log.contradicts(**index, result)).map(|(index, _)| *index)
+        let results = self.lab.results().iter().chain(self.lab.action_results());
+        results.filter(|(index, result)| log.contradicts(**index, result)).map(|(at, _)| *at).min()
     }
 
     /// Runs one window, up to `until`. Returns false if no event is due.

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use cluster::HostInput;
-use frame::Action;
 use frame::session::{LineResult, RecordedInput, SessionInput, SessionLog};
+use frame::{Action, Role};
 use xxhash_rust::xxh3::xxh3_64;
 
 use crate::consoles::ConsoleId;
@@ -16,6 +16,7 @@ pub(crate) struct InputLog {
     /// The index in `inputs` of each line. Exec numbers start at 1.
     lines: Vec<u32>,
     results: BTreeMap<u32, LineResult>,
+    action_results: BTreeMap<u32, LineResult>,
 }
 
 impl InputLog {
@@ -56,9 +57,10 @@ impl Lab {
     /// # Errors
     /// If the terminal does not exist or the action is refused. Nothing is recorded then.
     pub fn try_apply(&mut self, input: SessionInput) -> Result<Applied, LabError> {
+        let roles = self.hash_roles();
         let applied = self.deliver_input(&input)?;
         if input != SessionInput::Act(Action::Status) {
-            self.record_input(input);
+            self.record_input(input, 0, roles);
         }
         Ok(applied)
     }
@@ -66,13 +68,28 @@ impl Lab {
     /// Applies a recorded input now. A refused one is still recorded, so that later inputs keep their
     /// indexes if this build no longer accepts it.
     pub fn apply_recorded(&mut self, session_input: SessionInput) -> Result<Applied, String> {
+        let roles = self.hash_roles();
         let applied = self.deliver_input(&session_input);
-        self.record_input(session_input);
+        self.record_input(session_input, applied.is_err().into(), roles);
         applied.map_err(|error| error.message)
     }
 
-    fn record_input(&mut self, session_input: SessionInput) {
-        self.inputs.inputs.push(RecordedInput { time_us: self.world.now(), what: session_input });
+    /// An action's result is its exit status and the roles that it met. **Kill leader** is recorded
+    /// with a member's name, so a later build could otherwise kill a follower unnoticed.
+    fn record_input(&mut self, what: SessionInput, code: i32, roles: u16) {
+        let time_us = self.world.now();
+        if let SessionInput::Act(_) = what {
+            let result = LineResult { code, output_hash: roles, ended_us: time_us };
+            self.inputs.action_results.insert(self.inputs.inputs.len() as u32, result);
+        }
+        self.inputs.inputs.push(RecordedInput { time_us, what });
+    }
+
+    /// A hash of each member's term and of whether it leads.
+    fn hash_roles(&self) -> u16 {
+        let members = (0..self.world.member_count() as u16).map(|actor| self.world.facts(actor));
+        let roles = members.map(|raft| raft.term << 1 | u64::from(raft.role == Role::Leader));
+        xxh3_64(&roles.flat_map(u64::to_le_bytes).collect::<Vec<u8>>()) as u16
     }
 
     fn deliver_input(&mut self, session_input: &SessionInput) -> Result<Applied, LabError> {
@@ -182,6 +199,12 @@ impl Lab {
         &self.inputs.results
     }
 
+    /// The results of the actions, by index in [`Lab::record`]. Their `output_hash` stands for the
+    /// members' terms and roles just before.
+    pub fn action_results(&self) -> &BTreeMap<u32, LineResult> {
+        &self.inputs.action_results
+    }
+
     /// The index in [`Lab::record`] of the line with this exec number.
     pub fn input_of_exec(&self, exec: u64) -> Option<u32> {
         self.inputs.index_of(exec)
@@ -192,7 +215,12 @@ impl Lab {
         SessionLog {
             options: self.options().clone(),
             inputs: self.record().to_vec(),
-            results: self.results().clone(),
+            results: self
+                .results()
+                .iter()
+                .chain(self.action_results())
+                .map(|(i, r)| (*i, *r))
+                .collect(),
             end_us: self.now(),
         }
     }

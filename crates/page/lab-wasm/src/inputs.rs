@@ -34,7 +34,16 @@ impl Conductor {
         (self.control.is_live, self.control.cache.input_us) = (true, Some(self.lab.now()));
         let input = RecordedInput { time_us: self.lab.now(), what: new_input };
         post(&FromLab::Session(Event::Recorded { index, input }));
+        self.report_action_result(index);
         Ok(applied)
+    }
+
+    /// A seek reports all results when it arrives.
+    fn report_action_result(&self, index: u32) {
+        if let Some(&result) = self.lab.action_results().get(&index).filter(|_| !self.is_seeking())
+        {
+            post(&FromLab::Session(Event::Finished { index, result }));
+        }
     }
 
     /// Applies the next input of the branch that is being replayed.
@@ -43,10 +52,12 @@ impl Conductor {
         else {
             return;
         };
-        let call = REPLAYED_CALL_MIN + self.lab.record().len() as u64;
+        let index = self.lab.record().len() as u32;
+        let call = REPLAYED_CALL_MIN + u64::from(index);
         let entry = self.transcript_entry(&input);
         self.record_and_post(entry.clone(), entry);
         let applied = self.lab.apply_recorded(input.clone());
+        self.report_action_result(index);
         self.extend_lineage();
         self.dirty = true;
         match (applied, input) {

@@ -162,7 +162,7 @@ impl Conductor {
             call,
             moment: self.position().moment,
             transcript: self.transcript.messages().to_vec(),
-            results: self.lab.results().clone(),
+            results: self.lab.log().results,
         }))));
         if !self.control.is_ready {
             self.move_members_to_workers();

@@ -22,6 +22,7 @@ pub(super) struct Listeners {
 impl Drop for Listeners {
     fn drop(&mut self) {
         self.handle.cancel_deferred_update();
+        self.handle.store_draft();
     }
 }
 
@@ -48,10 +49,12 @@ pub(super) fn listen(handle: &Handle) -> Option<Listeners> {
         drag_cell,
         wheel_remainder_px,
     });
-    let handlers: [(&web_sys::EventTarget, &'static str, Handler); 14] = [
+    let handlers: [(&web_sys::EventTarget, &'static str, Handler); 16] = [
         (&window, "keydown", InputHandler::on_key_down),
         (&window, "keyup", InputHandler::on_key_up),
         (&window, "beforeunload", InputHandler::on_before_unload),
+        (&window, "pagehide", |input, _| _ = input.handle.store_draft()),
+        (&window, "visibilitychange", |input, _| _ = input.handle.store_draft()),
         (&field, "beforeinput", InputHandler::on_before_input),
         (&field, "input", InputHandler::on_input),
         (&field, "change", InputHandler::on_input),
@@ -208,9 +211,10 @@ impl InputHandler {
         }
     }
 
-    /// A page cannot intercept Ctrl-W, but it can make the browser ask before closing the tab.
+    /// A page cannot intercept Ctrl-W, but it can make the browser ask before closing the tab. It
+    /// also asks if unsaved text cannot be stored.
     fn on_before_unload(&self, event: &Event) {
-        if self.is_ctrl_down.get() {
+        if !self.handle.store_draft() || self.is_ctrl_down.get() {
             event.prevent_default();
         }
     }

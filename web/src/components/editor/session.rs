@@ -4,6 +4,7 @@
 //! the buffer. An emptied value also switches to the plain editor, because WebDriver's "clear" is
 //! followed by keys that are meant as text.
 
+use super::draft::Draft;
 use crate::controller::Controller;
 use crate::keyboard::element_by_testid;
 use crate::open_files::OpenFile;
@@ -43,6 +44,7 @@ impl Nodes {
 
 pub(super) struct Session {
     pub(super) editor: Editor,
+    draft: Draft,
     pub(super) program: &'static str,
     pub(super) is_plain: bool,
     /// The text area's value when it was last read or set.
@@ -52,7 +54,7 @@ pub(super) struct Session {
     /// The user or a program wrote `value`, so it is saved exactly, without an added newline.
     is_exact: bool,
     /// The plain editor has changes that the buffer lacks.
-    has_draft: bool,
+    has_plain_changes: bool,
     /// The plain editor's caret.
     pub(super) caret: Pos,
     /// Esc was pressed in the plain editor with unsaved changes.
@@ -62,39 +64,46 @@ pub(super) struct Session {
     pub(super) saving: Option<String>,
     /// Why the Save button could not write the file.
     pub(super) save_error: Option<String>,
+    is_closed: bool,
     replies: u32,
     deferred_update: Option<Timeout>,
 }
 
 impl Session {
-    fn new(editing: &OpenFile) -> Session {
+    fn new(editing: &OpenFile, draft: Draft) -> Session {
+        let mut editor = Editor::new(&editing.launch, &editing.text);
+        if let Some(text) = draft.load().filter(|_| editing.is_replayed()) {
+            editor.set_text(&text);
+        }
         let query =
             web_sys::window().and_then(|window| window.match_media("(pointer: coarse)").ok()?);
         Session {
-            editor: Editor::new(&editing.launch, &editing.text),
+            editor,
+            draft,
             program: if editing.launch.program == "nano" { "nano" } else { "vi" },
             is_plain: query.is_some_and(|query| query.matches()),
             value: String::new(),
             version: None,
             is_exact: false,
-            has_draft: false,
+            has_plain_changes: false,
             caret: Pos::default(),
             is_confirming_close: false,
             has_failed: false,
             saving: None,
             save_error: None,
+            is_closed: false,
             replies: 0,
             deferred_update: None,
         }
     }
 
     pub(super) fn is_changed(&self) -> bool {
-        self.has_draft || self.editor.is_modified()
+        self.has_plain_changes || self.editor.is_modified()
     }
 
     /// The text that the Save button writes.
     fn text_to_save(&mut self) -> String {
-        self.adopt_draft();
+        self.adopt_plain_changes();
         let is_exact = self.is_exact && self.version == Some(self.editor.version());
         if is_exact { self.value.clone() } else { self.editor.text() }
     }
@@ -114,19 +123,19 @@ impl Session {
         let value = field.value();
         if value != self.value {
             self.is_plain |= value.is_empty();
-            (self.value, self.is_exact, self.has_draft, self.is_confirming_close) =
+            (self.value, self.is_exact, self.has_plain_changes, self.is_confirming_close) =
                 (value, true, true, false);
         }
         if self.is_plain {
             let offset = field.selection_end().ok().flatten().unwrap_or(0);
             self.caret = position_from_utf16(&self.value, offset as usize);
         } else {
-            self.adopt_draft();
+            self.adopt_plain_changes();
         }
     }
 
-    fn adopt_draft(&mut self) {
-        if std::mem::take(&mut self.has_draft) {
+    fn adopt_plain_changes(&mut self) {
+        if std::mem::take(&mut self.has_plain_changes) {
             self.editor.set_text(&self.value);
             self.version = Some(self.editor.version());
         }
@@ -163,7 +172,8 @@ impl Handle {
         nodes: &Rc<Nodes>,
         redraw: Rc<dyn Fn()>,
     ) -> Option<Handle> {
-        let session = editing.session.get_or_init(|| Rc::new(RefCell::new(Session::new(editing))));
+        let open = || Session::new(editing, Draft::of(lab, editing));
+        let session = editing.session.get_or_init(|| Rc::new(RefCell::new(open())));
         let session = session.clone().downcast().ok()?;
         Some(Handle {
             lab: lab.clone(),
@@ -194,7 +204,7 @@ impl Handle {
     pub(super) fn show(&self) {
         let Some(field) = self.text_area() else { return };
         self.restore_value();
-        if !self.session.borrow().has_draft {
+        if !self.session.borrow().has_plain_changes {
             self.session.borrow_mut().write_to_field(&field);
         }
         let _ = field.focus();
@@ -296,7 +306,7 @@ impl Handle {
     pub(super) fn toggle_plain(&self) {
         self.sync_from_field();
         let mut session = self.session.borrow_mut();
-        session.adopt_draft();
+        session.adopt_plain_changes();
         (session.is_plain, session.version) = (!session.is_plain, None);
         drop(session);
         self.show();
@@ -334,8 +344,21 @@ impl Handle {
         self.lab.send(&ToLab::Editor { host: host.to_string(), edit: *edit, request });
     }
 
+    /// Stores the unsaved text, if there is any. Returns false if closing the tab would lose it.
+    pub(super) fn store_draft(&self) -> bool {
+        let session = self.session.borrow();
+        if session.is_closed || !session.is_changed() {
+            session.draft.delete();
+            return true;
+        }
+        let text =
+            if session.has_plain_changes { session.value.clone() } else { session.editor.text() };
+        session.draft.save(&text)
+    }
+
     pub(super) fn close(&self) {
         if self.is_current() {
+            self.session.borrow_mut().is_closed = true;
             self.lab.finish_edit(&self.editing.host, self.editing.edit, None);
             self.nodes.set_open(false);
         }

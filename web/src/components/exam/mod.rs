@@ -1,17 +1,22 @@
 //! The lesson pane during an exam: the rules, then the clock, the list of tasks and the open task.
 //! It shows no goals and no hints.
 
+mod bar;
 mod sheet;
 
-use super::ControllerHandle;
+pub(super) use bar::render_exam_bar;
+
 use super::goals::{click_callback, render_button};
 use super::lesson::{Props, render_back_button, render_reset_button, render_status};
 use super::prose::render_blocks;
+use super::{ByIdentity, ControllerHandle};
 use crate::controller::Controller;
+use crate::exam::run::{TaskRef, unsettled_task};
+use crate::exam::{ExamState, now_ms, store};
 use crate::language::{self, fill, say};
 use crate::lesson::Run;
-use crate::scenario::now_ms;
 use crate::state::{Dialog, Event};
+use crate::storage::Stores;
 use draw::wording::format_minutes;
 use frame::Lesson;
 use gloo::timers::callback::Interval;
@@ -24,11 +29,20 @@ use yew::prelude::*;
 const WARNING_S: u32 = 300;
 
 pub(super) fn render_exam(props: &Props, lesson: &Lesson, run: &Run) -> Html {
-    let (lab, practice) = (&props.lab, &props.learning.practice);
-    let Some(attempt) = &practice.attempt else { return Html::default() };
-    let Some(exam) = practice.catalogue().and_then(|it| it.exam(&attempt.exam)) else {
+    let lab = &props.lab;
+    let ExamState { attempt, is_grading, .. } = &props.learning.exam;
+    // The props can lag one frame behind a switch to another exam.
+    let is_same = |(attempt, task): &(&ByIdentity<Attempt>, TaskRef)| {
+        attempt.exam == task.exam.id && attempt.tasks.len() >= task.exam.tasks.len()
+    };
+    let Some((attempt, TaskRef { exam, position, .. })) =
+        attempt.as_ref().zip(lab.0.shown_exam_task()).filter(is_same)
+    else {
         return Html::default();
     };
+    let exam = &exam;
+    let is_unsettled = unsettled_task(attempt, exam).is_some();
+    let task = || render_task(lab, exam, attempt, position, lesson);
     let text = exam.text(&language::current_code()).cloned().unwrap_or_default();
     let (phase, content, actions) = match (attempt.started_ms, attempt.ended_ms) {
         (None, _) => {
@@ -39,19 +53,17 @@ pub(super) fn render_exam(props: &Props, lesson: &Lesson, run: &Run) -> Html {
                 "exam-start",
                 Controller::start_exam,
             );
-            ("ready", render_rules(exam, attempt.limit_s / 60, &text), start)
+            ("ready", render_rules(props, exam, attempt, &text), start)
         }
-        (_, None) => {
-            ("running", render_task(lab, exam, attempt, lesson), render_actions(props, attempt))
+        _ if *is_grading => {
+            let text = say("Waiting for the cluster to settle\u{2026}");
+            ("running", task(), html! { <p class="hint" role="status">{ text }</p> })
         }
+        (_, None) => ("running", task(), render_actions(lab, exam, attempt, position)),
         _ => {
             let show = |lab: &Rc<Controller>| lab.dispatch(Event::Open(Dialog::ExamResult));
-            let label = fill("Result sheet: {0}%", &[&attempt.score(exam)]).into();
-            (
-                "ended",
-                render_task(lab, exam, attempt, lesson),
-                render_button(lab, label, "primary wide", "exam-show-result", show),
-            )
+            let label = fill("Result sheet: {0}%", &[&attempt.score()]).into();
+            ("ended", task(), render_button(lab, label, "primary wide", "exam-show-result", show))
         }
     };
     html! {
@@ -59,9 +71,9 @@ pub(super) fn render_exam(props: &Props, lesson: &Lesson, run: &Run) -> Html {
             <div class="lesson-head">
                 <div class="breadcrumb">
                     { render_back_button(lab, &text.language, &text.title) }
-                    <Clock lab={lab.clone()} attempt={attempt.clone()} />
+                    <Clock lab={lab.clone()} attempt={attempt.clone()} hands_in={!is_grading} {is_unsettled} />
                 </div>
-                { render_task_list(lab, attempt, practice.is_grading) }
+                { render_task_list(lab, &attempt.tasks[..exam.tasks.len()], position, attempt.started_ms.is_some(), *is_grading) }
             </div>
             { render_status(props, run) }
             <div class="lesson-page">
@@ -75,13 +87,26 @@ pub(super) fn render_exam(props: &Props, lesson: &Lesson, run: &Run) -> Html {
     }
 }
 
-fn render_rules(exam: &Exam, minutes: u32, text: &frame::CardText) -> Html {
+fn render_rules(props: &Props, exam: &Exam, attempt: &Attempt, text: &frame::CardText) -> Html {
+    let minutes = attempt.limit_s / 60;
+    let is_other_running = |it: &Attempt| it.exam == exam.id && !it.is_over(now_ms());
+    let running = store::latest(&Stores::of_browser(), &is_other_running);
+    let running = running.filter(|_| !props.lab.0.has_assigned_attempt()).map(|other| {
+        let resume = move |lab: &Rc<Controller>| lab.open_exam(other.exam.clone(), Some(other.seed));
+        html! {
+            <p class="callout" role="status">
+                <span>{ say("Another attempt at this exam is running. It is kept if you start this one.") }</span>
+                <button class="link-like" data-testid="exam-continue-other" onclick={click_callback(&props.lab, resume)}>{ say("Continue that attempt") }</button>
+            </p>
+        }
+    });
     let facts: [&dyn std::fmt::Display; 3] = [&exam.tasks.len(), &minutes, &exam.pass_percent];
     html! {
         <>
             <h2 tabindex="-1" lang={text.language.clone()} data-testid="lesson-title">{ &text.title }</h2>
             <div class="prose">
                 <p lang={text.language.clone()}>{ &text.summary }</p>
+                <div>{ running }</div>
                 <ul class="dots">
                     <li>{ fill("You have {1} minutes for {0} tasks, and need {2}% to pass.", &facts) }</li>
                     <li>{ say("Each task has its own cluster. Take the tasks in any order, and flag those that you want to return to.") }</li>
@@ -93,19 +118,35 @@ fn render_rules(exam: &Exam, minutes: u32, text: &frame::CardText) -> Html {
     }
 }
 
-fn render_task(lab: &ControllerHandle, exam: &Exam, attempt: &Attempt, lesson: &Lesson) -> Html {
+fn render_task(
+    lab: &ControllerHandle,
+    exam: &Exam,
+    attempt: &Attempt,
+    position: usize,
+    lesson: &Lesson,
+) -> Html {
     let lang = &AttrValue::from(lesson.language.clone());
-    let weight = exam.tasks.get(attempt.open_task).map_or(0, |task| task.weight);
+    let weight = exam.tasks[position].weight;
+    let is_changed = attempt.tasks[position].kept_points.is_some();
     html! {
         <>
-            <h3 data-testid="exam-place">{ fill("Task {0} of {1} \u{b7} weight {2}%", &[&(attempt.open_task + 1), &exam.tasks.len(), &weight]) }</h3>
+            <h3 data-testid="exam-place">{ fill("Task {0} of {1} \u{b7} weight {2}%", &[&(position + 1), &exam.tasks.len(), &weight]) }</h3>
             <h2 tabindex="-1" {lang} data-testid="lesson-title">{ &lesson.title }</h2>
+            <p class="callout warn" hidden={!is_changed} data-testid="exam-task-changed">
+                { say("This task has changed since you worked on it. You keep the points that you had earned. Reset task starts its new version, and gives up those points.") }
+            </p>
             <div class="task" data-testid="lesson-text">{ for lesson.steps.first().map(|step| render_blocks(lab, lang, &step.text)) }</div>
         </>
     }
 }
 
-fn render_task_list(lab: &ControllerHandle, attempt: &Attempt, is_grading: bool) -> Html {
+fn render_task_list(
+    lab: &ControllerHandle,
+    tasks: &[TaskAttempt],
+    position: usize,
+    is_started: bool,
+    is_grading: bool,
+) -> Html {
     let entry = |(at, task): (usize, &TaskAttempt)| {
         let number = at + 1;
         let label = match (task.is_flagged, task.session.is_some()) {
@@ -117,7 +158,7 @@ fn render_task_list(lab: &ControllerHandle, attempt: &Attempt, is_grading: bool)
             <li key={at}>
                 <button
                     class={classes!(task.session.is_some().then_some("started"))}
-                    aria-current={(at == attempt.open_task).then_some("step")}
+                    aria-current={(at == position).then_some("step")}
                     aria-label={label.clone()}
                     title={label}
                     disabled={is_grading}
@@ -131,22 +172,18 @@ fn render_task_list(lab: &ControllerHandle, attempt: &Attempt, is_grading: bool)
         }
     };
     html! {
-        <ol class="exam-tasks" aria-label={say("Tasks")} hidden={attempt.started_ms.is_none()}>
-            { for attempt.tasks.iter().enumerate().map(entry) }
+        <ol class="exam-tasks" aria-label={say("Tasks")} hidden={!is_started}>
+            { for tasks.iter().enumerate().map(entry) }
         </ol>
     }
 }
 
-fn render_actions(props: &Props, attempt: &Attempt) -> Html {
-    let lab = &props.lab;
-    if props.learning.practice.is_grading {
-        return html! { <p class="hint" role="status">{ say("Waiting for the cluster to settle\u{2026}") }</p> };
-    }
-    let is_flagged = attempt.tasks.get(attempt.open_task).is_some_and(|task| task.is_flagged);
-    let next = attempt.open_task + 1;
-    let is_last = next >= attempt.tasks.len();
-    let unfinished =
-        attempt.tasks.iter().filter(|it| it.is_flagged || it.session.is_none()).count();
+fn render_actions(lab: &ControllerHandle, exam: &Exam, attempt: &Attempt, position: usize) -> Html {
+    let tasks = &attempt.tasks[..exam.tasks.len()];
+    let is_flagged = tasks[position].is_flagged;
+    let next = position + 1;
+    let is_last = next >= tasks.len();
+    let unfinished = tasks.iter().filter(|it| it.is_flagged || it.session.is_none()).count();
     let hand_in = click_callback(lab, move |lab| {
         let question =
             fill("Hand in now? Tasks that are flagged or not started: {0}.", &[&unfinished]);
@@ -175,7 +212,11 @@ fn render_actions(props: &Props, attempt: &Attempt) -> Html {
 #[derive(Properties, PartialEq)]
 struct ClockProps {
     lab: ControllerHandle,
-    attempt: super::ByIdentity<Attempt>,
+    attempt: ByIdentity<Attempt>,
+    /// Only the clock of the shown exam hands in, and not during grading.
+    hands_in: bool,
+    /// A task has yet to be graded.
+    is_unsettled: bool,
 }
 
 /// Shows the remaining time, and hands the exam in when none is left.
@@ -188,9 +229,8 @@ fn Clock(props: &ClockProps) -> Html {
         move || drop(interval)
     });
     let remaining_s = props.attempt.remaining_s(now_ms());
-    if is_running && remaining_s == 0 {
+    if props.hands_in && props.attempt.is_over(now_ms()) && (is_running || props.is_unsettled) {
         let lab = Rc::clone(&props.lab.0);
-        // It is repeated on every tick, because a change of task may be in the way.
         yew::platform::spawn_local(async move { lab.hand_in_exam() });
     }
     let class =

@@ -7,9 +7,10 @@ use crate::components::lesson::print_page;
 use crate::components::modal::Modal;
 use crate::components::prose::{render_blocks, render_inlines};
 use crate::controller::Controller;
+use crate::exam::now_ms;
 use crate::language::{self, fill, say};
 use crate::lesson::LearningState;
-use crate::scenario::{fetch_variant, now_ms};
+use crate::scenario::fetch_variant;
 use crate::state::{Dialog, Event};
 use draw::wording::format_minutes;
 use frame::{GoalView, Lesson};
@@ -27,14 +28,16 @@ pub(super) struct Props {
 #[component]
 pub(super) fn ResultSheet(props: &Props) -> Html {
     let (lab, practice) = (&props.lab, &props.learning.practice);
-    let Some(attempt) = &practice.attempt else { return Html::default() };
+    let Some(attempt) = &props.learning.exam.attempt else { return Html::default() };
     let Some(exam) = practice.catalogue().and_then(|it| it.exam(&attempt.exam)) else {
         return Html::default();
     };
-    let score = attempt.score(exam);
+    let score = attempt.score();
+    let removed = attempt.tasks.iter().skip(exam.tasks.len());
+    let removed_points: u32 = removed.map(|task| u32::from(task.points())).sum();
     let is_passed = score >= exam.pass_percent.into();
     let row = |(at, (task, result)): (usize, (&Task, &TaskAttempt))| {
-        let variant = practice::select_variant(attempt.seed, at, task.scenario.variants);
+        let variant = attempt.variant(exam, at);
         html! { <TaskResult key={at} lab={lab.clone()} {at} {variant} task={task.clone()} result={result.clone()} /> }
     };
     let title =
@@ -55,6 +58,7 @@ pub(super) fn ResultSheet(props: &Props) -> Html {
                 </div>
             </div>
             <ol class="exam-results">{ for exam.tasks.iter().zip(&attempt.tasks).enumerate().map(row) }</ol>
+            <p class="hint" hidden={removed_points == 0}>{ fill("The score includes {0} points for tasks that an update has removed.", &[&removed_points]) }</p>
             <div class="exam-result-actions">
                 <button key="new" class="primary" data-testid="exam-new" onclick={another}>{ say("Repeat with new details") }</button>
                 { for (!lab.0.has_assigned_attempt()).then(|| render_button(lab, say("Retake the same exam"), "", "exam-retake", Controller::retake_exam)) }
@@ -84,7 +88,7 @@ fn TaskResult(props: &TaskProps) -> Html {
         }
     });
     let text = task.scenario.text(&language::current_code()).cloned().unwrap_or_default();
-    let points = result.points(task.weight);
+    let points = result.points();
     let class = match points {
         _ if result.is_solved() => "chip good",
         0 => "chip bad",
@@ -100,7 +104,7 @@ fn TaskResult(props: &TaskProps) -> Html {
             <details open={!result.is_solved()}>
                 <summary>
                     <b lang={text.language}>{ format!("{}. {}", at + 1, text.title) }</b>
-                    <span {class}>{ fill("{0} of {1} points", &[&points, &task.weight]) }</span>
+                    <span {class}>{ fill("{0} of {1} points", &[&points, &result.maximum()]) }</span>
                 </summary>
                 { details }
             </details>
@@ -119,8 +123,9 @@ fn render_explanation(lab: &ControllerHandle, lesson: &Lesson, result: &TaskAtte
     html! {
         <div class="exam-explanation">
             <p class="hint" hidden={result.session.is_some()}>{ say("You did not start this task.") }</p>
+            <p class="hint" hidden={result.kept_points.is_none()}>{ say("This task changed during your exam. You kept the points that you had earned before.") }</p>
             <ul class="goals">{ for step.goals.iter().enumerate().map(check) }</ul>
-            if lab.0.state().learning.allows_help() {
+            if lab.0.state().activities.learning.allows_help() {
                 { render_blocks(lab, lang, &step.after) }
                 <div class="model-solution">
                     <h3>{ say("Model solution") }</h3>

@@ -31,7 +31,7 @@ fn is_over(run: &Run) -> bool {
 pub(super) fn debrief_history(
     state: &State,
 ) -> Option<(ByIdentity<Branches>, ByIdentity<Vec<u8>>)> {
-    let learning = &state.learning;
+    let learning = &state.activities.learning;
     (learning.category() == Category::Incidents && is_over(&learning.run)).then(|| {
         let overview = state.timeline.overviews.get(state.branches.current);
         let overview = overview.map(|it| Rc::clone(&it.encoded)).unwrap_or_default();

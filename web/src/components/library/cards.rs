@@ -3,9 +3,10 @@
 use super::Listing;
 use crate::components::goals::{click_callback, render_code_spans};
 use crate::components::start_dialog::{render_scene_summary, scene_text};
+use crate::exam::store;
 use crate::language::{fill, say};
 use crate::lesson::{StepOutcome, localised_card_text};
-use crate::scenario::stored_attempt;
+use crate::storage::Stores;
 use draw::library::DrillCard;
 use frame::{LessonCard, Scene};
 use practice::{Attempt, Exam, Incident};
@@ -139,9 +140,12 @@ impl Listing<'_> {
         let text = exam.text(&self.language).cloned().unwrap_or_default();
         let mut facts =
             vec![fill("{0} tasks", &[&exam.tasks.len()]), fill("{0} min", &[&exam.minutes])];
-        let attempt = stored_attempt(exam);
-        let score = attempt.as_ref().filter(|it| !it.is_running()).map(|it| it.score(exam));
-        let running_seed = attempt.filter(Attempt::is_running).map(|attempt| attempt.seed);
+        let latest = |is_running: bool| {
+            let matches = |it: &Attempt| it.exam == exam.id && it.is_running() == is_running;
+            store::latest(&Stores::of_browser(), &matches)
+        };
+        let score = latest(false).map(|attempt| attempt.with_tasks_of(exam).score());
+        let running_seed = latest(true).map(|attempt| attempt.seed);
         facts.extend(score.map(|score| fill("last result: {0}%", &[&score])));
         facts.extend(running_seed.map(|_| fill("in progress", &[])));
         let id = exam.id.clone();

@@ -8,10 +8,10 @@ use crate::components::goals::{click_callback, render_button};
 use crate::components::modal::Modal;
 use crate::components::{ByIdentity, ControllerHandle};
 use crate::controller::Controller;
+use crate::exam::now_ms;
 use crate::files::download;
 use crate::language::{fill, say};
 use crate::lesson::{IndexState, LearningState, StorageRetention};
-use crate::scenario::now_ms;
 use crate::state::{Dialog, Event};
 use classroom::{Item, ItemResult, NAME_CHARS_MAX, Outcome, Submission};
 use draw::wording::format_minutes;
@@ -120,9 +120,16 @@ fn render_sheet(
             <p class="callout warn" hidden={props.learning.retention != StorageRetention::Unavailable}>
                 { say("This browser does not store data for this page. Hand in before you reload or close it.") }
             </p>
-            { render_hand_in(lab, active, submission) }
+            <p class="callout warn" hidden={props.learning.retention != StorageRetention::SevenDays}>
+                { say("Safari deletes your work after seven days without a visit to this site. Hand in before a longer break.") }
+            </p>
+            { render_hand_in(lab, active, submission, props.learning.exam.is_grading) }
+            <div hidden={!active.has_other_learners()}><EarlierWork lab={lab.clone()} /></div>
             <div class="assignment-foot">
                 { render_disclaimer() }
+                <button class="link-like" hidden={work.started_ms.is_none()} title={say("The work so far stays on this computer, under its name.")} data-testid="assignment-new-learner" onclick={click_callback(lab, Controller::start_as_new_learner)}>
+                    { say("Start as another learner") }
+                </button>
                 <button class="link-like" title={say("Your work is kept. Open the link again to continue.")} data-testid="assignment-leave" onclick={click_callback(lab, Controller::leave_assignment)}>
                     { say("Leave assignment") }
                 </button>
@@ -188,6 +195,7 @@ fn render_hand_in(
     lab: &ControllerHandle,
     active: &ActiveAssignment,
     submission: &Submission,
+    is_grading: bool,
 ) -> Html {
     let (work, is_exam) = (&active.work, active.assignment.exam().is_some());
     let rename = {
@@ -208,6 +216,9 @@ fn render_hand_in(
     let reopen = |lab: &Rc<Controller>| lab.update_assignment(|it| it.work.reopen(now_ms()));
     let result = match work.ended_ms {
         None => html! { <div key="none" hidden=true></div> },
+        Some(_) if is_grading => {
+            html! { <p key="grading" class="hint" role="status">{ say("Waiting for the cluster to settle\u{2026}") }</p> }
+        }
         Some(_) if submission.name.is_empty() => {
             html! { <p key="name" class="hint" role="status">{ say("Type your name to get your result.") }</p> }
         }
@@ -224,13 +235,50 @@ fn render_hand_in(
             <div class="hand-in-name">
                 <label class="field">
                     { say("Your name") }
-                    <input type="text" autocomplete="name" maxlength={NAME_CHARS_MAX.to_string()} value={name} data-testid="assignment-name" oninput={rename} />
+                    <input type="text" autocomplete="off" maxlength={NAME_CHARS_MAX.to_string()} value={name} data-testid="assignment-name" oninput={rename} />
                 </label>
                 <button class={is_done.then_some("primary")} hidden={work.ended_ms.is_some()} data-testid="assignment-hand-in" onclick={finish}>{ say("Hand in") }</button>
                 <span hidden={is_exam || !work.can_reopen(now_ms())}>{ render_button(lab, say("Continue working"), "", "assignment-reopen", reopen) }</span>
             </div>
             <div>{ result }</div>
         </div>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct EarlierProps {
+    lab: ControllerHandle,
+}
+
+/// Finds a learner's work by name, without showing the names of others.
+#[component]
+fn EarlierWork(props: &EarlierProps) -> Html {
+    let field = use_node_ref();
+    let is_unknown = use_state(|| false);
+    let onsubmit = {
+        let (lab, field, is_unknown) = (Rc::clone(&props.lab.0), field.clone(), is_unknown.clone());
+        move |event: SubmitEvent| {
+            event.prevent_default();
+            let Some(field) = field.cast::<HtmlInputElement>() else { return };
+            let is_found = lab.continue_as_learner(&field.value());
+            is_unknown.set(!is_found);
+            if is_found {
+                field.set_value("");
+            }
+        }
+    };
+    html! {
+        <details class="earlier-work">
+            <summary data-testid="assignment-earlier">{ say("Did you already work on this assignment on this computer?") }</summary>
+            <form class="hand-in-name" {onsubmit}>
+                <label class="field">
+                    { say("The name that you entered, if any") }
+                    <input ref={field} type="text" autocomplete="off" data-testid="assignment-earlier-name" />
+                </label>
+                <button data-testid="assignment-earlier-open">{ say("Show my work") }</button>
+            </form>
+            <p class="hint" role="status">{ is_unknown.then(|| say("There is no other work with this name on this computer.")) }</p>
+        </details>
     }
 }
 
@@ -249,7 +297,8 @@ fn ResultCode(props: &CodeProps) -> Html {
         let (code, field, is_copied) = (code.clone(), field.clone(), is_copied.clone());
         move |_| {
             field.cast::<HtmlTextAreaElement>().iter().for_each(HtmlTextAreaElement::select);
-            is_copied.set(write_clipboard(&code));
+            let is_copied = is_copied.clone();
+            write_clipboard(&code, move |is_written| is_copied.set(is_written));
         }
     };
     let save = move |_| _ = download(&submission.file_name(), submission.to_file().as_bytes());

@@ -2,7 +2,7 @@
 
 mod assign;
 mod learner;
-mod presenter;
+pub(crate) mod presenter;
 mod results;
 mod table;
 
@@ -20,10 +20,11 @@ pub(super) use presenter::render_open_button as presenter_button;
 
 /// The assignment's bar, the three dialogs and the presenter window.
 pub(super) fn render_teaching(lab: ControllerHandle, state: &State) -> Html {
-    let (learning, dialog) = (&state.learning, state.dialog);
+    let (learning, dialog) = (&state.activities.learning, state.dialog);
     let course = Course::from_learning(learning);
     html! {
         <div class="teaching">
+            <div class="teaching">{ super::exam::render_exam_bar(&lab, state) }</div>
             <learner::LearnerView lab={lab.clone()} learning={learning.clone()} open={dialog == Dialog::Assignment} />
             <assign::AssignDialog lab={lab.clone()} course={course.clone()} open={dialog == Dialog::Assign} />
             <results::Results lab={lab.clone()} {course} open={dialog == Dialog::Results} takes_drops={state.library.shows_lessons_for(Some(TEACHER_AUDIENCE))} />

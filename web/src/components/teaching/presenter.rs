@@ -12,15 +12,20 @@ use crate::language::{self, fill, say};
 use crate::lesson::LearningState;
 use crate::presenter_mode::NextAction;
 use crate::state::Event;
+use crate::storage::Stores;
 use draw::library::Category;
 use frame::{Lesson, Question};
 use gloo::events::{EventListener, EventListenerOptions};
-use js_sys::Reflect;
+use js_sys::{Function, Reflect};
 use std::rc::Rc;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, Window};
 use yew::prelude::*;
 
+const WINDOW_NAME: &str = "etcd-lab-presenter";
+/// In `sessionStorage`: the timer with which the window will close itself.
+const CLOSE_TIMER_KEY: &str = "etcd-lab.presenter-timer";
+const RELOAD_MS_MAX: i32 = 15_000;
 const WINDOW_FEATURES: &str = "popup,width=960,height=680";
 
 #[derive(Properties, PartialEq)]
@@ -39,7 +44,7 @@ pub(in crate::components) fn render_open_button(lab: &ControllerHandle) -> Html 
 }
 
 fn open_window(lab: &Rc<Controller>) {
-    let existing = lab.state().learning.classroom.presenter_window.clone();
+    let existing = lab.state().activities.learning.classroom.presenter_window.clone();
     if let Some(window) = existing.filter(|window| window.closed() == Ok(false)) {
         return drop(window.focus());
     }
@@ -57,13 +62,37 @@ fn open_window(lab: &Rc<Controller>) {
     }
 }
 
+/// Takes over the window that the page had before a reload. That needs no click, as it is still open.
+pub(crate) fn reattach_window(lab: &Rc<Controller>) {
+    if Stores::of_browser().tab.read(CLOSE_TIMER_KEY).is_some() {
+        open_window(lab);
+    }
+}
+
+/// Makes the window close itself, unless a reloaded page takes it over in time.
+fn close_later(window: &Window) -> Option<()> {
+    // A function of this page would not run once the page is gone.
+    let close: Function = Reflect::get(window, &"close".into()).ok()?.unchecked_into();
+    let close: Function = close.bind0(window).unchecked_into();
+    let timer = window.set_timeout_with_callback_and_timeout_and_arguments_0(&close, RELOAD_MS_MAX);
+    Stores::of_browser().tab.write(CLOSE_TIMER_KEY, &timer.ok()?.to_string()).then_some(())
+}
+
 /// Opens the pop-up and gives it the page's style sheets.
 fn create_window() -> Option<Window> {
     let main = web_sys::window()?;
     let window =
-        main.open_with_url_and_target_and_features("", "_blank", WINDOW_FEATURES).ok()??;
+        main.open_with_url_and_target_and_features("", WINDOW_NAME, WINDOW_FEATURES).ok()??;
     let document = window.document()?;
     let head = document.query_selector("head").ok()??;
+    // The window may be the one from before a reload.
+    head.set_text_content(None);
+    document.body()?.set_text_content(None);
+    let tab = Stores::of_browser().tab;
+    if let Some(timer) = tab.read(CLOSE_TIMER_KEY).and_then(|text| text.parse().ok()) {
+        window.clear_timeout_with_handle(timer);
+        tab.remove(CLOSE_TIMER_KEY);
+    }
     let mut element = main.document()?.query_selector("head > *").ok()?;
     while let Some(source) = element {
         if source.matches("link[rel=stylesheet]") == Ok(true) {
@@ -102,14 +131,16 @@ fn listen(lab: &Rc<Controller>, window: &Window) -> Option<[EventListener; 4]> {
         }
         event.prevent_default();
     });
-    let close = |target: &Window, lab: Rc<Controller>| {
-        let window = window.clone();
-        EventListener::new(target, "pagehide", move |_| {
+    let forget = EventListener::new(window, "pagehide", move |_| {
+        closed.update_learning(|learning| learning.classroom.presenter_window = None);
+    });
+    let window = window.clone();
+    let leave = EventListener::new(&*web_sys::window()?, "pagehide", move |_| {
+        if close_later(&window).is_none() {
             let _ = window.close();
-            lab.update_learning(|learning| learning.classroom.presenter_window = None);
-        })
-    };
-    Some([click, keys, close(window, closed), close(&web_sys::window()?, Rc::clone(lab))])
+        }
+    });
+    Some([click, keys, forget, leave])
 }
 
 #[component]
@@ -128,7 +159,7 @@ pub(super) fn PresenterWindow(props: &Props) -> Html {
 
 fn render_page(props: &Props) -> Html {
     let (learning, at) = (&props.learning, props.learning.run_to_render().step_index);
-    let lesson = learning.lesson.as_ref().filter(|_| learning.open);
+    let lesson = learning.shown_lesson();
     let effect = say(match props.next {
         NextAction::PlaySolution => "Next: run the solution",
         NextAction::Replay => "Next: reveal and replay",

@@ -1,0 +1,297 @@
+//! Browser tests of the rule that one activity owns each session, and that a candidate who wanders
+//! off, opens a second tab, reloads or runs out of storage loses nothing.
+
+use std::collections::BTreeSet;
+
+use etcd_lab_tests::browser::LabPage;
+use etcd_lab_tests::sampling::sampling_step;
+use serde_json::{Value, json};
+use test_support::wandering::{Step, steps};
+
+use crate::lessons::course;
+
+/// Two tasks that need no Kubernetes, with their numbers in the exam.
+const TASKS: [(&str, usize); 2] = [("quota", 10), ("replace-member", 6)];
+const SEEDS: [usize; 2] = [2, 3];
+
+/// Drives other tabs from the test's own. They are opened by script, so clicks are dispatched.
+const TAB_SCRIPT: &str = "
+window.until = async (description, condition) => {
+  for (const end = Date.now() + 100000; !condition(); ) {
+    if (Date.now() > end) throw new Error(`timed out waiting for ${description}`);
+    await new Promise((go) => setTimeout(go, 25));
+  }
+  return condition();
+};
+window.Tab = class {
+  constructor() { this.window = window.open('about:blank', '_blank', 'width=1280,height=720'); }
+  find(css) { return this.window.document.querySelector(css); }
+  async load(navigate) {
+    this.window.isOld = true;
+    navigate(this.window.location);
+    await until('the page', () => !this.window.isOld && this.window.etcdlab);
+    await this.window.etcdlab.ready;
+    this.window.confirm = () => true;
+  }
+  async click(testid) {
+    (await until(testid, () => this.find(`[data-testid=${testid}]:enabled`))).click();
+  }
+  // A command is refused if its session ends because another tab has newer work.
+  async exec(line) {
+    const retry = () => this.window.etcdlab.exec(line);
+    return retry().catch(retry);
+  }
+};";
+
+fn solution(seed: usize, task: &str) -> String {
+    let dir = format!("exams/cka/{task}");
+    let scenario = course().scenarios.iter().find(|it| it.dir == dir).expect("it has compiled");
+    scenario.variants[seed - 1].lessons[0].steps[0].solution.join("\n")
+}
+
+fn run(lab: &LabPage, script: &str) -> Value {
+    lab.await_promise(&format!("(async () => {{ {script} }})().then((it) => it ?? null)"), vec![])
+}
+
+fn click(lab: &LabPage, testid: &str) {
+    let css = format!("[data-testid={testid}]:enabled");
+    lab.wait_until(&css, || lab.count(&css) > 0);
+    lab.click(&css);
+}
+
+fn wait_for_task(lab: &LabPage, seed: usize, task: &str) {
+    let css = format!("[data-lesson='exam.cka.{seed}.{task}']");
+    lab.wait_until(&css, || lab.count(&css) > 0);
+}
+
+fn start_exam(lab: &LabPage, seed: usize) {
+    lab.open(&format!("?exam=cka&seed={seed}&task=quota"));
+    click(lab, "exam-start");
+}
+
+/// Hands the shown exam in, and returns its score.
+fn hand_in(lab: &LabPage) -> String {
+    lab.eval("window.confirm = () => true");
+    click(lab, "exam-hand-in");
+    lab.wait_until("the result", || lab.count("dialog[open] [data-testid=exam-result]") == 1);
+    lab.attribute("[data-testid=exam-result]", "data-score").expect("it has a score")
+}
+
+fn wait_for_notice(lab: &LabPage, text: &str) {
+    lab.wait_until(text, || lab.count(".banner .notice") > 0 && lab.text(".banner").contains(text));
+}
+
+fn location(lab: &LabPage) -> String {
+    lab.eval("return location.search").as_str().expect("a query").into()
+}
+
+#[test]
+fn the_playground_and_the_drills_never_show_an_exams_cluster() {
+    let Some(lab) = LabPage::start() else { return };
+    lab.open("?seed=9");
+    lab.exec_api("echo playground > /tmp/mine");
+    click(&lab, "lessons-button");
+    click(&lab, "library-exams");
+    click(&lab, "library-exam-cka");
+    click(&lab, "exam-start");
+    click(&lab, "exam-task-10");
+    lab.wait_until("the task", || location(&lab).ends_with("task=quota"));
+    lab.exec_api("echo exam > /tmp/mine");
+    let exam = location(&lab);
+    for button in ["playground-button", "drills-button"] {
+        click(&lab, button);
+        assert_eq!(lab.exec_api("cat /tmp/mine").1, "playground\n", "{button}");
+        assert!(location(&lab).starts_with("?seed=9"), "{button}");
+        click(&lab, "exam-resume");
+        assert_eq!(lab.exec_api("cat /tmp/mine").1, "exam\n", "{button}");
+        assert_eq!(location(&lab), exam);
+    }
+    // The address names the exam at every moment of a switch.
+    lab.eval(
+        "window.addresses = new Set(); setInterval(() => addresses.add(location.search.slice(0, 9)), 5)",
+    );
+    for (task, number) in [TASKS[1], TASKS[0]] {
+        click(&lab, &format!("exam-task-{number}"));
+        lab.wait_until(task, || location(&lab).ends_with(task));
+        lab.exec_api("true");
+    }
+    assert_eq!(lab.eval("return [...addresses]"), json!(["?exam=cka"]));
+    click(&lab, "playground-button");
+    lab.reload();
+    assert_eq!(lab.exec_api("cat /tmp/mine").1, "playground\n");
+    click(&lab, "exam-resume");
+    assert_eq!(lab.exec_api("cat /tmp/mine").1, "exam\n");
+    lab.assert_clean();
+}
+
+#[test]
+fn a_task_that_was_left_before_its_last_command_ended_is_graded_at_the_end() {
+    let Some(lab) = LabPage::start() else { return };
+    start_exam(&lab, 2);
+    lab.exec_api("true");
+    let line = json!(format!("sleep 60; {}", solution(2, "quota").replace('\n', "; ")));
+    lab.eval(&format!("etcdlab.exec({line}).catch(() => {{}})"));
+    lab.wait_until("the recording", || {
+        lab.eval(r"return /graded quota .* 1\n/.test(localStorage['etcd-lab.exam.cka'])") == true
+    });
+    // Another attempt does not replace this one.
+    lab.open("?exam=cka&seed=3&task=quota");
+    lab.wait_until("the other attempt", || lab.count("[data-testid=exam-continue-other]") == 1);
+    click(&lab, "exam-start");
+    lab.open("?exam=cka&seed=2&task=replace-member");
+    assert_eq!(hand_in(&lab), "8");
+    lab.assert_clean();
+}
+
+#[test]
+fn a_task_that_an_update_has_changed_keeps_its_points() {
+    let Some(lab) = LabPage::start() else { return };
+    start_exam(&lab, 2);
+    lab.exec_api(&solution(2, "quota"));
+    click(&lab, "exam-task-6");
+    wait_for_task(&lab, 2, "replace-member");
+    // As if another version had graded another variant.
+    lab.eval(
+        r"const key = 'etcd-lab.exam.cka';
+          localStorage[key] = localStorage[key].replace(/graded quota \d+ \d+/, 'graded quota 3 1')",
+    );
+    click(&lab, "exam-task-10");
+    wait_for_notice(&lab, "An update of this site has changed this task");
+    lab.exec_api("etcdctl del --prefix /");
+    assert_eq!(hand_in(&lab), "8");
+    lab.assert_clean();
+}
+
+#[test]
+fn a_click_that_meets_other_roles_in_a_replay_is_reported_every_time() {
+    let Some(lab) = LabPage::start() else { return };
+    lab.open("?seed=4");
+    click(&lab, "kill-leader");
+    lab.exec_api("true");
+    let link = lab.eval("return etcdlab.link({moment: true})");
+    let mut session =
+        session_format::decode(link.as_str().expect("a link")).session.expect("whole");
+    let recorded = session.branches[0].log.results.get_mut(&0).expect("the click has a result");
+    recorded.output_hash ^= 1;
+    lab.open(&format!("?seed=5#{}", session_format::link::encode(&session)));
+    wait_for_notice(&lab, "lab kill");
+    lab.exec_api("true");
+    lab.reload();
+    wait_for_notice(&lab, "lab kill");
+    lab.assert_clean();
+}
+
+/// The state of one of the wandering candidate's tabs.
+#[derive(Clone, Copy, Default)]
+struct Tab {
+    /// The seed and the index of the task that it shows.
+    task: Option<(usize, usize)>,
+}
+
+/// Performs a step in tab number `at`. Damage is a reset, and an update is tested on its own.
+fn perform(lab: &LabPage, at: usize, tab: &mut Tab, step: Step) -> Value {
+    let script = match (step, tab.task) {
+        (Step::OpenPlayground, _) => "await tab.click('playground-button')".into(),
+        (Step::OpenLesson, _) => "await tab.click('teach-button'); await tab.click('lessons-button');
+            await tab.click('lesson-v1'); await until('v1', () => tab.find('[data-lesson=v1]'))"
+            .into(),
+        (Step::OpenDrill, _) => "await tab.click('drills-button')".into(),
+        (Step::OpenTask { attempt, task }, shown) => {
+            let (seed, (id, number)) = (SEEDS[attempt], TASKS[task]);
+            let open = if shown.is_some_and(|(shown, _)| shown == seed) {
+                format!("await tab.click('exam-task-{number}')")
+            } else {
+                format!("await tab.load((it) => it.href = base + '?exam=cka&seed={seed}&task={id}')")
+            };
+            format!(
+                "{open}; await until('{id}', () => tab.find('[data-lesson=\"exam.cka.{seed}.{id}\"]'));
+                 tab.find('[data-testid=exam-start]')?.click()"
+            )
+        }
+        (Step::Work, _) => "await tab.exec('true')".into(),
+        (Step::SolveTask, Some((seed, task))) => format!(
+            "await tab.window.etcdlab.act({{kind: 'speed', value: 20}}).catch(() => {{}});
+             for (const line of {}.split('\\n')) await tab.exec(line); await tab.exec('sleep 20');
+             await tab.window.etcdlab.act({{kind: 'speed', value: 1}})",
+            json!(solution(seed, TASKS[task].0))
+        ),
+        (Step::DamageTask | Step::ResetTask, Some(_)) => "await tab.click('lesson-reset-step')".into(),
+        (Step::Reload, _) => "await tab.load((it) => it.reload())".into(),
+        (Step::FillStorage, _) => "for (let size = 1 << 23, n = 0; size >= 1; n++) {
+              try { localStorage[`junk${n}-${Date.now()}`] = 'x'.repeat(size) } catch { size >>= 1 }
+            }"
+        .into(),
+        (Step::FreeStorage, _) => {
+            "for (const key of Object.keys(localStorage)) if (key.startsWith('junk')) delete localStorage[key]"
+                .into()
+        }
+        _ => return Value::Null,
+    };
+    match step {
+        Step::OpenTask { attempt, task } => tab.task = Some((SEEDS[attempt], task)),
+        Step::OpenPlayground | Step::OpenLesson | Step::OpenDrill => tab.task = None,
+        _ => {}
+    }
+    // The pause lets both tabs check their goals, and so see each other's work.
+    run(
+        lab,
+        &format!(
+            "const tab = tabs[{at}]; {script}; await new Promise((go) => setTimeout(go, 1500));
+             return tab.window.location.search"
+        ),
+    )
+}
+
+/// `web/src/activity/wandering.rs` runs these seeds and many more without a browser.
+#[test]
+fn a_wandering_candidate_keeps_every_solved_task() {
+    let solves = |seed: &u64| {
+        let steps = steps(*seed, 16);
+        let is_solving = |pair: &[Step]| matches!(pair, [Step::OpenTask { .. }, Step::SolveTask]);
+        steps[..8].windows(2).any(is_solving) && steps[8..].contains(&Step::SwitchTab)
+    };
+    for seed in (1..).filter(solves).take(4).step_by(sampling_step(4)) {
+        let Some(lab) = LabPage::start() else { return };
+        lab.goto("manifest.webmanifest");
+        lab.eval(&format!("{TAB_SCRIPT}; window.base = {}", json!(lab.url())));
+        run(
+            &lab,
+            "window.tabs = [new Tab(), new Tab()];
+             for (const tab of tabs) await tab.load((it) => it.href = base + '?seed=1')",
+        );
+        let (mut tabs, mut at, mut solved) = ([Tab::default(); 2], 0, BTreeSet::new());
+        for step in steps(seed, 16) {
+            println!("seed {seed}, tab {at}: {step:?}");
+            let task = tabs[at].task;
+            // The solution is for an untouched cluster.
+            if step == Step::SolveTask && task.is_some_and(|task| solved.contains(&task)) {
+                continue;
+            }
+            let query = perform(&lab, at, &mut tabs[at], step);
+            if let Some(query) = query.as_str() {
+                assert_eq!(query.starts_with("?exam="), tabs[at].task.is_some(), "{query}");
+            }
+            match step {
+                Step::SolveTask => solved.extend(task),
+                Step::DamageTask | Step::ResetTask => solved.retain(|it| Some(*it) != task),
+                Step::SwitchTab => at = 1 - at,
+                _ => {}
+            }
+        }
+        perform(&lab, at, &mut tabs[at], Step::FreeStorage);
+        for (seed, task) in solved {
+            // Each tab stores what only it has, when it next shows the attempt.
+            for (at, tab) in tabs.iter_mut().enumerate() {
+                let attempt = SEEDS.iter().position(|it| *it == seed).expect("one of them");
+                perform(&lab, at, tab, Step::OpenTask { attempt, task });
+            }
+            let texts = run(&lab, "return Object.values(localStorage)");
+            let texts = texts.as_array().expect("values").iter().filter_map(Value::as_str);
+            let mut attempts = texts.filter_map(practice::Attempt::parse);
+            let attempt = attempts.find(|it| it.seed == seed as u64).expect("it is stored");
+            let task = attempt.task(TASKS[task].0).expect("it has the task");
+            assert_eq!(task.points(), task.weight, "{task:?}");
+        }
+        run(&lab, "tabs.forEach((tab) => tab.window.close())");
+    }
+}

@@ -1,0 +1,90 @@
+//! The activities, and the rule that exactly one of them owns each session.
+//!
+//! [`sessions`] is the state machine, without a DOM. [`switch`] carries its transitions out on
+//! workers. The URL, the header and the stored session are derived from the shown session's owner.
+//!
+//! To add an activity, give it a directory, and add it to [`ActivityKind`] and [`Activities`] here.
+
+pub(crate) mod sessions;
+pub(crate) mod switch;
+#[cfg(test)]
+mod wandering;
+
+use crate::controller::Controller;
+use crate::lesson_event::LessonEvent;
+use crate::params::Params;
+use crate::state::State;
+use crate::{drill, lesson};
+use sessions::Presence;
+use std::rc::Rc;
+
+/// The owner of a session.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Activity {
+    pub(crate) kind: ActivityKind,
+    /// The id of the lesson or drill.
+    pub(crate) id: String,
+}
+
+/// Each kind has at most one session at a time.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum ActivityKind {
+    #[default]
+    Playground,
+    /// Also an incident or an exam's task, each of which runs as a lesson with one step.
+    Lesson,
+    Drill,
+}
+
+/// The state of each activity. It belongs to the page, and outlives a switch of sessions.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(crate) struct Activities {
+    pub(crate) learning: Rc<lesson::LearningState>,
+    pub(crate) drill: Rc<drill::DrillState>,
+}
+
+/// How the page drives an activity.
+pub(crate) struct Hooks {
+    /// The URL parameters that name it.
+    pub(crate) parameters: &'static [&'static str],
+    /// Adds the activity with this id to a link.
+    pub(crate) add_to_link: fn(&State, &str, &mut Params),
+    /// Whether its session can continue after missing messages. Otherwise leaving ends it.
+    pub(crate) can_suspend: fn(&State) -> bool,
+    /// Called after every transition, with what has become of its session.
+    pub(crate) on_transition: fn(&Rc<Controller>, Presence),
+    /// Called for every message of the shown session.
+    pub(crate) on_event: fn(&Rc<Controller>, &LessonEvent),
+}
+
+const PLAYGROUND: Hooks = Hooks {
+    parameters: &[],
+    add_to_link: |_, _, _| {},
+    can_suspend: |_| true,
+    on_transition: |_, _| {},
+    on_event: |_, _| {},
+};
+
+impl ActivityKind {
+    pub(crate) const ALL: [ActivityKind; 3] =
+        [ActivityKind::Playground, ActivityKind::Drill, ActivityKind::Lesson];
+
+    pub(crate) fn hooks(self) -> &'static Hooks {
+        match self {
+            ActivityKind::Playground => &PLAYGROUND,
+            ActivityKind::Lesson => &lesson::HOOKS,
+            ActivityKind::Drill => &drill::HOOKS,
+        }
+    }
+
+    /// The kind that a link's query string names.
+    pub(crate) fn of_query(query: &str) -> ActivityKind {
+        let name = query.split('=').next().unwrap_or_default();
+        let is_named = |kind: &ActivityKind| kind.hooks().parameters.contains(&name);
+        ActivityKind::ALL.into_iter().find(is_named).unwrap_or_default()
+    }
+
+    pub(crate) fn with_id(self, id: &str) -> Activity {
+        Activity { kind: self, id: id.into() }
+    }
+}

@@ -440,6 +440,13 @@ fn characters_that_editors_insert_are_accepted_or_named() {
 }
 
 #[test]
+fn non_breaking_spaces_in_a_text_are_spaces() {
+    let course = compile(&files_with_change("v1/en.md", TEXT, &TEXT.replace(' ', "\u{a0}")));
+    assert_eq!(problems(&course), Vec::<String>::new());
+    assert_eq!(course.lessons[0].lessons, compile(&valid_files()).lessons[0].lessons);
+}
+
+#[test]
 fn windows_files_and_stray_texts_give_the_same_lesson() {
     let windows =
         |(path, text): (String, String)| (path, format!("\u{feff}{}", text.replace('\n', "\r\n")));

@@ -23,7 +23,7 @@ const CHECK_TIMEOUT_US: Micros = SECOND_US;
 
 /// Whether the value of `--scene` is a path, not the name of a built-in scene.
 pub(crate) fn is_file(name: &str) -> bool {
-    name.ends_with(".toml")
+    name.to_ascii_lowercase().ends_with(".toml")
 }
 
 /// Loads a built-in scene or a scene file.

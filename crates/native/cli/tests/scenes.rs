@@ -94,6 +94,8 @@ fn unknown_scenes_and_conflicting_options_are_rejected() {
     assert!(text.contains("cannot be used with '--members"), "{text}");
     let text = error_of(&["--scene", "no/such.toml"]);
     assert!(text.contains("no/such.toml: "), "{text}");
+    let text = error_of(&["--scene", "SUCH.TOML"]);
+    assert!(text.contains("SUCH.TOML: "), "{text}");
 }
 
 /// The commands come from the course notes. The columns are those of a current kubectl.

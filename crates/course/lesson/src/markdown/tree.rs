@@ -25,8 +25,9 @@ pub(super) struct Node<'t> {
 /// An HTML block can swallow headings up to the end of the file. Lessons show HTML as text, so the
 /// `<` that starts such a block is escaped. That can uncover another block on the next line.
 pub(super) fn normalise(source: &str) -> String {
-    // macOS types a non-breaking space if Option is still held after `#`.
-    let mut text = source.replace("#\u{a0}", "# ");
+    // macOS types a non-breaking space if Option is still held, and text copied from a web page has
+    // them too. They are invisible, but neither Markdown nor the shell treats them as spaces.
+    let mut text = source.replace('\u{a0}', " ");
     for _ in 0..PASSES_MAX {
         let events = Parser::new_ext(&text, OPTIONS).into_offset_iter();
         let blocks = events.filter(|(event, _)| matches!(event, Event::Start(Tag::HtmlBlock)));

@@ -156,6 +156,34 @@ fn a_hundred_dropped_files_make_a_table_and_bad_ones_are_named() {
 }
 
 #[test]
+fn results_are_read_from_a_zip_file_a_mail_and_html() {
+    let Some(lab) = LabPage::start() else { return };
+    lab.open("?seed=1");
+    click(&lab, "teach-button");
+    wait_for_element(&lab, &testid_selector("results-button"));
+    let root = std::env::var("CARGO_MANIFEST_DIR").expect("cargo sets it");
+    let read = |name: &str| {
+        std::fs::read(format!("{root}/../crates/course/classroom/tests/data/{name}")).unwrap()
+    };
+    let mut files =
+        ["moodle.zip", "attach.eml", "onlinetext.html"].map(|it| (it, read(it))).to_vec();
+    files.push(("cut.zip", read("moodle.zip")[..1000].to_vec()));
+    let script = "(async () => {
+        const dataTransfer = new DataTransfer();
+        for (const [name, bytes] of args[0]) dataTransfer.items.add(new File([new Uint8Array(bytes)], name));
+        const drop = new DragEvent('drop', {dataTransfer, bubbles: true, cancelable: true});
+        document.querySelector('.library').dispatchEvent(drop);
+    })()";
+    lab.await_promise(script, vec![json!(files)]);
+    lab.wait_until("the rows", || lab.count(&testid_selector("results-row")) == 7);
+    // The mail and the HTML each repeat a result of the zip file.
+    let reasons = ["duplicate", "duplicate", "damaged-archive"];
+    assert_eq!(attributes(&lab, "[data-reason]", "data-reason"), json!(reasons));
+    assert_eq!(lab.text("[data-reason=duplicate] b"), "attach.eml/r.txt");
+    lab.assert_clean();
+}
+
+#[test]
 fn the_presenter_window_drives_the_lesson_and_a_blocked_one_is_reported() {
     let Some(lab) = LabPage::start() else { return };
     lab.open("?lesson=v1");

@@ -12,11 +12,13 @@ mod envelope;
 pub mod qr;
 mod submission;
 mod table;
+mod unpack;
 mod work;
 
 pub use assignment::{Assignment, ITEMS_MAX, Item, LIMIT_MINUTES_MAX, TITLE_CHARS_MAX};
 pub use submission::{FILE_BYTES_MAX, ItemResult, NAME_CHARS_MAX, Outcome, Score, Submission};
 pub use table::{Cell, Collection, Column, Part, Rejection, Row, Summary, Table};
+pub use unpack::{ARCHIVE_BYTES_MAX, DEPTH_MAX, ENTRIES_MAX, UNPACKED_BYTES_MAX};
 pub use work::Work;
 
 /// The reason why a link, a file or a code cannot be read.
@@ -26,7 +28,20 @@ pub enum DecodeError {
     Truncated,
     Altered,
     NewerVersion,
+    /// Exceeds [`FILE_BYTES_MAX`] or [`ARCHIVE_BYTES_MAX`].
     TooLarge,
+    /// Unpacking it would exceed [`UNPACKED_BYTES_MAX`].
+    TooMuchUnpacked,
+    /// Everything after the first [`ENTRIES_MAX`] files, mail parts and codes was skipped.
+    TooManyEntries,
+    /// Exceeds [`DEPTH_MAX`].
+    NestedTooDeeply,
+    /// A zip archive, or a file in one, is damaged or incomplete.
+    DamagedArchive,
+    /// A file in a zip archive needs a password.
+    Encrypted,
+    /// An archive other than zip, or a zip entry that is neither stored nor deflated.
+    UnsupportedArchive,
     /// The host could not read the file.
     Unreadable,
 }

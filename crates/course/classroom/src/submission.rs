@@ -5,13 +5,13 @@ use serde::{Deserialize, Serialize};
 use crate::{Assignment, DecodeError, envelope, is_id};
 
 pub const NAME_CHARS_MAX: usize = 80;
-/// A larger file or pasted text is refused unread.
+/// A larger text is refused unread. Markup does not count.
 pub const FILE_BYTES_MAX: usize = 1 << 20;
 /// The most steps of a lesson, or tasks of an exam.
 const PARTS_MAX: usize = 200;
 
 /// Marks the start of a code. Ordinary text about etcd-lab does not contain it.
-const MARKER: &str = "ETCDLABXR";
+pub(crate) const MARKER: &str = "ETCDLABXR";
 const FILE_HEADER: &str = "etcd-lab result\r\n";
 const FILE_LINE_CHARS: usize = 64;
 
@@ -96,7 +96,7 @@ impl Submission {
         format!("etcd-lab-result-{}.txt", words.join("-"))
     }
 
-    /// Reads every code in a file or a pasted text. The list is never empty.
+    /// Reads every code in a plain text. The list is never empty.
     pub fn read_all(text: &[u8]) -> Vec<Result<Submission, DecodeError>> {
         if text.len() > FILE_BYTES_MAX {
             return vec![Err(DecodeError::TooLarge)];

@@ -1,6 +1,6 @@
 //! The teacher's collection of results, and its table by learner and step.
 
-use crate::{Assignment, DecodeError, ItemResult, Outcome, Score, Submission};
+use crate::{Assignment, DecodeError, ItemResult, Outcome, Score, Submission, unpack};
 
 /// Everything that the teacher has added, in order, each with the name of its source.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -71,14 +71,10 @@ pub struct Summary {
 }
 
 impl Collection {
-    /// Adds every code in a file or a pasted text. Several codes from one source are numbered.
-    pub fn add(&mut self, source: &str, text: &[u8]) {
-        let results = Submission::read_all(text);
-        let is_single = results.len() == 1;
-        for (number, result) in (1..).zip(results) {
-            let source = if is_single { source.into() } else { format!("{source} #{number}") };
-            self.entries.push((source, result));
-        }
+    /// Adds every code in a file or a pasted text. Several codes from one source are numbered, and
+    /// a file in an archive or a mail is named by its path below `source`.
+    pub fn add(&mut self, source: &str, bytes: &[u8]) {
+        self.entries.extend(unpack::read(source, bytes));
     }
 
     /// The assignments in order of appearance, each with its number of different results.

@@ -10,7 +10,10 @@ use crate::components::{ByIdentity, ControllerHandle};
 use crate::files::{download, drag_data};
 use crate::language::{fill, say};
 use crate::state::{Dialog, Event as Change};
-use classroom::{Assignment, Collection, DecodeError, FILE_BYTES_MAX, Rejection, Table, csv};
+use classroom::{
+    ARCHIVE_BYTES_MAX, Assignment, Collection, DEPTH_MAX, DecodeError, ENTRIES_MAX, FILE_BYTES_MAX,
+    Rejection, Table, UNPACKED_BYTES_MAX, csv,
+};
 use draw::plural;
 use draw::wording::ellipsise;
 use gloo::events::{EventListener, EventListenerOptions};
@@ -56,8 +59,11 @@ impl Reducible for Inbox {
             Action::Paste(text) => {
                 let source = |number: usize| fill("Pasted text {0}", &[&number]);
                 let entries = &self.collection.entries;
-                let is_free =
-                    |name: &String| entries.iter().all(|it| it.0.split(" #").next() != Some(name));
+                let is_free = |name: &String| {
+                    entries
+                        .iter()
+                        .all(|it| it.0.split(['#', '/']).next().map(str::trim_end) != Some(name))
+                };
                 inbox
                     .collection
                     .add(&(1..).map(source).find(is_free).unwrap_or_default(), text.as_bytes());
@@ -148,7 +154,7 @@ fn read_files(files: Vec<File>, inbox: UseReducerDispatcher<Inbox>) {
         let mut added = Collection::default();
         for file in files {
             let name = file.name().replace(char::is_control, "?");
-            if file.size() > FILE_BYTES_MAX as f64 {
+            if file.size() > ARCHIVE_BYTES_MAX as f64 {
                 added.entries.push((name, Err(DecodeError::TooLarge)));
                 continue;
             }
@@ -174,7 +180,7 @@ fn render_inputs(inbox: &UseReducerHandle<Inbox>) -> Html {
     html! {
         <div class="results-inputs">
             <div class="results-drop">
-                <span>{ say("Drop result files here, or") }</span>
+                <span>{ say("Drop result files, zip files or mails here, or") }</span>
                 <label class="file">
                     { say("Choose files") }
                     <input type="file" multiple=true data-testid="results-files" onchange={choose} />
@@ -217,7 +223,7 @@ fn render_content(props: &Props, inbox: &UseReducerHandle<Inbox>) -> Html {
     let table = inbox.table();
     let rejected = |(source, rejection): &(&str, Rejection<'_>)| {
         let (code, reason) = explain_rejection(*rejection);
-        html! { <li data-reason={code}><b translate="no">{ ellipsise(source, 120) }</b>{ " " }{ reason }</li> }
+        html! { <li data-reason={code}><b translate="no">{ ellipsise(source, 240) }</b>{ " " }{ reason }</li> }
     };
     let count = table.rejected.len() as u64;
     let clear = {
@@ -285,7 +291,7 @@ fn render_assignment_select(inbox: &UseReducerHandle<Inbox>, shown: Option<&Assi
 fn explain_rejection(rejection: Rejection<'_>) -> (&'static str, String) {
     match rejection {
         Rejection::DuplicateOf(first) => {
-            ("duplicate", fill("is a duplicate of {0}.", &[&ellipsise(first, 120)]))
+            ("duplicate", fill("is a duplicate of {0}.", &[&ellipsise(first, 240)]))
         }
         Rejection::OtherAssignment(it) => {
             let (title, seed) = (display_title(&it.assignment), it.assignment.seed);
@@ -315,7 +321,42 @@ fn explain_rejection(rejection: Rejection<'_>) -> (&'static str, String) {
         ),
         Rejection::Invalid(DecodeError::TooLarge) => (
             "too-large",
-            fill("is too large for a result (more than {0} MiB).", &[&(FILE_BYTES_MAX >> 20)]),
+            fill(
+                "is too large: the limit is {0} MiB for a result, and {1} MiB for a zip file or a mail.",
+                &[&(FILE_BYTES_MAX >> 20), &(ARCHIVE_BYTES_MAX >> 20)],
+            ),
+        ),
+        Rejection::Invalid(DecodeError::TooMuchUnpacked) => (
+            "too-large",
+            fill(
+                "was skipped: at most {0} MiB are unpacked from one file. Add it separately.",
+                &[&(UNPACKED_BYTES_MAX >> 20)],
+            ),
+        ),
+        Rejection::Invalid(DecodeError::TooManyEntries) => (
+            "too-many",
+            fill(
+                "has more than {0} files, mail parts and codes. The rest was skipped.",
+                &[&ENTRIES_MAX],
+            ),
+        ),
+        Rejection::Invalid(DecodeError::NestedTooDeeply) => (
+            "too-deep",
+            fill("is nested more than {0} levels deep. Add it separately.", &[&DEPTH_MAX]),
+        ),
+        Rejection::Invalid(DecodeError::DamagedArchive) => (
+            "damaged-archive",
+            fill(
+                "could not be unpacked: the zip file is damaged or incomplete. Download it again.",
+                &[],
+            ),
+        ),
+        Rejection::Invalid(DecodeError::Encrypted) => {
+            ("encrypted", fill("is protected by a password. Unpack it first.", &[]))
+        }
+        Rejection::Invalid(DecodeError::UnsupportedArchive) => (
+            "unsupported-archive",
+            fill("is compressed in a format that this page cannot read. Unpack it first.", &[]),
         ),
         Rejection::Invalid(DecodeError::Unreadable) => (
             "unreadable",

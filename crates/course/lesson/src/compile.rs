@@ -28,12 +28,13 @@ pub(crate) fn compile_course(sources: &Sources) -> Course {
     {
         problems.add(path, *line, MISENCODED);
     }
-    let (tracks, entries, outline) = read_index(files, &mut problems);
+    let (tracks, entries, outline) = read_index(sources, &mut problems);
     let scenes = read_scenes(files, &mut problems);
     let cards = scenes.iter().map(|scene| scene.scene.clone()).collect();
     let mut index = LessonIndex { tracks, lessons: Vec::new(), scenes: cards };
     let mut lessons = Vec::new();
-    let known: BTreeSet<&str> = entries.iter().map(|entry| entry.id.as_str()).collect();
+    let known = entries.iter().map(|entry| &entry.id).chain(&sources.external_lessons);
+    let known: BTreeSet<&str> = known.map(String::as_str).collect();
     let context = Context { lesson_ids: &known, scenes: &scenes, sources };
     for entry in &entries {
         let source = Source { files, dir: &entry.id, id: &entry.id, kind: Kind::Lesson };

@@ -1,6 +1,6 @@
 //! `index.toml`: the tracks with their lessons, and the library's paths and search keywords.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use lesson_data::{AUDIENCES, TrackCard};
 use serde::Deserialize;
@@ -8,7 +8,7 @@ use toml::Spanned;
 
 use crate::manifest::{line_at, parse_toml};
 use crate::validate::Problems;
-use crate::{FIRST_LANGUAGE, Files};
+use crate::{FIRST_LANGUAGE, Sources};
 
 /// The file's name.
 pub(crate) const INDEX: &str = "index.toml";
@@ -60,6 +60,8 @@ pub struct Outline {
 #[derive(Clone, Debug, Default)]
 pub struct LearningPath {
     pub id: String,
+    /// In `index.toml`.
+    pub line: u32,
     pub titles: Vec<(String, String)>,
     pub subtitles: Vec<(String, String)>,
     pub audience: Vec<String>,
@@ -89,11 +91,18 @@ pub(crate) struct Entry {
     pub(crate) id: String,
 }
 
+/// The ids of the lessons in the text of an `index.toml`. Empty if it has errors.
+pub fn listed_lessons(text: &str) -> BTreeSet<String> {
+    let tracks = parse_toml(INDEX, text).map_or(Vec::new(), |index: Index| index.tracks);
+    tracks.into_iter().flat_map(|track| track.lessons).map(Spanned::into_inner).collect()
+}
+
 /// Reads the index and checks that it lists every lesson directory exactly once.
 pub(crate) fn read_index(
-    files: &Files,
+    sources: &Sources,
     problems: &mut Problems,
 ) -> (Vec<TrackCard>, Vec<Entry>, Outline) {
+    let files = &sources.files;
     let Some(text) = files.get(INDEX) else {
         problems.add(INDEX, 1, "this file is missing");
         return Default::default();
@@ -147,13 +156,17 @@ pub(crate) fn read_index(
             problems.add(path, 1, &format!("add this lesson to a track in {INDEX}"));
         }
     }
+    let is_lesson = |id: &str| {
+        entries.iter().any(|entry| entry.id == id) || sources.external_lessons.contains(id)
+    };
     for row in index.paths {
         let line = line_at(text, row.id.span().start);
-        for finding in validate_path(&row, &entries, &outline.paths) {
+        for finding in validate_path(&row, is_lesson, &outline.paths) {
             problems.add(INDEX, line, &finding);
         }
         outline.paths.push(LearningPath {
             id: row.id.into_inner(),
+            line,
             titles: sort_english_first(row.title),
             subtitles: sort_english_first(row.subtitle),
             audience: row.audience,
@@ -163,7 +176,11 @@ pub(crate) fn read_index(
     (tracks, entries, outline)
 }
 
-fn validate_path(row: &PathRow, entries: &[Entry], earlier: &[LearningPath]) -> Vec<String> {
+fn validate_path(
+    row: &PathRow,
+    is_lesson: impl Fn(&str) -> bool,
+    earlier: &[LearningPath],
+) -> Vec<String> {
     let id = row.id.get_ref();
     let mut findings = Vec::new();
     if earlier.iter().any(|path| path.id == *id) {
@@ -179,7 +196,7 @@ fn validate_path(row: &PathRow, entries: &[Entry], earlier: &[LearningPath]) -> 
         findings.push(format!("`audience` may contain only {}", AUDIENCES.join(", ")));
     }
     for (at, lesson) in row.lessons.iter().enumerate() {
-        if !entries.iter().any(|entry| entry.id == *lesson) {
+        if !is_lesson(lesson) {
             findings.push(format!("path {id} names lesson {lesson}, which is in no track"));
         } else if row.lessons[..at].contains(lesson) {
             findings.push(format!("path {id} names lesson {lesson} twice"));

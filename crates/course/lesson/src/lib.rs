@@ -31,7 +31,7 @@ mod variants;
 
 use std::collections::BTreeMap;
 
-pub use index::{Keyword, LearningPath, Outline};
+pub use index::{Keyword, LearningPath, Outline, listed_lessons};
 use lesson_data::{Block, Inline, Lesson, LessonIndex};
 pub use practice::CATALOGUE_FILE;
 use practice::Guidance;
@@ -191,7 +191,7 @@ pub fn compile_scenes(files: &Files) -> Result<Vec<Scene>, Vec<Problem>> {
 /// A file that the page fetches.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BundleFile {
-    /// `lessons/v1.en.bin` and the like; [`INDEX_FILE`] for the index.
+    /// The name before hashing, such as `lessons/v1.en.bin`.
     pub source: String,
     /// The final name, as the index refers to it.
     pub name: String,
@@ -199,15 +199,15 @@ pub struct BundleFile {
     pub bytes: Vec<u8>,
 }
 
-/// Builds the files that the page fetches: the images, one file per lesson or scenario and language,
-/// then the catalogue of scenarios and the index. `course` is compiled from `sources`, and `name`
-/// derives a file's final name from its source name and bytes.
+/// Builds the images and one file per lesson or scenario and language, and enters their names in the
+/// index and the catalogue of `course`. `course` is compiled from `sources`, and `name` derives a
+/// file's final name from its source name and bytes.
 pub fn bundle(
     sources: &Sources,
-    mut course: Course,
+    course: &mut Course,
     name: &dyn Fn(&str, &[u8]) -> String,
 ) -> Vec<BundleFile> {
-    let mut out = used_images(sources, &course);
+    let mut out = used_images(sources, course);
     for compiled in &course.lessons {
         for (lesson, guidance) in compiled.lessons.iter().zip(&compiled.guidance) {
             let bytes = primitives::encode(&(lesson, guidance));
@@ -234,15 +234,6 @@ pub fn bundle(
         text.file = name(&source, &bytes);
         out.push(BundleFile { source, name: text.file.clone(), bytes });
     }
-    let indexes = [
-        (CATALOGUE_FILE, primitives::encode(&course.catalogue)),
-        (INDEX_FILE, primitives::encode(&course.index)),
-    ];
-    out.extend(indexes.map(|(file, bytes)| BundleFile {
-        source: file.into(),
-        name: file.into(),
-        bytes,
-    }));
     out
 }
 

@@ -1,6 +1,6 @@
 //! The files of a lessons directory: which ones belong to lessons, and how their bytes are decoded.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::Files;
 use crate::manifest::line_at;
@@ -28,6 +28,8 @@ pub struct Sources {
     pub(crate) images: Images,
     /// The texts that are not UTF-8, each with the line of its first invalid byte.
     pub(crate) misencoded: BTreeMap<String, u32>,
+    /// The ids of lessons outside these sources that prerequisites, paths and keywords may name.
+    pub external_lessons: BTreeSet<String>,
 }
 
 impl Sources {

@@ -1,8 +1,8 @@
 //! Tests the output for a valid lesson and the errors for invalid ones.
 
-use lesson_data::{Block, HighlightTarget, Inline, Lesson, LessonIndex};
+use lesson_data::{Block, HighlightTarget, Inline, Lesson};
 
-use crate::{Course, Files, INDEX_FILE, Sources, bundle, compile};
+use crate::{Course, Files, Sources, bundle, compile};
 
 const INDEX: &str = "\
 [[track]]
@@ -168,17 +168,17 @@ fn the_index_refers_to_the_bundled_file_names() {
     let mut sources = Sources::from(&files_with_change("v1/en.md", "One.", "![A ring](ring.gif)"));
     sources.add("v1/ring.gif", b"GIF89a".to_vec(), &name);
     sources.add("v1/unused.gif", b"GIF89a".to_vec(), &name);
-    let files = bundle(&sources, sources.compile(), &name);
-    let [image, lesson, _catalogue, index] = &files[..] else { panic!("four files") };
+    let mut course = sources.compile();
+    let files = bundle(&sources, &mut course, &name);
+    let [image, lesson] = &files[..] else { panic!("two files") };
     assert_eq!((&*image.name, &*image.bytes), ("lessons/images/ring.gif", &b"GIF89a"[..]));
     let name = &lesson.name;
-    assert_eq!((index.name.as_str(), lesson.source.as_str()), (INDEX_FILE, "lessons/v1.en.bin"));
+    assert_eq!(lesson.source, "lessons/v1.en.bin");
     assert_eq!(*name, format!("lessons/v1.en-{}.bin", lesson.bytes.len()));
-    let index: LessonIndex = primitives::decode(&index.bytes).expect("an index");
-    assert_eq!(index.lessons[0].texts[0].file, *name);
+    assert_eq!(course.index.lessons[0].texts[0].file, *name);
     let lesson: Lesson = primitives::decode(&lesson.bytes).expect("a lesson");
     assert_eq!((lesson.id.as_str(), lesson.steps.len()), ("v1", 1));
-    assert_eq!(index.tracks[0].titles[0], ("en".to_string(), "Keys".to_string()));
+    assert_eq!(course.index.tracks[0].titles[0], ("en".to_string(), "Keys".to_string()));
 }
 
 /// Asserts that a change causes the given problem.

@@ -8,16 +8,17 @@ use crate::args;
 use crate::error::Result;
 use crate::output::{errln, outln};
 use crate::page::preview::Watcher;
-use crate::page::{self, Page};
+use crate::page::{self, OwnLessons, Page};
 
 const EXAMPLES: &str = "\
 The server listens on 127.0.0.1, so only this computer can reach it.
-With --lessons, the page reloads when a file changes and shows any errors.
+With --lessons or --add-lessons, the page reloads when a file changes and shows any errors.
 
 Examples:
   etcd-lab serve
   etcd-lab serve --port 9000 --no-open
-  etcd-lab serve --lessons my-lessons";
+  etcd-lab serve --lessons my-lessons
+  etcd-lab serve --add-lessons my-lessons";
 
 pub(crate) fn command() -> Command {
     let port =
@@ -32,9 +33,7 @@ pub(crate) fn command() -> Command {
 pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
     let port = matches.get_one("port").copied().unwrap_or(DEFAULT_PORT);
     match Page::from_args(matches) {
-        Ok(page) => {
-            serve(page, args::optional_text(matches, "lessons"), port, !matches.get_flag("no-open"))
-        }
+        Ok(page) => serve(page, OwnLessons::from_args(matches), port, !matches.get_flag("no-open")),
         Err(text) => {
             errln!("etcd-lab serve: {text}");
             Ok(1)
@@ -43,8 +42,13 @@ pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
 }
 
 /// Serves the page until the program is killed. `lessons` is a directory to watch.
-pub(crate) fn serve(page: Page, lessons: Option<&str>, port: u16, open: bool) -> Result<u8> {
-    let watcher = lessons.map(|dir| Watcher::new(page.clone(), dir)).transpose()?;
+pub(crate) fn serve(
+    page: Page,
+    lessons: Option<OwnLessons<'_>>,
+    port: u16,
+    open: bool,
+) -> Result<u8> {
+    let watcher = lessons.map(|own| Watcher::new(page.clone(), own)).transpose()?;
     let server = listen(port).and_then(|listener| {
         let started = match &watcher {
             Some(watcher) => Server::start(listener, watcher.preview.clone()),

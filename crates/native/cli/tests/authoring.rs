@@ -24,7 +24,7 @@ fn workspace(name: &str) -> TempDir {
     let build = serde_json::json!({ "isDevelopment": false, "required": [boot, indexes[0]], "sizes": sizes });
     dir.write(&format!("page/{boot}"), script);
     dir.write("page/service-worker.js", format!("const BUILD = {build};\nrun()"));
-    dir.write("page/index.html", format!("<head><script src=\"./{boot}\"></script></head>"));
+    dir.write("page/index.html", format!("<html><head><script src=\"./{boot}\"></script></head>"));
     dir.write("mine/index.toml", INDEX);
     let session = "scene = \"lost-quorum\"\nfixture = \"registry\"";
     dir.write("mine/x1/lesson.toml", MANIFEST.replace("members = 1", session));
@@ -77,6 +77,70 @@ fn an_export_renames_what_changed_and_replaces_only_its_own_files() {
     let (code, _, error) = export(&dir, "out");
     assert!(code == 1 && error.starts_with("mine/x1/en.md:15: the image"), "{error}");
     assert_eq!(listed_files(&dir), second);
+}
+
+/// The exported indexes, and the kinds of content that the page is marked as lacking.
+fn exported_indexes(dir: &TempDir) -> (publish::Indexes, String) {
+    let files = listed_files(dir);
+    let indexes = publish::Indexes::decode(|source| {
+        let stem = source.replace(".bin", "-");
+        Some(dir.read(&format!("out/{}", files.iter().find(|name| name.starts_with(&stem))?)))
+    });
+    let indexes = indexes.expect("indexes");
+    let texts = indexes.index.lessons.iter().flat_map(|card| &card.texts);
+    let incidents = indexes.catalogue.incidents.iter().flat_map(|it| &it.scenario.texts);
+    texts.chain(incidents).for_each(|text| assert!(files.contains(&text.file), "{}", text.file));
+    let html = String::from_utf8(dir.read("out/index.html")).expect("UTF-8");
+    assert_eq!(html.matches("data-missing").count(), 1, "{html}");
+    (indexes, html.split('"').nth(1).expect("an attribute").into())
+}
+
+#[test]
+fn added_lessons_join_the_built_in_ones_and_clashes_are_errors() {
+    let dir = workspace("added");
+    assert_eq!(export(&dir, "out").0, 0);
+    assert_eq!(exported_indexes(&dir).1, "cka demonstrations incidents exams");
+    let export_with = |page: &str, flag: &str, lessons: &str, out: &str| {
+        run(etcd_lab(&["export", out, "--page", page, flag, lessons]).current_dir(&dir.0))
+    };
+    let built_in = crate::lessons::lessons_dir();
+    let built_in = built_in.to_str().unwrap();
+    assert_eq!(export_with("out", "--lessons", built_in, "full").0, 0);
+
+    let path = "[[path]]\nid = \"mine\"\ntitle = { en = \"M\" }\nlessons = [\"v1\", \"x1\"]\n";
+    let keyword = "[[keyword]]\ntext = \"xyzzy\"\nlessons = [\"v2\"]\n";
+    dir.write("mine/index.toml", INDEX.replace("\"t\"", "\"keys\"") + path + keyword);
+    dir.write("mine/x1/lesson.toml", format!("prerequisites = [\"v1\"]\n{MANIFEST}"));
+    let (code, text, _) = run(etcd_lab(&["lessons", "check", "mine"]).current_dir(&dir.0));
+    assert_eq!(code, 0, "{text}");
+    let (code, _, error) = export(&dir, "out");
+    assert!(code == 1 && error.contains("names lesson v1, which is in no track"), "{error}");
+    let (code, _, error) = export_with("full", "--add-lessons", "mine", "out");
+    assert_eq!(code, 0, "{error}");
+    let (publish::Indexes { index, contents, .. }, missing) = exported_indexes(&dir);
+    assert_eq!(missing, "");
+    let at = index.lessons.iter().position(|card| card.id == "x1").unwrap();
+    assert!(index.lessons[at - 1].track == "keys" && index.lessons[at + 1].track != "keys");
+    assert_eq!(index.tracks.iter().filter(|track| track.id == "keys").count(), 1);
+    assert_eq!(contents.paths.last().unwrap().lessons, ["v1", "x1"]);
+    let found = |query| Vec::from_iter(contents.search(query, "en").iter().map(|hit| hit.id));
+    assert_eq!(found("xyzzy"), ["v2"]);
+    assert!(found("etcdctl put a 1").contains(&"x1"));
+    let drills = found("context deadline exceeded").into_iter().filter(|id| *id == "no-quorum");
+    assert_eq!(drills.count(), 1);
+
+    let (code, _, error) = export_with("full", "--add-lessons", built_in, "out");
+    assert_eq!(code, 1);
+    for clash in [
+        "/v1/lesson.toml:1: a built-in lesson already has the id v1; rename yours",
+        "/incidents/quota/incident.toml:1: a built-in incident already has the id quota",
+        "/exams/cka/exam.toml:1: a built-in exam already has the id cka",
+        ": a built-in path already has the id cka",
+    ] {
+        assert!(error.contains(clash), "{clash}: {error}");
+    }
+    let (code, _, error) = run(&mut etcd_lab(&["serve", "--lessons=a", "--add-lessons=b"]));
+    assert!(code == 2 && error.contains("cannot be used with"), "{error}");
 }
 
 struct Server(Child);

@@ -20,7 +20,7 @@ fn check_forked_and_replayed(dir: &Path, words: &[&str]) -> (i32, String) {
     forked
 }
 
-fn lessons_dir() -> PathBuf {
+pub(crate) fn lessons_dir() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).ancestors().nth(3).expect("the root").join("lessons")
 }
 

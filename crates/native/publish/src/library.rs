@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use draw::library::{Category, Contents, DrillCard, Path, SearchDocument};
 use drills::Pattern;
-use lesson::{Course, FIRST_LANGUAGE, Problem};
+use lesson::{Course, FIRST_LANGUAGE, Keyword, Problem, Sources};
 use lesson_data::{Block, Inline, Lesson, Question, Scene, SceneText};
 
 /// The file's source name, relative to the page.
@@ -14,8 +14,8 @@ pub const FILE: &str = "lessons/library.bin";
 /// Drills have random values. Their search texts use those of this seed.
 const DRILL_SEED: u64 = 1;
 
-/// The contents, and the keywords that name something that does not exist.
-pub(crate) fn build_contents(course: &Course) -> (Contents, Vec<Problem>) {
+/// The contents, without keywords.
+pub(crate) fn build_contents(course: &Course) -> Contents {
     let mut patterns: Vec<&Pattern> = drills::patterns().collect();
     patterns.sort_by_key(|pattern| pattern.topic);
     let lessons = course.lessons.iter().flat_map(|compiled| &compiled.lessons).map(index_lesson);
@@ -26,10 +26,30 @@ pub(crate) fn build_contents(course: &Course) -> (Contents, Vec<Problem>) {
         let (id, first) = (scenario.dir.strip_prefix("incidents/")?, scenario.variants.first()?);
         Some(first.lessons.iter().map(move |lesson| index_incident(id, lesson)))
     });
-    let mut documents: Vec<SearchDocument> =
-        lessons.chain(drills).chain(scenes).chain(incidents.flatten()).collect();
+    let documents = lessons.chain(drills).chain(scenes).chain(incidents.flatten()).collect();
+    let path = |path: &lesson::LearningPath| Path {
+        id: path.id.clone(),
+        titles: path.titles.clone(),
+        subtitles: path.subtitles.clone(),
+        audience: path.audience.clone(),
+        lessons: path.lessons.clone(),
+    };
+    Contents {
+        paths: course.outline.paths.iter().map(path).collect(),
+        subtitles: course.outline.subtitles.clone(),
+        drills: patterns.into_iter().map(drill_card).collect(),
+        documents,
+    }
+}
+
+/// Adds the keywords to the documents that they name, and reports names that do not exist.
+pub(crate) fn add_keywords(
+    contents: &mut Contents,
+    keywords: &[Keyword],
+    sources: &Sources,
+) -> Vec<Problem> {
     let mut problems = Vec::new();
-    for keyword in &course.outline.keywords {
+    for keyword in keywords {
         for (category, ids) in [
             (Category::Lessons, &keyword.lessons),
             (Category::Drills, &keyword.drills),
@@ -38,30 +58,17 @@ pub(crate) fn build_contents(course: &Course) -> (Contents, Vec<Problem>) {
             for id in ids {
                 // An item's first document is the English one, which every search reads.
                 let is_named = |it: &&mut SearchDocument| it.category == category && it.id == *id;
-                let Some(document) = documents.iter_mut().find(is_named) else {
+                if let Some(document) = contents.documents.iter_mut().find(is_named) {
+                    document.phrases += &format!("\n{}", keyword.text);
+                } else if category != Category::Lessons || !sources.external_lessons.contains(id) {
                     let text =
                         format!("keyword \"{}\" names {id}, which does not exist", keyword.text);
                     problems.push(Problem { file: "index.toml".into(), line: keyword.line, text });
-                    continue;
-                };
-                document.phrases += &format!("\n{}", keyword.text);
+                }
             }
         }
     }
-    let path = |path: &lesson::LearningPath| Path {
-        id: path.id.clone(),
-        titles: path.titles.clone(),
-        subtitles: path.subtitles.clone(),
-        audience: path.audience.clone(),
-        lessons: path.lessons.clone(),
-    };
-    let contents = Contents {
-        paths: course.outline.paths.iter().map(path).collect(),
-        subtitles: course.outline.subtitles.clone(),
-        drills: patterns.into_iter().map(drill_card).collect(),
-        documents,
-    };
-    (contents, problems)
+    problems
 }
 
 fn drill_card(pattern: &Pattern) -> DrillCard {

@@ -33,7 +33,8 @@ impl Listing<'_> {
     }
 
     pub(super) fn render_lessons(&self, audience: Option<&str>) -> Html {
-        // An author's own site may have no lessons for the audience of a welcome card.
+        let is_teach_page = audience == Some(TEACHER_AUDIENCE);
+        // An author's own site may have no demonstrations. Its Teach page then lists all lessons.
         let audience =
             audience.filter(|_| self.index.lessons.iter().any(|it| suits_audience(it, audience)));
         let is_shown =
@@ -57,7 +58,7 @@ impl Listing<'_> {
         let primary = paths.iter().copied().position(|path| leads_on(&path));
         html! {
             <div key="lessons">
-                <div>{ for (audience == Some(TEACHER_AUDIENCE)).then(|| crate::components::teaching::render_cards(self.lab)) }</div>
+                <div>{ for is_teach_page.then(|| crate::components::teaching::render_cards(self.lab)) }</div>
                 <p class="library-intro" hidden={audience != Some(TEACHER_AUDIENCE)}>
                     { say("Open a demonstration and press Present: the page switches to large text for a projector. Let the class vote on the question, then press \u{2192} to run the step, again to reveal the answer with a slow replay, and again to move on.") }
                 </p>

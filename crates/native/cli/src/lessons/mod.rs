@@ -9,12 +9,14 @@ use std::ops::RangeInclusive;
 use std::path::Path;
 
 use clap::{Arg, ArgAction, ArgMatches, Command, ValueHint};
-use lesson::{BundleFile, CompiledLesson, Sources};
+use lesson::{CompiledLesson, Sources};
 
 use crate::error::Result;
 use crate::output::{Progress, outln};
 use crate::{args, scenes};
 use verify::{Depth, Report, verify_lesson};
+
+const BUILT_IN_INDEX: &str = include_str!("../../../../../lessons/index.toml");
 
 const EXAMPLES: &str = "\
 Examples:
@@ -176,9 +178,11 @@ fn format_report_line(id: &str, compiled: &CompiledLesson, report: &Report) -> S
 }
 
 /// Reads a lessons directory and adds the built-in scenes and fixtures that it does not replace.
-/// Also returns the paths of those.
-fn read_sources(dir: &str) -> Result<(Sources, Vec<&'static str>), String> {
-    let (mut sources, mut added) = (publish::read(Path::new(dir))?, Vec::new());
+/// Also returns the paths of those. The lessons may refer to the built-in ones.
+pub(crate) fn read_sources(dir: &str) -> Result<(Sources, Vec<&'static str>), String> {
+    let mut sources = publish::read(Path::new(dir))?;
+    sources.external_lessons = lesson::listed_lessons(BUILT_IN_INDEX);
+    let mut added = Vec::new();
     for (path, text) in scenes::BUILT_IN {
         if !sources.has_text(path) {
             sources.add_text(path, text);
@@ -186,11 +190,4 @@ fn read_sources(dir: &str) -> Result<(Sources, Vec<&'static str>), String> {
         }
     }
     Ok((sources, added))
-}
-
-/// The page's files for a lessons directory, and its problems as `FILE:LINE: REASON`.
-pub(crate) fn build(dir: &str) -> Result<(Vec<BundleFile>, Vec<String>), String> {
-    let (files, problems) = publish::build(&read_sources(dir)?.0);
-    let dir = dir.trim_end_matches('/');
-    Ok((files, problems.iter().map(|problem| format!("{dir}/{problem}")).collect()))
 }

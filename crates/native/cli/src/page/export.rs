@@ -10,10 +10,10 @@ use std::path::{Component, Path};
 
 use clap::{Arg, ArgMatches, Command, ValueHint};
 
-use super::{INDEX, Page, SERVICE_WORKER};
+use super::{INDEX, OwnLessons, Page, SERVICE_WORKER};
+use crate::args;
 use crate::error::Result;
 use crate::output::{errln, outln};
-use crate::{args, lessons};
 
 const FILE_LIST: &str = "etcd-lab-export.txt";
 const FILE_LIST_HEADER: &str = "# Written by `etcd-lab export`, which replaces these files:\n";
@@ -24,7 +24,8 @@ OUT must be new, empty or an earlier export. Copy it to any static host, under a
 
 Examples:
   etcd-lab export site
-  etcd-lab export site --lessons my-lessons";
+  etcd-lab export site --lessons my-lessons
+  etcd-lab export site --add-lessons my-lessons";
 
 pub(crate) fn command() -> Command {
     let out = Arg::new("out").value_name("OUT").value_hint(ValueHint::DirPath);
@@ -41,13 +42,13 @@ pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
     }
     let earlier = previous_export_files(Path::new(&out))?;
     let mut page = Page::from_args(matches)?;
-    if let Some(dir) = args::optional_text(matches, "lessons") {
-        let (files, problems) = lessons::build(dir)?;
+    if let Some(own) = OwnLessons::from_args(matches) {
+        let (changed, problems) = page.with_lessons(own)?;
         if !problems.is_empty() {
             errln!("{}\netcd-lab export: nothing was written", problems.join("\n"));
             return Ok(1);
         }
-        page = page.with_lessons(files)?;
+        page = changed;
     }
     page.insert("LICENSE", LICENCE);
     page.0.remove(FILE_LIST);

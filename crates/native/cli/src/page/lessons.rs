@@ -1,17 +1,39 @@
-//! Replaces the lessons of a built page.
+//! Replaces the lessons of a built page, or adds to them.
 //!
 //! Browsers and the service worker keep a file with a hashed name for ever. New indexes therefore
 //! need new names, and so does every file that refers to them, up to `index.html`.
 
+use clap::ArgMatches;
+use draw::library::TEACHER_AUDIENCE;
 use lesson::BundleFile;
+use publish::Indexes;
 use serde_json::Value;
 use site::names::{hashed_name, is_hashed_name};
 
-use super::{Page, SERVICE_WORKER};
+use super::{INDEX, Page, SERVICE_WORKER};
+use crate::args;
 
 const LESSONS: &str = "lessons/";
 /// The start of the service worker's first line. A JSON object and `;` follow.
 const BUILD_PREFIX: &str = "const BUILD = ";
+
+/// The start of the root element's attribute that [`Page::mark_missing_content`] sets.
+const MISSING_ATTRIBUTE: &str = " data-missing=\"";
+
+/// The directory of `--lessons` or `--add-lessons`.
+#[derive(Clone, Copy)]
+pub(crate) struct OwnLessons<'a> {
+    pub(crate) dir: &'a str,
+    keeps_built_in: bool,
+}
+
+impl OwnLessons<'_> {
+    pub(crate) fn from_args(matches: &ArgMatches) -> Option<OwnLessons<'_>> {
+        let added = args::optional_text(matches, "add-lessons");
+        let dir = added.or(args::optional_text(matches, "lessons"))?;
+        Some(OwnLessons { dir, keeps_built_in: added.is_some() })
+    }
+}
 
 /// The name before hashing.
 fn source_name(name: &str) -> String {
@@ -22,15 +44,25 @@ fn source_name(name: &str) -> String {
 }
 
 impl Page {
-    /// This page with other lessons.
-    pub(super) fn with_lessons(&self, files: Vec<BundleFile>) -> Result<Page, String> {
+    /// This page with those of an author's lessons that compile, and the problems of the others as
+    /// `FILE:LINE: REASON`.
+    pub(super) fn with_lessons(&self, own: OwnLessons<'_>) -> Result<(Page, Vec<String>), String> {
         let mut page = self.clone();
-        page.0.retain(|name, _| !name.starts_with(LESSONS));
+        let base = if own.keeps_built_in {
+            Indexes::decode(|source| self.file_bytes(self.find_hashed(source)?))?
+        } else {
+            page.0.retain(|name, _| !name.starts_with(LESSONS));
+            Indexes::default()
+        };
+        let (mut sources, _) = crate::lessons::read_sources(own.dir)?;
+        sources.external_lessons = base.lesson_ids();
+        let (files, indexes, problems) = publish::build_on(base, &sources);
         let mut renames = Vec::new();
         for BundleFile { source, mut name, bytes } in files {
             if publish::INDEXES.contains(&source.as_str()) {
-                let old = self.0.keys().find(|old| source_name(old) == source);
+                let old = self.find_hashed(&source);
                 let old = old.ok_or_else(|| format!("the page's {source} is missing"))?;
+                page.0.remove(old);
                 name = hashed_name(&source, &bytes);
                 renames.push((old.clone(), name.clone()));
             }
@@ -38,7 +70,34 @@ impl Page {
         }
         page.update_references(&mut renames)?;
         page.update_file_list(&renames)?;
-        Ok(page)
+        page.mark_missing_content(&indexes)?;
+        let dir = own.dir.trim_end_matches('/');
+        Ok((page, problems.iter().map(|problem| format!("{dir}/{problem}")).collect()))
+    }
+
+    fn find_hashed(&self, source: &str) -> Option<&String> {
+        self.0.keys().find(|name| source_name(name) == source)
+    }
+
+    /// Lists the kinds of content that the site lacks on the root element. The style sheet hides
+    /// the cards and tabs that lead to them, from the first paint, before any index has loaded.
+    fn mark_missing_content(&mut self, indexes: &Indexes) -> Result<(), String> {
+        let mut html = self.file_text(INDEX)?;
+        // The page may be an earlier export.
+        if let Some((before, rest)) = html.split_once(MISSING_ATTRIBUTE) {
+            html = format!("{before}{}", rest.split_once('"').unwrap_or_default().1);
+        }
+        let audiences = || indexes.index.lessons.iter().flat_map(|card| &card.audience);
+        let kinds = [
+            ("cka", audiences().all(|it| it != "cka")),
+            ("demonstrations", audiences().all(|it| it != TEACHER_AUDIENCE)),
+            ("incidents", indexes.catalogue.incidents.is_empty()),
+            ("exams", indexes.catalogue.exams.is_empty()),
+        ];
+        let missing = kinds.into_iter().filter_map(|(kind, is_missing)| is_missing.then_some(kind));
+        let root = format!("<html{MISSING_ATTRIBUTE}{}\"", Vec::from_iter(missing).join(" "));
+        self.insert(INDEX, html.replacen("<html", &root, 1));
+        Ok(())
     }
 
     /// Applies the renames in order, and appends one for each hashed file that they change. This

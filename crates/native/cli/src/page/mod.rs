@@ -1,4 +1,4 @@
-//! The built page as a set of files, in which an author's lessons can replace the built-in ones.
+//! The built page as a set of files, with the built-in lessons, an author's own, or both.
 
 pub(crate) mod export;
 mod lessons;
@@ -15,6 +15,7 @@ use flate2::read::GzDecoder;
 use site::{FileLookup, Pages};
 
 use crate::args;
+pub(crate) use lessons::OwnLessons;
 
 /// The page. Empty if the program was built in a checkout (see `build.rs`).
 static PACKED: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/page.packed"));
@@ -37,10 +38,12 @@ pub(crate) fn is_embedded() -> bool {
     !PACKED.is_empty()
 }
 
-/// `--lessons` and `--page`.
-pub(crate) fn options() -> [Arg; 2] {
+/// `--lessons`, `--add-lessons` and `--page`.
+pub(crate) fn options() -> [Arg; 3] {
     [
         args::option("lessons", "DIR", "Use the lessons in DIR in place of the built-in ones"),
+        args::option("add-lessons", "DIR", "Add the lessons in DIR to the built-in ones")
+            .conflicts_with("lessons"),
         args::option("page", "DIR", "Use the built page in DIR in place of the embedded one"),
     ]
     .map(|option| option.value_hint(ValueHint::DirPath))

@@ -12,9 +12,8 @@ use serde_json::json;
 use site::names::short_hash;
 use site::{FileLookup, Pages};
 
-use super::{INDEX, Page};
+use super::{INDEX, OwnLessons, Page};
 use crate::error::Result;
-use crate::lessons;
 use crate::output::outln;
 
 /// Listing a few hundred files is cheap, and works on every file system and with every editor.
@@ -69,7 +68,7 @@ impl Pages for Preview {
 pub(crate) struct Watcher<'d> {
     /// The page with the built-in lessons.
     base: Page,
-    dir: &'d str,
+    own: OwnLessons<'d>,
     /// The files from which the preview was last built.
     built: Result<Vec<SourceFile>, String>,
     pub(crate) preview: Preview,
@@ -77,15 +76,15 @@ pub(crate) struct Watcher<'d> {
 
 impl Watcher<'_> {
     /// Builds the first version. Problems in lessons are not errors: the page shows them.
-    pub(crate) fn new(mut base: Page, dir: &str) -> Result<Watcher<'_>> {
+    pub(crate) fn new(mut base: Page, own: OwnLessons<'_>) -> Result<Watcher<'_>> {
         // Nothing of a preview should be stored for offline use.
         base.edit_build_manifest(|build| {
             build.get_mut("isDevelopment").map(|it| *it = true.into())
         })?;
         base.insert("preview.js", include_str!("preview.js"));
         base.insert("preview.css", include_str!("preview.css"));
-        let built = Ok(publish::list(Path::new(dir))?);
-        let watcher = Watcher { base, dir, built, preview: Preview::default() };
+        let built = Ok(publish::list(Path::new(own.dir))?);
+        let watcher = Watcher { base, own, built, preview: Preview::default() };
         watcher.rebuild()?;
         Ok(watcher)
     }
@@ -95,7 +94,7 @@ impl Watcher<'_> {
         let mut previous = self.built.clone();
         loop {
             std::thread::sleep(SCAN_INTERVAL);
-            let files = publish::list(Path::new(self.dir));
+            let files = publish::list(Path::new(self.own.dir));
             // Wait for two equal listings, because an editor may save a file in several steps.
             if files == previous && files != self.built {
                 self.built = files.clone();
@@ -106,13 +105,12 @@ impl Watcher<'_> {
     }
 
     fn rebuild(&self) -> Result<()> {
-        let (files, problems) = match lessons::build(self.dir) {
-            Ok((files, problems)) => (Some(files), problems),
+        let (page, problems) = match self.base.with_lessons(self.own) {
+            Ok((page, problems)) => (Some(page), problems),
             Err(text) => (None, vec![text]),
         };
         let keeps_page = !problems.is_empty() && self.preview.lock_page().is_complete;
-        if let Some(files) = files.filter(|_| !keeps_page) {
-            let mut page = self.base.with_lessons(files)?;
+        if let Some(mut page) = page.filter(|_| !keeps_page) {
             let html = page.file_text(INDEX)?;
             let version = short_hash(html.as_bytes());
             let tags = format!(
@@ -128,7 +126,7 @@ impl Watcher<'_> {
         self.preview.0.1.notify_all();
         problems.iter().try_for_each(|problem| outln!("{problem}"))?;
         match (problems.is_empty(), keeps_page) {
-            (true, _) => outln!("Loaded the lessons in {}.", self.dir),
+            (true, _) => outln!("Loaded the lessons in {}.", self.own.dir),
             (false, true) => outln!("The page keeps the last version without errors."),
             (false, false) => outln!("The page lacks the lessons that have errors."),
         }

@@ -1,0 +1,109 @@
+//! The three files that list a page's lessons, and how an author's lessons are added to them.
+
+use std::collections::BTreeSet;
+
+use draw::library::{Category, Contents, SearchDocument};
+use lesson::{BundleFile, CATALOGUE_FILE, Course, INDEX_FILE, Problem};
+use lesson_data::LessonIndex;
+use practice::Catalogue;
+
+use crate::LIBRARY_FILE;
+
+/// The decoded [`INDEXES`](crate::INDEXES) of a page. The default lists nothing.
+#[derive(Clone, Debug, Default)]
+pub struct Indexes {
+    pub index: LessonIndex,
+    pub catalogue: Catalogue,
+    pub contents: Contents,
+}
+
+impl Indexes {
+    /// `read` returns a file by its name before hashing.
+    ///
+    /// # Errors
+    /// A file is missing or cannot be decoded.
+    pub fn decode(read: impl Fn(&str) -> Option<Vec<u8>>) -> Result<Indexes, String> {
+        let decode = || {
+            Some(Indexes {
+                index: primitives::decode(&read(INDEX_FILE)?).ok()?,
+                catalogue: primitives::decode(&read(CATALOGUE_FILE)?).ok()?,
+                contents: primitives::decode(&read(LIBRARY_FILE)?).ok()?,
+            })
+        };
+        decode().ok_or_else(|| "the page's lessons are damaged or from another version".into())
+    }
+
+    pub fn lesson_ids(&self) -> BTreeSet<String> {
+        self.index.lessons.iter().map(|card| card.id.clone()).collect()
+    }
+
+    pub(crate) fn encode(&self) -> [BundleFile; 3] {
+        [
+            (CATALOGUE_FILE, primitives::encode(&self.catalogue)),
+            (INDEX_FILE, primitives::encode(&self.index)),
+            (LIBRARY_FILE, primitives::encode(&self.contents)),
+        ]
+        .map(|(file, bytes)| BundleFile { source: file.into(), name: file.into(), bytes })
+    }
+
+    /// Removes each item of `course` whose id is already listed here, and reports it. Links, saved
+    /// progress and results refer to an item by its id, so an id must keep its meaning.
+    pub(crate) fn remove_clashes(&self, course: &mut Course) {
+        let Course { index, catalogue, outline, lessons, scenarios, problems, .. } = course;
+        let mut report = |kind: &str, id: &str, file: String, line| {
+            let text = format!(
+                "a built-in {kind} already has the id {id}; rename yours, \
+                 or use --lessons to replace all built-in lessons"
+            );
+            problems.push(Problem { file, line, text });
+        };
+        let ids = self.lesson_ids();
+        for card in index.lessons.extract_if(.., |card| ids.contains(&card.id)) {
+            let manifest = format!("{}/lesson.toml", card.id);
+            lessons.retain(|lesson| lesson.manifest != manifest);
+            report("lesson", &card.id, manifest, 1);
+        }
+        let has_incident = |id: &str| self.catalogue.incident(id).is_some();
+        for incident in catalogue.incidents.extract_if(.., |it| has_incident(&it.scenario.id)) {
+            let dir = format!("incidents/{}", incident.scenario.id);
+            scenarios.retain(|scenario| scenario.dir != dir);
+            report("incident", &incident.scenario.id, format!("{dir}/incident.toml"), 1);
+        }
+        for exam in catalogue.exams.extract_if(.., |it| self.catalogue.exam(&it.id).is_some()) {
+            report("exam", &exam.id, format!("exams/{}/exam.toml", exam.id), 1);
+        }
+        let has_path = |id: &str| self.contents.paths.iter().any(|path| path.id == id);
+        for path in outline.paths.extract_if(.., |path| has_path(&path.id)) {
+            report("path", &path.id, "index.toml".into(), path.line);
+        }
+    }
+
+    /// Adds the items of `added`. It has all drills and scenes, including the built-in ones.
+    pub(crate) fn extend(&mut self, added: Indexes) {
+        let Indexes { index, catalogue, contents } = self;
+        let is_new_track = |id: &str| index.tracks.iter().all(|track| track.id != id);
+        let subtitles = added.contents.subtitles.into_iter();
+        contents.subtitles.extend(subtitles.filter(|(track, _)| is_new_track(track)));
+        let tracks = added.index.tracks.into_iter().filter(|track| is_new_track(&track.id));
+        let tracks: Vec<_> = tracks.collect();
+        index.tracks.extend(tracks);
+        index.lessons.extend(added.index.lessons);
+        index.lessons.sort_by_key(|card| index.tracks.iter().position(|it| it.id == card.track));
+        catalogue.incidents.extend(added.catalogue.incidents);
+        catalogue.incidents.sort_by_key(|incident| incident.level);
+        catalogue.exams.extend(added.catalogue.exams);
+        contents.paths.extend(added.contents.paths);
+        contents.drills = added.contents.drills;
+        // The existing documents of drills and unchanged scenes are kept, because they have keywords.
+        let is_unchanged = |name: &str| {
+            index.scenes.iter().any(|it| it.name == name && added.index.scenes.contains(it))
+        };
+        contents.documents.retain(|it| it.category != Category::Scenes || is_unchanged(&it.id));
+        let is_new = |new: &SearchDocument| {
+            !contents.documents.iter().any(|it| it.category == new.category && it.id == new.id)
+        };
+        let documents: Vec<_> = added.contents.documents.into_iter().filter(is_new).collect();
+        contents.documents.extend(documents);
+        index.scenes = added.index.scenes;
+    }
+}

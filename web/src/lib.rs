@@ -12,56 +12,30 @@
 #![deny(clippy::unwrap_used)]
 
 mod activity;
-mod api;
-mod assignment;
-mod benchmark;
-mod branches;
-mod cheat_sheet;
-mod completion;
-mod components;
-mod conductor;
-mod console;
-mod consoles;
-mod control_plane;
-mod controller;
-mod drill;
-mod exam;
-mod experiment;
-mod fetch;
-mod files;
-mod idle;
-mod key_history;
-mod keyboard;
-mod keyspace;
-mod language;
-mod layout;
-mod lesson;
-mod lesson_event;
+mod browser;
+mod classroom;
+mod diagram;
+mod editor;
+mod history;
+mod keys;
+mod kubernetes;
 mod library;
-mod line_editor;
-mod menus;
-mod new_session;
-mod open_files;
-mod params;
-mod presenter_mode;
-mod promise;
+mod metrics;
+mod page;
+mod presenting;
 mod registry;
-mod replay;
-mod restore;
-mod scenario;
-mod seek;
 mod sequence;
-mod settings;
-mod settlement;
-mod setup;
+mod session;
 mod share;
 mod snapshot;
-mod stable_frame;
 mod state;
-mod storage;
-mod throttle;
+mod terminal;
 mod timeline;
+mod widgets;
 
+use crate::activity::drill::run::start_drill_from_url;
+use crate::activity::lesson::run::open_lesson_from_url;
+use crate::page::PageEvent;
 use gloo::events::EventListener;
 use std::rc::Rc;
 use wasm_bindgen::prelude::*;
@@ -70,41 +44,48 @@ use wasm_bindgen::prelude::*;
 #[wasm_bindgen(start)]
 pub fn start() {
     let Some(window) = web_sys::window() else { return };
-    conductor::initial_translations().iter().for_each(language::install_translations);
-    let attached = conductor::attached_options();
+    session::conductor::initial_translations()
+        .iter()
+        .for_each(page::language::install_translations);
+    let attached = session::conductor::attached_options();
     let is_attached = attached.is_some();
     let search = attached.unwrap_or_else(|| share::url_query(&window));
-    let params = params::Params { is_attached, ..params::parse(&search) };
-    let remembered = (settings::Settings::load(), settings::load_history());
-    let lab = controller::Controller::new(params.with_profile(remembered.0.profile));
-    lab.dispatch(state::Event::SettingsLoaded(remembered.0, remembered.1));
-    api::install(&lab);
-    menus::install();
-    files::refuse_stray_drops(&window);
-    keyboard::install(&lab);
-    keyboard::follow_browser_history(&lab);
-    idle::install(&lab);
-    replay::install(&lab);
-    share::install(&lab);
-    watch_reduced_motion(&window, &lab);
-    lab.connect();
-    lab.start_drill_from_url();
-    lab.open_lesson_from_url();
+    let params = session::params::Params { is_attached, ..session::params::parse(&search) };
+    let remembered = (page::settings::Settings::load(), page::settings::load_history());
+    let controller =
+        session::controller::Controller::new(params.with_profile(remembered.0.profile));
+    controller.dispatch(PageEvent::SettingsLoaded(remembered.0, remembered.1));
+    page::api::install(&controller);
+    page::menus::install();
+    terminal::files::refuse_stray_drops(&window);
+    page::keyboard::install(&controller);
+    page::keyboard::follow_browser_history(&controller);
+    page::idle::install(&controller);
+    diagram::replay::install(&controller);
+    share::install(&controller);
+    watch_reduced_motion(&window, &controller);
+    controller.connect();
+    start_drill_from_url(&controller);
+    open_lesson_from_url(&controller);
     let root = window.document().and_then(|d| d.get_element_by_id("app"));
     if let Some(root) = root {
-        let props = components::app::AppProps { lab: components::ControllerHandle::new(&lab) };
-        yew::Renderer::<components::app::App>::with_root_and_props(root, props).render();
+        let props =
+            page::view::AppProps { controller: widgets::ControllerHandle::new(&controller) };
+        yew::Renderer::<page::view::App>::with_root_and_props(root, props).render();
     }
 }
 
 /// Tracks the `prefers-reduced-motion` setting.
-fn watch_reduced_motion(window: &web_sys::Window, lab: &Rc<controller::Controller>) {
+fn watch_reduced_motion(
+    window: &web_sys::Window,
+    controller: &Rc<session::controller::Controller>,
+) {
     let media_query = window.match_media("(prefers-reduced-motion: reduce)").ok().flatten();
     let Some(media_query) = media_query else { return };
-    lab.dispatch(state::Event::ReducedMotion(media_query.matches()));
-    let (target, lab) = (media_query.clone(), Rc::clone(lab));
+    controller.dispatch(PageEvent::ReducedMotion(media_query.matches()));
+    let (target, controller) = (media_query.clone(), Rc::clone(controller));
     EventListener::new(&target, "change", move |_| {
-        lab.dispatch(state::Event::ReducedMotion(media_query.matches()));
+        controller.dispatch(PageEvent::ReducedMotion(media_query.matches()));
     })
     .forget();
 }

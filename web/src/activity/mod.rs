@@ -5,16 +5,21 @@
 //!
 //! To add an activity, give it a directory, and add it to [`ActivityKind`] and [`Activities`] here.
 
+pub(crate) mod drill;
+pub(crate) mod event;
+pub(crate) mod exam;
+pub(crate) mod incident;
+pub(crate) mod lesson;
 pub(crate) mod sessions;
+pub(crate) mod setup_progress;
 pub(crate) mod switch;
 #[cfg(test)]
 mod wandering;
 
-use crate::controller::Controller;
-use crate::lesson_event::LessonEvent;
-use crate::params::Params;
+use crate::session::controller::Controller;
+use crate::session::params::Params;
 use crate::state::State;
-use crate::{drill, lesson};
+use event::LessonEvent;
 use sessions::Presence;
 use std::rc::Rc;
 

@@ -1,11 +1,11 @@
 //! Drives the state machine and the storage rules with random navigation, reloads, two tabs, full
 //! storage and site updates. A cluster is modelled as its list of commands.
 
+use super::exam::store::AttemptPlace;
 use super::sessions::{Outgoing, Presence, Sessions};
 use super::{Activity, ActivityKind};
-use crate::exam::store::AttemptPlace;
+use crate::browser::storage::{MemoryStorage, Storage, Stores};
 use crate::share::stored;
-use crate::storage::{MemoryStorage, Storage, Stores};
 use frame::GoalView;
 use practice::{Exam, InputsHash, Observation, Reference, Scenario, Task, TaskVersion, Verdict};
 use std::collections::BTreeMap;

@@ -1,8 +1,8 @@
 //! The command lines that the write log groups by. They are copied from the terminals, so that
 //! clearing a terminal does not dissolve its groups.
 
-use crate::console::Block;
 use crate::state::State;
+use crate::terminal::console::Block;
 use draw::registry::causes::Command;
 use frame::{CommandEnd, FromLab};
 

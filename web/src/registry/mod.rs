@@ -8,17 +8,18 @@ mod listing;
 mod put;
 #[cfg(test)]
 mod tests;
+pub(crate) mod view;
 
+use crate::page::layout::View;
+use crate::state::State;
+use listing::Listing;
 pub(crate) use put::{build_command as put_line, connection_flags};
 
-use crate::layout::View;
-use crate::state::State;
 use draw::registry::causes::{Command, WriteGroup, group_writes};
 use draw::registry::explorer::{Action, Explorer, Node};
 use draw::registry::writes::{is_lease, merge_views};
 use frame::kubernetes::{DecodedValue, KubeQuery, KubeReply, ServerView, WriteView};
 use frame::{Frame, FromLab, KeyQuery, KeyQueryRange, PairView, Status, ToLab};
-use listing::Listing;
 use std::cell::RefCell;
 use std::rc::Rc;
 

@@ -2,6 +2,7 @@
 
 use super::*;
 use crate::state::Event;
+use crate::terminal::TerminalEvent;
 use frame::kubernetes::ValueSegment;
 use frame::{CommandEnd, KeyReply, MemberView, PairsView};
 
@@ -111,15 +112,20 @@ fn a_late_value_is_not_shown_for_another_key() {
 
 #[test]
 fn a_command_is_remembered_after_its_terminal_is_cleared() {
-    let (mut registry, mut state) = (Registry::default(), State::new(crate::params::parse("")));
-    state.reduce(Event::LineSent { call: 1, host: "client".into(), line: "kubectl run a".into() });
+    let (mut registry, mut state) =
+        (Registry::default(), State::new(crate::session::params::parse("")));
+    state.reduce(TerminalEvent::LineSent {
+        call: 1,
+        host: "client".into(),
+        line: "kubectl run a".into(),
+    });
     registry.collect_commands(&state, None);
     assert_eq!(registry.commands[0].end_us, None);
     let after = CommandEnd { time_us: 9, took_us: 2, ..CommandEnd::default() };
     let done = FromLab::Done { call: 1, code: 0, output: String::new(), after };
     registry.collect_commands(&state, Some(&done));
     state.reduce(Event::FromLab(done));
-    state.reduce(Event::ClearConsole);
+    state.reduce(TerminalEvent::ClearConsole);
     registry.collect_commands(&state, None);
     let line = "kubectl run a".into();
     assert_eq!(registry.commands, [Command { id: 1, line, start_us: 7, end_us: Some(9) }]);

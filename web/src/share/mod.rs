@@ -6,17 +6,27 @@
 //! loaded.
 
 pub(crate) mod open;
+pub(crate) mod resume;
 pub(crate) mod save;
 pub(crate) mod stored;
+pub(crate) mod view;
 
-use crate::branches::SeekTarget;
-use crate::components::lazy;
-use crate::controller::Controller;
-use crate::language::fill;
-use crate::lesson_event::LessonEvent;
-use crate::promise::Deferred;
+use crate::activity::event::LessonEvent;
+use crate::activity::exam::run::find_running_exam;
+use crate::activity::lesson::play::advance_lesson;
+use crate::activity::lesson::run::{
+    fetch_awaited_lesson, fetch_translation, on_lesson_shown, update_url,
+};
+use crate::browser::promise::Deferred;
+use crate::classroom::restore_assignment;
+use crate::page::language::fill;
+use crate::page::{PageEvent, lazy};
+use crate::presenting::restore_presentation;
+use crate::session::controller::Controller;
 use crate::state::{Event, State};
+use crate::timeline::branches::SeekTarget;
 use frame::{FromLab, session};
+use save::{save_session, save_session_soon};
 use session_format::{Branch, Session, link};
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -59,14 +69,14 @@ impl LazyFunctions {
         LazyFunctions {
             open: open::open,
             encode_link: link::encode,
-            fetch_awaited_lesson: Controller::fetch_awaited_lesson,
-            fetch_translation: Controller::fetch_translation,
-            on_lesson_shown: Controller::on_lesson_shown,
-            advance_lesson: Controller::advance_lesson,
-            restore: |lab| {
-                lab.restore_assignment();
-                lab.find_running_exam();
-                lab.restore_presentation();
+            fetch_awaited_lesson,
+            fetch_translation,
+            on_lesson_shown,
+            advance_lesson,
+            restore: |controller| {
+                restore_assignment(controller);
+                find_running_exam(controller);
+                restore_presentation(controller);
             },
             draw_attached: draw::external_clients::draw,
         }
@@ -127,16 +137,17 @@ fn linked_fragment(window: &web_sys::Window) -> Option<String> {
 }
 
 /// Saves the session before the page goes away, and follows links that differ only in the fragment.
-pub(crate) fn install(lab: &Rc<Controller>) {
+pub(crate) fn install(controller: &Rc<Controller>) {
     let Some(window) = web_sys::window() else { return };
     for name in ["pagehide", "visibilitychange"] {
-        let lab = Rc::clone(lab);
-        gloo::events::EventListener::new(&window, name, move |_| lab.save_session()).forget();
+        let controller = Rc::clone(controller);
+        gloo::events::EventListener::new(&window, name, move |_| save_session(&controller))
+            .forget();
     }
-    let (lab, target) = (Rc::clone(lab), window.clone());
+    let (controller, target) = (Rc::clone(controller), window.clone());
     gloo::events::EventListener::new(&target, "hashchange", move |_| {
         if let Some(fragment) = linked_fragment(&window) {
-            lab.open_session(Source::Url(fragment), None);
+            open_session(&controller, Source::Url(fragment), None);
         }
     })
     .forget();
@@ -154,141 +165,142 @@ impl State {
     }
 }
 
-impl Controller {
-    /// The session that the page should start with, if it is not a new one.
-    pub(crate) fn session_to_open(&self) -> Option<Source> {
-        let window = web_sys::window()?;
-        let stored = save::load_tab_session(&window).map(Source::Stored);
-        stored.or_else(|| linked_fragment(&window).map(Source::Url))
-    }
+/// The session that the page should start with, if it is not a new one.
+pub(crate) fn session_to_open() -> Option<Source> {
+    let window = web_sys::window()?;
+    let stored = save::load_tab_session(&window).map(Source::Stored);
+    stored.or_else(|| linked_fragment(&window).map(Source::Url))
+}
 
-    /// Replaces the page's session. `worker` is the unused conductor at start-up. The promise resolves
-    /// when the replay has arrived.
-    pub(crate) fn open_session(
-        self: &Rc<Self>,
-        source: Source,
-        worker: Option<Worker>,
-    ) -> Deferred {
-        if self.refuse_if_attached() {
-            return Deferred::rejected(crate::conductor::NOT_WHEN_ATTACHED);
+/// Replaces the page's session. `worker` is the unused conductor at start-up. The promise resolves
+/// when the replay has arrived.
+pub(crate) fn open_session(
+    controller: &Rc<Controller>,
+    source: Source,
+    worker: Option<Worker>,
+) -> Deferred {
+    if controller.refuse_if_attached() {
+        return Deferred::rejected(crate::session::conductor::NOT_WHEN_ATTACHED);
+    }
+    if worker.is_some() {
+        controller.dispatch(Event::Opening(true));
+    }
+    // A first session that is still loading its scene would replace this one.
+    let is_early = worker.is_none() && controller.session_number() == 0;
+    if let Some(code) = controller.sharing.lazy_functions.get().filter(|_| !is_early) {
+        return (code.open)(controller, source, worker);
+    }
+    let (controller, deferred) = (Rc::clone(controller), Deferred::new());
+    let result = deferred.clone();
+    spawn_local(async move {
+        let code = lazy::load_second_module(&controller).await;
+        while is_early && controller.session_number() == 0 && controller.state().fatal.is_none() {
+            yew::platform::time::sleep(std::time::Duration::from_millis(20)).await;
         }
-        if worker.is_some() {
-            self.dispatch(Event::Opening(true));
-        }
-        // A first session that is still loading its scene would replace this one.
-        let is_early = worker.is_none() && self.session_number() == 0;
-        if let Some(code) = self.sharing.lazy_functions.get().filter(|_| !is_early) {
-            return (code.open)(self, source, worker);
-        }
-        let (lab, deferred) = (Rc::clone(self), Deferred::new());
-        let result = deferred.clone();
-        spawn_local(async move {
-            let code = lazy::load_second_module(&lab).await;
-            while is_early && lab.session_number() == 0 && lab.state().fatal.is_none() {
-                yew::platform::time::sleep(std::time::Duration::from_millis(20)).await;
-            }
-            result.resolve(&(code.open)(&lab, source, worker).promise);
-        });
-        deferred
-    }
+        result.resolve(&(code.open)(&controller, source, worker).promise);
+    });
+    deferred
+}
 
-    /// Calls `then` once the second module has loaded.
-    pub(crate) fn with_second_module(
-        self: &Rc<Self>,
-        then: impl FnOnce(&Rc<Controller>, LazyFunctions) + 'static,
-    ) {
-        if let Some(code) = self.sharing.lazy_functions.get() {
-            return then(self, code);
-        }
-        let lab = Rc::clone(self);
-        spawn_local(async move { then(&lab, lazy::load_second_module(&lab).await) });
+/// Calls `then` once the second module has loaded.
+pub(crate) fn with_second_module(
+    controller: &Rc<Controller>,
+    then: impl FnOnce(&Rc<Controller>, LazyFunctions) + 'static,
+) {
+    if let Some(code) = controller.sharing.lazy_functions.get() {
+        return then(controller, code);
     }
+    let controller = Rc::clone(controller);
+    spawn_local(async move { then(&controller, lazy::load_second_module(&controller).await) });
+}
 
-    /// The query string of the plain link, without its `?`.
-    fn query_string(&self) -> String {
-        self.session_url().split_once('?').map_or("", |(_, query)| query).into()
+/// The query string of the plain link, without its `?`.
+fn query_string(controller: &Controller) -> String {
+    controller.session_url().split_once('?').map_or("", |(_, query)| query).into()
+}
+
+/// The current branch up to the moment shown.
+pub(crate) fn session_until_now(controller: &Controller) -> Session {
+    let state = controller.state();
+    let SeekTarget { branch, moment, .. } = state.current_target();
+    Session::from_log(
+        content_params(&query_string(controller)),
+        state.branches.all[branch].log.until(moment),
+    )
+}
+
+/// All branches, opening at the moment shown.
+pub(crate) fn whole_session(controller: &Controller) -> Session {
+    let state = controller.state();
+    let branch = |index: usize| Branch {
+        log: state.branch_log(index),
+        origin: state.branches.all[index].origin,
+    };
+    let target = state.current_target();
+    Session {
+        url_query: content_params(&query_string(controller)),
+        branches: (0..state.branches.all.len()).map(branch).collect(),
+        current: target.branch,
+        moment: target.moment,
+        view: Vec::new(),
     }
+}
 
-    /// The current branch up to the moment shown.
-    pub(crate) fn session_until_now(&self) -> Session {
-        let state = self.state();
-        let SeekTarget { branch, moment, .. } = state.current_target();
-        Session::from_log(
-            content_params(&self.query_string()),
-            state.branches.all[branch].log.until(moment),
-        )
+/// The URL that replays the session up to the moment shown.
+pub(crate) fn link_to_moment(controller: &Controller) -> String {
+    let compress = controller.sharing.lazy_functions.get().map(|code| code.encode_link);
+    let encode = compress.unwrap_or(link::encode_uncompressed);
+    format!("{}#{}", controller.session_url(), encode(&session_until_now(controller)))
+}
+
+/// Opens the Share dialog.
+pub(crate) fn open_share(controller: &Rc<Controller>) {
+    controller.dispatch(PageEvent::Open(crate::page::Dialog::Share));
+}
+
+/// Called after the reducer has handled a message.
+pub(crate) fn handle_log_change(controller: &Rc<Controller>, change: LogChange) {
+    if change == LogChange::None {
+        return;
     }
-
-    /// All branches, opening at the moment shown.
-    pub(crate) fn whole_session(&self) -> Session {
-        let state = self.state();
-        let branch = |index: usize| Branch {
-            log: state.branch_log(index),
-            origin: state.branches.all[index].origin,
-        };
-        let target = state.current_target();
-        Session {
-            url_query: content_params(&self.query_string()),
-            branches: (0..state.branches.all.len()).map(branch).collect(),
-            current: target.branch,
-            moment: target.moment,
-            view: Vec::new(),
-        }
+    let has_link = || web_sys::window().and_then(|window| linked_fragment(&window)).is_some();
+    if change == LogChange::Input && has_link() {
+        // The address no longer describes this session.
+        update_url(controller);
     }
+    save_session_soon(controller);
+    report_divergence(controller);
+}
 
-    /// The URL that replays the session up to the moment shown.
-    pub(crate) fn link_to_moment(&self) -> String {
-        let compress = self.sharing.lazy_functions.get().map(|code| code.encode_link);
-        let encode = compress.unwrap_or(link::encode_uncompressed);
-        format!("{}#{}", self.session_url(), encode(&self.session_until_now()))
+fn report_divergence(controller: &Rc<Controller>) {
+    let Some(index) = controller.state().branches.diverged_at else { return };
+    if controller.sharing.reported_divergence.replace(controller.session_number())
+        == controller.session_number()
+    {
+        return;
     }
-
-    /// Opens the Share dialog.
-    pub(crate) fn open_share(self: &Rc<Self>) {
-        self.dispatch(Event::Open(crate::state::Dialog::Share));
-    }
-
-    /// Called after the reducer has handled a message.
-    pub(crate) fn handle_log_change(self: &Rc<Self>, change: LogChange) {
-        if change == LogChange::None {
-            return;
-        }
-        let has_link = || web_sys::window().and_then(|window| linked_fragment(&window)).is_some();
-        if change == LogChange::Input && has_link() {
-            // The address no longer describes this session.
-            self.update_url();
-        }
-        self.save_session_soon();
-        self.report_divergence();
-    }
-
-    fn report_divergence(self: &Rc<Self>) {
-        let Some(index) = self.state().branches.diverged_at else { return };
-        if self.sharing.reported_divergence.replace(self.session_number()) == self.session_number()
-        {
-            return;
-        }
-        let Some(input) = self.state().branches.log().inputs.get(index as usize).cloned() else {
-            return;
-        };
-        let command = input.what.command().unwrap_or_default();
-        let command =
-            draw::wording::ellipsise(command.trim_start_matches(frame::Scene::PREAMBLE), 60);
-        self.show_load_notice(fill(
+    let Some(input) = controller.state().branches.log().inputs.get(index as usize).cloned() else {
+        return;
+    };
+    let command = input.what.command().unwrap_or_default();
+    let command = draw::wording::ellipsise(command.trim_start_matches(frame::Scene::PREAMBLE), 60);
+    show_load_notice(
+        controller,
+        fill(
             "The command \u{2018}{0}\u{2019} at {1} now answers differently than when it was recorded. The session comes from another version of the lab, or lacks an uploaded file.",
             &[&command, &draw::wording::format_time(input.time_us)],
-        ));
-    }
+        ),
+    );
+}
 
-    fn show_load_notice(self: &Rc<Self>, text: String) {
-        self.sharing.notices.borrow_mut().push(text.clone());
-        self.dispatch(Event::Notice(text));
-    }
+fn show_load_notice(controller: &Rc<Controller>, text: String) {
+    controller.sharing.notices.borrow_mut().push(text.clone());
+    controller.dispatch(PageEvent::Notice(text));
+}
 
-    fn dismiss_load_notices(self: &Rc<Self>) {
-        for text in self.sharing.notices.take() {
-            let index = self.state().notices.iter().position(|notice| *notice == text);
-            index.into_iter().for_each(|index| self.dispatch(Event::Dismiss(index)));
-        }
+fn dismiss_load_notices(controller: &Rc<Controller>) {
+    for text in controller.sharing.notices.take() {
+        let index = controller.state().page.notices.iter().position(|notice| *notice == text);
+        index.into_iter().for_each(|index| controller.dispatch(PageEvent::Dismiss(index)));
     }
 }

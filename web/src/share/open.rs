@@ -1,16 +1,21 @@
 //! Opens a link, a session file or a stored session, and explains why one cannot be opened.
 
-use super::Source;
-use super::save::{PendingRestore, StoredSession};
-use crate::branches::{Branch, Branches, SeekTarget};
-use crate::controller::Controller;
-use crate::fetch::{fetch, when_settled};
-use crate::language::fill;
-use crate::layout::{Layout, Pane, Tab, View};
-use crate::params::{self, LessonLink, Params};
-use crate::promise::Deferred;
-use crate::seek::Recording;
+use super::save::{PendingRestore, StoredSession, save_session, withdraw_resume_offer};
+use super::{Source, dismiss_load_notices, show_load_notice};
+use crate::activity::drill::run::start_drill_from_url;
+use crate::activity::lesson::run::{open_lesson_from_url, update_url};
+use crate::browser::fetch::{fetch, when_settled};
+use crate::browser::promise::Deferred;
+use crate::page::PageEvent;
+use crate::page::language::fill;
+use crate::page::layout::{Layout, Pane, Tab, View};
+use crate::session::controller::Controller;
+use crate::session::params;
+use crate::session::params::{LessonLink, Params};
 use crate::state::Event;
+use crate::terminal::TerminalEvent;
+use crate::timeline::branches::{Branch, Branches, SeekTarget};
+use crate::timeline::seek::{Recording, open_recording};
 use draw::texts;
 use js_sys::{Reflect, Uint8Array};
 use session_format::{
@@ -20,11 +25,15 @@ use std::rc::Rc;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::Worker;
 
-pub(super) fn open(lab: &Rc<Controller>, source: Source, worker: Option<Worker>) -> Deferred {
+pub(super) fn open(
+    controller: &Rc<Controller>,
+    source: Source,
+    worker: Option<Worker>,
+) -> Deferred {
     let (is_from_url, is_api) =
         (matches!(source, Source::Url(_)), matches!(source, Source::Api(_)));
     let (mut decoded, is_file) = match source {
-        Source::Stored(stored) => return open_stored(lab, stored, worker),
+        Source::Stored(stored) => return open_stored(controller, stored, worker),
         Source::Task { recording, lesson } => {
             let mut decoded = session_format::decode(&recording);
             // Older versions recorded a plain place after a click on Playground.
@@ -44,7 +53,7 @@ pub(super) fn open(lab: &Rc<Controller>, source: Source, worker: Option<Worker>)
     }
     // Only this browser's own sessions start playing or change the layout.
     decoded.session.iter_mut().for_each(|session| session.view.clear());
-    open_decoded(lab, decoded, OpenOptions { is_file, is_from_url, replaces: None, worker })
+    open_decoded(controller, decoded, OpenOptions { is_file, is_from_url, replaces: None, worker })
 }
 
 struct OpenOptions {
@@ -57,11 +66,11 @@ struct OpenOptions {
 }
 
 fn open_stored(
-    lab: &Rc<Controller>,
+    controller: &Rc<Controller>,
     StoredSession { key, text }: StoredSession,
     worker: Option<Worker>,
 ) -> Deferred {
-    let (lab, deferred) = (Rc::clone(lab), Deferred::new());
+    let (controller, deferred) = (Rc::clone(controller), Deferred::new());
     let (result, text) = (deferred.clone(), Rc::<str>::from(text));
     let stored = Rc::clone(&text);
     let proceed = move |uploads: Result<JsValue, String>| {
@@ -72,7 +81,9 @@ fn open_stored(
         let (replaces, worker) = (Some(key.clone()), worker.clone());
         let opening =
             OpenOptions { is_file: true, is_from_url: worker.is_some(), replaces, worker };
-        result.resolve(&open_decoded(&lab, file::decode_stored(&stored, &lookup), opening).promise);
+        result.resolve(
+            &open_decoded(&controller, file::decode_stored(&stored, &lookup), opening).promise,
+        );
     };
     if text.contains("\nupload\t") {
         fetch("loadUploads", Some(&text), proceed)
@@ -82,10 +93,14 @@ fn open_stored(
     deferred
 }
 
-fn open_decoded(lab: &Rc<Controller>, decoded: DecodeOutcome, opening: OpenOptions) -> Deferred {
+fn open_decoded(
+    controller: &Rc<Controller>,
+    decoded: DecodeOutcome,
+    opening: OpenOptions,
+) -> Deferred {
     let DecodeOutcome { session, problem } = decoded;
     let OpenOptions { is_file, is_from_url, replaces, worker } = opening;
-    lab.dismiss_load_notices();
+    dismiss_load_notices(controller);
     // An empty remainder is no reason to end the user's session.
     let session = session.filter(|it| problem.is_none() || it.moment.inputs > 0);
     if let Some(problem) = problem {
@@ -103,14 +118,14 @@ fn open_decoded(lab: &Rc<Controller>, decoded: DecodeOutcome, opening: OpenOptio
             (None, Some(_)) => fill("A new cluster was started instead.", &[]),
             (None, None) => fill("Your session is unchanged.", &[]),
         };
-        lab.show_load_notice(format!("{cause} {outcome}"));
+        show_load_notice(controller, format!("{cause} {outcome}"));
     }
     let Some(session) = session else {
         if let Some(worker) = worker {
-            lab.dispatch(Event::Opening(false));
-            lab.start_from_url(worker);
-            lab.start_drill_from_url();
-            lab.open_lesson_from_url();
+            controller.dispatch(Event::Opening(false));
+            controller.start_from_url(worker);
+            start_drill_from_url(controller);
+            open_lesson_from_url(controller);
         }
         return Deferred::rejected(&explain_problem(
             problem.unwrap_or(DecodeProblem::Unrecognised),
@@ -119,45 +134,50 @@ fn open_decoded(lab: &Rc<Controller>, decoded: DecodeOutcome, opening: OpenOptio
     };
     let missing = session.missing_uploads();
     if !missing.is_empty() {
-        lab.show_load_notice(fill(
-            "This session lacks the contents of its uploaded files ({0}). Commands that read them answer differently.",
-            &[&draw::wording::ellipsise(&missing.join(", "), 80)],
-        ));
+        show_load_notice(
+            controller,
+            fill(
+                "This session lacks the contents of its uploaded files ({0}). Commands that read them answer differently.",
+                &[&draw::wording::ellipsise(&missing.join(", "), 80)],
+            ),
+        );
     }
     let view = session.view.clone();
-    let mut recording = build_recording(session, &lab.state().params);
+    let mut recording = build_recording(session, &controller.state().params);
     if is_from_url && let Some(window) = web_sys::window() {
-        let Params { workers, completion, .. } = params::parse(&super::url_query(&window));
+        let Params { workers, completion, .. } = params::parse(&crate::share::url_query(&window));
         (recording.params.workers, recording.params.completion) = (workers, completion);
     }
     let query = params::to_query_string(&recording.params);
-    lab.save_session();
-    lab.dispatch(Event::Opening(true));
+    save_session(controller);
+    controller.dispatch(Event::Opening(true));
     if !is_from_url && let Some(history) = web_sys::window().and_then(|it| it.history().ok()) {
         let _ = history.replace_state_with_url(&JsValue::NULL, "", Some(&query));
     }
-    let (replaced_session, key) = (lab.session_number(), replaces.filter(|_| problem.is_none()));
-    *lab.sharing.saver.restoring.borrow_mut() =
+    let (replaced_session, key) =
+        (controller.session_number(), replaces.filter(|_| problem.is_none()));
+    *controller.sharing.saver.restoring.borrow_mut() =
         Some(PendingRestore { replaced_session, key, view: view.clone() });
-    lab.withdraw_resume_offer();
+    withdraw_resume_offer(controller);
     let is_first = worker.is_some();
-    let deferred = lab.open_recording(recording, worker);
+    let deferred = open_recording(controller, recording, worker);
     if !is_first {
-        crate::api::set_ready(&deferred.promise);
+        crate::page::api::set_ready(&deferred.promise);
     }
-    let lab = Rc::clone(lab);
+    let controller = Rc::clone(controller);
     when_settled(&deferred.promise, move |result| {
         // Yet another session may be opening by now.
-        lab.sharing
+        controller
+            .sharing
             .saver
             .restoring
             .borrow_mut()
             .take_if(|it| it.replaced_session == replaced_session);
         if result.is_ok() {
             if !is_from_url {
-                lab.update_url();
+                update_url(&controller);
             }
-            view.iter().for_each(|(name, value)| restore_setting(&lab, name, value));
+            view.iter().for_each(|(name, value)| restore_setting(&controller, name, value));
         }
     });
     deferred
@@ -177,26 +197,29 @@ fn build_recording(session: Session, page: &Params) -> Recording {
     Recording { params, branches, target }
 }
 
-fn restore_setting(lab: &Rc<Controller>, name: &str, value: &str) {
+fn restore_setting(controller: &Rc<Controller>, name: &str, value: &str) {
     let event = match name {
         "speed" => {
             let words: Vec<String> = value.split(' ').skip(1).map(String::from).collect();
             if let Ok(action @ frame::Action::Speed { .. }) = frame::parse_lab_words(&words) {
-                lab.act_without_echo(action);
+                controller.act_without_echo(action);
             }
             None
         }
-        "terminal" => Some(Event::SwitchConsole(value.into())),
+        "terminal" => Some(TerminalEvent::SwitchConsole(value.into()).into()),
         "pane" => Pane::ALL.into_iter().find(|it| it.as_str() == value).map(Event::Show),
         "tab" => Some(Event::Tab(Tab::ALL.into_iter().find(|it| it.testid() == value))),
         "layout" => {
             let mut layouts = [Layout::Diagram, Layout::Terminal].into_iter();
             layouts.find(|it| it.as_str() == value).map(Event::Layout)
         }
-        "view" => View::ALL.into_iter().find(|it| it.testid() == value).map(Event::View),
+        "view" => View::ALL
+            .into_iter()
+            .find(|it| it.testid() == value)
+            .map(|it| PageEvent::View(it).into()),
         _ => None,
     };
-    event.into_iter().for_each(|event| lab.dispatch(event));
+    event.into_iter().for_each(|event| controller.dispatch(event));
 }
 
 pub(crate) fn explain_problem(problem: DecodeProblem, is_file: bool) -> String {

@@ -4,12 +4,14 @@
 //! The one in `localStorage` can be resumed by a later visit. Its key is unique to this page load, so
 //! two tabs never write to the same key. Large uploads go to IndexedDB (`web/uploads.js`).
 
-use super::stored::{self, KEY_PREFIX, Summary};
-use crate::controller::Controller;
-use crate::fetch::call_boot;
-use crate::language::fill;
-use crate::state::{Event, State};
-use crate::storage::Stores;
+use super::stored::{KEY_PREFIX, Summary};
+use super::{open_session, query_string, stored, whole_session};
+use crate::browser::fetch::call_boot;
+use crate::browser::storage::Stores;
+use crate::page::PageEvent;
+use crate::page::language::fill;
+use crate::session::controller::Controller;
+use crate::state::State;
 use frame::Micros;
 use frame::session::{SessionInput, SessionLog};
 use gloo::timers::callback::Timeout;
@@ -153,186 +155,187 @@ impl State {
         format!("{}\t{}\t{query}\t{last}", Date::now() as u64, work().count())
     }
 
-    /// The settings that [`super::open`] restores.
+    /// The settings that [`crate::share::open`] restores.
     fn view_settings(&self) -> Vec<(String, String)> {
         let settings = [
             ("plays", if self.current_target().plays { "1" } else { "0" }),
             ("speed", &frame::Action::Speed { value: self.frame.speed }.as_command()),
-            ("terminal", &self.consoles.host),
-            ("pane", self.pane.as_str()),
-            ("tab", self.tab.map_or("", |tab| tab.testid())),
+            ("terminal", &self.terminal.consoles.host),
+            ("pane", self.page.pane.as_str()),
+            ("tab", self.page.tab.map_or("", |tab| tab.testid())),
             ("layout", self.chosen_layout.map_or("", |layout| layout.as_str())),
-            ("view", self.chosen_view.testid()),
+            ("view", self.page.chosen_view.testid()),
         ];
         settings.iter().map(|(name, value)| ((*name).into(), (*value).into())).collect()
     }
 }
 
-impl Controller {
-    fn storage_key(&self) -> String {
-        format!("{KEY_PREFIX}{:x}-{}", self.sharing.saver.page_id, self.session_number())
-    }
+fn storage_key(controller: &Controller) -> String {
+    format!("{KEY_PREFIX}{:x}-{}", controller.sharing.saver.page_id, controller.session_number())
+}
 
-    /// Saves now, or a little later if saving has become expensive.
-    pub(super) fn save_session_soon(self: &Rc<Self>) {
-        let saver = &self.sharing.saver;
-        let wait_ms = saver.next_save_ms.get() - Date::now();
-        if wait_ms <= 0.0 {
-            self.save_session();
-        } else if !saver.is_scheduled.replace(true) {
-            let lab = Rc::clone(self);
-            Timeout::new(wait_ms.min(2_000.0) as u32, move || {
-                lab.sharing.saver.is_scheduled.set(false);
-                lab.save_session();
-            })
-            .forget();
+/// Saves now, or a little later if saving has become expensive.
+pub(super) fn save_session_soon(controller: &Rc<Controller>) {
+    let saver = &controller.sharing.saver;
+    let wait_ms = saver.next_save_ms.get() - Date::now();
+    if wait_ms <= 0.0 {
+        save_session(controller);
+    } else if !saver.is_scheduled.replace(true) {
+        let controller = Rc::clone(controller);
+        Timeout::new(wait_ms.min(2_000.0) as u32, move || {
+            controller.sharing.saver.is_scheduled.set(false);
+            save_session(&controller);
+        })
+        .forget();
+    }
+}
+
+/// Stores the active session synchronously.
+pub(crate) fn save_session(controller: &Rc<Controller>) {
+    let state = controller.state().clone();
+    if state.is_opening
+        || state.activities.learning.is_showing_solution()
+        || state.params.is_attached
+    {
+        return;
+    }
+    let is_replaying = state.seeking.is_some() || pending_restore(controller).is_some();
+    let is_settled = state.ready && state.setup_progress().is_none();
+    if is_replaying || (is_settled && (state.is_used() || state.frame.held)) {
+        *controller.sharing.saver.last_saved.borrow_mut() =
+            Some((controller.session_number(), query_string(controller)));
+        write_session(controller, &state, &query_string(controller));
+    } else {
+        // The address alone starts the same session.
+        [TAB_KEY, TAB_TEXT].iter().for_each(|key| Stores::of_browser().tab.remove(key));
+    }
+}
+
+/// Stores a session that is about to be suspended or to end. The page's state may already name the
+/// lesson or drill that takes its place, so it keeps the address of its last save.
+pub(crate) fn save_outgoing_session(controller: &Rc<Controller>) {
+    let last_saved = controller.sharing.saver.last_saved.borrow().clone();
+    if let Some((_, query)) =
+        last_saved.filter(|(number, _)| *number == controller.session_number())
+    {
+        let state = controller.state().clone();
+        write_session(controller, &state, &query);
+    }
+}
+
+fn pending_restore(controller: &Controller) -> Option<PendingRestore> {
+    controller
+        .sharing
+        .saver
+        .restoring
+        .borrow()
+        .clone()
+        .filter(|it| it.replaced_session < controller.session_number())
+}
+
+fn write_session(controller: &Rc<Controller>, state: &State, query: &str) {
+    let (start_ms, restoring) = (Date::now(), pending_restore(controller));
+    let is_replaying = state.seeking.is_some() || restoring.is_some();
+    let (view, replaces) =
+        restoring.map_or_else(|| (state.view_settings(), None), |it| (it.view, it.key));
+    let mut session = Session {
+        url_query: crate::share::content_params(query),
+        view,
+        ..whole_session(controller)
+    };
+    if !is_replaying {
+        let tail_us = if state.frame.held { PAUSED_TAIL_US } else { IDLE_TAIL_US };
+        cut_idle_tail(&mut session, tail_us);
+    }
+    let file::EncodedFile { text, referenced } = file::encode(&session, UploadPolicy::Reference);
+    let key = storage_key(controller);
+    let is_in_tab = write_tab_session(&key, &text);
+    // An exam's attempt holds the sessions of its tasks.
+    if state.is_used() && !query.starts_with("exam=") {
+        let value = format!("{}\n{text}", state.summary_line(query));
+        let shared = Stores::of_browser().shared;
+        if !stored::write(&*shared, &key, &value, replaces.as_deref()) || !is_in_tab {
+            warn_about_storage(controller);
         }
     }
+    for (key, content) in referenced {
+        store_upload(controller, key, &content);
+    }
+    let cost_ms = Date::now() - start_ms;
+    controller.sharing.saver.next_save_ms.set(start_ms + cost_ms * SAVE_COST_FACTOR);
+}
 
-    /// Stores the active session synchronously.
-    pub(crate) fn save_session(self: &Rc<Self>) {
-        let state = self.state().clone();
-        if state.is_opening
-            || state.activities.learning.is_showing_solution()
-            || state.params.is_attached
-        {
-            return;
+fn store_upload(controller: &Rc<Controller>, key: String, content: &[u8]) {
+    let stored = &controller.sharing.saver.stored_uploads;
+    if stored.borrow().contains(&key) {
+        return;
+    }
+    let arguments = js_sys::Array::of2(&JsValue::from(&key), &Uint8Array::from(content));
+    stored.borrow_mut().push(key);
+    let controller = Rc::clone(controller);
+    call_boot("storeUpload", &arguments, move |result| {
+        if result.is_err() {
+            warn_about_storage(&controller);
         }
-        let is_replaying = state.seeking.is_some() || self.pending_restore().is_some();
-        let is_settled = state.ready && state.setup_progress().is_none();
-        if is_replaying || (is_settled && (state.is_used() || state.frame.held)) {
-            *self.sharing.saver.last_saved.borrow_mut() =
-                Some((self.session_number(), self.query_string()));
-            self.write_session(&state, &self.query_string());
-        } else {
-            // The address alone starts the same session.
-            [TAB_KEY, TAB_TEXT].iter().for_each(|key| Stores::of_browser().tab.remove(key));
-        }
-    }
+    });
+}
 
-    /// Stores a session that is about to be suspended or to end. The page's state may already name the
-    /// lesson or drill that takes its place, so it keeps the address of its last save.
-    pub(crate) fn save_outgoing_session(self: &Rc<Self>) {
-        let last_saved = self.sharing.saver.last_saved.borrow().clone();
-        if let Some((_, query)) = last_saved.filter(|(number, _)| *number == self.session_number())
-        {
-            let state = self.state().clone();
-            self.write_session(&state, &query);
-        }
+/// Reports, once, that graded work could only be stored in this tab.
+pub(crate) fn warn_about_work_in_tab(controller: &Rc<Controller>) {
+    if !controller.sharing.saver.has_warned_of_work.replace(true) {
+        controller.show_notice(fill(
+            "The browser's storage is full or blocked, so only this tab has your latest work. Keep it open until you have your result.",
+            &[],
+        ));
     }
+}
 
-    fn pending_restore(&self) -> Option<PendingRestore> {
-        self.sharing
-            .saver
-            .restoring
-            .borrow()
-            .clone()
-            .filter(|it| it.replaced_session < self.session_number())
+fn warn_about_storage(controller: &Rc<Controller>) {
+    if !controller.sharing.saver.has_warned.replace(true) {
+        controller.dispatch(PageEvent::Notice(fill(
+            "This session could not be saved, because the browser's storage is full or blocked. To keep it, download a session file under Share.",
+            &[],
+        )));
     }
+}
 
-    fn write_session(self: &Rc<Self>, state: &State, query: &str) {
-        let (start_ms, restoring) = (Date::now(), self.pending_restore());
-        let is_replaying = state.seeking.is_some() || restoring.is_some();
-        let (view, replaces) =
-            restoring.map_or_else(|| (state.view_settings(), None), |it| (it.view, it.key));
-        let mut session =
-            Session { url_query: super::content_params(query), view, ..self.whole_session() };
-        if !is_replaying {
-            let tail_us = if state.frame.held { PAUSED_TAIL_US } else { IDLE_TAIL_US };
-            cut_idle_tail(&mut session, tail_us);
-        }
-        let file::EncodedFile { text, referenced } =
-            file::encode(&session, UploadPolicy::Reference);
-        let key = self.storage_key();
-        let is_in_tab = write_tab_session(&key, &text);
-        // An exam's attempt holds the sessions of its tasks.
-        if state.is_used() && !query.starts_with("exam=") {
-            let value = format!("{}\n{text}", state.summary_line(query));
-            let shared = Stores::of_browser().shared;
-            if !stored::write(&*shared, &key, &value, replaces.as_deref()) || !is_in_tab {
-                self.warn_about_storage();
-            }
-        }
-        for (key, content) in referenced {
-            self.store_upload(key, &content);
-        }
-        let cost_ms = Date::now() - start_ms;
-        self.sharing.saver.next_save_ms.set(start_ms + cost_ms * SAVE_COST_FACTOR);
-    }
+/// The resumable sessions other than the active one, newest first.
+pub(crate) fn earlier_sessions(controller: &Controller) -> Vec<Summary> {
+    let own = storage_key(controller);
+    summaries().into_iter().filter(|summary| summary.key != own).collect()
+}
 
-    fn store_upload(self: &Rc<Self>, key: String, content: &[u8]) {
-        let stored = &self.sharing.saver.stored_uploads;
-        if stored.borrow().contains(&key) {
-            return;
-        }
-        let arguments = js_sys::Array::of2(&JsValue::from(&key), &Uint8Array::from(content));
-        stored.borrow_mut().push(key);
-        let lab = Rc::clone(self);
-        call_boot("storeUpload", &arguments, move |result| {
-            if result.is_err() {
-                lab.warn_about_storage();
-            }
-        });
-    }
+/// Offers the newest stored session. Called when the page starts with a new one.
+pub(crate) fn offer_last_session(controller: &Controller) {
+    *controller.sharing.saver.offer.borrow_mut() = summaries().into_iter().next();
+}
 
-    /// Reports, once, that graded work could only be stored in this tab.
-    pub(crate) fn warn_about_work_in_tab(self: &Rc<Self>) {
-        if !self.sharing.saver.has_warned_of_work.replace(true) {
-            self.show_notice(fill(
-                "The browser's storage is full or blocked, so only this tab has your latest work. Keep it open until you have your result.",
-                &[],
-            ));
-        }
-    }
+/// Offers the newest stored playground. Called when a new one replaces another session.
+pub(crate) fn offer_last_playground(controller: &Controller) {
+    *controller.sharing.saver.offer.borrow_mut() =
+        summaries().into_iter().find(Summary::is_playground);
+}
 
-    fn warn_about_storage(self: &Rc<Self>) {
-        if !self.sharing.saver.has_warned.replace(true) {
-            self.dispatch(Event::Notice(fill(
-                "This session could not be saved, because the browser's storage is full or blocked. To keep it, download a session file under Share.",
-                &[],
-            )));
-        }
-    }
+pub(crate) fn withdraw_resume_offer(controller: &Rc<Controller>) {
+    controller.sharing.saver.offer.take();
+    controller.redraw_after_switch();
+}
 
-    /// The resumable sessions other than the active one, newest first.
-    pub(crate) fn earlier_sessions(&self) -> Vec<Summary> {
-        let own = self.storage_key();
-        summaries().into_iter().filter(|summary| summary.key != own).collect()
-    }
+/// The session to offer. The offer ends when the user starts working.
+pub(crate) fn resume_offer(controller: &Controller, state: &State) -> Option<Summary> {
+    let is_busy = state.is_opening || state.activities.learning.open || state.activities.drill.open;
+    controller.sharing.saver.offer.borrow().clone().filter(|_| !is_busy && !state.is_used())
+}
 
-    /// Offers the newest stored session. Called when the page starts with a new one.
-    pub(crate) fn offer_last_session(&self) {
-        *self.sharing.saver.offer.borrow_mut() = summaries().into_iter().next();
-    }
-
-    /// Offers the newest stored playground. Called when a new one replaces another session.
-    pub(crate) fn offer_last_playground(&self) {
-        *self.sharing.saver.offer.borrow_mut() =
-            summaries().into_iter().find(Summary::is_playground);
-    }
-
-    pub(crate) fn withdraw_resume_offer(self: &Rc<Self>) {
-        self.sharing.saver.offer.take();
-        self.redraw_after_switch();
-    }
-
-    /// The session to offer. The offer ends when the user starts working.
-    pub(crate) fn resume_offer(&self, state: &State) -> Option<Summary> {
-        let is_busy =
-            state.is_opening || state.activities.learning.open || state.activities.drill.open;
-        self.sharing.saver.offer.borrow().clone().filter(|_| !is_busy && !state.is_used())
-    }
-
-    pub(crate) fn resume_stored_session(self: &Rc<Self>, key: &str) {
-        self.withdraw_resume_offer();
-        self.dispatch(Event::Open(crate::state::Dialog::None));
-        match load_resumable(key) {
-            Some(stored) => drop(self.open_session(super::Source::Stored(stored), None)),
-            None => self.dispatch(Event::Notice(fill(
-                "That session is no longer stored. It may have been resumed in another tab.",
-                &[],
-            ))),
-        }
+pub(crate) fn resume_stored_session(controller: &Rc<Controller>, key: &str) {
+    withdraw_resume_offer(controller);
+    controller.dispatch(PageEvent::Open(crate::page::Dialog::None));
+    match load_resumable(key) {
+        Some(stored) => drop(open_session(controller, crate::share::Source::Stored(stored), None)),
+        None => controller.dispatch(PageEvent::Notice(fill(
+            "That session is no longer stored. It may have been resumed in another tab.",
+            &[],
+        ))),
     }
 }
 

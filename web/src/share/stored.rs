@@ -3,7 +3,7 @@
 //! A playground is only ever deleted for newer playgrounds.
 
 use crate::activity::ActivityKind;
-use crate::storage::Storage;
+use crate::browser::storage::Storage;
 
 pub(crate) const KEY_PREFIX: &str = "etcd-lab.session.";
 
@@ -102,7 +102,7 @@ pub(crate) fn write_making_room(storage: &dyn Storage, key: &str, value: &str) -
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::storage::MemoryStorage;
+    use crate::browser::storage::MemoryStorage;
 
     /// Stores sessions of this size in order, and returns the indexes of those that remain.
     fn remaining(queries: &[&str], chars: usize) -> String {

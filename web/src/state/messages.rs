@@ -5,9 +5,9 @@ use std::rc::Rc;
 use frame::{CommandEnd, Frame, FromLab};
 
 use super::State;
-use crate::console::screen_reader_text;
-use crate::language::{current_language, fill};
-use crate::stable_frame;
+use crate::diagram::stable_frame;
+use crate::page::language::{current_language, fill};
+use crate::terminal::console::screen_reader_text;
 
 impl State {
     pub(super) fn receive(&mut self, message: FromLab) {
@@ -17,7 +17,7 @@ impl State {
                 self.ready = true;
                 // kubeadm's joins during set-up are not the user's membership changes.
                 if self.params.options.kubernetes {
-                    self.replays.clear_membership_change();
+                    self.diagram.replays.clear_membership_change();
                 }
             }
             FromLab::Frame(frame) => self.receive_frame(*frame),
@@ -37,9 +37,9 @@ impl State {
             FromLab::Done { call, code, after, .. } => {
                 // Do not replay a scene's setup commands.
                 if self.ready {
-                    self.replays.command_finished(&after, &self.frame);
+                    self.diagram.replays.command_finished(&after, &self.frame);
                 }
-                Rc::make_mut(&mut self.open_files).close_for_call(call);
+                Rc::make_mut(&mut self.terminal.open_files).close_for_call(call);
                 self.finish_command(call, code, Some(after));
             }
             FromLab::Fatal(text) => self.fatal = Some(text),
@@ -49,28 +49,28 @@ impl State {
             }
             FromLab::Taken { call, by } => {
                 self.console_for_call(call).mark_read_as_input(call, by);
-                self.pending_history.retain(|(of, _)| *of != call);
+                self.terminal.pending_history.retain(|(of, _)| *of != call);
             }
             FromLab::Edit { call, edit, path, text } => self.open_editor(call, edit, path, text),
             FromLab::Editor { call, edit, event } => {
-                Rc::make_mut(&mut self.open_files).receive(call, edit, event);
+                Rc::make_mut(&mut self.terminal.open_files).receive(call, edit, event);
             }
             FromLab::Hint { call, text } => self.console_for_call(call).add_tip(call, &text),
             FromLab::Completed { call, completion } => {
-                self.completion_reply = Some(Rc::new((call, completion)));
+                self.terminal.completion_reply = Some(Rc::new((call, completion)));
             }
             FromLab::Looked { call, looked } => {
                 let keyspace = Rc::make_mut(&mut self.keyspace);
                 keyspace.receive_reply(call, looked.as_deref(), &self.frame);
             }
-            FromLab::Kubernetes { call: crate::control_plane::CALL, told } => {
-                if *self.control_plane != told {
-                    self.control_plane = Rc::new(told);
+            FromLab::Kubernetes { call: crate::kubernetes::CALL, told } => {
+                if *self.reports.control_plane != told {
+                    self.reports.control_plane = Rc::new(told);
                 }
             }
-            FromLab::Timeline { call: crate::key_history::CALL, answer } => self.key_history.answer = Rc::new(answer),
-            FromLab::Timeline { call: crate::components::metrics::CALL, answer } => self.metrics = Rc::new(answer),
-            FromLab::Timeline { call: crate::sequence::CALL, answer } => self.sequence = Rc::new(answer),
+            FromLab::Timeline { call: crate::history::CALL, answer } => self.reports.key_history.answer = Rc::new(answer),
+            FromLab::Timeline { call: crate::metrics::CALL, answer } => self.reports.metrics = Rc::new(answer),
+            FromLab::Timeline { call: crate::sequence::CALL, answer } => self.reports.sequence = Rc::new(answer),
             FromLab::Session(event) => self.receive_session_event(event),
             // Answers to the page API alone.
             FromLab::Checkpoints { .. } => {}
@@ -88,7 +88,7 @@ impl State {
     }
 
     fn finish_command(&mut self, call: u64, code: i32, after: Option<CommandEnd>) {
-        let teaches = self.settings.shows_tips;
+        let teaches = self.page.settings.shows_tips;
         let console = self.console_for_call(call);
         console.finish_command(call, code, after);
         if let Some(block) = console.block(call) {
@@ -96,24 +96,24 @@ impl State {
             if teaches && !block.tips.is_empty() {
                 announcement = fill("{0} Tip: {1}", &[&announcement, &block.tips.join(" ")]);
             }
-            self.console_announcement = announcement;
+            self.terminal.announcement = announcement;
         }
         self.confirm_history(call);
     }
 
     /// Adds a line to the history, or defers that if a running command may read it as input.
-    pub(super) fn add_to_history(&mut self, call: u64, line: &str) {
-        if self.console.running_count() == 0 || self.console.is_continuing() {
-            Rc::make_mut(&mut self.history).push(line);
+    pub(crate) fn add_to_history(&mut self, call: u64, line: &str) {
+        if self.terminal.console.running_count() == 0 || self.terminal.console.is_continuing() {
+            Rc::make_mut(&mut self.page.history).push(line);
         } else {
-            self.pending_history.push((call, line.to_owned()));
+            self.terminal.pending_history.push((call, line.to_owned()));
         }
     }
 
     fn confirm_history(&mut self, call: u64) {
-        if let Some(at) = self.pending_history.iter().position(|(of, _)| *of == call) {
-            let (_, line) = self.pending_history.remove(at);
-            Rc::make_mut(&mut self.history).push(&line);
+        if let Some(at) = self.terminal.pending_history.iter().position(|(of, _)| *of == call) {
+            let (_, line) = self.terminal.pending_history.remove(at);
+            Rc::make_mut(&mut self.page.history).push(&line);
         }
     }
 
@@ -125,28 +125,31 @@ impl State {
         };
         let step = !announcement.is_empty() || self.is_diagram_update_due(&frame);
         if !announcement.is_empty() {
-            self.diagram_announcement = announcement.join(" ");
+            self.diagram.announcement = announcement.join(" ");
         }
-        if !frame.members.iter().any(|m| Some(&m.name) == self.selected.as_ref()) {
-            self.selected = None;
+        if !frame.members.iter().any(|m| Some(&m.name) == self.diagram.selected.as_ref()) {
+            self.diagram.selected = None;
         }
-        self.replays.receive_frame(&self.frame, &frame);
+        self.diagram.replays.receive_frame(&self.frame, &frame);
         self.frame = Rc::new(frame);
         self.ensure_valid_console();
         self.started = true;
         if step {
-            self.shown_frame = Rc::clone(&self.frame);
-            stable_frame::update_if_changed(&mut self.stable_frame, &self.shown_frame);
+            self.diagram.shown_frame = Rc::clone(&self.frame);
+            stable_frame::update_if_changed(
+                &mut self.diagram.stable_frame,
+                &self.diagram.shown_frame,
+            );
         }
     }
 
     /// With reduced motion the diagram updates only twice a second, when paused, and for
     /// announcements.
     fn is_diagram_update_due(&self, frame: &Frame) -> bool {
-        let passed_us = frame.time_us.abs_diff(self.shown_frame.time_us);
-        !self.reduced_motion
+        let passed_us = frame.time_us.abs_diff(self.diagram.shown_frame.time_us);
+        !self.page.reduced_motion
             || frame.held
-            || self.shown_frame.held
+            || self.diagram.shown_frame.held
             || passed_us >= frame.rate_us / 2
     }
 }

@@ -1,9 +1,9 @@
 //! The lines in a terminal that show where the current branch and its ancestors began.
 
-use crate::branches::branch_label;
-use crate::console::Block;
-use crate::language::fill;
+use super::branches::branch_label;
+use crate::page::language::fill;
 use crate::state::State;
+use crate::terminal::console::Block;
 use draw::timeline::visible_command;
 use frame::session::{Moment, REPLAYED_CALL_MIN};
 use std::rc::Rc;
@@ -46,7 +46,7 @@ impl State {
                 None => first_command.as_ref() == Some(&block.line),
             }
         };
-        match self.console.blocks.iter().find(is_after) {
+        match self.terminal.console.blocks.iter().find(is_after) {
             Some(block) => Some(Some(block.id)),
             None => first_command.is_none().then_some(None),
         }

@@ -2,13 +2,17 @@
 //!
 //! Overviews stay encoded, so that the first wasm module needs no code to decode them.
 
+pub(crate) mod branches;
+pub(crate) mod comparison;
 mod dividers;
-mod run;
-
-pub(crate) use dividers::Divider;
-pub(crate) use run::{StepBack, overview_query};
+pub(crate) mod run;
+pub(crate) mod seek;
+pub(crate) mod view;
 
 use crate::state::State;
+pub(crate) use dividers::Divider;
+pub(crate) use run::{Stepper, overview_query};
+
 use frame::session::Moment;
 use frame::{Frame, FromLab, LogKind, Micros};
 use std::rc::Rc;
@@ -213,7 +217,7 @@ mod tests {
     #[test]
     fn an_input_replaces_what_a_comparison_saw_after_the_end_of_its_branch() {
         use frame::session::{Event::Recorded, RecordedInput as Input, SessionInput};
-        let mut state = State::new(crate::params::parse(""));
+        let mut state = State::new(crate::session::params::parse(""));
         let later = Moment { time_us: 9_000, inputs: 0 };
         state.reduce_timeline(TimelineEvent::OtherOverview(0, later, Some(vec![1])));
         let input = Input { time_us: 2_000, what: SessionInput::Act(frame::Action::Heal) };
@@ -225,7 +229,7 @@ mod tests {
 
     #[test]
     fn an_earlier_overview_does_not_replace_a_later_one() {
-        let mut state = State::new(crate::params::parse(""));
+        let mut state = State::new(crate::session::params::parse(""));
         for (time_us, byte, kept) in [(5_000, 1, 1), (2_000, 2, 1), (9_000, 3, 3)] {
             state.reduce(Event::FromLab(FromLab::Frame(Box::new(frame(time_us, &[])))));
             let answer = vec![byte];

@@ -1,20 +1,28 @@
 //! Sends the timeline's queries, steps backwards, and seeks on behalf of the user.
 
+use super::branches::SeekTarget;
+use super::seek::{seek, seek_time};
 use super::{OVERVIEW_CALL, STEP_BACK_CALL, TimelineEvent};
-use crate::branches::SeekTarget;
-use crate::controller::Controller;
-use crate::language::fill;
-use crate::promise::Deferred;
-use crate::setup::Input;
+use crate::browser::promise::Deferred;
+use crate::page::PageEvent;
+use crate::page::language::fill;
+use crate::session::controller::Controller;
+use crate::session::input_queue::{Input, submit_input};
 use crate::state::Event;
 use draw::texts;
 use frame::session::Moment;
 use frame::{Action, FromLab, Micros, StepTarget, ToLab};
+use std::cell::RefCell;
 use std::rc::Rc;
 use timeline::{Query, overview};
 
+#[derive(Default)]
+pub(crate) struct Stepper {
+    pending: RefCell<Option<StepBack>>,
+}
+
 /// A backward step that waits for its target.
-pub(crate) struct StepBack {
+struct StepBack {
     step_kind: StepTarget,
     /// The user asked for it, and not the page API, so a refusal is shown on the page.
     is_by_user: bool,
@@ -26,152 +34,149 @@ pub(crate) fn overview_query(call: u64, query: overview::Query) -> ToLab {
     ToLab::Timeline { call, question: frame::encode(&Query::Overview(query)) }
 }
 
-impl Controller {
-    /// Asks for the overview if the frames have shown a change. Called after every message and
-    /// before every seek.
-    pub(crate) fn refresh_overview(self: &Rc<Self>) {
-        if self.state().timeline.is_stale && self.state().seeking.is_none() {
-            self.dispatch(Event::Timeline(TimelineEvent::OverviewRequested));
-            self.send(&overview_query(OVERVIEW_CALL, overview::Query::All));
-        }
+/// Asks for the overview if the frames have shown a change. Called after every message and
+/// before every seek.
+pub(crate) fn refresh_overview(controller: &Rc<Controller>) {
+    if controller.state().timeline.is_stale && controller.state().seeking.is_none() {
+        controller.dispatch(Event::Timeline(TimelineEvent::OverviewRequested));
+        controller.send(&overview_query(OVERVIEW_CALL, overview::Query::All));
     }
+}
 
-    /// Goes back to the previous event of a kind, on a key press or a click.
-    pub(crate) fn step_back(self: &Rc<Self>, step_kind: StepTarget) {
-        self.submit_input(Input::StepBack { step_kind, is_by_user: true });
-    }
+/// Goes back to the previous event of a kind, on a key press or a click.
+pub(crate) fn step_back(controller: &Rc<Controller>, step_kind: StepTarget) {
+    submit_input(controller, Input::StepBack { step_kind, is_by_user: true });
+}
 
-    pub(crate) fn begin_step_back(
-        self: &Rc<Self>,
-        step_kind: StepTarget,
-        is_by_user: bool,
-    ) -> Deferred {
-        let deferred = Deferred::new();
-        if let Some(text) = &self.state().fatal {
-            deferred.reject(text);
-            return deferred;
-        }
-        self.note_leaving_present();
-        self.step_back.replace(Some(StepBack {
-            step_kind,
-            is_by_user,
-            deferred: deferred.clone(),
-        }));
-        self.dispatch(Event::Timeline(TimelineEvent::StepBackRequested));
-        self.send(&overview_query(STEP_BACK_CALL, overview::Query::PreviousStep(step_kind)));
-        deferred
-    }
-
-    /// Continues a backward step if the message holds its target.
-    pub(crate) fn continue_step_back(self: &Rc<Self>, message: &FromLab) {
-        let FromLab::Timeline { call: STEP_BACK_CALL, answer } = message else { return };
-        let Some(StepBack { step_kind, is_by_user, deferred }) = self.step_back.take() else {
-            return;
-        };
-        if let Ok(Some(time_us)) = frame::decode(answer) {
-            return deferred.resolve(&self.seek_time(None, time_us).promise);
-        }
-        let text = texts(match step_kind {
-            StepTarget::Event => "There is no earlier event.",
-            StepTarget::Message => "There is no earlier message.",
-            StepTarget::Commit => "There is no earlier commit.",
-            StepTarget::Role => "There is no earlier election.",
-        });
+pub(crate) fn begin_step_back(
+    controller: &Rc<Controller>,
+    step_kind: StepTarget,
+    is_by_user: bool,
+) -> Deferred {
+    let deferred = Deferred::new();
+    if let Some(text) = &controller.state().fatal {
         deferred.reject(text);
-        let notice = fill(text, &[]);
-        if is_by_user && !self.state().notices.contains(&notice) {
-            self.dispatch(Event::Notice(notice));
-        }
+        return deferred;
     }
+    note_leaving_present(controller);
+    controller.stepper.pending.replace(Some(StepBack {
+        step_kind,
+        is_by_user,
+        deferred: deferred.clone(),
+    }));
+    controller.dispatch(Event::Timeline(TimelineEvent::StepBackRequested));
+    controller.send(&overview_query(STEP_BACK_CALL, overview::Query::PreviousStep(step_kind)));
+    deferred
+}
 
-    /// Resumes time if a seek paused it, so that the user's command does not seem to hang. A pause
-    /// that the user asked for stays.
-    pub(crate) fn resume_after_seek(self: &Rc<Self>) {
-        let state = self.state();
-        let is_paused =
-            state.frame.held && state.timeline.paused_at_us == Some(state.frame.time_us);
-        drop(state);
-        if is_paused {
-            self.act_without_echo(Action::Play);
-        }
+/// Continues a backward step if the message holds its target.
+pub(crate) fn continue_step_back(controller: &Rc<Controller>, message: &FromLab) {
+    let FromLab::Timeline { call: STEP_BACK_CALL, answer } = message else { return };
+    let Some(StepBack { step_kind, is_by_user, deferred }) = controller.stepper.pending.take()
+    else {
+        return;
+    };
+    if let Ok(Some(time_us)) = frame::decode(answer) {
+        return deferred.resolve(&seek_time(controller, None, time_us).promise);
     }
-
-    /// The branch and moment that the page shows, or will show once it has stopped seeking.
-    pub(crate) fn seek_destination(&self) -> (usize, Moment) {
-        let state = self.state();
-        let next = self.next_seek.borrow().as_ref().map(|(target, _)| *target);
-        let target = next.or(state.seeking.as_ref().map(|seeking| seeking.target));
-        target.map_or((state.branches.current, state.moment()), |it| (it.branch, it.moment))
+    let text = texts(match step_kind {
+        StepTarget::Event => "There is no earlier event.",
+        StepTarget::Message => "There is no earlier message.",
+        StepTarget::Commit => "There is no earlier commit.",
+        StepTarget::Role => "There is no earlier election.",
+    });
+    deferred.reject(text);
+    let notice = fill(text, &[]);
+    if is_by_user && !controller.state().page.notices.contains(&notice) {
+        controller.dispatch(PageEvent::Notice(notice));
     }
+}
 
-    /// Goes to a moment for the user, unless a set-up or a solution is running.
-    pub(crate) fn go_to_moment(self: &Rc<Self>, branch: usize, moment: Moment) {
-        self.seek_if_allowed(SeekTarget { branch, moment, plays: false });
+/// Resumes time if a seek paused it, so that the user's command does not seem to hang. A pause
+/// that the user asked for stays.
+pub(crate) fn resume_after_seek(controller: &Rc<Controller>) {
+    let state = controller.state();
+    let is_paused = state.frame.held && state.timeline.paused_at_us == Some(state.frame.time_us);
+    drop(state);
+    if is_paused {
+        controller.act_without_echo(Action::Play);
     }
+}
 
-    /// Goes to a time, or to the branch's end if that is earlier. In a comparison the later end of
-    /// the two branches counts.
-    pub(crate) fn go_to_time(self: &Rc<Self>, branch: usize, time_us: Micros) {
-        let state = self.state();
-        let compared = state.timeline.comparison.iter().flat_map(|it| [it.current, it.other]);
-        let end_us = compared.map(|it| state.end_us(it)).fold(state.end_us(branch), Micros::max);
-        let moment = state.branch_log(branch).moment_at(time_us.min(end_us));
-        drop(state);
-        self.go_to_moment(branch, moment);
+/// The branch and moment that the page shows, or will show once it has stopped seeking.
+pub(crate) fn seek_destination(controller: &Controller) -> (usize, Moment) {
+    let state = controller.state();
+    let next = controller.seeker.next_target();
+    let target = next.or(state.seeking.as_ref().map(|seeking| seeking.target));
+    target.map_or((state.branches.current, state.moment()), |it| (it.branch, it.moment))
+}
+
+/// Goes to a moment for the user, unless a set-up or a solution is running.
+pub(crate) fn go_to_moment(controller: &Rc<Controller>, branch: usize, moment: Moment) {
+    seek_if_allowed(controller, SeekTarget { branch, moment, plays: false });
+}
+
+/// Goes to a time, or to the branch's end if that is earlier. In a comparison the later end of
+/// the two branches counts.
+pub(crate) fn go_to_time(controller: &Rc<Controller>, branch: usize, time_us: Micros) {
+    let state = controller.state();
+    let compared = state.timeline.comparison.iter().flat_map(|it| [it.current, it.other]);
+    let end_us = compared.map(|it| state.end_us(it)).fold(state.end_us(branch), Micros::max);
+    let moment = state.branch_log(branch).moment_at(time_us.min(end_us));
+    drop(state);
+    go_to_moment(controller, branch, moment);
+}
+
+/// Returns to the newest moment of the branch. Time runs again if it did before.
+pub(crate) fn go_to_present(controller: &Rc<Controller>) {
+    let (branch, _) = seek_destination(controller);
+    let (moment, plays) =
+        (controller.state().branch_log(branch).end(), controller.state().timeline.was_playing);
+    seek_if_allowed(controller, SeekTarget { branch, moment, plays });
+}
+
+/// Switches to a branch. From the end of one branch it goes to the end of the other, and
+/// otherwise to the same time.
+pub(crate) fn switch_branch(controller: &Rc<Controller>, branch: usize) {
+    let (from, moment) = seek_destination(controller);
+    let state = controller.state();
+    let is_at_end = moment >= state.branch_log(from).end() && state.timeline.comparison.is_none();
+    drop(state);
+    go_to_time(controller, branch, if is_at_end { Micros::MAX } else { moment.time_us });
+}
+
+/// Switches to the next branch, or from the newest to the first.
+pub(crate) fn cycle_branch(controller: &Rc<Controller>) {
+    let count = controller.state().branches.all.len();
+    if count > 1 {
+        switch_branch(controller, (seek_destination(controller).0 + 1) % count);
     }
+}
 
-    /// Returns to the newest moment of the branch. Time runs again if it did before.
-    pub(crate) fn go_to_present(self: &Rc<Self>) {
-        let (branch, _) = self.seek_destination();
-        let (moment, plays) =
-            (self.state().branch_log(branch).end(), self.state().timeline.was_playing);
-        self.seek_if_allowed(SeekTarget { branch, moment, plays });
+pub(crate) fn toggle_comparison(controller: &Rc<Controller>) {
+    let state = controller.state();
+    let other = state.timeline.comparison.is_none().then(|| state.branch_to_compare());
+    drop(state);
+    controller.dispatch(Event::Timeline(TimelineEvent::Compare(other)));
+}
+
+fn seek_if_allowed(controller: &Rc<Controller>, target: SeekTarget) {
+    let state = controller.state();
+    let is_free = state.seeking.is_some() || !state.should_queue_input();
+    let can_seek = state.ready && state.fatal.is_none() && state.setup_progress().is_none();
+    let is_paused = state.frame.held || state.seeking.is_some();
+    drop(state);
+    let is_there = seek_destination(controller) == (target.branch, target.moment);
+    if is_free && can_seek && (target.plays || !is_paused || !is_there) {
+        note_leaving_present(controller);
+        seek(controller, target);
+        // A seek that waits for another changes no state, but it moves the playhead.
+        controller.redraw_after_switch();
     }
+}
 
-    /// Switches to a branch. From the end of one branch it goes to the end of the other, and
-    /// otherwise to the same time.
-    pub(crate) fn switch_branch(self: &Rc<Self>, branch: usize) {
-        let (from, moment) = self.seek_destination();
-        let state = self.state();
-        let is_at_end =
-            moment >= state.branch_log(from).end() && state.timeline.comparison.is_none();
-        drop(state);
-        self.go_to_time(branch, if is_at_end { Micros::MAX } else { moment.time_us });
-    }
-
-    /// Switches to the next branch, or from the newest to the first.
-    pub(crate) fn cycle_branch(self: &Rc<Self>) {
-        let count = self.state().branches.all.len();
-        if count > 1 {
-            self.switch_branch((self.seek_destination().0 + 1) % count);
-        }
-    }
-
-    pub(crate) fn toggle_comparison(self: &Rc<Self>) {
-        let state = self.state();
-        let other = state.timeline.comparison.is_none().then(|| state.branch_to_compare());
-        drop(state);
-        self.dispatch(Event::Timeline(TimelineEvent::Compare(other)));
-    }
-
-    fn seek_if_allowed(self: &Rc<Self>, target: SeekTarget) {
-        let state = self.state();
-        let is_free = state.seeking.is_some() || !state.should_queue_input();
-        let can_seek = state.ready && state.fatal.is_none() && state.setup_progress().is_none();
-        let is_paused = state.frame.held || state.seeking.is_some();
-        drop(state);
-        let is_there = self.seek_destination() == (target.branch, target.moment);
-        if is_free && can_seek && (target.plays || !is_paused || !is_there) {
-            self.note_leaving_present();
-            self.seek(target);
-            // A seek that waits for another changes no state, but it moves the playhead.
-            self.redraw_after_switch();
-        }
-    }
-
-    fn note_leaving_present(self: &Rc<Self>) {
-        if self.state().seeking.is_none() && !self.state().is_in_the_past() {
-            self.dispatch(Event::Timeline(TimelineEvent::LeavesPresent));
-        }
+fn note_leaving_present(controller: &Rc<Controller>) {
+    if controller.state().seeking.is_none() && !controller.state().is_in_the_past() {
+        controller.dispatch(Event::Timeline(TimelineEvent::LeavesPresent));
     }
 }

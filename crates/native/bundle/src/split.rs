@@ -1,6 +1,6 @@
 //! Splits `ui.wasm` into the code needed for first paint and the code loaded later.
 //!
-//! The page marks the split point (`web/src/components/lazy.rs`), the linker keeps the
+//! The page marks the split point (`web/src/page/lazy.rs`), the linker keeps the
 //! relocations, and `wasm_split_cli_support` moves everything reachable only from that point into
 //! `later.wasm`. The two modules share one memory and one function table, and calls between them go
 //! through the table.

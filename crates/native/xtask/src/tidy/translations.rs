@@ -107,7 +107,7 @@ fn unlisted_language_findings(code: &str, source: &Source, sources: &[Source]) -
     };
     let needed = [
         ("web/boot.js", format!("'./words/{code}.tsv'")),
-        ("web/src/language.rs", format!("(\"{code}\", ")),
+        ("web/src/page/language.rs", format!("(\"{code}\", ")),
     ];
     let needed = needed.into_iter().filter(is_missing);
     needed.map(|(path, words)| format!("{}:1: {path} lacks {words}", source.path)).collect()

@@ -1,0 +1,29 @@
+//! Mock exams. Each task runs as a lesson with one step, on its own cluster.
+//!
+//! Only the open task's cluster runs. The others are recorded sessions in the [`Attempt`], which are
+//! replayed when the candidate returns to them. Only the second wasm module calls this code.
+
+pub(crate) mod run;
+pub(crate) mod store;
+pub(crate) mod view;
+
+use crate::widgets::ByIdentity;
+use practice::{Attempt, InputsHash};
+use std::rc::Rc;
+
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(crate) struct ExamState {
+    /// The stored attempt at the exam that was shown last. Comparing it by identity keeps that code
+    /// out of the first download.
+    pub(crate) attempt: Option<ByIdentity<Attempt>>,
+    /// A task's cluster is settling before the next task or the result is shown.
+    pub(crate) is_grading: bool,
+    /// The number of the session that was observed last, and its inputs then.
+    observed: Option<(u64, InputsHash)>,
+    /// The recording that was replayed last, until its replay has been observed.
+    replayed: Option<Rc<str>>,
+}
+
+pub(crate) fn now_ms() -> u64 {
+    js_sys::Date::now() as u64
+}

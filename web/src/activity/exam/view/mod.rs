@@ -1,0 +1,258 @@
+//! The lesson pane during an exam: the rules, then the clock, the list of tasks and the open task.
+//! It shows no goals and no hints.
+
+mod bar;
+mod sheet;
+
+use super::run::{
+    TaskRef, hand_in_exam, open_exam, shown_exam_task, start_exam, switch_exam_task,
+    toggle_exam_flag, unsettled_task,
+};
+use super::{ExamState, now_ms, store};
+use crate::activity::lesson::Run;
+use crate::activity::lesson::view::prose::render_blocks;
+use crate::activity::lesson::view::{
+    Props, render_back_button, render_reset_button, render_status,
+};
+use crate::browser::storage::Stores;
+use crate::classroom::has_assigned_attempt;
+use crate::page::language::{fill, say};
+use crate::page::{Dialog, PageEvent, language};
+use crate::session::controller::Controller;
+use crate::widgets::goals::{click_callback, render_button};
+use crate::widgets::{ByIdentity, ControllerHandle};
+pub(crate) use bar::render_exam_bar;
+use sheet::ResultSheet;
+
+use draw::wording::format_minutes;
+use frame::Lesson;
+use gloo::timers::callback::Interval;
+use practice::{Attempt, Exam, TaskAttempt};
+use std::rc::Rc;
+use yew::prelude::*;
+
+/// The clock turns red when less time than this remains.
+const WARNING_S: u32 = 300;
+
+pub(crate) fn render_exam(props: &Props, lesson: &Lesson, run: &Run) -> Html {
+    let controller = &props.controller;
+    let ExamState { attempt, is_grading, .. } = &props.learning.exam;
+    // The props can lag one frame behind a switch to another exam.
+    let is_same = |(attempt, task): &(&ByIdentity<Attempt>, TaskRef)| {
+        attempt.exam == task.exam.id && attempt.tasks.len() >= task.exam.tasks.len()
+    };
+    let Some((attempt, TaskRef { exam, position, .. })) =
+        attempt.as_ref().zip(shown_exam_task(controller)).filter(is_same)
+    else {
+        return Html::default();
+    };
+    let exam = &exam;
+    let is_unsettled = unsettled_task(attempt, exam).is_some();
+    let task = || render_task(controller, exam, attempt, position, lesson);
+    let text = exam.text(&language::current_code()).cloned().unwrap_or_default();
+    let (phase, content, actions) = match (attempt.started_ms, attempt.ended_ms) {
+        (None, _) => {
+            let start = render_button(
+                controller,
+                say("Start the exam"),
+                "primary wide",
+                "exam-start",
+                start_exam,
+            );
+            ("ready", render_rules(props, exam, attempt, &text), start)
+        }
+        _ if *is_grading => {
+            let text = say("Waiting for the cluster to settle\u{2026}");
+            ("running", task(), html! { <p class="hint" role="status">{ text }</p> })
+        }
+        (_, None) => ("running", task(), render_actions(controller, exam, attempt, position)),
+        _ => {
+            let show = |controller: &Rc<Controller>| {
+                controller.dispatch(PageEvent::Open(Dialog::ExamResult))
+            };
+            let label = fill("Result sheet: {0}%", &[&attempt.score()]).into();
+            (
+                "ended",
+                task(),
+                render_button(controller, label, "primary wide", "exam-show-result", show),
+            )
+        }
+    };
+    html! {
+        <div key="exam" class="lesson-body exam" data-testid="exam" data-exam={exam.id.clone()} data-phase={phase} data-lesson={lesson.id.clone()}>
+            <div class="lesson-head">
+                <div class="breadcrumb">
+                    { render_back_button(controller, &text.language, &text.title) }
+                    <Clock controller={controller.clone()} attempt={attempt.clone()} hands_in={!is_grading} {is_unsettled} />
+                </div>
+                { render_task_list(controller, &attempt.tasks[..exam.tasks.len()], position, attempt.started_ms.is_some(), *is_grading) }
+            </div>
+            { render_status(props, run) }
+            <div class="lesson-page">
+                <div class="lesson-step" key={format!("{}/{phase}", lesson.id)} tabindex="0">{ content }</div>
+            </div>
+            <div class="lesson-actions" data-end={(phase != "running").to_string()}>{ actions }</div>
+            if attempt.ended_ms.is_some() {
+                <ResultSheet controller={controller.clone()} learning={props.learning.clone()} open={props.shows_exam_result} />
+            }
+        </div>
+    }
+}
+
+fn render_rules(props: &Props, exam: &Exam, attempt: &Attempt, text: &frame::CardText) -> Html {
+    let minutes = attempt.limit_s / 60;
+    let is_other_running = |it: &Attempt| it.exam == exam.id && !it.is_over(now_ms());
+    let running = store::latest(&Stores::of_browser(), &is_other_running);
+    let running = running.filter(|_| !has_assigned_attempt(&props.controller)).map(|other| {
+        let resume = move |controller: &Rc<Controller>| open_exam(controller, other.exam.clone(), Some(other.seed));
+        html! {
+            <p class="callout" role="status">
+                <span>{ say("Another attempt at this exam is running. It is kept if you start this one.") }</span>
+                <button class="link-like" data-testid="exam-continue-other" onclick={click_callback(&props.controller, resume)}>{ say("Continue that attempt") }</button>
+            </p>
+        }
+    });
+    let facts: [&dyn std::fmt::Display; 3] = [&exam.tasks.len(), &minutes, &exam.pass_percent];
+    html! {
+        <>
+            <h2 tabindex="-1" lang={text.language.clone()} data-testid="lesson-title">{ &text.title }</h2>
+            <div class="prose">
+                <p lang={text.language.clone()}>{ &text.summary }</p>
+                <div>{ running }</div>
+                <ul class="dots">
+                    <li>{ fill("You have {1} minutes for {0} tasks, and need {2}% to pass.", &facts) }</li>
+                    <li>{ say("Each task has its own cluster. Take the tasks in any order, and flag those that you want to return to.") }</li>
+                    <li>{ say("There are no hints. Only the state in which you leave a cluster counts, and a partial solution earns part of the points.") }</li>
+                    <li>{ say("The clock keeps running if you reload or close the page.") }</li>
+                </ul>
+            </div>
+        </>
+    }
+}
+
+fn render_task(
+    controller: &ControllerHandle,
+    exam: &Exam,
+    attempt: &Attempt,
+    position: usize,
+    lesson: &Lesson,
+) -> Html {
+    let lang = &AttrValue::from(lesson.language.clone());
+    let weight = exam.tasks[position].weight;
+    let is_changed = attempt.tasks[position].kept_points.is_some();
+    html! {
+        <>
+            <h3 data-testid="exam-place">{ fill("Task {0} of {1} \u{b7} weight {2}%", &[&(position + 1), &exam.tasks.len(), &weight]) }</h3>
+            <h2 tabindex="-1" {lang} data-testid="lesson-title">{ &lesson.title }</h2>
+            <p class="callout warn" hidden={!is_changed} data-testid="exam-task-changed">
+                { say("This task has changed since you worked on it. You keep the points that you had earned. Reset task starts its new version, and gives up those points.") }
+            </p>
+            <div class="task" data-testid="lesson-text">{ for lesson.steps.first().map(|step| render_blocks(controller, lang, &step.text)) }</div>
+        </>
+    }
+}
+
+fn render_task_list(
+    controller: &ControllerHandle,
+    tasks: &[TaskAttempt],
+    position: usize,
+    is_started: bool,
+    is_grading: bool,
+) -> Html {
+    let entry = |(at, task): (usize, &TaskAttempt)| {
+        let number = at + 1;
+        let label = match (task.is_flagged, task.session.is_some()) {
+            (true, _) => fill("Task {0}, flagged", &[&number]),
+            (_, true) => fill("Task {0}, started", &[&number]),
+            _ => fill("Task {0}", &[&number]),
+        };
+        html! {
+            <li key={at}>
+                <button
+                    class={classes!(task.session.is_some().then_some("started"))}
+                    aria-current={(at == position).then_some("step")}
+                    aria-label={label.clone()}
+                    title={label}
+                    disabled={is_grading}
+                    data-flagged={task.is_flagged.to_string()}
+                    data-testid={format!("exam-task-{number}")}
+                    onclick={click_callback(controller, move |controller| switch_exam_task(controller, at))}
+                >
+                    { number }
+                </button>
+            </li>
+        }
+    };
+    html! {
+        <ol class="exam-tasks" aria-label={say("Tasks")} hidden={!is_started}>
+            { for tasks.iter().enumerate().map(entry) }
+        </ol>
+    }
+}
+
+fn render_actions(
+    controller: &ControllerHandle,
+    exam: &Exam,
+    attempt: &Attempt,
+    position: usize,
+) -> Html {
+    let tasks = &attempt.tasks[..exam.tasks.len()];
+    let is_flagged = tasks[position].is_flagged;
+    let next = position + 1;
+    let is_last = next >= tasks.len();
+    let unfinished = tasks.iter().filter(|it| it.is_flagged || it.session.is_none()).count();
+    let hand_in = click_callback(controller, move |controller| {
+        let question =
+            fill("Hand in now? Tasks that are flagged or not started: {0}.", &[&unfinished]);
+        let confirm =
+            |window: web_sys::Window| window.confirm_with_message(&question).unwrap_or(true);
+        if unfinished == 0 || web_sys::window().is_none_or(confirm) {
+            hand_in_exam(controller);
+        }
+    });
+    html! {
+        <>
+            <button key="flag" aria-pressed={is_flagged.to_string()} data-testid="exam-flag" onclick={click_callback(controller, toggle_exam_flag)}>
+                { say("Flag for later") }
+            </button>
+            { render_reset_button(controller, say("Reset task")) }
+            <button key="hand-in" class={classes!(is_last.then_some("primary wide"))} data-testid="exam-hand-in" onclick={hand_in}>
+                { say("Hand in") }
+            </button>
+            <button key="next" class="primary wide" hidden={is_last} data-testid="exam-next" onclick={click_callback(controller, move |controller| switch_exam_task(controller, next))}>
+                { say("Next task") }
+            </button>
+        </>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct ClockProps {
+    controller: ControllerHandle,
+    attempt: ByIdentity<Attempt>,
+    /// Only the clock of the shown exam hands in, and not during grading.
+    hands_in: bool,
+    /// A task has yet to be graded.
+    is_unsettled: bool,
+}
+
+/// Shows the remaining time, and hands the exam in when none is left.
+#[component]
+fn Clock(props: &ClockProps) -> Html {
+    let redraw = use_force_update();
+    let is_running = props.attempt.is_running();
+    use_effect_with(is_running, move |is_running| {
+        let interval = is_running.then(|| Interval::new(1000, move || redraw.force_update()));
+        move || drop(interval)
+    });
+    let remaining_s = props.attempt.remaining_s(now_ms());
+    if props.hands_in && props.attempt.is_over(now_ms()) && (is_running || props.is_unsettled) {
+        let controller = Rc::clone(&props.controller);
+        yew::platform::spawn_local(async move { hand_in_exam(&controller) });
+    }
+    let class =
+        classes!("place", "clock", (is_running && remaining_s < WARNING_S).then_some("bad"));
+    html! {
+        <span {class} role="timer" title={say("Time left")} data-testid="exam-clock">{ format_minutes(remaining_s.into()) }</span>
+    }
+}

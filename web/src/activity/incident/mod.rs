@@ -1,0 +1,134 @@
+//! The lesson pane during an incident: the alert, the application's health and the conditions for
+//! resolving it. The debrief replaces them at the end.
+
+mod debrief;
+
+use super::lesson::run::{exit_to_library, show_lesson_hint, skip_step};
+use super::lesson::scenario::start_incident;
+use super::lesson::view::prose::render_blocks;
+use super::lesson::view::{
+    Props, render_back_button, render_goal_list, render_hints, render_reset_button, render_status,
+};
+use super::lesson::{Phase, Run};
+use crate::page::language::{fill, say};
+use crate::state::State;
+use crate::timeline::branches::Branches;
+use crate::widgets::ByIdentity;
+use crate::widgets::goals::{click_callback, render_button};
+use draw::library::Category;
+use draw::wording::format_minutes;
+use frame::{Lesson, LessonStep};
+use practice::Reference;
+use practice::debrief::Impact;
+use std::rc::Rc;
+use yew::prelude::*;
+
+/// Giving up moves past the incident's only step.
+fn is_over(run: &Run) -> bool {
+    run.phase == Phase::Passed || (run.step_index > 0 && run.phase == Phase::Open)
+}
+
+/// The data for the debrief's timeline, if it is shown.
+pub(crate) fn debrief_history(
+    state: &State,
+) -> Option<(ByIdentity<Branches>, ByIdentity<Vec<u8>>)> {
+    let learning = &state.activities.learning;
+    (learning.category() == Category::Incidents && is_over(&learning.run)).then(|| {
+        let overview = state.timeline.overviews.get(state.branches.current);
+        let overview = overview.map(|it| Rc::clone(&it.encoded)).unwrap_or_default();
+        (ByIdentity(Rc::clone(&state.branches)), ByIdentity(overview))
+    })
+}
+
+pub(crate) fn render_incident(
+    props: &Props,
+    lesson: &Lesson,
+    run: &Run,
+    scroller: &NodeRef,
+) -> Html {
+    let (Some(Reference::Incident { id, seed }), Some(step)) =
+        (Reference::parse(&lesson.id), lesson.steps.first())
+    else {
+        return Html::default();
+    };
+    let (controller, is_over) = (&props.controller, is_over(run));
+    let incident = props.learning.practice.catalogue().and_then(|it| it.incident(&id));
+    let (content, actions) = match incident.filter(|_| is_over) {
+        Some(incident) => {
+            let id = id.clone();
+            let again = click_callback(controller, move |controller| {
+                start_incident(controller, id.clone())
+            });
+            let actions = html! {
+                <>
+                    { render_button(controller, say("More incidents"), "primary wide", "incident-more", exit_to_library) }
+                    <button key="again" data-testid="incident-again" onclick={again}>{ say("Repeat with new details") }</button>
+                </>
+            };
+            (debrief::render_debrief(props, lesson, incident, run), actions)
+        }
+        None => (render_alert(props, lesson, step, run), render_actions(props, step, run)),
+    };
+    html! {
+        <div key="incident" class="lesson-body incident" data-testid="incident" data-incident={id} data-lesson={lesson.id.clone()} data-step={step.id.clone()} data-passed={is_over.to_string()}>
+            <div class="lesson-head">
+                <div class="breadcrumb">
+                    { render_back_button(controller, &crate::page::language::current_code(), &say("Incidents")) }
+                    <span class="place">{ fill("Seed {0}", &[&seed]) }</span>
+                </div>
+            </div>
+            { render_status(props, run) }
+            <div class="lesson-page">
+                <div class="lesson-step" key={format!("{}/{is_over}", lesson.id)} ref={scroller} tabindex="0">{ content }</div>
+            </div>
+            <div class="lesson-actions" data-end={is_over.to_string()}>{ actions }</div>
+        </div>
+    }
+}
+
+fn render_alert(props: &Props, lesson: &Lesson, step: &LessonStep, run: &Run) -> Html {
+    let (controller, lang) = (&props.controller, &AttrValue::from(lesson.language.clone()));
+    let impact = Impact::from_observed(&run.observed);
+    let (class, health) = match impact.stable_s {
+        0 => ("chip bad", fill("Writes are failing", &[])),
+        stable_s => {
+            ("chip good", fill("Writes have succeeded for {0}", &[&format_minutes(stable_s)]))
+        }
+    };
+    html! {
+        <>
+            <div class="pager">
+                <p><span class="chip bad">{ say("Paged") }</span><code translate="no" data-testid="incident-alert">{ &step.title }</code></p>
+                <h2 tabindex="-1" {lang} data-testid="lesson-title">{ &lesson.title }</h2>
+            </div>
+            <p class="traffic" hidden={run.phase != Phase::Open} data-testid="incident-traffic">
+                <span {class}>{ health }</span>
+                <span class="hint">{ fill("Downtime {0}", &[&format_minutes(impact.downtime_s)]) }</span>
+            </p>
+            <div class="task" data-testid="lesson-text">{ render_blocks(controller, lang, &step.text) }</div>
+            { render_goal_list(props, lang, step, run, false) }
+            <p class="hint" role="status" hidden={!run.is_skipped}>{ say("Running the solution\u{2026}") }</p>
+            { render_hints(controller, lang, step, run) }
+        </>
+    }
+}
+
+fn render_actions(props: &Props, step: &LessonStep, run: &Run) -> Html {
+    let controller = &props.controller;
+    if !props.learning.allows_help() {
+        return render_reset_button(controller, say("Start again"));
+    }
+    let hints = step.hints.len().saturating_sub(run.hints);
+    let is_busy = run.phase != Phase::Open || run.is_skipped;
+    html! {
+        <>
+            <button key="hint" disabled={hints == 0 || is_busy} data-testid="lesson-hint" onclick={click_callback(controller, show_lesson_hint)}>
+                { fill("Hint ({0})", &[&hints]) }
+            </button>
+            { render_reset_button(controller, say("Start again")) }
+            <button key="skip" title={say("Run the solution and read the debrief")} disabled={is_busy} data-testid="lesson-skip" onclick={click_callback(controller, skip_step)}>
+                { say("Give up") }
+            </button>
+        </>
+    }
+}

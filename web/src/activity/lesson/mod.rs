@@ -1,0 +1,445 @@
+//! The lesson pane's state: the lesson, the current step and the learner's answers. Pure.
+//!
+//! A [`Run`] is one pass through a lesson: a session, a step and that step's status. "Show me"
+//! plays a separate run on a temporary branch, while the learner's run is suspended.
+
+pub(crate) mod play;
+mod player;
+mod progress;
+pub(crate) mod rewind;
+pub(crate) mod run;
+pub(crate) mod scenario;
+pub(crate) mod view;
+
+use super::exam::ExamState;
+use crate::session::input_queue::SetupProgress;
+use crate::session::params::is_scenario;
+use crate::timeline::branches::{Branch, SeekTarget};
+use crate::widgets::ByIdentity;
+use frame::{
+    CardText, GoalView, HighlightTarget, Lesson, LessonCard, LessonIndex, LessonStep, Value,
+};
+pub(crate) use player::{ConsoleStatus, Player};
+use practice::{Condition, Guidance};
+pub(crate) use progress::{Progress, StepOutcome};
+pub(crate) use run::{HOOKS, library_category};
+use scenario::Practice;
+use std::rc::Rc;
+
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(crate) struct LearningState {
+    /// The lesson owns the shown session, or is being fetched.
+    pub(crate) open: bool,
+    pub(crate) index: IndexState,
+    pub(crate) lesson: Option<Rc<Lesson>>,
+    /// The guidance of the lessons that were fetched.
+    pub(crate) guidance: Vec<ByIdentity<LessonGuidance>>,
+    /// The id of the path from which the learner started, which decides the next lesson.
+    pub(crate) path: Option<String>,
+    /// Id of a lesson that is being fetched.
+    pub(crate) loading_id: Option<String>,
+    /// The error if a lesson could not be loaded.
+    pub(crate) load_error: Option<String>,
+    pub(crate) run: Run,
+    /// The "show me" run, shown in place of `run` on a temporary branch.
+    pub(crate) demo_run: Option<Run>,
+    /// The learner's moment, to which "show me" returns.
+    pub(crate) return_target: Option<SeekTarget>,
+    /// The clean start of a step that "show me" has reached, kept for the next time.
+    pub(crate) spare_branch: Option<Branch>,
+    /// The chosen quiz answers, by question.
+    pub(crate) answers: Vec<Option<u8>>,
+    pub(crate) progress: Progress,
+    pub(crate) retention: StorageRetention,
+    pub(crate) practice: Practice,
+    pub(crate) exam: ExamState,
+    pub(crate) classroom: crate::classroom::ClassroomState,
+}
+
+#[derive(Debug)]
+pub(crate) struct LessonGuidance {
+    id: String,
+    language: String,
+    steps: Vec<Guidance>,
+}
+
+/// How long the browser keeps this page's stored data.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum StorageRetention {
+    #[default]
+    Permanent,
+    /// Safari deletes script-written storage after seven days of use without a visit.
+    SevenDays,
+    Unavailable,
+}
+
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(crate) enum IndexState {
+    #[default]
+    NotLoaded,
+    Loading,
+    Failed(String),
+    Loaded(Rc<LessonIndex>),
+}
+
+/// A lesson in a session.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(crate) struct Run {
+    /// Number of the session.
+    session: u64,
+    /// The index of the step. The quiz and debrief follow the last one.
+    pub(crate) step_index: usize,
+    pub(crate) phase: Phase,
+    pub(crate) goals: Vec<GoalView>,
+    /// The current values of the step's saved expressions.
+    pub(crate) observed: Rc<Vec<(String, Value)>>,
+    /// How many hints are shown.
+    pub(crate) hints: usize,
+    /// The learner has not acted since asking for the last hint.
+    pub(crate) is_hint_new: bool,
+    /// The option that the learner predicted.
+    pub(crate) predicted: Option<u8>,
+    /// The commands entered since the step began. Reasons for unmet goals wait for the first.
+    pub(crate) attempts: Rc<Vec<String>>,
+    /// The step is passed and its replay has ended, so the ticks and the explanation are shown.
+    pub(crate) is_explained: bool,
+    /// The solution was shown.
+    pub(crate) is_helped: bool,
+    /// The step's effects have been replayed in slow motion.
+    pub(crate) is_replayed: bool,
+    /// The learner skipped the step, so its solution is played.
+    pub(crate) is_skipped: bool,
+    /// The step to start at. Earlier steps are played invisibly.
+    target: usize,
+    /// Also play the solution of the `target` step, visibly.
+    shows_solution: bool,
+    /// A seek to the clean start of step `step_index` is under way.
+    is_rewinding: bool,
+    /// A seek back from "show me" is under way.
+    is_returning: bool,
+    /// The session is being replayed from a recording.
+    is_recorded: bool,
+    player: Player,
+    /// The simulation is sped up while steps are played invisibly.
+    is_fast: bool,
+    /// The id of the pending goal check; 0 for none.
+    evaluation_call: u64,
+    evaluated_us: u64,
+    /// The time at which the last played line finished; 0 until then.
+    played_us: u64,
+}
+
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(crate) enum Phase {
+    /// The session is starting, or earlier steps are being played.
+    #[default]
+    Preparing,
+    Open,
+    Passed,
+    Failed(String),
+}
+
+impl LearningState {
+    /// The lesson, unless its session is suspended.
+    pub(crate) fn shown_lesson(&self) -> Option<&Rc<Lesson>> {
+        self.lesson.as_ref().filter(|_| self.open)
+    }
+
+    /// Whether the page shows the temporary branch of "Show me".
+    pub(crate) fn is_showing_solution(&self) -> bool {
+        self.open && self.demo_run.is_some()
+    }
+
+    /// The run that is on the page.
+    pub(crate) fn active_run(&self) -> &Run {
+        self.demo_run.as_ref().unwrap_or(&self.run)
+    }
+
+    /// The run to render. Earlier steps are hidden while they are played.
+    pub(crate) fn run_to_render(&self) -> Run {
+        let run = self.active_run();
+        match run.phase {
+            _ if run.step_index >= run.target => run.clone(),
+            Phase::Failed(_) => {
+                Run { step_index: run.target, phase: run.phase.clone(), ..Run::default() }
+            }
+            _ => Run { step_index: run.target, ..Run::default() },
+        }
+    }
+
+    /// The progress of the set-up, if one is running. Its first stage starts the cluster, and each
+    /// further stage plays one earlier step. `is_ready` is true once the session runs.
+    pub(crate) fn setup_progress(&self, is_ready: bool) -> Option<SetupProgress> {
+        if self.is_loading() {
+            return Some(SetupProgress { stage: 1, stages: 1, done: 0, total: 1 });
+        }
+        let (lesson, run) = (self.lesson.as_ref()?, self.active_run());
+        let is_starting = run.phase == Phase::Preparing && (run.is_fast || !is_ready);
+        if matches!(run.phase, Phase::Failed(_)) || !(is_starting || run.step_index < run.target) {
+            return None;
+        }
+        // A stage has one unit for each of its lines, and one for the wait that ends it.
+        let steps = lesson.steps.iter().take(run.target).map(|step| step.solution.len() + 1);
+        let units: Vec<usize> = std::iter::once(lesson.start.len() + 2).chain(steps).collect();
+        // A step's own stage begins once its goals are known.
+        let stage = (run.step_index + usize::from(run.phase != Phase::Preparing)).min(run.target);
+        let finished: usize = units.iter().take(stage + 1).sum();
+        let done = if is_ready { finished.saturating_sub(run.player.remaining() + 1) } else { 0 };
+        let total = units.iter().sum();
+        Some(SetupProgress { stage: stage + 1, stages: units.len(), done, total })
+    }
+
+    /// Whether another lesson is being fetched, as opposed to a translation of the open one.
+    pub(crate) fn is_loading(&self) -> bool {
+        let open = self.lesson.as_ref().map(|lesson| &lesson.id);
+        self.loading_id.is_some() && self.loading_id.as_ref() != open
+    }
+
+    fn active_run_mut(&mut self) -> &mut Run {
+        self.demo_run.as_mut().unwrap_or(&mut self.run)
+    }
+
+    /// The step that is on the page; none at the lesson's end, or without a lesson.
+    pub(crate) fn current_step(&self) -> Option<&LessonStep> {
+        self.lesson.as_ref()?.steps.get(self.active_run().step_index)
+    }
+
+    /// Keeps a fetched lesson's guidance until the lesson is opened.
+    pub(crate) fn add_guidance(&mut self, lesson: &Lesson, steps: Vec<Guidance>) {
+        let (id, language) = (lesson.id.clone(), lesson.language.clone());
+        self.guidance.retain(|known| known.id != id || known.language != language);
+        self.guidance.push(ByIdentity(Rc::new(LessonGuidance { id, language, steps })));
+    }
+
+    pub(crate) fn guidance(&self, run: &Run) -> Option<&Guidance> {
+        let lesson = self.lesson.as_ref()?;
+        let mut all = self.guidance.iter();
+        all.find(|it| it.id == lesson.id && it.language == lesson.language)?
+            .steps
+            .get(run.step_index)
+    }
+
+    /// The state hints or the dead end that the learner should see now.
+    pub(crate) fn visible_conditions(&self, run: &Run) -> Vec<&Condition> {
+        let is_open = run.phase == Phase::Open && !run.is_playing() && !run.goals.is_empty();
+        let guidance = self.guidance(run).filter(|_| is_open);
+        let mut shown =
+            guidance.map(|guidance| guidance.visible_conditions(&run.observed)).unwrap_or_default();
+        shown.retain(|condition| condition.is_dead_end || self.allows_help());
+        shown
+    }
+
+    /// Whether the open lesson is an ordinary one, an incident or an exam's task.
+    pub(crate) fn category(&self) -> draw::library::Category {
+        library_category(self.lesson.as_ref().map(|lesson| lesson.id.as_str()))
+    }
+
+    pub(crate) fn is_quiz_answered(&self) -> bool {
+        self.answers.iter().all(Option::is_some)
+    }
+
+    pub(crate) fn cards(&self) -> &[LessonCard] {
+        match &self.index {
+            IndexState::Loaded(index) => &index.lessons,
+            _ => &[],
+        }
+    }
+
+    /// The parts of the page that the step highlights, as tokens for the style sheet.
+    pub(crate) fn highlight_tokens(&self) -> Option<String> {
+        let run = self.active_run();
+        let step = self.current_step().filter(|_| self.open && run.step_index >= run.target)?;
+        // Only one pane is outlined: first the terminal, then the pane that shows the result.
+        let is_typed = step.solution.iter().any(|line| !line.starts_with("lab "))
+            || step.highlights.contains(&HighlightTarget::Console);
+        let awaits_typing = is_typed && run.phase != Phase::Passed;
+        let word = |spot: &HighlightTarget| match spot {
+            HighlightTarget::Console => String::new(),
+            HighlightTarget::Log
+            | HighlightTarget::Revision
+            | HighlightTarget::Keys(_)
+            | HighlightTarget::History(_)
+                if awaits_typing =>
+            {
+                String::new()
+            }
+            HighlightTarget::Metrics => String::new(),
+            HighlightTarget::Leader => "leader".into(),
+            HighlightTarget::Member(name) => format!("member-{name}"),
+            HighlightTarget::Link(from, to) => format!("member-{from} member-{to}"),
+            HighlightTarget::Messages
+            | HighlightTarget::Timers
+            | HighlightTarget::Quorum
+            | HighlightTarget::Registry => "picture".into(),
+            HighlightTarget::Log => "log".into(),
+            HighlightTarget::Revision | HighlightTarget::Keys(_) | HighlightTarget::History(_) => {
+                "keys".into()
+            }
+            HighlightTarget::Clock => "clock".into(),
+        };
+        let mut words: Vec<String> = step.highlights.iter().map(word).collect();
+        if awaits_typing && run.phase == Phase::Open && run.attempts.is_empty() {
+            words.push("console".into());
+        }
+        Some(words.join(" "))
+    }
+
+    /// Lesson and step, as a link names them.
+    pub(crate) fn lesson_and_step(&self) -> Option<(String, String)> {
+        let lesson = self.shown_lesson()?;
+        if is_scenario(&lesson.id) {
+            return Some((lesson.id.clone(), String::new()));
+        }
+        let step = lesson
+            .steps
+            .get(self.run.step_index.max(self.run.target))
+            .map_or("end", |step| step.id.as_str());
+        Some((lesson.id.clone(), step.into()))
+    }
+
+    fn leave(&mut self) {
+        self.open = false;
+        (self.lesson, self.demo_run, self.loading_id, self.load_error) = (None, None, None, None);
+        (self.run, self.return_target, self.spare_branch) = Default::default();
+        self.progress.last_position = None;
+    }
+}
+
+impl Run {
+    fn new(session: u64, target: usize, shows_solution: bool) -> Run {
+        Run { session, target, shows_solution, is_helped: shows_solution, ..Run::default() }
+    }
+
+    /// Whether lines are being entered automatically, so the user should not type.
+    pub(crate) fn is_playing(&self) -> bool {
+        !self.player.is_done()
+    }
+
+    /// Moves to a step and resets the per-step state.
+    fn go_to_step(&mut self, step_index: usize) {
+        let Run { session, target, shows_solution, is_fast, .. } = *self;
+        // An incident's debrief still needs the figures of its step.
+        let observed = Rc::clone(&self.observed);
+        *self = Run {
+            session,
+            target,
+            shows_solution,
+            is_fast,
+            step_index,
+            observed,
+            ..Run::default()
+        };
+        self.is_helped = shows_solution;
+    }
+
+    /// Applies the result of a goal check. Returns true if this check passes the step.
+    fn apply_evaluation(&mut self, goals: Vec<GoalView>) -> bool {
+        let passes = !goals.is_empty() && goals.iter().all(|goal| goal.met);
+        // A passed step stays passed, even if the next step undoes its goals.
+        if self.phase == Phase::Passed {
+            // After a reload, the goals are first known now.
+            if self.goals.is_empty() {
+                let met = |goal| GoalView { met: true, reason: String::new(), ..goal };
+                self.goals = goals.into_iter().map(met).collect();
+            }
+            return false;
+        }
+        self.goals = goals;
+        if passes {
+            self.phase = Phase::Passed;
+        }
+        passes
+    }
+
+    /// Whether the step was done with or without help.
+    fn step_outcome(&self, step: &LessonStep) -> StepOutcome {
+        if self.is_helped || self.hints >= step.hints.len() {
+            StepOutcome::Helped
+        } else {
+            StepOutcome::Unaided
+        }
+    }
+}
+
+/// The id under which progress is stored. An incident counts as resolved whatever its seed was.
+pub(crate) fn progress_id(id: &str) -> &str {
+    id.rsplit_once('.').map_or(id, |(id, _)| id)
+}
+
+/// The text of a card in a language, else in English.
+pub(crate) fn localised_card_text<'c>(
+    card: &'c LessonCard,
+    language: &str,
+) -> Option<&'c CardText> {
+    practice::text_in_language(&card.texts, language)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn goal(met: bool) -> GoalView {
+        GoalView { met, ..GoalView::default() }
+    }
+
+    #[test]
+    fn a_step_is_passed_once_and_stays_passed() {
+        let mut run = Run { phase: Phase::Open, ..Run::default() };
+        assert!(!run.apply_evaluation(vec![goal(true), goal(false)]));
+        assert!(!run.apply_evaluation(Vec::new()));
+        assert!(run.apply_evaluation(vec![goal(true), goal(true)]));
+        assert!(!run.apply_evaluation(vec![goal(false), goal(true)]));
+        assert_eq!(run.phase, Phase::Passed);
+        assert!(run.goals[0].met, "what was met is not taken back");
+        run.go_to_step(3);
+        assert_eq!((run.step_index, run.phase, run.goals.len()), (3, Phase::Preparing, 0));
+    }
+
+    #[test]
+    fn set_up_progress_counts_the_earlier_steps_and_ends_at_the_learners_step() {
+        let step = LessonStep { solution: vec!["ls".into()], ..LessonStep::default() };
+        let lesson = Some(Rc::new(Lesson { steps: vec![step; 3], ..Lesson::default() }));
+        let progress = |step_index, phase, is_ready| {
+            let run = Run { step_index, phase, is_fast: is_ready, ..Run::new(1, 2, false) };
+            let learning =
+                LearningState { lesson: lesson.clone(), run, ..LearningState::default() };
+            learning.setup_progress(is_ready).map(|it| (it.stage, it.stages, it.done, it.total))
+        };
+        assert_eq!(progress(0, Phase::Preparing, false), Some((1, 3, 0, 6)));
+        assert_eq!(progress(0, Phase::Open, true), Some((2, 3, 3, 6)));
+        assert_eq!(progress(1, Phase::Open, true), Some((3, 3, 5, 6)));
+        assert_eq!(progress(2, Phase::Preparing, true), Some((3, 3, 5, 6)));
+        assert_eq!(progress(2, Phase::Open, true), None);
+        assert_eq!(progress(1, Phase::Failed(String::new()), true), None);
+    }
+
+    #[test]
+    fn all_hints_or_the_solution_count_as_help() {
+        let step = LessonStep { hints: vec![Vec::new(); 3], ..LessonStep::default() };
+        let mut run = Run { hints: 2, ..Run::default() };
+        assert_eq!(run.step_outcome(&step), StepOutcome::Unaided);
+        run.hints = 3;
+        assert_eq!(run.step_outcome(&step), StepOutcome::Helped);
+        let helped = Run { is_helped: true, ..Run::default() };
+        assert_eq!(helped.step_outcome(&step), StepOutcome::Helped);
+    }
+
+    #[test]
+    fn the_place_stays_at_the_learners_step_during_show_me() {
+        let step = |id: &str| LessonStep { id: id.into(), ..LessonStep::default() };
+        let steps = vec![step("a"), step("b")];
+        let lesson = Lesson { id: "v1".into(), steps, ..Lesson::default() };
+        let mut learning =
+            LearningState { open: true, lesson: Some(Rc::new(lesson)), ..LearningState::default() };
+        let place = |learning: &LearningState| learning.lesson_and_step().map(|(_, step)| step);
+        assert_eq!(place(&learning).as_deref(), Some("a"));
+        learning.demo_run = Some(Run { step_index: 1, ..Run::default() });
+        assert_eq!(place(&learning).as_deref(), Some("a"));
+        assert_eq!(learning.current_step().map(|step| step.id.as_str()), Some("b"));
+        learning.demo_run = None;
+        learning.run.step_index = 2;
+        assert_eq!(place(&learning).as_deref(), Some("end"));
+        learning.leave();
+        assert_eq!(learning.lesson_and_step(), None);
+    }
+}

@@ -1,0 +1,286 @@
+//! Connects lessons to the session's branches: Reset step, Show me, and following a seek.
+//!
+//! Reset step and Show me need the state that the lesson's own solutions produce, because the
+//! learner's earlier commands may be why the step cannot be solved. They branch off at the latest
+//! step that began in such a clean state, and play the remaining solutions from there.
+
+use super::play::{restore_key_filter, restore_speed, show_lesson_step, speed_up};
+use super::run::{update_learning, update_url};
+use super::{Phase, Player, Run};
+use crate::classroom::request_help;
+use crate::page::layout::Pane;
+use crate::session::controller::Controller;
+use crate::state::Event;
+use crate::terminal::TerminalEvent;
+use crate::timeline::branches::{Branch, BranchEvent, SeekTarget};
+use crate::timeline::seek::seek_now;
+use frame::session::{Moment, RecordedInput, SessionInput};
+use frame::{CTRL_C, CTRL_D, Lesson, Micros, ToLab};
+use std::rc::Rc;
+
+/// The id under which the end of a lesson is recorded, as in its URL.
+pub(super) const END_STEP_ID: &str = "end";
+
+/// A longer pause makes the later steps unclean, because a lease or a certificate may have expired.
+const PAUSE_US_MAX: Micros = 5_000_000;
+
+/// The index of a step. The end of the lesson follows the last one.
+pub(super) fn step_index(lesson: &Lesson, id: &str) -> Option<usize> {
+    let found = lesson.steps.iter().position(|step| step.id == id);
+    found.or((id == END_STEP_ID).then_some(lesson.steps.len()))
+}
+
+/// The latest step up to `target` before which only the lesson's own lines were entered, without
+/// a long pause, and the moment at which it began.
+fn find_clean_start(
+    lesson: &Lesson,
+    inputs: &[RecordedInput],
+    target: usize,
+) -> Option<(usize, Moment)> {
+    let (mut found, mut solution) = (None, [].iter());
+    // Whether the player entered the step's lines. It takes as long as the solution needs.
+    let (mut is_played, mut previous_us) = (true, 0);
+    for (count, input) in (1..).zip(inputs) {
+        let pause_us = input.time_us - std::mem::replace(&mut previous_us, input.time_us);
+        is_played = match input.what {
+            SessionInput::HiddenExec { .. } => true,
+            SessionInput::Exec { .. } | SessionInput::Act(_) => false,
+            _ => is_played,
+        };
+        if !is_played && input.what != SessionInput::StepPassed && pause_us > PAUSE_US_MAX {
+            break;
+        }
+        let line = match &input.what {
+            SessionInput::StepBegins { id } => {
+                let Some(at) = step_index(lesson, id).filter(|at| *at <= target) else { break };
+                is_played = false;
+                found = Some((at, Moment { time_us: input.time_us, inputs: count }));
+                solution = lesson.steps.get(at).map_or([].iter(), |step| step.solution.iter());
+                continue;
+            }
+            SessionInput::HiddenExec { .. } | SessionInput::StepPassed => continue,
+            // The player's keys are not marked as hidden.
+            SessionInput::Interrupt { .. } if solution.as_slice().contains(&CTRL_C.into()) => {
+                continue;
+            }
+            SessionInput::EndOfInput { .. } if solution.as_slice().contains(&CTRL_D.into()) => {
+                continue;
+            }
+            other => other.command(),
+        };
+        // A pasted block is one input with several lines.
+        let is_next = |line: &str| solution.any(|wanted| wanted.trim() == line.trim());
+        if !line.is_some_and(|line| line.lines().all(is_next)) {
+            break;
+        }
+    }
+    found
+}
+
+/// The branch that is closest to a clean start of `target`, ending at a clean start of the step
+/// whose index is returned.
+fn find_clean_branch(controller: &Controller, target: usize) -> Option<(usize, Branch)> {
+    let state = controller.state();
+    let (learning, branches) = (&state.activities.learning, &state.branches);
+    let is_usable = learning.run.session == controller.session_number() && state.fatal.is_none();
+    let lesson = learning.lesson.as_ref().filter(|_| is_usable && state.seeking.is_none())?;
+    let own = branches.all.iter().enumerate().map(|(index, branch)| (Some(index), branch));
+    // Of equal starts the last one wins. That should be the oldest branch, so that resets are siblings.
+    let candidates = learning.spare_branch.iter().map(|branch| (None, branch)).chain(own.rev());
+    let starts = candidates.filter_map(|(index, branch)| {
+        Some((find_clean_start(lesson, &branch.log.inputs, target)?, index, branch))
+    });
+    let ((at, moment), index, branch) = starts.max_by_key(|((at, _), ..)| *at)?;
+    let origin = match index {
+        Some(index) => Some((index, moment)),
+        None => branch.origin.map(|(parent, left)| (parent, left.min(moment))),
+    };
+    Some((at, Branch { log: Rc::new(branch.log.until(moment)), origin }))
+}
+
+/// Starts a branch for a step. Returns its run, or `None` if the session has no clean start.
+pub(super) fn branch_for_step(
+    controller: &Rc<Controller>,
+    target: usize,
+    shows_solution: bool,
+) -> Option<Run> {
+    let (step_index, branch) = find_clean_branch(controller, target)?;
+    let moment = branch.log.end();
+    controller.dispatch(Event::Branches(BranchEvent::Add(branch)));
+    let branch = controller.state().branches.all.len() - 1;
+    seek_now(controller, SeekTarget { branch, moment, plays: true });
+    Some(Run {
+        step_index,
+        is_rewinding: true,
+        ..Run::new(controller.session_number(), target, shows_solution)
+    })
+}
+
+/// "Show me": plays the step's solution on a temporary branch.
+pub(crate) fn start_solution_demo(controller: &Rc<Controller>) {
+    if !request_help(controller) {
+        return;
+    }
+    let (target, back) = {
+        let state = controller.state();
+        let (branch, plays) = (state.branches.current, !state.frame.held);
+        (
+            state.activities.learning.run.step_index,
+            SeekTarget { branch, moment: state.moment(), plays },
+        )
+    };
+    let Some(copy) = branch_for_step(controller, target, true) else { return };
+    update_learning(controller, |learning| {
+        learning.run.is_helped = true;
+        (learning.demo_run, learning.return_target) = (Some(copy), Some(back));
+    });
+    controller.dispatch(Event::Show(Pane::Lesson));
+}
+
+/// Ends "Show me" and returns to the learner's branch.
+pub(crate) fn end_solution_demo(controller: &Rc<Controller>) {
+    let Some(back) = controller
+        .state()
+        .activities
+        .learning
+        .return_target
+        .filter(|_| is_lesson_shown(controller))
+    else {
+        return discard_solution_demo(controller);
+    };
+    discard_solution_demo(controller);
+    update_learning(controller, |learning| learning.run.is_returning = true);
+    seek_now(controller, back);
+}
+
+/// Ends "Show me" where it is, because another branch or session follows.
+pub(super) fn discard_solution_demo(controller: &Rc<Controller>) {
+    restore_speed(controller);
+    update_learning(controller, |learning| {
+        (learning.demo_run, learning.return_target) = (None, None)
+    });
+}
+
+fn is_lesson_shown(controller: &Controller) -> bool {
+    controller.state().activities.learning.run.session == controller.session_number()
+}
+
+/// Continues the lesson at the moment that a seek has reached.
+pub(super) fn sync_lesson_after_seek(controller: &Rc<Controller>) {
+    let run = controller.state().activities.learning.active_run().clone();
+    if run.is_rewinding {
+        controller.dispatch(TerminalEvent::ClearTerminals);
+        update_learning(controller, |learning| learning.active_run_mut().is_rewinding = false);
+        if run.step_index < run.target {
+            speed_up(controller);
+        }
+        return show_lesson_step(controller, run.step_index, None);
+    }
+    if run.is_returning {
+        // The temporary branch may have reached a clean start that no other has.
+        let spare = find_clean_branch(controller, run.step_index).map(|(_, branch)| branch);
+        let newest = controller.state().branches.all.last().and_then(|branch| branch.origin);
+        let count = controller.state().branches.all.len();
+        let spare = spare.map(|branch| match branch.origin {
+            Some((parent, _)) if parent + 1 == count => Branch { origin: newest, ..branch },
+            _ => branch,
+        });
+        update_learning(controller, |learning| {
+            (learning.spare_branch, learning.run.is_returning) = (spare, false)
+        });
+        controller.dispatch(Event::Branches(BranchEvent::DropNewest));
+    }
+    sync_step_with_log(controller);
+}
+
+/// Shows the step that the applied inputs are in.
+pub(super) fn sync_step_with_log(controller: &Rc<Controller>) {
+    let recorded = {
+        let state = controller.state();
+        let lesson = state.activities.learning.lesson.as_ref();
+        let recorded = state.branches.current_step().zip(lesson);
+        recorded.and_then(|((id, passed), lesson)| Some((step_index(lesson, id)?, passed)))
+    };
+    let (at, is_passed) = recorded.unwrap_or_default();
+    let (has_step, is_other) = {
+        let learning = &controller.state().activities.learning;
+        let count = learning.lesson.as_ref().map_or(0, |lesson| lesson.steps.len());
+        (at < count, learning.active_run().step_index != at)
+    };
+    let call = if recorded.is_some() && has_step { controller.next_call_id() } else { 0 };
+    update_learning(controller, |learning| {
+        let run = learning.active_run_mut();
+        if is_other {
+            run.go_to_step(at);
+        }
+        (run.target, run.player, run.is_skipped) = (at, Player::default(), false);
+        run.phase = if is_passed { Phase::Passed } else { Phase::Open };
+        (run.is_explained, run.evaluation_call, run.evaluated_us) = (is_passed, call, 0);
+        run.goals.iter_mut().for_each(|goal| goal.met = is_passed);
+    });
+    if call != 0 {
+        controller.send(&ToLab::EvaluateStep { call });
+    }
+    if is_other {
+        controller.dispatch(Event::StepChanged);
+        restore_key_filter(controller);
+        update_url(controller);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use frame::LessonStep;
+
+    /// `#ID` begins a step, `~LINE` is hidden, and any other line was typed. Each trailing dot is
+    /// a pause of a minute before the input.
+    fn clean_start_for(inputs: &[&str], target: usize) -> Option<(usize, u32)> {
+        let step = |id: &str| LessonStep {
+            id: id.into(),
+            solution: vec![format!("put {id}"), format!("get {id}")],
+            ..LessonStep::default()
+        };
+        let lesson = Lesson { steps: vec![step("a"), step("b"), step("c")], ..Lesson::default() };
+        let mut time_us = 0;
+        let input = |dotted: &&str| {
+            let text = dotted.trim_end_matches('.');
+            time_us += (dotted.len() - text.len()) as u64 * 60_000_000;
+            let (host, line) = ("client".to_string(), text.to_string());
+            let session_input = match text.split_at(1) {
+                ("#", id) => SessionInput::StepBegins { id: id.into() },
+                ("~", _) => SessionInput::HiddenExec { host, line },
+                _ => SessionInput::Exec { host, line },
+            };
+            RecordedInput { time_us, what: session_input }
+        };
+        let inputs: Vec<RecordedInput> = inputs.iter().map(input).collect();
+        find_clean_start(&lesson, &inputs, target).map(|(at, moment)| (at, moment.inputs))
+    }
+
+    #[test]
+    fn a_step_starts_clean_after_hidden_lines_and_the_solutions_own() {
+        let inputs = ["~set up", "#a", "~put a", "#b", "put b\nget b", "#c", "rm -r /"];
+        assert_eq!(clean_start_for(&inputs, 2), Some((2, 6)));
+        assert_eq!(clean_start_for(&inputs, 1), Some((1, 4)));
+        assert_eq!(clean_start_for(&["~set up"], 0), None);
+    }
+
+    #[test]
+    fn any_other_command_makes_the_later_steps_unclean() {
+        assert_eq!(
+            clean_start_for(&["#a", "put a", "#b", "put mine", "put b", "#c"], 2),
+            Some((1, 3))
+        );
+        assert_eq!(clean_start_for(&["#a", "put a", "put a", "#b"], 1), Some((0, 1)));
+    }
+
+    #[test]
+    fn only_the_learners_pauses_make_the_later_steps_unclean() {
+        assert_eq!(
+            clean_start_for(&["~set up", "#a.", "~put a.", "#b.", "put b", "#c."], 2),
+            Some((1, 4))
+        );
+        assert_eq!(clean_start_for(&["#a", "put a.", "#b"], 1), Some((0, 1)));
+    }
+}

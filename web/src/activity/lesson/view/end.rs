@@ -1,0 +1,98 @@
+//! The end of a lesson: its quiz, then a card that marks the finish and leads to the next lesson.
+
+use super::Props;
+use super::prose::render_blocks;
+use super::question::QuestionView;
+use crate::activity::lesson::run::{begin_lesson, exit_to_library, record_quiz_answer};
+use crate::activity::lesson::{IndexState, StepOutcome, localised_card_text};
+use crate::page::language::{fill, say};
+use crate::page::{Dialog, PageEvent, language};
+use crate::session::controller::Controller;
+use crate::widgets::goals::{click_callback, render_button};
+use draw::library::{Contents, option_order};
+use frame::{Lesson, Question};
+use yew::prelude::*;
+
+pub(crate) fn render_content(props: &Props, lesson: &Lesson) -> Html {
+    let lang = &AttrValue::from(lesson.language.clone());
+    let learning = &props.learning;
+    let question = |(at, question): (usize, &Question)| {
+        let controller = props.controller.clone();
+        let question_view = QuestionView {
+            question,
+            title: fill("Question {0} of {1}", &[&(at + 1), &lesson.quiz.len()]).into(),
+            order: option_order(question, &lesson.id, "quiz", at),
+            chosen: learning.answers.get(at).copied().flatten(),
+            choose: Callback::from(move |option| record_quiz_answer(&controller, at, option)),
+            testid: "quiz",
+        };
+        html! { <div key={at} class="predict">{ question_view.render(&props.controller, lang) }</div> }
+    };
+    let pairs = lesson.quiz.iter().zip(&learning.answers);
+    let right =
+        pairs.filter(|(question, answer)| Some(question.correct_option) == **answer).count();
+    let outcomes = lesson.steps.iter().map(|step| learning.step_outcome(&step.id));
+    let unaided = outcomes.filter(|outcome| *outcome == Some(StepOutcome::Unaided)).count();
+    html! {
+        <>
+            <h2 tabindex="-1" data-testid="lesson-title">{ say("Check your understanding") }</h2>
+            { for lesson.quiz.iter().enumerate().map(question) }
+            <section class="finish" tabindex="-1" hidden={!learning.is_quiz_answered()} data-testid="lesson-finish">
+                <span class="finish-mark" aria-hidden="true">{ "\u{2713}" }</span>
+                <h3>{ say("Lesson complete") }</h3>
+                <p lang={lang}>{ &lesson.title }</p>
+                <div class="finish-scores">
+                    <p role="status" data-testid="quiz-result">{ fill("{0} of {1} right", &[&right, &lesson.quiz.len()]) }</p>
+                    <p>{ fill("{0} of {1} steps unaided", &[&unaided, &lesson.steps.len()]) }</p>
+                </div>
+                <div class="debrief" data-testid="lesson-debrief">{ render_blocks(&props.controller, lang, &lesson.debrief) }</div>
+            </section>
+        </>
+    }
+}
+
+/// The button to the next lesson, or to the library if there is none.
+pub(crate) fn render_actions(props: &Props, lesson: &Lesson) -> Html {
+    let learning = &props.learning;
+    let class = if learning.is_quiz_answered() { "primary wide" } else { "wide" };
+    if learning.assigned_item().is_some() {
+        let show = |controller: &std::rc::Rc<Controller>| {
+            controller.dispatch(PageEvent::Open(Dialog::Assignment))
+        };
+        return render_button(
+            &props.controller,
+            say("Back to the assignment"),
+            class,
+            "lesson-following",
+            show,
+        );
+    }
+    let no_contents = Contents::default();
+    let contents = props.library.contents().unwrap_or(&no_contents);
+    let following = match &learning.index {
+        IndexState::Loaded(index) => {
+            contents.next_lesson(index, &lesson.id, learning.path.as_deref())
+        }
+        _ => None,
+    };
+    let Some(card) = following else {
+        return render_button(
+            &props.controller,
+            say("All lessons"),
+            class,
+            "lesson-following",
+            exit_to_library,
+        );
+    };
+    let title = localised_card_text(card, &language::current_code())
+        .map(|text| text.title.clone())
+        .unwrap_or_default();
+    let id = card.id.clone();
+    let onclick =
+        click_callback(&props.controller, move |controller| begin_lesson(controller, id.clone()));
+    html! {
+        <button key="lesson-following" {class} data-testid="lesson-following" {onclick}>
+            { fill("Next lesson: {0}", &[&title]) }
+        </button>
+    }
+}

@@ -1,0 +1,79 @@
+//! The print version of a lesson: all steps with space for notes, then the solutions.
+
+use super::prose::{render_blocks, render_inlines};
+use crate::page::language::say;
+use crate::widgets::ControllerHandle;
+use draw::library::option_order;
+use frame::{Lesson, LessonStep, Question};
+use std::rc::Rc;
+use yew::prelude::*;
+
+#[derive(Properties, PartialEq)]
+pub(crate) struct Props {
+    pub(crate) controller: ControllerHandle,
+    pub(crate) lesson: Option<Rc<Lesson>>,
+}
+
+#[component]
+pub(crate) fn Handout(props: &Props) -> Html {
+    let body = match &props.lesson {
+        Some(lesson) => render_sheet(&props.controller, lesson),
+        None => html! { <div key="none"></div> },
+    };
+    html! { <div class="handout" aria-hidden="true">{ body }</div> }
+}
+
+fn render_sheet(controller: &ControllerHandle, lesson: &Lesson) -> Html {
+    let lang = &AttrValue::from(lesson.language.clone());
+    let step = |(at, step): (usize, &LessonStep)| {
+        html! {
+            <section key={at}>
+                <h2 {lang}>{ format!("{}. {}", at + 1, step.title) }</h2>
+                { render_blocks(controller, lang, &step.text) }
+                <ul>
+                    { for step.goals.iter().enumerate().map(|(at, goal)| html! {
+                        <li key={at}>{ "\u{2610} " }{ render_inlines(lang, goal) }</li>
+                    }) }
+                </ul>
+                { for step.prediction.iter().map(|question| render_question(controller, lang, &lesson.id, &step.id, 0, question)) }
+            </section>
+        }
+    };
+    let solution = |(at, step): (usize, &LessonStep)| {
+        html! { <pre key={at} translate="no">{ format!("{}. {}", at + 1, step.solution.join("\n   ")) }</pre> }
+    };
+    html! {
+        <div key={lesson.id.clone()}>
+            <h1 {lang}>{ format!("etcd-lab: {}", lesson.title) }</h1>
+            <p {lang}>{ &lesson.summary }</p>
+            { for lesson.steps.iter().enumerate().map(step) }
+            <section><h2>{ say("Questions") }</h2>{ for lesson.quiz.iter().enumerate().map(|(at, question)| render_question(controller, lang, &lesson.id, "quiz", at, question)) }</section>
+            <section class="solutions">
+                <h2>{ say("Solutions") }</h2>
+                { for lesson.steps.iter().enumerate().map(solution) }
+            </section>
+        </div>
+    }
+}
+
+fn render_question(
+    controller: &ControllerHandle,
+    lang: &AttrValue,
+    lesson: &str,
+    place: &str,
+    at: usize,
+    question: &Question,
+) -> Html {
+    let options =
+        option_order(question, lesson, place, at).into_iter().map(|at| &question.options[at]);
+    html! {
+        <div key={at}>
+            { render_blocks(controller, lang, &question.text) }
+            <ul>
+                { for options.enumerate().map(|(at, option)| html! {
+                    <li key={at}>{ "\u{25cb} " }{ render_inlines(lang, option) }</li>
+                }) }
+            </ul>
+        </div>
+    }
+}

@@ -1,0 +1,461 @@
+//! The lesson pane: the position in the lesson, the current step and its buttons. While the library
+//! is open, the pane shows it instead and covers the other panes.
+
+pub(crate) mod end;
+pub(crate) mod guidance;
+pub(crate) mod handout;
+pub(crate) mod prose;
+pub(crate) mod question;
+pub(crate) mod step_bar;
+
+use super::rewind::{end_solution_demo, start_solution_demo};
+use super::run::{
+    exit_to_library, go_to_next_step, record_prediction, reset_lesson, reset_step,
+    show_lesson_hint, skip_step,
+};
+use super::{LearningState, Phase, Run, StepOutcome};
+use crate::activity::drill::DrillState;
+use crate::activity::incident;
+use crate::activity::setup_progress::render_progress_bar;
+use crate::library::view::LibraryPage;
+use crate::library::{Library, fetch_library};
+use crate::page::Dialog;
+use crate::page::language::{fill, say};
+use crate::page::layout::Pane;
+use crate::session::controller::Controller;
+use crate::session::input_queue::SetupProgress;
+use crate::state::State;
+use crate::timeline::branches::Branches;
+use crate::widgets::goals::{click_callback, render_button};
+use crate::widgets::reveal::use_reveal;
+use crate::widgets::{ByIdentity, ControllerHandle, goals};
+use draw::library::{Category, option_order};
+use frame::{Action, GoalView, Lesson, LessonStep};
+use guidance::{AnswerField, render_conditions};
+use prose::{render_blocks, render_inlines};
+use question::QuestionView;
+use std::rc::Rc;
+use yew::prelude::*;
+
+/// After this many commands without success, the pane points out Reset step and Skip.
+const ATTEMPTS_UNTIL_ADVICE: usize = 4;
+
+#[derive(Properties, PartialEq)]
+pub(crate) struct Props {
+    pub(crate) controller: ControllerHandle,
+    pub(crate) learning: Rc<LearningState>,
+    pub(crate) library: Rc<Library>,
+    drill: Rc<DrillState>,
+    pub(crate) setup: Option<SetupProgress>,
+    /// The session's inputs and its encoded overview, once an incident's debrief needs them.
+    pub(crate) history: Option<(ByIdentity<Branches>, ByIdentity<Vec<u8>>)>,
+    pub(crate) shows_exam_result: bool,
+    /// A command cannot finish because time is paused.
+    is_blocked: bool,
+    is_presenting: bool,
+    pane: Pane,
+}
+
+impl Props {
+    pub(crate) fn from_state(controller: ControllerHandle, state: &State) -> Props {
+        Props {
+            controller,
+            learning: Rc::clone(&state.activities.learning),
+            library: Rc::clone(&state.page.library),
+            drill: Rc::clone(&state.activities.drill),
+            setup: state.setup_progress(),
+            history: incident::debrief_history(state),
+            shows_exam_result: state.page.dialog == Dialog::ExamResult,
+            is_blocked: state.frame.held && state.frame.hosts.iter().any(|host| host.busy),
+            is_presenting: state.page.is_presenting,
+            pane: state.page.pane,
+        }
+    }
+}
+
+#[component]
+pub(crate) fn LessonPane(props: &Props) -> Html {
+    let Props { controller, learning, library, drill, .. } = props;
+    let run = learning.run_to_render();
+    let lesson = learning.lesson.as_ref().filter(|_| !learning.is_loading());
+    // The last page needs the paths, to choose the next lesson.
+    use_effect_with(lesson.is_some_and(|lesson| run.step_index + 1 >= lesson.steps.len()), {
+        let controller = controller.clone();
+        move |is_near_end| {
+            if *is_near_end {
+                fetch_library(&controller);
+            }
+        }
+    });
+    let trigger = [run.hints, run.attempts.len(), props.pane as usize];
+    let scroller = use_reveal(newest_part_selector(props, &run), trigger);
+    let is_hidden = !library.open && (!learning.open || drill.open);
+    let body = match lesson {
+        _ if library.open => {
+            html! { <LibraryPage key="library" controller={controller.clone()} {library} {learning} {drill} /> }
+        }
+        _ if is_hidden => html! { <div key="closed"></div> },
+        Some(lesson) => match learning.category() {
+            Category::Incidents => incident::render_incident(props, lesson, &run, &scroller),
+            Category::Exams => crate::activity::exam::view::render_exam(props, lesson, &run),
+            _ => render_lesson(props, lesson, &run, &scroller),
+        },
+        None => {
+            html! { <div key="loading" class="lesson-head">{ render_progress_bar(props.setup) }</div> }
+        }
+    };
+    let (class, label) = if library.open {
+        ("library-pane", say("Library"))
+    } else {
+        ("pane lesson", say("Lesson"))
+    };
+    html! { <section {class} aria-label={label} hidden={is_hidden} data-testid="lesson">{ body }</section> }
+}
+
+/// The selector of the part that the learner should read now, if it is not the step's beginning.
+fn newest_part_selector(props: &Props, run: &Run) -> Option<&'static str> {
+    match run.phase {
+        _ if !run.is_hint_new && !props.learning.visible_conditions(run).is_empty() => {
+            Some(".conditions")
+        }
+        _ if props.learning.category() != Category::Lessons => {
+            run.is_hint_new.then_some(".hints > :last-child")
+        }
+        _ if props
+            .learning
+            .lesson
+            .as_ref()
+            .is_some_and(|lesson| run.step_index >= lesson.steps.len()) =>
+        {
+            props.learning.is_quiz_answered().then_some(".finish")
+        }
+        Phase::Passed if props.is_presenting => None,
+        Phase::Passed if run.is_explained => Some(".after"),
+        Phase::Open if props.is_blocked => Some(".callout.warn"),
+        Phase::Open if run.is_hint_new => Some(".hints > :last-child"),
+        _ if props.is_presenting => None,
+        _ if run.attempts.is_empty() => run.predicted.map(|_| ".goal-box"),
+        _ => Some(".goal-box"),
+    }
+}
+
+/// `Step 2 of 5`, or the name of the last page.
+pub(crate) fn format_step_position(lesson: &Lesson, at: usize) -> String {
+    if at < lesson.steps.len() {
+        fill("Step {0} of {1}", &[&(at + 1), &lesson.steps.len()])
+    } else {
+        fill("Quiz", &[])
+    }
+}
+
+fn render_lesson(props: &Props, lesson: &Lesson, run: &Run, scroller: &NodeRef) -> Html {
+    let step = lesson.steps.get(run.step_index);
+    let id = step.map_or("end", |step| step.id.as_str());
+    let (content, actions) = match step {
+        Some(step) => {
+            (render_step(props, lesson, step, run), render_step_actions(props, lesson, step, run))
+        }
+        None => {
+            let is_unready = matches!(run.phase, Phase::Preparing | Phase::Failed(_));
+            let reset =
+                is_unready.then(|| render_reset_button(&props.controller, say("Reset step")));
+            let actions = [crate::activity::lesson::view::end::render_actions(props, lesson)]
+                .into_iter()
+                .chain(reset);
+            (crate::activity::lesson::view::end::render_content(props, lesson), actions.collect())
+        }
+    };
+    html! {
+        <div
+            key="lesson"
+            class="lesson-body"
+            data-lesson={lesson.id.clone()}
+            data-step={id.to_string()}
+            data-passed={(run.phase == Phase::Passed).to_string()}
+        >
+            { render_header(props, lesson, run) }
+            { render_status(props, run) }
+            <div class="lesson-page">
+                <div class="lesson-step" key={format!("{}/{id}", lesson.id)} ref={scroller} tabindex="0">{ content }</div>
+            </div>
+            <div class="lesson-actions" data-end={step.is_none().to_string()}>{ actions }</div>
+        </div>
+    }
+}
+
+/// The set-up's progress, and notices about the session.
+pub(crate) fn render_status(props: &Props, run: &Run) -> Html {
+    let error = if let Phase::Failed(text) = &run.phase { Some(text.clone()) } else { None };
+    html! {
+        <div class="lesson-status">
+            { render_progress_bar(props.setup) }
+            <p class="callout" role="status" hidden={props.learning.demo_run.is_none()}>
+                <span>{ say("The solution runs on a copy of the cluster.") }</span>
+                { render_button(&props.controller, say("Back to my cluster"), "primary", "lesson-back", end_solution_demo) }
+            </p>
+            <p class="callout bad" role="alert" hidden={error.is_none()}>
+                { error.clone() }{ " " }{ say("Press Reset step to try again.") }
+            </p>
+        </div>
+    }
+}
+
+/// The button that leaves the lesson for the library.
+pub(crate) fn render_back_button(controller: &ControllerHandle, lang: &str, name: &str) -> Html {
+    html! {
+        <button
+            class="quiet back"
+            title={say("Leave the lesson and show the library")}
+            data-testid="lesson-leave"
+            onclick={click_callback(controller, exit_to_library)}
+        >
+            <span class="lesson-name" lang={lang.to_string()}>{ name }</span>
+        </button>
+    }
+}
+
+/// The breadcrumb, the menu and one mark for each step.
+fn render_header(props: &Props, lesson: &Lesson, run: &Run) -> Html {
+    let controller = &props.controller;
+    let mark = |(at, step): (usize, &LessonStep)| {
+        let name = fill("Step {0}: {1}", &[&(at + 1), &step.title]);
+        let (class, label) = match props.learning.step_outcome(&step.id) {
+            Some(StepOutcome::Unaided) => ("alone", fill("{0}, done", &[&name])),
+            Some(StepOutcome::Helped) => ("helped", fill("{0}, done with help", &[&name])),
+            Some(StepOutcome::Skipped) => ("helped", fill("{0}, skipped", &[&name])),
+            None if at < run.step_index => ("behind", name),
+            None => ("", name),
+        };
+        let class = if at == run.step_index && !run.is_explained { "here" } else { class };
+        html! {
+            <li key={at} {class} aria-current={(at == run.step_index).then_some("step")} title={label.clone()}>
+                <span class="unseen">{ label }</span>
+            </li>
+        }
+    };
+    html! {
+        <div class="lesson-head">
+            <div class="breadcrumb">
+                { render_back_button(controller, &lesson.language, &lesson.title) }
+                <span class="place" data-testid="lesson-place">{ format_step_position(lesson, run.step_index) }</span>
+                <details class="menu more">
+                    <summary class="quiet" title={say("More")} aria-label={say("More")}></summary>
+                    <div class="menu-items">
+                        { render_button(controller, say("Restart lesson"), "", "lesson-reset", reset_lesson) }
+                        { for props.learning.allows_help().then(|| render_button(controller, say("Print handout"), "", "lesson-print", |_| print_page())) }
+                    </div>
+                </details>
+            </div>
+            <ol class="marks" aria-label={say("Steps")}>{ for lesson.steps.iter().enumerate().map(mark) }</ol>
+        </div>
+    }
+}
+
+fn render_step(props: &Props, lesson: &Lesson, step: &LessonStep, run: &Run) -> Html {
+    let (controller, lang) = (&props.controller, &AttrValue::from(lesson.language.clone()));
+    let is_passed = run.phase == Phase::Passed;
+    let is_open = run.phase == Phase::Open && !run.is_skipped;
+    // A learner who has seen the outcome is no longer asked to predict it. A class is, until the
+    // presenter reveals the answer.
+    let asks_prediction = step.prediction.is_some()
+        && (is_open || (is_passed && (props.is_presenting || run.predicted.is_some())));
+    // The goals would give the answer away.
+    let hides_goals =
+        asks_prediction && is_open && run.predicted.is_none() && run.attempts.is_empty();
+    let prediction = step.prediction.as_ref().map(|question| {
+        let chooser = controller.clone();
+        let question_view = QuestionView {
+            question,
+            title: say("Predict"),
+            order: option_order(question, &lesson.id, &step.id, 0),
+            chosen: run.predicted,
+            choose: Callback::from(move |option| record_prediction(&chooser, option)),
+            testid: "predict",
+        };
+        question_view.render(controller, lang)
+    });
+    let allows_help = props.learning.allows_help();
+    let notes = if allows_help { &step.notes[..] } else { &[] };
+    let is_stuck = is_open
+        && props.learning.visible_conditions(run).is_empty()
+        && allows_help
+        && !run.is_playing()
+        && run.attempts.len() >= step.solution.len() + ATTEMPTS_UNTIL_ADVICE;
+    html! {
+        <>
+            <h2 tabindex="-1" {lang} data-testid="lesson-title">{ &step.title }</h2>
+            <div class="task" data-testid="lesson-text">{ render_blocks(controller, lang, &step.text) }</div>
+            <div class="predict" hidden={!asks_prediction}>{ prediction }</div>
+            <p class="hint" hidden={!hides_goals}>{ say("Pick an answer to see the goal, or just start typing.") }</p>
+            { render_goal_list(props, lang, step, run, hides_goals) }
+            <p class="hint" role="status" hidden={!run.is_skipped}>{ say("Running the solution\u{2026}") }</p>
+            <p class="callout warn" role="status" hidden={!(is_open && props.is_blocked)}>
+                <span>{ say("Time is paused, so your command cannot finish.") }</span>
+                <button onclick={controller.action_callback(Action::Play)}>{ say("Resume") }</button>
+            </p>
+            <p class="hint" hidden={!is_stuck}>
+                { say("Stuck, or already past this step? Reset step restores the cluster to the start of the step, and Skip moves on.") }
+            </p>
+            { render_hints(controller, lang, step, run) }
+            { render_explanation(props, lang, step, run) }
+            <details class="notes" hidden={notes.is_empty()}>
+                <summary>{ say("Notes for the teacher") }</summary>
+                { render_blocks(controller, lang, notes) }
+            </details>
+        </>
+    }
+}
+
+/// The goals with their answer fields, followed by any state hints or dead end.
+pub(crate) fn render_goal_list(
+    props: &Props,
+    lang: &AttrValue,
+    step: &LessonStep,
+    run: &Run,
+    is_hidden: bool,
+) -> Html {
+    let answers = props.learning.guidance(run).map_or(&[][..], |guidance| &guidance.answers);
+    let shown = props.learning.visible_conditions(run);
+    // In a dead end, a reason would give advice that can no longer help.
+    let hides_reasons = run.attempts.is_empty() || shown.iter().any(|it| it.is_dead_end);
+    let disabled = run.phase != Phase::Open || run.is_playing();
+    let goal = |(at, goal): (usize, &GoalView)| {
+        let text = step.goals.get(at).map(|words| render_inlines(lang, words));
+        let reason = if hides_reasons { String::new() } else { goal.reason.clone() };
+        let goal = GoalView { reason, ..goal.clone() };
+        let names = answers.iter().filter(|(goal, _)| *goal == at).map(|(_, name)| name);
+        let shows_name = names.clone().count() > 1;
+        let fields = names.map(|name| {
+            html! { <AnswerField controller={props.controller.clone()} name={name.clone()} {shows_name} {disabled} /> }
+        });
+        let tick_waits = run.phase == Phase::Passed && !run.is_explained;
+        goals::render_goal_with_fields(at, &goal, text, lang, tick_waits, fields.collect())
+    };
+    let lines = run.goals.iter().enumerate().map(goal).collect();
+    html! {
+        <>
+            { goals::render_list("lesson-goals", is_hidden || run.goals.is_empty(), lines) }
+            { render_conditions(&props.controller, lang, &shown) }
+        </>
+    }
+}
+
+/// The hints that the learner has asked for.
+pub(crate) fn render_hints(
+    controller: &ControllerHandle,
+    lang: &AttrValue,
+    step: &LessonStep,
+    run: &Run,
+) -> Html {
+    let hint = |(at, hint): (usize, &Vec<frame::Block>)| {
+        html! { <div key={at}><h3>{ fill("Hint {0}", &[&(at + 1)]) }</h3>{ render_blocks(controller, lang, hint) }</div> }
+    };
+    html! {
+        <div class="hints" hidden={run.hints == 0 || run.is_explained}>
+            { for step.hints.iter().take(run.hints).enumerate().map(hint) }
+        </div>
+    }
+}
+
+fn render_explanation(props: &Props, lang: &AttrValue, step: &LessonStep, run: &Run) -> Html {
+    let is_passed = run.phase == Phase::Passed;
+    let keeps_answer = props.is_presenting && step.prediction.is_some() && run.predicted.is_none();
+    // Screen readers and programs do not watch the replay, so they get the text at once.
+    let class = if run.is_explained && !keeps_answer { "after" } else { "unseen" };
+    // The explanation may refer to the model solution, so show it to a learner who took another way.
+    let unquoted = |line: &String| line.replace(['"', '\''], "");
+    let was_entered =
+        |line: &String| run.attempts.iter().any(|it| unquoted(it).contains(&unquoted(line)));
+    let differs = is_passed && !step.solution.iter().all(was_entered);
+    html! {
+        <div {class} hidden={!is_passed} data-testid="lesson-after">
+            <h3>{ say("\u{2713} Step complete") }</h3>
+            { render_blocks(&props.controller, lang, &step.after) }
+            <div class="model-solution" hidden={!differs}>
+                <h3>{ say("Model solution") }</h3>
+                <pre translate="no">{ differs.then(|| step.solution.join("\n")) }</pre>
+            </div>
+        </div>
+    }
+}
+
+fn render_step_actions(props: &Props, lesson: &Lesson, step: &LessonStep, run: &Run) -> Html {
+    let is_copy = props.learning.demo_run.is_some();
+    let action = |text: AttrValue,
+                  title: AttrValue,
+                  testid: &'static str,
+                  disabled: bool,
+                  act: fn(&Rc<Controller>)| {
+        html! {
+            <button key={testid} {title} {disabled} data-testid={testid} onclick={click_callback(&props.controller, act)}>{ text }</button>
+        }
+    };
+    let reset = render_reset_button(&props.controller, say("Reset step"));
+    if run.phase == Phase::Passed && !is_copy {
+        let class = if run.is_explained { "primary wide" } else { "wide" };
+        let next = render_button(
+            &props.controller,
+            next_label(lesson, run),
+            class,
+            "lesson-next",
+            go_to_next_step,
+        );
+        return [next, reset].into_iter().collect();
+    }
+    if !props.learning.allows_help() {
+        return [reset].into_iter().collect();
+    }
+    let is_busy = is_copy || run.phase != Phase::Open || run.is_playing() || run.is_skipped;
+    let hints = step.hints.len().saturating_sub(run.hints);
+    [
+        action(
+            fill("Hint ({0})", &[&hints]).into(),
+            say("Show the next hint"),
+            "lesson-hint",
+            hints == 0 || run.phase != Phase::Open,
+            show_lesson_hint,
+        ),
+        action(
+            say("Show me"),
+            say("Watch the solution on a copy of the cluster"),
+            "lesson-show",
+            is_busy,
+            start_solution_demo,
+        ),
+        reset,
+        action(
+            say("Skip"),
+            say("Run the solution and go to the next step"),
+            "lesson-skip",
+            is_busy,
+            skip_step,
+        ),
+    ]
+    .into_iter()
+    .collect()
+}
+
+/// Never disabled, because it is the way out of every state.
+pub(crate) fn render_reset_button(controller: &ControllerHandle, label: AttrValue) -> Html {
+    html! {
+        <button
+            key="lesson-reset-step"
+            title={say("Start this step again on a fresh cluster")}
+            data-testid="lesson-reset-step"
+            onclick={click_callback(controller, reset_step)}
+        >
+            { label }
+        </button>
+    }
+}
+
+pub(crate) fn next_label(lesson: &Lesson, run: &Run) -> AttrValue {
+    say(if run.step_index + 1 < lesson.steps.len() { "Next step" } else { "Next: quiz" })
+}
+
+pub(crate) fn print_page() {
+    if let Some(window) = web_sys::window() {
+        // The browser reports printing problems itself.
+        let _ = window.print();
+    }
+}

@@ -1,0 +1,135 @@
+//! Renders lesson text: paragraphs, lists, tables, images, and commands that can be copied or run.
+
+use crate::activity::lesson::run::run_lesson_lines;
+use crate::page::language::say;
+use crate::widgets::{ControllerHandle, render_command_line as whole_words};
+use frame::{Alignment, Block, Inline};
+use js_sys::{Function, Reflect};
+use std::rc::Rc;
+use wasm_bindgen::JsCast;
+use yew::prelude::*;
+
+/// Blocks one below the other, in the language `lang`.
+pub(crate) fn render_blocks(
+    controller: &ControllerHandle,
+    lang: &AttrValue,
+    blocks: &[Block],
+) -> Html {
+    let blocks = blocks.iter().enumerate().map(|(at, b)| render_block(controller, lang, at, b));
+    html! { <div class="prose">{ for blocks }</div> }
+}
+
+fn render_block(controller: &ControllerHandle, lang: &AttrValue, at: usize, block: &Block) -> Html {
+    match block {
+        Block::Paragraph(words) => html! { <p key={at}>{ render_inlines(lang, words) }</p> },
+        Block::List { is_ordered, items } => {
+            let items = items.iter().enumerate();
+            let items =
+                items.map(|(at, item)| html! { <li key={at}>{ render_inlines(lang, item) }</li> });
+            if *is_ordered {
+                html! { <ol key={at}>{ for items }</ol> }
+            } else {
+                html! { <ul key={at} class="dots">{ for items }</ul> }
+            }
+        }
+        Block::Command(lines) => render_command(controller, at, lines),
+        Block::Verbatim(text) => html! { <pre key={at} tabindex="0" translate="no">{ text }</pre> },
+        // It may directly follow the step's title, which has level 2.
+        Block::Heading(words) => {
+            html! { <h4 key={at} aria-level="3">{ render_inlines(lang, words) }</h4> }
+        }
+        Block::NestedList { start, items } => {
+            let items = items
+                .iter()
+                .map(|item| html! { <li>{ render_blocks(controller, lang, item) }</li> });
+            match start {
+                Some(start) => html! { <ol key={at} start={start.to_string()}>{ for items }</ol> },
+                None => html! { <ul key={at} class="dots">{ for items }</ul> },
+            }
+        }
+        Block::Quote(inner) => {
+            html! { <blockquote key={at}>{ render_blocks(controller, lang, inner) }</blockquote> }
+        }
+        Block::Table { alignments, rows } => render_table(lang, at, alignments, rows),
+        Block::Rule => html! { <hr key={at} /> },
+    }
+}
+
+fn render_table(
+    lang: &AttrValue,
+    at: usize,
+    alignments: &[Alignment],
+    rows: &[Vec<Vec<Inline>>],
+) -> Html {
+    let row = |tag: &'static str, cells: &Vec<Vec<Inline>>| {
+        let cell = |(cell, alignment): (&Vec<Inline>, &Alignment)| {
+            let class = match alignment {
+                Alignment::Left => "left",
+                Alignment::Center => "center",
+                Alignment::Right => "right",
+            };
+            html! { <@{tag} {class}>{ render_inlines(lang, cell) }</@> }
+        };
+        html! { <tr>{ for cells.iter().zip(alignments).map(cell) }</tr> }
+    };
+    html! {
+        <div key={at} class="prose-table" tabindex="0">
+            <table>
+                <thead>{ for rows.iter().take(1).map(|cells| row("th", cells)) }</thead>
+                <tbody>{ for rows.iter().skip(1).map(|cells| row("td", cells)) }</tbody>
+            </table>
+        </div>
+    }
+}
+
+/// A box with lines that can be run or copied.
+fn render_command(controller: &ControllerHandle, at: usize, lines: &[String]) -> Html {
+    let text = lines.join("\n");
+    let run = {
+        let (controller, lines) = (Rc::clone(controller), lines.to_vec());
+        Callback::from(move |_: MouseEvent| run_lesson_lines(&controller, &lines))
+    };
+    let copy = {
+        let text = text.clone();
+        Callback::from(move |_: MouseEvent| {
+            let _ = copy_to_clipboard(&text);
+        })
+    };
+    html! {
+        <div key={at} class="code-box">
+            <pre translate="no">{ for lines.iter().map(|line| html! { <span>{ whole_words(line) }{ "\n" }</span> }) }</pre>
+            <button class="link-like" title={say("Run it in the terminal")} data-testid="run-command" onclick={run}>
+                { say("Run") }
+            </button>
+            <span aria-hidden="true">{ "\u{b7}" }</span>
+            <button class="link-like" title={say("Copy it to the clipboard")} onclick={copy}>{ say("Copy") }</button>
+        </div>
+    }
+}
+
+/// An insecure context has no clipboard API; the text can still be selected.
+fn copy_to_clipboard(text: &str) -> Option<()> {
+    let navigator = web_sys::window()?.navigator();
+    let clipboard = Reflect::get(&navigator, &"clipboard".into()).ok()?;
+    let write: Function = Reflect::get(&clipboard, &"writeText".into()).ok()?.dyn_into().ok()?;
+    write.call1(&clipboard, &text.into()).ok().map(drop)
+}
+
+pub(crate) fn render_inlines(lang: &AttrValue, words: &[Inline]) -> Html {
+    let inline = |(at, inline): (usize, &Inline)| match inline {
+        Inline::Text(text) => html! { <span key={at}>{ text }</span> },
+        Inline::Code(text) => html! { <code key={at} translate="no">{ whole_words(text) }</code> },
+        Inline::Strong(text) => html! { <b key={at}>{ text }</b> },
+        Inline::StrongMarkup(text) => html! { <b key={at}>{ render_inlines(lang, text) }</b> },
+        Inline::Emphasis(text) => html! { <em key={at}>{ render_inlines(lang, text) }</em> },
+        Inline::Strikethrough(text) => html! { <s key={at}>{ render_inlines(lang, text) }</s> },
+        Inline::Link { url, text } => html! {
+            <a key={at} href={url.clone()} target="_blank" rel="noopener noreferrer">{ render_inlines(lang, text) }</a>
+        },
+        Inline::Image { file, alt } => {
+            html! { <img key={at} src={file.clone()} alt={alt.clone()} /> }
+        }
+        Inline::LineBreak => html! { <br key={at} /> },
+    };
+    html! { <span {lang}>{ for words.iter().enumerate().map(inline) }</span> }
+}

@@ -1,0 +1,67 @@
+//! A multiple-choice question: a step's prediction, or one question of the quiz.
+
+use super::prose::{render_blocks, render_inlines};
+use crate::page::language::say;
+use crate::widgets::ControllerHandle;
+use frame::Question;
+use yew::prelude::*;
+
+pub(crate) struct QuestionView<'a> {
+    pub(crate) question: &'a Question,
+    pub(crate) title: AttrValue,
+    /// The indices of the options, in display order.
+    pub(crate) order: Vec<usize>,
+    /// Like the argument of `choose`, an index into the question's own list of options.
+    pub(crate) chosen: Option<u8>,
+    pub(crate) choose: Callback<u8>,
+    /// The prefix of the test ids.
+    pub(crate) testid: &'static str,
+}
+
+impl QuestionView<'_> {
+    /// Renders the question and, once it is answered, the correct option and the reason.
+    pub(crate) fn render(&self, controller: &ControllerHandle, lang: &AttrValue) -> Html {
+        let QuestionView { question, title, chosen, testid, .. } = self;
+        html! {
+            <>
+                <h3>{ title }</h3>
+                { render_blocks(controller, lang, &question.text) }
+                <ul class="options" aria-label={title}>
+                    { for self.order.iter().map(|at| self.render_option(*at, lang)) }
+                </ul>
+                <div class="why" role="status" tabindex="-1" data-testid={format!("{testid}-why")} hidden={chosen.is_none()}>
+                    { if chosen.is_some() { render_blocks(controller, lang, &question.explanation) } else { Html::default() } }
+                </div>
+            </>
+        }
+    }
+
+    fn render_option(&self, at: usize, lang: &AttrValue) -> Html {
+        let number = at as u8;
+        let (class, sign, verdict) = match self.chosen {
+            None => ("", "", AttrValue::default()),
+            Some(_) if number == self.question.correct_option => {
+                ("right", "\u{2713}", say("Correct:"))
+            }
+            Some(chosen) if chosen == number => {
+                ("wrong", "\u{2715}", say("Your answer, incorrect:"))
+            }
+            Some(_) => ("other", "", AttrValue::default()),
+        };
+        html! {
+            <li key={at}>
+                <button
+                    {class}
+                    disabled={self.chosen.is_some()}
+                    data-testid={format!("{}-option", self.testid)}
+                    data-option={at.to_string()}
+                    onclick={self.choose.reform(move |_: MouseEvent| number)}
+                >
+                    <span class="sign" aria-hidden="true">{ sign }</span>
+                    <span class="unseen">{ verdict }{ " " }</span>
+                    { render_inlines(lang, &self.question.options[at]) }
+                </button>
+            </li>
+        }
+    }
+}

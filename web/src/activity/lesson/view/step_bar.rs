@@ -1,0 +1,67 @@
+//! The bar between the lesson card and the terminal on small screens: the current step, and a hint
+//! or the button to continue.
+
+use super::{format_step_position, next_label};
+use crate::activity::lesson::run::{go_to_next_step, reset_step, show_lesson_hint};
+use crate::activity::lesson::{LearningState, Phase};
+use crate::page::language::{fill, say};
+use crate::page::layout::Pane;
+use crate::state::Event;
+use crate::widgets::ControllerHandle;
+use crate::widgets::goals::{click_callback, keep_focus, render_button};
+use draw::library::Category;
+use std::rc::Rc;
+use yew::prelude::*;
+
+#[derive(Properties, PartialEq)]
+pub(crate) struct Props {
+    pub(crate) controller: ControllerHandle,
+    pub(crate) learning: Rc<LearningState>,
+    /// A drill has taken the lesson's place.
+    pub(crate) hidden: bool,
+}
+
+#[component]
+pub(crate) fn StepBar(props: &Props) -> Html {
+    let Props { controller, learning, .. } = props;
+    let run = learning.run_to_render();
+    let lesson = learning.lesson.as_ref().filter(|_| learning.open && !props.hidden);
+    let Some((lesson, step)) =
+        lesson.and_then(|lesson| Some((lesson, lesson.steps.get(run.step_index)?)))
+    else {
+        return html! { <div class="onward" hidden=true></div> };
+    };
+    if learning.category() != Category::Lessons {
+        return html! {
+            <div class="onward" onmousedown={keep_focus}>
+                <button class="link-like" data-testid="onward-read" onclick={controller.event_callback::<MouseEvent>(Event::Show(Pane::Lesson))}>
+                    { say(if run.phase == Phase::Passed { "Read the debrief" } else { "Show the whole task" }) }
+                </button>
+            </div>
+        };
+    }
+    let hints = step.hints.len().saturating_sub(run.hints);
+    html! {
+        <div class="onward" onmousedown={keep_focus}>
+            <button
+                key="step"
+                class="link-like"
+                title={say("Show the whole lesson pane")}
+                data-testid="onward-read"
+                onclick={controller.event_callback::<MouseEvent>(Event::Show(Pane::Lesson))}
+            >
+                { format_step_position(lesson, run.step_index) }
+            </button>
+            // Next appears together with the explanation, so that it cannot skip it.
+            if run.is_explained && learning.demo_run.is_none() {
+                { render_button(controller, next_label(lesson, &run), "primary", "onward-next", go_to_next_step) }
+            } else if learning.demo_run.is_none() && !matches!(run.phase, Phase::Open | Phase::Passed) {
+                { render_button(controller, say("Reset step"), "", "onward-reset", reset_step) }
+            } else {
+                <button key="hint" hidden={!learning.allows_help()} disabled={hints == 0 || run.phase != Phase::Open} onclick={click_callback(controller, show_lesson_hint)}>
+                    { fill("Hint ({0})", &[&hints]) }
+                </button>
+            }
+        </div>
+    }
+}

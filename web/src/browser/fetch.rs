@@ -1,0 +1,63 @@
+//! Fetches resources on demand through `boot.js`, which knows this build's file names.
+
+use crate::page::language::fill;
+use gloo::events::EventListener;
+use js_sys::{Function, Promise, Reflect};
+use wasm_bindgen::closure::Closure;
+use wasm_bindgen::{JsCast, JsValue};
+
+/// Calls `etcdlabBoot.FUNCTION(argument)` and passes its result or error message to `callback`.
+pub(crate) fn fetch(
+    function: &str,
+    argument: Option<&str>,
+    callback: impl Fn(Result<JsValue, String>) + Clone + 'static,
+) {
+    call_boot(function, &argument.map_or(JsValue::UNDEFINED, JsValue::from), callback);
+}
+
+/// Like [`fetch`], with any argument.
+pub(crate) fn call_boot(
+    function: &str,
+    argument: &JsValue,
+    callback: impl Fn(Result<JsValue, String>) + Clone + 'static,
+) {
+    match boot_promise(function, argument) {
+        Some(promise) => when_settled(&promise, callback),
+        None => callback(Err("boot.js does not offer it".into())),
+    }
+}
+
+/// Passes a promise's value or error message to `callback`.
+pub(crate) fn when_settled(
+    promise: &Promise,
+    callback: impl Fn(Result<JsValue, String>) + Clone + 'static,
+) {
+    let callback_clone = callback.clone();
+    let read = Closure::once_into_js(move |value: JsValue| callback_clone(Ok(value)));
+    let failed = Closure::once_into_js(move |error: JsValue| {
+        let text = Reflect::get(&error, &"message".into()).ok().and_then(|text| text.as_string());
+        callback(Err(text.unwrap_or_else(|| fill("it could not be fetched", &[]))));
+    });
+    let then = Reflect::get(promise, &"then".into()).ok().and_then(|t| t.dyn_into().ok());
+    let then: Option<Function> = then;
+    if let Some(then) = then {
+        let _ = then.call2(promise, &read, &failed);
+    }
+}
+
+/// Passes the `detail` of each such event that the page's scripts dispatch on the window.
+pub(crate) fn listen_on_window(
+    event: &'static str,
+    receive: impl Fn(JsValue) + 'static,
+) -> Option<EventListener> {
+    let listener = move |event: &web_sys::Event| {
+        receive(Reflect::get(event, &"detail".into()).unwrap_or_default());
+    };
+    Some(EventListener::new(&*web_sys::window()?, event, listener))
+}
+
+fn boot_promise(function: &str, argument: &JsValue) -> Option<Promise> {
+    let boot = Reflect::get(&js_sys::global(), &"etcdlabBoot".into()).ok()?;
+    let fetch: Function = Reflect::get(&boot, &function.into()).ok()?.dyn_into().ok()?;
+    fetch.call1(&JsValue::UNDEFINED, argument).ok()?.dyn_into().ok()
+}

@@ -1,0 +1,69 @@
+//! The most recent lines of the event log, oldest first.
+
+use crate::page::language::say;
+use crate::widgets::ControllerHandle;
+use crate::widgets::auto_scroll::{AutoScroll, GrowthDirection, follow_on_resize, scroll_handler};
+use crate::widgets::goals::render_code_spans;
+use draw::texts;
+use frame::{Frame, LogKind, LogLine};
+use std::rc::Rc;
+use yew::prelude::*;
+
+#[derive(Properties, PartialEq)]
+pub(crate) struct Props {
+    /// Only used to re-render when the language changes.
+    pub(crate) controller: ControllerHandle,
+    pub(crate) frame: Rc<Frame>,
+    /// Whether the tab is visible. Scrolling a hidden tab would force a needless layout.
+    pub(crate) is_visible: bool,
+}
+
+#[component]
+pub(crate) fn Events(props: &Props) -> Html {
+    let list = use_node_ref();
+    let end = use_mut_ref(|| AutoScroll::new(GrowthDirection::Down));
+    let onscroll = scroll_handler(&list, &end);
+    use_effect_with((), {
+        let (list, end) = (list.clone(), end.clone());
+        move |()| follow_on_resize(list, end)
+    });
+    let newest = props.frame.log.last().map(|line| line.seq);
+    use_effect_with((newest, props.is_visible), {
+        let list = list.clone();
+        move |(_, seen)| {
+            if *seen {
+                end.borrow_mut().scroll_to_end(&list);
+            }
+        }
+    });
+    let empty = props.frame.log.is_empty();
+    html! {
+        <div class="events">
+            <p class="empty" hidden={!empty}>
+                { render_code_spans(&say("Elections, commits and faults appear here. Try: `lab kill m1`")) }
+            </p>
+            <ol ref={list} {onscroll} tabindex="0" aria-label={say("Event log")} data-testid="event-log">
+                { for props.frame.log.iter().map(render_line) }
+            </ol>
+        </div>
+    }
+}
+
+fn render_line(line: &LogLine) -> Html {
+    let (label, class) = match line.kind {
+        LogKind::Act => (texts("Action"), "accent"),
+        LogKind::Role => (texts("Role"), "leader"),
+        LogKind::Commit => (texts("Commit"), "good"),
+        LogKind::Client => (texts("Client"), ""),
+        LogKind::Fault => (texts("Fault"), "bad"),
+        LogKind::Violation => (texts("Violation"), "bad"),
+    };
+    html! {
+        <li key={line.seq} class={classes!("event", (line.kind == LogKind::Violation).then_some("bad"))}>
+            <time>{ draw::wording::format_time(line.time_us) }</time>
+            <span class={classes!("chip", class)}>{ say(label) }</span>
+            <b translate="no">{ &line.actor }</b>
+            <span class="event-text" lang="en">{ &line.text }</span>
+        </li>
+    }
+}

@@ -1,0 +1,77 @@
+//! The headline above the diagram: a one-sentence status, a line of detail and the quorum gauge.
+//! Also the caption bar of a replay.
+
+use crate::diagram::replay::Caption;
+use crate::page::language::{current_language, fill};
+use crate::widgets::ControllerHandle;
+use draw::{Gauge, Headline as Summary};
+use frame::Frame;
+use std::rc::Rc;
+use yew::prelude::*;
+
+#[derive(Properties, PartialEq)]
+pub(crate) struct Props {
+    /// Only used to re-render when the language changes.
+    pub(crate) controller: ControllerHandle,
+    /// The frame that the diagram shows.
+    pub(crate) frame: Rc<Frame>,
+    pub(crate) started: bool,
+    /// A scene's setup commands are still running.
+    pub(crate) is_setting_up: bool,
+    /// Shown here when there is no space for it beside the actions.
+    #[prop_or_default]
+    pub(crate) caption: Option<Caption>,
+}
+
+#[component]
+pub(crate) fn Headline(props: &Props) -> Html {
+    let summary = match props.started {
+        true if props.is_setting_up => Summary {
+            text: fill("Setting up the cluster\u{2026}", &[]),
+            detail: fill("The terminal shows the commands.", &[]),
+            ..Summary::default()
+        },
+        true => draw::headline(&props.frame, &current_language()),
+        false => Summary { text: fill("Starting\u{2026}", &[]), ..Summary::default() },
+    };
+    let is_ready = props.started && !props.is_setting_up;
+    let quorum = is_ready.then(|| draw::gauge(&props.frame, &current_language())).flatten();
+    html! {
+        <div class={classes!("summary", (summary.text.len() > 28).then_some("long-text"))}>
+            <div class={classes!("headline", summary.is_bad.then_some("bad"))} data-testid="headline">
+                <p class="headline-text">{ summary.text }</p>
+                <p class="headline-detail" title={summary.detail.clone()}>
+                    { for summary.detail.split_inclusive(". ").map(|sentence| html! { <span>{ sentence }</span> }) }
+                </p>
+            </div>
+            <div class="beside-headline">
+                { render_caption_bar(props.caption.as_ref(), None) }
+                { for quorum.map(render_gauge) }
+            </div>
+        </div>
+    }
+}
+
+fn render_gauge(gauge: Gauge) -> Html {
+    let segment = |(index, state): (usize, &&'static str)| {
+        html! { <i class={classes!(*state, (index + 1 == gauge.needed).then_some("threshold"))} /> }
+    };
+    html! {
+        <div class={classes!("gauge", gauge.level)} title={gauge.text.clone()} data-testid="quorum">
+            <span class="segments">{ for gauge.segments.iter().enumerate().map(segment) }</span>
+            <span class={classes!("chip", "long", gauge.level)}>{ &gauge.text }</span>
+            <span class={classes!("chip", "short", gauge.level)}>{ &gauge.short_text }</span>
+        </div>
+    }
+}
+
+/// The caption bar. It is rendered in two places, and the style sheet shows the one that fits.
+pub(crate) fn render_caption_bar(caption: Option<&Caption>, testid: Option<&'static str>) -> Html {
+    let (label, text) = caption.map_or(("", ""), |caption| (&caption.label, &caption.text));
+    html! {
+        <p class="caption-bar" hidden={caption.is_none()} data-testid={testid}>
+            <b hidden={label.is_empty()}>{ label }</b>
+            <span>{ text }</span>
+        </p>
+    }
+}

@@ -1,0 +1,66 @@
+//! Saves the learner's progress to a file, and loads it from one.
+
+use crate::activity::lesson::run::{import_progress, progress_text};
+use crate::activity::lesson::{LearningState, StorageRetention};
+use crate::page::language::say;
+use crate::terminal::files::download;
+use crate::widgets::ControllerHandle;
+use crate::widgets::goals::click_callback;
+use std::rc::Rc;
+use wasm_bindgen::JsValue;
+use wasm_bindgen::closure::Closure;
+use web_sys::HtmlInputElement;
+use yew::prelude::*;
+
+/// Explains how long this browser keeps the progress, and offers export and import.
+pub(super) fn render_progress_file(
+    controller: &ControllerHandle,
+    learning: &LearningState,
+) -> Html {
+    let words = say(match learning.retention {
+        StorageRetention::Unavailable => {
+            "This browser does not store data for this page. Save your progress to a file before you leave."
+        }
+        StorageRetention::SevenDays => {
+            "This browser deletes your progress after seven days without a visit. Save it to a file."
+        }
+        StorageRetention::Permanent => {
+            "Your progress is stored in this browser. Use a file to move it to another one."
+        }
+    });
+    let read = {
+        let controller = controller.clone();
+        Callback::from(move |event: Event| import(&controller, &event))
+    };
+    html! {
+        <div class="keeping">
+            <p class={if learning.retention == StorageRetention::Permanent { "hint" } else { "bad" }}>{ words }</p>
+            <div class="verbs">
+                <button
+                    disabled={learning.progress.is_empty()}
+                    data-testid="progress-save"
+                    onclick={click_callback(controller, |controller| _ = download("etcd-lab-progress.txt", progress_text(controller).as_bytes()))}
+                >
+                    { say("Save progress") }
+                </button>
+                <label class="file">
+                    { say("Load progress") }
+                    <input type="file" accept=".txt,text/plain" data-testid="progress-load" onchange={read} />
+                </label>
+            </div>
+        </div>
+    }
+}
+
+fn import(controller: &ControllerHandle, event: &Event) {
+    let Some(input) = event.target_dyn_into::<HtmlInputElement>() else { return };
+    let Some(file) = input.files().and_then(|files| files.get(0)) else { return };
+    let controller = Rc::clone(controller);
+    let read = Closure::once(move |text: JsValue| {
+        import_progress(&controller, &text.as_string().unwrap_or_default());
+        // Reset the input so that the same file can be chosen again.
+        input.set_value("");
+    });
+    let _ = file.text().then(&read);
+    read.forget();
+}

@@ -1,0 +1,48 @@
+//! The library's incidents by difficulty, and its mock exams.
+
+use super::{Listing, render_row};
+use crate::page::language::say;
+use draw::texts;
+use practice::Incident;
+use yew::prelude::*;
+
+/// The title and subtitle of each level of difficulty.
+const LEVELS: [(&str, &str); 3] = texts([
+    ("First shift", "The logs name the cause"),
+    ("On call", "The symptom is far from the cause"),
+    ("Disaster", "A wrong fix loses data"),
+]);
+
+impl Listing<'_> {
+    pub(super) fn render_incidents(&self) -> Html {
+        let incidents = self.learning.practice.catalogue().map_or(&[][..], |it| &it.incidents);
+        let level = |incidents: &[Incident]| {
+            let (title, subtitle) =
+                LEVELS.get(usize::from(incidents.first()?.level).checked_sub(1)?)?;
+            let cards =
+                incidents.iter().map(|incident| self.render_incident_card(incident)).collect();
+            Some(render_row("of-scenarios", say(title).into(), say(subtitle).into(), cards))
+        };
+        html! {
+            <div key="incidents">
+                <p class="library-intro">
+                    { say("You are on call. You get an alert and a symptom, but no steps: find the cause in the logs and metrics, and fix the cluster while an application keeps writing. The details change each time.") }
+                </p>
+                <div>{ for incidents.chunk_by(|a, b| a.level == b.level).filter_map(level) }</div>
+            </div>
+        }
+    }
+
+    pub(super) fn render_exams(&self) -> Html {
+        let exams = self.learning.practice.catalogue().map_or(&[][..], |it| &it.exams);
+        let cards = exams.iter().map(|exam| self.render_exam_card(exam)).collect();
+        html! {
+            <div key="exams">
+                <p class="library-intro">
+                    { say("Timed, weighted tasks without hints. The result sheet explains every check that you missed. These are not questions from the real exams.") }
+                </p>
+                { render_row("of-exams", say("Mock exams").into(), say("New details each time").into(), cards) }
+            </div>
+        }
+    }
+}

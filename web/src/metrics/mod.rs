@@ -1,0 +1,113 @@
+//! The Metrics tab: etcd's alerts, and charts of the members' metrics.
+
+mod alerts;
+mod chart;
+
+use crate::page::language::say;
+use crate::page::layout::Tab;
+use crate::sequence::poll;
+use crate::state::State;
+use crate::widgets::ControllerHandle;
+use alerts::{render_alert_list, render_alert_toggle};
+use chart::ChartView;
+use draw::metrics::{Chart, colour_class};
+use draw::texts;
+use frame::ToLab;
+use std::rc::Rc;
+use timeline::metrics::{Metrics, TimeRange};
+use web_sys::HtmlSelectElement;
+use yew::prelude::*;
+
+/// The call id of every query. Answers arrive in order, so the last one to arrive is the newest.
+pub(crate) const CALL: u64 = u64::MAX - 150;
+/// An idle page queries at every this many polls.
+const IDLE_POLL_STRIDE: u32 = 10;
+
+#[derive(Properties, PartialEq)]
+pub(crate) struct Props {
+    controller: ControllerHandle,
+    epoch: u64,
+    /// The conductor's newest answer.
+    answer: Rc<Vec<u8>>,
+    is_shown: bool,
+    /// The diagram is a row of machines, which needs much width.
+    has_machines: bool,
+}
+
+impl Props {
+    pub(crate) fn from_state(controller: ControllerHandle, state: &State) -> Props {
+        let is_shown = state.page.tab == Some(Tab::Metrics);
+        let options = &state.params.options;
+        let has_machines = options.kubernetes || !options.machines.is_empty();
+        let answer = Rc::clone(&state.reports.metrics);
+        Props { epoch: controller.epoch(), controller, answer, is_shown, has_machines }
+    }
+}
+
+#[component]
+pub(crate) fn MetricsTab(props: &Props) -> Html {
+    let (range, lists_all) = (use_state(TimeRange::default), use_state(|| false));
+    // The chart under the pointer or with the focus, and the second that all charts mark.
+    let cursor = use_state_eq(|| None::<(Chart, u64)>);
+    let controller = Rc::clone(&props.controller);
+    use_effect_with((props.epoch, props.is_shown, *range), move |&(_, is_shown, range)| {
+        let query = timeline::Query::Metrics(range);
+        let question = move |_| ToLab::Timeline { call: CALL, question: frame::encode(&query) };
+        let interval = is_shown.then(|| poll(controller, IDLE_POLL_STRIDE, question));
+        move || drop(interval)
+    });
+    let metrics = use_memo(Rc::clone(&props.answer), |answer| {
+        frame::decode::<Metrics>(answer).unwrap_or_default()
+    });
+    if !props.is_shown {
+        return Html::default();
+    }
+    let rows = draw::metrics::alerts::rows(&metrics, &crate::page::language::current_language());
+    let on_toggle = {
+        let lists_all = lists_all.clone();
+        Callback::from(move |_| lists_all.set(!*lists_all))
+    };
+    let chart = |chart: Chart| {
+        html! { <ChartView {chart} metrics={Rc::clone(&metrics)} cursor={*cursor} set_cursor={cursor.setter()} /> }
+    };
+    html! {
+        <div class="metrics-tab" data-testid="metrics" data-machines={props.has_machines.to_string()} data-end-s={metrics.end_s.to_string()}>
+            <div class="metrics-head">
+                <div class="metrics-bar">
+                    { render_alert_toggle(&rows, *lists_all, on_toggle) }
+                    <ul class="metrics-legend" translate="no">
+                        { for metrics.members.iter().enumerate().map(|(index, it)| html! { <li class={colour_class(index)}>{ &it.name }</li> }) }
+                    </ul>
+                    { render_range_select(&range) }
+                </div>
+                { render_alert_list(&rows, *lists_all) }
+            </div>
+            if metrics.members.is_empty() {
+                <p class="hint">{ say("Charts appear here once a member has run for a second.") }</p>
+            } else {
+                <div class="charts" data-crowded={(metrics.members.len() > 3).to_string()}>{ for Chart::ALL.into_iter().map(chart) }</div>
+            }
+        </div>
+    }
+}
+
+fn render_range_select(range: &UseStateHandle<TimeRange>) -> Html {
+    let set_range = range.setter();
+    let onchange = move |event: Event| {
+        let index = event.target_unchecked_into::<HtmlSelectElement>().selected_index();
+        set_range.set(TimeRange::ALL.get(index as usize).copied().unwrap_or_default());
+    };
+    let option = |it: TimeRange| {
+        let text = texts(match it {
+            TimeRange::FiveMinutes => "Last 5 min",
+            TimeRange::HalfHour => "Last 30 min",
+            TimeRange::FourHours => "Last 4 h",
+        });
+        html! { <option value={it.seconds().to_string()} selected={it == **range}>{ say(text) }</option> }
+    };
+    html! {
+        <select class="quiet" aria-label={say("Time range")} data-testid="metrics-range" {onchange}>
+            { for TimeRange::ALL.into_iter().map(option) }
+        </select>
+    }
+}

@@ -1,0 +1,83 @@
+//! The page language, and switching it.
+//!
+//! English texts are in the code. Other languages are files that `boot.js` fetches, before the
+//! first render if a language was chosen. `boot.js` also sets `<html lang>`, from which the page
+//! reads the language. Lessons follow the same setting if they have a translation.
+//!
+//! Other content is marked for machine translation and screen readers: `translate="no"` on
+//! commands, names and values, and `lang` on texts that may be in a different language.
+
+use super::{PageEvent, settings};
+use crate::activity::lesson::run::{switch_lesson_language, update_url};
+use crate::browser::fetch::fetch;
+use crate::session::controller::Controller;
+use crate::state::Event;
+use draw::Language;
+use std::cell::Cell;
+use std::fmt::Display;
+use std::rc::Rc;
+use wasm_bindgen::JsValue;
+use yew::AttrValue;
+
+/// The languages, by code and native name. All but English have a file under `web/words/`.
+pub(crate) const LANGUAGES: [(&str, &str); 2] = [("en", "English"), ("de", "Deutsch")];
+const STORAGE_KEY: &str = "etcd-lab.language";
+
+thread_local! {
+    static SPOKEN: Cell<Language> = const { Cell::new(Language::ENGLISH) };
+}
+
+pub(crate) fn current_language() -> Language {
+    SPOKEN.get()
+}
+
+/// A text in the page's language.
+pub(crate) fn say(english: &'static str) -> AttrValue {
+    AttrValue::Static(current_language().say(english))
+}
+
+/// A text in the page's language, with the placeholders `{0}`, `{1}` and so on filled in.
+pub(crate) fn fill(english: &'static str, values: &[&dyn Display]) -> String {
+    current_language().fill(english, values)
+}
+
+/// The code of the language, such as `de`.
+pub(crate) fn current_code() -> String {
+    let document = web_sys::window().and_then(|window| window.document());
+    let html = document.and_then(|document| document.document_element());
+    html.and_then(|html| html.get_attribute("lang")).unwrap_or_default()
+}
+
+/// Uses these translations from the next render on. They are leaked, since users rarely switch
+/// language.
+pub(crate) fn install_translations(words: &JsValue) {
+    let words = words.as_string().unwrap_or_default();
+    SPOKEN.set(Language::parse(words.leak()));
+}
+
+/// Switches the language and saves the choice. Sessions keep running.
+pub(crate) fn switch_language(controller: &Rc<Controller>, code: String) {
+    let controller = Rc::clone(controller);
+    fetch("fetchWords", Some(code.clone().as_str()), move |words| match words {
+        Ok(words) => {
+            install_translations(&words);
+            settings::write(STORAGE_KEY, &code);
+            clear_url_language(&controller);
+            switch_lesson_language(&controller);
+        }
+        Err(text) => {
+            let text = fill("The language could not be loaded: {0}", &[&text]);
+            controller.dispatch(PageEvent::Notice(text));
+        }
+    });
+}
+
+/// Drops the language parameter from the URL. Always triggers a redraw.
+fn clear_url_language(controller: &Rc<Controller>) {
+    let mut params = (*controller.state().params).clone();
+    let was_in_url = !std::mem::take(&mut params.language).is_empty();
+    controller.dispatch(Event::Params(params));
+    if was_in_url {
+        update_url(controller);
+    }
+}

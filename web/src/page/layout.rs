@@ -1,0 +1,272 @@
+//! The arrangement of the page: its two layouts, the main pane's views and detail tabs, and the
+//! pane that a small screen shows.
+
+use super::PageEvent;
+use super::language::say;
+use crate::state::State;
+use frame::HighlightTarget;
+use yew::AttrValue;
+
+/// How the main pane and the terminal share a large screen.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Layout {
+    /// A large diagram with the terminal beside it, for Raft.
+    Diagram,
+    /// A wide terminal with the diagram as a strip above it, for commands and machines.
+    Terminal,
+}
+
+impl Layout {
+    pub(crate) fn as_str(self) -> &'static str {
+        match self {
+            Layout::Diagram => "diagram",
+            Layout::Terminal => "terminal",
+        }
+    }
+
+    pub(crate) fn other(self) -> Layout {
+        match self {
+            Layout::Diagram => Layout::Terminal,
+            Layout::Terminal => Layout::Diagram,
+        }
+    }
+}
+
+/// A pane of the page. A small screen shows one at a time, and a large screen can maximise one.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Pane {
+    Lesson,
+    /// The main pane. On a small screen it has a small terminal below it.
+    #[default]
+    Cluster,
+    /// The terminal. On a small screen it has a small diagram above it.
+    Console,
+}
+
+impl Pane {
+    pub(crate) const ALL: [Pane; 3] = [Pane::Lesson, Pane::Cluster, Pane::Console];
+
+    pub(crate) fn as_str(self) -> &'static str {
+        match self {
+            Pane::Lesson => "lesson",
+            Pane::Cluster => "cluster",
+            Pane::Console => "console",
+        }
+    }
+
+    pub(crate) fn title(self) -> AttrValue {
+        say(match self {
+            Pane::Lesson => "Lesson",
+            Pane::Cluster => "Cluster",
+            Pane::Console => "Terminal",
+        })
+    }
+}
+
+/// A view of the main pane. All but [`View::Members`] need Kubernetes.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum View {
+    /// The control plane and the workers.
+    #[default]
+    Kubernetes,
+    /// The Raft diagram.
+    Members,
+    /// The keys under `/registry`.
+    Registry,
+    /// The API server's write log.
+    Writes,
+    /// The API server's clients.
+    Clients,
+}
+
+impl View {
+    pub(crate) const ALL: [View; 5] =
+        [View::Kubernetes, View::Members, View::Registry, View::Writes, View::Clients];
+
+    pub(crate) fn testid(self) -> &'static str {
+        match self {
+            View::Kubernetes => "view-kubernetes",
+            View::Members => "registry-cluster",
+            View::Registry => "registry-map",
+            View::Writes => "registry-ledger",
+            View::Clients => "registry-callers",
+        }
+    }
+
+    pub(crate) fn title(self) -> AttrValue {
+        say(match self {
+            View::Kubernetes => "Kubernetes",
+            View::Members => "etcd members",
+            View::Registry => "/registry",
+            View::Writes => "Writes",
+            View::Clients => "API clients",
+        })
+    }
+
+    /// Whether the view shows Kubernetes' data. Those views need more height than a diagram.
+    pub(crate) fn shows_kubernetes_data(self) -> bool {
+        matches!(self, View::Registry | View::Writes | View::Clients)
+    }
+
+    /// The view that shows what a lesson step or a scene highlights.
+    pub(crate) fn for_highlights(spots: &[HighlightTarget]) -> View {
+        match spots {
+            _ if spots.contains(&HighlightTarget::Registry) => View::Writes,
+            _ if spots.iter().any(is_about_raft) => View::Members,
+            _ => View::Kubernetes,
+        }
+    }
+}
+
+fn is_about_raft(spot: &HighlightTarget) -> bool {
+    matches!(
+        spot,
+        HighlightTarget::Leader
+            | HighlightTarget::Member(_)
+            | HighlightTarget::Link(..)
+            | HighlightTarget::Quorum
+            | HighlightTarget::Timers
+    )
+}
+
+/// A detail tab. It opens beside or below a smaller diagram.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Tab {
+    Log,
+    Keys,
+    History,
+    Members,
+    Events,
+    Sequence,
+    Metrics,
+}
+
+impl Tab {
+    pub(crate) const ALL: [Tab; 7] =
+        [Tab::Sequence, Tab::Log, Tab::Keys, Tab::History, Tab::Members, Tab::Metrics, Tab::Events];
+
+    pub(crate) fn testid(self) -> &'static str {
+        match self {
+            Tab::Members => "side-members",
+            Tab::Metrics => "side-metrics",
+            Tab::Log => "side-log",
+            Tab::Keys => "side-keys",
+            Tab::History => "side-history",
+            Tab::Events => "side-events",
+            Tab::Sequence => "side-sequence",
+        }
+    }
+
+    pub(crate) fn title(self) -> AttrValue {
+        say(match self {
+            Tab::Members => "Members",
+            Tab::Metrics => "Metrics",
+            Tab::Log => "Raft log",
+            Tab::Keys => "Keys",
+            Tab::History => "History",
+            Tab::Events => "Events",
+            Tab::Sequence => "Sequence",
+        })
+    }
+}
+
+impl State {
+    /// The user's choice, or else the layout that suits the session and the lesson.
+    pub(crate) fn layout(&self) -> Layout {
+        let options = &self.params.options;
+        let has_machines = options.kubernetes || !options.machines.is_empty();
+        let lesson = self.activities.learning.shown_lesson();
+        // The first step of a lesson about Raft already shows messages or members.
+        let is_about_commands = lesson.is_some_and(|lesson| {
+            let spots = || lesson.steps.iter().flat_map(|step| &step.highlights);
+            let starts_with_messages = spots().next() == Some(&HighlightTarget::Messages);
+            !starts_with_messages && !spots().any(is_about_raft)
+        });
+        match self.chosen_layout {
+            // A comparison arranges the panes itself, and starts from this layout's rules.
+            _ if self.timeline.comparison.is_some() => Layout::Diagram,
+            Some(layout) => layout,
+            None if has_machines
+                || self.view().shows_kubernetes_data()
+                || is_about_commands
+                || self.activities.drill.open =>
+            {
+                Layout::Terminal
+            }
+            None => Layout::Diagram,
+        }
+    }
+
+    /// The view that the main pane shows.
+    pub(crate) fn view(&self) -> View {
+        if self.available_views().contains(&self.page.chosen_view) {
+            self.page.chosen_view
+        } else {
+            View::Members
+        }
+    }
+
+    /// The views to choose from; none if there is only the Raft diagram. Of a real API server, the
+    /// page knows only the keys.
+    pub(crate) fn available_views(&self) -> &'static [View] {
+        match (self.params.options.kubernetes, self.params.is_attached) {
+            (true, _) => &View::ALL,
+            (false, true) => &[View::Members, View::Registry],
+            (false, false) => &[],
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::activity::lesson::LearningState;
+    use crate::state::Event;
+    use frame::{Lesson, LessonStep, MachineOptions};
+    use std::rc::Rc;
+
+    fn state_in_lesson(spots: &[HighlightTarget]) -> State {
+        let step = LessonStep { highlights: spots.to_vec(), ..LessonStep::default() };
+        let lesson = Rc::new(Lesson { steps: vec![step], ..Lesson::default() });
+        let mut state = State::new(crate::session::params::parse(""));
+        state.activities.learning =
+            Rc::new(LearningState { open: true, lesson: Some(lesson), ..LearningState::default() });
+        state
+    }
+
+    #[test]
+    fn raft_gets_the_diagram_first_and_commands_get_the_terminal() {
+        assert_eq!(State::new(crate::session::params::parse("")).layout(), Layout::Diagram);
+        assert_eq!(
+            state_in_lesson(&[HighlightTarget::Console, HighlightTarget::Leader]).layout(),
+            Layout::Diagram
+        );
+        assert_eq!(
+            state_in_lesson(&[HighlightTarget::Messages, HighlightTarget::Log]).layout(),
+            Layout::Diagram
+        );
+        assert_eq!(
+            state_in_lesson(&[HighlightTarget::Console, HighlightTarget::Log]).layout(),
+            Layout::Terminal
+        );
+        let mut params = crate::session::params::parse("");
+        params.options.machines.push(MachineOptions::default());
+        assert_eq!(State::new(params).layout(), Layout::Terminal);
+    }
+
+    #[test]
+    fn a_chosen_layout_lasts_until_the_next_session() {
+        let mut state = State::new(crate::session::params::parse(""));
+        state.reduce(Event::Layout(Layout::Terminal));
+        assert_eq!(state.layout(), Layout::Terminal);
+        let next = State::new(crate::session::params::parse("?members=5")).with_page_state(&state);
+        assert_eq!(next.layout(), Layout::Diagram);
+    }
+
+    #[test]
+    fn without_kubernetes_the_only_view_is_the_raft_diagram() {
+        let mut state = State::new(crate::session::params::parse(""));
+        state.reduce(PageEvent::View(View::Writes));
+        assert_eq!(state.view(), View::Members);
+    }
+}

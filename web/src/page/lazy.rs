@@ -1,0 +1,311 @@
+//! Components that the first screen does not need. They are in a second wasm module, loaded once
+//! the cluster runs or the user opens one of them.
+//!
+//! With the feature `split`, the bundler splits `ui.wasm` at [`made`]. The two modules share memory
+//! and functions, so no code is duplicated and components are unaware of the split. Without the
+//! feature there is one module, with the same loading sequence.
+
+use super::language::fill;
+use super::layout::Tab;
+use super::view::help::Help;
+use super::view::scene_intro::SceneIntro;
+use super::view::start_dialog::StartDialog;
+use super::view::title::DocumentTitle;
+use super::view::what_is_real::WhatIsRealDialog;
+use super::{Dialog, PageEvent};
+use crate::activity::drill::view::DrillPanel;
+use crate::activity::lesson::view::handout::Handout;
+use crate::activity::lesson::view::step_bar::StepBar;
+use crate::activity::lesson::view::{LessonPane, Props as LessonProps};
+use crate::activity::setup_progress::render_terminal_notice;
+use crate::diagram::view::attached::Blackholes;
+use crate::diagram::view::events::Events;
+use crate::diagram::view::machines::Machines;
+use crate::diagram::view::raft_log::RaftLogTab;
+use crate::editor::view::Editor;
+use crate::history::view::{HistoryTab, Props as HistoryProps};
+use crate::keys::view::KeyPanel;
+use crate::kubernetes::headline::KubernetesHeadline;
+use crate::kubernetes::view::KubernetesView;
+use crate::metrics::{MetricsTab, Props as MetricsProps};
+use crate::presenting::bar::render_present_bar;
+use crate::registry::view::RegistryPanel;
+use crate::sequence::view::{Props as SequenceProps, SequenceTab};
+use crate::session::controller::Controller;
+use crate::share::LazyFunctions;
+use crate::share::save::save_session;
+use crate::share::view::Share;
+use crate::snapshot::view::SnapshotExplorer;
+use crate::state::State;
+use crate::terminal::view::cheat_sheet::CheatSheet;
+use crate::terminal::view::upload::Upload;
+use crate::timeline::comparison::render_comparison;
+use crate::timeline::view::seek_progress::render_seek_progress;
+use crate::timeline::view::{BranchControls, Props as TimelineProps, Timeline};
+use crate::widgets::ControllerHandle;
+use std::future::Future;
+use std::rc::Rc;
+use std::task::{Context, Poll, Waker};
+use std::time::Duration;
+use yew::platform::spawn_local;
+use yew::platform::time::sleep;
+use yew::prelude::*;
+
+/// The delay before retrying a failed load.
+const RETRY_DELAY: Duration = Duration::from_secs(5);
+
+/// A component of the second module.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum LazyComponent {
+    Attached,
+    Blackholes,
+    BranchControls,
+    CheatSheet,
+    Comparison,
+    StartDialog,
+    DrillPanel,
+    Editor,
+    Events,
+    Handout,
+    Help,
+    History,
+    WhatIsReal,
+    KeyPanel,
+    Kubernetes,
+    KubernetesHeadline,
+    LessonPane,
+    Machines,
+    RaftLog,
+    Metrics,
+    StepBar,
+    PresentBar,
+    Registry,
+    Sequence,
+    SeekProgress,
+    SceneIntro,
+    SetupNotice,
+    Share,
+    Teaching,
+    Timeline,
+    Snapshot,
+    Title,
+    Upload,
+}
+
+/// Props are built from the state here, to keep that code out of the first module.
+fn render_component(part: LazyComponent, controller: &ControllerHandle, state: &State) -> Html {
+    let controller = controller.clone();
+    match part {
+        LazyComponent::Attached if state.params.is_attached => {
+            crate::diagram::view::attached::render_bar(state)
+        }
+        LazyComponent::Attached => html! { <span hidden=true></span> },
+        LazyComponent::Blackholes => {
+            html! { <Blackholes {controller} frame={state.diagram.stable_frame.clone()} /> }
+        }
+        LazyComponent::CheatSheet => {
+            html! { <CheatSheet {controller} open={state.page.dialog == Dialog::CheatSheet} cheats={state.page.cheat_sheet.clone()} /> }
+        }
+        LazyComponent::BranchControls => {
+            let compared = state.timeline.comparison.as_ref().map(|it| it.other);
+            html! { <BranchControls {controller} branches={crate::widgets::ByIdentity(state.branches.clone())} {compared} /> }
+        }
+        LazyComponent::Comparison => render_comparison(controller, state),
+        LazyComponent::Timeline => {
+            html! { <Timeline ..TimelineProps::from_state(controller, state) /> }
+        }
+        LazyComponent::StartDialog => {
+            html! { <StartDialog {controller} open={state.page.dialog == Dialog::Start} frame={state.diagram.stable_frame.clone()} options={state.params.options.clone()} learning={state.activities.learning.clone()} /> }
+        }
+        LazyComponent::Editor => {
+            html! { <Editor {controller} editing={state.edited_file().cloned()} is_paused={state.diagram.shown_frame.held} /> }
+        }
+        LazyComponent::DrillPanel => {
+            html! { <DrillPanel {controller} drill={state.activities.drill.clone()} setup={state.setup_progress()} /> }
+        }
+        LazyComponent::Events => {
+            html! { <Events {controller} frame={state.diagram.stable_frame.clone()} is_visible={state.page.tab == Some(Tab::Events)} /> }
+        }
+        LazyComponent::Handout => {
+            // A scenario's handout would print its solution.
+            let lesson = state
+                .activities
+                .learning
+                .lesson
+                .clone()
+                .filter(|it| !crate::session::params::is_scenario(&it.id));
+            let lesson = lesson.filter(|_| state.activities.learning.allows_help());
+            html! { <Handout {controller} {lesson} /> }
+        }
+        LazyComponent::Help => {
+            html! { <Help {controller} open={state.page.dialog == Dialog::Help} /> }
+        }
+        LazyComponent::History => {
+            html! { <HistoryTab ..HistoryProps::from_state(controller, state) /> }
+        }
+        LazyComponent::WhatIsReal => {
+            html! { <WhatIsRealDialog {controller} open={state.page.dialog == Dialog::WhatIsReal} measure={state.benchmark.clone()} frame={state.diagram.stable_frame.clone()} /> }
+        }
+        LazyComponent::KeyPanel => {
+            html! { <KeyPanel {controller} keys={state.keyspace.clone()} /> }
+        }
+        LazyComponent::Kubernetes => {
+            html! { <KubernetesView {controller} replies={state.reports.control_plane.clone()} frame={state.diagram.stable_frame.clone()} /> }
+        }
+        LazyComponent::KubernetesHeadline => {
+            html! { <KubernetesHeadline session={controller.epoch()} {controller} replies={state.reports.control_plane.clone()} frame={state.diagram.stable_frame.clone()} is_setting_up={state.is_setting_up_scene()} /> }
+        }
+        LazyComponent::LessonPane => {
+            html! { <LessonPane ..LessonProps::from_state(controller, state) /> }
+        }
+        LazyComponent::Machines => {
+            html! { <Machines frame={state.diagram.stable_frame.clone()} selected={state.diagram.selected.clone()} /> }
+        }
+        LazyComponent::RaftLog => {
+            html! { <RaftLogTab {controller} frame={state.diagram.stable_frame.clone()} started={state.started} is_visible={state.page.tab == Some(Tab::Log)} /> }
+        }
+        LazyComponent::Metrics => {
+            html! { <MetricsTab ..MetricsProps::from_state(controller, state) /> }
+        }
+        LazyComponent::StepBar => {
+            html! { <StepBar {controller} learning={state.activities.learning.clone()} hidden={state.activities.drill.open} /> }
+        }
+        LazyComponent::PresentBar => render_present_bar(&controller, state),
+        LazyComponent::Teaching => crate::classroom::view::render_teaching(controller, state),
+        LazyComponent::SeekProgress => render_seek_progress(&controller, state),
+        LazyComponent::Share => {
+            html! { <Share {controller} open={state.page.dialog == Dialog::Share} /> }
+        }
+        LazyComponent::SetupNotice => render_terminal_notice(&controller, state),
+        LazyComponent::Snapshot => {
+            html! { <SnapshotExplorer {controller} open={state.page.dialog == Dialog::Snapshot} file={crate::snapshot::input::chosen_file()} /> }
+        }
+        LazyComponent::Title => {
+            html! { <DocumentTitle {controller} learning={state.activities.learning.clone()} drill={state.activities.drill.clone()} params={state.params.clone()} in_library={state.page.library.open} /> }
+        }
+        LazyComponent::Upload => html! { <Upload {controller} /> },
+        LazyComponent::Registry => {
+            let view = state.view();
+            let revision = crate::registry::newest_revision(&state.frame)
+                .filter(|_| view.shows_kubernetes_data());
+            html! { <RegistryPanel session={controller.epoch()} {controller} {view} {revision} is_presenting={state.page.is_presenting} /> }
+        }
+        LazyComponent::Sequence => {
+            html! { <SequenceTab ..SequenceProps::from_state(controller, state) /> }
+        }
+        LazyComponent::SceneIntro => {
+            html! { <SceneIntro {controller} scene={state.params.scene.clone()} hidden={state.activities.drill.open || state.activities.learning.open} /> }
+        }
+    }
+}
+
+/// The second module could not be loaded.
+#[derive(Debug)]
+struct ModuleLoadError;
+
+/// Code that is reachable only from here goes into the second module.
+#[cfg(feature = "split")]
+mod split_point {
+    use super::{
+        ControllerHandle, LazyComponent, LazyFunctions, ModuleLoadError, State, render_component,
+    };
+    use wasm_split_helpers::{SplitLoaderError, wasm_split};
+    use yew::Html;
+
+    impl From<SplitLoaderError> for ModuleLoadError {
+        fn from(_: SplitLoaderError) -> ModuleLoadError {
+            ModuleLoadError
+        }
+    }
+
+    #[wasm_split(later, preload(fetch), fallible)]
+    pub(crate) fn render(
+        part: LazyComponent,
+        controller: &ControllerHandle,
+        state: &State,
+    ) -> Result<Html, ModuleLoadError> {
+        Ok(render_component(part, controller, state))
+    }
+
+    #[wasm_split(later, fallible)]
+    pub(crate) fn functions() -> Result<LazyFunctions, ModuleLoadError> {
+        Ok(LazyFunctions::new())
+    }
+}
+
+#[cfg(not(feature = "split"))]
+mod split_point {
+    use super::{
+        ControllerHandle, LazyComponent, LazyFunctions, ModuleLoadError, State, render_component,
+    };
+    use yew::Html;
+
+    pub(crate) async fn fetch() -> Result<(), ModuleLoadError> {
+        Ok(())
+    }
+
+    pub(crate) async fn functions() -> Result<LazyFunctions, ModuleLoadError> {
+        Ok(LazyFunctions::new())
+    }
+
+    pub(crate) async fn render(
+        part: LazyComponent,
+        controller: &ControllerHandle,
+        state: &State,
+    ) -> Result<Html, ModuleLoadError> {
+        Ok(render_component(part, controller, state))
+    }
+}
+
+/// Renders the part, or a placeholder until the second module has loaded.
+pub(crate) fn render_lazy(
+    controller: &ControllerHandle,
+    state: &State,
+    part: LazyComponent,
+) -> Html {
+    let nothing = || html! { <span hidden=true></span> };
+    if !state.page.has_second_module {
+        return nothing();
+    }
+    // The module has loaded, so the future is ready on its first poll.
+    let mut rendering = std::pin::pin!(split_point::render(part, controller, state));
+    match rendering.as_mut().poll(&mut Context::from_waker(Waker::noop())) {
+        Poll::Ready(Ok(drawn)) => drawn,
+        _ => nothing(),
+    }
+}
+
+/// Fetches the second module as soon as it is `wanted`.
+#[hook]
+pub(crate) fn use_second_module(controller: &ControllerHandle, wanted: bool) {
+    let controller = controller.clone();
+    use_effect_with(wanted, move |wanted| {
+        if *wanted {
+            spawn_local(async move { _ = load_second_module(&controller).await });
+        }
+    });
+}
+
+/// Retries until the module loads. Only the first failure is reported.
+pub(crate) async fn load_second_module(controller: &Rc<Controller>) -> LazyFunctions {
+    let mut has_reported = false;
+    loop {
+        if split_point::fetch().await.is_ok()
+            && let Ok(code) = split_point::functions().await
+        {
+            controller.sharing.lazy_functions.set(Some(code));
+            if !controller.state().params.is_attached && !controller.state().page.has_second_module
+            {
+                (code.restore)(controller);
+            }
+            controller.dispatch(PageEvent::SecondModuleLoaded);
+            save_session(controller);
+            return code;
+        }
+        if !std::mem::replace(&mut has_reported, true) {
+            let text = fill("Parts of the page could not be loaded. Retrying\u{2026}", &[]);
+            controller.dispatch(PageEvent::Notice(text));
+        }
+        sleep(RETRY_DELAY).await;
+    }
+}

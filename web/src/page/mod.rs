@@ -1,0 +1,125 @@
+//! The state that belongs to the page and not to one session: settings, panes, dialogs and notices.
+
+pub(crate) mod api;
+pub(crate) mod benchmark;
+pub(crate) mod idle;
+pub(crate) mod keyboard;
+pub(crate) mod language;
+pub(crate) mod layout;
+pub(crate) mod lazy;
+pub(crate) mod menus;
+pub(crate) mod settings;
+pub(crate) mod view;
+
+use crate::library::Library;
+use crate::state::Event;
+use crate::terminal::cheat_sheet::CheatSheetState;
+use crate::terminal::line_editor::History;
+use layout::{Pane, Tab, View};
+use settings::Settings;
+use std::rc::Rc;
+
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(crate) struct PageState {
+    pub(crate) reduced_motion: bool,
+    /// The page is idle: there has been no user input for a while.
+    pub(crate) is_idle: bool,
+    pub(crate) history: Rc<History>,
+    pub(crate) settings: Settings,
+    /// The last text inserted into the input line from elsewhere, with a sequence number.
+    pub(crate) insert: Option<Rc<(u64, String)>>,
+    pub(crate) cheat_sheet: Rc<CheatSheetState>,
+    /// The pane that a small screen shows.
+    pub(crate) pane: Pane,
+    /// The open detail tab.
+    pub(crate) tab: Option<Tab>,
+    /// See [`crate::state::State::view`].
+    pub(crate) chosen_view: View,
+    pub(crate) keepalives: bool,
+    pub(crate) hides_heartbeats: bool,
+    /// Presenter mode is on.
+    pub(crate) is_presenting: bool,
+    pub(crate) dialog: Dialog,
+    /// Dismissible warnings for the banner.
+    pub(crate) notices: Rc<Vec<String>>,
+    pub(crate) library: Rc<Library>,
+    /// The second wasm module has loaded.
+    pub(crate) has_second_module: bool,
+    /// The size of the diagram's pane, in pixels.
+    pub(crate) size: (f64, f64),
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Dialog {
+    #[default]
+    None,
+    WhatIsReal,
+    Elections,
+    Help,
+    CheatSheet,
+    Snapshot,
+    Start,
+    Share,
+    ExamResult,
+    Assign,
+    Assignment,
+    Results,
+}
+
+/// A change of [`PageState`].
+#[derive(Clone, Debug)]
+pub(crate) enum PageEvent {
+    /// The settings and history saved by earlier visits.
+    SettingsLoaded(Settings, History),
+    Settings(Settings),
+    CheatSheet(CheatSheetState),
+    Library(Library),
+    View(View),
+    Keepalives(bool),
+    Heartbeats(bool),
+    Present(bool),
+    Open(Dialog),
+    Dismiss(usize),
+    Notice(String),
+    ReducedMotion(bool),
+    Idle(bool),
+    /// The second wasm module has loaded.
+    SecondModuleLoaded,
+}
+
+impl From<PageEvent> for Event {
+    fn from(event: PageEvent) -> Event {
+        Event::Page(event)
+    }
+}
+
+impl PageState {
+    pub(crate) fn new(notices: Vec<String>) -> PageState {
+        PageState { notices: Rc::new(notices), size: (740.0, 400.0), ..PageState::default() }
+    }
+
+    pub(crate) fn reduce(&mut self, event: PageEvent) {
+        match event {
+            PageEvent::SettingsLoaded(settings, history) => {
+                self.settings = settings;
+                self.history = Rc::new(history);
+            }
+            PageEvent::Settings(settings) => self.settings = settings,
+            PageEvent::CheatSheet(cheats) => self.cheat_sheet = Rc::new(cheats),
+            PageEvent::Library(library) => self.library = Rc::new(library),
+            PageEvent::View(view) => self.chosen_view = view,
+            PageEvent::Keepalives(on) => self.keepalives = on,
+            PageEvent::Heartbeats(on) => self.hides_heartbeats = !on,
+            PageEvent::Present(on) => self.is_presenting = on,
+            PageEvent::Open(dialog) => self.dialog = dialog,
+            PageEvent::Dismiss(index) if index < self.notices.len() => {
+                Rc::make_mut(&mut self.notices).remove(index);
+            }
+            PageEvent::Dismiss(_) => {}
+            PageEvent::Notice(text) => Rc::make_mut(&mut self.notices).push(text),
+            PageEvent::ReducedMotion(on) => self.reduced_motion = on,
+            PageEvent::Idle(on) => self.is_idle = on,
+            PageEvent::SecondModuleLoaded => self.has_second_module = true,
+        }
+    }
+}

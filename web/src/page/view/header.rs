@@ -1,0 +1,191 @@
+//! The page header: the navigation, the reference dialogs, and the cluster's release and menu.
+
+use super::nav::{Section, render_nav};
+use super::release_offer::render_release_offer;
+use crate::page::language::{LANGUAGES, fill, say, switch_language};
+use crate::page::{Dialog, PageEvent, language};
+use crate::session::new_cluster::switch_profile;
+use crate::share::open_share;
+use crate::share::resume::render_resume_chip;
+use crate::share::stored::Summary;
+use crate::terminal::cheat_sheet::open_cheat_sheet;
+use crate::widgets::ControllerHandle;
+use crate::widgets::goals::click_callback;
+use crate::widgets::icons::render_logo;
+use draw::plural;
+use frame::Frame;
+use std::rc::Rc;
+use web_sys::HtmlSelectElement;
+use yew::prelude::*;
+
+/// The same in every language.
+const PRODUCT_NAME: &str = "etcd-lab";
+
+#[derive(Properties, PartialEq)]
+pub(crate) struct Props {
+    pub(crate) controller: ControllerHandle,
+    pub(crate) frame: Rc<Frame>,
+    pub(crate) section: Section,
+    /// The title of the session's scene, if it has one.
+    pub(crate) scene: Option<AttrValue>,
+    pub(crate) offers_release: bool,
+    pub(crate) resumable: Option<Summary>,
+}
+
+#[component]
+pub(crate) fn Header(props: &Props) -> Html {
+    let Props { controller, frame, .. } = props;
+    let release = use_node_ref();
+    use_effect_with(frame.profile.clone(), {
+        let release = release.clone();
+        // Once a `select` has been drawn, Firefox ignores its options' `selected` attribute.
+        move |profile| {
+            release.cast::<HtmlSelectElement>().iter().for_each(|it| it.set_value(profile))
+        }
+    });
+    let count = frame.members.len() as u64;
+    let members = || match count {
+        0 => say("Cluster"),
+        _ => fill(plural(count, "{0} member", "{0} members"), &[&count]).into(),
+    };
+    html! {
+           <header>
+               <h1 translate="no">{ render_logo() }{ PRODUCT_NAME }</h1>
+               <div class="header-links">
+                   { render_nav(controller, props.section) }
+                   <button
+                       class="quiet"
+                       title={say("etcdctl v2, v3 and etcdutl side by side (e)")}
+                       data-testid="cheats-button"
+                       onclick={click_callback(controller, open_cheat_sheet)}
+                   >
+                       { say("Cheat sheet") }
+                   </button>
+                   <button
+                       class="quiet"
+                       title={say("Which parts are real and which are simulated")}
+                       data-testid="honest-button"
+                       onclick={controller.event_callback(PageEvent::Open(Dialog::WhatIsReal))}
+                   >
+                       { say("What is real") }
+                   </button>
+                   { render_language_select(props) }
+               </div>
+               { render_resume_chip(controller, props.resumable.as_ref()) }
+               <div class="header-cluster">
+                   if props.offers_release {
+                       { render_release_offer(controller, &frame.profile) }
+                   }
+                   <span class="group">
+                       { render_release_select(props, &release) }
+                       <button
+                           class="opens"
+                           title={say("This cluster's seed and checks; start a new cluster or a scene")}
+                           data-testid="door-button"
+                           onclick={controller.event_callback(PageEvent::Open(Dialog::Start))}
+                       >
+                           <span>{ props.scene.clone().unwrap_or_else(members) }</span>
+                       </button>
+                   </span>
+                   <button
+                       title={say("Copy a link to this moment, or save the session")}
+                       data-testid="share-button"
+                       onclick={click_callback(controller, open_share)}
+                   >
+                       { say("Share") }
+                   </button>
+                   <button
+                       class="square"
+                       title={say("Help and shortcuts (?)")}
+                       aria-label={say("Help")}
+    data-testid="help-button"
+                       onclick={controller.event_callback(PageEvent::Open(Dialog::Help))}
+                   >
+                       { "?" }
+                   </button>
+               </div>
+           </header>
+       }
+}
+
+/// The etcd release selector. Changing it starts a new session with the same seed.
+fn render_release_select(props: &Props, node: &NodeRef) -> Html {
+    let present = &props.frame.profile;
+    let onchange = {
+        let (controller, present) = (props.controller.clone(), present.clone());
+        Callback::from(move |event: Event| {
+            if let Some(select) = event.target_dyn_into::<HtmlSelectElement>()
+                && !switch_profile(&controller, &select.value())
+            {
+                select.set_value(&present);
+            }
+        })
+    };
+    let option = |profile: &&'static str| {
+        html! {
+            <option key={*profile} translate="no" value={*profile} selected={profile == present}>
+                { format!("etcd {profile}") }
+            </option>
+        }
+    };
+    html! {
+        <select
+            ref={node}
+            aria-label={say("etcd release")}
+            title={say("Changing the release starts a new cluster")}
+            data-testid="profile"
+            {onchange}
+        >
+            { for frame::PROFILES.iter().map(option) }
+        </select>
+    }
+}
+
+/// The language selector, for the page and for lessons that are translated.
+fn render_language_select(props: &Props) -> Html {
+    let present = language::current_code();
+    let onchange = {
+        let controller = props.controller.clone();
+        Callback::from(move |event: Event| {
+            if let Some(select) = event.target_dyn_into::<HtmlSelectElement>() {
+                switch_language(&controller, select.value());
+            }
+        })
+    };
+    let option = |(code, name): &(&'static str, &'static str)| {
+        html! {
+            <option key={*code} lang={*code} value={*code} selected={present.starts_with(code)}>{ *name }</option>
+        }
+    };
+    html! {
+        <select class="quiet" aria-label={say("Language")} data-testid="language" {onchange}>
+            { for LANGUAGES.iter().map(option) }
+        </select>
+    }
+}
+
+/// The checkers' result. It is visible only after a violation; the cluster menu always has it.
+pub(crate) fn render_violations(frame: &Frame) -> Html {
+    let class = if frame.violations.is_empty() { "unseen" } else { "notice fatal" };
+    let title = frame.violations.join("\n");
+    html! { <p {class} {title} data-testid="invariants">{ format_check_summary(frame) }</p> }
+}
+
+pub(crate) fn format_check_summary(frame: &Frame) -> String {
+    let count = frame.violations.len();
+    let text = plural(count as u64, "{0} violation in {1} events", "{0} violations in {1} events");
+    fill(text, &[&count, &group_digits(frame.events)])
+}
+
+/// `48 212`, with thin spaces.
+pub(crate) fn group_digits(number: u64) -> String {
+    let digits = number.to_string();
+    let mut text = String::new();
+    for (index, digit) in digits.chars().enumerate() {
+        if index > 0 && (digits.len() - index).is_multiple_of(3) {
+            text.push('\u{2009}');
+        }
+        text.push(digit);
+    }
+    text
+}

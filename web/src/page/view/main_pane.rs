@@ -1,0 +1,132 @@
+//! The main pane: its tabs, the headline, the current view, the open detail tab and the controls.
+
+use super::splitter::{Splitter, SplitterId};
+use super::tabs::Tabs;
+use crate::diagram::view::ClusterDiagram;
+use crate::diagram::view::action_bar::ActionBar;
+use crate::diagram::view::headline::{Headline, render_caption_bar};
+use crate::diagram::view::inspector::Inspector;
+use crate::page::language::say;
+use crate::page::layout::{Pane, Tab, View};
+use crate::page::lazy::{LazyComponent, render_lazy};
+use crate::presenting::next_presenter_action;
+use crate::state::State;
+use crate::timeline::view::time_controls::{TimeControls, render_timeline_row};
+use crate::widgets::ControllerHandle;
+use yew::prelude::*;
+
+pub(crate) fn render_main_pane(controller: &ControllerHandle, state: &State) -> Html {
+    let (frame, facts, started) =
+        (&state.diagram.shown_frame, &state.diagram.stable_frame, state.started);
+    let shows_members = state.view() == View::Members;
+    let drawn = if shows_members { state.diagram_frame() } else { frame.clone() };
+    let caption = state.diagram.replays.caption(frame).filter(|_| shows_members);
+    html! {
+        <section class="pane cluster" aria-label={say("Cluster")} data-testid="stage">
+            <Tabs
+                controller={controller.clone()}
+                views={state.available_views()}
+                view={state.view()}
+                tab={state.page.tab}
+                layout={state.layout()}
+                is_maximised={state.maximised == Some(Pane::Cluster)}
+                is_presenting={state.page.is_presenting}
+            />
+            <div class="stage-head">
+                if state.view() != View::Members && state.page.has_second_module && !state.params.is_attached {
+                    { render_lazy(controller, state, LazyComponent::KubernetesHeadline) }
+                } else {
+                    <Headline controller={controller.clone()} frame={drawn} {started} is_setting_up={state.is_setting_up_scene()} caption={caption.clone()} />
+                }
+            </div>
+            <div class="stage-body" data-detail={state.page.tab.is_some().to_string()}>
+                { render_views(controller, state) }
+                { render_detail_tabs(controller, state) }
+                if state.page.tab.is_some() {
+                    <Splitter key="tabs" controller={controller.clone()} edge={SplitterId::Tabs} panes={state.page.settings.panes} />
+                }
+            </div>
+            <div class="stage-actions">
+                { render_caption_bar(caption.as_ref(), Some("caption")) }
+                <ActionBar
+                    controller={controller.clone()}
+                    frame={facts.clone()}
+                    selected={state.diagram.selected.clone()}
+                    has_replay={state.diagram.replays.last.is_some()}
+                    heartbeats={!state.page.hides_heartbeats}
+                    keepalives={state.page.keepalives}
+                    next={state.page.is_presenting.then(|| next_presenter_action(controller))}
+                />
+            </div>
+            { render_lazy(controller, state, LazyComponent::Comparison) }
+            if state.params.is_attached {
+                { render_lazy(controller, state, LazyComponent::Blackholes) }
+            } else {
+                <TimeControls controller={controller.clone()} is_paused={frame.held} speed={frame.speed} branch_controls={render_lazy(controller, state, LazyComponent::BranchControls)} />
+                { render_timeline_row(controller, state) }
+            }
+        </section>
+    }
+}
+
+/// The views. Hidden ones stay in the document, because programs read their attributes.
+fn render_views(controller: &ControllerHandle, state: &State) -> Html {
+    let view = state.view();
+    // A hidden diagram skips the message animation.
+    let is_covered = state.maximised == Some(Pane::Console) || state.timeline.comparison.is_some();
+    let is_hidden = view != View::Members || is_covered;
+    let drawn = if is_hidden { state.diagram.stable_frame.clone() } else { state.diagram_frame() };
+    html! {
+        <div class="views">
+            if !state.available_views().is_empty() {
+                <div key="registry" class="view" hidden={!view.shows_kubernetes_data()}>{ render_lazy(controller, state, LazyComponent::Registry) }</div>
+            }
+            if view == View::Kubernetes {
+                <div key="kubernetes" class="view">{ render_lazy(controller, state, LazyComponent::Kubernetes) }</div>
+            }
+            <div key="members" class="view" hidden={view != View::Members}>
+                <ClusterDiagram
+                    controller={controller.clone()}
+                    frame={drawn}
+                    current_frame={state.diagram.stable_frame.clone()}
+                    replaying={state.diagram.replays.is_playing() && !is_hidden}
+                    kubernetes={state.params.options.kubernetes}
+                    is_attached={state.params.is_attached && state.page.has_second_module}
+                    started={state.started}
+                    selected={state.diagram.selected.clone()}
+                    keepalives={state.page.keepalives}
+                    hides_heartbeats={state.page.hides_heartbeats}
+                    still={state.should_skip_animation()}
+                    size={state.page.size}
+                />
+            </div>
+        </div>
+    }
+}
+
+/// The detail tabs. Hidden ones stay in the document, except those that query the members.
+fn render_detail_tabs(controller: &ControllerHandle, state: &State) -> Html {
+    let is_hidden = |tab: Tab| state.page.tab != Some(tab);
+    // The member details show a running timer, so they need every frame.
+    let has_timer = state.diagram.selected.is_some() && !is_hidden(Tab::Members);
+    let frame = if has_timer { &state.diagram.shown_frame } else { &state.diagram.stable_frame };
+    html! {
+        <section class="details" aria-label={state.page.tab.map(Tab::title)} hidden={state.page.tab.is_none()}>
+            <div key="members" class="tab" hidden={is_hidden(Tab::Members)}>
+                // Not in the second module, because programs read the member table once `ready` resolves.
+                <Inspector controller={controller.clone()} frame={frame.clone()} started={state.started} selected={state.diagram.selected.clone()} />
+                { render_lazy(controller, state, LazyComponent::Machines) }
+            </div>
+            <div key="metrics" class="tab" hidden={is_hidden(Tab::Metrics)}>{ render_lazy(controller, state, LazyComponent::Metrics) }</div>
+            <div key="sequence" class="tab" hidden={is_hidden(Tab::Sequence)}>{ render_lazy(controller, state, LazyComponent::Sequence) }</div>
+            <div key="log" class="tab" hidden={is_hidden(Tab::Log)}>{ render_lazy(controller, state, LazyComponent::RaftLog) }</div>
+            if !is_hidden(Tab::History) {
+                <div key="history" class="tab">{ render_lazy(controller, state, LazyComponent::History) }</div>
+            }
+            if state.keyspace.is_shown {
+                <div key="keys" class="tab">{ render_lazy(controller, state, LazyComponent::KeyPanel) }</div>
+            }
+            <div key="events" class="tab" hidden={is_hidden(Tab::Events)}>{ render_lazy(controller, state, LazyComponent::Events) }</div>
+        </section>
+    }
+}

@@ -1,0 +1,137 @@
+//! The root component. Each render reads one snapshot of the state.
+
+pub(crate) mod banner;
+pub(crate) mod header;
+pub(crate) mod help;
+pub(crate) mod main_pane;
+pub(crate) mod nav;
+pub(crate) mod offline;
+pub(crate) mod release_offer;
+pub(crate) mod scene_intro;
+pub(crate) mod splitter;
+pub(crate) mod start_dialog;
+pub(crate) mod tabs;
+pub(crate) mod title;
+pub(crate) mod what_is_real;
+
+use super::keyboard::focus_console;
+use super::language::say;
+use super::layout::{Layout, Pane};
+use super::lazy::{LazyComponent, render_lazy, use_second_module};
+use crate::library::welcome::Welcome;
+use crate::share::save::resume_offer;
+use crate::state::State;
+use crate::terminal::view::{ConsolePane, Props as ConsoleProps};
+use crate::widgets::ControllerHandle;
+use crate::widgets::goals::click_callback;
+use banner::Banner;
+use header::{Header, render_violations};
+use main_pane::render_main_pane;
+use nav::Section;
+use splitter::{Splitter, SplitterId, apply_pane_sizes};
+use std::rc::Rc;
+use yew::prelude::*;
+
+#[derive(Properties, PartialEq)]
+pub(crate) struct AppProps {
+    pub(crate) controller: ControllerHandle,
+}
+
+#[component]
+pub(crate) fn App(props: &AppProps) -> Html {
+    let controller = &ControllerHandle::new(&props.controller);
+    let redraw = use_force_update();
+    use_effect_with((), {
+        let controller = controller.clone();
+        move |()| controller.set_redraw_listener(Rc::new(move || redraw.force_update()))
+    });
+    let state: State = controller.state().clone();
+    use_second_module(controller, state.needs_second_module());
+    let panes = state.page.settings.panes;
+    let main = use_node_ref();
+    use_effect_with(panes, {
+        let main = main.clone();
+        move |panes| apply_pane_sizes(&main, *panes)
+    });
+    let console = ConsoleProps::from_state(controller, &state, state.page.pane == Pane::Console);
+    let scene = state
+        .params
+        .scene
+        .as_ref()
+        .and_then(|scene| crate::page::view::start_dialog::scene_text(scene));
+    let has_task = state.activities.learning.open || state.activities.drill.open;
+    let layout = state.layout();
+    let edge = match layout {
+        Layout::Diagram => SplitterId::MainPane,
+        Layout::Terminal if state.view().shows_kubernetes_data() => SplitterId::TallStrip,
+        Layout::Terminal if state.page.tab == Some(crate::page::layout::Tab::Metrics) => {
+            SplitterId::ChartStrip
+        }
+        Layout::Terminal => SplitterId::Strip,
+    };
+    html! {
+        <div
+            class="page"
+            data-layout={layout.as_str()}
+            data-tall={(state.view().shows_kubernetes_data() || state.page.tab == Some(crate::page::layout::Tab::Sequence)).to_string()}
+            data-maximised={state.maximised.map(Pane::as_str)}
+            data-pane={state.page.pane.as_str()}
+            data-drilling={state.activities.drill.open.to_string()}
+            data-comparing={state.timeline.comparison.is_some().to_string()}
+            data-lanes={state.lane_count().to_string()}
+            data-presenting={state.page.is_presenting.to_string()}
+            data-learning={has_task.to_string()}
+            data-library={state.page.library.open.to_string()}
+            data-spots={state.activities.learning.highlight_tokens()}
+        >
+            <button class="unseen skip" onclick={click_callback(controller, focus_console)}>{ say("Skip to the terminal") }</button>
+            <Header
+                controller={controller.clone()}
+                frame={state.diagram.stable_frame.clone()}
+                section={Section::from_state(&state)}
+                scene={scene.map(|text| AttrValue::from(text.title.clone()))}
+                offers_release={state.should_offer_release()}
+                resumable={resume_offer(controller, &state)}
+            />
+            <Banner controller={controller.clone()} notices={state.page.notices.clone()} fatal={state.fatal.clone()} />
+            { render_lazy(controller, &state, LazyComponent::Teaching) }
+            <Welcome
+                controller={controller.clone()}
+                learning={state.activities.learning.clone()}
+                hidden={state.activities.drill.open || state.params.scene.is_some() || state.params.is_attached}
+            />
+            { render_lazy(controller, &state, LazyComponent::Attached) }
+            { render_lazy(controller, &state, LazyComponent::SceneIntro) }
+            { render_violations(&state.diagram.shown_frame) }
+            <main ref={main}>
+                { render_lazy(controller, &state, LazyComponent::LessonPane) }
+                { render_lazy(controller, &state, LazyComponent::DrillPanel) }
+                { render_main_pane(controller, &state) }
+                <section class="pane console" aria-label={say("Terminal")} data-testid="terminal">
+                    { render_lazy(controller, &state, LazyComponent::StepBar) }
+                    { render_lazy(controller, &state, LazyComponent::SetupNotice) }
+                    <ConsolePane ..console />
+                    { render_lazy(controller, &state, LazyComponent::Editor) }
+                </section>
+                if has_task {
+                    <Splitter key="lesson" controller={controller.clone()} edge={SplitterId::Lesson} {panes} />
+                }
+                <Splitter key="stage" controller={controller.clone()} {edge} {panes} />
+            </main>
+            { tabs::render_bottom_nav(controller, state.page.pane, &state.activities.learning) }
+            { render_lazy(controller, &state, LazyComponent::PresentBar) }
+            { render_lazy(controller, &state, LazyComponent::Title) }
+            { render_lazy(controller, &state, LazyComponent::Handout) }
+            <div class="unseen" aria-live="polite" data-testid="picture-news">{ &state.diagram.announcement }</div>
+            <div class="unseen" aria-live="polite">{ &state.terminal.announcement }</div>
+            { render_lazy(controller, &state, LazyComponent::WhatIsReal) }
+            { render_lazy(controller, &state, LazyComponent::Help) }
+            { render_lazy(controller, &state, LazyComponent::Snapshot) }
+            { crate::snapshot::input::render_snapshot_input(controller) }
+            { render_lazy(controller, &state, LazyComponent::StartDialog) }
+            { render_lazy(controller, &state, LazyComponent::Share) }
+            { render_lazy(controller, &state, LazyComponent::SeekProgress) }
+            { render_lazy(controller, &state, LazyComponent::CheatSheet) }
+        </div>
+    }
+}

@@ -1,0 +1,138 @@
+//! The tab bar of the main pane, and the bottom navigation on small screens.
+
+use crate::activity::lesson::{LearningState, Phase};
+use crate::page::PageEvent;
+use crate::page::language::say;
+use crate::page::layout::{Layout, Pane, Tab, View};
+use crate::presenting::set_presenting;
+use crate::state::Event;
+use crate::widgets::ControllerHandle;
+use crate::widgets::goals::click_callback;
+use crate::widgets::icons::{Icon, render_icon, render_icon_button};
+use yew::prelude::*;
+
+#[derive(Properties, PartialEq)]
+pub(crate) struct Props {
+    pub(crate) controller: ControllerHandle,
+    /// The views to choose from, and the current one.
+    pub(crate) views: &'static [View],
+    pub(crate) view: View,
+    pub(crate) tab: Option<Tab>,
+    pub(crate) layout: Layout,
+    pub(crate) is_maximised: bool,
+    pub(crate) is_presenting: bool,
+}
+
+#[component]
+pub(crate) fn Tabs(props: &Props) -> Html {
+    let controller = &props.controller;
+    // A view's tab also closes the detail tab, so that the view has the whole pane.
+    let view = |view: View, text: AttrValue, testid: &'static str, is_shown: bool| {
+        let show = click_callback(controller, move |controller| {
+            controller.dispatch(PageEvent::View(view));
+            controller.dispatch(Event::Tab(None));
+        });
+        render_tab(text, testid, is_shown, show)
+    };
+    let views: Html = match props.views {
+        [] => view(View::Members, say("Cluster"), "view-cluster", props.tab.is_none()),
+        all => all.iter().map(|it| view(*it, it.title(), it.testid(), *it == props.view)).collect(),
+    };
+    let detail = |it: Tab| {
+        let show = click_callback(controller, move |controller| {
+            controller.dispatch(Event::Tab(Some(it)));
+            controller.dispatch(Event::Show(Pane::Cluster));
+        });
+        render_tab(it.title(), it.testid(), props.tab == Some(it), show)
+    };
+    let (layout_icon, layout_label) = match props.layout {
+        Layout::Diagram => (Icon::Rows, say("Put the terminal below the diagram")),
+        Layout::Terminal => (Icon::Columns, say("Put the terminal beside the diagram")),
+    };
+    let presents = props.is_presenting;
+    html! {
+        <div class="tab-bar" data-views={(!props.views.is_empty()).to_string()}>
+            <div class="tab-list" role="group" aria-label={say("Views")}>
+                <div class="view-tabs">{ views }</div>
+                <div class="detail-tabs">{ for Tab::ALL.into_iter().map(detail) }</div>
+            </div>
+            <div class="pane-buttons">
+                <button
+                    class="quiet present"
+                    aria-pressed={presents.to_string()}
+                    title={say("Larger text and fewer controls, for a projector")}
+                    data-testid="present"
+                    onclick={click_callback(controller, move |controller| set_presenting(controller, !presents))}
+                >
+                    { render_icon(Icon::Present) }<span>{ say(if presents { "Exit" } else { "Present" }) }</span>
+                </button>
+                { render_icon_button(layout_icon, layout_label, "layout", controller.event_callback(Event::Layout(props.layout.other()))) }
+                { render_maximise_button(controller, Pane::Cluster, props.is_maximised, "maximise-stage") }
+            </div>
+        </div>
+    }
+}
+
+fn render_tab(
+    text: AttrValue,
+    testid: &'static str,
+    is_shown: bool,
+    onclick: Callback<MouseEvent>,
+) -> Html {
+    html! {
+        <button key={testid} aria-pressed={is_shown.to_string()} data-testid={testid} {onclick}>{ text }</button>
+    }
+}
+
+/// The button that maximises a pane or restores its size.
+pub(crate) fn render_maximise_button(
+    controller: &ControllerHandle,
+    pane: Pane,
+    is_maximised: bool,
+    testid: &'static str,
+) -> Html {
+    if is_maximised {
+        render_icon_button(
+            Icon::Restore,
+            say("Restore size"),
+            testid,
+            controller.event_callback(Event::Maximise(None)),
+        )
+    } else {
+        render_icon_button(
+            Icon::Maximise,
+            say("Maximise"),
+            testid,
+            controller.event_callback(Event::Maximise(Some(pane))),
+        )
+    }
+}
+
+/// The bottom navigation that selects the pane on a small screen.
+pub(crate) fn render_bottom_nav(
+    controller: &ControllerHandle,
+    shown: Pane,
+    learning: &LearningState,
+) -> Html {
+    let is_passed = learning.lesson.is_some() && learning.active_run().phase == Phase::Passed;
+    let button = |pane: Pane| {
+        let current = (pane == shown).then_some("page");
+        let done = (is_passed && pane == Pane::Lesson).then_some("done");
+        html! {
+            <button
+                key={pane.as_str()}
+                class={done}
+                aria-current={current}
+                onclick={controller.event_callback::<MouseEvent>(Event::Show(pane))}
+            >
+                { pane.title() }
+            </button>
+        }
+    };
+    let has = |pane: &Pane| learning.open || *pane != Pane::Lesson;
+    html! {
+        <nav class="tabs" aria-label={say("Panes")}>
+            { for Pane::ALL.into_iter().filter(has).map(button) }
+        </nav>
+    }
+}

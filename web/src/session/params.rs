@@ -1,0 +1,271 @@
+//! The URL parameters: `?seed=S&members=N&profile=P&v2=1&quota=BYTES&workers=0&completion=0&language=L`, or in
+//! place of the first five `?scene=NAME`, `?lesson=ID`, `?drill=ID`, `?incident=ID` or `?exam=ID`.
+
+use crate::page::language::{LANGUAGES, fill};
+use draw::texts;
+use frame::{MEMBERS_MAX, PROFILES, Scene, SessionOptions};
+use std::rc::Rc;
+
+/// A pseudo-locale for tests, not offered in the selector. See `draw::pseudo_localise`.
+const PSEUDO_LOCALE: &str = "en-XA";
+
+/// The parsed URL parameters, and messages for the invalid ones.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(crate) struct Params {
+    pub(crate) options: SessionOptions,
+    /// Run each member in a separate worker.
+    pub(crate) workers: bool,
+    /// False disables completion regardless of the saved settings, for exams.
+    pub(crate) completion: bool,
+    /// The language from the URL, which overrides the saved one; empty for none.
+    pub(crate) language: String,
+    /// The scene to start with. Until it has loaded, only its name is set.
+    pub(crate) scene: Option<Rc<Scene>>,
+    /// The drill to start with. The seed determines its values.
+    pub(crate) drill: Option<String>,
+    /// A lesson to begin with.
+    pub(crate) lesson: Option<LessonLink>,
+    /// The code of an assignment to join. It is not repeated in the links that the page makes.
+    pub(crate) assignment: Option<String>,
+    /// The URL has no parameters other than the language.
+    pub(crate) is_bare: bool,
+    /// The cluster runs in `etcd-lab up`, in real time. The page cannot seek, save or replace it.
+    pub(crate) is_attached: bool,
+    /// One sentence for each bad value; the default is used instead.
+    pub(crate) warnings: Vec<String>,
+}
+
+/// A lesson, and where in it.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct LessonLink {
+    /// A lesson's id, or the text of a [`practice::Reference`].
+    pub(crate) lesson: String,
+    /// Id of a step, or `end`; none for the first.
+    pub(crate) step: Option<String>,
+}
+
+impl Params {
+    /// Applies the saved release only if the URL is bare, so that a link gives every visitor the
+    /// same session.
+    pub(crate) fn with_profile(mut self, remembered: Option<&str>) -> Params {
+        if let Some(profile) = remembered.filter(|_| self.is_bare) {
+            self.options.profile = profile.into();
+        }
+        self
+    }
+}
+
+/// Parses the URL's query string. Unknown parameters are ignored.
+pub(crate) fn parse(search: &str) -> Params {
+    let mut params = Params { workers: true, completion: true, ..Params::default() };
+    let (mut step, mut task) = (None, None);
+    params.is_bare = true;
+    for pair in search.trim_start_matches('?').split('&').filter(|p| !p.is_empty()) {
+        if let Some(id) = pair.strip_prefix("step=").filter(|id| is_id(id)) {
+            step = Some(id.to_string());
+        }
+        task = pair.strip_prefix("task=").filter(|id| is_id(id)).or(task);
+        let (name, value) = pair.split_once('=').unwrap_or((pair, ""));
+        params.is_bare &= name == "language";
+        if let Err(warning) = apply_param(&mut params, name, value) {
+            params.warnings.push(warning);
+        }
+    }
+    if let Some(lesson) = &mut params.lesson {
+        if is_scenario(&lesson.lesson) {
+            let task = task.map(|task| format!(".{task}")).unwrap_or_default();
+            lesson.lesson = format!("{}.{}{task}", lesson.lesson, params.options.seed);
+        } else {
+            lesson.step = step;
+        }
+    }
+    if params.lesson.is_some() || params.drill.is_some() {
+        // Lessons and drills start a session too, and only one may start.
+        params.scene = None;
+    }
+    params
+}
+
+fn apply_param(params: &mut Params, name: &str, value: &str) -> Result<(), String> {
+    let options = &mut params.options;
+    // The value is repeated in the message, so a long one is cut.
+    let shown = draw::wording::ellipsise(value, 24);
+    let not_known = |all: &[&str], used: &str| {
+        fill("{0}={1} is not known ({2}); using {3}.", &[&name, &shown, &all.join(", "), &used])
+    };
+    let languages = LANGUAGES.map(|(code, _)| code);
+    match name {
+        "seed" => {
+            let text = texts("seed={0} is not a whole number; using seed {1}.");
+            options.seed = value.parse().map_err(|_| fill(text, &[&shown, &options.seed]))?;
+        }
+        "members" => {
+            let text = texts("members={0} is not a number from 1 to {1}; using {2}.");
+            let count = value.parse().ok().filter(|n| (1..=MEMBERS_MAX).contains(n));
+            options.members =
+                count.ok_or_else(|| fill(text, &[&shown, &MEMBERS_MAX, &options.members]))?;
+        }
+        "profile" if PROFILES.contains(&value) => options.profile = value.into(),
+        "profile" => return Err(not_known(&PROFILES, &options.profile)),
+        "language" if languages.contains(&value) || value == PSEUDO_LOCALE => {
+            params.language = value.into();
+        }
+        "language" => return Err(not_known(&languages, languages[0])),
+        "quota" => {
+            let text = texts("quota={0} is not a number of bytes; using etcd's default.");
+            let bytes = value.parse().ok().filter(|bytes| *bytes >= 0);
+            options.quota_backend_bytes = bytes.ok_or_else(|| fill(text, &[&shown]))?;
+        }
+        "v2" | "workers" | "completion" => {
+            let on = match name {
+                "v2" => &mut options.v2,
+                "workers" => &mut params.workers,
+                _ => &mut params.completion,
+            };
+            *on = match value {
+                "0" => false,
+                "1" => true,
+                _ => {
+                    let text = texts("{0}={1} is neither 0 nor 1; using {2}.");
+                    return Err(fill(text, &[&name, &shown, &u8::from(*on)]));
+                }
+            };
+        }
+        "assignment" => params.assignment = Some(value.into()),
+        "drill" if is_id(value) => params.drill = Some(value.into()),
+        "lesson" if is_id(value) => {
+            params.lesson = Some(LessonLink { lesson: value.into(), step: None });
+        }
+        "incident" | "exam" if is_id(value) => {
+            params.lesson = Some(LessonLink { lesson: format!("{name}.{value}"), step: None });
+        }
+        "incident" | "exam" => return Err(fill("{0}={1} is not a valid name.", &[&name, &shown])),
+        "scene" if is_id(value) => {
+            params.scene = Some(Rc::new(Scene { name: value.into(), ..Scene::default() }));
+        }
+        "scene" => return Err(fill("scene={0} is not the name of a scene.", &[&shown])),
+        "lesson" => return Err(fill("lesson={0} is not the name of a lesson.", &[&shown])),
+        "drill" => return Err(fill("drill={0} is not the name of a drill.", &[&shown])),
+        _ => {}
+    }
+    Ok(())
+}
+
+/// Whether a lesson's id names an incident or an exam's task.
+pub(crate) fn is_scenario(id: &str) -> bool {
+    id.contains('.')
+}
+
+/// Ids of drills, lessons and steps are short and use lower-case letters, digits and hyphens.
+fn is_id(value: &str) -> bool {
+    let is_part =
+        |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || b"-_".contains(&byte);
+    (1..=40).contains(&value.len()) && value.bytes().all(is_part)
+}
+
+/// The query that starts the same session.
+pub(crate) fn to_query_string(params: &Params) -> String {
+    let SessionOptions { seed, members, profile, v2, quota_backend_bytes, .. } = &params.options;
+    let v2 = if *v2 { "&v2=1" } else { "" };
+    let quota = match quota_backend_bytes {
+        0 => String::new(),
+        bytes => format!("&quota={bytes}"),
+    };
+    let mut rest = String::new();
+    if !params.workers {
+        rest += "&workers=0";
+    }
+    if !params.completion {
+        rest += "&completion=0";
+    }
+    if !params.language.is_empty() {
+        rest = rest + "&language=" + &params.language;
+    }
+    if let Some(LessonLink { lesson, step }) = &params.lesson {
+        let mut parts = lesson.split('.');
+        if let (Some(kind), Some(id), Some(seed)) = (parts.next(), parts.next(), parts.next()) {
+            let task = parts.next().map(|task| format!("&task={task}")).unwrap_or_default();
+            return format!("?{kind}={id}&seed={seed}{task}{rest}");
+        }
+        let step = step.as_ref().map(|step| format!("&step={step}")).unwrap_or_default();
+        return format!("?lesson={lesson}{step}{rest}");
+    }
+    if let Some(drill) = &params.drill {
+        return format!("?drill={drill}&seed={seed}&profile={profile}{rest}");
+    }
+    if let Some(scene) = &params.scene {
+        return format!("?scene={}{rest}", scene.name);
+    }
+    format!("?seed={seed}&members={members}&profile={profile}{v2}{quota}{rest}")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn params_round_trip_through_the_query_string() {
+        for search in [
+            "",
+            "?seed=7",
+            "?incident=quota&seed=3",
+            "?exam=cka&seed=7&task=backup",
+            "?members=5&seed=18446744073709551615&workers=0",
+            "?drill=put-value&seed=9&profile=3.5",
+            "?lesson=v1",
+            "?scene=split-vote&workers=0",
+            "?step=get&lesson=v1",
+            "?v2=1&quota=16777216",
+            "?completion=0",
+            "?language=de&seed=3",
+            "?lesson=v1&language=en-XA",
+        ] {
+            let params = parse(search);
+            assert_eq!(params.warnings, Vec::<String>::new(), "{search}");
+            let params = Params { is_bare: false, ..params };
+            assert_eq!(parse(&to_query_string(&params)), params, "{search}");
+        }
+    }
+
+    #[test]
+    fn a_lesson_or_a_drill_overrides_a_scene() {
+        for search in ["?scene=split-vote&lesson=v1", "?drill=put-value&scene=split-vote"] {
+            assert_eq!(parse(search).scene, None, "{search}");
+        }
+    }
+
+    #[test]
+    fn a_link_ignores_the_saved_release() {
+        for (search, expected) in [
+            ("", "3.7"),
+            ("?language=de", "3.7"),
+            ("?seed=7", "3.4"),
+            ("?lesson=v1", "3.4"),
+            ("?profile=3.5", "3.5"),
+        ] {
+            let params = parse(search).with_profile(Some("3.7"));
+            assert_eq!(params.options.profile, expected, "{search}");
+            assert_eq!(parse(search).with_profile(None), parse(search), "{search}");
+        }
+    }
+
+    #[test]
+    fn bad_values_are_named_and_replaced() {
+        for (search, warning) in [
+            ("?seed=abc", "seed=abc is not a whole number; using seed 1."),
+            ("?seed=-1", "seed=-1 is not a whole number; using seed 1."),
+            ("?members=0", "members=0 is not a number from 1 to 7; using 3."),
+            ("?members=8", "members=8 is not a number from 1 to 7; using 3."),
+            ("?profile=2.0", "profile=2.0 is not known (3.3, 3.4, 3.5, 3.6, 3.7); using 3.4."),
+            ("?v2=yes", "v2=yes is neither 0 nor 1; using 0."),
+            ("?quota=-2", "quota=-2 is not a number of bytes; using etcd's default."),
+            ("?completion=off", "completion=off is neither 0 nor 1; using 1."),
+            ("?workers=maybe", "workers=maybe is neither 0 nor 1; using 1."),
+            ("?language=xx", "language=xx is not known (en, de); using en."),
+        ] {
+            let params = parse(search);
+            assert_eq!(params.warnings, vec![warning.to_string()], "{search}");
+            assert_eq!(params.options, SessionOptions::default(), "{search}");
+        }
+    }
+}

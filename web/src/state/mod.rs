@@ -1,0 +1,467 @@
+//! The page's state and its reducer. Pure, no DOM.
+
+mod messages;
+
+use crate::activity::Activities;
+use crate::activity::drill::DrillState;
+use crate::activity::lesson::LearningState;
+use crate::diagram::DiagramState;
+use crate::diagram::replay::ReplayEvent;
+use crate::keys::{KeysEvent, Keyspace};
+use crate::page::Dialog;
+use crate::page::layout::{Layout, Pane, Tab};
+use crate::page::settings::Settings;
+use crate::page::{PageEvent, PageState};
+use crate::session::params::Params;
+use crate::terminal::line_editor::History;
+use crate::terminal::{TerminalEvent, TerminalState};
+use crate::timeline::branches::{BranchEvent, Branches, PendingSeek};
+use crate::timeline::{Timeline, TimelineEvent};
+use draw::texts;
+use frame::{Frame, FromLab, KeyQueryRange, Measurement, RECOMMENDED_PROFILE, Speed};
+use std::rc::Rc;
+
+/// Everything that components read: the shown session, and the page. Cloning is cheap: the parts are shared.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct State {
+    pub(crate) params: Rc<Params>,
+    pub(crate) frame: Rc<Frame>,
+    /// False until the first frame.
+    pub(crate) started: bool,
+    /// The cluster is running.
+    pub(crate) ready: bool,
+    pub(crate) timeline: Timeline,
+    pub(crate) branches: Rc<Branches>,
+    pub(crate) seeking: Option<PendingSeek>,
+    /// A recorded session is about to replace this one.
+    pub(crate) is_opening: bool,
+    /// The number of seeks that have arrived. Anything derived from earlier frames is then stale.
+    pub(crate) seek_count: u32,
+    /// The pane that fills a large screen, if any.
+    pub(crate) maximised: Option<Pane>,
+    /// See [`State::layout`].
+    pub(crate) chosen_layout: Option<Layout>,
+    pub(crate) benchmark: BenchmarkState,
+    pub(crate) fatal: Option<String>,
+    pub(crate) keyspace: Rc<Keyspace>,
+    pub(crate) terminal: TerminalState,
+    pub(crate) diagram: DiagramState,
+    pub(crate) reports: Reports,
+    /// These two belong to the page, and move on to the next session that it shows.
+    pub(crate) page: PageState,
+    pub(crate) activities: Activities,
+}
+
+/// The conductor's newest answers to the queries of views that poll.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(crate) struct Reports {
+    pub(crate) control_plane: crate::kubernetes::Replies,
+    pub(crate) key_history: crate::history::KeyHistory,
+    /// The newest encoded data of the Metrics tab.
+    pub(crate) metrics: Rc<Vec<u8>>,
+    /// The newest encoded data of the sequence diagram.
+    pub(crate) sequence: Rc<Vec<u8>>,
+}
+
+/// The state of the benchmark in the `WhatIsReal` dialog.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(crate) enum BenchmarkState {
+    #[default]
+    Idle,
+    Running,
+    Done(Measurement),
+    Failed(String),
+}
+
+/// An event that changes the state.
+#[derive(Clone, Debug)]
+pub(crate) enum Event {
+    Page(PageEvent),
+    Terminal(TerminalEvent),
+    FromLab(FromLab),
+    Branches(BranchEvent),
+    Opening(bool),
+    Timeline(TimelineEvent),
+    Drill(DrillState),
+    Learning(Box<LearningState>),
+    /// A lesson step begins, without the selection and the replay of the previous one.
+    StepChanged,
+    Keys(KeysEvent),
+    /// A key query was sent: its call id, its ranges and the wall time in milliseconds.
+    KeyQuerySent(u64, Vec<KeyQueryRange>, f64),
+    Params(Params),
+    Select(Option<String>),
+    Show(Pane),
+    Maximise(Option<Pane>),
+    Tab(Option<Tab>),
+    /// Sets the History tab's filter.
+    HistoryPrefix(String),
+    Layout(Layout),
+    Benchmark(BenchmarkState),
+    Replay(ReplayEvent),
+    Fatal(String),
+    Resized(f64, f64),
+}
+
+/// The host whose console the page shows.
+pub(crate) const HOST: &str = "client";
+
+impl State {
+    pub(crate) fn new(params: Params) -> State {
+        let mut frame = Frame {
+            seed: params.options.seed,
+            profile: params.options.profile.clone(),
+            ..draw::placeholder_frame(params.options.members)
+        };
+        // A scene's script is echoed on this host before the first frame arrives.
+        if let (Some(host), Some(machine)) =
+            (frame.hosts.first_mut(), params.options.machines.first())
+        {
+            host.name.clone_from(&machine.name);
+        }
+        let frame = Rc::new(frame);
+        State {
+            diagram: DiagramState::new(&frame),
+            frame,
+            page: PageState::new(params.warnings.clone()),
+            branches: Rc::new(Branches::new(&params.options)),
+            params: Rc::new(params),
+            started: false,
+            ready: false,
+            timeline: Timeline::default(),
+            seeking: None,
+            is_opening: false,
+            seek_count: 0,
+            maximised: None,
+            chosen_layout: None,
+            benchmark: BenchmarkState::Idle,
+            fatal: None,
+            keyspace: Rc::default(),
+            terminal: TerminalState::default(),
+            reports: Reports::default(),
+            activities: Activities::default(),
+        }
+    }
+
+    /// This session's state, with the page's parts taken from `other`.
+    pub(crate) fn with_page_state(self, other: &State) -> State {
+        State {
+            page: PageState {
+                library: Rc::new(other.page.library.to_closed()),
+                ..other.page.clone()
+            },
+            activities: other.activities.clone(),
+            keyspace: Rc::new(other.keyspace.without_results()),
+            ..self
+        }
+    }
+
+    /// Whether to offer the newest release: none was chosen here or in the URL, and no lesson or
+    /// drill is open.
+    pub(crate) fn should_offer_release(&self) -> bool {
+        let is_busy = self.activities.drill.open || self.activities.learning.open;
+        let is_newest = self.params.options.profile == RECOMMENDED_PROFILE;
+        self.params.is_bare && self.page.settings.profile.is_none() && !is_busy && !is_newest
+    }
+
+    /// Whether to load the second module: start-up is over, or the user opened something that needs
+    /// it.
+    pub(crate) fn needs_second_module(&self) -> bool {
+        let has_opened =
+            self.has_open_dialog() || self.activities.drill.open || self.activities.learning.open;
+        self.ready
+            || has_opened
+            || self.page.library.open
+            || self.params.assignment.is_some()
+            || self.page.tab.is_some()
+            || self.params.options.kubernetes
+            || self.params.is_attached
+    }
+
+    /// The one way in which the state changes.
+    pub(crate) fn reduce(&mut self, event: impl Into<Event>) {
+        self.apply(event.into());
+    }
+
+    fn apply(&mut self, event: Event) {
+        match event {
+            Event::Page(event) => self.page.reduce(event),
+            Event::Terminal(event) => self.reduce_terminal(event),
+            Event::FromLab(message) => self.receive(message),
+            Event::Branches(event) => self.reduce_branches(event),
+            Event::Opening(on) => self.is_opening = on,
+            Event::Timeline(event) => self.reduce_timeline(event),
+            Event::Drill(drill) => self.activities.drill = Rc::new(drill),
+            Event::Learning(learning) => self.activities.learning = Rc::new(*learning),
+            Event::StepChanged => {
+                (self.diagram.selected, self.diagram.replays) = Default::default()
+            }
+            Event::Keys(event) => Rc::make_mut(&mut self.keyspace).reduce(event),
+            Event::KeyQuerySent(call, question, now_ms) => {
+                Rc::make_mut(&mut self.keyspace).record_query(call, question, &self.frame, now_ms);
+            }
+            Event::Params(params) => self.params = Rc::new(params),
+            Event::Select(name) => self.diagram.selected = name,
+            Event::Show(pane) => {
+                self.page.pane = pane;
+                self.page.library = Rc::new(self.page.library.to_closed());
+                self.maximised = self.maximised.filter(|maximised| *maximised == pane);
+            }
+            Event::Maximise(pane) => self.maximised = pane,
+            Event::Layout(layout) => (self.chosen_layout, self.maximised) = (Some(layout), None),
+            Event::HistoryPrefix(prefix) => self.reports.key_history.prefix = prefix.into(),
+            Event::Tab(tab) => self.switch_tab(tab),
+            Event::Benchmark(measure) => self.benchmark = measure,
+            Event::Replay(event) => {
+                self.diagram.replays.reduce(event, &self.frame, self.page.reduced_motion);
+            }
+            Event::Fatal(text) => self.fatal = Some(text),
+            Event::Resized(width, height) => {
+                self.page.size = (width, height);
+                // A new `Rc` makes the key panel re-render and measure its rows again.
+                self.keyspace = Rc::new((*self.keyspace).clone());
+            }
+        }
+    }
+
+    fn switch_tab(&mut self, tab: Option<Tab>) {
+        self.page.tab = tab;
+        let shows_keys = tab == Some(Tab::Keys);
+        if self.keyspace.is_shown != shows_keys {
+            Rc::make_mut(&mut self.keyspace).reduce(KeysEvent::Shown(shows_keys));
+        }
+    }
+
+    /// Whether completion is enabled in the settings and allowed by the URL.
+    pub(crate) fn is_completion_enabled(&self) -> bool {
+        self.page.settings.completion && self.params.completion
+    }
+
+    /// A dialog is open, and owns the keys.
+    pub(crate) fn has_open_dialog(&self) -> bool {
+        self.page.dialog != Dialog::None
+    }
+
+    /// Whether a scene's setup commands are still running.
+    pub(crate) fn is_setting_up_scene(&self) -> bool {
+        !self.ready && self.params.scene.as_ref().is_some_and(|scene| !scene.script.is_empty())
+    }
+
+    /// Whether heartbeats should not be animated.
+    pub(crate) fn should_skip_animation(&self) -> bool {
+        self.page.reduced_motion || self.page.is_idle
+    }
+}
+
+/// The speeds that the page offers, with their labels.
+pub(crate) const SPEEDS: [(&str, Speed); 6] = texts([
+    ("1/100", Speed::Ppm(10_000)),
+    ("1/20", Speed::Ppm(50_000)),
+    ("1", Speed::Ppm(1_000_000)),
+    ("5", Speed::Ppm(5_000_000)),
+    ("max", Speed::Max),
+    ("auto", Speed::Auto),
+]);
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use frame::{CommandEnd, MemberView, Role, Status};
+
+    fn state() -> State {
+        State::new(crate::session::params::parse("?members=3"))
+    }
+
+    fn frame(leader: &str, held: bool) -> FromLab {
+        let members = ["m1", "m2", "m3"].map(|name| MemberView {
+            name: name.into(),
+            status: Status::Running,
+            role: if name == leader { Role::Leader } else { Role::Follower },
+            term: 2,
+            ..MemberView::default()
+        });
+        FromLab::Frame(Box::new(Frame { members: members.into(), held, ..Frame::default() }))
+    }
+
+    #[test]
+    fn a_command_shows_its_output_and_its_status() {
+        let mut state = state();
+        let sent =
+            TerminalEvent::LineSent { call: 7, host: HOST.into(), line: "etcdctl get".into() };
+        state.reduce(sent);
+        let output = FromLab::Output { call: 7, stderr: true, text: "Error: ...\n".into() };
+        state.reduce(Event::FromLab(output));
+        state.reduce(Event::FromLab(FromLab::Done {
+            call: 7,
+            code: 128,
+            output: String::new(),
+            after: CommandEnd::default(),
+        }));
+        let block = &state.terminal.console.blocks[0];
+        assert_eq!(block.prompt, "client:~$ ");
+        assert_eq!((block.output.text().as_str(), block.exit_code), ("Error: ...\n", Some(128)));
+        assert_eq!(state.terminal.announcement, "Error: ...\n exit 128");
+    }
+
+    fn send(state: &mut State, call: u64, line: &str) {
+        state.reduce(TerminalEvent::LineSent { call, host: HOST.into(), line: line.into() });
+    }
+
+    fn done_event(call: u64) -> Event {
+        let after = CommandEnd { took_us: 14_000, leader: "m1".into(), ..CommandEnd::default() };
+        Event::FromLab(FromLab::Done { call, code: 0, output: String::new(), after })
+    }
+
+    #[test]
+    fn an_unfinished_line_changes_the_prompt_until_the_next() {
+        let mut state = state();
+        send(&mut state, 1, "echo 'one");
+        assert_eq!(state.line_prompt(HOST), "");
+        state.reduce(Event::FromLab(FromLab::Unfinished { call: 1 }));
+        assert_eq!(state.line_prompt(HOST), "> ");
+        send(&mut state, 2, "two'");
+        assert_eq!(state.line_prompt(HOST), "");
+        state.reduce(done_event(2));
+        assert_eq!(state.line_prompt(HOST), "client:~$ ");
+        let block = &state.terminal.console.blocks[0];
+        assert_eq!(block.after.as_ref().map(|a| a.leader.as_str()), Some("m1"));
+        assert_eq!(
+            (state.page.history.nth_newest(2), state.page.history.nth_newest(1)),
+            (Some("echo 'one"), Some("two'"))
+        );
+    }
+
+    #[test]
+    fn input_read_by_a_command_stays_out_of_the_history() {
+        let mut state = state();
+        send(&mut state, 1, "etcdctl user add root");
+        send(&mut state, 2, "secret");
+        send(&mut state, 3, "echo next");
+        state.reduce(Event::FromLab(FromLab::Taken { call: 2, by: 1 }));
+        state.reduce(done_event(1));
+        state.reduce(done_event(3));
+        let history = [state.page.history.nth_newest(2), state.page.history.nth_newest(1)];
+        assert_eq!(history, [Some("etcdctl user add root"), Some("echo next")]);
+        assert_eq!(state.page.history.len(), 2);
+    }
+
+    #[test]
+    fn the_second_module_loads_when_ready_or_on_demand() {
+        for (event, wanted) in [
+            (Event::FromLab(FromLab::Ready), true),
+            (PageEvent::Open(Dialog::Help).into(), true),
+            (Event::Tab(Some(Tab::Log)), true),
+            (Event::Select(Some("m1".into())), false),
+        ] {
+            let mut state = state();
+            assert!(!state.needs_second_module());
+            state.reduce(event.clone());
+            assert_eq!(state.needs_second_module(), wanted, "{event:?}");
+        }
+    }
+
+    #[test]
+    fn the_newest_release_is_offered_when_an_older_one_runs() {
+        for (profile, offered) in [("3.4", true), (RECOMMENDED_PROFILE, false)] {
+            let mut params = crate::session::params::parse("");
+            params.options.profile = profile.into();
+            // Offered from the start, so that the layout does not shift once the cluster runs.
+            assert_eq!(State::new(params).should_offer_release(), offered, "{profile}");
+        }
+    }
+
+    #[test]
+    fn tips_are_announced_only_when_enabled() {
+        for (shows_tips, is_announced) in [(true, true), (false, false)] {
+            let mut state = state();
+            state.reduce(PageEvent::Settings(Settings { shows_tips, ..Settings::default() }));
+            send(&mut state, 1, "etcdctl gte a");
+            let text = "Did you mean get?".to_string();
+            state.reduce(Event::FromLab(FromLab::Hint { call: 1, text }));
+            state.reduce(done_event(1));
+            assert_eq!(
+                state.terminal.announcement.contains("Tip: Did you mean"),
+                is_announced,
+                "{}",
+                state.terminal.announcement
+            );
+            assert_eq!(state.terminal.console.blocks[0].tips, ["Did you mean get?"]);
+        }
+    }
+
+    #[test]
+    fn the_url_disables_completion_regardless_of_settings() {
+        for (search, remembered, on) in
+            [("", true, true), ("", false, false), ("?completion=0", true, false)]
+        {
+            let mut state = State::new(crate::session::params::parse(search));
+            let settings = Settings { completion: remembered, ..Settings::default() };
+            state.reduce(PageEvent::SettingsLoaded(settings, History::default()));
+            assert_eq!(state.is_completion_enabled(), on, "{search} {remembered}");
+        }
+    }
+
+    #[test]
+    fn a_rejected_action_prints_its_error() {
+        let mut state = state();
+        state.reduce(TerminalEvent::ActionSent { call: 1, line: "lab wipe m1".into() });
+        let refused = FromLab::Acted { call: 1, result: Err("m1 is running".into()) };
+        state.reduce(Event::FromLab(refused));
+        let block = &state.terminal.console.blocks[0];
+        assert_eq!(
+            (block.output.text().as_str(), block.exit_code),
+            ("lab: m1 is running\n", Some(1))
+        );
+    }
+
+    #[test]
+    fn a_new_leader_is_announced_once() {
+        let mut state = state();
+        state.reduce(Event::FromLab(frame("m1", false)));
+        assert_eq!(state.diagram.announcement, "The cluster is running.");
+        state.reduce(Event::FromLab(frame("m2", false)));
+        assert!(
+            state.diagram.announcement.contains("m2 is the leader (term 2)"),
+            "{}",
+            state.diagram.announcement
+        );
+        let announcement = std::mem::take(&mut state.diagram.announcement);
+        state.reduce(Event::FromLab(frame("m2", false)));
+        assert_eq!(state.diagram.announcement, "", "{announcement}");
+    }
+
+    #[test]
+    fn reduced_motion_updates_in_steps_and_on_every_announcement() {
+        let mut state = state();
+        state.reduce(PageEvent::ReducedMotion(true));
+        let at = |time_us: u64, leader: &str| match frame(leader, false) {
+            FromLab::Frame(frame) => {
+                let frame = Frame { time_us, rate_us: 1_000_000, ..*frame };
+                Event::FromLab(FromLab::Frame(Box::new(frame)))
+            }
+            other => panic!("no frame: {other:?}"),
+        };
+        for (time_us, leader, shown_us) in [
+            (1_000_000, "m1", 1_000_000),
+            (1_100_000, "m1", 1_000_000),
+            (1_200_000, "m2", 1_200_000),
+            (1_600_000, "m2", 1_200_000),
+            (1_700_000, "m2", 1_700_000),
+        ] {
+            state.reduce(at(time_us, leader));
+            assert_eq!(state.frame.time_us, time_us);
+            assert_eq!(state.diagram.shown_frame.time_us, shown_us, "at {time_us}");
+        }
+    }
+
+    #[test]
+    fn the_selection_is_cleared_when_its_member_is_removed() {
+        let mut state = state();
+        state.reduce(Event::FromLab(frame("m1", false)));
+        state.reduce(Event::Select(Some("m3".into())));
+        state.reduce(Event::FromLab(frame("m1", false)));
+        assert_eq!(state.diagram.selected.as_deref(), Some("m3"));
+        state.reduce(Event::FromLab(FromLab::Frame(Box::default())));
+        assert_eq!(state.diagram.selected, None);
+    }
+}

@@ -1,0 +1,246 @@
+//! One command in the terminal: its line, its output and its exit status.
+
+use crate::page::language::{fill, say};
+use crate::terminal::TerminalEvent;
+use crate::terminal::console::{Block, Kind, Piece, binary, has_failed, status_items};
+use crate::widgets::ControllerHandle;
+use js_sys::{Function, Reflect};
+use std::rc::Rc;
+use wasm_bindgen::{JsCast, JsValue};
+use web_sys::Element;
+use yew::prelude::*;
+
+/// Output with more lines than this gets a copy button.
+const COPY_LINES: usize = 30;
+/// A script run by a click or a scene is collapsed if it has more lines than this.
+const UNFOLDED_LINES_MAX: usize = 3;
+/// A command line is truncated to this many characters for display.
+const LINE_CHARS_MAX: usize = 2000;
+/// In larger output, binary characters are not marked one run at a time, which needs many elements.
+const MARKED_BYTES_MAX: usize = 64 * 1024;
+
+#[derive(Properties, PartialEq)]
+pub(crate) struct Props {
+    pub(crate) controller: ControllerHandle,
+    pub(crate) block: Rc<Block>,
+    pub(crate) shows_tips: bool,
+    pub(crate) is_newest: bool,
+    /// The number of bytes at the end of the output that the input line shows as its prompt.
+    pub(crate) prompt_bytes: usize,
+}
+
+#[component]
+pub(crate) fn BlockView(props: &Props) -> Html {
+    let block = &props.block;
+    let class =
+        classes!("block", block.is_echo.then_some("echo"), has_failed(block).then_some("failed"));
+    let code = block.exit_code.map_or_else(String::new, |code| code.to_string());
+    let dropped = block.output.dropped_lines;
+    let output = block.output.is_table().then_some("table");
+    let last_piece = block.output.pieces.last().map(|piece| piece.id);
+    let pre = use_node_ref();
+    use_effect_with(block.output.bytes, {
+        let pre = pre.clone();
+        move |_| make_focusable(&pre)
+    });
+    html! {
+        <li {class} data-code={code}>
+            { render_command(block) }
+            { for block.continuation_lines.iter().enumerate().map(|(index, line)| html! {
+                <div key={index} class="command" hidden={block.is_cleared}>
+                    <span class="prompt">{ "> " }</span>
+                    <span class="typed" translate="no">{ truncate_line(line) }</span>
+                </div>
+            }) }
+            <p class="dropped" hidden={dropped == 0}>
+                { fill("{0} earlier lines were discarded.", &[&dropped]) }
+            </p>
+            <pre ref={pre.clone()} class={output} translate="no" hidden={block.output.is_empty()}>
+                { for block.output.pieces.iter().map(|piece| html! {
+                    <PieceView
+                        key={piece.id}
+                        piece={piece.clone()}
+                        marks_binary={block.output.bytes <= MARKED_BYTES_MAX}
+                        hidden_bytes={if last_piece == Some(piece.id) { props.prompt_bytes } else { 0 }}
+                    />
+                }) }
+            </pre>
+            { render_status(props) }
+            { render_tips(block, props.shows_tips) }
+            { render_copy_button(props, pre) }
+        </li>
+    }
+}
+
+/// Makes a wide table focusable, so that it can be scrolled with the keyboard.
+fn make_focusable(pre: &NodeRef) {
+    let Some(pre) = pre.cast::<Element>() else { return };
+    if pre.class_name().is_empty() || pre.scroll_width() <= pre.client_width() {
+        return pre.remove_attribute("tabindex").unwrap_or_default();
+    }
+    let label = say("Table");
+    for (name, value) in [("tabindex", "0"), ("role", "group"), ("aria-label", &*label)] {
+        // The attribute names are valid, so this cannot fail.
+        pre.set_attribute(name, value).unwrap_or_default();
+    }
+}
+
+fn render_command(block: &Block) -> Html {
+    let times = if block.repeat_count > 1 {
+        format!(" \u{d7}{}", block.repeat_count)
+    } else {
+        String::new()
+    };
+    let typed = html! { <span class="typed" translate="no">{ truncate_line(&block.line) }</span> };
+    let lines = block.line.lines().count();
+    html! {
+        <div class="command" hidden={block.is_cleared}>
+            <span class="prompt" translate="no">{ &block.prompt }</span>
+            if block.is_echo && lines > UNFOLDED_LINES_MAX {
+                <details data-testid="script">
+                    <summary>{ fill("Show script ({0} lines)", &[&lines]) }</summary>
+                    { typed }
+                </details>
+            } else {
+                { typed }
+            }
+            <span class="times">{ times }</span>
+        </div>
+    }
+}
+
+/// Truncates a very long line, which would otherwise fill the terminal.
+fn truncate_line(line: &str) -> String {
+    match line.char_indices().nth(LINE_CHARS_MAX) {
+        None => line.to_owned(),
+        Some((at, _)) => fill("{0}\u{2026} ({1} bytes)", &[&&line[..at], &line.len()]),
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct PieceProps {
+    piece: Rc<Piece>,
+    marks_binary: bool,
+    hidden_bytes: usize,
+}
+
+#[component]
+fn PieceView(props: &PieceProps) -> Html {
+    let piece = &props.piece;
+    let is_stderr = piece.kind == Kind::Stderr;
+    let class = classes!(
+        "piece",
+        piece.has_predictable_height().then_some("even"),
+        is_stderr.then_some("stderr")
+    );
+    let (text, hidden) = piece.text.split_at(piece.text.len() - props.hidden_bytes);
+    let runs: Html = if props.marks_binary {
+        binary::split_runs(text).map(|text| render_text_run(text, "binary")).collect()
+    } else {
+        render_text_run(text, "")
+    };
+    html! { <span {class}>{ runs }<span hidden=true>{ hidden }</span></span> }
+}
+
+/// Text with binary characters is drawn with dots, and stays unchanged in the document.
+fn render_text_run(text: &str, class: &'static str) -> Html {
+    if binary::has_binary(text) {
+        html! {
+            <span {class} data-dots={binary::replace_with_dots(text)}><span hidden=true>{ text }</span></span>
+        }
+    } else {
+        html! { text }
+    }
+}
+
+fn render_tips(block: &Block, on: bool) -> Html {
+    let shown = on && !block.tips.is_empty();
+    html! {
+        <div class="teacher" data-testid="teacher" hidden={!shown}>
+            <b>{ say("Tip") }</b>
+            <span lang="en">
+                { for block.tips.iter().enumerate().map(|(index, text)| html! {
+                    <span key={index} class="said">{ text }</span>
+                }) }
+            </span>
+        </div>
+    }
+}
+
+/// The status line. Unless the command failed, it appears only while its marker is hovered or
+/// focused. Only the newest marker is a tab stop, so that Tab does not visit hundreds of them.
+fn render_status(props: &Props) -> Html {
+    let facts = status_items(&props.block);
+    let on_request = !facts.is_empty() && !has_failed(&props.block);
+    html! {
+        <div
+            class={on_request.then_some("on-request")}
+            role={on_request.then_some("note")}
+            tabindex={on_request.then_some(if props.is_newest { "0" } else { "-1" })}
+            data-testid="strip-marker"
+        >
+            <div class="strip" data-testid="strip" hidden={facts.is_empty()}>
+                { for facts.iter().map(|(class, text)| html! {
+                    <span class={*class}>{ text }</span>
+                }) }
+            </div>
+        </div>
+    }
+}
+
+fn render_copy_button(props: &Props, pre: NodeRef) -> Html {
+    let lines = props.block.output.line_count();
+    html! {
+        <button
+            class="link-like"
+            data-testid="copy-output"
+            hidden={lines < COPY_LINES}
+            onclick={copy_callback(props, pre)}
+        >
+            { fill("Copy all {0} lines", &[&lines]) }
+        </button>
+    }
+}
+
+/// Copies the output, or selects it if the clipboard is unavailable.
+fn copy_callback(props: &Props, pre: NodeRef) -> Callback<MouseEvent> {
+    let (controller, block) = (props.controller.clone(), props.block.clone());
+    Callback::from(move |event: MouseEvent| {
+        event.stop_propagation();
+        let (controller, pre, lines) = (controller.clone(), pre.clone(), block.output.line_count());
+        write_clipboard(&block.output.text(), move |is_written| {
+            let message = if is_written {
+                fill("{0} lines copied", &[&lines])
+            } else {
+                let selection = web_sys::window().and_then(|w| w.get_selection().ok().flatten());
+                if let (Some(selection), Some(pre)) = (selection, pre.cast::<Element>()) {
+                    // It fails only for a node that is not in the document.
+                    let _ = selection.select_all_children(&pre);
+                }
+                fill("The output is selected. Press Ctrl-C to copy it.", &[])
+            };
+            if let Some(button) = event.target().and_then(|t| t.dyn_into::<Element>().ok()) {
+                button.set_attribute("title", &message).unwrap_or_default();
+            }
+            controller.dispatch(TerminalEvent::Announce(message));
+        });
+    })
+}
+
+/// Calls `then` with whether the text was copied. An insecure context has no clipboard, and the
+/// browser may refuse the write, as in a frame.
+pub(crate) fn write_clipboard(text: &str, then: impl Fn(bool) + Clone + 'static) {
+    let write = || {
+        let navigator = web_sys::window()?.navigator();
+        let clipboard = Reflect::get(&navigator, &"clipboard".into()).ok()?;
+        let write: Function =
+            Reflect::get(&clipboard, &"writeText".into()).ok()?.dyn_into().ok()?;
+        write.call1(&clipboard, &JsValue::from_str(text)).ok()?.dyn_into().ok()
+    };
+    match write() {
+        Some(promise) => {
+            crate::browser::fetch::when_settled(&promise, move |result| then(result.is_ok()))
+        }
+        None => then(false),
+    }
+}

@@ -1,0 +1,171 @@
+//! Uploads files to the active terminal: those dropped on it, and those chosen with its button.
+
+use crate::page::keyboard::{element_by_testid, focus_console};
+use crate::page::language::{fill, say};
+use crate::session::controller::Controller;
+use crate::session::input_queue::{Input, submit_input};
+use crate::state::Event;
+use crate::terminal::TerminalEvent;
+use crate::terminal::files::drag_data;
+use crate::widgets::ControllerHandle;
+use crate::widgets::icons::{Icon, render_icon};
+use bytes::Bytes;
+use frame::FromLab;
+use gloo::events::{EventListener, EventListenerOptions};
+use js_sys::{Array, Function, Reflect, Uint8Array};
+use std::rc::Rc;
+use wasm_bindgen::{JsCast, JsValue};
+use web_sys::{DataTransfer, DragEvent, File, FileList, HtmlElement, HtmlInputElement, Node};
+use yew::platform::spawn_local;
+use yew::prelude::*;
+
+/// The size of a machine's disk, `posix::limits::FILES`.
+const UPLOAD_MAX_MIB: u32 = 64;
+/// While files are over the terminal, it has this attribute with the text to show.
+const HIGHLIGHT: &str = "data-drop";
+
+#[derive(Properties, PartialEq)]
+pub(crate) struct Props {
+    pub(crate) controller: ControllerHandle,
+}
+
+#[component]
+pub(crate) fn Upload(props: &Props) -> Html {
+    use_effect_with(props.controller.clone(), |controller| {
+        let listeners = element_by_testid("terminal").map(|pane| accept_drops(controller, &pane));
+        move || drop(listeners)
+    });
+    let controller = Rc::clone(&props.controller);
+    let onchange = Callback::from(move |event: web_sys::Event| {
+        let Some(input) = event.target_dyn_into::<HtmlInputElement>() else { return };
+        upload(
+            &controller,
+            collect_files(input.files()).into_iter().map(|file| (file, false)).collect(),
+        );
+        // Reset the input so that the same file can be chosen again.
+        input.set_value("");
+    });
+    html! {
+        <label class="upload">
+            { render_icon(Icon::Upload) }
+            <input
+                type="file"
+                multiple=true
+                aria-label={say("Upload file\u{2026}")}
+                title={say("Upload file\u{2026}")}
+                data-testid="upload-file"
+                {onchange}
+            />
+        </label>
+    }
+}
+
+fn accept_drops(controller: &Rc<Controller>, pane: &HtmlElement) -> [EventListener; 4] {
+    ["dragenter", "dragover", "dragleave", "drop"].map(|name| {
+        let (controller, target) = (Rc::clone(controller), pane.clone());
+        let options = EventListenerOptions::enable_prevent_default();
+        EventListener::new_with_options(pane, name, options, move |event| {
+            let Some(data) = drag_data(event, "Files") else { return };
+            event.prevent_default();
+            let entered = event.unchecked_ref::<DragEvent>().related_target();
+            let is_over = match name {
+                "drop" => false,
+                "dragleave" => {
+                    target.contains(entered.as_ref().and_then(|it| it.dyn_ref::<Node>()))
+                }
+                _ => true,
+            };
+            data.set_drop_effect("copy");
+            // The attribute's name is valid, so neither call can fail.
+            let _ = if is_over {
+                target.set_attribute(HIGHLIGHT, &drop_hint(&controller))
+            } else {
+                target.remove_attribute(HIGHLIGHT)
+            };
+            if name == "drop" {
+                upload(&controller, dropped_files(&data));
+                focus_console(&controller);
+            }
+        })
+    })
+}
+
+fn drop_hint(controller: &Controller) -> String {
+    let prompt = controller.state().shell_prompt(&controller.active_host());
+    fill("Drop to upload to {0}", &[&prompt.strip_suffix("$ ").unwrap_or(&prompt)])
+}
+
+pub(crate) fn collect_files(files: Option<FileList>) -> Vec<File> {
+    files.iter().flat_map(|files| (0..files.length()).filter_map(|at| files.get(at))).collect()
+}
+
+/// The dropped files, each with whether it is a directory.
+fn dropped_files(data: &DataTransfer) -> Vec<(File, bool)> {
+    let get = |object: &JsValue, name: &str| Reflect::get(object, &name.into()).ok();
+    let directory_name = |item: JsValue| {
+        let entry =
+            get(&item, "webkitGetAsEntry")?.dyn_into::<Function>().ok()?.call0(&item).ok()?;
+        get(&entry, "isDirectory")?.is_truthy().then(|| get(&entry, "name")?.as_string())?
+    };
+    let items = get(data, "items").filter(JsValue::is_object).map(|items| Array::from(&items));
+    let directories: Vec<String> = items.into_iter().flatten().filter_map(directory_name).collect();
+    let marked = |file: File| {
+        let is_directory = directories.contains(&file.name());
+        (file, is_directory)
+    };
+    collect_files(data.files()).into_iter().map(marked).collect()
+}
+
+/// Reads the files one after the other, which keeps them in order.
+fn upload(controller: &Rc<Controller>, files: Vec<(File, bool)>) {
+    let (controller, host) = (Rc::clone(controller), controller.active_host());
+    spawn_local(async move {
+        for (file, is_directory) in files {
+            let (host, name) = (host.to_string(), file.name());
+            match read_file(&file, is_directory).await {
+                Ok(content) => {
+                    submit_input(&controller, Input::Upload { host, name, content });
+                    submit_input(&controller, Input::ResumeAfterSeek);
+                }
+                // A refused file never reaches the session, so it is not recorded as an input.
+                Err(text) => {
+                    let call = controller.next_call_id();
+                    controller.dispatch(TerminalEvent::Uploading { call, host, name });
+                    controller.dispatch(Event::FromLab(FromLab::Acted { call, result: Err(text) }));
+                }
+            }
+        }
+    });
+}
+
+async fn read_file(file: &File, is_directory: bool) -> Result<Bytes, String> {
+    let name = file.name().replace(char::is_control, "?");
+    if is_directory {
+        return Err(fill(
+            "{0} is a directory. Upload its files, or a tar archive of it.",
+            &[&name],
+        ));
+    }
+    if file.size() > f64::from(UPLOAD_MAX_MIB << 20) {
+        let size_mib = (file.size() as u64).div_ceil(1 << 20);
+        return Err(fill(
+            "{0} is too large ({1} MiB). A machine holds at most {2} MiB of files.",
+            &[&name, &size_mib, &UPLOAD_MAX_MIB],
+        ));
+    }
+    match file.array_buffer().await {
+        Ok(buffer) => Ok(Uint8Array::new(&buffer).to_vec().into()),
+        Err(_) => Err(fill("The browser could not read {0}.", &[&name])),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn the_size_limit_is_that_of_a_machine() {
+        // A test in `posix` compares this page with the machine's limits.
+        let manual = include_str!("../../../../docs/limits.md");
+        let row = format!("| The size of all files on a machine | {} MiB |", super::UPLOAD_MAX_MIB);
+        assert!(manual.contains(&row), "{row}");
+    }
+}

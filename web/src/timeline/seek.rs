@@ -1,0 +1,238 @@
+//! Moves the session to another moment or branch, and opens a recorded session.
+
+use super::branches::{BranchEvent, Branches, PendingSeek, SeekTarget};
+use super::run::refresh_overview;
+use crate::activity::drill::run::adopt_drill_session;
+use crate::activity::lesson::run::{adopt_lesson_session, fetch_lesson, with_lesson_index};
+use crate::activity::switch::{notify_activities, replace_session};
+use crate::activity::{Activity, ActivityKind};
+use crate::browser::promise::Deferred;
+use crate::page::PageEvent;
+use crate::page::idle::record_activity;
+use crate::page::language::fill;
+use crate::session::controller::Controller;
+use crate::session::params::Params;
+use crate::state::{Event, State};
+use frame::session::{Moment, Seek, SessionInput};
+use frame::{Action, Micros, ToLab};
+use std::cell::RefCell;
+use std::rc::Rc;
+
+/// A recorded session and the moment at which to open it.
+#[derive(Clone)]
+pub(crate) struct Recording {
+    /// Names its scene, lesson or drill. The session's options come from the log.
+    pub(crate) params: Params,
+    pub(crate) branches: Branches,
+    pub(crate) target: SeekTarget,
+}
+
+impl State {
+    /// The goals of the session's drill or of its lesson's steps, by id.
+    pub(crate) fn step_goals(&self) -> Vec<(String, frame::Step)> {
+        if let Some(drill) =
+            self.activities.drill.drill.as_ref().filter(|_| self.activities.drill.has_session)
+        {
+            return vec![(drill.id.clone(), drill.step.clone())];
+        }
+        let steps =
+            self.activities.learning.shown_lesson().into_iter().flat_map(|lesson| &lesson.steps);
+        steps.map(|step| (step.id.clone(), step.step.clone())).collect()
+    }
+}
+
+#[derive(Default)]
+pub(crate) struct Seeker {
+    /// The seek that waits for the running one.
+    next: RefCell<Option<(SeekTarget, Deferred)>>,
+}
+
+impl Seeker {
+    pub(crate) fn next_target(&self) -> Option<SeekTarget> {
+        self.next.borrow().as_ref().map(|(target, _)| *target)
+    }
+
+    pub(crate) fn cancel_next(&self, reason: &str) {
+        self.next.take().iter().for_each(|(_, deferred)| deferred.reject(reason));
+    }
+}
+
+/// Goes to a time of a branch, by default the current one, and pauses. A time after the branch's end
+/// extends it.
+pub(crate) fn seek_time(
+    controller: &Rc<Controller>,
+    branch: Option<usize>,
+    time_us: Micros,
+) -> Deferred {
+    let branch = branch.unwrap_or(controller.state().branches.current);
+    let log = controller.state().branch_log(branch);
+    let moment = log.moment_at(time_us);
+    seek(controller, SeekTarget { branch, moment, plays: false })
+}
+
+/// Goes to a moment. While another seek is running, only the newest request is kept, so a drag
+/// can call this for every movement. The promise resolves when the page has stopped seeking.
+pub(crate) fn seek(controller: &Rc<Controller>, target: SeekTarget) -> Deferred {
+    let is_refused = controller.state().is_scripted()
+        || controller.state().activities.learning.is_showing_solution();
+    if is_refused || !(controller.state().ready || controller.state().seek_count > 0) {
+        let text = "the timeline is locked while a set-up or a solution is running";
+        return Deferred::rejected(text);
+    }
+    seek_now(controller, target)
+}
+
+/// Like `seek`, but also while a lesson is in control of the session.
+pub(crate) fn seek_now(controller: &Rc<Controller>, target: SeekTarget) -> Deferred {
+    if controller.state().params.is_attached {
+        return Deferred::rejected(crate::session::conductor::NOT_WHEN_ATTACHED);
+    }
+    let Some(seeking) = controller.state().seeking.clone() else {
+        refresh_overview(controller);
+        let (call, deferred) = controller.register_call();
+        controller.send(&ToLab::Seek(begin_seek(controller, call, target)));
+        return deferred;
+    };
+    if seeking.progress.is_some() {
+        cancel_seek(controller);
+    }
+    let mut next = controller.seeker.next.borrow_mut();
+    let deferred = next.take().map_or_else(Deferred::new, |(_, deferred)| deferred);
+    *next = Some((target, deferred.clone()));
+    deferred
+}
+
+/// Starts a branch at this moment, and plays on from there.
+pub(crate) fn fork(controller: &Rc<Controller>, branch: usize, moment: Moment) -> Deferred {
+    let fork = controller.state().branches.fork(branch, moment);
+    controller.dispatch(Event::Branches(BranchEvent::Add(fork)));
+    let branch = controller.state().branches.all.len() - 1;
+    seek_now(controller, SeekTarget { branch, moment, plays: true })
+}
+
+/// Records that the step's goals were met, since they may not hold any more after a reload. In
+/// the past it is recorded already, and an input would start a branch.
+pub(crate) fn record_step_passed(controller: &Controller) {
+    if !controller.state().is_in_the_past() {
+        controller.send(&ToLab::Input { call: 0, input: SessionInput::StepPassed });
+    }
+}
+
+/// Ends a long seek at the moment that it has reached.
+pub(crate) fn cancel_seek(controller: &Controller) {
+    controller.send(&ToLab::CancelSeek);
+}
+
+fn begin_seek(controller: &Rc<Controller>, call: u64, target: SeekTarget) -> Box<Seek> {
+    record_activity(controller);
+    let inputs = controller.state().branches.all[target.branch].log.inputs.clone();
+    let seeking = PendingSeek { call, target, inputs_sent: inputs.len(), progress: None };
+    controller.dispatch(Event::Branches(BranchEvent::SeekStarted(seeking)));
+    Box::new(Seek { call, inputs, to: target.moment, steps: controller.state().step_goals() })
+}
+
+/// Replaces the page's session with a recorded one. `worker` is the unused conductor at start-up.
+/// The promise resolves when the replay has arrived.
+pub(crate) fn open_recording(
+    controller: &Rc<Controller>,
+    recording: Recording,
+    worker: Option<web_sys::Worker>,
+) -> Deferred {
+    let (handle, deferred) = (Rc::clone(controller), Deferred::new());
+    let (scene, lesson) = (recording.params.scene.clone(), recording.params.lesson.clone());
+    let result = deferred.clone();
+    // The cluster still opens if its scene or lesson is gone or cannot be loaded.
+    let open = move |scene: Option<Rc<frame::Scene>>, lesson: Option<frame::Lesson>| {
+        let mut recording = recording.clone();
+        recording.params.scene = scene;
+        result.resolve(&replay_recording(&handle, recording, lesson, worker.clone()).promise);
+    };
+    match (lesson, scene) {
+        (Some(link), _) => fetch_lesson(controller, link.lesson, move |it| open(None, it.ok())),
+        (None, Some(scene)) => with_lesson_index(controller, move |index| {
+            let mut scenes = index.iter().flat_map(|index| &index.scenes);
+            open(scenes.find(|it| it.name == scene.name).cloned().map(Rc::new), None);
+        }),
+        (None, None) => open(None, None),
+    }
+    deferred
+}
+
+fn replay_recording(
+    controller: &Rc<Controller>,
+    recording: Recording,
+    lesson: Option<frame::Lesson>,
+    worker: Option<web_sys::Worker>,
+) -> Deferred {
+    let Recording { params, branches, mut target } = recording;
+    let (step, drill) = (params.lesson.clone().and_then(|it| it.step), params.drill.clone());
+    let options = branches.log().options.clone();
+    let params = Params { options, is_bare: false, ..params };
+    let state = State { branches: Rc::new(branches), ..State::new(params) };
+    let owner = match (&lesson, &drill) {
+        (Some(lesson), _) => ActivityKind::Lesson.with_id(&lesson.id),
+        (None, Some(id)) => ActivityKind::Drill.with_id(id),
+        (None, None) => Activity::default(),
+    };
+    let started = replace_session(controller, owner, state, worker);
+    let (call, deferred) = controller.register_call();
+    match started {
+        Ok(_) => {
+            if let Some(lesson) = lesson {
+                adopt_lesson_session(controller, lesson, step.as_deref());
+            } else if let Some(id) = drill {
+                // A machine generates the drill's goals, and the replay needs them.
+                adopt_drill_session(controller, id, target);
+                target = SeekTarget { moment: Moment::default(), plays: false, ..target };
+            }
+            notify_activities(controller);
+            let seek = begin_seek(controller, call, target);
+            let Params { options, workers, .. } = (*controller.state().params).clone();
+            controller.send(&ToLab::Resume { options, workers, seek });
+        }
+        Err(text) => deferred.reject(&text),
+    }
+    deferred
+}
+
+/// Continues after the reducer has handled an arrival.
+pub(crate) fn on_seek_finished(controller: &Rc<Controller>, seeking: &PendingSeek) {
+    controller.reject_calls_before(seeking.call, "the session was rewound");
+    // An input may have been on its way when the seek was sent.
+    let is_stale = controller.state().branches.log().inputs.len() != seeking.inputs_sent;
+    let next = controller.seeker.next.take();
+    if let Some((target, deferred)) = next {
+        return deferred.resolve(&seek_now(controller, target).promise);
+    }
+    if is_stale {
+        return drop(seek_now(controller, seeking.target));
+    }
+    if seeking.target.plays {
+        controller.act_without_echo(Action::Play);
+    }
+    if controller.state().ready {
+        controller.ready.resolve(&wasm_bindgen::JsValue::UNDEFINED);
+    }
+}
+
+/// After a trap on a machine, goes back to just before the command that was running.
+pub(crate) fn recover_from_trap(controller: &Rc<Controller>, text: &str) {
+    let (branch, log) = {
+        let state = controller.state();
+        (state.branches.current, state.branch_log(state.branches.current))
+    };
+    let applied = (0..controller.state().branches.applied).zip(&log.inputs);
+    let commands: Vec<_> = applied.filter(|(_, input)| input.what.command().is_some()).collect();
+    let is_running = |(index, input): &&(u32, &frame::session::RecordedInput)| {
+        !matches!(input.what, SessionInput::Act(_)) && !log.results.contains_key(index)
+    };
+    let Some((index, input)) = commands.iter().rfind(is_running).or(commands.last()) else {
+        return controller.dispatch(Event::Fatal(fill("The simulation crashed: {0}", &[&text])));
+    };
+    let command = draw::wording::ellipsise(&input.what.command().unwrap_or_default(), 60);
+    controller.dispatch(PageEvent::Notice(fill(
+        "A bug in the lab crashed the command \u{2018}{0}\u{2019} ({1}). The session is back at the moment before it.",
+        &[&command, &text],
+    )));
+    fork(controller, branch, Moment { time_us: input.time_us, inputs: *index });
+}

@@ -1,0 +1,39 @@
+//! Scrolls a lesson or a drill to the part that has just appeared, such as a hint.
+
+use gloo::events::EventListener;
+use web_sys::Element;
+use yew::prelude::*;
+
+/// Returns the reference for the scrolling element. It scrolls to the part that matches `selector`
+/// whenever that or `trigger` changes, and when a phone's keyboard resizes the window.
+#[hook]
+pub(crate) fn use_reveal(selector: Option<&'static str>, trigger: [usize; 3]) -> NodeRef {
+    let scroller = use_node_ref();
+    use_effect_with((selector, trigger), {
+        let scroller = scroller.clone();
+        move |(selector, _)| {
+            let selector = *selector;
+            scroll_to(&scroller, selector);
+            let on_resize = web_sys::window().map(|window| {
+                EventListener::new(&window, "resize", move |_| {
+                    scroll_to(&scroller, selector);
+                })
+            });
+            move || drop(on_resize)
+        }
+    });
+    scroller
+}
+
+/// Scrolls down just far enough to show a part, or its beginning if it does not fit.
+fn scroll_to(scroller: &NodeRef, selector: Option<&str>) -> Option<()> {
+    const MARGIN_PX: f64 = 8.0;
+    let scroller = scroller.cast::<Element>()?;
+    let part = scroller.query_selector(selector?).ok()??.get_bounding_client_rect();
+    let view = scroller.get_bounding_client_rect();
+    let by = (part.bottom() + MARGIN_PX - view.bottom())
+        .max(0.0)
+        .min(part.top() - MARGIN_PX - view.top());
+    scroller.set_scroll_top(scroller.scroll_top() + by as i32);
+    Some(())
+}

@@ -5,8 +5,11 @@
 //! lives in [`state`] and changes only in its reducer; components read snapshots of it. At most one
 //! frame is fetched per animation frame.
 //!
+//! Each feature has a directory with its state, its logic and its `view`. The logic is functions that
+//! take the session's [`session::controller::Controller`].
+//!
 //! Visitors wait for this module, and it is close to its size budget. It therefore avoids float
-//! formatting and non-ASCII case conversion: [`render_component`] formats coordinates by hand, and
+//! formatting and non-ASCII case conversion: [`widgets::shapes`] formats coordinates by hand, and
 //! searches ignore case only for ASCII.
 
 #![deny(clippy::unwrap_used)]

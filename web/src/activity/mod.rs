@@ -13,8 +13,6 @@ pub(crate) mod lesson;
 pub(crate) mod sessions;
 pub(crate) mod setup_progress;
 pub(crate) mod switch;
-#[cfg(test)]
-mod wandering;
 
 use crate::session::controller::Controller;
 use crate::session::params::Params;
@@ -93,3 +91,6 @@ impl ActivityKind {
         Activity { kind: self, id: id.into() }
     }
 }
+
+#[cfg(test)]
+mod wandering;

@@ -7,8 +7,6 @@
 
 mod rows;
 pub(crate) mod run;
-#[cfg(test)]
-mod tests;
 pub(crate) mod view;
 
 pub(crate) use draw::byte_text::{display_bytes, display_key, truncate_line};
@@ -354,3 +352,6 @@ fn store_version(frame: &Frame) -> StoreVersion {
     let rank = |member: &&MemberView| (member.role == Role::Leader, member.term, member.applied);
     running.max_by_key(rank).map_or(StoreVersion(0, 0), |best| StoreVersion(best.id, best.revision))
 }
+
+#[cfg(test)]
+mod tests;

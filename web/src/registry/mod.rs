@@ -6,8 +6,6 @@
 mod commands;
 mod listing;
 mod put;
-#[cfg(test)]
-mod tests;
 pub(crate) mod view;
 
 use crate::page::layout::View;
@@ -246,3 +244,6 @@ impl Registry {
         }
     }
 }
+
+#[cfg(test)]
+mod tests;

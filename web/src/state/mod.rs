@@ -21,7 +21,8 @@ use draw::texts;
 use frame::{Frame, FromLab, KeyQueryRange, Measurement, RECOMMENDED_PROFILE, Speed};
 use std::rc::Rc;
 
-/// Everything that components read: the shown session, and the page. Cloning is cheap: the parts are shared.
+/// Everything that components read: the shown session, and the page. Cloning is cheap, because the
+/// parts are shared.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct State {
     pub(crate) params: Rc<Params>,

@@ -1,5 +1,5 @@
 //! Moves files between the user's computer and the session. This is the part that the first download
-//! needs; `components::upload` reads the files.
+//! needs; `view::upload` reads the files.
 
 use super::TerminalEvent;
 use crate::browser::promise::Deferred;

@@ -1,6 +1,6 @@
-//! The page's Yew components, one per file.
+//! Components and hooks that several features share, and the controller as a prop.
 //!
-//! To work around yew#4092, every conditional child is wrapped in an element, lists are keyed, and
+//! In all views, to work around yew#4092, every conditional child is wrapped in an element, lists are keyed, and
 //! no component renders zero nodes.
 
 pub(crate) mod auto_scroll;

@@ -4,8 +4,6 @@ pub(crate) mod binary;
 mod output;
 mod status_line;
 mod suggestions;
-#[cfg(test)]
-mod tests;
 
 use crate::page::language::fill;
 use output::Output;
@@ -292,3 +290,6 @@ pub(crate) fn screen_reader_text(block: &Block) -> String {
         }
     }
 }
+
+#[cfg(test)]
+mod tests;

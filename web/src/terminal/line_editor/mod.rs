@@ -8,8 +8,6 @@ mod edit;
 mod history;
 mod keys;
 mod search;
-#[cfg(test)]
-mod tests;
 mod words;
 
 pub(crate) use history::History;
@@ -218,3 +216,6 @@ impl LineEditor {
         std::mem::take(&mut self.text)
     }
 }
+
+#[cfg(test)]
+mod tests;

@@ -7,7 +7,6 @@
 use crate::page::language::{current_language, fill};
 use crate::session::controller::Controller;
 use crate::state::{Event, State};
-use crate::terminal::TerminalEvent;
 use draw::{MembershipChange, Replay};
 use frame::{CallView, CommandEnd, Flight, Frame, Micros, Speed, Status};
 use gloo::events::EventListener;
@@ -266,6 +265,7 @@ pub(crate) fn repeat_replay(controller: &Rc<Controller>) {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::terminal::TerminalEvent;
     use frame::{FromLab, MessageKind};
 
     fn get_request_messages() -> Vec<Flight> {

@@ -5,7 +5,6 @@ pub(crate) mod view;
 use crate::page::layout::Pane;
 use crate::session::controller::Controller;
 use crate::state::{Event, State};
-use crate::terminal::TerminalEvent;
 use frame::editor::{self, Launch, Reply};
 use std::any::Any;
 use std::cell::OnceCell;
@@ -126,6 +125,7 @@ pub(crate) fn close_first_editor(controller: &Rc<Controller>) {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::terminal::TerminalEvent;
     use frame::FromLab;
 
     fn open(state: &mut State, call: u64, edit: u64) {

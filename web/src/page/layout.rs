@@ -1,7 +1,6 @@
 //! The arrangement of the page: its two layouts, the main pane's views and detail tabs, and the
 //! pane that a small screen shows.
 
-use super::PageEvent;
 use super::language::say;
 use crate::state::State;
 use frame::HighlightTarget;
@@ -221,6 +220,7 @@ impl State {
 mod tests {
     use super::*;
     use crate::activity::lesson::LearningState;
+    use crate::page::PageEvent;
     use crate::state::Event;
     use frame::{Lesson, LessonStep, MachineOptions};
     use std::rc::Rc;

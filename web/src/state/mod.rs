@@ -10,10 +10,8 @@ use crate::diagram::replay::ReplayEvent;
 use crate::keys::{KeysEvent, Keyspace};
 use crate::page::Dialog;
 use crate::page::layout::{Layout, Pane, Tab};
-use crate::page::settings::Settings;
 use crate::page::{PageEvent, PageState};
 use crate::session::params::Params;
-use crate::terminal::line_editor::History;
 use crate::terminal::{TerminalEvent, TerminalState};
 use crate::timeline::branches::{BranchEvent, Branches, PendingSeek};
 use crate::timeline::{Timeline, TimelineEvent};
@@ -267,6 +265,8 @@ pub(crate) const SPEEDS: [(&str, Speed); 6] = texts([
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::page::settings::Settings;
+    use crate::terminal::line_editor::History;
     use frame::{CommandEnd, MemberView, Role, Status};
 
     fn state() -> State {

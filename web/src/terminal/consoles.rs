@@ -1,6 +1,5 @@
 //! The consoles of several machines. One is shown and takes input; the others keep their output.
 
-use super::TerminalEvent;
 use super::console::Console;
 use crate::state::{HOST, State};
 use frame::HostView;
@@ -170,6 +169,7 @@ fn format_prompt(view: Option<&HostView>, machine: &str) -> String {
 mod tests {
     use super::*;
     use crate::state::Event;
+    use crate::terminal::TerminalEvent;
     use frame::{Frame, FromLab};
 
     fn state() -> State {

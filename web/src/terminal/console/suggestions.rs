@@ -2,7 +2,6 @@
 
 use super::Console;
 use crate::state::State;
-use crate::terminal::TerminalEvent;
 
 /// The suggestions disappear once the terminal has this many lines.
 const LINES_MAX: usize = 14;
@@ -75,6 +74,7 @@ fn candidates(state: &State) -> Vec<String> {
 mod tests {
     use super::*;
     use crate::state::Event;
+    use crate::terminal::TerminalEvent;
     use frame::{Frame, FromLab, HostView, MachineOptions};
     use std::rc::Rc;
 

@@ -172,7 +172,7 @@ impl Term {
     fn extend_query(&self, look: &mut KeyQuery) {
         match self {
             Term::Call(call) => call.extend_query(look),
-            Term::Plus(term, _) => term.extend_query(look),
+            Term::Linear { term, .. } => term.extend_query(look),
             Term::Value(_) | Term::Pattern(_) => {}
         }
     }
@@ -183,7 +183,7 @@ impl Term {
                 let (machine, term) = (call.machine.clone(), call.remote_source());
                 found.push(RemoteTerm { machine, term, value: Value::None });
             }
-            Term::Plus(term, _) => term.collect_remote_terms(found),
+            Term::Linear { term, .. } => term.collect_remote_terms(found),
             Term::Call(_) | Term::Value(_) | Term::Pattern(_) => {}
         }
     }
@@ -194,10 +194,10 @@ impl Term {
             Term::Value(value) => Ok(value.clone()),
             Term::Pattern(pattern) => Ok(Value::Text(pattern.source.clone())),
             Term::Call(call) => call.evaluate(facts),
-            Term::Plus(term, more) => {
-                let value = term.evaluate(facts)?;
-                Ok(as_number(&value)
-                    .map_or(Value::None, |n| Value::Number(n.saturating_add(*more))))
+            Term::Linear { term, factor, offset } => {
+                let apply =
+                    |n: i64| Value::Number(n.saturating_mul(*factor).saturating_add(*offset));
+                Ok(as_number(&term.evaluate(facts)?).map_or(Value::None, apply))
             }
         }
     }
@@ -212,9 +212,10 @@ impl Call {
             | Function::CreateRev
             | Function::Ver
             | Function::Lease
+            | Function::Object
             | Function::Ttl => Some(range::single_key(self.arg(0))),
             Function::Count => Some(range::count_prefix(self.arg(0))),
-            Function::Values => {
+            Function::Values | Function::Objects => {
                 Some(KeyQueryRange { keys_only: false, ..range::list_prefix(self.arg(0)) })
             }
             Function::Traffic if self.field == "lost" => Some(range::list_prefix(self.arg(0))),
@@ -230,7 +231,12 @@ impl Call {
         }
         match self.function {
             Function::Leases | Function::Ttl => look.leases = true,
-            Function::Auth | Function::User | Function::Role | Function::May | Function::MayAll => {
+            Function::Auth
+            | Function::User
+            | Function::Role
+            | Function::May
+            | Function::MayAll
+            | Function::MayOnly => {
                 look.auth = true;
             }
             Function::Node
@@ -281,6 +287,16 @@ impl Call {
             | Function::Told
             | Function::Running
             | Function::Watchers
+            | Function::Grep
+            | Function::Tls
+            | Function::Pids
+            | Function::Unit
+            | Function::Scheduled
+            | Function::Etcd
+            | Function::StaticPod
+            | Function::Kubelet
+            | Function::ApiServer
+            | Function::Encryption
             | Function::Events => self.evaluate_host(facts),
             _ => {
                 let key_reply = situation.looked.as_ref().ok_or(NO_RUNNING_MEMBER)?;
@@ -312,7 +328,14 @@ impl Call {
         let pair = pairs.and_then(|pairs| pairs.pairs.first());
         let of_pair =
             |read: fn(&PairView) -> i64| pair.map_or(Value::None, |p| Value::Number(read(p)));
+        let read_object =
+            |pair: &PairView| facts.files.read_object(&lossy_string(&pair.key), &pair.value);
         match self.function {
+            Function::Object => pair.and_then(read_object).map_or(Value::None, Value::Text),
+            Function::Objects => {
+                count_value(pairs.iter().flat_map(|it| &it.pairs).filter_map(read_object).count())
+            }
+            Function::Voters => count_value(count_voters(facts.situation, key_reply)),
             Function::Key => pair.map_or(Value::None, |p| Value::Text(lossy_string(&p.value))),
             Function::Absent => Value::Flag(pair.is_none()),
             Function::Count => count_value(pairs.map_or(0, |pairs: &PairsView| pairs.count)),
@@ -360,7 +383,9 @@ impl Call {
                     _ => Value::Text(name.clone()),
                 })
             }
-            Function::Role | Function::May | Function::MayAll => self.evaluate_role(key_reply),
+            Function::Role | Function::May | Function::MayAll | Function::MayOnly => {
+                self.evaluate_role(key_reply)
+            }
             _ => self.evaluate_v2(facts, key_reply),
         }
     }
@@ -372,6 +397,10 @@ impl Call {
         match self.function {
             Function::May => Value::Flag(allows(range::single_key(self.arg(2)))),
             Function::MayAll => Value::Flag(allows(range::count_prefix(self.arg(2)))),
+            Function::MayOnly => {
+                let prefix = range::count_prefix(self.arg(2));
+                Value::Flag(range::is_limited_to(permissions, self.arg(1) == "write", &prefix))
+            }
             _ => Value::Text(name.clone()),
         }
     }
@@ -435,6 +464,16 @@ impl Call {
             }
         }
     }
+}
+
+/// The listed voting members that are healthy in the leader's cluster. A member that has bootstrapped
+/// its own cluster can have a listed ID, but it leads that cluster.
+fn count_voters(situation: &CheckContext, key_reply: &KeyReply) -> usize {
+    let is_healthy = |id: u64| {
+        let role = if id == key_reply.member_id { Role::Leader } else { Role::Follower };
+        situation.members.iter().any(|it| it.id == id && it.has_leader && it.role == role)
+    };
+    key_reply.members.iter().filter(|known| !known.is_learner && is_healthy(known.id)).count()
 }
 
 fn member_state_name(member: &MemberFacts) -> &'static str {

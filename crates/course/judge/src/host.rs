@@ -24,7 +24,21 @@ impl Call {
             Function::Env => files.env(self.arg(0)).map_or(Value::None, Value::Text),
             Function::Told => Value::Flag(matches(&files.output_since(since_us))),
             Function::Running => {
-                Value::Flag(files.running_commands().iter().any(|line| matches(line)))
+                Value::Flag(files.processes().iter().any(|(_, line)| matches(line)))
+            }
+            Function::Pids => {
+                let found = files.processes().into_iter().filter(|(_, line)| matches(line));
+                Value::List(found.map(|(pid, _)| pid.to_string()).collect())
+            }
+            Function::Grep => self.evaluate_grep(facts).map_or(Value::None, Value::Text),
+            Function::Tls => {
+                let is_server = self.field == "server";
+                Value::Flag(files.is_valid_key_pair(
+                    self.arg(0),
+                    self.arg(1),
+                    self.arg(2),
+                    is_server,
+                ))
             }
             Function::Watchers => {
                 let key = self.arg(0).as_bytes();
@@ -46,8 +60,24 @@ impl Call {
                 let last = lines.filter_map(|line| line.strip_prefix(&label)).next_back();
                 last.map_or(Value::None, |text| Value::Text(text.into()))
             }
-            _ => Value::Flag(self.matches_command_result(facts)),
+            Function::Ran | Function::Out | Function::Printed => {
+                Value::Flag(self.matches_command_result(facts))
+            }
+            _ => self.evaluate_service(facts).unwrap_or_default(),
         }
+    }
+
+    /// The distinct matches in a file, one on each line.
+    fn evaluate_grep(&self, facts: &Facts<'_>) -> Option<String> {
+        let text = lossy_string(&facts.files.read_file(self.path())?);
+        let mut found = Vec::new();
+        for groups in self.pattern.as_ref()?.regex.captures_iter(&text) {
+            let item = groups.get(1).or(groups.get(0))?.as_str().trim();
+            if !found.contains(&item) {
+                found.push(item);
+            }
+        }
+        (!found.is_empty()).then(|| found.join("\n"))
     }
 
     fn evaluate_file(&self, facts: &Facts<'_>) -> Value {
@@ -65,6 +95,8 @@ impl Call {
                 }
             },
             "revision" => facts.files.snapshot_revision(path).map_or(Value::None, Value::Number),
+            "restorable" => Value::Flag(facts.files.is_restorable(path)),
+            "owners" => kind.map_or(Value::None, |_| Value::List(facts.files.owners(path))),
             "size" | "owner" | "group" | "mode" => {
                 facts.files.metadata(path).map_or(Value::None, |metadata| match self.field {
                     "size" => count_value(metadata.size_bytes),
@@ -73,10 +105,13 @@ impl Call {
                     _ => Value::Text(format!("{:o}", metadata.mode)),
                 })
             }
-            "subject" | "issuer" | "days" => {
+            "subject" | "issuer" | "days" | "lifetime" => {
                 facts.files.certificate(path).map_or(Value::None, |found| match self.field {
                     "subject" => Value::Text(found.subject),
                     "issuer" => Value::Text(found.issuer),
+                    "lifetime" => {
+                        Value::Number((found.not_after_s - found.not_before_s + DAY_S - 1) / DAY_S)
+                    }
                     _ => Value::Number(
                         (found.not_after_s - facts.files.wall_clock_s()).div_euclid(DAY_S),
                     ),

@@ -1,6 +1,6 @@
 //! The check language for the goals of drills and lessons, and its evaluator.
 //!
-//! A check is one line, such as `key(name)=="Alice" && ver(name)>=2`. It inspects the cluster's
+//! A check is an expression, such as `key(name)=="Alice" && ver(name)>=2`. It inspects the cluster's
 //! state, the host's files and the results of commands. Only `ran` depends on the typed command, so
 //! any correct approach passes. An unmet check gives a reason: `key name is Bob, not Alice`.
 //!
@@ -12,7 +12,7 @@
 //! exists and is not 0, false or an empty list.
 //!
 //! A term is a number, `"a string"`, `/a pattern/`, `true`, `false`, or one of the functions below,
-//! optionally followed by `+ N` or `- N`. Function arguments are taken literally and need no
+//! optionally followed by `* N`, then `+ N` or `- N`. Function arguments are literal and need no
 //! quotes: `key(/app/orders/17)`. Quote an argument that contains a comma or a parenthesis. A
 //! number equals a string with the same digits, so `file(/root/answer.txt)==rev()` works. A list
 //! equals a string if its items, joined by single spaces, match it.
@@ -36,17 +36,53 @@
 //! `quorum()`; `cut(A,B)`
 //! holds if the link from A to B is cut; `alarm(NOSPACE)`. `committed()` is the highest commit
 //! index of any member. `lag(NAME)` is the number of entries committed by the leader that a running
-//! member has not yet applied.
+//! member has not yet applied. `voters()` counts the healthy voting members in the leader's member
+//! list, whereas `healthy()` also counts learners and members of another cluster.
 //!
 //! **Users.** `auth.enabled`; `user(U)` with `.roles`; `role(R)`. `may(R,read,K)` and
 //! `may(R,write,K)` hold if a role has that permission for one key, `mayall(R,read,P)` for every
-//! key with prefix P.
+//! key with prefix P. `mayonly(R,read,P)` holds if the role grants nothing beyond that.
 //!
 //! **The host.** `file(PATH)` is a file's trimmed text, and has `.exists` (also for a directory),
 //! `.lines` (the non-blank lines, trimmed), `.type` (`snapshot`, `text`, `directory`) and
 //! `.revision` (of a snapshot); `.size` in bytes, `.owner`, `.group` and `.mode` (in octal, such as
 //! `600`). A certificate has `.subject` and `.issuer` (common names) and `.days` until it expires.
-//! `env(NAME)` is an exported variable of the console's shell.
+//! Its `.lifetime` is in days, rounded up. `.restorable` holds for a snapshot with a correct checksum,
+//! and `.owners` lists each `user:group` in a directory tree. `env(NAME)` is an exported variable of
+//! the console's shell.
+//!
+//! `grep(/re/, PATH)` is the text of the distinct matches in a file, or of their first groups, one on
+//! each line. Two contradictory answers therefore do not equal the right one. `tls(CERT, KEY,
+//! CA).client` holds if the files belong together and a server that trusts the CA accepts them;
+//! `.server` holds if a client accepts them for the machine's address.
+//!
+//! **Services.** `unit(NAME)` has `.active` (it runs or is about to restart) and `.boots` (it is
+//! enabled and can start). NAME includes the suffix, as in `etcd.service`. `pids(/re/)` lists the
+//! matching processes, so it changes when one restarts. `scheduled(/re/)` is the interval in seconds
+//! at which a cron job, an enabled timer or an enabled service runs a matching program. It exists
+//! once the program has succeeded twice.
+//!
+//! `etcd()` is the machine's etcd process:
+//!
+//! | Field | Value |
+//! |---|---|
+//! | `.flags` | Its effective settings from flags, variables or a configuration file: a sorted list such as `auto-tls=false corrupt-check-time=10000ms` |
+//! | `.restarts` | Its unit or static pod would bring it back as the same member, with the same data directory, listeners and user, and without forcing a new cluster |
+//! | `.boots` | The same, also after a reboot |
+//! | `.next` | Its `.flags` at the next start, if it `.restarts` |
+//! | `.dir`, `.user` | Its data directory on the machine, outside any container, and its user |
+//! | `.uptime` | The seconds since it started |
+//! | `.size` | The bytes of its database at its last start or defragmentation during the step |
+//! | `.quota` | Its quota in bytes: the smaller of the current and the next one |
+//! | `.history` | The most seconds of history that auto-compaction leaves, now and after a restart. A revision counts as one second |
+//!
+//! **Kubernetes.** `staticpod(NAME)` holds if the pod runs from the manifest that the kubelet is going
+//! to keep, so an edit that is not yet applied or a forgotten backup copy fails it. `apiserver()`
+//! holds if that is true of the API server and etcd answers it. `kubelet()` lists the pods that a
+//! running kubelet keeps alive. `object(K)` is the YAML of a key if the API server can read it both
+//! now and after a restart, and `objects(P)` counts such keys with prefix P. `encryption()` is the key
+//! that encrypts Secrets both now and after a restart. It has `.file` (the configuration on the
+//! machine), `.key` (as in `k8s:enc:aescbc:v1:key1`), `.bytes` and `.random` (it repeats no pattern).
 //!
 //! **Commands.** `ran(/get name/, rc==0)` holds if a matching program or console line has exited
 //! with that status since the step began. The second argument can also be `rc!=0`, or be omitted
@@ -60,7 +96,8 @@
 //! **Machines.** `ran` and `out` cover every console. `file`, `told` and `running` refer to a
 //! scene's first machine, where the learner starts, unless they name another:
 //! `file(controller-2:/etc/hosts)` in `scp` syntax, `told(/ready/, controller-2)` and
-//! `running(/^etcd/, controller-2)`.
+//! `running(/^etcd/, controller-2)`. `grep` and `tls` name a machine as `file` does; `unit`, `pids`,
+//! `scheduled`, `etcd` and `kubelet` take it as a last argument.
 //!
 //! **Watchers.** `watchers(K)` counts the watchers of console programs whose range includes key K.
 //! To test for a prefix watch, use a key under the prefix, which a watcher of only the prefix key
@@ -70,7 +107,7 @@
 //! **Answers.** `answer(NAME)` is the last value given with `lab answer NAME VALUE` in this step.
 //!
 //! **Traffic.** An incident's application writes the keys P1, P2, … and logs each result.
-//! `traffic(P)` has `.stable` (the seconds for which every write has succeeded), `.downtime` in
+//! `traffic(P)` has `.stable` (the seconds for which it has run without a failed write), `.downtime` in
 //! seconds, `.outages` (a list of `FROM-TO` in virtual seconds), and the numbers of writes that were
 //! `.written`, that `.failed`, and that were acknowledged but are `.lost`.
 //!
@@ -80,14 +117,14 @@
 //!
 //! **Baselines.** A step may save expressions when it begins. `saved(NAME)` returns such a value.
 //!
-//! Left out: old revisions of keys, uncommitted entries, units, the files in a data directory,
-//! quiz answers.
+//! Left out: old revisions of keys, uncommitted entries, a running member's files, quiz answers.
 
 mod eval;
 mod host;
 mod parse;
 mod range;
 mod reasons;
+mod services;
 mod terms;
 #[cfg(test)]
 mod tests;
@@ -99,6 +136,7 @@ use primitives::Micros;
 
 use eval::Check;
 use parse::parse;
+pub use services::{Encryption, Etcd, EtcdSettings};
 pub use traffic::TRAFFIC_LOG;
 
 /// Expands to the generated reason in a goal's custom "not yet" message.
@@ -121,8 +159,8 @@ pub trait HostState {
     fn wall_clock_s(&self) -> i64;
     /// An exported variable of the console's shell.
     fn env(&self, name: &str) -> Option<String>;
-    /// The command lines of the running processes.
-    fn running_commands(&self) -> Vec<String>;
+    /// The ID and command line of each running process.
+    fn processes(&self) -> Vec<(u32, String)>;
     /// The command line and status of each program that exited after `since_us`.
     fn exits_since(&self, since_us: Micros) -> Vec<(String, i32)>;
     /// The console output after `since_us`, or its tail.
@@ -131,6 +169,41 @@ pub trait HostState {
     fn watched_ranges(&self) -> Vec<(Vec<u8>, Vec<u8>)>;
     /// The keys of the events that those watchers received after `since_us`, or the latest of them.
     fn event_keys_since(&self, since_us: Micros) -> Vec<Vec<u8>>;
+    /// The virtual time.
+    fn now_us(&self) -> Micros;
+    /// Whether `snapshot restore` accepts the file.
+    fn is_restorable(&self, path: &str) -> bool;
+    /// The distinct `user:group` of a path and everything below it.
+    fn owners(&self, path: &str) -> Vec<String>;
+    /// Whether a certificate matches a key and passes a CA's verification, as a client's or as this
+    /// machine's server certificate.
+    fn is_valid_key_pair(&self, certificate: &str, key: &str, ca: &str, is_server: bool) -> bool;
+    fn is_unit_active(&self, name: &str) -> bool;
+    fn does_unit_boot(&self, name: &str) -> bool;
+    /// The times at which a matching program succeeded in the background, oldest first. Empty unless
+    /// a cron job or an enabled unit ran the latest one.
+    fn scheduled_runs(&self, matches: &dyn Fn(&str) -> bool) -> Vec<Micros>;
+    fn etcd(&self) -> Option<Etcd>;
+    /// Whether a static pod runs from the manifest that the kubelet is going to keep.
+    fn is_static_pod_settled(&self, name: &str) -> bool;
+
+    // The defaults describe a host without Kubernetes.
+
+    /// The pods that the kubelet keeps running, as `namespace/name`. `None` if it is down.
+    fn kubelet_pods(&self) -> Option<Vec<String>> {
+        None
+    }
+    fn is_api_server_ready(&self) -> bool {
+        false
+    }
+    /// `None` if Secrets are not encrypted, or if a restart would change their key.
+    fn encryption(&self) -> Option<Encryption> {
+        None
+    }
+    /// The YAML of a stored value, if the API server can read it both now and after a restart.
+    fn read_object(&self, _key: &str, _value: &[u8]) -> Option<String> {
+        None
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -153,6 +226,7 @@ pub struct Metadata {
 pub struct Certificate {
     pub subject: String,
     pub issuer: String,
+    pub not_before_s: i64,
     pub not_after_s: i64,
 }
 

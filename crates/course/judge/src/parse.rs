@@ -104,16 +104,25 @@ impl Parser {
 
     fn parse_sum(&mut self) -> Result<Term, Error> {
         let term = self.parse_term()?;
-        self.skip_spaces();
-        let sign = match self.chars.get(self.at) {
-            Some('+') => 1,
-            Some('-') => -1,
-            _ => return Ok(term),
+        let factor = self.parse_operand("*")?;
+        let offset = match self.parse_operand("-")? {
+            Some(number) => Some(-number),
+            None => self.parse_operand("+")?,
         };
-        self.at += 1;
+        if factor.is_none() && offset.is_none() {
+            return Ok(term);
+        }
+        let term = Box::new(term);
+        Ok(Term::Linear { term, factor: factor.unwrap_or(1), offset: offset.unwrap_or(0) })
+    }
+
+    /// The number after `sign`, if that comes next.
+    fn parse_operand(&mut self, sign: &str) -> Result<Option<i64>, Error> {
+        if !self.eat(sign) {
+            return Ok(None);
+        }
         self.skip_spaces();
-        let number = self.parse_number()?;
-        Ok(Term::Plus(Box::new(term), sign * number))
+        self.parse_number().map(Some)
     }
 
     fn parse_term(&mut self) -> Result<Term, Error> {
@@ -149,6 +158,10 @@ impl Parser {
         if function != Function::Auth {
             self.parse_arguments(&mut call)?;
         }
+        // `scp` syntax: `controller-0:/etc/hosts`.
+        if let Some((machine, _)) = call.arg(0).split_once(":/").filter(|_| function.takes_path()) {
+            call.machine = machine.to_string();
+        }
         if self.chars.get(self.at) == Some(&'.') {
             self.at += 1;
             let start = self.at;
@@ -160,8 +173,12 @@ impl Parser {
                     return self.fail(&format!("{name} has no .{field}"));
                 }
             }
-        } else if function == Function::Auth {
-            return self.fail("auth needs the field .enabled");
+        } else if matches!(
+            function,
+            Function::Auth | Function::Tls | Function::Unit | Function::Encryption
+        ) {
+            return self
+                .fail(&format!("{name} needs the field .{}", function.fields().join(" or .")));
         }
         Ok(Term::Call(call))
     }
@@ -172,7 +189,7 @@ impl Parser {
         if call.function.takes_pattern() {
             self.skip_spaces();
             call.pattern = Some(self.parse_pattern()?);
-            if call.function == Function::Values {
+            if call.function.arity() == 1 {
                 self.expect(",")?;
                 call.args.push(self.parse_argument()?);
                 return self.expect(")");
@@ -211,12 +228,10 @@ impl Parser {
         if arity == 1 && call.args.is_empty() && prefixes {
             call.args.push(String::new());
         }
-        if call.function == Function::File {
-            // `scp` syntax: `controller-0:/etc/hosts`.
-            let remote_path = call.arg(0).split_once(':').filter(|(_, path)| path.starts_with('/'));
-            call.machine = remote_path.map_or(String::new(), |(machine, _)| machine.to_string());
+        if call.function.takes_machine() && call.args.len() == arity + 1 {
+            call.machine = call.args.remove(arity);
         }
-        let modes = matches!(call.function, Function::May | Function::MayAll);
+        let modes = matches!(call.function, Function::May | Function::MayAll | Function::MayOnly);
         if call.args.len() != arity {
             self.at = start;
             return self.fail(&format!("{name} takes {arity}, not {}", call.args.len()));
@@ -417,6 +432,10 @@ mod tests {
             ("watchers()", 10, "takes 1, not 0"),
             ("rev()==99999999999999999999", 8, "number"),
             ("auth", 5, ".enabled"),
+            ("unit(a, m1)", 12, ".active or .boots"),
+            ("etcd(m1, m2)", 6, "takes 0, not 2"),
+            ("grep(/x/)", 9, "`,`"),
+            ("rev() * x", 9, "number"),
             ("(rev()", 7, "`)`"),
         ] {
             let (column, error) = parse_error(text);

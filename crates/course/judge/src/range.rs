@@ -53,6 +53,25 @@ pub(crate) fn is_permitted(
     }
 }
 
+/// Whether the permissions grant only one kind of access, and only within a range.
+pub(crate) fn is_limited_to(
+    permissions: &[PermissionView],
+    write: bool,
+    limit: &KeyQueryRange,
+) -> bool {
+    let (key, range_end) = (limit.key.clone(), limit.range_end.clone());
+    let limit = [PermissionView { read: !write, write, key, range_end }];
+    permissions.iter().all(|permission| {
+        let range = KeyQueryRange {
+            key: permission.key.clone(),
+            range_end: permission.range_end.clone(),
+            ..KeyQueryRange::default()
+        };
+        (!permission.read || is_permitted(&limit, false, &range))
+            && (!permission.write || is_permitted(&limit, true, &range))
+    })
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -76,5 +95,9 @@ mod tests {
         assert!(!all(&[], single_key("x")));
         assert!(!is_permitted(&[permission("x", "")], true, &single_key("x")));
         assert!(is_permitted(&[permission("w", "")], true, &single_key("w")));
+        let only =
+            |key, end, prefix| is_limited_to(&[permission(key, end)], false, &count_prefix(prefix));
+        assert!(only("/a/", "/a0", "/a/") && only("/a/1", "", "/a/"));
+        assert!(!only("/a", "/a0", "/a/") && !only("/a/", "\0", "/a/") && !only("w", "", "w"));
     }
 }

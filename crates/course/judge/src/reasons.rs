@@ -14,7 +14,7 @@ const VALUE_CHARS_MAX: usize = 80;
 fn describe_term(term: &Term) -> String {
     let call = match term {
         Term::Call(call) => call,
-        Term::Plus(term, _) => return describe_term(term),
+        Term::Linear { term, .. } => return describe_term(term),
         Term::Value(value) => return format_value(value),
         Term::Pattern(pattern) => return pattern.source.clone(),
     };
@@ -55,7 +55,9 @@ fn describe_term(term: &Term) -> String {
         Function::Auth => "authentication".into(),
         Function::User if call.field == "roles" => format!("the list of roles of user {arg}"),
         Function::User => format!("user {arg}"),
-        Function::Role | Function::May | Function::MayAll => format!("role {arg}"),
+        Function::Role | Function::May | Function::MayAll | Function::MayOnly => {
+            format!("role {arg}")
+        }
         Function::File => match call.field {
             "" | "exists" => format!("file {arg}"),
             "lines" => format!("the text of file {arg}"),
@@ -74,6 +76,34 @@ fn describe_term(term: &Term) -> String {
         Function::Saved => format!("the saved {arg}"),
         Function::Values => format!("the number of matching values under {arg}"),
         Function::Answer => "your answer".into(),
+        Function::Voters => "the number of healthy voting members".into(),
+        Function::Grep => format!("the matching text in file {arg}"),
+        Function::Tls => format!("certificate {arg}"),
+        Function::Pids => format!("the list of matching processes{}", on_machine(call)),
+        Function::Unit => format!("unit {arg}{}", on_machine(call)),
+        Function::Scheduled => format!("the interval of a scheduled job{}", on_machine(call)),
+        Function::Etcd => {
+            let subject = match call.field {
+                "" | "restarts" | "boots" => "",
+                "flags" => "the configuration of ",
+                "next" => "the next configuration of ",
+                "dir" => "the data directory of ",
+                "size" => "the database size of ",
+                field => &format!("the {field} of "),
+            };
+            format!("{subject}etcd{}", on_machine(call))
+        }
+        Function::StaticPod => format!("static pod {arg}"),
+        Function::Kubelet => format!("the pod list of the kubelet{}", on_machine(call)),
+        Function::ApiServer => "the API server".into(),
+        Function::Encryption => match call.field {
+            "file" => "the encryption configuration",
+            "bytes" => "the length of the encryption key",
+            _ => "the encryption key",
+        }
+        .into(),
+        Function::Object => format!("a readable object at {arg}"),
+        Function::Objects => format!("the number of readable objects under {arg}"),
         Function::Traffic => match call.field {
             "downtime" | "outages" => "the application's downtime in seconds",
             "written" => "the number of acknowledged writes",
@@ -83,6 +113,10 @@ fn describe_term(term: &Term) -> String {
         }
         .into(),
     }
+}
+
+fn on_machine(call: &Call) -> String {
+    if call.machine.is_empty() { String::new() } else { format!(" on {}", call.machine) }
 }
 
 /// The reason for a term that has no value.
@@ -102,13 +136,15 @@ fn missing_reason(term: &Term) -> String {
         Function::Lag => format!("member {arg} does not run, or there is no leader"),
         Function::Env => format!("variable {arg} is not exported"),
         Function::File if call.field == "revision" => format!("file {arg} is not a snapshot"),
-        Function::File if matches!(call.field, "subject" | "issuer" | "days") => {
+        Function::File if matches!(call.field, "subject" | "issuer" | "days" | "lifetime") => {
             format!("file {arg} is not a certificate")
         }
         Function::Answer => "you have not answered yet".into(),
         Function::File => format!("file {arg} does not exist"),
         Function::User => format!("user {arg} does not exist"),
-        Function::May | Function::MayAll => format!("role {arg} does not exist"),
+        Function::May | Function::MayAll | Function::MayOnly => {
+            format!("role {arg} does not exist")
+        }
         _ => format!("{} does not exist", describe_term(term)),
     }
 }
@@ -133,7 +169,21 @@ pub(crate) fn unmet_reason(term: &Term, value: &Value) -> String {
         Function::Quorum => "there is no quorum".into(),
         Function::Alarm => format!("alarm {arg} is not raised"),
         Function::Cut => format!("{} is not cut", describe_term(term)),
+        Function::File if call.field == "restorable" => format!("file {arg} cannot be restored"),
         Function::File => format!("file {arg} does not exist"),
+        Function::MayOnly => format!("role {arg} may do more than {} {}", call.arg(1), call.arg(2)),
+        Function::Tls => {
+            format!("certificate {arg} and its key are not valid for a {}", call.field)
+        }
+        Function::Unit | Function::Etcd => match call.field {
+            "active" => format!("{} is not active", describe_term(term)),
+            "boots" => format!("{} would not come back after a reboot", describe_term(term)),
+            "restarts" => format!("{} would not come back after a restart", describe_term(term)),
+            _ => format!("{} is {}", describe_term(term), format_value(value)),
+        },
+        Function::StaticPod => format!("static pod {arg} does not run from its current manifest"),
+        Function::ApiServer => "the API server is not ready".into(),
+        Function::Encryption if call.field == "random" => "the encryption key is not random".into(),
         Function::Ran | Function::Out | Function::Printed | Function::Told | Function::Running => {
             not_run_reason(call)
         }
@@ -152,10 +202,7 @@ fn not_run_reason(call: &Call) -> String {
     } else {
         ("no such command".to_string(), "the expected output")
     };
-    let on_machine = match call.machine.as_str() {
-        "" => String::new(),
-        machine => format!(" on {machine}"),
-    };
+    let on_machine = on_machine(call);
     match (call.function, call.arg(0)) {
         (Function::Running, _) => format!("{command} is running{on_machine}"),
         (Function::Out | Function::Printed | Function::Told, _) => {
@@ -188,6 +235,10 @@ pub(crate) fn still_true_reason(term: &Term, value: &Value) -> String {
         }
         Function::Told => "a command printed output that this goal does not allow".into(),
         Function::Running => "the command is still running".into(),
+        Function::Unit if call.field == "active" => {
+            format!("{} is still active", describe_term(term))
+        }
+        Function::Unit => format!("{} still starts at boot", describe_term(term)),
         _ => match value {
             Value::Number(number) => format!("{} is still {number}", describe_term(term)),
             _ => format!("{} still exists", describe_term(term)),

@@ -9,8 +9,12 @@ pub(crate) enum Term {
     Value(Value),
     Pattern(Pattern),
     Call(Call),
-    /// A term plus a constant.
-    Plus(Box<Term>, i64),
+    /// A term times a constant, plus a constant.
+    Linear {
+        term: Box<Term>,
+        factor: i64,
+        offset: i64,
+    },
 }
 
 pub(crate) struct Pattern {
@@ -21,7 +25,7 @@ pub(crate) struct Pattern {
 pub(crate) struct Call {
     pub(crate) function: Function,
     pub(crate) args: Vec<String>,
-    /// Of `ran`, `out`, `printed`, `told`, `running` and `values`.
+    /// The first argument, if the function takes a pattern.
     pub(crate) pattern: Option<Pattern>,
     /// The field after the dot. Empty for the value itself.
     pub(crate) field: &'static str,
@@ -79,12 +83,26 @@ pub(crate) enum Function {
     Values,
     Answer,
     Traffic,
+    Voters,
+    MayOnly,
+    Grep,
+    Tls,
+    Pids,
+    Unit,
+    Scheduled,
+    Etcd,
+    StaticPod,
+    Kubelet,
+    ApiServer,
+    Encryption,
+    Object,
+    Objects,
 }
 
 /// Name, function, arity and fields.
 type Signature = (&'static str, Function, usize, &'static [&'static str]);
 
-/// All functions. `ran` has an optional second argument, and patterns are not counted.
+/// All functions. `ran` has an optional second argument, and patterns and machines are not counted.
 const FUNCTIONS: &[Signature] = &[
     ("key", Function::Key, 1, &[]),
     ("absent", Function::Absent, 1, &[]),
@@ -128,8 +146,20 @@ const FUNCTIONS: &[Signature] = &[
         Function::File,
         1,
         &[
-            "exists", "lines", "type", "revision", "size", "owner", "group", "mode", "subject",
-            "issuer", "days",
+            "exists",
+            "lines",
+            "type",
+            "revision",
+            "size",
+            "owner",
+            "group",
+            "mode",
+            "subject",
+            "issuer",
+            "days",
+            "lifetime",
+            "restorable",
+            "owners",
         ],
     ),
     ("env", Function::Env, 1, &[]),
@@ -152,6 +182,28 @@ const FUNCTIONS: &[Signature] = &[
         1,
         &["stable", "downtime", "outages", "written", "failed", "lost"],
     ),
+    ("voters", Function::Voters, 0, &[]),
+    ("mayonly", Function::MayOnly, 3, &[]),
+    ("grep", Function::Grep, 1, &[]),
+    ("tls", Function::Tls, 3, &["client", "server"]),
+    ("pids", Function::Pids, 0, &[]),
+    ("unit", Function::Unit, 1, &["active", "boots"]),
+    ("scheduled", Function::Scheduled, 0, &[]),
+    (
+        "etcd",
+        Function::Etcd,
+        0,
+        &[
+            "flags", "next", "restarts", "boots", "dir", "user", "uptime", "size", "quota",
+            "history",
+        ],
+    ),
+    ("staticpod", Function::StaticPod, 1, &[]),
+    ("kubelet", Function::Kubelet, 0, &[]),
+    ("apiserver", Function::ApiServer, 0, &[]),
+    ("encryption", Function::Encryption, 0, &["file", "key", "bytes", "random"]),
+    ("object", Function::Object, 1, &[]),
+    ("objects", Function::Objects, 1, &[]),
 ];
 
 impl Function {
@@ -176,9 +228,15 @@ impl Function {
         self.signature().3
     }
 
-    /// Whether it can refer to another machine.
+    /// Whether a machine may follow its arguments.
     pub(crate) fn takes_machine(self) -> bool {
-        matches!(self, Function::File | Function::Told | Function::Running)
+        use Function::{Etcd, Kubelet, Pids, Running, Scheduled, Told, Unit};
+        matches!(self, Told | Running | Pids | Unit | Scheduled | Etcd | Kubelet)
+    }
+
+    /// Whether its first argument after any pattern is a path, which may begin with a machine.
+    pub(crate) fn takes_path(self) -> bool {
+        matches!(self, Function::File | Function::Grep | Function::Tls)
     }
 
     /// Its first argument is a pattern.
@@ -191,6 +249,9 @@ impl Function {
                 | Function::Told
                 | Function::Running
                 | Function::Values
+                | Function::Grep
+                | Function::Pids
+                | Function::Scheduled
         )
     }
 }
@@ -207,22 +268,22 @@ impl Call {
 
     /// The source of this call without its machine, for evaluation on that machine.
     pub(crate) fn remote_source(&self) -> String {
-        let (name, escaped) = (self.function.name(), |text: &str| text.replace('\\', "\\\\"));
-        match &self.pattern {
-            Some(pattern) => format!("{name}(/{}/)", pattern.source.replace('/', "\\/")),
-            None => {
-                let path = escaped(self.path()).replace('"', "\\\"");
-                let dot = if self.field.is_empty() { "" } else { "." };
-                format!("{name}(\"{path}\"){dot}{}", self.field)
-            }
-        }
+        let quote = |at: usize| {
+            let text = if at == 0 { self.path() } else { self.arg(at) };
+            format!("\"{}\"", text.replace('\\', "\\\\").replace('"', "\\\""))
+        };
+        let pattern = self.pattern.iter().map(|it| format!("/{}/", it.source.replace('/', "\\/")));
+        let args: Vec<String> = pattern.chain((0..self.args.len()).map(quote)).collect();
+        let dot = if self.field.is_empty() { "" } else { "." };
+        format!("{}({}){dot}{}", self.function.name(), args.join(","), self.field)
     }
 
     /// The path of a file on its machine.
     pub(crate) fn path(&self) -> &str {
-        match self.machine.as_str() {
-            "" => self.arg(0),
-            machine => &self.arg(0)[machine.len() + 1..],
+        if self.function.takes_path() && !self.machine.is_empty() {
+            &self.arg(0)[self.machine.len() + 1..]
+        } else {
+            self.arg(0)
         }
     }
 }

@@ -7,7 +7,7 @@ use key_query::{
 };
 use primitives::{Role, Status};
 
-use crate::{FileKind, HostState, StepEvaluator};
+use crate::{Encryption, Etcd, EtcdSettings, FileKind, HostState, StepEvaluator};
 
 struct FakeHost;
 
@@ -24,6 +24,10 @@ impl HostState for FakeHost {
         match path {
             "/root/a.txt" => Some(b"  /a\n\n /b \n".to_vec()),
             "/root/empty" => Some(Vec::new()),
+            "/root/answers" => Some(b"a: 1\nb: 2\na: 1 \nb: 3\n".to_vec()),
+            crate::TRAFFIC_LOG => {
+                Some(b"time=995 order=1 status=ok\ntime=999 order=2 status=ok\n".to_vec())
+            }
             "/root/b.db" => Some(vec![0xff; 4]),
             _ => None,
         }
@@ -48,6 +52,7 @@ impl HostState for FakeHost {
         (path == "/root/a.txt").then_some(crate::Certificate {
             subject,
             issuer,
+            not_before_s: 0,
             not_after_s: 200_000,
         })
     }
@@ -60,8 +65,8 @@ impl HostState for FakeHost {
         (name == "ETCDCTL_API").then(|| "2".into())
     }
 
-    fn running_commands(&self) -> Vec<String> {
-        vec!["bash".into(), "etcdctl watch a/ --prefix".into()]
+    fn processes(&self) -> Vec<(u32, String)> {
+        vec![(7, "bash".into()), (9, "etcdctl watch a/ --prefix".into())]
     }
 
     fn exits_since(&self, since_us: u64) -> Vec<(String, i32)> {
@@ -82,6 +87,73 @@ impl HostState for FakeHost {
     fn event_keys_since(&self, since_us: u64) -> Vec<Vec<u8>> {
         assert_eq!(since_us, 2_000_000);
         vec![b"a/1".to_vec(), b"a/2".to_vec(), b"b".to_vec()]
+    }
+
+    fn now_us(&self) -> u64 {
+        12_500_000
+    }
+
+    fn is_restorable(&self, path: &str) -> bool {
+        path == "/root/b.db"
+    }
+
+    fn owners(&self, _: &str) -> Vec<String> {
+        vec!["etcd:etcd".into(), "etcd:root".into()]
+    }
+
+    fn is_valid_key_pair(&self, certificate: &str, key: &str, ca: &str, is_server: bool) -> bool {
+        [certificate, key, ca] == ["/c", "/k", "/ca"] && !is_server
+    }
+
+    fn is_unit_active(&self, name: &str) -> bool {
+        name == "a.service"
+    }
+
+    fn does_unit_boot(&self, name: &str) -> bool {
+        name == "b.service"
+    }
+
+    fn scheduled_runs(&self, matches: &dyn Fn(&str) -> bool) -> Vec<u64> {
+        let runs =
+            [("late", 1), ("late", 2), ("often", 3), ("once", 4), ("often", 7), ("often", 12)];
+        runs.iter()
+            .filter(|(line, _)| matches(line))
+            .map(|(_, time_s)| time_s * 1_000_000)
+            .collect()
+    }
+
+    fn etcd(&self) -> Option<Etcd> {
+        let settings = |flag: &str, quota_bytes, history_s| EtcdSettings {
+            flags: vec![flag.into()],
+            quota_bytes,
+            history_s: Some(history_s),
+        };
+        Some(Etcd {
+            settings: settings("name=a", 100, 20),
+            next: Some(settings("name=b", 50, 30)),
+            starts_at_boot: false,
+            data_dir: Some("/data".into()),
+            user: "etcd".into(),
+            started_us: 1_000_000,
+            measured_size: (1_000_000, 4096),
+        })
+    }
+
+    fn is_static_pod_settled(&self, name: &str) -> bool {
+        name == "etcd"
+    }
+
+    fn kubelet_pods(&self) -> Option<Vec<String>> {
+        Some(vec!["default/web".into()])
+    }
+
+    fn encryption(&self) -> Option<Encryption> {
+        let key = b"passwordpassword".to_vec();
+        Some(Encryption { file: "/enc.yaml".into(), prefix: "k8s:enc:aescbc:v1:k".into(), key })
+    }
+
+    fn read_object(&self, key: &str, value: &[u8]) -> Option<String> {
+        (value == b"Bob").then(|| format!("name: {key}"))
     }
 }
 
@@ -150,6 +222,7 @@ fn fake_situation(look: &KeyQuery) -> CheckContext {
         PermissionView { read: true, write: false, key: b"a/".into(), range_end: b"a0".into() };
     CheckContext {
         looked: Some(KeyReply {
+            member_id: 1,
             revision: 6,
             compact_revision: -1,
             ranges: query_pairs(look),
@@ -236,6 +309,17 @@ fn true_checks_are_met() {
         "told(/a \\/ b/, c-2) && !running(/^x/, c-2) && !told(/a \\/ b/)",
         "committed()==12 && member(m1).commit==12 && lag(m1)==3 && !lag(m2)",
         "member(m1).last==14 && ran(/put a/, rc!=0) && !ran(/put a/, rc==0) && ran(/get b/, rc==0)",
+        "voters()==1 && rev()*2==12 && rev() * 3 - 1==17 && mayonly(ro,read,a/) && pids(/watch/)==9",
+        "grep(/a:(.*)/, /root/answers)==1 && grep(/b:(.*)/, /root/answers)==\"2\\n3\"",
+        "file(/root/b.db).restorable && file(/root/a.txt).lifetime==3 && tls(/c, /k, /ca).client",
+        "file(/root).owners contains \"etcd:root\" && !file(/x).owners",
+        "unit(a.service).active && unit(b.service).boots && !unit(a.service).boots",
+        "scheduled(/often/)==5 && scheduled(/late/)==11 && !scheduled(/once/)",
+        "etcd() && etcd().flags==\"name=a\" && etcd().next==\"name=b\" && etcd().restarts",
+        "etcd().quota==50 && etcd().history==30 && etcd().uptime==11 && !etcd().size",
+        "etcd().dir==\"/data\" && etcd().user==\"etcd\" && kubelet() contains \"default/web\"",
+        "staticpod(etcd) && object(a/1)==\"name: a/1\" && !object(b) && objects(a/)==1",
+        "encryption().file==\"/enc.yaml\" && encryption().key matches /:k$/ && encryption().bytes==16",
     ] {
         assert_eq!(failure_reason(check), "", "{check}");
     }
@@ -249,8 +333,16 @@ fn a_check_lists_its_terms_for_other_machines() {
     let judge = StepEvaluator::new(&Step { goals: vec![goal], ..Step::default() }).expect(check);
     let terms: Vec<String> = judge.remote_terms().into_iter().map(|term| term.term).collect();
     assert_eq!(terms, ["file(\"/a \\\"b\").lines", "told(/x\\/\\d/)"]);
+    let check =
+        "etcd(c-1).boots && unit(a, c-2).active && grep(/x/, c-3:/a) && tls(c-4:/c,/k,/ca).server";
+    assert_eq!(crate::validate_check(check).expect(check), ["c-1", "c-2", "c-3", "c-4"]);
+    let mut more = Vec::new();
+    crate::parse(check).expect(check).collect_remote_terms(&mut more);
+    let more: Vec<String> = more.into_iter().map(|term| term.term).collect();
+    let tls = "tls(\"/c\",\"/k\",\"/ca\").server";
+    assert_eq!(more, ["etcd().boots", "unit(\"a\").active", "grep(/x/,\"/a\")", tls]);
     // These terms parse on the other machine and refer only to that machine.
-    for term in terms {
+    for term in terms.into_iter().chain(more) {
         assert_eq!(crate::validate_check(&term), Ok(Vec::new()), "{term}");
     }
 }
@@ -315,6 +407,23 @@ fn unmet_checks_give_readable_reasons() {
         (
             "absent(b) || rev()==7",
             "key b is still there, and the revision of the store is 6, not 7",
+        ),
+        ("file(/root/a.txt).restorable", "file /root/a.txt cannot be restored"),
+        ("grep(/c:/, /root/answers)", "the matching text in file /root/answers does not exist"),
+        ("tls(/c,/k,/ca).server", "certificate /c and its key are not valid for a server"),
+        ("mayonly(ro,read,a/1)", "role ro may do more than read a/1"),
+        ("unit(b.service).active", "unit b.service is not active"),
+        ("!unit(b.service).boots", "unit b.service still starts at boot"),
+        ("etcd().boots", "etcd would not come back after a reboot"),
+        ("etcd(c-2)", "etcd on c-2 does not exist"),
+        ("etcd().quota>60", "the quota of etcd is 50; it must be above 60"),
+        ("staticpod(x)", "static pod x does not run from its current manifest"),
+        ("apiserver()", "the API server is not ready"),
+        ("encryption().random", "the encryption key is not random"),
+        // The log has only successes, but the application's unit is stopped.
+        (
+            "traffic(/o/).written==2 && traffic(/o/).stable>0",
+            "the number of seconds since the application's last failed write is 0; it must be above 0",
         ),
         ("!(rev()==6)", "this condition must be false: (rev()==6)"),
     ] {

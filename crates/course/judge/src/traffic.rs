@@ -13,6 +13,7 @@ use crate::eval::{count_value, lossy_string};
 
 /// The application's log, on the first machine.
 pub const TRAFFIC_LOG: &str = "/var/log/orders-app.log";
+const TRAFFIC_UNIT: &str = "orders-app.service";
 
 /// A longer gap in the log is an outage: a write hangs, or the application is stopped.
 const GAP_MAX_S: i64 = 10;
@@ -32,7 +33,12 @@ impl Traffic {
     pub(crate) fn read(facts: &Facts<'_>) -> Traffic {
         let log = lossy_string(&facts.files.read_file(TRAFFIC_LOG).unwrap_or_default());
         let now_s = i64::try_from(facts.situation.time_us / 1_000_000).unwrap_or(i64::MAX);
-        Traffic::parse(&log, facts.files.wall_clock_s() - now_s, now_s)
+        let mut traffic = Traffic::parse(&log, facts.files.wall_clock_s() - now_s, now_s);
+        // The log shows a stopped application only after a long gap.
+        if !facts.files.is_unit_active(TRAFFIC_UNIT) {
+            traffic.stable_s = 0;
+        }
+        traffic
     }
 
     /// `epoch_s` is the wall clock at virtual time zero. Lines in another format are ignored.

@@ -94,6 +94,8 @@ async fn run(process: Process, serves_built_in_kinds: bool) -> ToolResult {
     };
     let server = Server::new(kernel, etcd, flags.etcd_prefix(), signer);
     server.modes.replace(flags.authorization_modes());
+    let config_name = Some(flags.text("encryption-provider-config")).filter(|it| !it.is_empty());
+    server.encryption_path.replace(config_name.map(|name| process.absolute_path(name)));
     let running = ShutdownGuard(server.clone());
     let own = crds::crd_resource(&server.prefix);
     server.registry.add(own);

@@ -1,13 +1,16 @@
-//! Reports the state of a machine's API server to the page, without any effect on the server.
+//! Reports the state of a machine's API server to the page and to goal checks, without any effect on
+//! the server.
 
 use std::cell::{Cell, RefCell};
 use std::rc::{Rc, Weak};
 
-use apimachinery::{ResourceExt, Value};
+use apimachinery::{ResourceExt, Value, yaml};
 use kube_report::control_plane::{ApiServerReport, Connection};
-use posix::Kernel;
+use posix::{ByteString, Kernel};
 
 use crate::cache::Cache;
+use crate::encryption::Encryption;
+use crate::inspect::decode_value;
 use crate::serve::Server;
 
 /// The machine's newest API server.
@@ -85,6 +88,50 @@ pub fn report(kernel: &dyn Kernel) -> Option<(ApiServerReport, Connection)> {
             .map_or(0, |cache| filter_map_cached(&cache, is_unscheduled).len() as u32),
     };
     Some((report, server.etcd.client_for_key(b"").connection_state()))
+}
+
+/// A machine's API server as goal checks see it.
+pub struct ServerView(Rc<Server>);
+
+impl ServerView {
+    pub fn for_machine(kernel: &dyn Kernel) -> Option<ServerView> {
+        kernel.extensions().get::<CurrentServer>()?.0.borrow().upgrade().map(ServerView)
+    }
+
+    /// Whether it has started, and etcd has answered it since a virtual time and still does.
+    pub fn is_ready(&self, since_us: u64) -> bool {
+        let client = self.0.etcd.client_for_key(b"");
+        self.0.health.is_bootstrapped.get()
+            && client.answered_us.get() >= since_us
+            && !client.connection_state().is_broken
+    }
+
+    /// The path of `--encryption-provider-config` in its container.
+    pub fn encryption_path(&self) -> Option<ByteString> {
+        self.0.encryption_path.borrow().clone()
+    }
+
+    /// The prefix and the key with which it writes Secrets, if a restart would not change them.
+    pub fn secrets_key(&self) -> Option<(String, Vec<u8>)> {
+        let key = format!("{}/secrets/", self.0.prefix);
+        let after_restart = self.encryption_after_restart()?.write_key(&key)?;
+        self.0.etcd.encryption().write_key(&key).filter(|now| *now == after_restart)
+    }
+
+    /// The YAML of a stored value, if it can read the value both now and after a restart.
+    pub fn read_object(&self, key: &str, stored: &[u8]) -> Option<String> {
+        let stored = bytes::Bytes::copy_from_slice(stored);
+        let now = self.0.etcd.encryption().decrypt(key, &stored).ok()?.value;
+        let after_restart = self.encryption_after_restart()?.decrypt(key, &stored).ok()?.value;
+        Some(decode_value(&now).yaml).filter(|yaml| now == after_restart && !yaml.is_empty())
+    }
+
+    /// `None` if the file would keep it from starting.
+    fn encryption_after_restart(&self) -> Option<Encryption> {
+        let Some(path) = self.encryption_path() else { return Some(Encryption::default()) };
+        let bytes = self.0.kernel.files().read(&path).ok()?;
+        Encryption::new(&self.0.prefix, &path.text(), &yaml::decode_lossy(&bytes)).ok()
+    }
 }
 
 fn filter_map_cached<T>(cache: &Cache, pick: impl Fn(&Value) -> Option<T>) -> Vec<T> {

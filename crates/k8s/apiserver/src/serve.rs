@@ -47,6 +47,8 @@ pub(crate) struct Server {
     pub(crate) health: Health,
     /// The authorization modes.
     pub(crate) modes: RefCell<Vec<Mode>>,
+    /// The file of `--encryption-provider-config`.
+    pub(crate) encryption_path: RefCell<Option<posix::ByteString>>,
     /// Gives out the tokens of service accounts.
     pub(crate) signer: Signer,
     pub(crate) terminating_namespaces: TerminatingNamespaces,
@@ -71,6 +73,7 @@ impl Server {
             registry,
             health,
             modes,
+            encryption_path: RefCell::default(),
             signer,
             terminating_namespaces,
             tasks,

@@ -133,6 +133,20 @@ impl Manifests {
     }
 }
 
+/// The pod of this name that a full scan of the directory would choose now.
+pub(crate) fn pod_on_disk(process: &Process, dir: &str, node: &str, name: &str) -> Option<Value> {
+    let dir = process.absolute_path(dir);
+    let full_name = format!("{name}-{node}");
+    let file_names = process.files().list(&dir);
+    file_names.iter().rev().filter(|file| !file.starts_with(b".")).find_map(|file| {
+        let path = path::join(&dir, file);
+        let bytes = process.files().read(&path).ok()?;
+        // Parsing is slow, and goals are checked every second.
+        let bytes = Some(bytes).filter(|bytes| String::from_utf8_lossy(bytes).contains(name))?;
+        load_static_pod(&bytes, &path.text(), node).ok().filter(|pod| pod.name() == full_name)
+    })
+}
+
 /// Reports an unsupported field on the console too, since no client gets a warning for a file.
 async fn warn_unsupported(process: &Process, path: &str, feature: &str) {
     let text = format!("{feature} is not in this lab: it has no effect");

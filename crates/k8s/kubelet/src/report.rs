@@ -9,9 +9,10 @@ use std::rc::{Rc, Weak};
 
 use apimachinery::{ResourceExt, Value};
 use kube_report::control_plane::{KubeletReport, PODS_MAX, PodReport, PodState, RunState, Source};
-use posix::Kernel;
+use posix::{ContainerRoot, Kernel};
 
 use crate::containers::{Container, Runtime, State};
+use crate::manifests::pod_on_disk;
 use crate::node::Node;
 use crate::pod::PodWorker;
 
@@ -111,6 +112,18 @@ fn pod_report(pod: &PodWorker, containers: &Containers) -> PodReport {
     };
     let name = format!("{}/{}", object.namespace(), object.name());
     PodReport { state: state.unwrap_or(PodState::Starting), name }
+}
+
+/// The file system of a static pod's running container. `None` if the kubelet is down or is going to
+/// replace the pod, because a manifest was edited or a forgotten copy takes precedence.
+pub fn settled_static_pod(kernel: &dyn Kernel, name: &str) -> Option<Rc<ContainerRoot>> {
+    nodes(kernel).iter().find_map(|node| {
+        let config = &node.config;
+        let pod = pod_on_disk(&node.process, &config.static_pod_dir, &config.name, name)?;
+        let container = pod["spec"]["containers"][0]["name"].text();
+        let newest = node.runtime.newest_container(pod.uid(), container)?;
+        newest.is_running().then(|| newest.root.clone())
+    })
 }
 
 /// The static pod of a control-plane component.

@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, VecDeque};
 
 use bytes::Bytes;
 use machine::StreamEvent;
-use posix::{ByteString, join_words};
+use posix::{Proc, ProcessGroup};
 use primitives::Micros;
 use prost::Message as _;
 use proto::etcdserverpb::watch_request::RequestUnion;
@@ -22,6 +22,8 @@ const PRINTED_BYTES_MAX: usize = 32 << 10;
 const EVENTS_MAX: usize = 1024;
 /// The maximum number of exited programs kept.
 const EXITS_MAX: usize = 256;
+/// The maximum number of background jobs kept, and of successful programs for each.
+const JOBS_MAX: usize = 32;
 
 /// Key and range end.
 type KeyRange = (Vec<u8>, Vec<u8>);
@@ -38,6 +40,9 @@ struct Inner {
     printed_bytes: usize,
     /// The command line and status of each program that exited by itself.
     exits: VecDeque<(Micros, String, i32)>,
+    /// The successful programs of each background job, by the job's first pid. They are kept apart
+    /// so that a busy service does not displace a rare job.
+    jobs: BTreeMap<u32, VecDeque<(Micros, String)>>,
     /// Keyed by call ID.
     streams: BTreeMap<u64, Watchers>,
     events: VecDeque<(Micros, Vec<u8>)>,
@@ -63,12 +68,37 @@ impl ActivityLog {
         }
     }
 
-    pub(crate) fn record_exit(&self, now: Micros, words: &[ByteString], status: i32) {
-        let ended = &mut self.inner.borrow_mut().exits;
-        if ended.len() >= EXITS_MAX {
-            ended.pop_front();
+    pub(crate) fn record_exit(&self, now: Micros, proc: &Proc, status: i32) {
+        let inner = &mut *self.inner.borrow_mut();
+        let line = proc.command_line();
+        if let (ProcessGroup::Job(pid), 0) = (proc.group, status) {
+            let runs = inner.jobs.entry(pid).or_default();
+            runs.push_back((now, line.clone()));
+            if runs.len() > JOBS_MAX {
+                runs.pop_front();
+            }
+            if inner.jobs.len() > JOBS_MAX {
+                let oldest = inner.jobs.iter().min_by_key(|(_, runs)| runs.back().map(|it| it.0));
+                let oldest = oldest.map_or(pid, |(pid, _)| *pid);
+                inner.jobs.remove(&oldest);
+            }
         }
-        ended.push_back((now, join_words(words), status));
+        if inner.exits.len() >= EXITS_MAX {
+            inner.exits.pop_front();
+        }
+        inner.exits.push_back((now, line, status));
+    }
+
+    /// The time and the job of each retained success of a matching background program, oldest first.
+    pub(crate) fn job_runs(&self, matches: &dyn Fn(&str) -> bool) -> Vec<(Micros, u32)> {
+        let mut found = Vec::new();
+        for (pid, runs) in &self.inner.borrow().jobs {
+            found.extend(
+                runs.iter().filter(|(_, line)| matches(line)).map(|(time, _)| (*time, *pid)),
+            );
+        }
+        found.sort_unstable();
+        found
     }
 
     /// Records traffic on the stream `call`.

@@ -268,7 +268,7 @@ pub(crate) fn build_machine(options: &HostOptions, activity: &Rc<ActivityLog>) -
         unsupported: tools::NOT_IN_THIS_LAB,
         unsupported_standard: tools::ON_EVERY_MACHINE,
         has_etcd: options.has_etcd,
-        on_exit: Rc::new(move |now_us, words, status| ears.record_exit(now_us, words, status)),
+        on_exit: Rc::new(move |now_us, proc, status| ears.record_exit(now_us, proc, status)),
     };
     Machine::new(options, Box::new(commands), Rc::new(()))
 }

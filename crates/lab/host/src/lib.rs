@@ -17,6 +17,7 @@ mod complete;
 mod consoles;
 #[cfg(feature = "kubernetes")]
 mod control_plane;
+mod etcd_state;
 mod goal_checks;
 mod host;
 mod image;

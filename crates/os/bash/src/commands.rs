@@ -4,8 +4,8 @@
 use std::rc::Rc;
 
 use posix::{
-    ByteString, DEFAULT_PATH, DENIED, EXECUTE, Exit, FsError, IS_DIRECTORY, Kernel, Kind,
-    LocalFuture, PreinstalledPrograms, Process, Program, ProgramFile, Programs, SpawnError,
+    DEFAULT_PATH, DENIED, EXECUTE, Exit, FsError, IS_DIRECTORY, Kernel, Kind, LocalFuture,
+    PreinstalledPrograms, Proc, Process, Program, ProgramFile, Programs, SpawnError,
     encode_lossless, is_foreign_program, path,
 };
 use primitives::Micros;
@@ -14,8 +14,8 @@ use proto::{Profile, Release};
 use crate::shell::{RunResult, Shell};
 use crate::{builtins, interp, sh};
 
-/// Called with the time, arguments and exit status of each tool that exits.
-pub type ExitHook = Rc<dyn Fn(Micros, &[ByteString], i32)>;
+/// Called with the time, process and exit status of each tool that exits.
+pub type ExitHook = Rc<dyn Fn(Micros, &Proc, i32)>;
 
 /// The programs of a machine, as its shell finds and starts them.
 pub struct Commands {
@@ -223,12 +223,13 @@ impl Programs for Commands {
 
 /// Runs a tool to its exit status.
 async fn run_tool(process: Process, program: Program, ended: ExitHook) -> i32 {
-    let (kernel, words) = (process.kernel.clone(), process.args.clone());
-    process.proc.exec(&process);
+    let kernel = process.kernel.clone();
+    let proc = process.proc.clone();
+    proc.exec(&process);
     kernel.sleep_us(START_US).await;
     kernel.fetch_data_dirs(&process.referenced_paths()).await;
     let (Ok(status) | Err(Exit(status))) = program(process).await;
-    ended(kernel.now_us(), &words, status);
+    ended(kernel.now_us(), &proc, status);
     status
 }
 

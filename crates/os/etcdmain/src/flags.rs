@@ -68,6 +68,8 @@ pub struct EtcdFlags {
     pub watch_progress_notify_us: Option<u64>,
     pub options: ServerOptions,
     pub native: NativeFlags,
+    /// The flags that were set in any way, as `name=value` in the order of their names.
+    pub settings: Vec<String>,
     pub(crate) log: LogFlags,
     pub(crate) notes: Vec<StartupNote>,
 }
@@ -179,6 +181,7 @@ fn build_flags(profile: Profile, given: RawFlags, log: LogFlags) -> EtcdFlags {
             .filter(|us| *us > 0),
         options: options::build_server_options(profile, &given),
         native: NativeFlags::from_raw(&given),
+        settings: given.normalised_settings(profile),
         log,
         name,
         notes: given.notes,
@@ -458,6 +461,16 @@ mod tests {
         assert_eq!(shadowed, Err(FlagError::Shadowed("ETCD_NAME".into())));
         let old = parse_with_env(Profile::V3_3, "--name=flag", &env).expect("3.3 only wonders");
         assert_eq!(old.name, "flag");
+    }
+
+    #[test]
+    fn settings_have_one_spelling_and_the_last_value() {
+        let words = "-pre-vote --auto-tls=true --auto-tls=0 --corrupt-check-time 0.5m --name=";
+        let env = [("ETCD_QUOTA_BACKEND_BYTES", "0x100")];
+        let flags = parse_with_env(Profile::V3_6, words, &env).expect("good");
+        let expected =
+            "auto-tls=false corrupt-check-time=30000ms pre-vote=true quota-backend-bytes=256";
+        assert_eq!(flags.settings.join(" "), expected);
     }
 
     #[test]

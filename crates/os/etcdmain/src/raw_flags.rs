@@ -9,7 +9,7 @@ use proto::{Profile, Release};
 use super::log::StartupNote;
 use super::system::Host;
 use super::table::{self, Effect};
-use super::values::{Kind, parse_bool, parse_duration_us};
+use super::values::{Kind, parse_bool, parse_duration_us, parse_integer};
 use super::{config_file, native};
 
 /// Why the arguments do not start a member.
@@ -197,6 +197,21 @@ impl RawFlags {
         if !names.is_empty() {
             self.notes.push(StartupNote::Unsupported(names));
         }
+    }
+
+    /// The values that are not empty, with one spelling for booleans, numbers and durations.
+    pub(crate) fn normalised_settings(&self, profile: Profile) -> Vec<String> {
+        let normalise =
+            |name: &str, value: &str| match table::find_flag(profile.release(), name)?.kind {
+                Kind::Bool => Some(parse_bool(value)?.to_string()),
+                Kind::Signed | Kind::Unsigned => Some(parse_integer(value)?.to_string()),
+                Kind::Duration => Some(format!("{}ms", parse_duration_us(value)? / 1_000)),
+                _ => None,
+            };
+        let format = |(name, value): (&String, &String)| {
+            format!("{name}={}", normalise(name, value).as_ref().unwrap_or(value))
+        };
+        self.values.iter().filter(|(_, value)| !value.is_empty()).map(format).collect()
     }
 
     /// The value of a flag under its own name or its older `experimental-` name.

@@ -28,6 +28,9 @@ mod wrappers;
 use posix::{Files, OptionError, Options, Process, ProcessEnd, Program, ToolResult};
 
 pub use init::Init;
+pub use manager::report::{
+    Service, StartCommand, is_active, is_scheduled, service_of, starts_at_boot,
+};
 
 const PIPE_BYTES: usize = 64 << 10;
 

@@ -6,6 +6,7 @@
 mod boot;
 mod conditions;
 mod jobs;
+pub(crate) mod report;
 mod run;
 mod service;
 mod spawn;

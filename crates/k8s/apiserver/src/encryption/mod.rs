@@ -69,6 +69,14 @@ impl Encryption {
         [keys.prefix.as_bytes(), name.as_bytes(), b":", &sealed].concat().into()
     }
 
+    /// The prefix, such as `k8s:enc:aescbc:v1:key1`, and the key with which a value is written.
+    pub(crate) fn write_key(&self, key: &str) -> Option<(String, Vec<u8>)> {
+        let rules = self.rules.borrow();
+        let Provider::Keys(keys) = self.providers(&rules, key).next()? else { return None };
+        let (name, secret) = keys.all.first()?;
+        Some((format!("{}{name}", keys.prefix), secret.clone()))
+    }
+
     /// Decrypts a stored value. Fails if no key matches or the value is corrupt.
     pub(crate) fn decrypt(&self, key: &str, stored: &Bytes) -> Result<Decrypted, String> {
         let rules = self.rules.borrow();

@@ -39,6 +39,8 @@ pub(crate) struct Client {
     /// Reads the client certificate again, as each new connection does.
     reload: Option<TlsReloader>,
     reachability: Reachability,
+    /// The virtual time of the latest successful call.
+    pub(crate) answered_us: Cell<u64>,
 }
 
 pub(crate) type TlsReloader = Rc<dyn Fn() -> Option<ClientConfig>>;
@@ -143,6 +145,7 @@ impl Client {
             compacted,
             reload,
             reachability,
+            answered_us: Cell::new(0),
         }
     }
 
@@ -259,6 +262,7 @@ impl Client {
                 Ok(CallResult::Reply(Ok(bytes))) => {
                     endpoint.backoff.take();
                     self.reachability.record_response();
+                    self.answered_us.set(kernel.now_us());
                     return A::decode(bytes).map_err(|error| {
                         Failure::Status(proto::Status::new(Code::Internal, error.to_string()))
                     });

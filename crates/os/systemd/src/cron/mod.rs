@@ -65,6 +65,8 @@ pub(crate) struct CronState {
     pub(crate) has_unit: Cell<bool>,
     /// The contents and mode of each table, so that a change is logged once.
     tables: RefCell<BTreeMap<String, (String, u32)>>,
+    /// The process ID of each command's latest run.
+    pub(crate) latest_pids: RefCell<BTreeMap<String, u32>>,
 }
 
 pub(crate) fn install(files: &dyn Files) {
@@ -167,6 +169,7 @@ async fn run_job(manager: Manager, job: Job) {
     let kernel = manager.kernel.as_user(owner.user);
     let proc = kernel.add_process(OWN_PID, None);
     let pid = proc.pid;
+    manager.cron.latest_pids.borrow_mut().insert(job.command.clone(), pid);
     let log =
         move |manager: &Manager, text: &str| manager.write_journal(UNIT, ("CRON", pid), INFO, text);
     log(&manager, &format!("({}) CMD ({})", owner.name, job.command));

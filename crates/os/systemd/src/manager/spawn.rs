@@ -169,10 +169,20 @@ impl Manager {
         if is_stop {
             set("SERVICE_RESULT", state.outcome.name());
         }
+        self.apply_environment(&config, env, &|text| self.log_with_unit_name(unit, ERR, text))
+    }
+
+    /// Applies `Environment=`, `EnvironmentFile=` and `UnsetEnvironment=`.
+    pub(super) fn apply_environment(
+        &self,
+        config: &Config,
+        mut env: Variables,
+        warn: &dyn Fn(&str),
+    ) -> Result<Variables, FsError> {
         for (name, value) in
             config.list_value("Environment").iter().filter_map(|it| it.split_once('='))
         {
-            set(name, value);
+            env.insert(name.into(), value.into());
         }
         for entry in config.list_value("EnvironmentFile") {
             for path in glob(self.files(), entry.trim_start_matches('-')) {
@@ -184,14 +194,10 @@ impl Manager {
                 }
                 for (name, value) in variables? {
                     if is_variable_name(&name) {
-                        set(&name, &value);
+                        env.insert(name, value);
                     } else {
                         let message = "Ignoring invalid environment assignment";
-                        self.log_with_unit_name(
-                            unit,
-                            ERR,
-                            &format!("{message} '{name}={value}': {path}"),
-                        );
+                        warn(&format!("{message} '{name}={value}': {path}"));
                     }
                 }
             }

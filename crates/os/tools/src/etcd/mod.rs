@@ -4,9 +4,12 @@
 //! out: Unix sockets.
 
 mod directory;
+mod report;
 mod system;
 
 pub use etcdmain::{AutoCompaction, EtcdFlags, FlagError, flag_names};
+pub use member::snapshot_db;
+pub use report::{RunningEtcd, running_etcd};
 
 use std::pin::Pin;
 use std::task::Poll;
@@ -47,8 +50,9 @@ pub(super) async fn etcd(process: Process) -> ToolResult {
         let _ = directory::create(process, wal_dir.as_bytes());
         start.wal_files = process.kernel.add_data_dir(wal_dir.as_bytes());
     }
+    let running = report::register(process, flags.clone());
     loop {
-        let (end, caught) = run_member(process, start.clone(), &log, &flags, &purged).await?;
+        let (end, caught) = run_member(process, start.clone(), &log, &running, &purged).await?;
         return match (end, caught) {
             (MemberEnd::Killed, _) => process.proc.die_by_signal(SIGKILL).await,
             (_, Some(signal)) => {
@@ -90,9 +94,10 @@ async fn run_member(
     process: &Process,
     start: MemberStart,
     log: &Log<'_>,
-    flags: &EtcdFlags,
+    running: &RunningEtcd,
     purged: &directory::PurgeDirs,
 ) -> Result<(MemberEnd, Option<i32>), Exit> {
+    let flags = &running.flags;
     let signals = process.proc.catch_signals();
     let mut member = process.kernel.start_member(start);
     let (mut caught, mut purge_failure) = (None, None);
@@ -126,6 +131,13 @@ async fn run_member(
             Err(MemberEvent::Log(event)) if event.message == LogMessage::Signal => {
                 log.write_event(&event).await?;
                 log.server_shutdown(flags, false).await?;
+            }
+            Err(MemberEvent::Log(event)) if event.message == LogMessage::Defragmented => {
+                // The values are the size before, the size in use and the size afterwards.
+                if let Some(size_bytes) = event.values.get(2).and_then(|it| it.parse().ok()) {
+                    running.measured_size.set((process.kernel.now_us(), size_bytes));
+                }
+                log.write_member_event(&MemberEvent::Log(event)).await?;
             }
             Err(MemberEvent::Ready { id, cluster_id }) => {
                 log.ready_to_serve(flags, id, cluster_id).await?;

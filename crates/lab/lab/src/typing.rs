@@ -14,6 +14,9 @@ const LINE_US_MAX: Micros = 300_000_000;
 /// Time for background programs to run after the last line.
 const LINGER_US: Micros = 100_000;
 
+/// Receives the new events while a line runs, and `None` after each line.
+type Observer<'o> = dyn FnMut(&mut InProcess, Option<&[LabEvent]>) -> Result<(), String> + 'o;
+
 /// A requested pause.
 #[derive(Clone, Copy)]
 struct PendingPause {
@@ -56,17 +59,34 @@ impl InProcess {
         lines: &[String],
         look: &mut dyn FnMut(&mut InProcess) -> Result<(), String>,
     ) -> Result<i32, String> {
+        self.enter_observed(lines, LINE_US_MAX, &mut |session, events| match events {
+            Some(_) => Ok(()),
+            None => look(session),
+        })
+    }
+
+    /// Like [`InProcess::enter`], with a timeout for each line, and calls `observe` with the new
+    /// events while a line runs and with `None` after it.
+    ///
+    /// # Errors
+    /// As for [`InProcess::enter`].
+    pub fn enter_observed(
+        &mut self,
+        lines: &[String],
+        timeout_us: Micros,
+        observe: &mut Observer<'_>,
+    ) -> Result<i32, String> {
         let mut code = 0;
         drop(self.take_events());
         for (at, line) in lines.iter().enumerate() {
             let is_key = |line: &String| line == CTRL_C || line == CTRL_D;
             let until = lines.get(at + 1).filter(|next| is_key(next)).map(|_| CONTROL_KEY_DELAY_US);
-            code = self.enter_line(line, until)?.unwrap_or(code);
-            look(self)?;
+            code = self.enter_line(line, until, timeout_us, observe)?.unwrap_or(code);
+            observe(self, None)?;
         }
         if !self.is_paused {
             self.run_until(self.lab().now() + LINGER_US);
-            look(self)?;
+            observe(self, None)?;
         }
         Ok(code)
     }
@@ -78,7 +98,13 @@ impl InProcess {
 
     /// Enters a line and runs until the next can be entered, or for `until_us` before a key press.
     /// Returns its status if it has ended.
-    fn enter_line(&mut self, line: &str, until_us: Option<Micros>) -> Result<Option<i32>, String> {
+    fn enter_line(
+        &mut self,
+        line: &str,
+        until_us: Option<Micros>,
+        timeout_us: Micros,
+        observe: &mut Observer<'_>,
+    ) -> Result<Option<i32>, String> {
         self.is_paused = false;
         let is_read = self.lab().prompt("client").1.is_reading;
         let exec = match line {
@@ -86,13 +112,15 @@ impl InProcess {
             CTRL_D => self.lab_mut().end_of_input("client").map(|()| None)?,
             line => Some(self.lab_mut().exec("client", line)?),
         };
-        let limit = self.lab().now() + until_us.unwrap_or(LINE_US_MAX);
+        let limit = self.lab().now() + until_us.unwrap_or(timeout_us);
         // A program must consume this input before it can wait for more.
         let mut is_taken = !is_read;
         let mut code = None;
         let mut stop = None;
         loop {
-            for event in self.take_events() {
+            let events = self.take_events();
+            observe(self, Some(&events))?;
+            for event in events {
                 match event {
                     LabEvent::Done { code: ended, .. } => code = Some(ended),
                     LabEvent::Taken { exec: taken, .. } => is_taken |= Some(taken) == exec,

@@ -3,7 +3,7 @@
 
 use std::path::{Path, PathBuf};
 
-use crate::support::{etcd_lab, run};
+use crate::support::{TempDir, etcd_lab, run};
 
 /// Exit status and standard output of checking a directory.
 fn check(dir: &Path, words: &[&str]) -> (i32, String) {
@@ -357,4 +357,44 @@ fn an_unknown_lesson_or_step_is_an_error() {
     let (code, text) = check(&lessons_dir(), &["--lesson", "v1", "--step", "put"]);
     assert_eq!(code, 0, "{text}");
     assert!(text.contains(" 1 steps"), "{text}");
+}
+
+/// Whether `lessons try` passes a script.
+fn passes(id: &str, script: &str) -> bool {
+    let dir = TempDir::new(&id.replace('/', "-"));
+    dir.write("script", script);
+    let input = std::fs::File::open(dir.0.join("script")).unwrap();
+    let (code, text, errors) =
+        run(etcd_lab(&["lessons", "try", id]).arg(lessons_dir()).stdin(input));
+    assert!(text.contains("met: "), "{text}{errors}");
+    code == 0
+}
+
+#[test]
+fn a_task_is_graded_once_it_has_settled_after_its_last_command() {
+    let task = "exams/cka/quota";
+    let solution = "etcdctl compact $(etcdctl get x -w json | jq .header.revision) --physical\n\
+        etcdctl defrag --cluster; etcdctl alarm disarm\n\
+        etcdctl put /imports/prices < /root/prices.csv\n";
+    // The member needs a moment to rejoin, and the `sleep` is longer than `settle_s`.
+    assert!(passes(
+        task,
+        &format!("{solution}sleep 5; ssh etcd-1 systemctl restart --no-block etcd")
+    ));
+    assert!(!passes(task, &format!("{solution}sleep 1\netcdctl del /imports/prices")));
+}
+
+#[test]
+fn an_incident_is_resolved_while_a_command_runs() {
+    let fix = "ssh client systemctl disable --now stock-export\n\
+        etcdctl compact $(etcdctl get x -w json | jq .header.revision)\n\
+        etcdctl defrag --cluster; etcdctl alarm disarm";
+    assert!(passes("incidents/quota", &format!("{fix}; sleep 20; systemctl stop orders-app")));
+}
+
+#[test]
+fn the_summary_counts_a_scenario_once() {
+    let words = ["--lesson", "exams/cks/tls-policy", "--seeds", "1-2", "--quick"];
+    let (_, text) = check(&lessons_dir(), &words);
+    assert!(text.ends_with("\n1 lessons were run, 0 problems\n"), "{text}");
 }

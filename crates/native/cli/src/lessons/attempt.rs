@@ -2,19 +2,16 @@
 //! state of the goals. It lets an author explore a step without a browser.
 
 use clap::{Arg, ArgMatches, Command, ValueHint};
-use frame::{GoalView, Micros};
+use frame::GoalView;
 
-use super::verify::session_at_step;
+use super::verify::try_step;
 use crate::args;
 use crate::error::Result;
 use crate::output::outln;
-use crate::session::SECOND_US;
-
-/// The virtual time after which the script is abandoned.
-const SCRIPT_TIMEOUT_US: Micros = 3_600 * SECOND_US;
 
 const EXAMPLES: &str = "\
-The script is read from standard input. The exit status is 0 if it leaves all goals met.
+The script is read from standard input and entered line by line. The goals then have the step's
+settle_s virtual seconds to become true. The exit status is 0 if the step is passed.
 
 Examples:
   echo 'etcdctl put name Alice' | etcd-lab lessons try v1 --step put
@@ -56,14 +53,20 @@ pub(super) fn run(matches: &ArgMatches) -> Result<u8> {
     })?;
     let script = std::io::read_to_string(std::io::stdin())
         .map_err(|error| format!("standard input: {error}"))?;
-    let mut session = session_at_step(compiled, at)?;
-    let until_us = session.lab().now() + SCRIPT_TIMEOUT_US;
-    let ended = session.exec(&script, until_us);
-    let (code, output) = ended.ok_or("the script is incomplete or did not end within an hour")?;
-    outln!("{output}exit status {code}")?;
-    let evaluation = session.judge()?;
+    let lines: Vec<String> = script.lines().map(String::from).collect();
+    let outcome = try_step(compiled, at, &lines)?;
+    if outcome.is_incomplete {
+        return Err("the script is incomplete".into());
+    }
+    outln!("{}exit status {}", outcome.output, outcome.status)?;
+    let evaluation = &outcome.evaluation;
     for GoalView { text, met, reason } in &evaluation.goals {
-        if *met { outln!("met: {text}")? } else { outln!("not met: {text} ({reason})")? }
+        // A step that has passed stays passed, whatever the rest of the script does.
+        if *met || outcome.passed {
+            outln!("met: {text}")?
+        } else {
+            outln!("not met: {text} ({reason})")?
+        }
     }
     let guidance = compiled.guidance.first().and_then(|steps| steps.get(at));
     for condition in
@@ -71,5 +74,5 @@ pub(super) fn run(matches: &ArgMatches) -> Result<u8> {
     {
         outln!("shown: {}", condition.name)?;
     }
-    Ok(u8::from(!evaluation.passes()))
+    Ok(u8::from(!outcome.passed))
 }

@@ -99,8 +99,8 @@ fn check(matches: &ArgMatches) -> Result<u8> {
             outln!("{id:<4} skipped")?;
             continue;
         }
+        count += usize::from(!variants.is_empty());
         for (seed, compiled) in variants {
-            count += 1;
             progress.set_message(format_args!("{id}{seed}"));
             let (report, problems) =
                 verify_lesson(compiled, args::optional_text(matches, "step"), depth)?;

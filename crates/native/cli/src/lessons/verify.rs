@@ -7,7 +7,7 @@
 use std::cell::Cell;
 
 use frame::{Lesson, LessonStep, StepEvaluation};
-use lab::{InProcess, Lab, Micros};
+use lab::{InProcess, Lab, LabEvent, Micros};
 use lesson::{CompiledLesson, Problem, StepTests};
 use practice::{Condition, Guidance};
 
@@ -17,6 +17,21 @@ use crate::start_script;
 
 /// How often the goals are checked while waiting for them.
 const CHECK_INTERVAL_US: Micros = 500_000;
+
+/// The virtual time after which a line of a way, or of a script for `lessons try`, is abandoned.
+const WAY_TIMEOUT_US: Micros = 300 * SECOND_US;
+const SCRIPT_TIMEOUT_US: Micros = 3_600 * SECOND_US;
+
+/// The moments before the end of an answer at which met goals pass the step.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Grading {
+    /// A lesson's step passes after any line.
+    AfterEachLine,
+    /// An incident is resolved at any moment, also while a command runs.
+    Continuous,
+    /// An exam's task is graded only after its last command.
+    AtEnd,
+}
 
 /// How many of a step's ways are run.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -92,12 +107,16 @@ pub(crate) fn verify_lesson(
     Ok((report, problems))
 }
 
-/// A session in which the step has just begun.
-pub(crate) fn session_at_step(compiled: &CompiledLesson, at: usize) -> Result<InProcess, String> {
-    let prover = Verifier::new(compiled)?;
+/// Sets up a step and grades `lines` as an answer to it.
+pub(crate) fn try_step(
+    compiled: &CompiledLesson,
+    at: usize,
+    lines: &[String],
+) -> Result<Outcome, String> {
+    let prover = Verifier { line_timeout_us: SCRIPT_TIMEOUT_US, ..Verifier::new(compiled)? };
     let mut session = prover.session_before_step(at)?;
     begin_step(&mut session, &prover.lesson.steps[at])?;
-    Ok(session)
+    prover.run_attempt(&mut session, at, lines)
 }
 
 struct Verifier<'p> {
@@ -105,15 +124,22 @@ struct Verifier<'p> {
     manifest: &'p str,
     ways: &'p [StepTests],
     guidance: &'p [Guidance],
+    grading: Grading,
+    line_timeout_us: Micros,
     has_start_failed: Cell<bool>,
 }
 
 /// The result of one attempt at a step.
 #[derive(Default)]
-struct Outcome {
-    passed: bool,
+pub(crate) struct Outcome {
+    pub(crate) passed: bool,
     /// The state of the goals at the end of the attempt.
-    evaluation: StepEvaluation,
+    pub(crate) evaluation: StepEvaluation,
+    /// The output of all lines, and the exit status of the last one.
+    pub(crate) output: String,
+    pub(crate) status: i32,
+    /// The last line needs a continuation.
+    pub(crate) is_incomplete: bool,
     /// All checks before the step passed, which are those that a learner would see.
     earlier_evaluations: Vec<StepEvaluation>,
 }
@@ -121,6 +147,17 @@ struct Outcome {
 impl Outcome {
     fn has_triggered(&self, condition: &Condition) -> bool {
         self.earlier_evaluations.iter().any(|evaluation| condition.is_met(&evaluation.saves))
+    }
+
+    fn record_event(&mut self, event: &LabEvent) {
+        match event {
+            LabEvent::Done { output, .. } => {
+                self.output += output;
+                self.is_incomplete = false;
+            }
+            LabEvent::Unfinished { .. } => self.is_incomplete = true,
+            _ => {}
+        }
     }
 
     fn evaluate_goals(&mut self, session: &mut InProcess) -> Result<(), String> {
@@ -138,7 +175,20 @@ impl Verifier<'_> {
         let first = compiled.lessons.first().zip(compiled.guidance.first());
         let (lesson, guidance) = first.ok_or("the lesson has no text")?;
         let (manifest, ways) = (&compiled.manifest, &compiled.tests);
-        Ok(Verifier { lesson, manifest, ways, guidance, has_start_failed: Cell::new(false) })
+        let grading = match manifest.rsplit('/').next() {
+            Some("incident.toml") => Grading::Continuous,
+            Some("task.toml") => Grading::AtEnd,
+            _ => Grading::AfterEachLine,
+        };
+        Ok(Verifier {
+            lesson,
+            manifest,
+            ways,
+            guidance,
+            grading,
+            line_timeout_us: WAY_TIMEOUT_US,
+            has_start_failed: Cell::new(false),
+        })
     }
 
     /// Checks one step and leaves it solved in the session. An error means that the later steps
@@ -273,9 +323,9 @@ impl Verifier<'_> {
         } else if !condition.is_met(&outcome.evaluation.saves) {
             return Err(format!("the check does not hold after its way: {}", join_lines(way)));
         }
-        let (solution, settle_s) = (&self.lesson.steps[at].solution, self.ways[at].settle_s);
+        let solution = &self.lesson.steps[at].solution;
         if condition.is_dead_end
-            && run_attempt(session, solution, settle_s).is_ok_and(|it| it.passed)
+            && self.run_attempt(session, at, solution).is_ok_and(|it| it.passed)
         {
             return Err("the solution still passes after its way, so make it a hint".into());
         }
@@ -331,7 +381,7 @@ impl Verifier<'_> {
     fn check_next_step(&self, at: usize, session: &mut InProcess) -> Result<(), String> {
         let Some(next) = self.lesson.steps.get(at + 1) else { return Ok(()) };
         let outcome = begin_step(session, next)
-            .and_then(|_| run_attempt(session, &next.solution, self.ways[at + 1].settle_s));
+            .and_then(|_| self.run_attempt(session, at + 1, &next.solution));
         let why = match outcome {
             Ok(outcome) if outcome.passed => {
                 let mut conditions = self.guidance[at + 1].conditions.iter();
@@ -356,8 +406,45 @@ impl Verifier<'_> {
         if evaluation.passes() && !lines.is_empty() {
             return Err("the step passes before anything is done".into());
         }
-        let mut outcome = run_attempt(session, lines, self.ways[at].settle_s)?;
+        let mut outcome = self.run_attempt(session, at, lines)?;
         outcome.earlier_evaluations.insert(0, evaluation);
+        Ok(outcome)
+    }
+
+    /// Enters lines, then runs until all goals are met or `settle_s` has passed since the end of the
+    /// last line.
+    fn run_attempt(
+        &self,
+        session: &mut InProcess,
+        at: usize,
+        lines: &[String],
+    ) -> Result<Outcome, String> {
+        let mut outcome = Outcome::default();
+        let mut next_check_us = session.lab().now() + CHECK_INTERVAL_US;
+        outcome.status =
+            session.enter_observed(lines, self.line_timeout_us, &mut |session, events| {
+                events.into_iter().flatten().for_each(|event| outcome.record_event(event));
+                let is_due = match self.grading {
+                    Grading::AfterEachLine => events.is_none(),
+                    Grading::Continuous => events.is_none() || session.lab().now() >= next_check_us,
+                    Grading::AtEnd => false,
+                };
+                if is_due {
+                    next_check_us = session.lab().now() + CHECK_INTERVAL_US;
+                    outcome.evaluate_goals(session)?;
+                }
+                Ok(())
+            })?;
+        if self.grading == Grading::AtEnd {
+            outcome.evaluate_goals(session)?;
+        }
+        let until = session.lab().now() + Micros::from(self.ways[at].settle_s) * SECOND_US;
+        // While a lesson's clock is paused, waiting cannot change the result.
+        let is_held = session.is_held() && self.grading == Grading::AfterEachLine;
+        while !outcome.passed && !is_held && session.lab().now() < until {
+            session.run_until((session.lab().now() + CHECK_INTERVAL_US).min(until));
+            outcome.evaluate_goals(session)?;
+        }
         Ok(outcome)
     }
 
@@ -375,9 +462,9 @@ impl Verifier<'_> {
         let status = enter_lines(&mut session, &self.lesson.start)
             .map_err(|text| format!("the start script: {text}"))?;
         self.has_start_failed.set(status != 0);
-        for (step, ways) in self.lesson.steps.iter().zip(self.ways).take(at) {
+        for (earlier, step) in self.lesson.steps.iter().enumerate().take(at) {
             begin_step(&mut session, step)?;
-            let outcome = run_attempt(&mut session, &step.solution, ways.settle_s)?;
+            let outcome = self.run_attempt(&mut session, earlier, &step.solution)?;
             if !outcome.passed {
                 return Err(format!("the solution of the earlier step {} does not pass", step.id));
             }
@@ -397,24 +484,6 @@ impl Verifier<'_> {
 fn begin_step(session: &mut InProcess, step: &LessonStep) -> Result<StepEvaluation, String> {
     session.lab_mut().begin_step(step.step.clone())?;
     session.judge()
-}
-
-/// Enters lines and waits up to `settle_s` for the goals. The step passes if they are all met at any
-/// one check.
-fn run_attempt(
-    session: &mut InProcess,
-    lines: &[String],
-    settle_s: u32,
-) -> Result<Outcome, String> {
-    let mut outcome = Outcome::default();
-    session.enter(lines, &mut |session| outcome.evaluate_goals(session))?;
-    let until = session.lab().now() + Micros::from(settle_s) * SECOND_US;
-    // While the clock is paused, waiting cannot change the result.
-    while !outcome.passed && !session.is_held() && session.lab().now() < until {
-        session.run_until((session.lab().now() + CHECK_INTERVAL_US).min(until));
-        outcome.evaluate_goals(session)?;
-    }
-    Ok(outcome)
 }
 
 /// Enters lines without checking goals, and returns the exit status of the last one.

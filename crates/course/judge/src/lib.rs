@@ -1,8 +1,9 @@
 //! The check language for the goals of drills and lessons, and its evaluator.
 //!
-//! A check is an expression, such as `key(name)=="Alice" && ver(name)>=2`. It inspects the cluster's
-//! state, the host's files and the results of commands. Only `ran` depends on the typed command, so
-//! any correct approach passes. An unmet check gives a reason: `key name is Bob, not Alice`.
+//! A check is an expression, such as `key(name)=="Alice" && ver(name)>=2`. It inspects the
+//! cluster's state, the host's files and the results of commands. Only `ran` depends on the typed
+//! command, so any correct approach passes. An unmet check gives a reason: `key name is Bob, not
+//! Alice`.
 //!
 //! # Writing checks
 //!
@@ -47,20 +48,20 @@
 //! `.lines` (the non-blank lines, trimmed), `.type` (`snapshot`, `text`, `directory`) and
 //! `.revision` (of a snapshot); `.size` in bytes, `.owner`, `.group` and `.mode` (in octal, such as
 //! `600`). A certificate has `.subject` and `.issuer` (common names) and `.days` until it expires.
-//! Its `.lifetime` is in days, rounded up. `.restorable` holds for a snapshot with a correct checksum,
-//! and `.owners` lists each `user:group` in a directory tree. `env(NAME)` is an exported variable of
-//! the console's shell.
+//! Its `.lifetime` is in days, rounded up. `.restorable` holds for a snapshot with a correct
+//! checksum, and `.owners` lists each `user:group` in a directory tree. `env(NAME)` is an exported
+//! variable of the console's shell.
 //!
-//! `grep(/re/, PATH)` is the text of the distinct matches in a file, or of their first groups, one on
-//! each line. Two contradictory answers therefore do not equal the right one. `tls(CERT, KEY,
+//! `grep(/re/, PATH)` is the text of the distinct matches in a file, or of their first groups, one
+//! on each line. Two contradictory answers therefore do not equal the right one. `tls(CERT, KEY,
 //! CA).client` holds if the files belong together and a server that trusts the CA accepts them;
 //! `.server` holds if a client accepts them for the machine's address.
 //!
 //! **Services.** `unit(NAME)` has `.active` (it runs or is about to restart) and `.boots` (it is
 //! enabled and can start). NAME includes the suffix, as in `etcd.service`. `pids(/re/)` lists the
-//! matching processes, so it changes when one restarts. `scheduled(/re/)` is the interval in seconds
-//! at which a cron job, an enabled timer or an enabled service runs a matching program. It exists
-//! once the program has succeeded twice.
+//! matching processes, so it changes when one restarts. `scheduled(/re/)` is the interval in
+//! seconds at which a cron job, an enabled timer or an enabled service runs a matching program. It
+//! exists once the program has succeeded twice.
 //!
 //! `etcd()` is the machine's etcd process:
 //!
@@ -76,13 +77,14 @@
 //! | `.quota` | Its quota in bytes: the smaller of the current and the next one |
 //! | `.history` | The most seconds of history that auto-compaction leaves, now and after a restart. A revision counts as one second |
 //!
-//! **Kubernetes.** `staticpod(NAME)` holds if the pod runs from the manifest that the kubelet is going
-//! to keep, so an edit that is not yet applied or a forgotten backup copy fails it. `apiserver()`
-//! holds if that is true of the API server and etcd answers it. `kubelet()` lists the pods that a
-//! running kubelet keeps alive. `object(K)` is the YAML of a key if the API server can read it both
-//! now and after a restart, and `objects(P)` counts such keys with prefix P. `encryption()` is the key
-//! that encrypts Secrets both now and after a restart. It has `.file` (the configuration on the
-//! machine), `.key` (as in `k8s:enc:aescbc:v1:key1`), `.bytes` and `.random` (it repeats no pattern).
+//! **Kubernetes.** `staticpod(NAME)` holds if the pod runs from the manifest that the kubelet is
+//! going to keep, so an edit that is not yet applied or a forgotten backup copy fails it.
+//! `apiserver()` holds if that is true of the API server and etcd answers it. `kubelet()` lists the
+//! pods that a running kubelet keeps alive. `object(K)` is the YAML of a key if the API server can
+//! read it both now and after a restart, and `objects(P)` counts such keys with prefix P.
+//! `encryption()` is the key that encrypts Secrets both now and after a restart. It has `.file`
+//! (the configuration on the machine), `.key` (as in `k8s:enc:aescbc:v1:key1`), `.bytes` and
+//! `.random` (it repeats no pattern).
 //!
 //! **Commands.** `ran(/get name/, rc==0)` holds if a matching program or console line has exited
 //! with that status since the step began. The second argument can also be `rc!=0`, or be omitted
@@ -96,8 +98,8 @@
 //! **Machines.** `ran` and `out` cover every console. `file`, `told` and `running` refer to a
 //! scene's first machine, where the learner starts, unless they name another:
 //! `file(controller-2:/etc/hosts)` in `scp` syntax, `told(/ready/, controller-2)` and
-//! `running(/^etcd/, controller-2)`. `grep` and `tls` name a machine as `file` does; `unit`, `pids`,
-//! `scheduled`, `etcd` and `kubelet` take it as a last argument.
+//! `running(/^etcd/, controller-2)`. `grep` and `tls` name a machine as `file` does; `unit`,
+//! `pids`, `scheduled`, `etcd` and `kubelet` take it as a last argument.
 //!
 //! **Watchers.** `watchers(K)` counts the watchers of console programs whose range includes key K.
 //! To test for a prefix watch, use a key under the prefix, which a watcher of only the prefix key
@@ -107,9 +109,9 @@
 //! **Answers.** `answer(NAME)` is the last value given with `lab answer NAME VALUE` in this step.
 //!
 //! **Traffic.** An incident's application writes the keys P1, P2, … and logs each result.
-//! `traffic(P)` has `.stable` (the seconds for which it has run without a failed write), `.downtime` in
-//! seconds, `.outages` (a list of `FROM-TO` in virtual seconds), and the numbers of writes that were
-//! `.written`, that `.failed`, and that were acknowledged but are `.lost`.
+//! `traffic(P)` has `.stable` (the seconds for which it has run without a failed write),
+//! `.downtime` in seconds, `.outages` (a list of `FROM-TO` in virtual seconds), and the numbers of
+//! writes that were `.written`, that `.failed`, and that were acknowledged but are `.lost`.
 //!
 //! **Reasons.** A goal may have a custom "not yet" message. In it, `{why}` expands to the generated
 //! reason, and `{is}` to that reason without the expected value, for cases where `key name is Bob,

@@ -312,6 +312,8 @@ mod tests {
                     &BTreeMap::new(),
                     &|_| Err("unreadable".into()),
                 )
+                // `settings` lists every flag that was given, whether or not it has an effect.
+                .map(|flags| EtcdFlags { settings: Vec::new(), ..flags })
             };
             for flag in all_flags().filter(|flag| flag.is_in_release(release)) {
                 let (name, (value, others)) = (flag.name, sample_value(flag));

@@ -204,6 +204,21 @@ fn a_streams_messages_keep_their_order_when_a_paused_member_resumes() {
 }
 
 #[test]
+fn rare_but_correct_runs_are_not_reported() {
+    let runs = [
+        // Late votes elect a leader whose term precedes an entry's commit.
+        (3_101_658, true),
+        // A joining member takes a removed member's id from a peer that lags.
+        (3_102_737, true),
+        // Split votes without pre-vote delay the replacement of two members.
+        (3_007_825, false),
+    ];
+    let runs = runs
+        .map(|(seed, machines)| SimOptions { machines, ..SimOptions::new(seed, 30 * SECOND_US) });
+    assert_eq!(failures(&simulate_all(runs.into())), Vec::<String>::new());
+}
+
+#[test]
 fn members_on_machines_survive_operator_actions() {
     let mut runs: Vec<SimOptions> = options_for_seeds(1..=24, 30 * SECOND_US);
     runs.extend(options_for_seeds(25..=36, 40 * SECOND_US));

@@ -14,6 +14,8 @@ const LINES_MAX: usize = 400;
 pub(crate) struct EventLog {
     lines: VecDeque<LogLine>,
     seq: u64,
+    /// Keeps every line, because a failed simulation's cause can be far from its end.
+    pub(crate) is_unbounded: bool,
     /// The actions, role changes and faults that the overview has not recorded yet.
     overview_events: Vec<LogLine>,
 }
@@ -66,7 +68,7 @@ impl EventLog {
 
     fn add(&mut self, time_us: Micros, actor: &str, kind: LogKind, text: String) {
         self.seq += 1;
-        if self.lines.len() == LINES_MAX {
+        if self.lines.len() == LINES_MAX && !self.is_unbounded {
             self.lines.pop_front();
         }
         self.lines.push_back(LogLine { seq: self.seq, time_us, actor: actor.into(), kind, text });

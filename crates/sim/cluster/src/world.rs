@@ -306,6 +306,7 @@ impl World {
     /// runs, and members must trace their entries ([`MemberConfig::tells_entries`]).
     pub fn judge_clients(&mut self) {
         self.checkers.enable_client_checks();
+        self.log.is_unbounded = true;
     }
 
     /// Counts of the run's events.

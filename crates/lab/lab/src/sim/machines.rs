@@ -341,8 +341,12 @@ impl Hosting for Machines {
             };
             let all: Vec<(String, String)> = members.iter().filter_map(known).collect();
             let mut lines = Vec::new();
-            if reported_us.is_none() {
+            // As in etcd, a joining member takes its id from the first peer that answers. A peer
+            // that lags still lists the removed member with this URL, and that id is refused.
+            if reported_us.is_none() || actor_of(run, member.id).is_none() {
                 lines.push("systemctl stop etcd 2>/dev/null; rm -rf /var/lib/etcd".to_string());
+            }
+            if reported_us.is_none() {
                 lines.extend(self.release.map(download_command));
                 if self.rng.roll_percent(KILL_JOINER_PERCENT) {
                     let kill = Action::Member { kind: ProcessAction::Kill, member: name.clone() };

@@ -48,7 +48,7 @@ const STOPPING_US: Micros = 2_000_000;
 const LAST_PHASE_US: Micros = 25_000_000;
 /// Extra time for members that still lag at the end.
 const TIMEOUT_US: Micros = 3_000_000;
-/// Extra time for operators, who may still have two machines to rebuild, with a timeout for each
+/// Extra time for operators, who may still have two members to replace, with a timeout for each
 /// request.
 const OPERATORS_US: Micros = 60_000_000;
 /// How often the run checks whether a new member needs a process.
@@ -168,11 +168,10 @@ fn simulate_swarm(options: SimOptions, mut swarm: SwarmConfig) -> SimReport {
     }
     driver.run_until(options.duration_us + AFTER_HEALING_US + LAST_PHASE_US);
     // The cluster itself may have written something just now.
-    let timeout_us = if options.machines { OPERATORS_US } else { TIMEOUT_US };
+    let has_operators = options.machines || swarm.workload.operator == Task::Replace;
+    let timeout_us = if has_operators { OPERATORS_US } else { TIMEOUT_US };
     let timeout_us = driver.run.lab().now() + timeout_us;
-    let lags = |driver: &mut Driver| {
-        !driver.liveness_failures().is_empty() || options.machines && driver.is_awaiting_results()
-    };
+    let lags = |it: &mut Driver| !it.liveness_failures().is_empty() || it.is_awaiting_results();
     while lags(&mut driver) && driver.run.lab().now() < timeout_us {
         let next = driver.run.lab().now() + POLL_US;
         driver.run_until(next);

@@ -10,8 +10,7 @@ use super::{Checker, Step, StepEvent};
 pub(crate) struct LeaderCompleteness {
     /// The number of leading entries that a restored snapshot replaces.
     offset: u64,
-    /// The committed entries after `offset`, and the term in which each was committed (at the
-    /// latest, the term of the reporting member).
+    /// The committed entries after `offset`, and the term in which each was committed.
     committed: Vec<LogDigest>,
     terms: Vec<u64>,
 }
@@ -35,10 +34,13 @@ impl Checker for LeaderCompleteness {
                 if self.committed.is_empty() {
                     self.offset = shadow.offset;
                 }
+                // A leader commits entries of earlier terms only together with one of its own. The
+                // winner of a term in between may lack them, if its votes arrive late.
+                let own_entry = shadow.entry(*index);
                 for at in self.offset + self.committed.len() as u64 + 1..=*index {
                     let Some(entry) = shadow.entry(at) else { break };
                     self.committed.push(entry);
-                    self.terms.push(entry.term);
+                    self.terms.push(own_entry.unwrap_or(entry).term);
                 }
                 Ok(())
             }

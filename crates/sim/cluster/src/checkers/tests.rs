@@ -127,6 +127,20 @@ fn a_leader_without_a_committed_entry_is_caught() {
 }
 
 #[test]
+fn an_entry_binds_only_the_leaders_after_the_term_that_committed_it() {
+    let run = |term| {
+        let steps = [
+            (0, start_trace(&[entry(1, 10), entry(3, 30)])),
+            (0, Trace::Committed { index: 2 }),
+            (1, start_trace(&[])),
+            (1, leader_trace(term)),
+        ];
+        violated_properties(&steps, &[], &[])
+    };
+    assert_eq!([run(2), run(4)], ["", "leader completeness"]);
+}
+
+#[test]
 fn two_entries_applied_at_one_index_are_caught() {
     let steps = [
         (0, start_trace(&[entry(1, 10)])),

@@ -175,6 +175,7 @@ fn a_click_that_meets_other_roles_in_a_replay_is_reported_every_time() {
     recorded.output_hash ^= 1;
     lab.open(&format!("?seed=5#{}", session_format::link::encode(&session)));
     wait_for_notice(&lab, "lab kill");
+    run(&lab, "await etcdlab.act({kind: 'play'})");
     lab.exec_api("true");
     lab.reload();
     wait_for_notice(&lab, "lab kill");

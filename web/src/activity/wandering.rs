@@ -284,13 +284,27 @@ impl Browser {
 #[test]
 fn a_wandering_candidate_loses_nothing() {
     for seed in 1..=SEEDS {
+        let mut steps = steps(seed, STEPS);
+        if !breaks_a_rule(&steps) {
+            continue;
+        }
+        for at in (0..steps.len()).rev() {
+            let fewer = [&steps[..at], &steps[at + 1..]].concat();
+            if breaks_a_rule(&fewer) {
+                steps = fewer;
+            }
+        }
+        panic!("seed {seed}, shrunk to {steps:?}");
+    }
+}
+
+fn breaks_a_rule(steps: &[Step]) -> bool {
+    let wander = || {
         let mut browser = Browser::new();
-        let steps = steps(seed, STEPS);
-        for (now, step) in (1..).zip(&steps) {
-            // Shown only if the test fails.
-            println!("seed {seed}, step {now}: {step:?}");
+        for (now, step) in (1..).zip(steps) {
             browser.perform(*step, now);
             browser.check_rules();
         }
-    }
+    };
+    std::panic::catch_unwind(wander).is_err()
 }

@@ -120,8 +120,7 @@ impl Stores {
     pub(crate) fn write(&self, key: &str, text: &str) -> bool {
         let is_durable = crate::share::stored::write_making_room(&*self.shared, key, text);
         if is_durable {
-            self.tab.remove(key);
-            self.memory.remove(key);
+            self.remove_own(key);
         } else {
             self.write_own(key, text);
         }
@@ -133,6 +132,11 @@ impl Stores {
         if !self.tab.write(key, text) {
             self.memory.write(key, text);
         }
+    }
+
+    pub(crate) fn remove_own(&self, key: &str) {
+        self.tab.remove(key);
+        self.memory.remove(key);
     }
 
     pub(crate) fn remove(&self, key: &str) {

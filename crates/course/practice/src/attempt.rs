@@ -82,10 +82,12 @@ impl Attempt {
     }
 
     /// Combines two copies of `base` by task. A task that both have changed keeps the better result.
-    /// If they are different attempts, the one started later wins.
+    /// If they are different attempts, the one started later wins. Two that were started without
+    /// knowledge of each other, and are still running, become one with this one's clock.
     #[must_use]
     pub fn merged_with(mut self, other: Attempt, base: &Attempt) -> Attempt {
-        if self.started_ms != other.started_ms {
+        let are_twins = base.started_ms.is_none() && self.is_running() && other.is_running();
+        if self.started_ms != other.started_ms && !are_twins {
             return if self.started_ms > other.started_ms { self } else { other };
         }
         self.ended_ms = self.ended_ms.into_iter().chain(other.ended_ms).min();

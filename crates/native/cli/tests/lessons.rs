@@ -363,7 +363,7 @@ fn an_unknown_lesson_or_step_is_an_error() {
 fn passes(id: &str, script: &str) -> bool {
     let dir = TempDir::new(&id.replace('/', "-"));
     dir.write("script", script);
-    let input = std::fs::File::open(dir.0.join("script")).unwrap();
+    let input = std::fs::File::open(dir.0.join("script")).expect("it was written");
     let (code, text, errors) =
         run(etcd_lab(&["lessons", "try", id]).arg(lessons_dir()).stdin(input));
     assert!(text.contains("met: "), "{text}{errors}");

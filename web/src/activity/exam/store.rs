@@ -5,7 +5,9 @@
 //! `.SEED`.
 
 use crate::browser::storage::Stores;
+use crate::share::stored::write_making_room;
 use practice::{Attempt, Exam};
+use std::collections::BTreeSet;
 
 const KEY_PREFIX: &str = "etcd-lab.exam.";
 /// Starting an attempt deletes the oldest finished ones beyond this number.
@@ -25,17 +27,59 @@ pub(crate) struct AssignedPlace {
     pub(crate) limit_s: Option<u32>,
 }
 
-impl AttemptPlace<'_> {
-    fn key(&self) -> String {
-        if let Some(assigned) = &self.assigned {
-            return assigned.key.clone();
+/// The keys of one attempt.
+struct Keys {
+    shared: String,
+    /// For changes that only this tab has. Unlike the shared key, it never depends on what another
+    /// tab has stored meanwhile.
+    own: String,
+}
+
+impl Keys {
+    fn same(key: &str) -> Keys {
+        Keys { shared: key.into(), own: key.into() }
+    }
+
+    fn of(stores: &Stores, exam: &str, seed: u64) -> Keys {
+        let first = format!("{KEY_PREFIX}{exam}");
+        let own = format!("{first}.{seed}");
+        let is_first = match parse(stores.shared.read(&first)) {
+            Some(attempt) => attempt.seed == seed,
+            None => stores.shared.read(&own).is_none(),
+        };
+        Keys { shared: if is_first { first } else { own.clone() }, own }
+    }
+
+    /// Holds the shared attempt as it was when this tab last failed to replace it.
+    fn base(&self) -> String {
+        format!("base of {}", self.own)
+    }
+
+    /// The shared attempt, with any changes that only this tab has.
+    fn read(&self, stores: &Stores) -> Option<Attempt> {
+        match (parse(stores.shared.read(&self.shared)), parse(stores.read_own(&self.own))) {
+            (Some(shared), Some(own)) => {
+                let base = parse(stores.read_own(&self.base())).unwrap_or_default();
+                Some(shared.merged_with(own, &base))
+            }
+            (shared, own) => shared.or(own),
         }
-        let first = format!("{KEY_PREFIX}{}", self.exam.id);
-        let own = format!("{first}.{}", self.seed);
-        match read(&self.stores, &first) {
-            Some(attempt) if attempt.seed == self.seed => first,
-            None if read(&self.stores, &own).is_none() => first,
-            _ => own,
+    }
+
+    fn remove(&self, stores: &Stores) {
+        [&self.shared, &self.own, &self.base()].into_iter().for_each(|key| stores.remove(key));
+    }
+}
+
+fn parse(text: Option<String>) -> Option<Attempt> {
+    Attempt::parse(&text?)
+}
+
+impl AttemptPlace<'_> {
+    fn keys(&self) -> Keys {
+        match &self.assigned {
+            Some(assigned) => Keys::same(&assigned.key),
+            None => Keys::of(&self.stores, &self.exam.id, self.seed),
         }
     }
 
@@ -47,7 +91,7 @@ impl AttemptPlace<'_> {
 
     /// The stored attempt, or else a new one.
     pub(crate) fn load(&self) -> Attempt {
-        let stored = read(&self.stores, &self.key()).filter(|it| it.started_ms.is_some());
+        let stored = self.keys().read(&self.stores).filter(|it| it.started_ms.is_some());
         if let Some(attempt) = stored.or_else(|| read(&self.stores, &self.draft_key())) {
             return attempt.with_tasks_of(self.exam);
         }
@@ -61,7 +105,7 @@ impl AttemptPlace<'_> {
         let before = self.load();
         let mut attempt = before.clone();
         change(&mut attempt);
-        let key = self.key();
+        let keys = self.keys();
         let text = attempt.to_text();
         if attempt.started_ms.is_none() {
             self.stores.memory.write(&self.draft_key(), &text);
@@ -72,41 +116,38 @@ impl AttemptPlace<'_> {
             delete_oldest_finished(&self.stores);
         }
         // A write that did not fit is tried again.
-        let is_due = attempt != before || self.stores.read_own(&key).is_some();
-        let is_durable = !is_due || self.stores.write(&key, &text);
-        if !is_durable {
-            let base = self.stores.shared.read(&key).unwrap_or_default();
-            self.stores.write_own(&base_key(&key), &base);
+        let is_due = attempt != before || self.stores.read_own(&keys.own).is_some();
+        let is_durable = !is_due || write_making_room(&*self.stores.shared, &keys.shared, &text);
+        if is_durable {
+            self.stores.remove_own(&keys.own);
+        } else {
+            let base = self.stores.shared.read(&keys.shared).unwrap_or_default();
+            self.stores.write_own(&keys.own, &text);
+            self.stores.write_own(&keys.base(), &base);
         }
         (attempt, is_durable)
     }
 
     /// Deletes the attempt, so that the same exam can be taken again.
     pub(crate) fn delete(&self) {
-        self.stores.remove(&self.key());
+        self.keys().remove(&self.stores);
     }
 }
 
-/// The key of the shared attempt as it was when this tab last failed to replace it.
-fn base_key(key: &str) -> String {
-    format!("base of {key}")
-}
-
-/// The shared attempt with this key, and any changes that only this tab has.
+/// The attempt with this key, such as an assignment's.
 pub(crate) fn read(stores: &Stores, key: &str) -> Option<Attempt> {
-    let parse = |text: Option<String>| Attempt::parse(&text?);
-    match (parse(stores.shared.read(key)), parse(stores.read_own(key))) {
-        (Some(shared), Some(own)) => Some(
-            shared.merged_with(own, &parse(stores.read_own(&base_key(key))).unwrap_or_default()),
-        ),
-        (shared, own) => shared.or(own),
-    }
+    Keys::same(key).read(stores)
 }
 
-/// The learner's own attempts with their keys, in no particular order.
-fn own_attempts(stores: &Stores) -> impl Iterator<Item = (String, Attempt)> {
+/// The learner's own attempts with their keys.
+fn own_attempts(stores: &Stores) -> impl Iterator<Item = (Keys, Attempt)> {
     let keys = stores.keys().into_iter().filter(|key| key.starts_with(KEY_PREFIX));
-    keys.filter_map(|key| read(stores, &key).map(|attempt| (key, attempt)))
+    let names: BTreeSet<_> =
+        keys.filter_map(|key| parse(stores.read(&key))).map(|it| (it.exam, it.seed)).collect();
+    names.into_iter().filter_map(|(exam, seed)| {
+        let keys = Keys::of(stores, &exam, seed);
+        keys.read(stores).map(|attempt| (keys, attempt))
+    })
 }
 
 /// The learner's own attempt that was started last, of those that `matches` accepts.
@@ -117,10 +158,10 @@ pub(crate) fn latest(stores: &Stores, matches: &dyn Fn(&Attempt) -> bool) -> Opt
 
 fn delete_oldest_finished(stores: &Stores) {
     let finished: Vec<_> = own_attempts(stores).filter(|(_, it)| it.ended_ms.is_some()).collect();
-    for (key, attempt) in &finished {
-        let is_newer = |(_, other): &&(String, Attempt)| other.started_ms > attempt.started_ms;
+    for (keys, attempt) in &finished {
+        let is_newer = |(_, other): &&(Keys, Attempt)| other.started_ms > attempt.started_ms;
         if finished.iter().filter(is_newer).count() >= FINISHED_MAX {
-            stores.remove(key);
+            keys.remove(stores);
         }
     }
 }

@@ -13,7 +13,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        # `firefox` and `kubernetes-real` need programs that this image lacks.
+        # `firefox`, `webkit` and `kubernetes-real` need programs that this image lacks.
         parts:
           - simulation lessons
           - kills generator wasm-lints semver

@@ -4,6 +4,7 @@
 //! headless Chromium. The methods block, and panic on failure. Only one tab is open at a time, even
 //! across test programs, so that tests do not compete for the CPU.
 
+use std::cell::Cell;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -14,7 +15,7 @@ use site::Server;
 use xtask::check::DIST_VARIABLE;
 use xtask::suite::STOP_VARIABLE;
 
-use crate::driver::{BoundsChecks, Motion, geckodriver_path};
+use crate::driver::{BoundsChecks, Motion, is_chromium};
 use crate::tab::Tab;
 use crate::webdriver::Session;
 pub use crate::webdriver::{Key, TypingData};
@@ -24,6 +25,9 @@ pub const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// Longer than [`TIMEOUT`], so that a hanging promise fails with our error, which names it.
 const SCRIPT_TIMEOUT: Duration = Duration::from_secs(120);
+
+/// How long a hidden element may take to appear.
+const REVEAL_MAX: Duration = Duration::from_secs(3);
 
 static BROWSER_MUTEX: Mutex<()> = Mutex::new(());
 
@@ -91,6 +95,8 @@ impl Backoff {
 pub struct LabPage {
     tab: Tab,
     server: PageServer,
+    /// The page may not have drawn the effect of the last key yet.
+    has_undrawn_keys: Cell<bool>,
     _lock: BrowserLock,
 }
 
@@ -159,16 +165,24 @@ impl LabPage {
         bounds: BoundsChecks,
     ) -> LabPage {
         let lab = LabPage::launch(page, motion, bounds);
-        if geckodriver_path().is_none() {
+        if is_chromium() {
             let source = "delete Navigator.prototype.serviceWorker";
             lab.call_cdp("Page.addScriptToEvaluateOnNewDocument", json!({"source": source}));
+        } else {
+            let size = json!({"width": 1366, "height": 853});
+            or_fail(lab.webdriver().post("/window/rect", size), "resize the window");
         }
         lab
     }
 
     fn launch(page: impl FnOnce() -> PageServer, motion: Motion, bounds: BoundsChecks) -> LabPage {
         let turn = BrowserLock::acquire();
-        let lab = LabPage { tab: Tab::open(motion, bounds), server: page(), _lock: turn };
+        let lab = LabPage {
+            tab: Tab::open(motion, bounds),
+            server: page(),
+            has_undrawn_keys: Cell::new(false),
+            _lock: turn,
+        };
         let timeouts =
             json!({"script": SCRIPT_TIMEOUT.as_millis(), "pageLoad": TIMEOUT.as_millis()});
         or_fail(lab.webdriver().post("/timeouts", timeouts), "set timeouts");
@@ -240,6 +254,7 @@ impl LabPage {
 
     /// Runs a console line on the visible host through the page API. Returns the exit code and
     /// merged output.
+    #[track_caller]
     pub fn exec_api(&self, line: &str) -> (i64, String) {
         let done = self
             .await_promise(&resolve_after_draw("window.etcdlab.exec(args[0])"), vec![json!(line)]);
@@ -265,6 +280,7 @@ impl LabPage {
     }
 
     /// Polls the state until `predicate` holds and returns that state; panics after [`TIMEOUT`].
+    #[track_caller]
     pub fn wait_for(&self, description: &str, predicate: impl Fn(&Value) -> bool) -> Value {
         let (start, mut looks) = (Instant::now(), Backoff::default());
         loop {
@@ -281,6 +297,7 @@ impl LabPage {
     }
 
     /// Polls until `condition` holds; panics after [`TIMEOUT`].
+    #[track_caller]
     pub fn wait_until(&self, description: &str, condition: impl Fn() -> bool) {
         let (start, mut looks) = (Instant::now(), Backoff::default());
         while !condition() {
@@ -296,6 +313,7 @@ impl LabPage {
 
     /// Runs statements in the page; `return` gives the value.
     pub fn eval(&self, script: &str) -> Value {
+        self.await_draw();
         or_fail(
             self.webdriver().post("/execute/sync", json!({"script": script, "args": []})),
             script,
@@ -303,6 +321,7 @@ impl LabPage {
     }
 
     /// Awaits an expression in the page, with `args`; panics when it rejects or takes too long.
+    #[track_caller]
     pub fn await_promise(&self, expression: &str, args: Vec<Value>) -> Value {
         match self.try_await_promise(expression, args) {
             Ok(value) => value,
@@ -333,13 +352,14 @@ impl LabPage {
     /// Sends key presses to the focused element. [`Key`]s can be appended with `+`.
     pub fn type_keys(&self, keys: impl Into<TypingData>) {
         or_fail(self.webdriver().press_keys(None, &keys.into()), "type");
+        self.has_undrawn_keys.set(true);
     }
 
     /// Types a line and Enter into a text field. Every key press costs a frame, so only the first and
     /// last characters are pressed. The others arrive at once, as from an input method.
     pub fn type_line(&self, line: &str) {
         let is_plain = line.bytes().all(|byte| byte == b' ' || byte.is_ascii_graphic());
-        if !is_plain || line.len() < 8 || geckodriver_path().is_some() {
+        if !is_plain || line.len() < 8 || !is_chromium() {
             return self.type_keys(line + Key::Enter);
         }
         let last = line.len() - 1;
@@ -351,14 +371,27 @@ impl LabPage {
     /// Presses a key while a modifier is held down.
     pub fn press_chord(&self, modifier: Key, key: &str) {
         or_fail(self.webdriver().press_keys(Some(modifier), &key.into()), "type a chord");
+        self.has_undrawn_keys.set(true);
+    }
+
+    /// Waits for the frame after a key press, as a user does before looking at the page.
+    fn await_draw(&self) {
+        if self.has_undrawn_keys.take() {
+            let script = format!("{}.then(arguments[0])", resolve_after_draw("Promise.resolve()"));
+            // It fails if the key has made the page navigate, and then there is nothing to wait for.
+            let _ = self.webdriver().post("/execute/async", json!({"script": script, "args": []}));
+        }
     }
 
     /// Clicks the first element that the CSS selector finds.
     pub fn click(&self, css: &str) {
-        // geckodriver refuses to click an SVG group, so press the mouse button on its centre.
-        self.with_element(css, |element| match geckodriver_path() {
-            Some(_) => self.webdriver().click_centre(element),
-            None => self.webdriver().post(&format!("{element}/click"), json!({})),
+        // Other drivers refuse to click an SVG group, so press the mouse button on its centre.
+        self.with_element(css, |element| {
+            if is_chromium() {
+                self.webdriver().post(&format!("{element}/click"), json!({}))
+            } else {
+                self.webdriver().click_centre(element)
+            }
         });
     }
 
@@ -371,8 +404,10 @@ impl LabPage {
 
     /// The visible text of the first element that the CSS selector finds.
     pub fn text(&self, css: &str) -> String {
+        // WebKit's driver omits text that only screen readers get.
+        let path = if is_chromium() { "text" } else { "property/innerText" };
         let text =
-            self.with_element(css, |element| self.webdriver().get(&format!("{element}/text")));
+            self.with_element(css, |element| self.webdriver().get(&format!("{element}/{path}")));
         text.as_str().expect("a string").to_owned()
     }
 
@@ -412,9 +447,9 @@ impl LabPage {
     }
 
     /// Returns the browser console's messages since the last call, including errors and CSP
-    /// violations. Firefox's driver has no such log, so there the list is empty.
+    /// violations. Other drivers have no such log, so there the list is empty.
     pub fn take_console_log(&self) -> Vec<String> {
-        if geckodriver_path().is_some() {
+        if !is_chromium() {
             return Vec::new();
         }
         let entries =
@@ -451,18 +486,25 @@ impl LabPage {
     }
 
     /// Sends a command to an element. If the page replaces the element after it was found, the
-    /// command has had no effect, so it is sent to the new one.
+    /// command has had no effect, so it is sent to the new one. The same holds for an element that
+    /// the next frames reveal.
     fn with_element(&self, css: &str, command: impl Fn(&str) -> Result<Value, String>) -> Value {
         let start = Instant::now();
         loop {
             match command(&self.find_element(css)) {
                 Err(error) if error.contains("stale") && start.elapsed() < TIMEOUT => {}
+                Err(error)
+                    if error.contains("not interactable") && start.elapsed() < REVEAL_MAX =>
+                {
+                    std::thread::sleep(Duration::from_millis(20));
+                }
                 result => return or_fail(result, css),
             }
         }
     }
 
     fn find_element(&self, css: &str) -> String {
+        self.await_draw();
         if let Ok(element) = self.webdriver().find_element(css) {
             return element;
         }

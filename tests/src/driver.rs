@@ -1,7 +1,8 @@
-//! The WebDriver process and the options with which it starts the browser: Chromium or, if
-//! [`browser::GECKODRIVER_VARIABLE`] is set, Firefox.
+//! The WebDriver process and the options with which it starts the browser: Chromium, unless a
+//! variable selects another [`Engine`].
 
 use std::io::{BufRead, BufReader};
+use std::net::{Ipv4Addr, TcpListener, TcpStream};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 
@@ -45,9 +46,27 @@ pub(crate) enum Motion {
     Reduced,
 }
 
-/// The path of geckodriver, if the tests run in Firefox.
-pub(crate) fn geckodriver_path() -> Option<PathBuf> {
-    std::env::var_os(browser::GECKODRIVER_VARIABLE).map(PathBuf::from)
+/// The browser in which the tests run. Only Chromium has the DevTools protocol and a console log.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Engine {
+    Chromium,
+    Firefox { driver: PathBuf },
+    WebKit { driver: PathBuf },
+}
+
+impl Engine {
+    fn selected() -> Engine {
+        let path = |variable| std::env::var_os(variable).map(PathBuf::from);
+        match (path(browser::GECKODRIVER_VARIABLE), path(browser::WEBKIT_DRIVER_VARIABLE)) {
+            (Some(driver), _) => Engine::Firefox { driver },
+            (None, Some(driver)) => Engine::WebKit { driver },
+            (None, None) => Engine::Chromium,
+        }
+    }
+}
+
+pub(crate) fn is_chromium() -> bool {
+    Engine::selected() == Engine::Chromium
 }
 
 /// A running driver, killed on drop.
@@ -59,11 +78,33 @@ pub(crate) struct Driver {
 impl Driver {
     /// Starts the driver on an ephemeral port. It creates the browser profile under `dir`.
     pub(crate) fn start(dir: &Path) -> Driver {
-        let program = geckodriver_path().unwrap_or_else(browser::driver_path);
+        let program = match Engine::selected() {
+            Engine::Chromium => browser::driver_path(),
+            Engine::Firefox { driver } => driver,
+            Engine::WebKit { driver } => {
+                return Driver::launch_webkit(&driver).expect("WebKitWebDriver starts");
+            }
+        };
         let started = Driver::launch(Command::new(&program).arg("--port=0").env("TMPDIR", dir));
         started.unwrap_or_else(|why| {
             panic!("cannot start {} (cargo xtask test installs it): {why}", program.display())
         })
+    }
+
+    /// WebKitWebDriver does not print its port, so it is given a free one.
+    fn launch_webkit(program: &Path) -> std::io::Result<Driver> {
+        let port = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?.local_addr()?.port();
+        let mut command = Command::new(program);
+        command.args(["--host=127.0.0.1", &format!("--port={port}")]);
+        let child = command.stdout(Stdio::null()).stderr(Stdio::null()).spawn()?;
+        let mut driver = Driver { child, port };
+        while let Err(error) = TcpStream::connect((Ipv4Addr::LOCALHOST, port)) {
+            if driver.child.try_wait()?.is_some() {
+                return Err(error);
+            }
+            std::thread::sleep(std::time::Duration::from_millis(20));
+        }
+        Ok(driver)
     }
 
     /// Retries because chromedriver picks a port that is free for IPv6 and exits if it is taken for
@@ -120,11 +161,14 @@ impl Drop for Driver {
 /// No profile directory is given. The driver creates one, and hangs waiting for a headless shell
 /// that uses a different one.
 pub(crate) fn capabilities(motion: Motion, bounds: BoundsChecks) -> Value {
-    if geckodriver_path().is_some() {
+    if let Engine::WebKit { .. } = Engine::selected() {
+        return json!({"browserName": "MiniBrowser"});
+    }
+    if let Engine::Firefox { .. } = Engine::selected() {
         return json!({
             "browserName": "firefox",
             "moz:firefoxOptions": {
-                "args": ["--headless", "--width=1366", "--height=853"],
+                "args": ["--headless"],
                 "prefs": {
                     "ui.prefersReducedMotion": u8::from(motion == Motion::Reduced),
                     // The tests of the service worker need the DevTools protocol anyway.

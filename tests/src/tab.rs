@@ -12,7 +12,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use serde_json::{Value, json};
 use tungstenite::WebSocket;
 
-use crate::driver::{BoundsChecks, Driver, Motion, capabilities, geckodriver_path};
+use crate::driver::{BoundsChecks, Driver, Motion, capabilities, is_chromium};
 use crate::webdriver::Session;
 
 /// Browsers whose last tab was closed without an error.
@@ -81,9 +81,9 @@ pub(crate) struct Tab {
 }
 
 impl Tab {
-    /// Benchmarks, which use a visitor's bounds checks, and Firefox get a browser of their own.
+    /// Benchmarks, which use a visitor's bounds checks, and other engines get their own browser.
     pub(crate) fn open(motion: Motion, bounds: BoundsChecks) -> Tab {
-        if bounds == BoundsChecks::SignalHandler || geckodriver_path().is_some() {
+        if bounds == BoundsChecks::SignalHandler || !is_chromium() {
             return Tab { browser: Browser::start(motion, bounds), context: None };
         }
         let reused = idle_browsers().extract_if(.., |browser| browser.motion == motion).next();

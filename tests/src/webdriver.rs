@@ -75,9 +75,13 @@ impl Session {
     /// Moves the mouse to the centre of the element at this path, and clicks.
     pub(crate) fn click_centre(&self, element: &str) -> Result<Value, String> {
         let id = element.rsplit('/').next().unwrap_or_default();
-        let origin = json!({ELEMENT: id});
+        let script = "arguments[0].scrollIntoView({block: 'nearest', inline: 'nearest'});
+            const box = arguments[0].getBoundingClientRect();
+            return [box.x + box.width / 2, box.y + box.height / 2].map(Math.round)";
+        let centre =
+            self.post("/execute/sync", json!({"script": script, "args": [{ELEMENT: id}]}))?;
         let actions = json!([
-            {"type": "pointerMove", "origin": origin, "x": 0, "y": 0},
+            {"type": "pointerMove", "x": centre[0], "y": centre[1]},
             {"type": "pointerDown", "button": 0},
             {"type": "pointerUp", "button": 0},
         ]);

@@ -15,6 +15,9 @@ pub const BROWSER_VARIABLE: &str = "ETCD_LAB_CHROMIUM";
 /// The path of geckodriver. If it is set, the browser tests run in Firefox.
 pub const GECKODRIVER_VARIABLE: &str = "ETCD_LAB_GECKODRIVER";
 
+/// The path of WebKitWebDriver. If it is set, the browser tests run in WebKitGTK.
+pub const WEBKIT_DRIVER_VARIABLE: &str = "ETCD_LAB_WEBKIT_DRIVER";
+
 /// Debian's headless shell is preferred: it starts in a third of the time. Its wrapper script in
 /// `/usr/bin` is avoided, because the browser would survive when the driver kills the script.
 const HEADLESS_SHELL: &str = "/usr/lib/chromium/chromium-headless-shell";

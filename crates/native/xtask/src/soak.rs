@@ -38,7 +38,7 @@ const PROPERTY_CASES: &str = "5000";
 type PartFn = fn(&Workspace) -> Result<()>;
 
 /// Every part's name, description and function.
-const PARTS: [(&str, &str, PartFn); 14] = [
+const PARTS: [(&str, &str, PartFn); 15] = [
     (
         "simulation",
         "fixed and fresh seeds under all checkers, also on machines and with Kubernetes",
@@ -60,6 +60,7 @@ const PARTS: [(&str, &str, PartFn); 14] = [
         run_browser_tests,
     ),
     ("firefox", "the smoke tests in Firefox", run_firefox_tests),
+    ("webkit", "the smoke tests in WebKitGTK", run_webkit_tests),
     ("releases", "requests and files compared with real etcd 3.6 and 3.7", compare_etcd_releases),
     ("upstream", "etcd's own test suites, against our server and our tools", |workspace| {
         upstream::run_suites(workspace, &[])
@@ -225,30 +226,54 @@ fn run_browser_tests(workspace: &Workspace) -> Result<()> {
     run(cross_crate_test_command(workspace, "browser")?.envs(env))
 }
 
-/// The browser tests that also run in Firefox. The others need Chromium's DevTools protocol, or add
+/// The browser tests that also run in Firefox and WebKitGTK. The others need Chromium's DevTools protocol, or add
 /// little.
-const SMOKE_TESTS: [&str; 6] = [
+const SMOKE_TESTS: [&str; 12] = [
     "end_to_end::leader_failure",
     "end_to_end::keys_pause",
     "editor::the_restore_lesson",
     "promises::old_links",
     "equal_runs::",
     "layout::a_menu",
+    "activities::the_playground_and_the_drills",
+    "activities::a_click_that_meets",
+    "scenarios::an_exam_keeps_each_task",
+    "releases::",
+    "kubernetes::course_notes",
+    "snapshot_explorer::a_snapshot_opens",
 ];
 
 fn run_firefox_tests(workspace: &Workspace) -> Result<()> {
-    let driver = std::env::var_os(browser::GECKODRIVER_VARIABLE).map(Into::into);
-    let Some(driver) = driver.or_else(|| which("geckodriver")) else {
-        println!("   skipped: Firefox's geckodriver is not installed");
+    let Some(mut command) = smoke_tests(workspace, "geckodriver", browser::GECKODRIVER_VARIABLE)?
+    else {
         return Ok(());
+    };
+    run(&mut command)
+}
+
+/// WebKitGTK has no headless mode, so it gets a virtual display.
+fn run_webkit_tests(workspace: &Workspace) -> Result<()> {
+    let Some(tests) = smoke_tests(workspace, "WebKitWebDriver", browser::WEBKIT_DRIVER_VARIABLE)?
+    else {
+        return Ok(());
+    };
+    let mut command = Command::new("xvfb-run");
+    command.args(["--auto-servernum", "--server-args=-screen 0 1400x900x24"]);
+    command.arg(tests.get_program()).args(tests.get_args()).current_dir(&workspace.root);
+    run(command.envs(tests.get_envs().filter_map(|(name, value)| Some((name, value?)))))
+}
+
+/// The command that runs [`SMOKE_TESTS`] with another browser's driver, if that is installed.
+fn smoke_tests(workspace: &Workspace, driver: &str, variable: &str) -> Result<Option<Command>> {
+    let Some(path) = std::env::var_os(variable).map(Into::into).or_else(|| which(driver)) else {
+        println!("   skipped: {driver} is not installed");
+        return Ok(None);
     };
     let page = workspace.scratch_path("test");
     build(workspace, BuildMode::Test, &page)?;
     let mut command = cross_crate_test_command(workspace, "browser")?;
-    run(command
-        .args(SMOKE_TESTS)
-        .env(DIST_VARIABLE, page)
-        .env(browser::GECKODRIVER_VARIABLE, driver))
+    command.args(SMOKE_TESTS).env(DIST_VARIABLE, page).env(variable, path);
+    Ok(Some(command))
 }
 
 /// etcd releases that distributions do not package. They are built from source if `go` is

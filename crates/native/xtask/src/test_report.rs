@@ -9,6 +9,8 @@ use anyhow::{Result, bail};
 
 /// The length of the list of slowest tests.
 const SLOWEST: usize = 20;
+/// The lines of each panic message that the summary repeats.
+const PANIC_LINES: usize = 12;
 
 /// The result of one test binary.
 pub(crate) struct Outcome {
@@ -76,7 +78,7 @@ fn parse_finished_test(line: &str) -> Option<(String, f64)> {
     Some((name.to_owned(), seconds))
 }
 
-/// Prints the slowest tests, the skipped tests by reason, and the totals.
+/// Prints the slowest tests, the skipped tests by reason, the panics, and the totals.
 ///
 /// # Errors
 /// Names the binaries that failed.
@@ -110,6 +112,13 @@ fn summary_text(outcomes: &[Outcome]) -> String {
         let _ =
             writeln!(text, "\nSkipped, wholly or in part: {reason}\n   {}", tests.join("\n   "));
     }
+    // The end of a long log is what gets read, so the causes are repeated here.
+    for output in outcomes.iter().filter_map(|outcome| outcome.failure.as_deref()) {
+        for panic in output.split("\nthread '").skip(1) {
+            let lines = panic.lines().take_while(|line| !line.starts_with("stack backtrace"));
+            let _ = writeln!(text, "\n'{}", Vec::from_iter(lines.take(PANIC_LINES)).join("\n"));
+        }
+    }
     let total = |count: fn(&Outcome) -> usize| outcomes.iter().map(count).sum::<usize>();
     let (passed, failed) = (total(Outcome::passed_count), total(Outcome::failed_count));
     let skipped = total(|outcome| outcome.skipped.len());
@@ -141,8 +150,11 @@ mod tests {
     #[test]
     fn a_failure_in_any_binary_fails_the_run() {
         assert!(print_summary(&[outcome(true, TWO_OK, "")]).is_ok());
-        let mixed = [outcome(true, TWO_OK, ""), outcome(false, "test b ... FAILED <1s>", "")];
-        assert!(summary_text(&mixed).ends_with("2 passed, 1 failed, 0 skipped"));
+        let failed = "test b ... FAILED <1s>\nthread 'b' panicked\nwhy\nstack backtrace:\n 0: f";
+        let mixed = [outcome(true, TWO_OK, ""), outcome(false, failed, "")];
+        assert!(
+            summary_text(&mixed).ends_with("\n'b' panicked\nwhy\n\n2 passed, 1 failed, 0 skipped")
+        );
         assert_eq!(print_summary(&mixed).unwrap_err().to_string(), "tests failed in x");
         assert!(print_summary(&[outcome(false, "", "")]).is_err(), "a crash without output");
     }

@@ -9,7 +9,7 @@ use super::{Activity, ActivityKind};
 use crate::page::PageEvent;
 use crate::session::conductor;
 use crate::session::controller::{Controller, Session};
-use crate::session::input_queue::{discard_queued_input, start_setup_watchdog};
+use crate::session::input_queue::{discard_queued_input, poll_setup, start_setup_watchdog};
 use crate::session::params::Params;
 use crate::share::save::{offer_last_playground, save_outgoing_session, save_session};
 use crate::state::{Event, State};
@@ -92,13 +92,18 @@ pub(crate) fn show_activity(controller: &Rc<Controller>, kind: ActivityKind) {
     let suspended = controller.switcher.sessions.borrow_mut().take(kind);
     match suspended {
         Some((owner, SuspendedSession { session, state, was_running })) => {
-            discard_queued_input(controller);
+            // Input that arrived while the lesson was loading is meant for it.
+            if kind != ActivityKind::Lesson || !controller.state().activities.learning.is_loading()
+            {
+                discard_queued_input(controller);
+            }
             exchange(controller, owner, state);
             controller.set_session(session);
             if was_running {
                 controller.act_without_echo(Action::Play);
             }
             notify_activities(controller);
+            poll_setup(controller);
             controller.redraw_after_switch();
         }
         None if kind == ActivityKind::Playground => start_playground(controller),

@@ -76,6 +76,17 @@ pub(crate) fn confirm_end_session(controller: &Controller, question: &str) -> bo
         let opening = state.params.scene.as_ref().is_some_and(|scene| !scene.script.is_empty());
         state.terminal.console.blocks.len() > usize::from(opening)
     };
+    let leaves_exam = fill(
+        "Leave the exam for a new cluster? Your work in the exam is kept, and its clock keeps running.",
+        &[],
+    );
+    let is_exam = controller
+        .state()
+        .activities
+        .learning
+        .lesson_and_step()
+        .is_some_and(|it| it.0.starts_with("exam."));
+    let question = if is_exam { &leaves_exam } else { question };
     let agrees = |w: web_sys::Window| w.confirm_with_message(question).unwrap_or(true);
     !is_used || web_sys::window().is_some_and(agrees)
 }

@@ -26,6 +26,7 @@ use crate::page::language::fill;
 use crate::page::layout::Pane;
 use crate::page::{keyboard, language, settings};
 use crate::session::controller::Controller;
+use crate::session::input_queue::discard_queued_input;
 use crate::session::params;
 use crate::session::params::{LessonLink, Params};
 use crate::share::with_second_module;
@@ -84,7 +85,12 @@ pub(crate) fn sync_lesson_with_url(controller: &Rc<Controller>) {
     let search = web_sys::window().and_then(|window| window.location().search().ok());
     let link = params::parse(&search.unwrap_or_default()).lesson;
     let place = controller.state().activities.learning.lesson_and_step();
+    let suspended =
+        controller.state().activities.learning.lesson.clone().filter(|_| place.is_none());
     match link {
+        Some(link) if suspended.is_some_and(|lesson| lesson.id == link.lesson) => {
+            show_activity(controller, ActivityKind::Lesson);
+        }
         Some(link)
             if place != Some((link.lesson.clone(), link.step.clone().unwrap_or_default())) =>
         {
@@ -165,6 +171,7 @@ pub(crate) fn begin_lesson_at(controller: &Rc<Controller>, id: String, step: Str
 }
 
 fn open_lesson_at(controller: &Rc<Controller>, id: String, step: Option<String>) {
+    discard_queued_input(controller);
     if controller.state().activities.drill.open {
         show_activity(controller, ActivityKind::Playground);
     }
@@ -632,7 +639,7 @@ pub(crate) fn library_category(id: Option<&str>) -> Category {
 const RENDER_DELAY_MS: u32 = 50;
 
 /// Pushes a history entry, so that the current URL survives the next `update_url`.
-fn push_history_entry() {
+pub(crate) fn push_history_entry() {
     let history = web_sys::window().and_then(|window| window.history().ok());
     let _ = history.map(|history| history.push_state(&wasm_bindgen::JsValue::NULL, ""));
 }

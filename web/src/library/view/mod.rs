@@ -162,13 +162,13 @@ fn render_search_field(props: &Props) -> Html {
 /// The way back to a lesson that is still running behind the library.
 fn render_running_lesson(props: &Props) -> Html {
     let Some(lesson) = &props.learning.lesson else { return html! { <p hidden=true></p> } };
-    let id = lesson.id.clone();
+    let (id, is_exam) = (lesson.id.clone(), lesson.id.starts_with("exam."));
     let onclick =
         click_callback(&props.controller, move |controller| begin_lesson(controller, id.clone()));
     html! {
         <p class="callout">
             <span>{ say("Still running:") }{ " " }<b lang={lesson.language.clone()}>{ &lesson.title }</b></span>
-            <button class="link-like" data-testid="library-resume" {onclick}>{ say("Back to the lesson") }</button>
+            <button class="link-like" data-testid="library-resume" {onclick}>{ say(if is_exam { "Back to the exam" } else { "Back to the lesson" }) }</button>
         </p>
     }
 }

@@ -2,7 +2,9 @@
 
 use crate::activity::ActivityKind;
 use crate::activity::drill::run::open_drill_panel;
-use crate::activity::switch::show_activity;
+use crate::activity::lesson::run::push_history_entry;
+use crate::activity::sessions::Presence;
+use crate::activity::switch::{presence_of, show_activity};
 use crate::library::{close_library, open_library, toggle_lesson_list};
 use crate::page::language::say;
 use crate::page::{Dialog, PageEvent};
@@ -71,5 +73,8 @@ fn open_teach_page(controller: &Rc<Controller>) {
 
 fn open_playground(controller: &Rc<Controller>) {
     close_library(controller);
+    if presence_of(controller, ActivityKind::Lesson) == Presence::Shown {
+        push_history_entry();
+    }
     show_activity(controller, ActivityKind::Playground);
 }

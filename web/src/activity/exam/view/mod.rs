@@ -202,8 +202,10 @@ fn render_actions(
     let is_last = next >= tasks.len();
     let unfinished = tasks.iter().filter(|it| it.is_flagged || it.session.is_none()).count();
     let hand_in = click_callback(controller, move |controller| {
-        let question =
-            fill("Hand in now? Tasks that are flagged or not started: {0}.", &[&unfinished]);
+        let question = fill(
+            "Hand in now? This ends the exam. Tasks that are flagged or not started: {0}.",
+            &[&unfinished],
+        );
         let confirm =
             |window: web_sys::Window| window.confirm_with_message(&question).unwrap_or(true);
         if unfinished == 0 || web_sys::window().is_none_or(confirm) {

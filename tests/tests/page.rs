@@ -25,30 +25,35 @@ fn every_file_of_the_build_is_served_with_type_policy_and_encoding() {
             "js" => "text/javascript; charset=utf-8",
             "css" => "text/css; charset=utf-8",
             "tsv" => "text/tab-separated-values; charset=utf-8",
+            "json" => "application/json",
             "wasm" => "application/wasm",
             "svg" => "image/svg+xml",
             "png" => "image/png",
             "webmanifest" => "application/manifest+json",
             "woff2" => "font/woff2",
-            "txt" => "text/plain; charset=utf-8",
+            "txt" | "ts" => "text/plain; charset=utf-8",
             // Lessons, encoded with postcard.
             "bin" => "application/octet-stream",
             "br" | "gz" => continue,
             other => panic!("{name}: nobody expects a .{other} here"),
         };
+        let reach = if name.starts_with("course-worker-") { " https: http:" } else { "" };
+        let policy = CSP.replace("connect-src 'self'", &format!("connect-src 'self'{reach}"));
         for (accept, encoding) in [("br", "br"), ("gzip", "gzip")] {
             let head = head_request(&server, &name, accept);
             assert!(head.starts_with("HTTP/1.1 200 OK\r\n"), "{name}: {head}");
             for (header, value) in [
                 ("Content-Type", expected),
                 ("Content-Encoding", encoding),
-                ("Content-Security-Policy", CSP),
+                ("Content-Security-Policy", &policy),
                 ("X-Content-Type-Options", "nosniff"),
             ] {
                 assert!(head.contains(&format!("{header}: {value}\r\n")), "{name}: {head}");
             }
             let immutable = head.contains("immutable");
             let is_stable = name == "index.html" || name == "service-worker.js";
+            let is_stable = is_stable || name.starts_with("embed.");
+            let is_stable = is_stable || name.ends_with(".html") || name == "manual/pages.json";
             assert_eq!(immutable, !is_stable, "{name}: {head}");
         }
         checked += 1;

@@ -490,8 +490,13 @@ impl Controller {
             FromLab::Profile { profile } => Some(profile.clone()),
             _ => None,
         };
-        if let FromLab::Download { name, content } = &message {
+        if let FromLab::Download { name, content } = &message
+            && crate::library::course::allows_download(self, name)
+        {
             crate::terminal::files::download(name, content);
+        }
+        if let FromLab::Output { call, text, .. } = &message {
+            crate::page::api::report_output(self, *call, text);
         }
         let listener = self.message_listener.borrow().clone();
         if let Some(listener) = listener {

@@ -6,7 +6,7 @@
 use xtask::page::BuildMode;
 
 use crate::assets::INDEX;
-use crate::sizes::is_needed_to_start;
+use crate::sizes::{EMBEDDING, is_needed_to_start};
 
 /// The name of the script in `web/` and in the build.
 pub(crate) const FILE: &str = "service-worker.js";
@@ -24,6 +24,12 @@ const ALSO_REQUIRED: [&str; 9] = [
     "offline.js",
 ];
 
+/// The manual's pages, script and styles, and what runs its examples. Its images are in subdirectories.
+fn is_needed_by_manual(source: &str) -> bool {
+    EMBEDDING.contains(&source)
+        || source.strip_prefix(crate::manual::DIR).is_some_and(|name| !name.contains('/'))
+}
+
 /// `files` has the source name, final name and length of each file. Names need no escaping, since
 /// they consist of letters, digits and `._-/`.
 pub(crate) fn generate<'a>(
@@ -33,8 +39,15 @@ pub(crate) fn generate<'a>(
 ) -> Vec<u8> {
     let (mut sizes, mut required) = (Vec::new(), Vec::new());
     for (source, name, length) in files.filter(|(source, ..)| *source != INDEX) {
+        // A file without a hash is stored through a hashed copy.
+        if source == name {
+            continue;
+        }
         sizes.push(format!("\"{name}\":{length}"));
-        if is_needed_to_start(source) || ALSO_REQUIRED.contains(&source) {
+        if is_needed_to_start(source)
+            || ALSO_REQUIRED.contains(&source)
+            || is_needed_by_manual(source)
+        {
             required.push(format!("\"{name}\""));
         }
     }

@@ -83,7 +83,7 @@ pub struct Module {
 }
 
 /// Every module, in the order in which they are compiled.
-pub const MODULES: [Module; 6] = [
+pub const MODULES: [Module; 8] = [
     Module {
         file: "lab.wasm",
         package: "lab-wasm",
@@ -94,6 +94,13 @@ pub const MODULES: [Module; 6] = [
     Module {
         file: "console.wasm",
         package: "console-wasm",
+        glue: Some(Glue::Factory),
+        request_timeout: Some(Duration::from_secs(600)),
+    },
+    // Runs the command blocks of a page that uses `embed.js`.
+    Module {
+        file: "runbook.wasm",
+        package: "runbook-wasm",
         glue: Some(Glue::Factory),
         request_timeout: Some(Duration::from_secs(600)),
     },
@@ -110,6 +117,13 @@ pub const MODULES: [Module; 6] = [
         package: "jq-wasm",
         glue: None,
         request_timeout: Some(Duration::ZERO),
+    },
+    // The lesson compiler, for lessons that are dropped on the page or linked with `?course=`.
+    Module {
+        file: "course-compiler.wasm",
+        package: "course-wasm",
+        glue: Some(Glue::Factory),
+        request_timeout: Some(Duration::from_secs(600)),
     },
     // The snapshot explorer, which has a worker of its own.
     Module {

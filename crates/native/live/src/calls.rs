@@ -167,6 +167,10 @@ impl Calls {
         head: http::Request,
     ) -> Result<Vec<Bytes>, Status> {
         open.http = Some(Http::BeforeResponse);
+        // The call itself follows this check of a WebSocket's handshake.
+        if http::header(&head.headers, http::WEBSOCKET).is_some() {
+            return Ok(Vec::new());
+        }
         let path = head.target.split('?').next().unwrap_or_default();
         open.lists_members =
             ["/member/list", "/v2/members", "/v2/machines"].iter().any(|it| path.ends_with(it));

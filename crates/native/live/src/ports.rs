@@ -26,11 +26,7 @@ const ACCEPT_RETRY: Duration = Duration::from_millis(50);
 const NAMED_CLIENTS_MAX: usize = 64;
 
 fn bind(ip: IpAddr, port: u16) -> io::Result<TcpSocket> {
-    let socket = if ip.is_ipv4() { TcpSocket::new_v4() } else { TcpSocket::new_v6() }?;
-    // On Windows this option would take a port away from another program.
-    socket.set_reuseaddr(cfg!(unix))?;
-    socket.bind((ip, port).into())?;
-    Ok(socket)
+    transport::socket::bind_socket((ip, port).into())
 }
 
 /// `flag` is the option with which the user can choose another port.

@@ -72,7 +72,11 @@ impl Settings {
             let crl_file = flags.native.client_crl_file.clone();
             ServerTls::new(ServerSettings { info: *info, crl_file, ..Default::default() })
         });
-        Ok(Settings { member, limits: Limits::default(), tls: tls.transpose()?.map(Arc::new) })
+        Ok(Settings {
+            member,
+            limits: Limits::from_flags(&flags, profile),
+            tls: tls.transpose()?.map(Arc::new),
+        })
     }
 }
 

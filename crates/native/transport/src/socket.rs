@@ -114,18 +114,27 @@ fn with_nodelay(stream: TcpStream) -> Socket {
 ///
 /// # Errors
 /// The address cannot be bound.
-pub async fn bind_tcp(address: SocketAddr) -> io::Result<TcpListener> {
-    const BACKLOG: u32 = 1024;
-    if address.ip().is_unspecified()
+pub fn bind_socket(mut address: SocketAddr) -> io::Result<TcpSocket> {
+    let socket = if address.ip().is_unspecified()
         && let Ok(socket) = TcpSocket::new_v6()
         && socket2::SockRef::from(&socket).set_only_v6(false).is_ok()
     {
-        // On Windows this option would let two programs share the port.
-        socket.set_reuseaddr(cfg!(unix))?;
-        socket.bind((Ipv6Addr::UNSPECIFIED, address.port()).into())?;
-        return socket.listen(BACKLOG);
-    }
-    TcpListener::bind(address).await
+        address.set_ip(Ipv6Addr::UNSPECIFIED.into());
+        socket
+    } else if address.is_ipv4() {
+        TcpSocket::new_v4()?
+    } else {
+        TcpSocket::new_v6()?
+    };
+    // On Windows this option would let two programs share the port.
+    socket.set_reuseaddr(cfg!(unix))?;
+    socket.bind(address)?;
+    Ok(socket)
+}
+
+fn bind_tcp(address: SocketAddr) -> io::Result<TcpListener> {
+    const BACKLOG: u32 = 1024;
+    bind_socket(address)?.listen(BACKLOG)
 }
 
 /// A listening socket. Dropping it removes its socket file, if it has one.
@@ -146,7 +155,7 @@ impl Listener {
         }
         let found = address.resolve().await.map_err(|why| format!("listen tcp: {why}"))?;
         let local = found.first().ok_or("listen tcp: no suitable address found")?;
-        match bind_tcp(*local).await {
+        match bind_tcp(*local) {
             Ok(listener) => Ok(Listener(Kind::Tcp(listener))),
             Err(error) => Err(format!("listen tcp {local}: bind: {}", go_error(&error))),
         }

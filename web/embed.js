@@ -631,7 +631,7 @@
   function observe() {
     let timer = 0;
     const schedule = () => {
-      timer ||= setTimeout(() => {
+      timer ||= window.setTimeout(() => {
         timer = 0;
         scan();
       }, 100);

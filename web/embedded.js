@@ -46,7 +46,7 @@ function isolateStorage(name, keepsProgress) {
 // Focusing an element would take the parent's keyboard and scroll it to the frame.
 function leaveFocusWithParent() {
   const { focus } = HTMLElement.prototype;
-  HTMLElement.prototype.focus = function (options) {
+  HTMLElement.prototype.focus = function (/** @type {FocusOptions=} */ options) {
     if (document.hasFocus()) focus.call(this, options);
   };
 }

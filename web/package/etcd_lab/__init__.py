@@ -10,8 +10,11 @@ from contextlib import closing
 from http import HTTPStatus
 from http.client import HTTPConnection
 from importlib import metadata
-from typing import TypedDict
+from typing import TYPE_CHECKING, TypedDict
 from urllib.parse import urlsplit
+
+if TYPE_CHECKING:
+    from typing_extensions import Self
 
 __all__ = ["Lab", "LabError", "Request", "TlsFiles"]
 
@@ -114,7 +117,7 @@ class Lab:
         with self._process:
             self._process.terminate()
 
-    def __enter__(self) -> Lab:
+    def __enter__(self) -> Self:
         return self
 
     def __exit__(self, *_: object) -> None:

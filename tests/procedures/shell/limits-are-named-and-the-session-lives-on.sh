@@ -13,6 +13,7 @@ f() { f; }; f
 echo 'sh again' > again; sh again
 awk 'BEGIN { s = "x"; while (1) s = s s }'
 echo x | sed ':a; h; G; ba'
+printf '%1600000s' x | wc -c; printf '%99999999s' x
 while true; do sleep 100 & done
 pkill sleep; wait; echo alive | cat
 { bomb() { bomb | bomb & }; bomb; } 2> /dev/null; sleep 5; echo alive

@@ -13,8 +13,8 @@ pub struct Spec {
     pub precision: Option<usize>,
 }
 
-/// Widest field that is filled with blanks.
-const WIDTH_MAX: usize = 100_000;
+/// A field of this width already fails the callers' check of the result's size.
+const WIDTH_MAX: usize = crate::limits::STRING.max + 1;
 /// Maximum number of digits after the decimal point.
 const DIGITS_MAX: usize = 1_000;
 

@@ -1,7 +1,7 @@
 //! `echo` and `printf`.
 
 use posix::escape::{Style, unescape};
-use posix::{Io, Spec, decode_lossless, encode_lossless, format_date};
+use posix::{Io, Spec, decode_lossless, encode_lossless, format_date, limits};
 
 use super::{Invocation, print_usage_by_name, write_stdout};
 use crate::lang::is_variable_name;
@@ -57,6 +57,10 @@ pub(super) async fn printf(shell: &mut Shell, call: Invocation, io: &Io) -> RunR
         let before = rest.len();
         let now_us = shell.kernel.wall_us();
         let done = format_once(format, &mut rest, &mut bytes, now_us);
+        if let Err(error) = limits::STRING.check(bytes.len()) {
+            shell.print_error(io, format!("printf: {error}")).await;
+            return Ok(1);
+        }
         for error in &done.errors {
             shell.print_error(io, format!("printf: {error}")).await;
             status = 1;
@@ -99,7 +103,7 @@ fn format_once(
 ) -> FormatOutcome {
     let mut done = FormatOutcome::default();
     let mut rest = format;
-    while let Some(at) = rest.find('%') {
+    while let Some(at) = rest.find('%').filter(|_| bytes.len() <= limits::STRING.max) {
         bytes.extend(unescape(&rest[..at], Style::Format).bytes);
         rest = &rest[at + 1..];
         if let Some(after) = rest.strip_prefix('%') {

@@ -404,6 +404,7 @@ impl Awk {
                 }
                 _ => spec.write_text(value.to_text().as_bytes(), &mut out),
             }
+            limits::STRING.check(out.len())?;
         }
         out.extend(rest.bytes());
         Ok(out)

@@ -70,6 +70,10 @@ fn the_attached_page_shows_real_clients_and_injects_faults() {
     lab.wait_until("its error", || has(&row("failed"), "etcdserver: no leader"));
     lab.click("[data-testid=requests-errors]");
     lab.wait_until("only the error", || lab.count("[data-testid=request]") == 1);
+    ctl("latency 1s");
+    lab.wait_until("the latency", || has("[data-testid=request-faults]", "latency"));
+    lab.click("[data-testid=requests-heal]");
+    lab.wait_until("its end", || !ctl("status").contains("latency"));
 
     lab.click("[data-testid=blackhole]");
     lab.click("[data-testid=blackhole-switch][data-client=shop][data-member=m1]");

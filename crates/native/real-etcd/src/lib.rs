@@ -11,11 +11,13 @@
 #![deny(clippy::unwrap_used)]
 
 mod connection;
+mod go_client;
 mod load;
 mod real_cluster;
 mod single_member;
 
 pub use connection::{Connection, Receiver, Sender};
+pub use go_client::measure_go_client;
 pub use load::{Measurement, measure};
 pub use real_cluster::{
     ETCD_VARIABLE, RealCluster, RealMember, create_scratch_dir, find_etcd, resident_bytes,

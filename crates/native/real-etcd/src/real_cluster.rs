@@ -219,7 +219,7 @@ impl RealMember {
     /// An I/O error.
     pub fn stop(mut self) -> io::Result<()> {
         let pid = self.process.id().to_string();
-        Command::new("kill").args(["-TERM", &pid]).status()?;
+        Command::new("sh").args(["-c", "kill -TERM $0", &pid]).status()?;
         self.process.wait().map(drop)
     }
 
@@ -268,7 +268,7 @@ pub fn resident_bytes(pid: u32) -> Option<u64> {
 }
 
 /// User and system time from `/proc`, which counts in hundredths of a second.
-fn cpu_time(pid: u32) -> Option<Duration> {
+pub(crate) fn cpu_time(pid: u32) -> Option<Duration> {
     let stat = fs::read_to_string(format!("/proc/{pid}/stat")).ok()?;
     let fields = stat.rsplit_once(") ")?.1.split(' ').skip(11).take(2);
     Some(Duration::from_millis(10 * fields.filter_map(|it| it.parse::<u64>().ok()).sum::<u64>()))

@@ -144,6 +144,15 @@ pub(crate) fn build_etcd(workspace: &Workspace, release: &str) -> Result<PathBuf
     Ok(dir.join("bin/etcd"))
 }
 
+/// Builds the benchmark's load with etcd's Go client, and returns its path.
+pub(crate) fn build_go_client(workspace: &Workspace) -> Result<PathBuf> {
+    let dir = create_go_module(workspace, "go-client")?;
+    fs::copy(workspace.root.join("crates/native/real-etcd/load.go"), dir.join("load.go"))?;
+    run(&mut go_command(&dir, &["get", &format!("go.etcd.io/etcd/client/v3@{RELEASE}")]))?;
+    run(&mut go_command(&dir, &["build", "-o", "load"]))?;
+    Ok(dir.join("load"))
+}
+
 fn suite_binary_path(dir: &Path, suite: &str) -> PathBuf {
     dir.join(format!("{suite}.test"))
 }

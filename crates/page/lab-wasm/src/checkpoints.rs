@@ -15,6 +15,8 @@ use crate::startup::StartupState;
 
 /// A checkpoint waits until the wall time since the previous one is this many times its cost.
 const COST_FACTOR_BUSY: f64 = 4.0;
+/// The same while the user waits for a link or a reload.
+const COST_FACTOR_OPENING: f64 = 16.0;
 /// The same while the page is idle.
 const COST_FACTOR_IDLE: f64 = 200.0;
 /// A checkpoint is stored if it saves a reload this many simulation events, and the last one is old
@@ -71,7 +73,11 @@ impl Conductor {
 
     fn is_checkpoint_due(&mut self, now_ms: f64) -> bool {
         let is_idle = (self.control.is_page_idle || self.is_hidden()) && !self.is_at_max_speed();
-        let factor = if is_idle { COST_FACTOR_IDLE } else { COST_FACTOR_BUSY };
+        let factor = match (is_idle, self.control.is_ready) {
+            (true, _) => COST_FACTOR_IDLE,
+            (false, true) => COST_FACTOR_BUSY,
+            (false, false) => COST_FACTOR_OPENING,
+        };
         let position = self.position();
         let cache = &mut self.control.cache;
         now_ms - cache.taken_ms >= factor * cache.duration_ms

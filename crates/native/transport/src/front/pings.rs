@@ -4,7 +4,7 @@
 //! around the socket follows the HTTP/2 frame headers in both directions.
 
 use std::collections::BTreeSet;
-use std::io::{self, IoSlice};
+use std::io;
 use std::pin::Pin;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -201,32 +201,17 @@ impl AsyncRead for PingGuard {
     }
 }
 
+/// Not vectored: h2 would then make a system call for each message from 256 bytes. This way, those
+/// below 1 KiB share one.
 impl AsyncWrite for PingGuard {
     fn poll_write(
-        self: Pin<&mut Self>,
+        mut self: Pin<&mut Self>,
         cx: &mut Context<'_>,
         bytes: &[u8],
     ) -> Poll<io::Result<usize>> {
-        self.poll_write_vectored(cx, &[IoSlice::new(bytes)])
-    }
-
-    fn poll_write_vectored(
-        mut self: Pin<&mut Self>,
-        cx: &mut Context<'_>,
-        slices: &[IoSlice<'_>],
-    ) -> Poll<io::Result<usize>> {
-        let written = ready!(Pin::new(&mut self.socket).poll_write_vectored(cx, slices))?;
-        let mut left = written;
-        for slice in slices {
-            let sent = &slice[..left.min(slice.len())];
-            self.scan_sent(sent);
-            left -= sent.len();
-        }
+        let written = ready!(Pin::new(&mut self.socket).poll_write(cx, bytes))?;
+        self.scan_sent(&bytes[..written]);
         Poll::Ready(Ok(written))
-    }
-
-    fn is_write_vectored(&self) -> bool {
-        self.socket.is_write_vectored()
     }
 
     fn poll_flush(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {

@@ -14,6 +14,7 @@ jobs:
       fail-fast: false
       matrix:
         # `firefox`, `webkit` and `kubernetes-real` need programs that this image lacks.
+        # `fresh` needs to mount file systems.
         parts:
           - simulation lessons
           - kills generator wasm-lints semver

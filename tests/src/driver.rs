@@ -5,6 +5,7 @@ use std::io::{BufRead, BufReader};
 use std::net::{Ipv4Addr, TcpListener, TcpStream};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
+use std::sync::LazyLock;
 
 use serde_json::{Value, json};
 use xtask::browser;
@@ -65,6 +66,9 @@ impl Engine {
     }
 }
 
+static CHROMIUM: LazyLock<browser::Browser> =
+    LazyLock::new(|| browser::find().expect("a browser, which cargo xtask test installs"));
+
 pub(crate) fn is_chromium() -> bool {
     Engine::selected() == Engine::Chromium
 }
@@ -79,7 +83,7 @@ impl Driver {
     /// Starts the driver on an ephemeral port. It creates the browser profile under `dir`.
     pub(crate) fn start(dir: &Path) -> Driver {
         let program = match Engine::selected() {
-            Engine::Chromium => browser::driver_path(),
+            Engine::Chromium => CHROMIUM.driver.clone(),
             Engine::Firefox { driver } => driver,
             Engine::WebKit { driver } => {
                 return Driver::launch_webkit(&driver).expect("WebKitWebDriver starts");
@@ -145,7 +149,7 @@ impl Driver {
 
     /// Kills a browser that did not quit on request.
     pub(crate) fn kill_browser(&self, pid: u64) {
-        let _ = Command::new("kill").args(["-9", &pid.to_string()]).status();
+        let _ = Command::new("sh").args(["-c", &format!("kill -9 {pid}")]).status();
     }
 }
 
@@ -195,7 +199,7 @@ pub(crate) fn capabilities(motion: Motion, bounds: BoundsChecks) -> Value {
     json!({
         "browserName": "chrome",
         "goog:loggingPrefs": {"browser": "ALL"},
-        "goog:chromeOptions": {"binary": browser::browser_path(), "args": args},
+        "goog:chromeOptions": {"binary": CHROMIUM.program, "args": args},
     })
 }
 

@@ -9,7 +9,7 @@
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
-use std::process::Command;
+use std::process::{Command, Stdio};
 use std::time::Instant;
 
 use anyhow::{Context, Result, bail, ensure};
@@ -179,9 +179,13 @@ pub fn test(workspace: &Workspace, scope: Scope<'_>) -> Result<()> {
         println!("cargo xtask test: no crate is affected");
         return Ok(());
     }
-    run_step("tools", || ensure_lint_tools(root))?;
+    // Each required tool that is missing fails the run, but only after everything else has run.
+    let [rustfmt, clippy] = [("fmt", "rustfmt"), ("clippy", "clippy")]
+        .map(|(subcommand, name)| run_step(name, || ensure_component(root, subcommand, name)));
     let formatted = if scope == Scope::All { &["--all"] } else { &named[..] };
-    run_step("formatting", || run(cargo(root).args(["fmt", "--check"]).args(formatted)))?;
+    if rustfmt.is_ok() {
+        run_step("formatting", || run(cargo(root).args(["fmt", "--check"]).args(formatted)))?;
+    }
     let is_one_crate = matches!(scope, Scope::Crate(_)) && !named.contains(&CROSS_CRATE);
     let mut checked = scripts::Checked::default();
     if !is_one_crate {
@@ -191,14 +195,22 @@ pub fn test(workspace: &Workspace, scope: Scope<'_>) -> Result<()> {
     with_cache(|cache| cache.restore(&workspace.target));
     let mut env = vec![(PROPERTY_SEED.0, PROPERTY_SEED.1.into())];
     env.extend(checked.python.map(|python| (scripts::PYTHON_VARIABLE, python)));
-    let mut outcomes = if selection.has_binary(BROWSER) {
+    let mut browser = Ok(());
+    if selection.has_binary(BROWSER) {
+        run_step("etcd, to compare with", ensure_real_etcd)?;
+        browser = run_step("browser", browser::ensure_installed)
+            .and_then(|()| ensure_target(root, TARGET));
+    }
+    let mut outcomes = if selection.has_binary(BROWSER) && browser.is_ok() {
         run_with_browser(workspace, &selection, env)?
     } else {
         let packages = if is_one_crate { &named[..] } else { &ALL_PACKAGES };
-        suite::run(
-            selection.native_binaries(&compile_tests(workspace, &selection, packages)?),
-            &env,
-        )
+        let messages = compile_tests(workspace, &selection, packages)?;
+        // Without a page, the tests that need a browser report themselves as skipped.
+        let mut binaries = suite::parse_binaries(&messages);
+        binaries.retain(|binary| binary.name == BROWSER && browser.is_err());
+        binaries.extend(selection.native_binaries(&messages));
+        suite::run(binaries, &env)
     };
     println!("\n{}", format_step_times(start));
     if !selection.excluded.is_empty() {
@@ -206,7 +218,12 @@ pub fn test(workspace: &Workspace, scope: Scope<'_>) -> Result<()> {
         selection.excluded.iter().for_each(|(binary, filter)| println!("   {binary} {filter}"));
     }
     outcomes.extend(checked.left_out.into_iter().map(|(tools, why)| Outcome::left_out(tools, why)));
-    print_summary(&outcomes)?;
+    let count: usize = outcomes.iter().map(|it| it.skipped_count_for(DIST_VARIABLE)).sum();
+    let browser = browser.with_context(|| format!("{count} browser tests were left out"));
+    let results = [print_summary(&outcomes), rustfmt, clippy, browser];
+    let errors =
+        Vec::from_iter(results.into_iter().filter_map(Result::err).map(|it| format!("{it:#}")));
+    ensure!(errors.is_empty(), errors.join("\n"));
     println!("cargo xtask test: passed in {:.0} s", start.elapsed().as_secs_f64());
     Ok(())
 }
@@ -229,15 +246,12 @@ fn run_with_browser(
     selection: &Selection,
     mut env: Vec<(&str, PathBuf)>,
 ) -> Result<Vec<Outcome>> {
-    run_step("browser", browser::ensure_installed)?;
-    run_step("etcd, to compare with", ensure_real_etcd)?;
     let axe =
         run_step("accessibility checker", || axe::find_or_fetch(&workspace.scratch_path("axe")))?;
     let [dist, stop] = ["test", "stop"].map(|name| workspace.scratch_path(name));
     let _ = std::fs::remove_file(&stop);
     env.extend([(DIST_VARIABLE, dist.clone()), (STOP_VARIABLE, stop.clone())]);
     env.extend(axe.map(|script| (axe::VARIABLE, script)));
-    ensure_target(&workspace.root, TARGET)?;
     // A failed build ends the run soon, and not after all the work beside it.
     let stop_others = |_: &anyhow::Error| drop(std::fs::write(&stop, ""));
     let compile_module = |module| {
@@ -296,16 +310,18 @@ fn ensure_real_etcd() -> Result<()> {
 }
 
 /// A minimal installation of Rust has neither rustfmt nor clippy.
-fn ensure_lint_tools(root: &Path) -> Result<()> {
-    for (subcommand, component) in [("fmt", "rustfmt"), ("clippy", "clippy")] {
-        let version = || capture_stdout(cargo(root).args([subcommand, "--version"]));
-        if version().is_err() && is_on_path("rustup") {
-            let mut command = Command::new("rustup");
-            run(command.args(["component", "add", component]).current_dir(root))?;
-        }
-        let version = version().with_context(|| format!("please install {component}"))?;
-        println!("   {}", version.trim());
+fn ensure_component(root: &Path, subcommand: &str, name: &str) -> Result<()> {
+    let version =
+        || capture_stdout(cargo(root).args([subcommand, "--version"]).stderr(Stdio::null()));
+    if version().is_err() && is_on_path("rustup") {
+        let _ = run(Command::new("rustup").args(["component", "add", name]).current_dir(root));
     }
+    let Ok(version) = version() else {
+        bail!(
+            "it is missing, so its checks were left out\nThis helps: rustup component add {name}"
+        );
+    };
+    println!("   {}", version.trim());
     Ok(())
 }
 

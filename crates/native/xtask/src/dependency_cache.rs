@@ -10,8 +10,8 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
-/// Names the cache's directory. An empty value turns the cache off.
-const VARIABLE: &str = "ETCD_LAB_CACHE";
+use crate::user_cache::{self, lock};
+
 /// The output directories of a test run, below the target directory.
 const PROFILES: [&str; 3] = ["debug", "web", "wasm32-unknown-unknown/web"];
 /// Fingerprints come last, so that cargo never trusts an incomplete copy.
@@ -29,11 +29,7 @@ pub struct Cache {
 
 /// Uses the cache if there is one. A failure only costs time, so it is not an error.
 pub fn with_cache(work: impl FnOnce(&Cache) -> io::Result<()>) {
-    let variable = |name| std::env::var_os(name).map(PathBuf::from);
-    let default_dir = variable("XDG_CACHE_HOME").filter(|dir| dir.is_absolute());
-    let default_dir = default_dir.or_else(|| Some(std::env::home_dir()?.join(".cache")));
-    let dir = variable(VARIABLE).or(default_dir.map(|dir| dir.join("etcd-lab")));
-    if let Some(dir) = dir.filter(|dir| !dir.as_os_str().is_empty())
+    if let Some(dir) = user_cache::dir()
         && let Err(error) = Cache::open(&dir).and_then(|cache| work(&cache))
     {
         println!("   the cache in {} is not used: {error}", dir.display());
@@ -77,12 +73,6 @@ impl Cache {
         copy_units(target, &self.dir, &units)?;
         fs::write(self.dir.join(INDEX), index)
     }
-}
-
-fn lock(dir: &Path, name: &str) -> io::Result<File> {
-    fs::create_dir_all(dir)?;
-    let file = File::create(dir.join(name))?;
-    file.lock().map(|()| file)
 }
 
 /// The words that look like the hash in cargo's `NAME-HASH`.

@@ -18,6 +18,7 @@ use std::process::{Command, ExitStatus};
 
 use anyhow::{Context, Result};
 
+use crate::process::cargo;
 use crate::workspace::{Workspace, files_below};
 
 /// The directory for clippy's unused output files.
@@ -33,8 +34,10 @@ pub fn wrapper_env(workspace: &Workspace) -> Result<Vec<(&'static str, OsString)
     let dir = workspace.scratch_path("clippy");
     std::fs::create_dir_all(&dir).with_context(|| format!("cannot make {}", dir.display()))?;
     let this = std::env::current_exe().context("this program has no path")?;
+    // Artefacts without the wrapper are kept apart, so a later run with clippy lints everything.
+    let clippy = cargo(&workspace.root).args(["clippy", "--version"]).output()?;
     Ok(vec![
-        ("RUSTC_WORKSPACE_WRAPPER", this.into()),
+        ("RUSTC_WORKSPACE_WRAPPER", if clippy.status.success() { this.into() } else { "".into() }),
         (CLIPPY_DIR_VARIABLE, dir.into()),
         ("CARGO_PROFILE_DEV_DEBUG", "false".into()),
         ("CARGO_INCREMENTAL", "0".into()),

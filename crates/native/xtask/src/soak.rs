@@ -16,7 +16,7 @@ use crate::suite::{ALL_PACKAGES, GENERATOR};
 use crate::toolchain::{TARGET, ensure_target};
 use crate::upstream::programs::{REAL_ETCD_VARIABLE, build_etcd};
 use crate::workspace::{Crate, Workspace, crates};
-use crate::{axe, browser, package, real_clients, upstream};
+use crate::{axe, browser, fresh, package, real_clients, upstream};
 
 /// The fixed seeds of the long simulation.
 const SEEDS: &str = "1..1000";
@@ -38,7 +38,7 @@ const PROPERTY_CASES: &str = "5000";
 type PartFn = fn(&Workspace) -> Result<()>;
 
 /// Every part's name, description and function.
-const PARTS: [(&str, &str, PartFn); 16] = [
+const PARTS: [(&str, &str, PartFn); 17] = [
     (
         "simulation",
         "fixed and fresh seeds under all checkers, also on machines and with Kubernetes",
@@ -81,6 +81,11 @@ const PARTS: [(&str, &str, PartFn); 16] = [
         real_clients::test_kubernetes,
     ),
     ("install", "`cargo install` and every package, outside the checkout", test_installation),
+    (
+        "fresh",
+        "the README's commands as an ordinary user of a minimal Debian",
+        fresh::test_fresh_system,
+    ),
 ];
 
 /// Runs the named parts, or all of them.

@@ -47,6 +47,11 @@ impl Outcome {
         Outcome { binary: "xtask".into(), finished: Vec::new(), skipped, failure: None }
     }
 
+    /// The number of tests that were skipped for a reason that contains the text.
+    pub(crate) fn skipped_count_for(&self, text: &str) -> usize {
+        self.skipped.values().filter(|reasons| reasons.iter().any(|it| it.contains(text))).count()
+    }
+
     fn passed_count(&self) -> usize {
         self.finished.iter().filter(|(test, _)| !self.skipped.contains_key(test)).count()
     }

@@ -1,11 +1,19 @@
 //! Finds or installs the browser for the end-to-end tests: Chromium or Chrome, and chromedriver.
+//!
+//! An installed browser is preferred. Whatever is missing goes into the user's cache, except that
+//! root uses apt.
 
-use std::path::PathBuf;
+mod chrome_for_testing;
+mod debian;
+
+use std::fs;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use anyhow::{Context, Result};
+use anyhow::{Context, Result, anyhow, bail, ensure};
 
-use crate::process::{apt_install, capture_stdout, which};
+use crate::process::{apt_install, can_use_apt, is_on_path, is_root, which};
+use crate::user_cache;
 
 /// Overrides the path of chromedriver.
 pub const DRIVER_VARIABLE: &str = "ETCD_LAB_CHROMEDRIVER";
@@ -37,17 +45,56 @@ const WINDOWS_ROOT_VARIABLES: [&str; 3] = ["ProgramFiles", "ProgramFiles(x86)", 
 /// Only newer Debian releases have the last one.
 const PACKAGES: [&str; 3] = ["chromium", "chromium-driver", "chromium-headless-shell"];
 
-/// The path of chromedriver; its bare name if it was not found.
-pub fn driver_path() -> PathBuf {
-    let found = path_from_env(DRIVER_VARIABLE).or_else(|| which("chromedriver"));
-    found.unwrap_or_else(|| "chromedriver".into())
+/// A browser and a driver that fits it.
+#[derive(Debug, PartialEq, Eq)]
+pub struct Browser {
+    pub program: PathBuf,
+    pub driver: PathBuf,
 }
 
-/// The path of the browser; its bare name if it was not found.
-pub fn browser_path() -> PathBuf {
-    let installed =
-        || candidate_paths(path_from_env, which).into_iter().find(|path| path.is_file());
-    path_from_env(BROWSER_VARIABLE).or_else(installed).unwrap_or_else(|| NAMES[0].into())
+/// The browser that the tests use, if there is one. Nothing is downloaded.
+pub fn find() -> Option<Browser> {
+    let cache = cache_dir();
+    let with_driver = |program: PathBuf| {
+        let driver = path_from_env(DRIVER_VARIABLE).or_else(|| {
+            let milestone = milestone_of(&program)?;
+            let drivers = [which("chromedriver"), chrome_for_testing::driver(&cache, milestone)];
+            drivers.into_iter().flatten().find(|driver| milestone_of(driver) == Some(milestone))
+        })?;
+        Some(Browser { program, driver })
+    };
+    let installed = installed_programs().into_iter().find_map(with_driver);
+    if path_from_env(BROWSER_VARIABLE).is_some() {
+        return installed;
+    }
+    installed.or_else(|| debian::find(&cache)).or_else(|| chrome_for_testing::find(&cache))
+}
+
+/// With the user's cache turned off, the browser stays in the checkout.
+fn cache_dir() -> PathBuf {
+    let in_checkout = || Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../target/xtask");
+    user_cache::dir().unwrap_or_else(in_checkout).join("browsers")
+}
+
+fn installed_programs() -> Vec<PathBuf> {
+    let mut paths = candidate_paths(path_from_env, which);
+    paths.retain(|path| path.is_file());
+    path_from_env(BROWSER_VARIABLE).map_or(paths, |chosen| vec![chosen])
+}
+
+/// The first number of a browser's or a driver's version.
+fn milestone_of(program: &Path) -> Option<u32> {
+    if program.ends_with("chrome.exe") {
+        // It would open a window and print nothing. Its files are in a directory named after the version.
+        let entries = fs::read_dir(program.parent()?).ok()?.flatten();
+        return entries.filter_map(|entry| parse_milestone(entry.file_name().to_str()?)).max();
+    }
+    let output = Command::new(program).arg("--version").output().ok()?;
+    parse_milestone(&String::from_utf8_lossy(&output.stdout))
+}
+
+fn parse_milestone(text: &str) -> Option<u32> {
+    text.split_whitespace().find_map(|word| word.split_once('.')?.0.parse().ok())
 }
 
 fn path_from_env(name: &str) -> Option<PathBuf> {
@@ -68,28 +115,93 @@ fn candidate_paths(
         .collect()
 }
 
-/// Installs Chromium and its driver if they are missing and this process may use apt.
+/// Installs what is missing, and checks that the browser starts.
 ///
 /// # Errors
-/// Names the programs to install by hand.
+/// Gives the cause and the command that helps.
 pub fn ensure_installed() -> Result<()> {
-    if !(driver_path().is_file() && browser_path().is_file()) {
-        println!("   installing Chromium and its driver for the end-to-end tests");
-        apt_install(&PACKAGES).or_else(|_| apt_install(&PACKAGES[..2])).with_context(|| {
-            format!(
-                "the browser tests need Chromium or Chrome, and a chromedriver of the same \
-                 version: put them on the PATH, or set {BROWSER_VARIABLE} and {DRIVER_VARIABLE}"
-            )
-        })?;
+    for variable in [BROWSER_VARIABLE, DRIVER_VARIABLE] {
+        if let Some(path) = path_from_env(variable).filter(|path| !path.is_file()) {
+            bail!("there is no file {}\nThis helps: unset {variable}", path.display());
+        }
     }
-    let version = capture_stdout(Command::new(driver_path()).arg("--version"))?;
-    println!("   {}\n   {}", browser_path().display(), version.trim());
+    let browser = find().map_or_else(install, Ok).and_then(check_start);
+    let browser =
+        browser.map_err(|error| anyhow!("{error:#}\nThis helps: {}", install_command()))?;
+    println!("   {}\n   {}", browser.program.display(), browser.driver.display());
     Ok(())
+}
+
+/// Tries each source that applies, until one gives a browser.
+fn install() -> Result<Browser> {
+    let (cache, index) = (cache_dir(), chrome_for_testing::index_url());
+    let milestone = installed_programs().iter().find_map(|program| milestone_of(program));
+    let any_will_do = path_from_env(BROWSER_VARIABLE).is_none();
+    let sources: [(bool, &dyn Fn() -> Result<()>); 4] = [
+        (milestone.is_some(), &|| chrome_for_testing::install(&cache, &index, milestone)),
+        (can_use_apt(), &|| apt_install(&PACKAGES).or_else(|_| apt_install(&PACKAGES[..2]))),
+        (any_will_do && is_on_path("apt-get"), &|| debian::install(&cache)),
+        (any_will_do, &|| chrome_for_testing::install(&cache, &index, None)),
+    ];
+    for (_, source) in sources.into_iter().filter(|(applies, _)| *applies) {
+        match source().map(|()| find()) {
+            Ok(Some(browser)) => return Ok(browser),
+            Ok(None) => {}
+            Err(error) => println!("   {error:#}"),
+        }
+    }
+    bail!("no Chromium or Chrome with a matching chromedriver is installed or could be downloaded")
+}
+
+/// A missing library or sandbox would otherwise fail every test, after the long build.
+fn check_start(browser: Browser) -> Result<Browser> {
+    let profile = std::env::temp_dir().join(format!("etcd-lab-start-{}", std::process::id()));
+    let mut command = Command::new(&browser.program);
+    command.args(["--headless", "--disable-gpu", "--no-first-run", "--use-mock-keychain"]);
+    command.args(["--disable-background-networking", "--disable-component-update"]);
+    command.args(is_root().then_some("--no-sandbox"));
+    command.arg(format!("--user-data-dir={}", profile.display()));
+    let output = command.args(["--dump-dom", "about:blank"]).output();
+    let _ = fs::remove_dir_all(profile);
+    let failure = format!("{} does not start", browser.program.display());
+    let output = output.context(failure.clone())?;
+    let log = String::from_utf8_lossy(&output.stderr);
+    let cause = match log.contains("sandbox") {
+        true => "its sandbox needs user namespaces or a helper that root installs",
+        false => log.lines().last().unwrap_or("it printed nothing"),
+    };
+    ensure!(output.status.success(), "{failure}: {cause}");
+    Ok(browser)
+}
+
+fn install_command() -> &'static str {
+    let commands = [
+        ("snap", "sudo snap install chromium"),
+        ("apt-get", "sudo apt-get install chromium chromium-driver chromium-sandbox"),
+        ("dnf", "sudo dnf install chromium chromedriver"),
+        ("pacman", "sudo pacman -S chromium"),
+        ("apk", "sudo apk add chromium chromium-chromedriver"),
+        ("brew", "brew install --cask google-chrome"),
+        ("winget", "winget install Google.Chrome"),
+    ];
+    let known = commands.into_iter().find(|(manager, _)| is_on_path(manager));
+    known.map_or("install Chromium and chromedriver, and put them on the PATH", |it| it.1)
+}
+
+fn announce_download(what: &str, size_bytes: u64, dir: &Path) {
+    println!("   downloading {what} ({:.0} MB) into {}", size_bytes as f64 / 1e6, dir.display());
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn versions_are_compared_by_their_first_number() {
+        let texts =
+            ["Google Chrome 140.0.7339.80 ", "ChromeDriver 156.0.8078.1 (ca.b)", "chrome.exe"];
+        assert_eq!(texts.map(parse_milestone), [Some(140), Some(156), None]);
+    }
 
     #[test]
     fn the_path_is_searched_before_the_usual_places_on_macos_and_windows() {

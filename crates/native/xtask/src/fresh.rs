@@ -97,7 +97,10 @@ impl System {
         let rustc = capture_stdout(Command::new("rustc").arg("--version"))?;
         let version = rustc.split(' ').nth(1).context("rustc has no version")?;
         let rust = format!("/opt/rustup-init -qy --profile minimal --default-toolchain {version}");
-        self.run("developer", &format!("{rust}; git clone -q /opt/etcd-lab.bundle"))
+        self.run(
+            "developer",
+            &format!("{rust}; git -c advice.detachedHead=false clone -q /opt/etcd-lab.bundle"),
+        )
     }
 
     fn run(&self, user: &str, script: &str) -> Result<()> {

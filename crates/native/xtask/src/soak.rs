@@ -14,7 +14,7 @@ use crate::process::{capture_stdout, cargo, format_step_times, is_on_path, run, 
 use crate::rustc_wrapper::wrapper_env;
 use crate::suite::{ALL_PACKAGES, GENERATOR};
 use crate::toolchain::{TARGET, ensure_target};
-use crate::upstream::programs::{REAL_ETCD_VARIABLE, build_etcd};
+use crate::upstream::programs::{REAL_ETCD_VARIABLE, build_etcd, lab_program};
 use crate::workspace::{Crate, Workspace, crates};
 use crate::{axe, browser, fresh, package, real_clients, upstream};
 
@@ -114,10 +114,9 @@ pub fn soak(workspace: &Workspace, names: &[&str]) -> Result<()> {
 
 /// A failed seed prints the command that replays it.
 fn run_simulation(workspace: &Workspace) -> Result<()> {
+    let program = lab_program(workspace)?;
     let simulate = |options: &[&str]| {
-        let mut command = cargo(&workspace.root);
-        command.args(["run", "--release", "--locked", "--package", "etcd-lab", "--", "sim"]);
-        run(command.args(["--for", SIMULATED_TIME]).args(options))
+        run(Command::new(&program).args(["sim", "--for", SIMULATED_TIME]).args(options))
     };
     simulate(&["--seeds", SEEDS])?;
     simulate(&["--seeds", SEEDS, "--machines", "1"])?;
@@ -143,10 +142,10 @@ fn fresh_seeds(commit: &str) -> Result<String> {
 /// The explorer must find nothing with all rules on, and a violation within a minute for each rule
 /// that is off.
 fn explore(workspace: &Workspace) -> Result<()> {
+    let program = lab_program(workspace)?;
     let explorer = |options: &[&str]| {
-        let mut command = cargo(&workspace.root);
-        command.args(["run", "--release", "--locked", "--package", "etcd-lab", "--", "explore"]);
-        command.args(options);
+        let mut command = Command::new(&program);
+        command.arg("explore").args(options);
         command
     };
     run(&mut explorer(&["--for", "10m"]))?;
@@ -160,18 +159,8 @@ fn explore(workspace: &Workspace) -> Result<()> {
 
 /// `cargo xtask test` proves every lesson, but only one solution of each scenario.
 fn check_lessons(workspace: &Workspace) -> Result<()> {
-    let mut command = cargo(&workspace.root);
-    run(command.args([
-        "run",
-        "--release",
-        "--locked",
-        "--package",
-        "etcd-lab",
-        "--",
-        "lessons",
-        "check",
-        "--seeds=1-20",
-    ]))
+    let mut command = Command::new(lab_program(workspace)?);
+    run(command.args(["lessons", "check", "--seeds=1-20"]).current_dir(&workspace.root))
 }
 
 /// `cargo xtask test` runs the same tests with a few rounds.

@@ -49,7 +49,7 @@ pub(super) fn find(cache: &Path) -> Option<Browser> {
 
 pub(super) fn install(cache: &Path) -> Result<()> {
     create_whole(&cache.join(DIR), |root| {
-        let [state, archives] = ["apt", "apt/packages"].map(|name| root.join(name));
+        let [state, archives] = ["apt", "packages"].map(|name| root.join(name));
         fs::create_dir_all(state.join("partial"))?;
         fs::create_dir_all(&archives)?;
         let apt = |line: &str, packages: &BTreeSet<&str>| {
@@ -90,7 +90,7 @@ pub(super) fn install(cache: &Path) -> Result<()> {
             fs::set_permissions(root.join(name), fs::metadata(root.join(program))?.permissions())?;
         }
         fs::write(root.join("fonts.conf"), FONTS_CONF)?;
-        Ok(fs::remove_dir_all(&state)?)
+        Ok([&state, &archives].into_iter().try_for_each(fs::remove_dir_all)?)
     })
 }
 

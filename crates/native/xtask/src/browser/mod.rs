@@ -166,9 +166,10 @@ fn check_start(browser: Browser) -> Result<Browser> {
     let failure = format!("{} does not start", browser.program.display());
     let output = output.context(failure.clone())?;
     let log = String::from_utf8_lossy(&output.stderr);
-    let cause = match log.contains("sandbox") {
-        true => "its sandbox needs user namespaces or a helper that root installs",
-        false => log.lines().last().unwrap_or("it printed nothing"),
+    let cause = if log.contains("sandbox") {
+        "its sandbox needs user namespaces or a helper that root installs"
+    } else {
+        log.lines().last().unwrap_or("it printed nothing")
     };
     ensure!(output.status.success(), "{failure}: {cause}");
     Ok(browser)

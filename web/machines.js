@@ -54,6 +54,10 @@ globalThis.etcdlabJq = {
   },
 };
 
+// A view of a machine's memory, valid until its next call.
+let reply;
+globalThis.etcdlabMachineReply = (bytes) => (reply = bytes);
+
 export class Machines {
   // Each machine's encoded options, and its instance once the module has loaded.
   options = [];
@@ -97,7 +101,8 @@ export class Machines {
     const instance = this.instances[machine];
     if (instance.hasTrapped) return undefined;
     try {
-      return instance.exports[name](bytes);
+      instance.exports[name](bytes);
+      return reply;
     } catch (error) {
       instance.hasTrapped = true;
       this.trap = String(error);

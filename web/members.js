@@ -7,7 +7,7 @@ import { ImageStore, Instance } from './images.js';
 import { create } from './lab.js';
 
 const LENGTH_BYTES = 4;
-const KEPT_BYTES_MAX = 1024 * 1024;
+const KEPT_BYTES_MAX = 8 * 1024 * 1024;
 
 // A length-prefixed message between two instances. One buffer is transferred back and forth,
 // since allocating one per message costs more than sending the message.

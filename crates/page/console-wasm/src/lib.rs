@@ -25,6 +25,20 @@ static ALLOCATOR: talc::wasm::WasmDynamicTalc = talc::wasm::new_wasm_dynamic_all
 
 thread_local! {
     static HOST: RefCell<Option<Host>> = const { RefCell::new(None) };
+    static REPLY: RefCell<Vec<u8>> = const { RefCell::new(Vec::new()) };
+}
+
+#[wasm_bindgen]
+extern "C" {
+    #[wasm_bindgen(js_name = etcdlabMachineReply)]
+    fn lend_reply(bytes: &[u8]);
+}
+
+/// The caller may read the bytes until its next call. Returning them would allocate an `ArrayBuffer`,
+/// which costs as much as a small turn.
+fn reply(bytes: Vec<u8>) {
+    REPLY.set(bytes);
+    REPLY.with_borrow(|bytes| lend_reply(bytes));
 }
 
 // Globals, because a checkpoint copies this instance's memory, which must hold no JavaScript object.
@@ -52,27 +66,27 @@ pub fn console_init(options: &[u8]) {
     HOST.set(Some(host));
 }
 
-/// Runs one turn: takes the time and inputs, and returns the outputs and the host's state.
+/// Runs one turn: takes the time and inputs, and replies with the outputs and the host's state.
 #[wasm_bindgen]
-pub fn console_turn(bytes: &[u8]) -> Vec<u8> {
+pub fn console_turn(bytes: &[u8]) {
     let (now, inputs): (Micros, Vec<HostInput>) =
         primitives::decode(bytes).expect("the lab of this very build wrote it");
     memory_reserve::reserve_ahead();
     HOST.with_borrow_mut(|host| {
-        let Some(host) = host else { return Vec::new() };
+        let Some(host) = host else { return reply(Vec::new()) };
         let outputs = host.turn(now, inputs);
         let (prompts, next_wake, services) = (host.prompts(), host.next_wake(), host.services());
-        primitives::encode(&ConsoleTurn { outputs, next_wake, prompts, services })
-    })
+        reply(primitives::encode(&ConsoleTurn { outputs, next_wake, prompts, services }));
+    });
 }
 
 /// Answers a query outside the turns: [`actor::HostQuery`] in, [`actor::HostReply`] out.
 #[wasm_bindgen]
-pub fn console_ask(bytes: &[u8]) -> Vec<u8> {
+pub fn console_ask(bytes: &[u8]) {
     let question: actor::HostQuery =
         primitives::decode(bytes).expect("the lab of this very build wrote it");
     HOST.with_borrow(|host| {
-        let Some(host) = host else { return Vec::new() };
-        primitives::encode(&host.ask(question))
-    })
+        let Some(host) = host else { return reply(Vec::new()) };
+        reply(primitives::encode(&host.ask(question)));
+    });
 }

@@ -50,7 +50,7 @@ extern "C" {
     pub(crate) fn machines_failure() -> Option<String>;
 
     /// Runs one turn. `None` after a trap.
-    pub(crate) fn machine_turn(machine: u16, bytes: Vec<u8>) -> Option<Vec<u8>>;
+    pub(crate) fn machine_turn(machine: u16, bytes: &[u8]) -> Option<Vec<u8>>;
 
     /// Answers a read-only query outside the turns. `None` after a trap.
     pub(crate) fn ask_machine(machine: u16, bytes: Vec<u8>) -> Option<Vec<u8>>;

@@ -53,7 +53,7 @@ impl Actor for RemoteConsole {
     type Output = HostOutput;
 
     fn turn(&mut self, now: Micros, inputs: Vec<HostInput>) -> Vec<HostOutput> {
-        let reply = hooks::machine_turn(self.machine, frame::encode(&(now, inputs)));
+        let reply = hooks::machine_turn(self.machine, &frame::encode(&(now, inputs)));
         self.last = self.decode_reply(reply).unwrap_or_default();
         std::mem::take(&mut self.last.outputs)
     }

@@ -240,6 +240,21 @@ fn the_cheat_sheet_is_fetched_on_demand_and_puts_commands_into_the_line() {
 }
 
 #[test]
+fn endless_output_can_be_interrupted() {
+    let Some(lab) = LabPage::start() else { return };
+    lab.open("");
+    let script = "(async () => {
+        const done = etcdlab.exec('yes');
+        let chars = 0;
+        await new Promise(go => etcdlab.onoutput = ({text}) => (chars += text.length) > 3e6 && go());
+        etcdlab.interrupt();
+        return (await done).code;
+    })()";
+    assert_eq!(lab.await_promise(script, vec![]), 130);
+    lab.assert_clean();
+}
+
+#[test]
 fn long_output_is_complete_and_a_large_paste_runs() {
     let Some(lab) = LabPage::start() else { return };
     lab.open("");

@@ -117,6 +117,9 @@ pub(crate) struct Conductor {
     /// When the last frame was posted, and whether it showed nothing but heartbeats.
     pub(crate) posted_ms: f64,
     pub(crate) was_quiet: bool,
+    /// The terminals' output since that frame, and when its last part was posted.
+    pub(crate) output_bytes: usize,
+    pub(crate) output_ms: f64,
     /// Whether the automatic speed was slowed down for a message when time last advanced.
     pub(crate) had_traffic: bool,
     /// Whether the last frame reported that the console is loading.
@@ -163,6 +166,8 @@ impl Conductor {
             clock_read_ms: hooks::now_ms(),
             posted_ms: 0.0,
             was_quiet: false,
+            output_bytes: 0,
+            output_ms: 0.0,
             had_traffic: false,
             has_reported_loading: false,
             batch: Vec::new(),
@@ -382,7 +387,7 @@ impl Conductor {
         frame.speed = self.control.pace.speed();
         frame.rate_us = rate_us;
         self.was_quiet = frame.flights.iter().all(|flight| flight.kind.is_heartbeat());
-        self.posted_ms = hooks::now_ms();
+        (self.posted_ms, self.output_bytes) = (hooks::now_ms(), 0);
         post(&FromLab::Frame(Box::new(frame)));
         self.control.want_frame = false;
         self.dirty = false;

@@ -35,6 +35,9 @@ const QUIET_FRAME_MS: f64 = 500.0;
 /// The frame interval during an opening. The user is not watching, and on two cores each frame
 /// delays its end.
 const STARTUP_FRAME_MS: f64 = 1000.0;
+/// After this much output, time waits until the page has asked for another frame or seems hidden.
+/// A program such as `yes` would otherwise fill the page's message queue faster than it empties.
+const FRAME_OUTPUT_BYTES_MAX: usize = 256 * 1024;
 
 /// A running load benchmark.
 pub(crate) struct LoadBenchmark {
@@ -192,7 +195,11 @@ impl Conductor {
         self.poll_load_benchmark(now_ms);
         let wall_us = ((now_ms - self.clock_read_ms) * 1000.0) as u64;
         self.clock_read_ms = now_ms;
-        if matches!(self.startup, StartupState::Waiting(_)) {
+        if now_ms - self.output_ms > HIDDEN_AFTER_MS {
+            self.output_bytes = 0;
+        }
+        let is_page_behind = self.output_bytes > FRAME_OUTPUT_BYTES_MAX;
+        if is_page_behind || matches!(self.startup, StartupState::Waiting(_)) {
             hooks::later(SLEEP_MS_MAX);
             return false;
         }

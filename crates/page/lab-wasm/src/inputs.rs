@@ -131,6 +131,8 @@ impl Conductor {
                 LabEvent::Time(_) if self.is_seeking() => {}
                 LabEvent::Time(action) => self.handle_time_action(None, &action),
                 LabEvent::Output { exec, stderr, text } => {
+                    self.output_bytes = self.output_bytes.saturating_add(text.len());
+                    self.output_ms = crate::hooks::now_ms();
                     self.report_line(exec, |call| FromLab::Output {
                         call,
                         stderr,

@@ -11,6 +11,8 @@ const PIECE_BYTES: usize = 32 * 1024;
 /// Beyond this many pieces, stderr is stored like stdout. Output that alternates between the two
 /// would otherwise need a piece for every line.
 const STDERR_PIECES_MAX: usize = 500;
+/// Very short lines would need tens of thousands of pieces before they reach a limit in bytes.
+const LINES_MAX: usize = 100_000;
 /// A table must begin within this many lines.
 const TABLE_START_LINES: usize = 20;
 /// The longest unterminated line that counts as a program's prompt, in bytes.
@@ -120,7 +122,7 @@ impl Output {
                 _ => self.start_piece(kind),
             }
         }
-        while self.bytes > bytes_max && self.pieces.len() > 1 {
+        while (self.bytes > bytes_max || self.line_breaks > LINES_MAX) && self.pieces.len() > 1 {
             let gone = self.pieces.remove(0);
             self.bytes -= gone.text.len();
             self.line_breaks -= gone.line_breaks;

@@ -13,17 +13,21 @@ fn lines(console: &Console) -> Vec<&str> {
 #[test]
 fn old_output_is_dropped_first() {
     let mut console = Console::default();
+    let line = "\u{e9}".repeat(100) + "\n";
     add_line(&mut console, 1, "cat big");
-    console.print_stdout(1, &"\u{e9}\n".repeat(BLOCK_BYTES_MAX));
+    console.print_stdout(1, &line.repeat(BLOCK_BYTES_MAX / 100));
     assert!(console.blocks[0].output.bytes <= BLOCK_BYTES_MAX);
     assert!(console.blocks[0].output.dropped_lines > 0);
     for call in 2..40 {
         add_line(&mut console, call, "cat big");
-        console.print_stdout(call, &"x\n".repeat(BLOCK_BYTES_MAX / 8));
+        console.print_stdout(call, &line.repeat(BLOCK_BYTES_MAX / 800));
     }
     let total: usize = console.blocks.iter().map(|b| b.output.bytes).sum();
     assert!(total <= TOTAL_BYTES_MAX);
     assert_eq!(console.dropped as usize + console.blocks.len(), 39);
+    add_line(&mut console, 40, "yes");
+    console.print_stdout(40, &"y\n".repeat(300_000));
+    assert_eq!(console.blocks.last().unwrap().output.dropped_lines, 200_000);
 }
 
 #[test]

@@ -64,12 +64,19 @@ impl WatchHub {
         let count = self.unsynced.len().min(self.options.round_watchers.max(1));
         let mut chosen: Vec<WatcherId> = self.unsynced.drain(..count).collect();
         chosen.retain(|watcher_id| !self.cancel_if_compacted(store, *watcher_id));
-        let batches = self.read_batches(store, &chosen);
-        for (watcher_id, batch) in chosen.into_iter().zip(batches) {
+        let batches = self.read_range_batches(store, &chosen);
+        for (watcher_id, mut batch) in chosen.into_iter().zip(batches) {
             let sent = sent_bytes.entry(watcher_id.0).or_default();
             if *sent >= STREAM_BYTES_MAX {
                 self.unsynced.push_back(watcher_id);
                 continue;
+            }
+            // Read only now, because most watchers of a slow stream get nothing in this round.
+            if let Some(watcher) = self.watchers.get(&watcher_id).filter(|it| it.min_rev >= 0)
+                && let KeyRange::One(key) = watcher.key_range()
+            {
+                let mut history = store.key_history(key, watcher.min_rev);
+                history.all(|(rev, stored)| batch.add(rev, stored, self.options.batch_revs.max(1)));
             }
             let sizes = batch.changes.iter().map(|it| it.kv.key.len() + it.kv.value.len());
             *sent = sizes.fold(*sent, usize::saturating_add);
@@ -109,9 +116,9 @@ impl WatchHub {
         true
     }
 
-    /// One batch per chosen watcher. Single keys use the index; all ranges share one scan of the
+    /// One batch per chosen watcher, empty for a single key. All ranges share one scan of the
     /// history, which stops when every batch is full.
-    fn read_batches(&self, store: &Store, chosen: &[WatcherId]) -> Vec<Batch> {
+    fn read_range_batches(&self, store: &Store, chosen: &[WatcherId]) -> Vec<Batch> {
         let max_revs = self.options.batch_revs.max(1);
         let mut batches: Vec<Batch> = chosen.iter().map(|_| Batch::default()).collect();
         let mut starts = vec![i64::MAX; chosen.len()];
@@ -120,12 +127,7 @@ impl WatchHub {
         for (n, watcher_id) in chosen.iter().enumerate() {
             let Some(watcher) = self.watchers.get(watcher_id) else { continue };
             // Releases that accept a negative start revision send no history for it.
-            if watcher.min_rev < 0 {
-                continue;
-            }
-            if let KeyRange::One(key) = watcher.key_range() {
-                let mut history = store.key_history(key, watcher.min_rev);
-                history.all(|(rev, stored)| batches[n].add(rev, stored, max_revs));
+            if watcher.min_rev < 0 || matches!(watcher.key_range(), KeyRange::One(_)) {
                 continue;
             }
             starts[n] = watcher.min_rev;

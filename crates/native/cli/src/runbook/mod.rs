@@ -29,7 +29,7 @@ Each file gets a new cluster. The exit status is 1 if a block has failed.
 
 Examples:
   etcd-lab runbook backup.md
-  etcd-lab runbook --check --profile 3.7 docs/*.md
+  etcd-lab runbook --check --profile 3.7 runbooks/*.md
   etcd-lab runbook --env KEY=name --setup 'etcdctl put name Alice' read.md";
 
 pub(crate) fn command() -> Command {

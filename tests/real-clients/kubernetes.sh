@@ -38,10 +38,17 @@ mark_pods_ready() {
   done
 }
 
+# Deleting a pod takes two writes. If the leader dies between them, a kubelet repeats the second.
+finish_deletions() {
+  kubectl get pods -o jsonpath='{.items[?(@.metadata.deletionTimestamp)].metadata.name}' |
+    xargs -r kubectl delete pod --ignore-not-found --wait=false
+}
+
 # has_pods COUNT IMAGE: exactly these pods exist, and the Deployment reports them as available.
 has_pods() {
   local pods status
   mark_pods_ready
+  finish_deletions
   pods=$(kubectl get pods --no-headers \
     -o custom-columns=:.spec.nodeName,:.status.phase,:.spec.containers[0].image | uniq -c | xargs)
   status=$(kubectl get deployment web \

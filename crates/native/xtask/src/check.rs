@@ -317,9 +317,7 @@ fn ensure_component(root: &Path, subcommand: &str, name: &str) -> Result<()> {
         let _ = run(Command::new("rustup").args(["component", "add", name]).current_dir(root));
     }
     let Ok(version) = version() else {
-        bail!(
-            "it is missing, so its checks were left out\nThis helps: rustup component add {name}"
-        );
+        bail!("it is missing, so its checks were left out\nTo fix it: rustup component add {name}");
     };
     println!("   {}", version.trim());
     Ok(())

@@ -25,7 +25,7 @@ pub(crate) fn lock(dir: &Path, name: &str) -> io::Result<File> {
 
 /// Creates a directory unless it exists. It is filled under another name, so it is either complete
 /// or absent.
-pub(crate) fn create_whole(dir: &Path, fill: impl FnOnce(&Path) -> Result<()>) -> Result<()> {
+pub(crate) fn create_atomically(dir: &Path, fill: impl FnOnce(&Path) -> Result<()>) -> Result<()> {
     let _lock = lock(&dir.with_file_name(""), "lock")
         .with_context(|| format!("cannot create {}", dir.display()))?;
     if dir.exists() {

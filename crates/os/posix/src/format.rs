@@ -13,7 +13,7 @@ pub struct Spec {
     pub precision: Option<usize>,
 }
 
-/// A field of this width already fails the callers' check of the result's size.
+/// Just above the limit on strings, so that callers report a wider field as an error.
 const WIDTH_MAX: usize = crate::limits::STRING.max + 1;
 /// Maximum number of digits after the decimal point.
 const DIGITS_MAX: usize = 1_000;

@@ -16,7 +16,7 @@ use crate::startup::StartupState;
 /// A checkpoint waits until the wall time since the previous one is this many times its cost.
 const COST_FACTOR_BUSY: f64 = 4.0;
 /// The same while the user waits for a link or a reload.
-const COST_FACTOR_OPENING: f64 = 16.0;
+const COST_FACTOR_LOADING: f64 = 16.0;
 /// The same while the page is idle.
 const COST_FACTOR_IDLE: f64 = 200.0;
 /// A checkpoint is stored if it saves a reload this many simulation events, and the last one is old
@@ -76,7 +76,7 @@ impl Conductor {
         let factor = match (is_idle, self.control.is_ready) {
             (true, _) => COST_FACTOR_IDLE,
             (false, true) => COST_FACTOR_BUSY,
-            (false, false) => COST_FACTOR_OPENING,
+            (false, false) => COST_FACTOR_LOADING,
         };
         let position = self.position();
         let cache = &mut self.control.cache;

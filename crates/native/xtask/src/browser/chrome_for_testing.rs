@@ -14,7 +14,7 @@ use serde_json::Value;
 
 use super::{Browser, announce_download};
 use crate::process::{capture_stdout, is_on_path};
-use crate::user_cache::create_whole;
+use crate::user_cache::create_atomically;
 
 const INDEX_URL: &str = "https://googlechromelabs.github.io/chrome-for-testing";
 /// Replaces [`INDEX_URL`], for a mirror.
@@ -63,7 +63,7 @@ pub(super) fn install(cache: &Path, index_url: &str, milestone: Option<u32>) -> 
         Some(number) => (MILESTONES_FILE, "milestones", number.to_string(), &[DRIVER][..]),
         None => (CHANNELS_FILE, "channels", STABLE.into(), &[SHELL, DRIVER][..]),
     };
-    create_whole(&release_dir(cache, &release), |dir| {
+    create_atomically(&release_dir(cache, &release), |dir| {
         let url = format!("{}/{file}", index_url.trim_end_matches('/'));
         let index: Value = serde_json::from_str(&capture_stdout(&mut curl(&url))?).context(url)?;
         for name in names {
@@ -112,7 +112,7 @@ mod tests {
         }
         let dir = std::env::temp_dir().join(format!("etcd-lab-chrome-{}", std::process::id()));
         let cache = dir.join("cache");
-        // As a killed run leaves it.
+        // The remains of an interrupted download.
         fs::create_dir_all(cache.join("partial/download.zip")).unwrap();
         let server = site::Server::ephemeral(dir.clone()).unwrap();
         let url = format!("http://{}", server.addr());

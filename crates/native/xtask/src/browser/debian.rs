@@ -13,7 +13,7 @@ use anyhow::{Result, ensure};
 
 use super::{Browser, announce_download};
 use crate::process::capture_stdout;
-use crate::user_cache::create_whole;
+use crate::user_cache::create_atomically;
 use crate::workspace::files_below;
 
 const DIR: &str = "debian";
@@ -48,7 +48,7 @@ pub(super) fn find(cache: &Path) -> Option<Browser> {
 }
 
 pub(super) fn install(cache: &Path) -> Result<()> {
-    create_whole(&cache.join(DIR), |root| {
+    create_atomically(&cache.join(DIR), |root| {
         let [state, archives] = ["apt", "packages"].map(|name| root.join(name));
         fs::create_dir_all(state.join("partial"))?;
         fs::create_dir_all(&archives)?;

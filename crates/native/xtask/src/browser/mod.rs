@@ -122,12 +122,12 @@ fn candidate_paths(
 pub fn ensure_installed() -> Result<()> {
     for variable in [BROWSER_VARIABLE, DRIVER_VARIABLE] {
         if let Some(path) = path_from_env(variable).filter(|path| !path.is_file()) {
-            bail!("there is no file {}\nThis helps: unset {variable}", path.display());
+            bail!("there is no file {}\nTo fix it: unset {variable}", path.display());
         }
     }
     let browser = find().map_or_else(install, Ok).and_then(check_start);
     let browser =
-        browser.map_err(|error| anyhow!("{error:#}\nThis helps: {}", install_command()))?;
+        browser.map_err(|error| anyhow!("{error:#}\nTo fix it: {}", install_command()))?;
     println!("   {}\n   {}", browser.program.display(), browser.driver.display());
     Ok(())
 }

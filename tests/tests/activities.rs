@@ -129,6 +129,27 @@ fn the_playground_and_the_drills_never_show_an_exams_cluster() {
 }
 
 #[test]
+fn a_resumed_playground_is_not_paused_by_an_immediate_reload() {
+    let Some(lab) = LabPage::start() else { return };
+    lab.open("?seed=9");
+    lab.exec_api("echo playground > /tmp/mine");
+    click(&lab, "lessons-button");
+    click(&lab, "library-exams");
+    click(&lab, "library-exam-cka");
+    click(&lab, "exam-start");
+    lab.exec_api("true");
+    // No frame of the resumed playground arrives before it is stored.
+    lab.eval(
+        "document.querySelector('[data-testid=playground-button]').click();
+         dispatchEvent(new Event('pagehide'));
+         Storage.prototype.setItem = Storage.prototype.removeItem = () => {};",
+    );
+    lab.reload();
+    assert_eq!(lab.exec_api("cat /tmp/mine").1, "playground\n");
+    lab.assert_clean();
+}
+
+#[test]
 fn a_task_that_was_left_before_its_last_command_ended_is_graded_at_the_end() {
     let Some(lab) = LabPage::start() else { return };
     start_exam(&lab, 2);

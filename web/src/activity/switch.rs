@@ -183,7 +183,7 @@ fn exchange(controller: &Rc<Controller>, owner: Activity, incoming: State) {
             && !state.is_manual()
             && state.consoles().all(|console| console.blocks.is_empty());
         let can_continue = state.fatal.is_none() && (previous.hooks().can_suspend)(&state);
-        (can_continue && !is_spare, !state.frame.held)
+        (can_continue && !is_spare, !state.is_paused())
     };
     if can_suspend && was_running {
         controller.act_without_echo(Action::Hold);

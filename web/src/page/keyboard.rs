@@ -213,8 +213,8 @@ fn perform_action(controller: &Rc<Controller>, action: Action) {
 
 /// Pauses or resumes the simulation.
 pub(crate) fn toggle_pause(controller: &Rc<Controller>) {
-    let held = controller.state().frame.held;
-    controller.submit_action(if held { Action::Play } else { Action::Hold });
+    let is_paused = controller.state().is_paused();
+    controller.submit_action(if is_paused { Action::Play } else { Action::Hold });
 }
 
 /// The element with this test id.

@@ -331,13 +331,18 @@ impl Controller {
         let (call, deferred) = self.register_call();
         self.dispatch(TerminalEvent::ActionSent { call, line: action.as_command() });
         record_step_attempt(self, &action.as_command());
-        self.send(&ToLab::Act { call, action });
+        self.send_action(call, action);
         deferred
     }
 
     /// Performs an action without echoing it in the console.
     pub(crate) fn act_without_echo(self: &Rc<Self>, action: Action) {
-        self.send(&ToLab::Act { call: self.next_call_id(), action });
+        self.send_action(self.next_call_id(), action);
+    }
+
+    fn send_action(&self, call: u64, action: Action) {
+        self.state.borrow_mut().timeline.requested_pace.record(call, &action);
+        self.send(&ToLab::Act { call, action });
     }
 
     /// Like `submit_action`, but a member that runs as a service on a machine is started with

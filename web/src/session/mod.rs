@@ -5,6 +5,7 @@ pub(crate) mod conductor;
 pub(crate) mod controller;
 pub(crate) mod input_queue;
 pub(crate) mod new_cluster;
+pub(crate) mod pace;
 pub(crate) mod params;
 pub(crate) mod settlement;
 pub(crate) mod throttle;

@@ -168,7 +168,7 @@ impl State {
         let shown = SeekTarget {
             branch: self.branches.current,
             moment: self.moment(),
-            plays: !self.frame.held,
+            plays: !self.is_paused(),
         };
         self.seeking.as_ref().map_or(shown, |seeking| seeking.target)
     }

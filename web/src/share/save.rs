@@ -159,7 +159,7 @@ impl State {
     fn view_settings(&self) -> Vec<(String, String)> {
         let settings = [
             ("plays", if self.current_target().plays { "1" } else { "0" }),
-            ("speed", &frame::Action::Speed { value: self.frame.speed }.as_command()),
+            ("speed", &frame::Action::Speed { value: self.speed() }.as_command()),
             ("terminal", &self.terminal.consoles.host),
             ("pane", self.page.pane.as_str()),
             ("tab", self.page.tab.map_or("", |tab| tab.testid())),
@@ -202,7 +202,7 @@ pub(crate) fn save_session(controller: &Rc<Controller>) {
     }
     let is_replaying = state.seeking.is_some() || pending_restore(controller).is_some();
     let is_settled = state.ready && state.setup_progress().is_none();
-    if is_replaying || (is_settled && (state.is_used() || state.frame.held)) {
+    if is_replaying || (is_settled && (state.is_used() || state.is_paused())) {
         *controller.sharing.saver.last_saved.borrow_mut() =
             Some((controller.session_number(), query_string(controller)));
         write_session(controller, &state, &query_string(controller));
@@ -245,7 +245,7 @@ fn write_session(controller: &Rc<Controller>, state: &State, query: &str) {
         ..whole_session(controller)
     };
     if !is_replaying {
-        let tail_us = if state.frame.held { PAUSED_TAIL_US } else { IDLE_TAIL_US };
+        let tail_us = if state.is_paused() { PAUSED_TAIL_US } else { IDLE_TAIL_US };
         cut_idle_tail(&mut session, tail_us);
     }
     let file::EncodedFile { text, referenced } = file::encode(&session, UploadPolicy::Reference);

@@ -9,6 +9,7 @@ pub(crate) mod run;
 pub(crate) mod seek;
 pub(crate) mod view;
 
+use crate::session::pace::RequestedPace;
 use crate::state::State;
 pub(crate) use dividers::Divider;
 pub(crate) use run::{Stepper, overview_query};
@@ -38,6 +39,7 @@ pub(crate) struct Timeline {
     was_playing: bool,
     /// The user has left the present at some time.
     has_travelled: bool,
+    pub(crate) requested_pace: RequestedPace,
     pub(crate) comparison: Option<Comparison>,
 }
 
@@ -106,12 +108,13 @@ pub(crate) fn has_overview_changes(before: &Frame, after: &Frame) -> bool {
 impl State {
     pub(crate) fn reduce_timeline(&mut self, event: TimelineEvent) {
         let (current, count) = (self.branches.current, self.branches.all.len());
+        let is_paused = self.is_paused();
         let timeline = &mut self.timeline;
         match (event, &mut timeline.comparison) {
             (TimelineEvent::OverviewRequested, _) => timeline.is_stale = false,
             (TimelineEvent::StepBackRequested, _) => timeline.is_stepping_back = true,
             (TimelineEvent::LeavesPresent, _) => {
-                (timeline.was_playing, timeline.has_travelled) = (!self.frame.held, true)
+                (timeline.was_playing, timeline.has_travelled) = (!is_paused, true)
             }
             (TimelineEvent::Compare(other), comparison) => {
                 let other = other.filter(|other| *other != current && *other < count);
@@ -152,7 +155,9 @@ impl State {
                     comparison.current_reply = Some(Rc::new(message.clone()));
                 }
             }
+            FromLab::Acted { call, .. } => timeline.requested_pace.confirm_until(*call),
             FromLab::Session(frame::session::Event::Arrived(arrival)) => {
+                timeline.requested_pace.confirm_until(arrival.call);
                 (timeline.is_stale, timeline.paused_at_us) = (true, Some(arrival.moment.time_us));
             }
             _ => {}

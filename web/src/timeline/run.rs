@@ -167,7 +167,7 @@ fn seek_if_allowed(controller: &Rc<Controller>, target: SeekTarget) {
     let state = controller.state();
     let is_free = state.seeking.is_some() || !state.should_queue_input();
     let can_seek = state.ready && state.fatal.is_none() && state.setup_progress().is_none();
-    let is_paused = state.frame.held || state.seeking.is_some();
+    let is_paused = state.is_paused() || state.seeking.is_some();
     drop(state);
     let is_there = seek_destination(controller) == (target.branch, target.moment);
     if is_free && can_seek && (target.plays || !is_paused || !is_there) {

@@ -196,8 +196,7 @@ pub(super) fn advance_player(controller: &Rc<Controller>) {
 fn enter_player_line(controller: &Rc<Controller>, line: &str, is_quiet: bool) {
     close_first_editor(controller);
     release_hold(controller);
-    let held = controller.state().frame.held;
-    if held {
+    if controller.state().is_paused() {
         controller.act_without_echo(Action::Play);
     }
     let moment = console_status(controller);
@@ -274,7 +273,7 @@ pub(super) fn show_lesson_step(controller: &Rc<Controller>, at: usize, id: Optio
     controller.dispatch(Event::Keys(KeysEvent::LessonPrefix(None)));
     controller.dispatch(Event::StepChanged);
     // The previous step may have paused the simulation, which would block all commands.
-    if controller.state().frame.held {
+    if controller.state().is_paused() {
         controller.act_without_echo(Action::Play);
     }
     let call = controller.next_call_id();

@@ -123,7 +123,7 @@ pub(crate) fn start_solution_demo(controller: &Rc<Controller>) {
     }
     let (target, back) = {
         let state = controller.state();
-        let (branch, plays) = (state.branches.current, !state.frame.held);
+        let (branch, plays) = (state.branches.current, !state.is_paused());
         (
             state.activities.learning.run.step_index,
             SeekTarget { branch, moment: state.moment(), plays },

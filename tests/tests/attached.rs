@@ -72,14 +72,13 @@ fn the_attached_page_shows_real_clients_and_injects_faults() {
     lab.wait_until("only the error", || lab.count("[data-testid=request]") == 1);
     ctl("latency 1s");
     lab.wait_until("the latency", || has("[data-testid=request-faults]", "latency"));
-    lab.click("[data-testid=requests-heal]");
+    lab.click("[data-testid=heal-all]");
     lab.wait_until("its end", || !ctl("status").contains("latency"));
 
     lab.click("[data-testid=blackhole]");
     lab.click("[data-testid=blackhole-switch][data-client=shop][data-member=m1]");
     lab.wait_until("the blackhole", || ctl("status").contains("shop>m1"));
     let held = send_put(&address);
-    lab.wait_until("Heal", || lab.count("[data-testid=heal-all]:enabled") == 1);
     lab.click("[data-testid=heal-all]");
     assert_succeeds(held);
 

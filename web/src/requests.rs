@@ -4,7 +4,7 @@ use crate::page::language::{fill, say};
 use crate::widgets::ControllerHandle;
 use crate::widgets::goals::render_code_spans;
 use draw::wording::{format_duration, format_time};
-use frame::{Action, ToLab};
+use frame::ToLab;
 use std::rc::Rc;
 use timeline::requests::{Query, Report, Request};
 use web_sys::HtmlInputElement;
@@ -55,7 +55,6 @@ pub(crate) fn RequestsTab(Props { controller, answer }: &Props) -> Html {
             <p class="request-faults" hidden={faults.is_empty()} data-testid="request-faults">
                 { say("Active faults:") }
                 { for faults.iter().map(|fault| html! { <code translate="no">{ fault }</code> }) }
-                <button data-testid="requests-heal" onclick={controller.action_callback(Action::Heal)}>{ say("Heal") }</button>
             </p>
             <p class="hint" hidden={total > 0}>
                 { render_code_spans(&say("Point your program at the endpoints above, and its requests appear here. `lab faults` lists the faults that you can inject.")) }

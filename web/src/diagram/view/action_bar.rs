@@ -29,6 +29,8 @@ pub(crate) struct Props {
     /// The diagram shows keep-alives.
     pub(crate) keepalives: bool,
     pub(crate) is_simple: bool,
+    /// Real clients may have faults that the frame does not show.
+    pub(crate) is_attached: bool,
     /// The next step in presenter mode.
     pub(crate) next: Option<NextAction>,
 }
@@ -221,7 +223,7 @@ fn render_heal_button(props: &Props) -> Html {
     html! {
         <button
             key="heal"
-            disabled={!any_cut}
+            disabled={!any_cut && !props.is_attached}
             title={say("Heal all network partitions (h)")}
             data-testid="heal-all"
             onclick={props.controller.action_callback(Action::Heal)}

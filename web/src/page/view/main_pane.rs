@@ -53,6 +53,7 @@ pub(crate) fn render_main_pane(controller: &ControllerHandle, state: &State) -> 
                 <ActionBar
                     controller={controller.clone()}
                     frame={facts.clone()}
+                    is_attached={state.params.is_attached}
                     selected={state.diagram.selected.clone()}
                     has_replay={state.diagram.replays.last.is_some()}
                     heartbeats={!state.page.hides_heartbeats}

@@ -347,6 +347,11 @@ fn ctl_finds_the_lab_through_a_private_file_and_reports_as_lab_does() {
         ("fly", "unknown command 'fly'; see 'lab help'"),
         ("hold", "this lab runs in real time, because real clients keep wall time"),
         (
+            "manual on",
+            "'manual' needs manual mode, but this lab runs in real time, because real clients keep \
+             wall time",
+        ),
+        (
             "fail 'no leader' --client shop",
             "no client named 'shop'; add it with 'client shop', or see 'status'",
         ),

@@ -58,6 +58,9 @@ pub(crate) async fn run(driver: &Handle, command: OwnerCommand) -> Output {
         "snapshot" => data::snapshot(driver, arguments).await,
         "restore" => now(data::restore, arguments).await,
         "member" => members::change(driver, arguments).await,
+        verb if frame::MANUAL_VERBS.contains(&verb) => {
+            return Err(format!("'{verb}' needs manual mode, but {TIME_CONTROL_ERROR}"));
+        }
         _ => return run_action(driver, frame::parse_lab_words(&words)?).await,
     }?;
     driver.run(move |driver| driver.world_mut().log_command(&words.join(" "))).await;

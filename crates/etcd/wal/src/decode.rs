@@ -166,14 +166,15 @@ impl Reader<'_> {
                 // A torn write cannot look like this.
                 Frame::End | Frame::Truncated => return Err(Error::RecordCrcMismatch),
             };
-            let torn = has_zero_sector(data, at + 8);
+            let is_torn =
+                || has_zero_sector(data, at + 8) && !overlaps_records(&file[at..], frame_len);
             let record = match walpb::Record::decode(data) {
                 Ok(record) => record,
-                Err(_) if torn => return Ok(true),
+                Err(_) if is_torn() => return Ok(true),
                 Err(_) => return Err(Error::RecordCrcMismatch),
             };
             match self.handle_record(record) {
-                Err(Error::RecordCrcMismatch) if torn => return Ok(true),
+                Err(Error::RecordCrcMismatch) if is_torn() => return Ok(true),
                 done => done?,
             }
             self.contents.valid_bytes = at + frame_len;
@@ -356,6 +357,13 @@ fn valid_records_follow(rest: &[u8]) -> bool {
         let data = second.data.unwrap_or_default();
         !data.is_empty() && crc32c::crc32c_append(first.crc, &data) == second.crc
     })
+}
+
+/// The same for a frame that claims to extend into the preallocated zeroes.
+fn overlaps_records(rest: &[u8], frame_len: usize) -> bool {
+    let written = rest.iter().rposition(|byte| *byte != 0).map_or(0, |last| last + 1);
+    let written = written.next_multiple_of(FRAME_ALIGN_BYTES);
+    written < frame_len && valid_records_follow(&rest[..written])
 }
 
 /// Whether the part of `data` in any one sector is all zero, which indicates a torn write. `offset`

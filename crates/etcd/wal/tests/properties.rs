@@ -83,6 +83,16 @@ fn a_sector_of_zeroes_in_the_last_record_is_torn_and_other_damage_an_error() {
 }
 
 #[test]
+fn a_length_that_reaches_over_other_records_into_preallocated_zeroes_is_an_error() {
+    let batches = [1, 2, 3].map(|at| (hard_state(1, 1, at), vec![entry(at, 1, &[7; 100])]));
+    let mut bytes = encode_log(&batches);
+    let second = encode_log(&batches[..1]).len();
+    bytes.resize(8192, 0);
+    bytes[second + 1] ^= 0x10;
+    assert_eq!(read_all(&bytes), Err(Error::RecordCrcMismatch));
+}
+
+#[test]
 fn the_checksum_rolls_from_file_to_file() {
     let (mut encoder, mut first, mut second) = (Encoder::new(0), vec![], vec![]);
     encoder.encode_first_header(b"meta", &mut first);
@@ -182,6 +192,16 @@ proptest! {
         let raw: Vec<Vec<u8>> = found.entries.iter().map(|entry| entry.raw.to_vec()).collect();
         let prefixes = (0..=batches.len()).map(|n| expected_entries(&batches[..n]));
         prop_assert!(prefixes.into_iter().any(|kept| kept == raw));
+    }
+
+    #[test]
+    fn a_write_into_preallocated_zeroes_can_end_at_any_sector(batches in batches()) {
+        let bytes = encode_log(&batches);
+        for end in (512..bytes.len()).step_by(512) {
+            let found = read_all(&[&bytes[..end], &vec![0; bytes.len()]].concat());
+            let cut = read_all(&bytes[..end]).expect("a torn log is no error");
+            prop_assert!(found.expect("a torn log is no error").valid_bytes >= cut.valid_bytes);
+        }
     }
 
     #[test]

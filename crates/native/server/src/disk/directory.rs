@@ -10,6 +10,7 @@ use transport::file_lock::try_lock;
 use transport::os::{decode_path, make_private_dirs, path_error};
 
 use super::files::DurableFs;
+use super::segment::Segment;
 
 /// The member's names for its files, whatever `--wal-dir` says.
 const WAL_DIR: &str = "member/wal/";
@@ -29,8 +30,8 @@ pub(crate) struct DataDir {
 pub(crate) struct Locks {
     pub(super) directory: Option<File>,
     pub(super) db: Option<File>,
-    /// The name of the last WAL file, and that file open for appending.
-    pub(super) wal: Option<(String, File)>,
+    /// The last WAL file.
+    pub(super) wal: Option<Segment>,
 }
 
 /// A directory that this process may write to.
@@ -108,9 +109,9 @@ impl DataDir {
             return Ok(());
         };
         let (files, path) = (DurableFs { syncs }, self.path(&name));
-        let file = files.open_for_append(&path)?;
-        files.sync(&file).map_err(|error| path_error("sync", &path, &error))?;
-        locks.wal = Some((name, file));
+        let segment = files.open_segment(&path, name)?;
+        files.sync(&segment.file).map_err(|error| path_error("sync", &path, &error))?;
+        locks.wal = Some(segment);
         Ok(())
     }
 

@@ -6,6 +6,8 @@ use std::path::{Path, PathBuf};
 
 use transport::os::{go_error, path_error, private_file_options};
 
+use super::segment::Segment;
+
 /// File operations that are durable when they return, unless `--unsafe-no-fsync` is set.
 #[derive(Clone, Copy)]
 pub(crate) struct DurableFs {
@@ -34,12 +36,12 @@ impl DurableFs {
     }
 
     /// Opens a WAL file and locks it as etcd does, so that no real etcd appends to it too.
-    pub(super) fn open_for_append(self, path: &Path) -> Result<File, String> {
-        let opened = private_file_options().read(true).append(true).create(true).open(path);
+    pub(super) fn open_segment(self, path: &Path, name: String) -> Result<Segment, String> {
+        let opened = private_file_options().write(true).create(true).truncate(false).open(path);
         let file = opened.map_err(|error| path_error("open", path, &error))?;
         lock_range(&file)?;
         self.sync_parent(path)?;
-        Ok(file)
+        Segment::new(name, file).map_err(|error| path_error("seek", path, &error))
     }
 
     /// Replaces a file as a whole or not at all.
@@ -51,12 +53,6 @@ impl DurableFs {
         let written = file.write_all(bytes).and_then(|()| self.sync(&file));
         written.map_err(|error| path_error("write", &temporary, &error))?;
         self.rename(&temporary, path)
-    }
-
-    pub(super) fn truncate(self, path: &Path, len: u64) -> Result<(), String> {
-        let file = File::options().write(true).open(path);
-        let cut = file.and_then(|file| file.set_len(len).and_then(|()| self.sync(&file)));
-        cut.map_err(|error| path_error("truncate", path, &error))
     }
 
     pub(super) fn rename(self, from: &Path, to: &Path) -> Result<(), String> {

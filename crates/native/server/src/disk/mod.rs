@@ -7,11 +7,11 @@
 mod backend;
 mod directory;
 mod files;
+mod segment;
 
 pub(crate) use directory::{DataDir, Locks, OpenDir};
 
 use std::fs::File;
-use std::io::Write as _;
 use std::sync::mpsc;
 use std::thread::JoinHandle;
 
@@ -24,6 +24,7 @@ use crate::failpoints::Point;
 use backend::{Backend, Update};
 use directory::{DB, RECEIVED_DB};
 use files::DurableFs;
+use segment::Segment;
 
 /// The member's handle on the disk thread.
 pub(crate) struct Disk {
@@ -64,21 +65,6 @@ fn report_failure(events: &EventSender, reason: &str) {
     events.send(Event::Input(Input::DiskFailed { reason: reason.into() }));
 }
 
-/// The WAL file that is being appended to.
-struct Segment {
-    path: String,
-    file: File,
-    /// Appended, but not written yet.
-    buffer: Vec<u8>,
-    must_sync: bool,
-}
-
-impl Segment {
-    fn new(path: String, file: File) -> Segment {
-        Segment { path, file, buffer: Vec::new(), must_sync: false }
-    }
-}
-
 struct Writer {
     dir: DataDir,
     files: DurableFs,
@@ -92,8 +78,14 @@ struct Writer {
 impl Writer {
     fn new(OpenDir { dir, locks, files }: OpenDir, events: EventSender) -> Writer {
         let backend = Backend::start(dir.db_path(), locks.db, files, events);
-        let segment = locks.wal.map(|(path, file)| Segment::new(path, file));
-        Writer { dir, files, segment, backend, is_receiving: false, _lock: locks.directory }
+        Writer {
+            dir,
+            files,
+            segment: locks.wal,
+            backend,
+            is_receiving: false,
+            _lock: locks.directory,
+        }
     }
 
     fn run(
@@ -143,7 +135,8 @@ impl Writer {
             }
             DiskOp::Truncate { path, len } => {
                 self.complete_pending()?;
-                self.files.truncate(&self.dir.path(&path), len)?;
+                self.open_segment(path)?;
+                self.truncate_segment(|segment| segment.truncate(len))?;
             }
             DiskOp::Rename { from, to } if to == DB => {
                 self.complete_pending()?;
@@ -182,33 +175,35 @@ impl Writer {
         }
         Ok(match &mut self.segment {
             Some(segment) => segment,
-            slot @ None => {
-                let file = self.files.open_for_append(&self.dir.path(&path))?;
-                slot.insert(Segment::new(path, file))
-            }
+            slot @ None => slot.insert(self.files.open_segment(&self.dir.path(&path), path)?),
         })
     }
 
     fn close_segment(&mut self) -> Result<(), String> {
-        if let Some(segment) = &mut self.segment {
-            segment.must_sync = true;
-        }
         self.flush()?;
+        self.truncate_segment(Segment::trim)?;
         self.segment = None;
         Ok(())
     }
 
+    /// Shortens the open WAL file, and syncs it.
+    fn truncate_segment(
+        &mut self,
+        truncate: impl FnOnce(&mut Segment) -> std::io::Result<()>,
+    ) -> Result<(), String> {
+        let Some(segment) = &mut self.segment else { return Ok(()) };
+        let truncated = truncate(segment).and_then(|()| self.files.sync(&segment.file));
+        truncated.map_err(|it| path_error("truncate", self.dir.path(&segment.path), &it))
+    }
+
     /// Writes the appended bytes, and syncs them if any operation asked for that.
     fn flush(&mut self) -> Result<(), String> {
-        let Some(Segment { path, file, buffer, must_sync }) = &mut self.segment else {
-            return Ok(());
-        };
-        if buffer.is_empty() && !*must_sync {
-            return Ok(());
-        }
+        let is_due = |segment: &&mut Segment| segment.must_sync || !segment.buffer.is_empty();
+        let Some(segment) = self.segment.as_mut().filter(is_due) else { return Ok(()) };
         Point::BeforeSave.trigger();
-        file.write_all(buffer).map_err(|it| path_error("write", self.dir.path(path), &it))?;
-        buffer.clear();
+        let written = segment.write();
+        let Segment { path, file, must_sync, .. } = segment;
+        written.map_err(|it| path_error("write", self.dir.path(path), &it))?;
         if std::mem::take(must_sync) {
             Point::WalBeforeSync.trigger();
             self.files.sync(file).map_err(|it| path_error("sync", self.dir.path(path), &it))?;

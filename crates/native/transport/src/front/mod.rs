@@ -177,7 +177,9 @@ impl FrontEnd {
         let shared_handle = handle.clone();
         let service = hyper::service::service_fn(move |mut request: ::http::Request<Incoming>| {
             request.extensions_mut().insert(extension.clone());
-            let response = shared_handle.lock().unwrap_or_else(PoisonError::into_inner)(request);
+            let handle = shared_handle.lock().unwrap_or_else(PoisonError::into_inner);
+            // The future takes kilobytes, and hyper and tokio move it several times.
+            let response = Box::pin(handle(request));
             async move { Ok::<_, Infallible>(response.await) }
         });
         let mut connection =

@@ -21,9 +21,8 @@ const MODES: [(&str, &str); 2] = [("?seed=1", "3 workers"), ("?seed=1&workers=0"
 
 /// Runs all benchmarks, or the one that the arguments select: `console`, `picture`, or a load and
 /// its number of requests in flight (`put 100`). `loads` lists the loads and needs no browser.
-/// `kubernetes` takes all measurements of the `kubeadm` scene, and `kubeadm` times one start of it
-/// with the browser settings of the tests. `idle` measures the CPU use of an untouched page,
-/// and `seeking` everything that uses checkpoints.
+/// `kubernetes` takes all measurements of the `kubeadm` scene, and `kubeadm` times one start of it.
+/// `idle` measures the CPU use of an untouched page, and `seeking` everything that uses checkpoints.
 fn main() {
     let arguments: Vec<String> = std::env::args().skip(1).collect();
     if arguments == ["loads"] {
@@ -41,7 +40,7 @@ fn main() {
     if arguments == ["idle"] {
         return idle::measure();
     }
-    let lab = start_browser(LabPage::start_animated);
+    let lab = start_browser(LabPage::start_as_visitor);
     match arguments.as_slice() {
         [] => {
             measure_console(&lab);

@@ -27,6 +27,9 @@ const BATCH: usize = 50;
 /// The separator between the scripts' outputs.
 const SEPARATOR: &str = "\u{1}end of script ";
 
+/// Where the system's bash looks for tools.
+const PATH: &str = "/usr/bin:/bin";
+
 /// bash's exit status after a stack overflow.
 const SEGMENTATION_FAULT: i32 = 128 + 11;
 /// The exit status of `timeout` when it expires.
@@ -75,14 +78,15 @@ fn run_in_real_bash(scripts: &[String], dir: &Path) -> Option<Vec<(String, i32)>
         fs::create_dir_all(&own).expect("a folder");
         fs::write(dir.join(format!("{at}.sh")), script).expect("a file");
         all.push_str(&format!(
-            "cd {at}; timeout 20 bash ../{at}.sh; echo '{SEPARATOR}'$?; cd \"$OLDPWD\"\n"
+            "cd {at}; timeout 20 bash ../{at}.sh 2>> ../{at}.err\n\
+             echo '{SEPARATOR}'$?; cd \"$OLDPWD\"\n"
         ));
     }
     let output = Command::new("bash")
         .args(["-c", &all])
         .current_dir(dir)
         .env_clear()
-        .env("PATH", "/usr/bin:/bin")
+        .env("PATH", PATH)
         .env("HOME", "/root")
         .env("LC_ALL", "C.UTF-8")
         .stdin(Stdio::null())
@@ -99,6 +103,18 @@ fn run_in_real_bash(scripts: &[String], dir: &Path) -> Option<Vec<(String, i32)>
         rest = after;
     }
     Some(results)
+}
+
+/// A tool of the lab that bash did not find when it ran the script with this index.
+fn missing_tool(dir: &Path, at: usize) -> Option<String> {
+    let errors = fs::read(dir.join(format!("{at}.err"))).expect("the script has run");
+    let errors = String::from_utf8_lossy(&errors);
+    let lines = errors.lines().filter_map(|line| line.strip_suffix(": command not found"));
+    let mut names = lines.filter_map(|line| line.rsplit(": ").next());
+    let is_tool = |name: &&str| run_in_lab(&format!("type -t '{name}'")).0 == "file\n";
+    // A script may hide an installed tool by changing its `PATH`.
+    let is_installed = |name: &str| PATH.split(':').any(|dir| Path::new(dir).join(name).exists());
+    names.find(|name| !is_installed(name) && is_tool(name)).map(String::from)
 }
 
 fn scratch_dir() -> PathBuf {
@@ -142,9 +158,13 @@ fn scripts_behave_as_in_bash() {
             test_support::skip("there is no bash on this machine to compare with");
             return;
         };
-        for (script, (out, status)) in scripts.iter().zip(results) {
+        for (at, (script, (out, status))) in scripts.iter().zip(results).enumerate() {
             // Skip infinite recursion, which this shell ends with an error message.
             if [SEGMENTATION_FAULT, TIMED_OUT].contains(&status) {
+                continue;
+            }
+            if let Some(tool) = missing_tool(&own, at) {
+                test_support::skip(format_args!("there is no {tool} to compare with"));
                 continue;
             }
             compared += 1;

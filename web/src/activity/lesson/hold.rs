@@ -6,7 +6,7 @@
 use super::run::update_learning;
 use crate::browser::fetch::when_settled;
 use crate::session::controller::Controller;
-use frame::{Action, ToLab};
+use frame::{Action, CTRL_C, CTRL_D, LessonStep, ToLab};
 use std::rc::Rc;
 
 /// The virtual time that a command gets during a hold. It is fixed, so that a slow browser loses no
@@ -57,8 +57,31 @@ pub(crate) fn end_hold_for(controller: &Rc<Controller>, action: &Action) {
     }
 }
 
+/// The step's solution as the player enters it. Time passes between the player's lines, so those of a
+/// step that holds time are pasted together.
+pub(super) fn solution_lines(step: &LessonStep) -> Vec<String> {
+    let is_key = |line: &str| line == CTRL_C || line == CTRL_D;
+    let is_joined =
+        |a: &String, b: &String| step.holds_time && !is_key(a) && !is_key(b) && !wants_time(a);
+    step.solution.chunk_by(is_joined).map(|lines| lines.join("\n")).collect()
+}
+
 /// Whether a line controls time itself, or leaves a command running in the background.
 fn wants_time(line: &str) -> bool {
     let controls = ["lab play", "lab run", "lab step", "lab hold"];
     line.trim_end().ends_with('&') || controls.iter().any(|command| line.contains(command))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_held_steps_lines_are_pasted_together_and_not_past_a_key_or_a_pause() {
+        let solution = ["a", "b", CTRL_C, "c", "lab hold", "d"].map(String::from).to_vec();
+        let step = LessonStep { solution, ..LessonStep::default() };
+        assert_eq!(solution_lines(&step), step.solution);
+        let held = LessonStep { holds_time: true, ..step };
+        assert_eq!(solution_lines(&held), ["a\nb", CTRL_C, "c\nlab hold", "d"]);
+    }
 }

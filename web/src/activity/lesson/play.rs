@@ -6,7 +6,7 @@
 //! therefore do not carry over. The same happens if a skipped step's solution fails because of
 //! earlier changes.
 
-use super::hold::{release_hold, set_hold};
+use super::hold::{release_hold, set_hold, solution_lines};
 use super::rewind::{END_STEP_ID, step_index, sync_lesson_after_seek, sync_step_with_log};
 use super::run::{
     fetch_lesson_index, report_lesson_load_failure, report_missing_step, restart_lesson_at,
@@ -412,7 +412,7 @@ fn on_step_ready(controller: &Rc<Controller>) {
     if at < target || shows_solution {
         let is_quiet = at < target;
         update_learning(controller, |learning| {
-            learning.active_run_mut().player = Player::new(&step.solution, is_quiet);
+            learning.active_run_mut().player = Player::new(&solution_lines(&step), is_quiet);
         });
         advance_player(controller);
     }

@@ -1,6 +1,7 @@
 //! Runs lessons: fetching them, choosing their session, handling the learner's actions and saving
 //! progress.
 
+use super::hold::solution_lines;
 use super::play::{
     advance_player, begin_lesson_step, handle_lesson_event, play_lesson_setup, restore_key_filter,
     restore_speed, resume_lesson,
@@ -447,7 +448,7 @@ pub(crate) fn skip_step(controller: &Rc<Controller>) {
     update_learning(controller, |learning| {
         let run = &mut learning.run;
         (run.is_skipped, run.played_us) = (true, 0);
-        run.player = Player::new(&step.solution, false);
+        run.player = Player::new(&solution_lines(&step), false);
     });
     advance_player(controller);
 }
@@ -458,7 +459,7 @@ pub(crate) fn play_step_solution(controller: &Rc<Controller>) {
     update_learning(controller, |learning| {
         let run = &mut learning.run;
         run.is_helped = true;
-        run.player = Player::new(&step.solution, false);
+        run.player = Player::new(&solution_lines(&step), false);
     });
     advance_player(controller);
 }

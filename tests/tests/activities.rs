@@ -69,6 +69,16 @@ fn start_exam(lab: &LabPage, seed: usize) {
     click(lab, "exam-start");
 }
 
+/// Writes `/tmp/mine` in the playground, which the exam then suspends.
+fn start_exam_from_playground(lab: &LabPage) {
+    lab.open("?seed=9");
+    lab.exec_api("echo playground > /tmp/mine");
+    click(lab, "lessons-button");
+    click(lab, "library-exams");
+    click(lab, "library-exam-cka");
+    click(lab, "exam-start");
+}
+
 /// Hands the shown exam in, and returns its score.
 fn hand_in(lab: &LabPage) -> String {
     lab.eval("window.confirm = () => true");
@@ -88,12 +98,7 @@ fn location(lab: &LabPage) -> String {
 #[test]
 fn the_playground_and_the_drills_never_show_an_exams_cluster() {
     let Some(lab) = LabPage::start() else { return };
-    lab.open("?seed=9");
-    lab.exec_api("echo playground > /tmp/mine");
-    click(&lab, "lessons-button");
-    click(&lab, "library-exams");
-    click(&lab, "library-exam-cka");
-    click(&lab, "exam-start");
+    start_exam_from_playground(&lab);
     click(&lab, "exam-task-10");
     lab.wait_until("the task", || location(&lab).ends_with("task=quota"));
     lab.exec_api("echo exam > /tmp/mine");
@@ -131,12 +136,7 @@ fn the_playground_and_the_drills_never_show_an_exams_cluster() {
 #[test]
 fn a_resumed_playground_is_not_paused_by_an_immediate_reload() {
     let Some(lab) = LabPage::start() else { return };
-    lab.open("?seed=9");
-    lab.exec_api("echo playground > /tmp/mine");
-    click(&lab, "lessons-button");
-    click(&lab, "library-exams");
-    click(&lab, "library-exam-cka");
-    click(&lab, "exam-start");
+    start_exam_from_playground(&lab);
     lab.exec_api("true");
     // No frame of the resumed playground arrives before it is stored.
     lab.eval(

@@ -25,7 +25,7 @@ impl RequestedPace {
 
     /// The conductor takes calls in order, and answers each after a frame that shows its effect.
     pub(crate) fn confirm_until(&mut self, answered: u64) {
-        // A replayed input is no call of this page.
+        // The ids of replayed inputs are higher than any request's, and would confirm them all.
         if answered < frame::session::REPLAYED_CALL_MIN {
             self.is_paused.take_if(|(call, _)| *call <= answered);
             self.speed.take_if(|(call, _)| *call <= answered);

@@ -359,7 +359,8 @@ fn valid_records_follow(rest: &[u8]) -> bool {
     })
 }
 
-/// The same for a frame that claims to extend into the preallocated zeroes.
+/// Whether a frame claims to extend over valid records into the preallocated zeroes, which means
+/// that its length is corrupt.
 fn overlaps_records(rest: &[u8], frame_len: usize) -> bool {
     let written = rest.iter().rposition(|byte| *byte != 0).map_or(0, |last| last + 1);
     let written = written.next_multiple_of(FRAME_ALIGN_BYTES);

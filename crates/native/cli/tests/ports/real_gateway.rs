@@ -3,6 +3,7 @@
 
 use std::collections::BTreeMap;
 use std::net::TcpStream;
+use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use nix::sys::signal::Signal;
 use serde_json::Value;
@@ -65,7 +66,15 @@ impl Run {
             "GET" | "PUT" | "POST" | "OPTIONS" => {
                 return self.call(&format!("{command} {name}"), argument);
             }
-            route => return self.call(&format!("POST /v3/{route}"), rest),
+            route => {
+                // etcd 3.4 can answer a membership change before Raft has marked it as applied. Raft
+                // then drops the next change, whose request never ends. Listing the alarms goes
+                // through the log, so its answer comes after that mark.
+                if route.starts_with("cluster/member/") {
+                    self.call("POST /v3/maintenance/alarm", "{}");
+                }
+                return self.call(&format!("POST /v3/{route}"), rest);
+            }
         }
         String::new()
     }
@@ -175,7 +184,11 @@ async fn run_script(etcd: &mut Etcd, peers: &[Port; 2]) -> (String, Vec<(&'stati
         Some((first, line)) => (release.as_str() >= first).then_some(line),
         None => Some(line),
     });
-    let answers = lines.map(|line| (line, run.execute(line))).collect();
+    let mut answer = |line| {
+        catch_unwind(AssertUnwindSafe(|| run.execute(line)))
+            .unwrap_or_else(|_| panic!("{} did not answer `{line}`", etcd.program[0]))
+    };
+    let answers = lines.map(|line| (line, answer(line))).collect();
     etcd.stop(Signal::SIGKILL).await;
     std::fs::remove_dir_all(etcd.path("data")).expect("a data directory");
     (release, answers)

@@ -42,11 +42,13 @@ impl BrowserLock {
     fn acquire() -> BrowserLock {
         let stop = std::env::var_os(STOP_VARIABLE).is_some_and(|path| Path::new(&path).exists());
         assert!(!stop, "not begun: another part of this run has failed");
-        let here = BROWSER_MUTEX.lock().unwrap_or_else(PoisonError::into_inner);
+        let guard = BROWSER_MUTEX.lock().unwrap_or_else(PoisonError::into_inner);
         let path = std::env::temp_dir().join("etcd-lab-browser.lock");
-        let everywhere = fs::File::create(&path).expect("a file in the folder for such");
-        everywhere.lock().expect("a lock on it");
-        BrowserLock { _mutex_guard: here, _file_lock: everywhere }
+        // Another user's run may have left the file, and a lock needs no write access.
+        let file = fs::File::create(&path).or_else(|_| fs::File::open(&path));
+        let file = file.unwrap_or_else(|error| panic!("cannot open {}: {error}", path.display()));
+        file.lock().expect("a file lock");
+        BrowserLock { _mutex_guard: guard, _file_lock: file }
     }
 }
 

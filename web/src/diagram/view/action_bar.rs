@@ -220,11 +220,16 @@ fn render_member_button(
 
 fn render_heal_button(props: &Props) -> Html {
     let any_cut = props.frame.links.iter().any(|l| l.cut);
+    let title = if props.is_attached {
+        say("Heal all network partitions and client faults (h)")
+    } else {
+        say("Heal all network partitions (h)")
+    };
     html! {
         <button
             key="heal"
             disabled={!any_cut && !props.is_attached}
-            title={say("Heal all network partitions (h)")}
+            {title}
             data-testid="heal-all"
             onclick={props.controller.action_callback(Action::Heal)}
         >

@@ -137,6 +137,9 @@ fn check(matches: &ArgMatches) -> Result<u8> {
         scenes += 1;
         progress.advance();
     }
+    if only.is_none() && !course.puzzles.is_empty() {
+        outln!("the puzzles were not played; run: etcd-lab puzzles check {dir}")?;
+    }
     if count + scenes + failed == 0 {
         return Err(match only {
             Some(id) => format!("{dir} has no lesson '{id}'").into(),

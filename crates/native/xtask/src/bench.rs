@@ -14,7 +14,7 @@ use anyhow::{Context, Result, bail};
 
 use crate::page::{BuildMode, SIZES, build};
 use crate::process::{cargo, run};
-use crate::suite::{self, ALL_PACKAGES, Priority};
+use crate::suite::{self, ALL_PACKAGES};
 use crate::workspace::Workspace;
 
 /// One row of the results: the quantity, its value with unit, and the mode.
@@ -205,7 +205,7 @@ fn collect_browser_rows(
 fn run_browser_bench(workspace: &Workspace, dist: &Path, arguments: &[&str]) -> Result<String> {
     // Selecting a test too gives the features of `cargo xtask test`, whose artefacts are then reused.
     let build = [&["build", "--bin=browser-bench", "--test=browser"][..], &ALL_PACKAGES].concat();
-    suite::compile(workspace, &build, Priority::Normal, false)?;
+    suite::compile(workspace, &build, false)?;
     let mut command = Command::new(workspace.target.join("debug/browser-bench"));
     command.args(arguments);
     let output = command.env(crate::check::DIST_VARIABLE, dist).output()?;

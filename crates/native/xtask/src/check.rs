@@ -4,8 +4,9 @@
 //! budgets are checked too. Clippy checks each crate while its tests are compiled (see
 //! [`crate::rustc_wrapper`]).
 //!
-//! The browser tests run one at a time and often wait. Everything that they need is therefore built
-//! first, and the other tests are compiled and run beside them at a lower priority.
+//! The page's modules are compiled one after another, and then the browser tests run one at a time.
+//! That chain rarely uses more than one core and decides how long the run takes, so all native code
+//! is compiled and tested beside it at a lower priority.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -19,7 +20,7 @@ use crate::page::{self, BuildMode, MODULES};
 use crate::process::{
     apt_install, can_use_apt, capture_stdout, cargo, format_step_times, is_on_path, run, run_step,
 };
-use crate::suite::{ALL_PACKAGES, BROWSER, Binary, CROSS_CRATE, Priority, STOP_VARIABLE};
+use crate::suite::{ALL_PACKAGES, BROWSER, Binary, CROSS_CRATE, STOP_VARIABLE};
 use crate::test_report::{Outcome, print_summary};
 use crate::toolchain::{TARGET, ensure_target};
 use crate::workspace::{Workspace, crates};
@@ -236,7 +237,7 @@ fn compile_tests(
     // Without `--tests`, cargo would also build every library for its doctests.
     let arguments = [&["test", "--no-run", "--tests"], packages].concat();
     run_step("compile and lint the tests", || {
-        suite::compile(workspace, &arguments, Priority::Low, selection.is_partial())
+        suite::compile(workspace, &arguments, selection.is_partial())
     })
 }
 
@@ -265,7 +266,7 @@ fn run_with_browser(
             [&["build", "--bin=bundle", "--bin=etcd-lab", "--test=browser"][..], &ALL_PACKAGES];
         let (first, bundler) = page::build_and_copy_bundler(workspace, BuildMode::Test, || {
             run_step("compile the native libraries and programs", || {
-                suite::compile(workspace, &first.concat(), Priority::Normal, selection.is_partial())
+                suite::compile(workspace, &first.concat(), selection.is_partial())
             })
         })
         .inspect_err(stop_others)?;

@@ -11,7 +11,9 @@ use std::time::Instant;
 use anyhow::{Context, Result, ensure};
 
 use crate::package;
-use crate::process::{apt_install, capture_stdout, is_on_path, is_root, run, run_step, which};
+use crate::process::{
+    apt_install, capture_stdout, is_on_path, is_root, run, run_step, run_to_end, which,
+};
 use crate::workspace::Workspace;
 
 const SUITE: &str = "bookworm";
@@ -108,7 +110,7 @@ impl System {
         command.args(["--mount", "--pid", "--kill-child", "sh", "-ec", ENTER, user]);
         command.arg(format!("{FUNCTIONS}\n{script}")).current_dir(&self.root).env_clear();
         command.envs(std::env::vars().filter(|(name, _)| NETWORK_VARIABLES.contains(&&**name)));
-        let status = command.env("PATH", "/usr/bin:/usr/sbin:/bin:/sbin").status()?;
+        let status = run_to_end(command.env("PATH", "/usr/bin:/usr/sbin:/bin:/sbin"))?.status;
         ensure!(status.success(), "failed as {user} in {}: {script}", self.root.display());
         Ok(())
     }

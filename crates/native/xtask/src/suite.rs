@@ -37,7 +37,7 @@ pub const ALL_PACKAGES: [&str; 3] = ["--workspace", "--exclude", GENERATOR];
 
 /// The CPU priority of a process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Priority {
+enum Priority {
     Normal,
     /// Runs under `nice`.
     Low,
@@ -90,14 +90,13 @@ struct Profile {
     test: bool,
 }
 
-/// Compiles and lints with `cargo ARGUMENTS`, and returns cargo's JSON messages.
+/// Compiles and lints with `cargo ARGUMENTS` at a low priority, and returns cargo's JSON messages.
 pub(crate) fn compile(
     workspace: &Workspace,
     arguments: &[&str],
-    priority: Priority,
     is_incremental: bool,
 ) -> Result<String> {
-    let mut command = priority.command(cargo(&workspace.root).get_program(), &workspace.root);
+    let mut command = Priority::Low.command(cargo(&workspace.root).get_program(), &workspace.root);
     remove_package_variables(&mut command);
     command.args(arguments).args(["--locked", JSON_MESSAGES]);
     command.envs(is_incremental.then_some((rustc_wrapper::INCREMENTAL_VARIABLE, "1")));

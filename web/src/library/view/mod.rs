@@ -147,14 +147,13 @@ fn render_search_field(props: &Props) -> Html {
             update_library(&controller, |library| library.query = field.value());
         }
     });
-    let label = say("Search topics, commands or error messages");
     html! {
         <input
             type="search"
             autocapitalize="off"
             spellcheck="false"
-            aria-label={label.clone()}
-            placeholder={label}
+            aria-label={say("Search topics, commands or error messages")}
+            placeholder={say("Topic, command or error")}
             value={props.controller.state().page.library.query.clone()}
             data-testid="library-search"
             {oninput}

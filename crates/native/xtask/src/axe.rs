@@ -8,7 +8,7 @@ use std::process::Command;
 use anyhow::{Context, Result, ensure};
 use sha2::{Digest, Sha256};
 
-use crate::process::{capture_stdout, is_on_path};
+use crate::process::{capture_stdout, is_on_path, npm};
 
 /// Passes the script's path to the tests. Without it, the tests that need it are reported as
 /// skipped.
@@ -45,7 +45,7 @@ pub fn find_or_fetch(dir: &Path) -> Result<Option<PathBuf>> {
 fn fetch(dir: &Path, script: &Path) -> Result<()> {
     std::fs::create_dir_all(dir)?;
     let package = format!("axe-core@{VERSION}");
-    capture_stdout(Command::new("npm").args(["pack", "--silent", &package]).current_dir(dir))?;
+    capture_stdout(npm().args(["pack", "--silent", &package]).current_dir(dir))?;
     let archive = format!("axe-core-{VERSION}.tgz");
     capture_stdout(Command::new("tar").args(["xzf", &archive]).current_dir(dir))?;
     std::fs::rename(dir.join("package/axe.min.js"), script)?;

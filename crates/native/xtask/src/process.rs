@@ -95,6 +95,15 @@ pub fn cargo(root: &Path) -> Command {
     command
 }
 
+/// npm with short pauses between its retries. Without a network, its own would take over a minute for
+/// each package.
+pub fn npm() -> Command {
+    let mut command = Command::new("npm");
+    command.env("npm_config_fetch_retry_mintimeout", "500");
+    command.env("npm_config_fetch_retry_maxtimeout", "2000");
+    command
+}
+
 /// Removes the variables in which `cargo run` describes xtask. Some build scripts watch them, so they
 /// would run again in each checkout and after each direct call of cargo.
 pub fn remove_package_variables(command: &mut Command) {

@@ -8,7 +8,7 @@ use std::process::Command;
 
 use anyhow::{Result, ensure};
 
-use crate::process::{capture_stdout, is_on_path, run};
+use crate::process::{capture_stdout, is_on_path, npm, run};
 use crate::workspace::{Workspace, files_below};
 
 /// Passes the path of a Python with pytest to the tests.
@@ -79,7 +79,7 @@ fn install(
 
 fn install_with_npm(dir: &Path) -> Result<String> {
     let flags = ["install", "--no-audit", "--no-fund", "--ignore-scripts", "--prefix"];
-    capture_stdout(Command::new("npm").args(flags).arg(dir).args(NPM_PACKAGES))
+    capture_stdout(npm().args(flags).arg(dir).args(NPM_PACKAGES))
 }
 
 fn python_in(venv: &Path) -> PathBuf {

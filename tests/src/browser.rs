@@ -12,7 +12,7 @@ use std::time::{Duration, Instant};
 
 use serde_json::{Value, json};
 use site::Server;
-use xtask::check::DIST_VARIABLE;
+use xtask::check::{DIST_VARIABLE, NO_BROWSER_VARIABLE};
 use xtask::suite::STOP_VARIABLE;
 
 use crate::driver::{BoundsChecks, Motion, is_chromium};
@@ -52,9 +52,18 @@ impl BrowserLock {
     }
 }
 
-/// Returns the directory of the built page. Outside `cargo xtask test`, returns `None` and reports
-/// the test as skipped.
+/// Returns the directory of the built page. If there is none, or no browser to open it in, returns
+/// `None` and reports the test as skipped.
 pub fn dist_dir() -> Option<PathBuf> {
+    if std::env::var_os(NO_BROWSER_VARIABLE).is_some() {
+        test_support::skip(format_args!("there is no browser ({NO_BROWSER_VARIABLE} is set)"));
+        return None;
+    }
+    dist_dir_without_browser()
+}
+
+/// Like [`dist_dir`], for a test that only reads the page's files.
+pub fn dist_dir_without_browser() -> Option<PathBuf> {
     let dir = std::env::var_os(DIST_VARIABLE).map(PathBuf::from);
     match dir {
         Some(dir) if dir.join("index.html").is_file() => Some(dir),

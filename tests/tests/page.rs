@@ -6,7 +6,7 @@ use std::io::{Read, Write};
 use std::net::{TcpListener, TcpStream};
 use std::path::Path;
 
-use etcd_lab_tests::browser::{Key, LabPage, TIMEOUT, dist_dir};
+use etcd_lab_tests::browser::{Key, LabPage, TIMEOUT, dist_dir, dist_dir_without_browser};
 use etcd_lab_tests::incomplete_copy::IncompleteCopy;
 use etcd_lab_tests::user::{enter_ok, wait_for_leader};
 use serde_json::json;
@@ -15,7 +15,7 @@ use xtask::workspace::files_below;
 
 #[test]
 fn every_file_of_the_build_is_served_with_type_policy_and_encoding() {
-    let Some(dist) = dist_dir() else { return };
+    let Some(dist) = dist_dir_without_browser() else { return };
     let server = Server::ephemeral(dist.clone()).unwrap();
     let mut checked = 0;
     for path in files_below(&dist).unwrap() {
@@ -63,7 +63,7 @@ fn every_file_of_the_build_is_served_with_type_policy_and_encoding() {
 
 #[test]
 fn the_wasm_modules_import_no_source_of_randomness() {
-    let Some(dist) = dist_dir() else { return };
+    let Some(dist) = dist_dir_without_browser() else { return };
     let names = std::fs::read_dir(&dist).unwrap().map(|e| e.unwrap().file_name());
     let names: Vec<String> = names.map(|name| name.into_string().unwrap()).collect();
     for (module, answers_by_calls) in [("lab-", true), ("console-", true), ("jq-", false)] {
@@ -79,7 +79,7 @@ fn the_wasm_modules_import_no_source_of_randomness() {
 
 #[test]
 fn only_the_kubernetes_module_contains_kubernetes() {
-    let Some(dist) = dist_dir() else { return };
+    let Some(dist) = dist_dir_without_browser() else { return };
     let has_controllers = |name| {
         let wasm = fs::read(dist.join(module_file_name(&dist, name))).unwrap();
         String::from_utf8_lossy(&wasm).contains("ScalingReplicaSet")

@@ -29,6 +29,9 @@ use crate::{axe, browser, changed, deps, scripts, suite, tidy};
 /// The directory of the built page. Without it, the browser tests are reported as skipped.
 pub const DIST_VARIABLE: &str = "ETCD_LAB_DIST";
 
+/// Set if no browser could be started. The tests that need one are then reported as skipped.
+pub const NO_BROWSER_VARIABLE: &str = "ETCD_LAB_NO_BROWSER";
+
 /// Overrides the step with which browser tests sample long lists. 1 runs every item.
 pub const SAMPLE_STEP_VARIABLE: &str = "ETCD_LAB_PAGE_ONE_OF";
 
@@ -197,19 +200,24 @@ pub fn test(workspace: &Workspace, scope: Scope<'_>) -> Result<()> {
     let mut env = vec![(PROPERTY_SEED.0, PROPERTY_SEED.1.into())];
     env.extend(checked.python.map(|python| (scripts::PYTHON_VARIABLE, python)));
     let mut browser = Ok(());
+    let mut wasm_target = Ok(());
     if selection.has_binary(BROWSER) {
         run_step("etcd, to compare with", ensure_real_etcd)?;
-        browser = run_step("browser", browser::ensure_installed)
-            .and_then(|()| ensure_target(root, TARGET));
+        browser = run_step("browser", browser::ensure_installed);
+        wasm_target = ensure_target(root, TARGET);
     }
-    let mut outcomes = if selection.has_binary(BROWSER) && browser.is_ok() {
-        run_with_browser(workspace, &selection, env)?
+    if let Err(error) = &browser {
+        println!("\n{error:#}\nThe tests that need no browser still run.");
+        env.push((NO_BROWSER_VARIABLE, "1".into()));
+    }
+    let mut outcomes = if selection.has_binary(BROWSER) && wasm_target.is_ok() {
+        run_with_page(workspace, &selection, env)?
     } else {
         let packages = if is_one_crate { &named[..] } else { &ALL_PACKAGES };
         let messages = compile_tests(workspace, &selection, packages)?;
-        // Without a page, the tests that need a browser report themselves as skipped.
+        // Without a page, the tests that need one report themselves as skipped.
         let mut binaries = suite::parse_binaries(&messages);
-        binaries.retain(|binary| binary.name == BROWSER && browser.is_err());
+        binaries.retain(|binary| binary.name == BROWSER && wasm_target.is_err());
         binaries.extend(selection.native_binaries(&messages));
         suite::run(binaries, &env)
     };
@@ -219,9 +227,13 @@ pub fn test(workspace: &Workspace, scope: Scope<'_>) -> Result<()> {
         selection.excluded.iter().for_each(|(binary, filter)| println!("   {binary} {filter}"));
     }
     outcomes.extend(checked.left_out.into_iter().map(|(tools, why)| Outcome::left_out(tools, why)));
-    let count: usize = outcomes.iter().map(|it| it.skipped_count_for(DIST_VARIABLE)).sum();
-    let browser = browser.with_context(|| format!("{count} browser tests were left out"));
-    let results = [print_summary(&outcomes), rustfmt, clippy, browser];
+    let left_out = |variable| {
+        let count: usize = outcomes.iter().map(|it| it.skipped_count_for(variable)).sum();
+        format!("{count} tests of the page were left out")
+    };
+    let browser = browser.with_context(|| left_out(NO_BROWSER_VARIABLE));
+    let wasm_target = wasm_target.with_context(|| left_out(DIST_VARIABLE));
+    let results = [print_summary(&outcomes), rustfmt, clippy, wasm_target, browser];
     let errors =
         Vec::from_iter(results.into_iter().filter_map(Result::err).map(|it| format!("{it:#}")));
     ensure!(errors.is_empty(), errors.join("\n"));
@@ -242,7 +254,7 @@ fn compile_tests(
 }
 
 /// Builds the page, and runs the browser tests beside the native ones.
-fn run_with_browser(
+fn run_with_page(
     workspace: &Workspace,
     selection: &Selection,
     mut env: Vec<(&str, PathBuf)>,

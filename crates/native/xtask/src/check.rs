@@ -227,13 +227,12 @@ pub fn test(workspace: &Workspace, scope: Scope<'_>) -> Result<()> {
         selection.excluded.iter().for_each(|(binary, filter)| println!("   {binary} {filter}"));
     }
     outcomes.extend(checked.left_out.into_iter().map(|(tools, why)| Outcome::left_out(tools, why)));
-    let left_out = |variable| {
-        let count: usize = outcomes.iter().map(|it| it.skipped_count_for(variable)).sum();
-        format!("{count} tests of the page were left out")
-    };
-    let browser = browser.with_context(|| left_out(NO_BROWSER_VARIABLE));
-    let wasm_target = wasm_target.with_context(|| left_out(DIST_VARIABLE));
-    let results = [print_summary(&outcomes), rustfmt, clippy, wasm_target, browser];
+    let skipped =
+        |variable| outcomes.iter().map(|it| it.skipped_count_for(variable)).sum::<usize>();
+    let count = skipped(DIST_VARIABLE) + skipped(NO_BROWSER_VARIABLE);
+    let page = wasm_target.and(browser);
+    let page = page.with_context(|| format!("{count} tests of the page were left out"));
+    let results = [print_summary(&outcomes), rustfmt, clippy, page];
     let errors =
         Vec::from_iter(results.into_iter().filter_map(Result::err).map(|it| format!("{it:#}")));
     ensure!(errors.is_empty(), errors.join("\n"));

@@ -95,12 +95,11 @@ pub fn cargo(root: &Path) -> Command {
     command
 }
 
-/// npm with short pauses between its retries. Without a network, its own would take over a minute for
-/// each package.
+/// An npm command that retries a request once, after 200 ms. Offline, the default retries add over a
+/// minute for each package.
 pub fn npm() -> Command {
     let mut command = Command::new("npm");
-    command.env("npm_config_fetch_retry_mintimeout", "500");
-    command.env("npm_config_fetch_retry_maxtimeout", "2000");
+    command.env("npm_config_fetch_retries", "1").env("npm_config_fetch_retry_mintimeout", "200");
     command
 }
 

@@ -293,7 +293,8 @@ impl LabPage {
     /// Polls the state until `predicate` holds and returns that state; panics after [`TIMEOUT`].
     #[track_caller]
     pub fn wait_for(&self, description: &str, predicate: impl Fn(&Value) -> bool) -> Value {
-        let (start, mut looks) = (Instant::now(), Backoff::default());
+        let start = Instant::now();
+        let mut looks = Backoff::default();
         loop {
             let state = self.state();
             if predicate(&state) {
@@ -310,7 +311,8 @@ impl LabPage {
     /// Polls until `condition` holds; panics after [`TIMEOUT`].
     #[track_caller]
     pub fn wait_until(&self, description: &str, condition: impl Fn() -> bool) {
-        let (start, mut looks) = (Instant::now(), Backoff::default());
+        let start = Instant::now();
+        let mut looks = Backoff::default();
         while !condition() {
             let log = || self.take_console_log().join("\n");
             assert!(

@@ -112,7 +112,8 @@ fn respond(mut stream: &TcpStream, site: &Mutex<Site>) -> io::Result<()> {
     let lines = BufReader::new(stream).lines().map_while(Result::ok);
     let head: Vec<String> = lines.take_while(|line| !line.is_empty()).collect();
     let mut words = head.first().map_or("", String::as_str).split([' ', '?']);
-    let (method, path) = (words.next().unwrap_or(""), words.next().unwrap_or(""));
+    let method = words.next().unwrap_or("");
+    let path = words.next().unwrap_or("");
     let name = match path.strip_prefix(PATH.trim_end_matches('/')) {
         Some("" | "/") => "index.html",
         Some(name) => name.trim_start_matches('/'),

@@ -48,7 +48,8 @@ pub fn run_native(seed: u64, members: u32, plan: &[Step], windows: WindowPolicy)
     let options = SessionOptions { seed, members, ..SessionOptions::default() };
     let mut run = InProcess::new(Lab::new(options).expect("these options are good"));
     let mut widths = WindowGenerator::new(windows);
-    let (mut victim, mut lines) = (String::new(), Vec::new());
+    let mut victim = String::new();
+    let mut lines = Vec::new();
     let act = |run: &mut InProcess, kind, member: &str| {
         let action = Action::Member { kind, member: member.to_owned() };
         run.lab_mut().act(&action).expect("the action applies");

@@ -158,7 +158,8 @@ fn an_injected_violation_is_found() {
          document.querySelector('main').append(document.createElement('button'), pale)",
     );
     let found = |rules| violations(&lab, &axe, rules).join("\n");
-    let (all, of_colours) = (found(None), found(Some(&COLOUR_RULES[..])));
+    let all = found(None);
+    let of_colours = found(Some(&COLOUR_RULES[..]));
     assert!(all.contains("button-name") && all.contains("color-contrast"), "{all}");
     assert!(!of_colours.contains("button-name") && of_colours.contains("contrast"), "{of_colours}");
 }

@@ -253,7 +253,8 @@ fn perform(lab: &LabPage, at: usize, tab: &mut Tab, step: Step) -> Value {
             .into(),
         (Step::OpenDrill, _) => "await tab.click('drills-button')".into(),
         (Step::OpenTask { attempt, task }, shown) => {
-            let (seed, (id, number)) = (SEEDS[attempt], TASKS[task]);
+            let seed = SEEDS[attempt];
+            let (id, number) = TASKS[task];
             let open = if shown.is_some_and(|(shown, _)| shown == seed) {
                 format!("await tab.click('exam-task-{number}')")
             } else {
@@ -315,7 +316,9 @@ fn a_wandering_candidate_keeps_every_solved_task() {
             "window.tabs = [new Tab(), new Tab()];
              for (const tab of tabs) await tab.load((it) => it.href = base + '?seed=1')",
         );
-        let (mut tabs, mut at, mut solved) = ([Tab::default(); 2], 0, BTreeSet::new());
+        let mut tabs = [Tab::default(); 2];
+        let mut at = 0;
+        let mut solved = BTreeSet::new();
         for step in steps(seed, 16) {
             println!("seed {seed}, tab {at}: {step:?}");
             let task = tabs[at].task;

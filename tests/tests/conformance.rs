@@ -14,7 +14,8 @@ fn check_recordings(dir: &str, profile: &str, recordings_min: usize, commands_mi
     let recordings = recordings(dir);
     assert!(recordings.len() >= recordings_min, "only {} recordings", recordings.len());
     let list = known_differences();
-    let (mut commands, mut listed) = (0, 0);
+    let mut commands = 0;
+    let mut listed = 0;
     let mut wrong = Vec::new();
     for (name, text) in &recordings {
         commands += text.lines().filter(|line| line.starts_with("$ ")).count();

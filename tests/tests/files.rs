@@ -27,7 +27,9 @@ fn wait_for_output(lab: &LabPage, text: &str) {
 fn files_are_dropped_chosen_downloaded_and_replayed() {
     let Some(lab) = LabPage::start() else { return };
     let dir = real_etcd::create_scratch_dir().unwrap();
-    let (file, large, saved) = (dir.join("a b"), dir.join("large"), dir.join("saved"));
+    let file = dir.join("a b");
+    let large = dir.join("large");
+    let saved = dir.join("saved");
     let bytes: Vec<u8> = (0..=255).collect();
     std::fs::write(&file, &bytes).unwrap();
     std::fs::File::create(&large).unwrap().set_len(1 << 30).unwrap();
@@ -38,7 +40,8 @@ fn files_are_dropped_chosen_downloaded_and_replayed() {
     lab.download_to(&saved);
     lab.exec_api("cd /tmp");
 
-    let (terminal, files) = ("[data-testid=terminal]", json!([large, saved, file]));
+    let terminal = "[data-testid=terminal]";
+    let files = json!([large, saved, file]);
     drag_files(&lab, terminal, &files, &["dragEnter", "dragOver"]);
     assert_eq!(lab.attribute(terminal, "data-drop").unwrap(), "Drop to upload to client:/tmp");
     drag_files(&lab, terminal, &files, &["drop"]);

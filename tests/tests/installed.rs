@@ -61,7 +61,8 @@ impl ServerProcess {
         let child = command.spawn();
         let mut child = child.unwrap_or_else(|error| panic!("{command:?}: {error}"));
         let output = BufReader::new(child.stdout.take().expect("piped"));
-        let (mut lines, mut url) = (Vec::new(), None);
+        let mut lines = Vec::new();
+        let mut url = None;
         for line in output.lines().map_while(Result::ok) {
             let rest = line.strip_prefix("The lab runs at ").or(line.strip_prefix("Page:"));
             let address = rest.and_then(|rest| rest.split_whitespace().next());

@@ -71,7 +71,8 @@ fn panes_can_be_rearranged_and_a_detail_tab_never_hides_the_diagram() {
     lab.resize(1366, 768);
     lab.open("?seed=1");
     wait_for_leader(&lab);
-    let (stage, terminal) = (testid_selector("stage"), testid_selector("terminal"));
+    let stage = testid_selector("stage");
+    let terminal = testid_selector("terminal");
     assert!(element_edges(&lab, &stage)[2] <= element_edges(&lab, &terminal)[0], "side by side");
     lab.click(&testid_selector("side-log"));
     lab.wait_until("the log", || width(&lab, ".details") > 0.0);

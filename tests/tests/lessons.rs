@@ -59,8 +59,8 @@ fn has_passed(lab: &LabPage) -> bool {
 pub(crate) fn type_lines(lab: &LabPage, lines: &[String]) {
     for (at, line) in lines.iter().enumerate() {
         focus_console(lab);
-        let (before, has_more) =
-            (console_blocks(lab).len(), || lab.text("label.prompt").trim() == ">");
+        let before = console_blocks(lab).len();
+        let has_more = || lab.text("label.prompt").trim() == ">";
         // The last line of a here-document extends the existing block.
         let goes_on = has_more();
         let key = match line.as_str() {

@@ -81,7 +81,8 @@ fn check_command(run: &mut InProcess, forecast: &Forecast, context: &str) {
             );
         }
     }
-    let (view, all) = (membership(run), frame(run));
+    let view = membership(run);
+    let all = frame(run);
     let started = view.voters.iter().chain(&view.learners).filter(|card| card.name.is_some());
     let shown = without_removed(&all).unwrap_or(all).members;
     let expected = started.count();
@@ -101,7 +102,8 @@ fn check_forecasts(profile: &str) {
         let run = start(options.clone(), lines);
         assert!(!is_settling(&frame(&run)));
         for forecast in membership(&run).forecasts {
-            let (mut run, context) = (start(options.clone(), lines), format!("{lines:?}"));
+            let mut run = start(options.clone(), lines);
+            let context = format!("{lines:?}");
             check_command(&mut run, &forecast, &context);
             let spare = match forecast.outcome {
                 Outcome::Survives(spare) => spare,

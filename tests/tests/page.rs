@@ -302,7 +302,8 @@ fn proxy_wrong_wasm_type(from: std::net::SocketAddr) -> String {
         stream.write_all(request.as_bytes())?;
         let mut reply = Vec::new();
         stream.read_to_end(&mut reply)?;
-        let (known, unknown) = (b"application/wasm", b"application/what");
+        let known = b"application/wasm";
+        let unknown = b"application/what";
         let is_type = |bytes: &[u8]| bytes == known;
         if let Some(at) = reply.windows(known.len()).take(2000).position(is_type) {
             reply[at..at + known.len()].copy_from_slice(unknown);

@@ -61,7 +61,8 @@ fn sample_cases(profile: &str, offset: usize) -> Vec<PageCase> {
     // Cases to skip before the next chosen one.
     let mut skipped = offset;
     for (dir, cases) in dirs {
-        let (before, count) = (found.len(), cases.len());
+        let before = found.len();
+        let count = cases.len();
         let first = skipped.min(count.saturating_sub(1));
         for (name, case) in cases.into_iter().skip(first).step_by(one_of) {
             let plan = CasePlan::read(&case, profile).unwrap_or_else(|why| panic!("{name}: {why}"));
@@ -163,7 +164,8 @@ fn compare_output(page_case: &PageCase, seen: &[ConsoleBlock]) -> Verdict {
 fn check_profile(profile: &str, offset: usize, commands_min: usize) {
     let Some(lab) = LabPage::start() else { return };
     let start = Instant::now();
-    let (mut wrong, mut compared) = (Vec::new(), 0);
+    let mut wrong = Vec::new();
+    let mut compared = 0;
     let chosen = sample_cases(profile, offset);
     for page_case in &chosen {
         match replay(&lab, page_case) {

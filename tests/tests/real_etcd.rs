@@ -214,7 +214,8 @@ impl<S: Server> Client<S> {
 
 #[test]
 fn real_etcd_and_our_member_return_the_same_responses() {
-    let (mut requests, mut errors) = (0, 0);
+    let mut requests = 0;
+    let mut errors = 0;
     for seed in seeds() {
         let Some(real) = RealEtcd::start() else { return };
         let sorts = real.profile == Profile::V3_4;
@@ -227,7 +228,8 @@ fn real_etcd_and_our_member_return_the_same_responses() {
         let mut found = Vec::new();
         for number in 0..REQUESTS {
             let step = sequence.next();
-            let (theirs, ours) = (real.run(&step), ours.run(&step));
+            let theirs = real.run(&step);
+            let ours = ours.run(&step);
             sequence.observe_response(&theirs);
             requests += 1;
             errors += usize::from(theirs.is_error());
@@ -248,9 +250,11 @@ fn real_etcd_and_our_member_return_the_same_responses() {
 
 #[test]
 fn the_naive_model_and_our_member_return_the_same_responses() {
-    let (mut requests, mut compared) = (0, 0);
+    let mut requests = 0;
+    let mut compared = 0;
     for seed in seeds() {
-        let (mut ours, mut model) = (Client::new(LabMember::start(Profile::V3_4)), Model::new());
+        let mut ours = Client::new(LabMember::start(Profile::V3_4));
+        let mut model = Model::new();
         let mut sequence = Sequence::kv_only(seed);
         for number in 0..REQUESTS {
             let step = sequence.next();

@@ -123,7 +123,8 @@ impl Fixture {
         let program = self.program.with_file_name(name);
         let output = Command::new(program).env("ETCDCTL_API", "3").args(words).output();
         let output = output.expect("etcdctl runs");
-        let (out, err) = (output.stdout, output.stderr);
+        let out = output.stdout;
+        let err = output.stderr;
         assert!(output.status.success(), "{words:?}: {}", String::from_utf8_lossy(&err));
         String::from_utf8(out).expect("text")
     }

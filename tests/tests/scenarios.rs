@@ -80,7 +80,9 @@ fn an_exam_keeps_each_task_and_explains_the_missed_checks() {
         until_shown(&lab, "[data-testid=exam-start]");
         assert_eq!(lab.count("[data-testid=lesson-text]"), 0, "the clock has not started");
         lab.click("[data-testid=exam-start]");
-        let (mut expected, mut solved, mut missed) = (0, Vec::new(), Vec::new());
+        let mut expected = 0;
+        let mut solved = Vec::new();
+        let mut missed = Vec::new();
         for (at, task) in exam.tasks.iter().enumerate() {
             let lesson = variant(course, &format!("exams/{}/{}", exam.id, task.scenario.id));
             if lesson.options.kubernetes && !solves_all {

@@ -12,7 +12,9 @@ fn assert_seeks_match(workload: &Workload, usual_share: usize) {
     let Some(lab) = LabPage::start() else { return };
     let share = sampling_step(usual_share);
     let samples = workload.run(&lab, 1800 / share as u64, (100 / share).max(5));
-    let (end, end_hash, terminal) = (lab.state(), lab.trace_hash(), console_blocks(&lab).len());
+    let end = lab.state();
+    let end_hash = lab.trace_hash();
+    let terminal = console_blocks(&lab).len();
     for sample in &samples {
         sample.seek(&lab);
     }

@@ -44,7 +44,8 @@ fn a_run_of_the_experiment_opens_as_a_branch_with_the_same_election() {
     lab.open("?seed=1");
     wait_for_leader(&lab);
     lab.act(json!({"kind": "hold"}));
-    let (hash, start_ms) = (lab.trace_hash(), lab.state()["time_ms"].as_f64().unwrap());
+    let hash = lab.trace_hash();
+    let start_ms = lab.state()["time_ms"].as_f64().unwrap();
     lab.click("[data-testid=side-sequence]");
     lab.wait_until("the tab", || lab.count("[data-testid=elections-open]") == 1);
     lab.click("[data-testid=elections-open]");

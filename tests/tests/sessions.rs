@@ -53,7 +53,8 @@ fn a_link_gives_the_same_hash_natively_with_workers_and_without() {
     lab.eval("etcdlab.exec('etcdctl watch name', {console: 1})");
     lab.exec_api("etcdctl put name Bob");
     lab.act(json!({"kind": "hold"}));
-    let (hash, link) = (lab.trace_hash(), share_link(&lab));
+    let hash = lab.trace_hash();
+    let link = share_link(&lab);
     if let Some(output) = trace_natively(&link) {
         assert!(output.ends_with(&format!("trace-hash: {hash}\n")), "{output}");
     }
@@ -89,7 +90,8 @@ fn a_reload_restores_branches_and_settings_and_a_new_visit_offers_them() {
     lab.act(json!({"kind": "kill", "member": "m3"}));
     lab.act(json!({"kind": "speed", "value": 5}));
     lab.click("[data-testid=side-keys]");
-    let (hash, before) = (lab.trace_hash(), lab.state());
+    let hash = lab.trace_hash();
+    let before = lab.state();
     assert_eq!(before["branches"], json!(["main", "B"]));
     lab.reload();
     assert_eq!((lab.trace_hash(), lab.state()), (hash.clone(), before.clone()));
@@ -131,7 +133,8 @@ fn bad_links_name_the_cause_and_a_long_replay_can_be_cancelled() {
         lab.exec_api(&format!("echo {}", number * 7_919));
     }
     let link = share_link(&lab);
-    let (truncated, altered) = (&link[..link.len() - 20], link.replace("End", "Enx"));
+    let truncated = &link[..link.len() - 20];
+    let altered = link.replace("End", "Enx");
     for (text, cause) in [(truncated, "truncated"), (&altered, "altered"), ("hello", "neither")] {
         let load = lab
             .try_await_promise(&format!("etcdlab.act({{kind: 'load', text: '{text}'}})"), vec![]);

@@ -20,7 +20,9 @@ fn simulate_all(runs: Vec<SimOptions>) -> Vec<SimReport> {
     let (sender, receiver) = mpsc::channel();
     std::thread::scope(|scope| {
         for _ in 0..std::thread::available_parallelism().map_or(1, usize::from) {
-            let (next, sender, runs) = (&next, sender.clone(), &runs);
+            let next = &next;
+            let sender = sender.clone();
+            let runs = &runs;
             scope.spawn(move || {
                 loop {
                     let at = next.fetch_add(1, Ordering::Relaxed);
@@ -126,8 +128,9 @@ fn checker_of(failure: &str) -> &str {
 
 #[test]
 fn injected_faults_are_caught() {
-    let (linearizable, leases, watches) =
-        ("linearizable history", "lease rules", "watch guarantees");
+    let linearizable = "linearizable history";
+    let leases = "lease rules";
+    let watches = "watch guarantees";
     let plants: [(InjectedBug, &[&str]); 10] = [
         (
             InjectedBug::LyingDisk { bytes: 400 },
@@ -391,7 +394,8 @@ const CRASH_WINDOW_US: u64 = 60_000;
 /// Returns `None` if the crash would come after [`CRASH_WINDOW_US`].
 fn crash_during_put(seed: u64, torn: bool, events: usize) -> Option<PutOutcome> {
     let mut run = settled_cluster(seed, torn);
-    let (durable_before, unsynced_before) = (durable_bytes(&run), unsynced_bytes(&run));
+    let durable_before = durable_bytes(&run);
+    let unsynced_before = unsynced_bytes(&run);
     let exec = run.lab_mut().exec("client", "etcdctl put name Alice").expect("a host");
     let until = run.lab().now() + CRASH_WINDOW_US;
     run.set_width_us(1);

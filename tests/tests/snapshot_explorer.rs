@@ -24,7 +24,8 @@ fn sample_database() -> Vec<u8> {
         "metadata": {"name": "db", "namespace": "shop", "uid": "u1", "annotations": annotations},
     });
     let entry = |(version, key, value): (i64, &str, String)| {
-        let (key, value) = (key.to_string().into(), value.into());
+        let key = key.to_string().into();
+        let value = value.into();
         let pair = proto::mvccpb::KeyValue { key, value, version, ..Default::default() };
         prost::Message::encode_to_vec(&pair)
     };

@@ -77,7 +77,9 @@ fn etcdctl_v2_meets_the_expectations_of_upstream_tests() {
         return;
     };
     let rows = text.lines().map(|line| serde_json::from_str::<Value>(line).expect("JSON"));
-    let (mut cases, mut steps, mut wrong) = (0, 0, Vec::new());
+    let mut cases = 0;
+    let mut steps = 0;
+    let mut wrong = Vec::new();
     for case in rows.filter(|row| row.get("steps").is_some()) {
         let (played, errors) = run_case(&case);
         cases += 1;

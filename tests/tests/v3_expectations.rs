@@ -108,8 +108,8 @@ impl CaseRunner {
         for line in out.lines() {
             let cells: Vec<&str> = line.split(", ").collect();
             let endpoint = cells[0].trim_start_matches("http://").to_string();
-            let (id, name) =
-                (cells[1].to_string(), if cells[4] == "true" { "LEADER" } else { "FOLLOWER" });
+            let id = cells[1].to_string();
+            let name = if cells[4] == "true" { "LEADER" } else { "FOLLOWER" };
             if name == "FOLLOWER" {
                 self.bindings.insert("TRANSFEREE_HEX".into(), id.clone());
             }
@@ -183,7 +183,8 @@ impl CaseRunner {
         }
         if let Some(argv) = step["repeat_until_error"].as_array() {
             let text = step["error_substring"].as_str().expect("a text");
-            let (verb, key) = (argv[0].as_str().expect("a verb"), argv[1].as_str().expect("a key"));
+            let verb = argv[0].as_str().expect("a verb");
+            let key = argv[1].as_str().expect("a key");
             let value = "b".repeat(PAGE_BYTES as usize);
             let line = format!("while etcdctl {verb} {key} {value} 2>&1; do :; done");
             let (_, out) = self.exec(&line);
@@ -261,7 +262,9 @@ fn etcdctl_v3_meets_the_expectations_of_upstream_tests() {
     let rows: Vec<Value> = rows.filter(|row| row.get("steps").is_some()).collect();
     let mut wrong = Vec::new();
     for profile in ["3.4", "3.5"] {
-        let (mut cases, mut steps, mut later) = (0, 0, 0);
+        let mut cases = 0;
+        let mut steps = 0;
+        let mut later = 0;
         for case in &rows {
             // The recorded build of 3.4 does not have the flag.
             if profile == "3.4" && case.to_string().contains("--count-only") {

@@ -19,7 +19,8 @@ fn instances(lab: &LabPage) -> BTreeMap<String, Instance> {
     let text = |report: &Value, key: &str| report[key].as_str().expect(key).to_owned();
     let mut instances = BTreeMap::new();
     for report in reports {
-        let (handled, sent) = (&report["batches_handled"], &report["batches_sent"]);
+        let handled = &report["batches_handled"];
+        let sent = &report["batches_sent"];
         assert_eq!(handled, sent, "batches went elsewhere, or were handled by nobody: {report}");
         assert!(handled.as_u64() > Some(0), "an instance that did nothing: {report}");
         let instance = Instance { worker: text(report, "name"), number: text(report, "instance") };

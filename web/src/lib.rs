@@ -94,7 +94,8 @@ fn watch_reduced_motion(
     let media_query = window.match_media("(prefers-reduced-motion: reduce)").ok().flatten();
     let Some(media_query) = media_query else { return };
     controller.dispatch(PageEvent::ReducedMotion(media_query.matches()));
-    let (target, controller) = (media_query.clone(), Rc::clone(controller));
+    let target = media_query.clone();
+    let controller = Rc::clone(controller);
     EventListener::new(&target, "change", move |_| {
         controller.dispatch(PageEvent::ReducedMotion(media_query.matches()));
     })

@@ -45,7 +45,8 @@ fn main() {
         println!("cargo::rustc-link-arg-bins=-Wl,--wrap=memcpy");
     }
     let folder = |name: &str| PathBuf::from(std::env::var_os(name).expect("cargo sets it"));
-    let (out, manifest) = (folder("OUT_DIR"), folder("CARGO_MANIFEST_DIR"));
+    let out = folder("OUT_DIR");
+    let manifest = folder("CARGO_MANIFEST_DIR");
     let root = manifest.ancestors().nth(3).expect("crates/native/cli is in the checkout");
     let is_cargos_own = is_cargo_git_checkout(&manifest);
     if let Err(why) = check_target_dir(root, &out.join("checkout"), is_cargos_own) {

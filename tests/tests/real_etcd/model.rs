@@ -500,7 +500,8 @@ fn collect_writes(ops: &[RequestOp]) -> Option<WriteSet> {
     };
     for op in ops {
         let Some(Request::RequestTxn(txn)) = &op.request else { continue };
-        let (then, otherwise) = (collect_writes(&txn.success)?, collect_writes(&txn.failure)?);
+        let then = collect_writes(&txn.success)?;
+        let otherwise = collect_writes(&txn.failure)?;
         let mut both = then.0;
         both.extend(otherwise.0);
         both.sort();

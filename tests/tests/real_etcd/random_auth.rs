@@ -96,7 +96,8 @@ fn random_user_role_step(draw: &mut Rng, auth_is_on: bool) -> Step {
                 1 => Some(UserAddOptions { no_password: true }),
                 _ => Some(UserAddOptions::default()),
             };
-            let (name, password) = (random_user(draw), pick_text(draw, &PASSWORDS));
+            let name = random_user(draw);
+            let password = pick_text(draw, &PASSWORDS);
             let request = AuthUserAddRequest { name, password, options, ..Default::default() };
             Step::new(method::auth::USER_ADD, &request)
         }
@@ -106,7 +107,8 @@ fn random_user_role_step(draw: &mut Rng, auth_is_on: bool) -> Step {
             Step::new(method::auth::USER_DELETE, &AuthUserDeleteRequest { name: random_user(draw) })
         }
         4 | 5 => {
-            let (name, password) = (random_user(draw), pick_text(draw, &PASSWORDS));
+            let name = random_user(draw);
+            let password = pick_text(draw, &PASSWORDS);
             let request = AuthUserChangePasswordRequest { name, password, ..Default::default() };
             Step::new(method::auth::USER_CHANGE_PASSWORD, &request)
         }

@@ -271,7 +271,8 @@ fn lease_grant_steps(draw: &mut Rng) -> Vec<Step> {
 /// Activates an alarm, sends some requests while it is active, and deactivates it.
 fn alarm_steps(draw: &mut Rng, known: &KnownState) -> Vec<Step> {
     let step = |action: AlarmAction, kind: AlarmType| {
-        let (action, alarm) = (action as i32, kind as i32);
+        let action = action as i32;
+        let alarm = kind as i32;
         Step::new(method::maintenance::ALARM, &AlarmRequest { action, member_id: 5, alarm })
     };
     let list = Step::new(method::maintenance::ALARM, &AlarmRequest::default());

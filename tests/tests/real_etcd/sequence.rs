@@ -25,7 +25,8 @@ pub(crate) struct Step {
 
 impl Step {
     pub(crate) fn new(method: &'static str, request: &(impl Message + std::fmt::Debug)) -> Step {
-        let (request, description) = (request.encode_to_vec(), format!("{request:?}"));
+        let description = format!("{request:?}");
+        let request = request.encode_to_vec();
         Step { method, user: None, logs_in: None, request, description }
     }
 }
@@ -65,8 +66,8 @@ const PHASE_REQUESTS: u64 = 120;
 
 impl Sequence {
     pub(crate) fn new(seed: u64) -> Sequence {
-        let (rng, known) =
-            (Rng::new(seed), KnownState { revision: 1, sorts: true, ..KnownState::default() });
+        let rng = Rng::new(seed);
+        let known = KnownState { revision: 1, sorts: true, ..KnownState::default() };
         Sequence { rng, known, queued: vec![], number: 0, with_auth: true, auth_is_on: false }
     }
 

@@ -68,7 +68,8 @@ fn a_real_snapshot_is_uploaded_and_restored_and_the_labs_own_restores_in_real_et
         terminal.run_ok(&format!("etcdctl {ROOT} {write}"));
     }
     terminal.run_ok(&format!("etcdctl {ROOT} snapshot save lab.db && lab download lab.db"));
-    let (downloaded, restored) = (path("lab.db"), path("restored"));
+    let downloaded = path("lab.db");
+    let restored = path("restored");
     fs::write(&downloaded, &terminal.downloads[0].1).unwrap();
     let restore = ["snapshot", "restore", &downloaded, "--data-dir", &restored];
     bench.etcdctl(&restore.into_iter().chain(PEER.split(' ')).collect::<Vec<_>>());

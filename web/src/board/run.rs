@@ -38,7 +38,8 @@ pub(crate) fn undo(controller: &Rc<Controller>) {
     let cut = Event::Branches(BranchEvent::Cut(moment));
     controller.dispatch(cut.clone());
     let target = SeekTarget { branch: state.branches.current, moment, plays: false };
-    let (handle, session) = (Rc::clone(controller), controller.session_number());
+    let handle = Rc::clone(controller);
+    let session = controller.session_number();
     when_settled(&seek_now(controller, target).promise, move |result| {
         // Until the seek has arrived, each frame extends the branch again.
         if result.is_ok() && handle.session_number() == session {

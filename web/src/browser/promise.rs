@@ -17,7 +17,8 @@ pub(crate) struct Deferred {
 
 impl Deferred {
     pub(crate) fn new() -> Deferred {
-        let (mut resolve, mut reject) = (None, None);
+        let mut resolve = None;
+        let mut reject = None;
         let promise = Promise::new(&mut |yes, no| {
             resolve = Some(yes);
             reject = Some(no);

@@ -141,7 +141,8 @@ impl ActiveAssignment {
 
     /// The result so far. `None` until the lesson index and the catalogue have loaded.
     pub(crate) fn submission(&self, learning: &LearningState) -> Option<Submission> {
-        let (catalogue, work) = (learning.practice.catalogue()?, &self.work);
+        let catalogue = learning.practice.catalogue()?;
+        let work = &self.work;
         let cards = Some(learning.cards()).filter(|cards| !cards.is_empty())?;
         let result = |(at, item): (usize, &Item)| {
             let step = |id: &str| (id.to_string(), work.outcome(at, id));
@@ -290,8 +291,8 @@ pub(crate) fn continue_as_learner(controller: &Rc<Controller>, name: &str) -> bo
 /// Opens an item. A lesson opens at its first step that the assignment has no outcome for.
 pub(crate) fn open_assigned_item(controller: &Rc<Controller>, at: usize) {
     let Some(active) = active_assignment(controller) else { return };
-    let (seed, learning) =
-        (active.assignment.seed, Rc::clone(&controller.state().activities.learning));
+    let seed = active.assignment.seed;
+    let learning = Rc::clone(&controller.state().activities.learning);
     controller.dispatch(PageEvent::Open(Dialog::None));
     match active.assignment.items.get(at).cloned() {
         Some(Item::Lesson(id)) => {

@@ -342,7 +342,8 @@ mod tests {
 
     /// A replay of two steps that has just begun.
     fn playing_replay() -> ReplayState {
-        let (mut replays, now) = (ReplayState::default(), frame(5, get_request_messages()));
+        let mut replays = ReplayState::default();
+        let now = frame(5, get_request_messages());
         replays.receive_frame(&now, &now);
         assert!(!replays.is_playing(), "no command has finished");
         replays.command_finished(&command_outcome(), &now);
@@ -352,7 +353,8 @@ mod tests {
 
     #[test]
     fn a_replay_runs_until_its_end_or_the_next_click() {
-        let (mut replays, now) = (playing_replay(), frame(5, Vec::new()));
+        let mut replays = playing_replay();
+        let now = frame(5, Vec::new());
         let mut label = |event| {
             replays.reduce(event, &now, false);
             replays.caption(&now).map(|caption| caption.label).unwrap_or_default()
@@ -368,7 +370,8 @@ mod tests {
 
     #[test]
     fn a_paused_replay_stays_and_can_be_stepped_through() {
-        let (mut replays, now) = (playing_replay(), frame(5, Vec::new()));
+        let mut replays = playing_replay();
+        let now = frame(5, Vec::new());
         for (event, label) in [
             (ReplayEvent::Tick(1_000.0), "Replay 1/2"),
             (ReplayEvent::Pause, "Replay 1/2"),
@@ -392,7 +395,8 @@ mod tests {
 
     #[test]
     fn a_command_without_a_replay_does_not_repeat_an_older_one() {
-        let (mut replays, now) = (playing_replay(), frame(5, Vec::new()));
+        let mut replays = playing_replay();
+        let now = frame(5, Vec::new());
         replays.reduce(ReplayEvent::UserActed, &now, false);
         replays.command_finished(&CommandEnd::default(), &now);
         replays.receive_frame(&now, &now);
@@ -417,14 +421,17 @@ mod tests {
             let mut state = State::new(crate::session::params::parse("?members=3"));
             state.reduce(Event::FromLab(FromLab::Ready));
             state.reduce(at(500, Vec::new()));
-            let (host, line) = ("client".into(), "etcdctl get a".into());
+            let host = "client".into();
+            let line = "etcdctl get a".into();
             state.reduce(TerminalEvent::LineSent { call: 1, host, line });
             // The call is in flight, and then completes before its command finishes.
             state.reduce(at(10_000, get_request_messages()[..1].to_vec()));
             state.reduce(at(26_000, get_request_messages()));
             assert_eq!((state.frame.time_us, state.diagram_frame().time_us), (26_000, 500));
             if has_replay {
-                let (code, output, after) = (0, String::new(), command_outcome());
+                let code = 0;
+                let output = String::new();
+                let after = command_outcome();
                 state.reduce(Event::FromLab(FromLab::Done { call: 1, code, output, after }));
                 state.reduce(at(30_000, Vec::new()));
                 assert_eq!(state.diagram_frame().flights.len(), 1, "only the request");

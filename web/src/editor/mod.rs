@@ -119,8 +119,8 @@ impl State {
 /// Closes the first terminal's editor without saving. A lesson's commands run there, and would
 /// wait for it for ever.
 pub(crate) fn close_first_editor(controller: &Rc<Controller>) {
-    let (edits, hosts) =
-        (controller.state().terminal.open_files.clone(), controller.state().console_names());
+    let edits = controller.state().terminal.open_files.clone();
+    let hosts = controller.state().console_names();
     for open in edits.open.iter().filter(|open| Some(&open.host) == hosts.first()) {
         controller.finish_edit(&open.host, open.edit, None);
     }
@@ -133,7 +133,8 @@ mod tests {
     use frame::FromLab;
 
     fn open(state: &mut State, call: u64, edit: u64) {
-        let (path, text) = (format!("/root/{call}-{edit}"), String::new());
+        let path = format!("/root/{call}-{edit}");
+        let text = String::new();
         state.reduce(Event::FromLab(FromLab::Edit { call, edit, path, text }));
     }
 

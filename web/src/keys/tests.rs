@@ -154,7 +154,8 @@ fn the_sorted_view_queries_only_rows_near_the_viewport() {
         keys.reduce(viewport_event(first));
         let look = &keys.query_ranges()[0];
         assert_eq!((look.skip, look.limit, look.as_tree), (skip, limit, false), "at {first}");
-        let (skip, limit) = (skip as usize, limit as usize);
+        let skip = skip as usize;
+        let limit = limit as usize;
         assert!(skip <= first && first + 10 + 20 <= skip + limit, "at {first}");
     }
     let question =

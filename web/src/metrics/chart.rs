@@ -20,19 +20,24 @@ pub(super) struct Props {
 
 #[component]
 pub(super) fn ChartView(props: &Props) -> Html {
-    let (chart, metrics, language) = (props.chart, &props.metrics, current_language());
+    let chart = props.chart;
+    let metrics = &props.metrics;
+    let language = current_language();
     let area = use_node_ref();
     let (width, height) = use_size(&area);
     let size = (f64::from(width), f64::from(height));
     let plot = use_memo((Rc::clone(metrics), size, language), |(metrics, size, language)| {
         plot(metrics, chart, size.0, size.1, language)
     });
-    let (axis, end_s, step_s) = (plot.axis, metrics.end_s, metrics.range.step_s());
+    let axis = plot.axis;
+    let end_s = metrics.end_s;
+    let step_s = metrics.range.step_s();
     let cursor = props.cursor.map(|(_, second)| second.max(axis.start_s).min(end_s));
     let own_cursor = cursor.filter(|_| props.cursor.is_some_and(|(owner, _)| owner == chart));
 
     let on_point = {
-        let (area, set_cursor) = (area.clone(), props.set_cursor.clone());
+        let area = area.clone();
+        let set_cursor = props.set_cursor.clone();
         Callback::from(move |event: MouseEvent| {
             let Some(area) = area.cast::<Element>() else { return };
             let x = f64::from(event.client_x()) - area.get_bounding_client_rect().left();
@@ -58,7 +63,8 @@ pub(super) fn ChartView(props: &Props) -> Html {
         let set_cursor = props.set_cursor.clone();
         move || set_cursor.set(None)
     };
-    let (leave, blur) = (clear(), clear());
+    let leave = clear();
+    let blur = clear();
     let names = chart.metric_names();
     let name = |(index, name): (usize, &&'static str)| {
         let class = (names.len() > 1).then_some(["solid", "dashed"][index]);

@@ -46,7 +46,8 @@ impl Props {
 
 #[component]
 pub(crate) fn MetricsTab(props: &Props) -> Html {
-    let (range, lists_all) = (use_state(TimeRange::default), use_state(|| false));
+    let range = use_state(TimeRange::default);
+    let lists_all = use_state(|| false);
     // The chart under the pointer or with the focus, and the second that all charts mark.
     let cursor = use_state_eq(|| None::<(Chart, u64)>);
     let controller = Rc::clone(&props.controller);

@@ -327,10 +327,8 @@ fn parse_action(value: &JsValue) -> Result<Action, String> {
             Ok(Action::Cut { groups })
         }
         "cut-one-way" => {
-            let (from, to) = (
-                strings_from_js(&get_property(value, "from")),
-                strings_from_js(&get_property(value, "to")),
-            );
+            let from = strings_from_js(&get_property(value, "from"));
+            let to = strings_from_js(&get_property(value, "to"));
             if from.is_empty() || to.is_empty() {
                 return Err("cut-one-way needs from: [...] and to: [...]".into());
             }

@@ -56,7 +56,8 @@ fn run(controller: &Rc<Controller>, load: ToLab, wall_ms: u32) -> Deferred {
             return deferred;
         }
     };
-    let (hear_scratch, hear_finish) = (Rc::clone(&scratch), Rc::clone(&finish));
+    let hear_scratch = Rc::clone(&scratch);
+    let hear_finish = Rc::clone(&finish);
     let conductor = Conductor::new(worker, move |message| match message {
         Ok(FromLab::Ready) => {
             if let Some(conductor) = hear_scratch.borrow().as_ref() {
@@ -94,8 +95,9 @@ fn finish_callback(
     scratch: &Rc<RefCell<Option<Conductor>>>,
     is_shown: bool,
 ) -> FinishCallback {
-    let (controller, deferred, scratch) =
-        (Rc::clone(controller), deferred.clone(), Rc::clone(scratch));
+    let controller = Rc::clone(controller);
+    let deferred = deferred.clone();
+    let scratch = Rc::clone(scratch);
     let finished = Cell::new(false);
     Rc::new(move |result| {
         if finished.replace(true) {

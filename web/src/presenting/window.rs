@@ -115,8 +115,9 @@ fn create_window() -> Option<Window> {
 ///
 /// Its events come from another JavaScript realm, where `instanceof` fails, so casts are unchecked.
 fn listen(controller: &Rc<Controller>, window: &Window) -> Option<[EventListener; 4]> {
-    let (clicked, pressed, closed) =
-        (Rc::clone(controller), Rc::clone(controller), Rc::clone(controller));
+    let clicked = Rc::clone(controller);
+    let pressed = Rc::clone(controller);
+    let closed = Rc::clone(controller);
     let click = EventListener::new(window, "click", move |event| {
         let target = event.target().map(JsCast::unchecked_into::<Element>);
         match target.and_then(|it| it.get_attribute("data-testid")).as_deref() {
@@ -161,7 +162,8 @@ pub(crate) fn PresenterWindow(props: &Props) -> Html {
 }
 
 fn render_page(props: &Props) -> Html {
-    let (learning, at) = (&props.learning, props.learning.run_to_render().step_index);
+    let learning = &props.learning;
+    let at = props.learning.run_to_render().step_index;
     let lesson = learning.shown_lesson();
     let effect = say(match props.next {
         NextAction::PlaySolution => "Next: run the solution",

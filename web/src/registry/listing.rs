@@ -91,7 +91,8 @@ impl Listing {
         pairs: &[PairView],
         explorer: &mut Explorer,
     ) {
-        let (mut from, mut keys) = (range.key, Vec::new());
+        let mut from = range.key;
+        let mut keys = Vec::new();
         for pair in pairs {
             if pair.below == 0 {
                 keys.push(entry_from_pair(pair));
@@ -148,7 +149,8 @@ mod tests {
 
     /// Runs a round, checks the result and returns the number of pairs that were sent.
     fn run_round(store: &Store, explorer: &mut Explorer) -> usize {
-        let (mut listing, mut sent) = (Listing::default(), 0);
+        let mut listing = Listing::default();
+        let mut sent = 0;
         assert!(listing.start_round(0.0));
         while !listing.is_complete {
             let views: Vec<PairsView> =

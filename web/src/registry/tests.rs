@@ -85,7 +85,8 @@ fn a_value_is_fetched_decoded_and_refetched_after_a_write() {
     for revision in [5, 6] {
         registry.tick(Some(revision), 0.0);
         assert!(matches!(registry.next_query(1), Some(ToLab::KeyQuery { .. })));
-        let (value, mod_revision) = (b"k8s\0".to_vec(), revision);
+        let value = b"k8s\0".to_vec();
+        let mod_revision = revision;
         let pair = PairView { key: key.into(), value, mod_revision, ..PairView::default() };
         assert!(registry.receive(&key_reply(1, vec![pair.clone()]), 0.0));
         assert!(matches!(registry.next_query(2), Some(ToLab::Kubernetes { .. })));
@@ -112,8 +113,8 @@ fn a_late_value_is_not_shown_for_another_key() {
 
 #[test]
 fn a_command_is_remembered_after_its_terminal_is_cleared() {
-    let (mut registry, mut state) =
-        (Registry::default(), State::new(crate::session::params::parse("")));
+    let mut registry = Registry::default();
+    let mut state = State::new(crate::session::params::parse(""));
     state.reduce(TerminalEvent::LineSent {
         call: 1,
         host: "client".into(),

@@ -50,7 +50,8 @@ pub(crate) fn poll(
     polls_at_rest: u32,
     question: impl Fn(Micros) -> ToLab + 'static,
 ) -> Interval {
-    let (mut queried_at, mut polls) = (None, 0);
+    let mut queried_at = None;
+    let mut polls = 0;
     let mut poll = move || {
         let state = controller.state();
         let now = (state.diagram.shown_frame.time_us, state.branches.applied);

@@ -441,7 +441,8 @@ impl Controller {
         match &self.state.borrow().fatal {
             Some(text) => deferred.reject(text),
             None => {
-                let (session, deferred) = (self.session_number(), deferred.clone());
+                let session = self.session_number();
+                let deferred = deferred.clone();
                 self.pending_calls.borrow_mut().push(PendingCall { call, session, deferred });
             }
         }

@@ -162,8 +162,8 @@ pub(crate) fn queued_commands(controller: &Controller) -> Vec<String> {
             }
         })
     };
-    let (inputs, early) =
-        (controller.queue.inputs.borrow(), controller.queue.for_next_session.borrow());
+    let inputs = controller.queue.inputs.borrow();
+    let early = controller.queue.for_next_session.borrow();
     inputs.iter().chain(early.iter().flatten()).filter_map(command).collect()
 }
 

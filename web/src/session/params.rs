@@ -68,7 +68,8 @@ impl Params {
 /// Parses the URL's query string. Unknown parameters are ignored.
 pub(crate) fn parse(search: &str) -> Params {
     let mut params = Params { workers: true, completion: true, ..Params::default() };
-    let (mut step, mut task) = (None, None);
+    let mut step = None;
+    let mut task = None;
     params.is_bare = true;
     for pair in search.trim_start_matches('?').split('&').filter(|p| !p.is_empty()) {
         if let Some(id) = pair.strip_prefix("step=").filter(|id| is_id(id)) {

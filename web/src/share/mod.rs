@@ -153,7 +153,8 @@ pub(crate) fn install(controller: &Rc<Controller>) {
         gloo::events::EventListener::new(&window, name, move |_| save_session(&controller))
             .forget();
     }
-    let (controller, target) = (Rc::clone(controller), window.clone());
+    let controller = Rc::clone(controller);
+    let target = window.clone();
     gloo::events::EventListener::new(&target, "hashchange", move |_| {
         if let Some(fragment) = linked_fragment(&window) {
             open_session(&controller, Source::Url(fragment), None);
@@ -199,7 +200,8 @@ pub(crate) fn open_session(
     if let Some(code) = controller.sharing.lazy_functions.get().filter(|_| !is_early) {
         return (code.open)(controller, source, worker);
     }
-    let (controller, deferred) = (Rc::clone(controller), Deferred::new());
+    let controller = Rc::clone(controller);
+    let deferred = Deferred::new();
     let result = deferred.clone();
     spawn_local(async move {
         let code = lazy::load_second_module(&controller).await;

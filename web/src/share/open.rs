@@ -31,8 +31,8 @@ pub(super) fn open(
     source: Source,
     worker: Option<Worker>,
 ) -> Deferred {
-    let (is_from_url, is_api) =
-        (matches!(source, Source::Url(_)), matches!(source, Source::Api(_)));
+    let is_from_url = matches!(source, Source::Url(_));
+    let is_api = matches!(source, Source::Api(_));
     let (mut decoded, is_file) = match source {
         Source::Stored(stored) => return open_stored(controller, stored, worker),
         Source::Task { recording, lesson } => {
@@ -71,15 +71,18 @@ fn open_stored(
     StoredSession { key, text }: StoredSession,
     worker: Option<Worker>,
 ) -> Deferred {
-    let (controller, deferred) = (Rc::clone(controller), Deferred::new());
-    let (result, text) = (deferred.clone(), Rc::<str>::from(text));
+    let controller = Rc::clone(controller);
+    let deferred = Deferred::new();
+    let result = deferred.clone();
+    let text = Rc::<str>::from(text);
     let stored = Rc::clone(&text);
     let proceed = move |uploads: Result<JsValue, String>| {
         let lookup = |key: &str| {
             let content = Reflect::get(uploads.as_ref().ok()?, &key.into()).ok()?;
             Some(content.dyn_into::<Uint8Array>().ok()?.to_vec().into())
         };
-        let (replaces, worker) = (Some(key.clone()), worker.clone());
+        let replaces = Some(key.clone());
+        let worker = worker.clone();
         let opening =
             OpenOptions { is_file: true, is_from_url: worker.is_some(), replaces, worker };
         result.resolve(
@@ -156,8 +159,8 @@ fn open_decoded(
     if !is_from_url && let Some(history) = web_sys::window().and_then(|it| it.history().ok()) {
         let _ = history.replace_state_with_url(&JsValue::NULL, "", Some(&query));
     }
-    let (replaced_session, key) =
-        (controller.session_number(), replaces.filter(|_| problem.is_none()));
+    let replaced_session = controller.session_number();
+    let key = replaces.filter(|_| problem.is_none());
     *controller.sharing.saver.restoring.borrow_mut() =
         Some(PendingRestore { replaced_session, key, view: view.clone() });
     withdraw_resume_offer(controller);

@@ -235,7 +235,8 @@ fn pending_restore(controller: &Controller) -> Option<PendingRestore> {
 }
 
 fn write_session(controller: &Rc<Controller>, state: &State, query: &str) {
-    let (start_ms, restoring) = (Date::now(), pending_restore(controller));
+    let start_ms = Date::now();
+    let restoring = pending_restore(controller);
     let is_replaying = state.seeking.is_some() || restoring.is_some();
     let (view, replaces) =
         restoring.map_or_else(|| (state.view_settings(), None), |it| (it.view, it.key));
@@ -347,7 +348,8 @@ mod tests {
 
     #[test]
     fn days_of_idling_are_cut_but_a_moment_in_the_past_is_kept() {
-        let (hour_us, days_us) = (3_600_000_000, 300_000_000_000);
+        let hour_us = 3_600_000_000;
+        let days_us = 300_000_000_000;
         let log = SessionLog {
             inputs: vec![RecordedInput {
                 time_us: 5,

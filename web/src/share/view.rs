@@ -171,13 +171,16 @@ pub(crate) struct LinkProps {
 /// A link with a copy button. Without a clipboard API the button only selects the text.
 #[component]
 pub(crate) fn LinkField(props: &LinkProps) -> Html {
-    let (field, is_copied) = (use_node_ref(), use_state(|| false));
+    let field = use_node_ref();
+    let is_copied = use_state(|| false);
     let select = {
         let field = field.clone();
         move || field.cast::<HtmlInputElement>().iter().for_each(HtmlInputElement::select)
     };
     let copy = {
-        let (link, is_copied, select) = (props.link.clone(), is_copied.clone(), select.clone());
+        let link = props.link.clone();
+        let is_copied = is_copied.clone();
+        let select = select.clone();
         let show_result = move |is_written: bool| {
             is_copied.set(is_written);
             if !is_written {

@@ -131,7 +131,8 @@ impl Snapshot {
 
     fn request_keys(&mut self) {
         if let Some(incoming) = self.incoming.as_ref().filter(|_| !self.awaits_keys) {
-            let (with_history, from) = (self.with_history, incoming.len() as u32);
+            let with_history = self.with_history;
+            let from = incoming.len() as u32;
             self.outbox.push(Request::Keys { with_history, from });
             self.awaits_keys = true;
         }
@@ -190,7 +191,8 @@ impl Snapshot {
 
     pub(crate) fn request_revisions(&mut self) {
         if let Some(selection) = &self.selection {
-            let (key, before) = (selection.request.key.clone(), selection.next_page_before());
+            let key = selection.request.key.clone();
+            let before = selection.next_page_before();
             self.outbox.push(Request::Revisions { key, before });
         }
     }

@@ -97,12 +97,14 @@ pub(crate) fn start_from_snapshot(
         )));
     }
     let Plan { options, file, commands } = Plan::new(&name, content.len(), release);
-    let (params, before) = ((*controller.state().params).clone(), controller.session_number());
+    let params = (*controller.state().params).clone();
+    let before = controller.session_number();
     confirm_and_replace_cluster(controller, Params { options, scene: None, ..params });
     if controller.session_number() == before {
         return;
     }
-    let (controller, epoch) = (Rc::clone(controller), controller.epoch());
+    let controller = Rc::clone(controller);
+    let epoch = controller.epoch();
     let upload = Input::Upload { host: HOST.into(), name: file, content };
     let lines = commands.into_iter().map(|line| Input::Line { host: HOST.into(), line });
     spawn_local(async move {

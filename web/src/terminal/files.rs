@@ -41,7 +41,8 @@ pub(crate) fn upload_now(
 pub(crate) fn download(name: &str, content: &[u8]) -> Option<()> {
     let blob = Blob::new_with_u8_array_sequence(&Array::of1(&Uint8Array::from(content))).ok()?;
     // Without this type, a browser may add `.txt` to the name.
-    let (size, binary) = (blob.size(), "application/octet-stream");
+    let size = blob.size();
+    let binary = "application/octet-stream";
     let blob = blob.slice_with_f64_and_f64_and_content_type(0.0, size, binary).ok()?;
     let anchor = web_sys::window()?.document()?.create_element("a").ok()?;
     let anchor: HtmlAnchorElement = anchor.unchecked_into();

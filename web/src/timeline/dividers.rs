@@ -19,7 +19,8 @@ impl State {
     /// The dividers of the active terminal, oldest first.
     pub(crate) fn dividers(&self) -> Vec<Divider> {
         let mut dividers = Vec::new();
-        let (mut branch, mut reached) = (self.branches.current, self.moment());
+        let mut branch = self.branches.current;
+        let mut reached = self.moment();
         while let Some((parent, origin)) =
             self.branches.all[branch].origin.filter(|_| self.shows_branches())
         {

@@ -107,7 +107,8 @@ pub(crate) fn has_overview_changes(before: &Frame, after: &Frame) -> bool {
 
 impl State {
     pub(crate) fn reduce_timeline(&mut self, event: TimelineEvent) {
-        let (current, count) = (self.branches.current, self.branches.all.len());
+        let current = self.branches.current;
+        let count = self.branches.all.len();
         let is_paused = self.is_paused();
         let timeline = &mut self.timeline;
         match (event, &mut timeline.comparison) {
@@ -137,7 +138,8 @@ impl State {
 
     /// Reads a message from the session's conductor, before the rest of the reducer does.
     pub(crate) fn observe_for_timeline(&mut self, message: &FromLab) {
-        let (branch, moment) = (self.branches.current, self.moment());
+        let branch = self.branches.current;
+        let moment = self.moment();
         let timeline = &mut self.timeline;
         match message {
             FromLab::Frame(frame) if self.seeking.is_none() => {
@@ -166,7 +168,8 @@ impl State {
 
     /// Adjusts to a branch that was added, removed, switched to or given an input.
     pub(crate) fn sync_timeline_branches(&mut self) {
-        let (current, count) = (self.branches.current, self.branches.all.len());
+        let current = self.branches.current;
+        let count = self.branches.all.len();
         let timeline = &mut self.timeline;
         timeline.overviews.truncate(count);
         timeline.is_stale = true;

@@ -133,8 +133,8 @@ pub(crate) fn go_to_time(controller: &Rc<Controller>, branch: usize, time_us: Mi
 /// Returns to the newest moment of the branch. Time runs again if it did before.
 pub(crate) fn go_to_present(controller: &Rc<Controller>) {
     let (branch, _) = seek_destination(controller);
-    let (moment, plays) =
-        (controller.state().branch_log(branch).end(), controller.state().timeline.was_playing);
+    let moment = controller.state().branch_log(branch).end();
+    let plays = controller.state().timeline.was_playing;
     seek_if_allowed(controller, SeekTarget { branch, moment, plays });
 }
 

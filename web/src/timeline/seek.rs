@@ -140,8 +140,10 @@ pub(crate) fn open_recording(
     recording: Recording,
     worker: Option<web_sys::Worker>,
 ) -> Deferred {
-    let (handle, deferred) = (Rc::clone(controller), Deferred::new());
-    let (scene, lesson) = (recording.params.scene.clone(), recording.params.lesson.clone());
+    let handle = Rc::clone(controller);
+    let deferred = Deferred::new();
+    let scene = recording.params.scene.clone();
+    let lesson = recording.params.lesson.clone();
     let result = deferred.clone();
     // The cluster still opens if its scene or lesson is gone or cannot be loaded.
     let open = move |scene: Option<Rc<frame::Scene>>, lesson: Option<frame::Lesson>| {
@@ -167,7 +169,8 @@ fn replay_recording(
     worker: Option<web_sys::Worker>,
 ) -> Deferred {
     let Recording { params, branches, mut target, owner } = recording;
-    let (step, drill) = (params.lesson.clone().and_then(|it| it.step), params.drill.clone());
+    let step = params.lesson.clone().and_then(|it| it.step);
+    let drill = params.drill.clone();
     let options = branches.log().options.clone();
     let params = Params { options, is_bare: false, ..params };
     let state = State { branches: Rc::new(branches), ..State::new(params) };

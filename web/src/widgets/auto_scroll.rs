@@ -80,6 +80,7 @@ pub(crate) fn follow_on_resize(
 
 /// A scroll handler that tracks whether the user is at the end.
 pub(crate) fn scroll_handler(node: &NodeRef, end: &Rc<RefCell<AutoScroll>>) -> Callback<Event> {
-    let (node, end) = (node.clone(), Rc::clone(end));
+    let node = node.clone();
+    let end = Rc::clone(end);
     Callback::from(move |_| end.borrow_mut().on_scroll(&node))
 }

@@ -31,7 +31,8 @@ fn scroll_to(scroller: &NodeRef, selector: Option<&str>) -> Option<()> {
     let scroller = scroller.cast::<Element>()?;
     let find = |css: &str| Some(scroller.query_selector(css).ok()??.get_bounding_client_rect());
     // A list of selectors stands for everything from the first match to the last.
-    let (part, last) = (find(selector?)?, selector?.rsplit(',').find_map(find)?);
+    let part = find(selector?)?;
+    let last = selector?.rsplit(',').find_map(find)?;
     let view = scroller.get_bounding_client_rect();
     let by = (last.bottom() + MARGIN_PX - view.bottom())
         .max(0.0)

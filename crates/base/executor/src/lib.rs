@@ -409,9 +409,12 @@ mod tests {
 
     #[test]
     fn timers_fire_by_time_then_by_registration() {
-        let (executor, clock, log) = (Executor::new(), Clock::default(), Log::default());
+        let executor = Executor::new();
+        let clock = Clock::default();
+        let log = Log::default();
         for (name, due_us) in [("a", 30), ("b", 10), ("c", 30), ("d", 10), ("e", 0)] {
-            let (clock, log) = (clock.clone(), log.clone());
+            let clock = clock.clone();
+            let log = log.clone();
             executor.spawn(async move {
                 clock.sleep_until_us(due_us).await;
                 append_log(&log, name);
@@ -427,8 +430,10 @@ mod tests {
 
     #[test]
     fn tasks_run_in_wake_order_and_can_spawn() {
-        let (executor, log) = (Executor::new(), Log::default());
-        let (inner_executor, inner_log) = (executor.clone(), log.clone());
+        let executor = Executor::new();
+        let log = Log::default();
+        let inner_executor = executor.clone();
+        let inner_log = log.clone();
         executor.spawn(async move {
             append_log(&inner_log, "first");
             let log = inner_log.clone();
@@ -444,7 +449,8 @@ mod tests {
 
     #[test]
     fn a_killed_task_drops_its_resources_and_timer() {
-        let (executor, clock) = (Executor::new(), Clock::default());
+        let executor = Executor::new();
+        let clock = Clock::default();
         let (completer, waiting) = completion::<u32>();
         let task_clock = clock.clone();
         let id = executor.spawn(async move {
@@ -463,9 +469,12 @@ mod tests {
 
     #[test]
     fn a_task_may_kill_itself() {
-        let (executor, log) = (Executor::new(), Log::default());
+        let executor = Executor::new();
+        let log = Log::default();
         let own = Rc::new(Cell::new(None));
-        let (own_id, handle, task_log) = (own.clone(), executor.clone(), log.clone());
+        let own_id = own.clone();
+        let handle = executor.clone();
+        let task_log = log.clone();
         let id = executor.spawn(async move {
             handle.kill(own_id.get().expect("set before the first poll"));
             append_log(&task_log, "before");
@@ -479,7 +488,8 @@ mod tests {
 
     #[test]
     fn pipes_block_when_full_end_with_eof_and_break() {
-        let (executor, log) = (Executor::new(), Log::default());
+        let executor = Executor::new();
+        let log = Log::default();
         let (writer, reader) = pipe(4);
         let write_log = log.clone();
         executor.spawn(async move {

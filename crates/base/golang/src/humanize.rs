@@ -18,7 +18,8 @@ pub fn format_bytes(size_bytes: u64) -> String {
     if tenths < 100 {
         return format!("{}.{} {}", tenths / 10, tenths % 10, UNITS[power]);
     }
-    let (whole, tenth) = (tenths / 10, tenths % 10);
+    let whole = tenths / 10;
+    let tenth = tenths % 10;
     // printf rounds a tie to the even neighbour.
     let up = tenth > 5 || (tenth == 5 && whole % 2 == 1);
     format!("{} {}", whole + u128::from(up), UNITS[power])

@@ -6,7 +6,8 @@ use crate::date::{DAY_S, civil_from_days};
 fn date_time_parts(wall_us: u64) -> [i64; 6] {
     // Any `u64` of microseconds fits in an `i64` of seconds.
     let unix_s = (wall_us / 1_000_000) as i64;
-    let ((year, month, day), second) = (civil_from_days(unix_s / DAY_S), unix_s % DAY_S);
+    let (year, month, day) = civil_from_days(unix_s / DAY_S);
+    let second = unix_s % DAY_S;
     [year, month, day, second / 3_600, second / 60 % 60, second % 60]
 }
 

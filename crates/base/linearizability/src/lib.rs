@@ -183,7 +183,8 @@ impl<'a, M: Model> Search<'a, M> {
                 returns[*operation as usize] = place;
                 remaining += 1;
             }
-            let (next, previous) = (place + 1, place - 1);
+            let next = place + 1;
+            let previous = place - 1;
             entries.push(Entry { operation: *operation, is_call: !is_return, next, previous });
         }
         let last = (entries.len() - 1) as u32;
@@ -209,7 +210,9 @@ impl<'a, M: Model> Search<'a, M> {
     fn run(&mut self, steps_left: &mut u64) -> Verdict {
         while self.remaining > 0 {
             let entry = &self.entries[self.cursor as usize];
-            let (is_call, next, operation) = (entry.is_call, entry.next, entry.operation);
+            let is_call = entry.is_call;
+            let next = entry.next;
+            let operation = entry.operation;
             if is_call {
                 if *steps_left == 0 {
                     return Verdict::Unknown;
@@ -243,7 +246,8 @@ impl<'a, M: Model> Search<'a, M> {
         if states.is_empty() {
             return false;
         }
-        let (word, bit) = (operation as usize / 64, 1u64 << (operation % 64));
+        let word = operation as usize / 64;
+        let bit = 1u64 << (operation % 64);
         self.bits[word] |= bit;
         let seen = match self.seen.get_mut(&self.bits) {
             Some(seen) => seen,

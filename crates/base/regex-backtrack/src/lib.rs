@@ -118,7 +118,8 @@ impl<'t> Matcher<'t> {
     /// The end of the match that starts at `at`. A mismatch restores the slots, except those saved
     /// within [`Op::Look`] and [`Op::Atomic`].
     pub fn run(&mut self, program: &[Op], mut at: usize) -> Option<usize> {
-        let (mut next, base) = (0, self.stack.len());
+        let mut next = 0;
+        let base = self.stack.len();
         while let Some(op) = program.get(next) {
             self.steps += 1;
             if self.steps > self.max_steps {

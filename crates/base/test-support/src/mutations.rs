@@ -24,7 +24,8 @@ const VALUES: [&str; 16] = [
 /// re-encoded. The same arguments always give the same variants.
 pub fn mutations(valid: &[u8], count: usize) -> impl Iterator<Item = Vec<u8>> {
     (0..count as u64).map(|seed| {
-        let (mut random, mut bytes) = (SplitMix(seed), valid.to_vec());
+        let mut random = SplitMix(seed);
+        let mut bytes = valid.to_vec();
         for _ in 0..=random.below(3) {
             mutate(&mut bytes, &mut random);
         }
@@ -39,7 +40,8 @@ fn mutate(bytes: &mut Vec<u8>, random: &mut SplitMix) {
         let length = bytes[at..].iter().position(|byte| ends.contains(byte));
         start..length.map_or(bytes.len(), |length| at + length)
     };
-    let (word, line) = (around(b" \n:=,{}[]"), around(b"\n"));
+    let word = around(b" \n:=,{}[]");
+    let line = around(b"\n");
     let whole_line = line.start..bytes.len().min(line.end + 1);
     let value = VALUES[random.below(VALUES.len())].as_bytes();
     let (range, with) = match random.below(16) {
@@ -52,7 +54,8 @@ fn mutate(bytes: &mut Vec<u8>, random: &mut SplitMix) {
             // Replace the value of `key: value`, with the more deeply indented lines after it.
             let key = bytes[line.clone()].iter().position(|byte| b":=".contains(byte));
             let indent = |line: &[u8]| line.iter().take_while(|byte| b" -".contains(byte)).count();
-            let (own, rest) = (indent(&bytes[line.clone()]), &bytes[whole_line.end..]);
+            let own = indent(&bytes[line.clone()]);
+            let rest = &bytes[whole_line.end..];
             let nested =
                 rest.split_inclusive(|byte| *byte == b'\n').take_while(|it| indent(it) > own);
             let end = whole_line.end + nested.map(<[u8]>::len).sum::<usize>();

@@ -14,7 +14,8 @@ pub fn load_with_comments(
     let is_header = |line: &&str| matches!(line.trim(), "" | "---") || line.trim().starts_with('#');
     let mut header: String = text.split_inclusive('\n').take_while(is_header).collect();
     let chars: Vec<char> = text.chars().collect();
-    let (mut events, mut scanned) = (Vec::new(), header.chars().count());
+    let mut events = Vec::new();
+    let mut scanned = header.chars().count();
     // The parser drops comments. They are in the gaps between scalars, where every `#` starts one.
     let mut comments = |events: &mut Vec<(Event<'_>, Scalar, bool)>, start: usize, end: usize| {
         let gap: String =
@@ -41,7 +42,8 @@ pub fn load_with_comments(
     };
     for event in Parser::new_from_str(&text) {
         let (event, span) = event.map_err(Error::Syntax)?;
-        let (start, end) = (span.start.index(), span.end.index());
+        let start = span.start.index();
+        let end = span.end.index();
         let mut scalar = scalar_of(&event);
         match &event {
             Event::Scalar(_, _, 0, None) if !is_written(&scalar) => {}
@@ -65,7 +67,8 @@ pub fn load_with_comments(
             return Err(Error::TooLarge);
         }
     }
-    let (mut documents, mut root) = (Vec::new(), None);
+    let mut documents = Vec::new();
+    let mut root = None;
     let mut builder = Builder { max_depth, ..Builder::default() };
     for (event, scalar, is_flow) in events {
         match root.take() {

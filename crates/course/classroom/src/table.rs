@@ -142,7 +142,9 @@ impl<'c> Table<'c> {
     }
 
     pub fn summary(&self, column: Column<'_>) -> Summary {
-        let (mut summary, mut earned, mut possible) = (Summary::default(), 0, 0);
+        let mut summary = Summary::default();
+        let mut earned = 0;
+        let mut possible = 0;
         for row in &self.rows {
             match row.cell(column) {
                 Cell::Step(outcome) => {

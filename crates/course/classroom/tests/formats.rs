@@ -66,7 +66,8 @@ proptest! {
     ) {
         let code = first.to_code();
         let lines: Vec<_> = code.as_bytes().chunks(width).map(String::from_utf8_lossy).collect();
-        let (wrapped, file) = (lines.join(&line_break), second.to_file().to_lowercase());
+        let wrapped = lines.join(&line_break);
+        let file = second.to_file().to_lowercase();
         let mail = format!("\u{feff}My etcd-lab result: {}{wrapped}{}`{file}`{}", around[0], around[1], around[2]);
         let utf16: Vec<u8> = second.to_file().encode_utf16().flat_map(u16::to_le_bytes).collect();
         prop_assert_eq!(Submission::read_all(&utf16), [Ok(second.clone())]);
@@ -159,7 +160,8 @@ fn bad_files_are_named_and_different_results_with_one_name_are_kept() {
 
 #[test]
 fn an_exam_is_never_combined_with_other_items() {
-    let (lesson, exam) = (Item::Lesson("v1".into()), Item::Exam("cka".into()));
+    let lesson = Item::Lesson("v1".into());
+    let exam = Item::Exam("cka".into());
     let mut assignment = Assignment { items: vec![lesson.clone()], ..Assignment::default() };
     assignment.toggle(exam.clone());
     assert_eq!(assignment.items, std::slice::from_ref(&exam));

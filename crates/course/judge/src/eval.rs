@@ -180,7 +180,8 @@ impl Term {
     fn collect_remote_terms(&self, found: &mut Vec<RemoteTerm>) {
         match self {
             Term::Call(call) if !call.machine.is_empty() => {
-                let (machine, term) = (call.machine.clone(), call.remote_source());
+                let machine = call.machine.clone();
+                let term = call.remote_source();
                 found.push(RemoteTerm { machine, term, value: Value::None });
             }
             Term::Linear { term, .. } => term.collect_remote_terms(found),

@@ -18,7 +18,8 @@ impl Call {
             let found = found.find(|found| found.machine == self.machine && found.term == term);
             return found.map(|found| found.value.clone()).unwrap_or_default();
         }
-        let (files, since_us) = (facts.files, facts.situation.began_us);
+        let files = facts.files;
+        let since_us = facts.situation.began_us;
         let matches = |text: &str| self.matches(text);
         match self.function {
             Function::Env => files.env(self.arg(0)).map_or(Value::None, Value::Text),

@@ -59,7 +59,8 @@ pub(crate) fn is_limited_to(
     write: bool,
     limit: &KeyQueryRange,
 ) -> bool {
-    let (key, range_end) = (limit.key.clone(), limit.range_end.clone());
+    let key = limit.key.clone();
+    let range_end = limit.range_end.clone();
     let limit = [PermissionView { read: !write, write, key, range_end }];
     permissions.iter().all(|permission| {
         let range = KeyQueryRange {

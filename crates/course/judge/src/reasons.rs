@@ -266,7 +266,9 @@ pub(crate) fn comparison_reason(term: &Term, value: &Value, op: Op, other: &Valu
     if *value == Value::None {
         return missing_reason(term);
     }
-    let (name, is, other) = (describe_term(term), abbreviate_value(value), abbreviate_value(other));
+    let name = describe_term(term);
+    let is = abbreviate_value(value);
+    let other = abbreviate_value(other);
     match op {
         Op::Equal | Op::Matches => format!("{name} is {is}, not {other}"),
         Op::NotEqual => format!("{name} is still {is}"),

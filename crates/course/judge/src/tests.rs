@@ -48,7 +48,8 @@ impl HostState for FakeHost {
     }
 
     fn certificate(&self, path: &str) -> Option<crate::Certificate> {
-        let (subject, issuer) = ("peer".into(), "ca".into());
+        let subject = "peer".into();
+        let issuer = "ca".into();
         (path == "/root/a.txt").then_some(crate::Certificate {
             subject,
             issuer,

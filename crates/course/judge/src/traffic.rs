@@ -44,7 +44,9 @@ impl Traffic {
     /// `epoch_s` is the wall clock at virtual time zero. Lines in another format are ignored.
     fn parse(log: &str, epoch_s: i64, now_s: i64) -> Traffic {
         let mut traffic = Traffic::default();
-        let (mut previous_s, mut stable_since_s, mut has_failed) = (None, None, false);
+        let mut previous_s = None;
+        let mut stable_since_s = None;
+        let mut has_failed = false;
         for (time_s, order, is_ok) in log.lines().filter_map(parse_log_line) {
             // Moving the machine's clock must not produce times outside the run.
             let time_s = time_s.saturating_sub(epoch_s).max(previous_s.unwrap_or(0)).min(now_s);

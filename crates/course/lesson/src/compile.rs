@@ -23,7 +23,8 @@ const MISENCODED: &str = "this line is not valid UTF-8; save the file with the e
 
 /// Compiles the index, scenes and lessons.
 pub(crate) fn compile_course(sources: &Sources) -> Course {
-    let (files, mut problems) = (&sources.files, Problems::default());
+    let files = &sources.files;
+    let mut problems = Problems::default();
     // A fixture matters only if a lesson names it.
     for (path, line) in sources.misencoded.iter().filter(|(path, _)| !path.starts_with("fixtures/"))
     {
@@ -83,8 +84,8 @@ pub(crate) fn compile_lesson(
     problems: &mut Problems,
 ) -> Option<(Manifest, CompiledLesson)> {
     let before = problems.len();
-    let (Source { files, dir, id, kind }, Context { lesson_ids, scenes, sources }) =
-        (source, context);
+    let Source { files, dir, id, kind } = source;
+    let Context { lesson_ids, scenes, sources } = context;
     let compiled =
         LessonCompiler { files, dir, kind, lesson_ids, scenes, sources, problems }.compile(id);
     compiled.filter(|_| problems.len() == before)

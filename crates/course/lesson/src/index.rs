@@ -114,7 +114,8 @@ pub(crate) fn read_index(
             return Default::default();
         }
     };
-    let (mut tracks, mut entries) = (Vec::<TrackCard>::new(), Vec::<Entry>::new());
+    let mut tracks = Vec::<TrackCard>::new();
+    let mut entries = Vec::<Entry>::new();
     let keyword = |row: Spanned<Keyword>| Keyword {
         line: line_at(text, row.span().start),
         ..row.into_inner()

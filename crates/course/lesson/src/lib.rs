@@ -241,7 +241,8 @@ pub fn bundle(
             .flat_map(|it| it.lessons.iter().zip(&it.guidance))
             .filter(|(lesson, _)| file_name(&lesson.id, &lesson.language) == text.file)
             .collect();
-        let (source, bytes) = (text.file.clone(), primitives::encode(&variants));
+        let source = text.file.clone();
+        let bytes = primitives::encode(&variants);
         text.file = name(&source, &bytes);
         out.push(BundleFile { source, name: text.file.clone(), bytes });
     }

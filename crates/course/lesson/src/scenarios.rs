@@ -59,7 +59,8 @@ impl Compiler<'_> {
     fn compile_incident(&mut self, id: &str) -> Option<Incident> {
         let dir = format!("incidents/{id}");
         let (manifest, scenario) = self.compile_scenario(&dir, id, Kind::Incident)?;
-        let (level, source) = (manifest.level?, manifest.source?);
+        let level = manifest.level?;
+        let source = manifest.source?;
         let file = format!("{dir}/incident.toml");
         if !(1..=3).contains(level.get_ref()) {
             self.add_problem(&file, &level, "`level` must be 1, 2 or 3");
@@ -89,7 +90,8 @@ impl Compiler<'_> {
         }
         let mut tasks = Vec::<Task>::new();
         for task in manifest.tasks.get_ref() {
-            let (name, dir) = (task.get_ref(), format!("exams/{id}/{}", task.get_ref()));
+            let name = task.get_ref();
+            let dir = format!("exams/{id}/{}", task.get_ref());
             if !self.files.contains_key(&format!("{dir}/task.toml")) {
                 self.add_problem(&file, task, &format!("there is no {dir}/task.toml"));
             } else if tasks.iter().any(|task| task.scenario.id == *name) {
@@ -198,7 +200,8 @@ impl Compiler<'_> {
                 return None;
             }
         };
-        let (mut files, before) = (Files::new(), self.problems.len());
+        let mut files = Files::new();
+        let before = self.problems.len();
         for (path, text) in self.files {
             if path.starts_with("fixtures/") {
                 files.insert(path.clone(), text.clone());

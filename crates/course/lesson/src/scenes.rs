@@ -143,7 +143,8 @@ impl Reader<'_> {
     }
 
     fn read_texts(&mut self, row: &SceneRow) -> Vec<SceneText> {
-        let (titles, abouts) = (row.title.get_ref(), row.about.get_ref());
+        let titles = row.title.get_ref();
+        let abouts = row.about.get_ref();
         if !titles.contains_key(FIRST_LANGUAGE) {
             self.add_problem(
                 &row.title,
@@ -159,7 +160,8 @@ impl Reader<'_> {
                 );
                 continue;
             };
-            let (line, mut errors) = (self.line_number(about), Vec::new());
+            let line = self.line_number(about);
+            let mut errors = Vec::new();
             let words = parse_paragraph(about.get_ref().trim(), &mut errors);
             for (_, text) in errors {
                 self.problems.add(self.file, line, &text);
@@ -189,7 +191,8 @@ impl Reader<'_> {
         for (at, text) in session.validate() {
             self.problems.add(self.file, line_at(self.source, at), &text);
         }
-        let (machines, kubernetes) = (self.read_machines(row), row.kubernetes);
+        let machines = self.read_machines(row);
+        let kubernetes = row.kubernetes;
         SessionOptions { machines, kubernetes, ..session.options() }
     }
 

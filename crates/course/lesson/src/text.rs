@@ -181,7 +181,8 @@ impl Reader<'_> {
     }
 
     fn read_subsection(&mut self, section: &Section) {
-        let (line, body) = (section.line, section.body.clone());
+        let line = section.line;
+        let body = section.body.clone();
         let (word, rest) = section.heading.split_once(' ').unwrap_or((&section.heading, ""));
         if self.section_kind == SectionKind::Quiz && (word, rest) == ("question", "") {
             return self.text.quiz.push((line, body));

@@ -191,7 +191,8 @@ impl TextCompiler<'_> {
             if let Some(again) = found.get(1) {
                 self.add_problem(again.line, &format!("goal {name} appears twice"));
             }
-            let (check, because) = (check.clone(), goal.unmet_message.clone());
+            let check = check.clone();
+            let because = goal.unmet_message.clone();
             all.push((goal.text.clone(), Goal { text: plain_text(&goal.text), check, because }));
         }
         all

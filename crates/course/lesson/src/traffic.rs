@@ -10,7 +10,8 @@ use crate::validator::split_attempt_lines;
 
 /// Installs and starts the application, then causes the incident.
 pub(crate) fn setup_commands(traffic: &TrafficRow) -> Vec<String> {
-    let (write, every_s) = (traffic.write.trim(), traffic.every_s.unwrap_or(1).max(1));
+    let write = traffic.write.trim();
+    let every_s = traffic.every_s.unwrap_or(1).max(1);
     let install = format!(
         r#"cat > /usr/local/bin/orders-app <<'ORDERS'
 #!/bin/bash

@@ -106,7 +106,8 @@ mod tests {
             ("outages".into(), outages),
             ("stable".into(), Value::Number(9)),
         ]);
-        let (host, line) = ("client".to_string(), "ls".to_string());
+        let host = "client".to_string();
+        let line = "ls".to_string();
         let inputs = [
             (5, SessionInput::HiddenExec { host: host.clone(), line: line.clone() }),
             (30, SessionInput::StepBegins { id: "resolve".into() }),

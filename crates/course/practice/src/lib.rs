@@ -142,7 +142,8 @@ pub fn text_in_language<'t>(texts: &'t [CardText], language: &str) -> Option<&'t
 /// Seeds 1 to `variants` select the variants in order. Each later run of that many seeds also
 /// selects all of them, rotated differently for each task, so that exams rarely repeat as a whole.
 pub fn select_variant(seed: u64, position: usize, variants: u8) -> usize {
-    let (index, count) = (seed.wrapping_sub(1), u64::from(variants.max(1)));
+    let index = seed.wrapping_sub(1);
+    let count = u64::from(variants.max(1));
     let mixed = (index / count).wrapping_mul(position as u64).wrapping_mul(0x9e37_79b9_7f4a_7c15);
     ((index % count + (mixed >> 33)) % count) as usize
 }

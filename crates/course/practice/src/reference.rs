@@ -14,7 +14,9 @@ impl Reference {
     /// Returns `None` for the id of an ordinary lesson.
     pub fn parse(text: &str) -> Option<Reference> {
         let mut parts = text.split('.');
-        let (kind, id, seed) = (parts.next()?, parts.next()?.into(), parts.next()?.parse().ok()?);
+        let kind = parts.next()?;
+        let id = parts.next()?.into();
+        let seed = parts.next()?.parse().ok()?;
         match kind {
             "incident" => Some(Reference::Incident { id, seed }),
             "exam" => Some(Reference::Exam { id, seed, task: parts.next().map(Into::into) }),

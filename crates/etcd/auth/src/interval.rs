@@ -25,7 +25,8 @@ impl RangePermissions {
     /// The union of these roles' permissions. Unknown permission types and empty ranges allow
     /// nothing.
     pub fn from_roles<'a>(roles: impl IntoIterator<Item = &'a Role>) -> Self {
-        let (mut read, mut write) = (Vec::new(), Vec::new());
+        let mut read = Vec::new();
+        let mut write = Vec::new();
         for permission in roles.into_iter().flat_map(|role| &role.key_permission) {
             let Some(interval) = Interval::from_permission(permission) else { continue };
             match Type::try_from(permission.perm_type) {
@@ -79,7 +80,8 @@ impl Interval {
     /// `None` if the range is empty. A permission with an empty key allows nothing, because etcd's
     /// intervals sort the empty string after all keys.
     fn from_permission(permission: &Permission) -> Option<Self> {
-        let (begin, end) = (&permission.key, &permission.range_end);
+        let begin = &permission.key;
+        let end = &permission.range_end;
         if !is_valid_permission_range(begin, end) {
             return None;
         }

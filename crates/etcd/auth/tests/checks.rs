@@ -59,7 +59,8 @@ fn anonymous_callers_get_user_name_is_empty() {
 #[test]
 fn an_old_revision_is_refused_for_keys_but_not_for_admin_requests() {
     let mut store = sample_store();
-    let (u, root) = (store.auth_info("u"), store.auth_info("root"));
+    let u = store.auth_info("u");
+    let root = store.auth_info("root");
     store.add_role("another").unwrap();
     assert_eq!(store.is_range_permitted(&u, b"cfg", b""), Err(Error::AuthOldRevision));
     assert_eq!(store.is_put_permitted(&root, b"cfg"), Err(Error::AuthOldRevision));
@@ -272,7 +273,8 @@ fn a_revocation_earlier_in_the_log_denies_the_write() {
 #[test]
 fn auth_requests_need_root_and_so_does_compaction_in_late_patches() {
     let store = sample_store();
-    let (u, root) = (store.auth_info("u"), store.auth_info("root"));
+    let u = store.auth_info("u");
+    let root = store.auth_info("root");
     let list =
         InternalRaftRequest { auth_user_list: Some(AuthUserListRequest {}), ..Default::default() };
     assert!(needs_admin(&list));

@@ -123,7 +123,8 @@ fn using_a_token_resets_its_ttl() {
     };
     let token = store.authenticate(&mut tokens, &request, 9, 0).unwrap().token;
     assert_eq!(token, token_text(SALT, 9));
-    let (end, root) = (TTL_US_DEFAULT, Some(store.auth_info("root")));
+    let end = TTL_US_DEFAULT;
+    let root = Some(store.auth_info("root"));
     assert_eq!(store.info_from_token(&mut tokens, Some(&token), end), Ok(root.clone()));
     assert_eq!(store.info_from_token(&mut tokens, Some(&token), 2 * end), Ok(root.clone()));
     let late = store.info_from_token(&mut tokens, Some(&token), 3 * end + 1);

@@ -40,7 +40,8 @@ fn is_allowed(case: &Value, end: &str) -> [bool; 2] {
 #[test]
 fn range_permissions_match_etcds_test_cases() {
     let Some(text_of_table) = load_table("auth_range_perm.jsonl") else { return };
-    let (mut ran, mut failed) = (0, Vec::new());
+    let mut ran = 0;
+    let mut failed = Vec::new();
     for line in text_of_table.lines() {
         let case: Value = serde_json::from_str(line).expect("JSON");
         let Some(kind) = case["kind"].as_str() else { continue };

@@ -47,7 +47,8 @@ impl Db {
             if element.flags & BUCKET_FLAG == 0 || element.value.len() < BUCKET_HEADER_BYTES {
                 return Err(Error::IncompatibleValue);
             }
-            let (name, value) = (element.key, element.value);
+            let name = element.key;
+            let value = element.value;
             let part = |bytes| self.file.slice_ref(bytes);
             found.push(Bucket { name: part(name), value: part(value) });
         }

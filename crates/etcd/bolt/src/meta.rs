@@ -60,7 +60,8 @@ impl Meta {
         if len < 2 * u64::from(page_size_bytes) {
             return Err(Error::FileTooSmall);
         }
-        let (first, second) = (Meta::read(&file[..size]), Meta::read(&file[size..]));
+        let first = Meta::read(&file[..size]);
+        let second = Meta::read(&file[size..]);
         let (meta, other) = match (first, second) {
             (Ok(first), Ok(second)) if second.txid > first.txid => (second, Some(first)),
             (Ok(first), second) => (first, second.ok()),

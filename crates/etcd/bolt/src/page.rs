@@ -54,7 +54,8 @@ impl<'a> Page<'a> {
         if u64_at(bytes, 0) != id {
             return Err(Error::Page { id, fault: Fault::WrongId });
         }
-        let (flags, count) = (u16_at(bytes, 8), u16_at(bytes, 10));
+        let flags = u16_at(bytes, 8);
+        let count = u16_at(bytes, 10);
         Ok(Page { id, flags, count, bytes })
     }
 
@@ -95,8 +96,11 @@ impl<'a> Page<'a> {
         if start < free as u64 || end > self.bytes.len() as u64 || key_len == 0 {
             return Err(fault);
         }
-        let (start, middle, end) = (start as usize, middle as usize, end as usize);
-        let (key, value) = (&self.bytes[start..middle], &self.bytes[middle..end]);
+        let start = start as usize;
+        let middle = middle as usize;
+        let end = end as usize;
+        let key = &self.bytes[start..middle];
+        let value = &self.bytes[middle..end];
         Ok((Element { flags, key, value, child }, end))
     }
 

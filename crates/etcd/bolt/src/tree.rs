@@ -136,7 +136,8 @@ impl Level {
     }
 
     fn push_unchecked(&mut self, flags: u32, key: &[u8], value: &[u8], child: u64) {
-        let (key_len, value_len) = (key.len() as u32, value.len() as u32);
+        let key_len = key.len() as u32;
+        let value_len = value.len() as u32;
         self.elements.push(BufferedElement { flags, key_len, value_len, child });
         self.data.extend_from_slice(key);
         self.data.extend_from_slice(value);
@@ -168,7 +169,8 @@ impl Level {
 
     /// Moves the first `count` elements into a new page, with overflow pages as needed.
     fn write_page(&mut self, file: &mut File, count: usize, branch: bool) -> u64 {
-        let (start, page_size) = (file.bytes.len(), file.size());
+        let start = file.bytes.len();
+        let page_size = file.size();
         let data = self.encode_page(&mut file.bytes, count, branch);
         let pages = (file.bytes.len() - start).div_ceil(page_size);
         file.bytes.resize(start + pages * page_size, 0);

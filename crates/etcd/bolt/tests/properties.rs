@@ -44,7 +44,9 @@ proptest! {
     ) {
         let pairs: usize = wanted.values().map(|pairs| pairs.len() + 1).sum();
         let stop = at.index(pairs + 1);
-        let (mut writer, mut stopped, mut done) = (Writer::default(), None, 0);
+        let mut writer = Writer::default();
+        let mut stopped = None;
+        let mut done = 0;
         let mut stop_here = |writer: &mut Writer| {
             if done == stop {
                 let onward = writer.continuation();

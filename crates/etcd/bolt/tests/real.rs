@@ -77,7 +77,8 @@ fn a_file_of_ours_is_as_small_as_a_defragmented_one() {
     assert_eq!(theirs.check(), Ok(()));
     let ours = write_file(&read_content(&theirs).expect("it is whole"));
     // Theirs keeps a few pages that its last transactions freed.
-    let (theirs, ours) = (theirs.size_bytes(), ours.len() as u64);
+    let theirs = theirs.size_bytes();
+    let ours = ours.len() as u64;
     assert!(ours <= theirs, "{ours} bytes, theirs {theirs}");
     assert!(ours + 12 * u64::from(PAGE_SIZE_BYTES) >= theirs, "{ours} bytes, theirs {theirs}");
 }
@@ -210,8 +211,10 @@ impl TestDir {
 
     /// A member that boots from a snapshot.
     fn restore_member(&self, snapshot: &str) -> Member {
-        let (client, peer) = (free_port(), free_port());
-        let (dir, url) = (format!("{snapshot}.etcd"), format!("http://127.0.0.1:{peer}"));
+        let client = free_port();
+        let peer = free_port();
+        let dir = format!("{snapshot}.etcd");
+        let url = format!("http://127.0.0.1:{peer}");
         let cluster = format!("r={url}");
         let mut command = etcdctl_command(&["snapshot", "restore", snapshot, "--name", "r"]);
         command.args(["--data-dir", &dir, "--initial-cluster", &cluster]);
@@ -236,7 +239,8 @@ struct Member {
 impl Member {
     fn start(dir: &Path, client: u16, peer: u16) -> Member {
         let url = |port| format!("http://127.0.0.1:{port}");
-        let (client, peer) = (url(client), url(peer));
+        let client = url(client);
+        let peer = url(peer);
         let log = fs::File::create(dir.with_extension("log")).expect("a log");
         let mut command = Command::new("etcd");
         command.args(["--name", "r", "--logger", "zap"]).arg("--data-dir").arg(dir);

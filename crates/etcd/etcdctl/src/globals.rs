@@ -99,7 +99,8 @@ impl<'a> Invocation<'a> {
                 return Err(Exit::silent(1));
             }
             if name.starts_with(PREFIX) {
-                let (text, pair) = ("unrecognized environment variable", format!("{name}={value}"));
+                let text = "unrecognized environment variable";
+                let pair = format!("{name}={value}");
                 match self.profile() {
                     Profile::V3_3 | Profile::V3_4 => self.log('W', &format!("{text} {pair}")),
                     _ => self.log_json("warn", if is_new { 94 } else { 93 }, text, &pair, ""),
@@ -193,7 +194,8 @@ impl<'a> Invocation<'a> {
     /// `--user name:password`, `--user name --password password`, or a password prompt. There is no
     /// login if the name or password is empty.
     async fn credentials(&self) -> Result<Option<Credentials>, Exit> {
-        let (user, password) = (self.flags.text("user"), self.flags.text("password"));
+        let user = self.flags.text("user");
+        let password = self.flags.text("password");
         if user.is_empty() {
             return Ok(None);
         }

@@ -56,7 +56,8 @@ pub fn run<'a>(system: &'a dyn System, args: &'a [String]) -> LocalFuture<'a, i3
 async fn run_etcdctl(system: &dyn System, args: &[String]) -> i32 {
     // v2 is the default up to 3.3. In 3.6 it is removed and `ETCDCTL_API` is an unrecognised
     // variable.
-    let (profile, wanted) = (system.profile(), api_version(system));
+    let profile = system.profile();
+    let wanted = api_version(system);
     match wanted.as_str() {
         "" if profile <= Profile::V3_3 => return Box::pin(v2::run(system, args)).await,
         _ if profile >= Profile::V3_6 => {}
@@ -150,7 +151,8 @@ async fn execute(system: &dyn System, path: CommandPath, words: &[String]) -> Re
     if let Err(why) = flags.check_required().and_then(|()| command.check_args(&name, &args)) {
         return Err(report_usage_error(system, &path, &flags, why));
     }
-    let (words, tool) = (words.to_vec(), path[0].name);
+    let words = words.to_vec();
+    let tool = path[0].name;
     commands::run(Invocation { system, run: command.run, flags, args, words, tool }).await
 }
 

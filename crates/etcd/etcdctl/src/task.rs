@@ -27,7 +27,8 @@ pub(crate) async fn with_timeout<T>(
     work: impl Future<Output = T>,
     limit: impl Future<Output = ()>,
 ) -> Option<T> {
-    let (mut work, mut limit) = (pin!(work), pin!(limit));
+    let mut work = pin!(work);
+    let mut limit = pin!(limit);
     poll_fn(|context| match work.as_mut().poll(context) {
         Poll::Ready(value) => Poll::Ready(Some(value)),
         Poll::Pending => limit.as_mut().poll(context).map(|()| None),

@@ -51,7 +51,8 @@ fn run(system: &MemorySystem<'_>, line: &str) -> (i32, String, String) {
     let words: Vec<&str> = line.split(' ').filter(|word| !word.is_empty()).collect();
     let status = system.run_etcdutl(&words).unwrap();
     let text = |bytes: Vec<u8>| String::from_utf8(bytes).unwrap();
-    let (out, err) = (text(system.stdout.take()), text(system.stderr.take()));
+    let out = text(system.stdout.take());
+    let err = text(system.stderr.take());
     system.terminal.take();
     let without_time = |line: &str| match line.split_once('\t') {
         Some((time, rest)) if time.ends_with('Z') => format!("{rest}\n"),

@@ -46,7 +46,8 @@ const CASES: &[&str] = &[
 #[test]
 fn plain_lines_of_the_recordings_give_the_recorded_output() {
     for (profile, name) in [(Profile::V3_4, "3.4"), (Profile::V3_5, "3.5")] {
-        let (mut ran, mut all) = (0, 0);
+        let mut ran = 0;
+        let mut all = 0;
         let mut failures = Vec::new();
         for case in CASES {
             let text = test_support::read_recording(&format!("conformance/{name}/{case}.trycmd"));

@@ -19,7 +19,8 @@ fn header() -> Option<ResponseHeader> {
 }
 
 fn member(id: u64, name: &str, url: &str) -> Member {
-    let (name, peer_ur_ls) = (name.to_string(), vec![url.to_string()]);
+    let name = name.to_string();
+    let peer_ur_ls = vec![url.to_string()];
     Member { id, name, peer_ur_ls, ..Member::default() }
 }
 
@@ -49,7 +50,8 @@ fn serve(call: &Call<'_>) -> ScriptedReply {
         }
         method::auth::ROLE_GET => {
             let perm = [(0, "k", ""), (2, "a", "b"), (1, "a", "\0")].map(|(kind, key, end)| {
-                let (key, range_end) = (Bytes::from(key), Bytes::from(end));
+                let key = Bytes::from(key);
+                let range_end = Bytes::from(end);
                 Permission { perm_type: kind, key, range_end }
             });
             encode(&AuthRoleGetResponse { header, perm: perm.to_vec() })
@@ -82,7 +84,8 @@ fn assert_output(profile: Profile, args: &str, code: i32, expected: &str) {
 
 #[test]
 fn membership_changes_print_etcds_messages() {
-    let (old, new) = (Profile::V3_4, Profile::V3_5);
+    let old = Profile::V3_4;
+    let new = Profile::V3_5;
     let added = "\
 Member               b2 added to cluster             cafe
 

@@ -14,13 +14,16 @@ const HEADER: u64 = PAGE_HEADER_BYTES as u64;
 /// The number of pages for entries of these sizes. A small bucket is stored inline and needs none.
 pub(crate) fn page_count(sizes: impl Iterator<Item = u32>, page_bytes: u64) -> u64 {
     let threshold = page_bytes * 9 / 10;
-    let (mut pending, mut pending_bytes) = (VecDeque::new(), HEADER);
-    let (mut pages, mut nodes) = (0, 1_u64);
+    let mut pending = VecDeque::new();
+    let mut pending_bytes = HEADER;
+    let mut pages = 0;
+    let mut nodes = 1_u64;
     for size in sizes.map(u64::from) {
         pending.push_back(size);
         pending_bytes += size;
         while pending.len() > 2 * MIN_ELEMENTS && pending_bytes >= page_bytes {
-            let (mut count, mut bytes) = (0, HEADER);
+            let mut count = 0;
+            let mut bytes = HEADER;
             for size in &pending {
                 if count >= MIN_ELEMENTS && bytes + size > threshold {
                     break;

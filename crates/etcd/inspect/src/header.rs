@@ -147,7 +147,8 @@ pub(crate) fn verify_file<S: Source>(
             return Ok(Checksum::Absent);
         }
     }
-    let (end, mut hash) = (file_bytes - CHECKSUM_BYTES, Sha256::new());
+    let end = file_bytes - CHECKSUM_BYTES;
+    let mut hash = Sha256::new();
     reader.total_bytes += end;
     for offset in (0..end).step_by(SLICE_BYTES as usize) {
         let length = SLICE_BYTES.min(end - offset);

@@ -108,7 +108,8 @@ impl Index {
     ) -> u64 {
         let leaf = self.leaves.len() as u32;
         let mut entries = vec![Entry::default(); page.count.into()].into_boxed_slice();
-        let (mut range, mut invalid) = (None, 0);
+        let mut range = None;
+        let mut invalid = 0;
         for (at, (element, _)) in elements(page).enumerate() {
             match Record::parse(&element) {
                 Some(record) if wanted(record.revision) => {
@@ -163,7 +164,8 @@ impl Index {
         let slot = self.probe_slot(hash, |number| self.key(number).hash == hash);
         if self.slots[slot] == EMPTY_SLOT {
             self.slots[slot] = self.key_count;
-            let (prefix, mod_revision) = (self.prefixes.intern_prefix(name), i64::MIN);
+            let prefix = self.prefixes.intern_prefix(name);
+            let mod_revision = i64::MIN;
             let key = KeyStats {
                 hash,
                 mod_revision,
@@ -215,7 +217,8 @@ impl Index {
     /// All indexed entries by revision, with their sizes.
     pub(crate) fn entries(&self) -> impl Iterator<Item = (Entry, u32)> {
         let of_leaf = move |leaf: &u32| {
-            let (leaf, count) = (*leaf, self.leaves[*leaf as usize].entries.len() as u16);
+            let count = self.leaves[*leaf as usize].entries.len() as u16;
+            let leaf = *leaf;
             (0..count).map(move |element| self.entry(leaf, element))
         };
         self.order.iter().flat_map(of_leaf).filter(|(entry, _)| entry.is_indexed())

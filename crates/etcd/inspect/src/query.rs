@@ -76,7 +76,8 @@ impl<S: Source> Database<S> {
                 // The cap keeps sums of versions from overflowing in a damaged file.
                 (record.value.len() as u64, record.version.clamp(0, u32::MAX.into()) as u64)
             };
-            let (key, mod_revision) = (record.key.into(), record.revision.0);
+            let key = record.key.into();
+            let mod_revision = record.revision.0;
             listing.push(ListedKey { key, bytes, writes, mod_revision });
         })?;
         listing.sort_unstable_by(|a, b| a.key.cmp(&b.key));
@@ -116,7 +117,8 @@ impl<S: Source> Database<S> {
         let mut revisions = Vec::new();
         self.visit_revisions(key, before, |record| {
             let version = if record.is_tombstone { 0 } else { record.version };
-            let (revision, value_bytes) = (record.revision.0, record.value.len() as u64);
+            let revision = record.revision.0;
+            let value_bytes = record.value.len() as u64;
             revisions.push(Revision { revision, version, value_bytes });
             if revisions.len() < limit { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
         })?;

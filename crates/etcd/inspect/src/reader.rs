@@ -77,7 +77,8 @@ impl<S: Source> Reader<S> {
         length: u64,
         upcoming: impl Iterator<Item = (u64, u64)>,
     ) -> Result<&[u8], OpenError> {
-        let (offset, end) = (offset.min(self.size), (offset + length).min(self.size));
+        let end = (offset + length).min(self.size);
+        let offset = offset.min(self.size);
         if offset < self.cached.start || end > self.cached.end {
             let mut until = end;
             for (next, length) in upcoming {

@@ -70,7 +70,8 @@ pub(crate) fn visit_fields<'a>(
     mut visit: impl FnMut(u64, u64, &'a [u8]),
 ) -> Option<()> {
     while !message.is_empty() {
-        let (tag, number) = (read_varint(&mut message)?, read_varint(&mut message)?);
+        let tag = read_varint(&mut message)?;
+        let number = read_varint(&mut message)?;
         match tag & 7 {
             0 => visit(tag >> 3, number, &[]),
             2 => visit(tag >> 3, 0, message.split_off(..usize::try_from(number).ok()?)?),

@@ -28,10 +28,15 @@ pub(crate) fn scan<S: Source>(mut reader: Reader<S>) -> Result<Database<S>, Open
     let mut walker = Walker::new(reader, page_bytes, high_water);
     let roots = meta.map_or(Ok(Vec::new()), |meta| list_buckets(&mut walker, meta.root))?;
     let mut has_all_keys = false;
-    let (mut index, mut leases) = (Index::default(), Vec::new());
-    let (mut hash, mut invalid, mut other_pages) = (0, 0, FIXED_PAGES);
+    let mut index = Index::default();
+    let mut leases = Vec::new();
+    let mut hash = 0;
+    let mut invalid = 0;
+    let mut other_pages = FIXED_PAGES;
     for (name, root) in &roots {
-        let (losses, mut checksums, mut sizes) = (walker.lost_references, Vec::new(), Vec::new());
+        let losses = walker.lost_references;
+        let mut checksums = Vec::new();
+        let mut sizes = Vec::new();
         walker.walk(*root, |rank, location, page| {
             checksums.push((rank, leaf_crc(page)));
             summary.entries += u64::from(page.count);
@@ -86,7 +91,8 @@ pub(crate) fn scan<S: Source>(mut reader: Reader<S>) -> Result<Database<S>, Open
         let pages = other_pages + estimate::page_count(kept.map(|(_, bytes)| bytes), page_bytes);
         (pages * page_bytes).min(summary.database_bytes)
     };
-    let (defragmented, compacted) = (estimate(true), estimate(false));
+    let defragmented = estimate(true);
+    let compacted = estimate(false);
     (summary.defragmented_bytes, summary.compacted_bytes) =
         (defragmented, compacted.min(defragmented));
     let total_key = if counts_live_keys(&summary) { summary.keys } else { summary.entries };
@@ -107,7 +113,8 @@ fn list_buckets<S: Source>(
     walker: &mut Walker<S>,
     root: u64,
 ) -> Result<Vec<(Vec<u8>, Root)>, OpenError> {
-    let (mut buckets, mut is_damaged) = (BTreeMap::new(), false);
+    let mut buckets = BTreeMap::new();
+    let mut is_damaged = false;
     walker.walk(Root::Page(root), |_, location, page| {
         for (element, end) in elements(page) {
             let root = Root::parse(element.value, location.offset + end as u64);
@@ -140,7 +147,8 @@ fn recover_orphan_leaves<S: Source>(
             ranges.range(..=revision).next_back().is_none_or(|(_, last)| *last < revision)
         });
         let Some(leaf) = index.leaves.get(known) else { return false };
-        let (first, last) = (leaf.first.min(leaf.last), leaf.first.max(leaf.last));
+        let first = leaf.first.min(leaf.last);
+        let last = leaf.first.max(leaf.last);
         while let Some((&covered, _)) = ranges.range(first..=last).next() {
             ranges.remove(&covered);
         }
@@ -200,7 +208,8 @@ fn combine_crcs(mut first: u32, second: u32, length: u32) -> u32 {
     }
     /// The factors that append 1, 2, 4, … zero bytes.
     const SHIFTS: [u32; 32] = {
-        let (mut shifts, mut at) = ([1 << 23; 32], 1);
+        let mut shifts = [1 << 23; 32];
+        let mut at = 1;
         while at < shifts.len() {
             shifts[at] = multiply(shifts[at - 1], shifts[at - 1]);
             at += 1;

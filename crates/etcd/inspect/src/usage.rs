@@ -36,7 +36,8 @@ pub(crate) struct Prefixes(BTreeMap<Vec<u8>, u16>);
 
 impl Prefixes {
     pub(crate) fn intern_prefix(&mut self, key: &[u8]) -> u16 {
-        let (prefix, count) = (key_prefix(key), self.0.len());
+        let prefix = key_prefix(key);
+        let count = self.0.len();
         match self.0.get(prefix) {
             Some(number) => *number,
             None if prefix.is_empty() || count >= PREFIXES_MAX => 0,
@@ -67,8 +68,9 @@ impl<S: Source> Database<S> {
     /// Fills in the summary's lists of keys and prefixes.
     pub(crate) fn rank_keys(&mut self) -> Result<(), OpenError> {
         let mut rewritten = std::mem::take(&mut self.index.versions);
-        let (index, mut largest, mut history) =
-            (&self.index, TopKeys::default(), TopKeys::default());
+        let index = &self.index;
+        let mut largest = TopKeys::default();
+        let mut history = TopKeys::default();
         let mut prefixes = vec![PrefixUsage::default(); index.prefixes.0.len() + 1];
         for (prefix, number) in &index.prefixes.0 {
             prefixes[usize::from(*number)].prefix = Name(prefix.clone());

@@ -133,7 +133,8 @@ impl<S: Source> Walker<S> {
         upcoming: impl Iterator<Item = u64> + Clone,
         parse: impl FnOnce(Location, Page<'_>) -> Result<(), PageFault>,
     ) -> Result<(), OpenError> {
-        let (size, offset) = (self.page_bytes, id * self.page_bytes);
+        let size = self.page_bytes;
+        let offset = id * self.page_bytes;
         let upcoming = upcoming.map(|id| (id * size, size));
         let first = self.reader.read_ahead(offset, size, upcoming.clone())?;
         let header = Page::new(id, first).ok().map(|page| 1 + u64::from(page.overflow()));
@@ -187,7 +188,8 @@ impl<S: Source> Walker<S> {
 
     /// Compares a synced freelist with the pages that the trees use. Call it after all walks.
     pub(crate) fn check_freelist(&mut self, id: u64) -> Result<(), OpenError> {
-        let (losses, mut free) = (self.lost_references, Vec::new());
+        let losses = self.lost_references;
+        let mut free = Vec::new();
         if self.claim_page(id) {
             self.enter_page(id, std::iter::empty(), |_, page| {
                 if page.flags != FREELIST_FLAG {

@@ -104,8 +104,8 @@ fn a_stale_copy_of_a_leaf_is_not_counted_twice() {
 fn no_damage_causes_a_panic_or_escapes_the_checksum() {
     let intact = with_checksum(sample_file());
     for seed in 1..=1500_u64 {
-        let (mut random, mut file) =
-            (Random(seed.wrapping_mul(0x9e37_79b9_7f4a_7c15)), intact.clone());
+        let mut random = Random(seed.wrapping_mul(0x9e37_79b9_7f4a_7c15));
+        let mut file = intact.clone();
         let pages = file.len() / PAGE;
         for _ in 0..=random.below(6) {
             // The branch pages and the root are at the end.
@@ -114,7 +114,8 @@ fn no_damage_causes_a_panic_or_escapes_the_checksum() {
             } else {
                 random.below(pages)
             };
-            let (start, other) = (page * PAGE, random.below(pages));
+            let start = page * PAGE;
+            let other = random.below(pages);
             match random.below(6) {
                 0 => file[start + random.below(64)] = random.below(256) as u8,
                 1 => file[start + random.below(PAGE)] ^= 1 << random.below(8),

@@ -71,7 +71,8 @@ impl Etcd {
         command.args(["--listen-client-urls", &url, "--advertise-client-urls", &url]);
         command.args(["--listen-peer-urls", &peer, "--initial-advertise-peer-urls", &peer]);
         command.args(["--initial-cluster", &format!("r={peer}")]).stderr(Stdio::null());
-        let (etcd, start) = (Etcd { process: command.spawn().ok()?, url, dir }, Instant::now());
+        let etcd = Etcd { process: command.spawn().ok()?, url, dir };
+        let start = Instant::now();
         while !etcd.command("etcdctl", "endpoint health").output().ok()?.status.success() {
             assert!(start.elapsed() < Duration::from_secs(30), "etcd did not start");
         }

@@ -55,7 +55,8 @@ impl Bootstrap<'_> {
     }
 
     fn verify_urls(&self, initial: &[String]) -> Result<(), String> {
-        let (mut initial, mut advertised) = (initial.to_vec(), self.advertised.to_vec());
+        let mut initial = initial.to_vec();
+        let mut advertised = self.advertised.to_vec();
         order::sort(&mut initial);
         order::sort(&mut advertised);
         let named = |urls: Vec<&String>| {

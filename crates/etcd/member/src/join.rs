@@ -170,7 +170,8 @@ fn url_mismatch(profile: Profile, names: &Names, a: &[String], b: &[String]) -> 
         order::sort(&mut urls);
         urls
     };
-    let (a, b) = (sorted(a), sorted(b));
+    let a = sorted(a);
+    let b = sorted(b);
     let (a, b) = a.iter().zip(&b).find(|(a, b)| a.0 != b.0)?;
     Some(match profile {
         Profile::V3_3 | Profile::V3_5 => {

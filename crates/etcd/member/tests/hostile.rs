@@ -379,7 +379,8 @@ fn with_terms_near(bytes: &Bytes, term: u64, last_index: u64) -> Bytes {
         } else {
             message.index
         };
-        let (index, own) = (message.index, message.term);
+        let index = message.index;
+        let own = message.term;
         for (at, entry) in (index.wrapping_add(1)..).zip(message.mut_entries().iter_mut()) {
             (entry.index, entry.term) = (at, own.max(1));
         }
@@ -398,7 +399,8 @@ fn start_with_files(disk: Vec<DiskFile>) -> Option<String> {
         .clone();
     let mut member = Member::new();
     let mut inputs = vec![Input::Start { config: Box::new(config), disk }];
-    let (mut now, mut op) = (0, 0);
+    let mut now = 0;
+    let mut op = 0;
     for _ in 0..40 {
         now += 100_000;
         for output in member.turn(now, std::mem::take(&mut inputs)) {

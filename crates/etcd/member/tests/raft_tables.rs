@@ -62,7 +62,9 @@ fn node_interactions_match_etcd() {
             judge.check_final_states(&interaction.state_mismatches())
         };
         let levels = &interaction.levels;
-        let (exact, same, set_up) = (levels.exact, levels.same_content, levels.set_up);
+        let exact = levels.exact;
+        let same = levels.same_content;
+        let set_up = levels.set_up;
         let more =
             format!(" (exact {exact}, same content {same}, set-up {set_up}); end states {end}");
         wrong.extend(judge.finish(&more));

@@ -78,7 +78,8 @@ impl Entry {
 }
 
 fn to_bucket(rev: Revision, tombstone: bool, kv: &KeyValue) -> (Vec<u8>, Vec<u8>) {
-    let (mut key, mut value) = (vec![], Vec::with_capacity(kv.encoded_len()));
+    let mut key = vec![];
+    let mut value = Vec::with_capacity(kv.encoded_len());
     encode_pair(rev, tombstone, kv, &mut key, &mut value);
     (key, value)
 }
@@ -119,7 +120,8 @@ impl Store {
         rev: Revision,
         mut take: impl FnMut(&[u8], &[u8]) -> Result<(), E>,
     ) -> Result<(), E> {
-        let (mut key, mut value) = (Vec::new(), Vec::new());
+        let mut key = Vec::new();
+        let mut value = Vec::new();
         for (rev, stored) in self.revs.range((Bound::Excluded(rev), Bound::Unbounded)) {
             key.clear();
             value.clear();
@@ -149,7 +151,8 @@ impl Store {
     /// current revision is the last entry's or the compacted revision, whichever is greater. A
     /// scheduled compaction is completed.
     pub fn restore(entries: impl IntoIterator<Item = Entry>, image: BackendMeta) -> Store {
-        let (mut index, mut size) = (TreeIndex::default(), SizeModel::default());
+        let mut index = TreeIndex::default();
+        let mut size = SizeModel::default();
         let mut store = Store::with_rules(image.rules);
         for Entry { rev, tombstone, mut kv } in entries {
             if store.revs.last_revision().is_some_and(|last| last >= rev) {

@@ -125,7 +125,9 @@ mod tests {
         /// Each step appends some entries and then compacts a percentage of the log.
         #[test]
         fn behaves_like_an_ordered_map(steps in prop::collection::vec((0i64..700, 0i64..100, 1i64..9), 1..6)) {
-            let (mut log, mut map, mut next) = (RevLog::default(), BTreeMap::new(), 0);
+            let mut log = RevLog::default();
+            let mut map = BTreeMap::new();
+            let mut next = 0;
             for (count, percent, kept) in steps {
                 for _ in 0..count {
                     let rev = Revision::new(next / 3, next % 3);

@@ -204,7 +204,8 @@ impl Store {
         }
         self.compact_rev = rev;
         let available = self.index.compact(rev, self.rules.tombstone_at_compaction_stays);
-        let (revs, size) = (&mut self.revs, &mut self.size);
+        let revs = &mut self.revs;
+        let size = &mut self.size;
         revs.retain_up_to(Revision::new(rev, i64::MAX), |rev, stored| {
             let is_retained = available.contains(&rev);
             if !is_retained {

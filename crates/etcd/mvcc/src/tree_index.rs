@@ -77,7 +77,8 @@ impl TreeIndex {
     /// The first `limit` revisions (0: all) of the keys alive at `at`, and the number of all of
     /// those keys.
     pub fn revisions(&self, keys: KeyRange<'_>, at: i64, limit: usize) -> (Vec<Revision>, usize) {
-        let (mut revs, mut count) = (vec![], 0);
+        let mut revs = vec![];
+        let mut count = 0;
         for (_, rev) in self.range(keys, at) {
             count += 1;
             if limit == 0 || revs.len() < limit {

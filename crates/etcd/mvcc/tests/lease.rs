@@ -56,7 +56,8 @@ fn errors_reach_clients_with_etcds_texts() {
 
 #[test]
 fn revoke_deletes_attached_keys_in_order_in_one_revision() {
-    let (mut store, mut lessor) = (Store::new(), primary_lessor());
+    let mut store = Store::new();
+    let mut lessor = primary_lessor();
     lessor.grant(7, 60, 0).expect("a lease");
     lessor.grant(8, 60, 0).expect("a lease");
     for key in ["c", "a", "b"] {
@@ -77,7 +78,8 @@ fn revoke_deletes_attached_keys_in_order_in_one_revision() {
 
 #[test]
 fn a_key_is_attached_to_the_lease_of_its_last_put_until_deleted() {
-    let (mut store, mut lessor) = (Store::new(), Lessor::new(2));
+    let mut store = Store::new();
+    let mut lessor = Lessor::new(2);
     lessor.grant(7, 60, 0).expect("a lease");
     lessor.grant(8, 60, 0).expect("a lease");
     put(&mut store, &mut lessor, "k", 7);
@@ -248,7 +250,8 @@ fn the_lease_bucket_is_sorted_bytewise_and_round_trips() {
 
 #[test]
 fn a_restored_store_reattaches_keys_to_their_leases() {
-    let (mut store, mut lessor) = (Store::new(), Lessor::new(2));
+    let mut store = Store::new();
+    let mut lessor = Lessor::new(2);
     lessor.grant(7, 60, 0).expect("a lease");
     lessor.grant(8, 60, 0).expect("a lease");
     for (key, lease) in [("a", 7), ("a", 8), ("b", 7), ("c", 7), ("c", 0), ("d", 8)] {
@@ -284,7 +287,9 @@ proptest! {
         let mut values: Vec<Vec<u8>> = leases
             .iter()
             .map(|(id, ttl, remaining_ttl)| {
-                let (id, ttl, remaining_ttl) = (*id, *ttl, *remaining_ttl);
+                let id = *id;
+                let ttl = *ttl;
+                let remaining_ttl = *remaining_ttl;
                 proto::leasepb::Lease { id, ttl, remaining_ttl }.encode_to_vec()
             })
             .collect();

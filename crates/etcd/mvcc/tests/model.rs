@@ -238,7 +238,8 @@ proptest! {
         ops in prop::collection::vec(any_op(), 1..60), old in any::<bool>()
     ) {
         let rules = if old { ReleaseRules::V3_4 } else { ReleaseRules::V3_6 };
-        let (store, model) = (Store::with_rules(rules), Model::new(rules));
+        let store = Store::with_rules(rules);
+        let model = Model::new(rules);
         let mut pair = StoreAndModel { store, lessor: Lessor::new(1), model };
         for op in &ops {
             pair.step(op)?;

@@ -143,7 +143,8 @@ fn old_revisions_are_readable_until_compacted() {
 
 #[test]
 fn puts_honour_ignore_value_and_ignore_lease() {
-    let (mut store, mut lessor) = (Store::new(), Lessor::new(1));
+    let mut store = Store::new();
+    let mut lessor = Lessor::new(1);
     let keep_value = PutRequest { ignore_value: true, lease: 7, ..put_request("k", "") };
     let refused = request::put(&mut store, &mut lessor, &keep_value);
     assert_eq!(refused, Err(error::lease_not_found()), "a plain put reports the lease first");
@@ -218,7 +219,8 @@ fn compaction_frees_pages_and_defragmentation_shrinks_the_file() {
         txn.put(b"k", Bytes::from(vec![7; 1000]), 0);
         txn.end();
     }
-    let (full, in_use) = (store.size_bytes(), store.size_in_use_bytes());
+    let full = store.size_bytes();
+    let in_use = store.size_in_use_bytes();
     assert!(full >= in_use && in_use > 1_000_000, "{full} {in_use}");
     store.compact(store.rev()).expect("the current revision");
     assert_eq!(store.size_bytes(), full);

@@ -89,7 +89,8 @@ proptest! {
     fn releases_that_differ_in_tombstones_agree_on_hashes(
         ops in prop::collection::vec(any_op(), 1..60)
     ) {
-        let (mut old, mut new) = (Store::with_rules(ReleaseRules::V3_4), Store::with_rules(ReleaseRules::V3_6));
+        let mut old = Store::with_rules(ReleaseRules::V3_4);
+        let mut new = Store::with_rules(ReleaseRules::V3_6);
         run(&mut old, &ops);
         run(&mut new, &ops);
         prop_assert_eq!(old.hash_kv(0), new.hash_kv(0));

@@ -103,7 +103,8 @@ fn call_key_index(index: &mut KeyIndex, call: &Value, expect: &Value) -> Value {
         }
         "dump" => json!({"key_index": key_index_json(b"foo", index)}),
         "compact" => {
-            let (mut kept, mut available) = (BTreeSet::new(), BTreeSet::new());
+            let mut kept = BTreeSet::new();
+            let mut available = BTreeSet::new();
             index.keep(number(argument), &mut kept);
             index.compact(number(argument), true, &mut available);
             let mut answer = json!({"available": revisions_json(&available), "key_index": key_index_json(b"foo", index)});
@@ -142,7 +143,8 @@ fn call_tree_index(index: &mut TreeIndex, call: &Value) -> Value {
         },
         "range" => {
             let keys = KeyRange::from_wire(text(&argument[0]), &end);
-            let (mut found, mut revs) = (vec![], vec![]);
+            let mut found = vec![];
+            let mut revs = vec![];
             for (key, rev) in index.range(keys, number(&argument[2])) {
                 found.push(String::from_utf8_lossy(key).into_owned());
                 revs.push(rev);
@@ -227,7 +229,8 @@ fn hash_kv_matches_etcds_golden_hashes() {
             }));
             hash.hash_revision
         };
-        let (mut store, mut rev) = (Store::new(), 0);
+        let mut store = Store::new();
+        let mut rev = 0;
         while rev < 1210 {
             put_kvs(&mut store, rev, 71);
             let hashed = hash(&store, if half { rev + 35 } else { 0 });
@@ -344,7 +347,8 @@ fn parse_range_options(step: &Value) -> RangeOptions {
 
 /// The results of a step's range at each revision that it lists, including errors.
 fn range_at_revisions(store: &Store, step: &Value) -> Vec<Result<mvcc::RangeResult, Error>> {
-    let (first, end) = (text(&step["range"][0]), wire_end(&step["range"][1]));
+    let first = text(&step["range"][0]);
+    let end = wire_end(&step["range"][1]);
     let revs = step["at_each"].as_array().expect("revisions").iter().map(number);
     revs.map(|rev| store.range(first, &end, RangeOptions { rev, ..RangeOptions::default() }))
         .collect()
@@ -448,7 +452,8 @@ fn the_store_matches_etcds_test_cases() {
     let Some(lines) = load_table("etcd-mvcc/store_ops.jsonl") else { return };
     let cases = parse_cases(&lines);
     for case in &cases {
-        let (mut store, mut memory) = (Store::new(), RecordedResults::default());
+        let mut store = Store::new();
+        let mut memory = RecordedResults::default();
         for step in case["steps"].as_array().expect("steps") {
             let answer = run_step(&mut store, &mut memory, step);
             check_result(&answer.unwrap_or_else(|| panic!("{step}")), step);

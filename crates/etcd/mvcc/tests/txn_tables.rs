@@ -237,7 +237,9 @@ fn run_model_step(member: &mut Member, request: &Value) -> Option<Value> {
 #[test]
 fn the_store_matches_etcds_robustness_model() {
     let Some(lines) = load_table("etcd-robustness/model_common.jsonl") else { return };
-    let (mut same, mut other, mut skipped) = (0, 0, 0);
+    let mut same = 0;
+    let mut other = 0;
+    let mut skipped = 0;
     let cases = parse_cases(&lines);
     for case in &cases {
         let mut member = Member::new();

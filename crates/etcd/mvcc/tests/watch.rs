@@ -84,7 +84,8 @@ impl Fixture {
 
 fn watch_request(key: &str, range_end: &str, start_revision: i64) -> WatchCreateRequest {
     let bytes = |text: &str| Bytes::copy_from_slice(text.as_bytes());
-    let (key, range_end) = (bytes(key), bytes(range_end));
+    let key = bytes(key);
+    let range_end = bytes(range_end);
     WatchCreateRequest { key, range_end, start_revision, ..WatchCreateRequest::default() }
 }
 

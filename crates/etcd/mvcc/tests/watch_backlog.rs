@@ -9,7 +9,8 @@ use proto::etcdserverpb::{WatchCreateRequest, WatchResponse};
 
 /// A hub whose stream 1 has this many watchers of one key, the odd ones with `prev_kv`.
 fn hub_with_watchers(watchers: i64) -> (Store, WatchHub) {
-    let (store, mut hub) = (Store::new(), WatchHub::new(WatchOptions::default()));
+    let store = Store::new();
+    let mut hub = WatchHub::new(WatchOptions::default());
     hub.open_stream(1, 0, 0);
     for id in 0..watchers {
         let request =

@@ -281,7 +281,8 @@ impl Harness {
         let responses = self.hub.take_responses();
         assert_eq!(responses.len(), 1);
         let (to, response) = &responses[0];
-        let (id, rev) = (response.watch_id, self.store.rev());
+        let id = response.watch_id;
+        let rev = self.store.rev();
         assert!(*to == stream && response.created);
         let keys = KeyRange::from_wire(&request.key, &request.range_end);
         let empty = matches!(keys, KeyRange::Span(key, end) if key >= end);

@@ -57,7 +57,8 @@ impl Case {
     }
 
     fn write(&mut self, steps: &[&Value]) -> Value {
-        let (mut deleted, mut txn) = (0, self.store.write_txn());
+        let mut deleted = 0;
+        let mut txn = self.store.write_txn();
         for step in steps {
             if let Some(put) = step.get("put") {
                 txn.put(&bytes(&put[0]), bytes(&put[1]), number(&put[2]));

@@ -85,7 +85,8 @@ fn remainder(number: &[u32], by: u32) -> u32 {
 /// The `x` with `by * x = 1` modulo `number`, where `by` is a prime that does not divide it.
 pub(crate) fn inverse_of_small(by: u32, number: &[u32]) -> BigUint {
     // number * k + 1 is a multiple of `by` for one k below it.
-    let (wide, rest) = (u64::from(by), u64::from(remainder(number, by)));
+    let wide = u64::from(by);
+    let rest = u64::from(remainder(number, by));
     let factor = (1..wide).find(|k| (rest * k + 1).is_multiple_of(wide)).unwrap_or(0);
     let mut out = product(number, &[factor as u32]);
     out.push(0);
@@ -281,7 +282,8 @@ impl Modulus {
 }
 
 fn shifted_right(number: &[u32], bits: u32) -> BigUint {
-    let (digits, bits) = ((bits / 32) as usize, bits % 32);
+    let digits = (bits / 32) as usize;
+    let bits = bits % 32;
     let rest = &number[digits..];
     let above = rest.iter().skip(1).chain([&0]);
     let joined = rest.iter().zip(above);
@@ -302,7 +304,9 @@ fn small_primes() -> Vec<u32> {
 /// The first prime `p` from `from` on such that `exponent` does not divide `p - 1`, and the number
 /// of candidates that passed the sieve. `from` is random, with its lowest and two highest bits set.
 pub(crate) fn next_prime(from: &[u32], exponent: u32) -> (BigUint, u32) {
-    let (mut number, primes, mut tried) = (from.to_vec(), small_primes(), 0);
+    let mut number = from.to_vec();
+    let primes = small_primes();
+    let mut tried = 0;
     loop {
         let rests: Vec<u32> = primes.iter().map(|prime| remainder(&number, *prime)).collect();
         let rest = remainder(&number, exponent);
@@ -350,7 +354,9 @@ mod tests {
         ) {
             let modulus = modulus | 1;
             let wide = u128::from(modulus);
-            let (mut expected, mut square, mut rest) = (1, base % wide, exponent);
+            let mut expected = 1;
+            let mut square = base % wide;
+            let mut rest = exponent;
             while rest > 0 {
                 if rest & 1 == 1 {
                     expected = expected * square % wide;
@@ -359,7 +365,8 @@ mod tests {
             }
             let field = Modulus::new(&number(wide)).expect("an odd number");
             prop_assert_eq!(field.power(&number(base), &[exponent]), number(expected));
-            let (a, b) = (base % wide, u128::from(other) % wide);
+            let a = base % wide;
+            let b = u128::from(other) % wide;
             let scaled = field.scaled_difference(&number(base), &number(other.into()), &[exponent]);
             let expected = (a + wide - b) % wide * (u128::from(exponent) % wide) % wide;
             prop_assert_eq!(scaled, number(expected));

@@ -123,7 +123,8 @@ fn parse(der: &[u8]) -> Result<Certificate, InvalidDer> {
     }
     let issuer = body.read_element(der::SEQUENCE)?;
     let mut validity = body.read_nested(der::SEQUENCE)?;
-    let (not_before, not_after) = (validity.read_any()?, validity.read_any()?);
+    let not_before = validity.read_any()?;
+    let not_after = validity.read_any()?;
     let subject = body.read_element(der::SEQUENCE)?;
     let public_key = PublicKey::parse(body.read_element(der::SEQUENCE)?.contents)?;
     let name = Name::parse(subject.raw)?;

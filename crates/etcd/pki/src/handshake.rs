@@ -230,7 +230,8 @@ impl ClientConfig {
         let chain = parse_chain(server.chain)?;
         let Some(leaf) = chain.first() else { return Err(Error::Malformed("certificate")) };
         if !self.insecure_skip_verify {
-            let (roots, usage) = (&self.roots[..], ExtKeyUsage::ServerAuth);
+            let roots = &self.roots[..];
+            let usage = ExtKeyUsage::ServerAuth;
             verify(&chain, &VerifyOptions { roots, host: Some(host), now_s, usage })?;
         }
         // Even when verification is skipped, the server must hold the certificate's key.

@@ -39,7 +39,8 @@ impl Certificate {
 
 /// Names match whatever their case; a pattern's first label may be `*`.
 fn matches_hostname(pattern: &str, host: &str) -> bool {
-    let (pattern, host) = (pattern.trim_end_matches('.'), host.trim_end_matches('.'));
+    let pattern = pattern.trim_end_matches('.');
+    let host = host.trim_end_matches('.');
     if pattern.is_empty() || host.is_empty() || host.contains('*') {
         return false;
     }

@@ -57,7 +57,8 @@ mod tests {
 
     #[test]
     fn a_token_verifies_only_with_its_signing_key() {
-        let (own, other) = (PrivateKey::from_seed(b"a"), PrivateKey::from_seed(b"b"));
+        let own = PrivateKey::from_seed(b"a");
+        let other = PrivateKey::from_seed(b"b");
         let token = sign(&own, "{\"sub\":\"x\"}");
         assert_eq!(
             verified_claims(&own.public_key(), &token).as_deref(),

@@ -334,10 +334,8 @@ mod tests {
         };
         let scalar = hex("C9AFA9D845BA75166B5C215767B1D6934E50C3DB36E89B127B8A622B120F6721");
         let key = PrivateKey(Secret::P256(SigningKey::from_slice(&scalar).unwrap()));
-        let (r, s) = (
-            hex("EFD48B2AACB6A8FD1140DD9CD45E81D69D2C877B56AAF991C34D0EA84EAF3716"),
-            hex("F7CB1C942D657C41D436C7A1B6E29F65F3E900DBB9AFF4064DC4AB2F843ACDA8"),
-        );
+        let r = hex("EFD48B2AACB6A8FD1140DD9CD45E81D69D2C877B56AAF991C34D0EA84EAF3716");
+        let s = hex("F7CB1C942D657C41D436C7A1B6E29F65F3E900DBB9AFF4064DC4AB2F843ACDA8");
         let parts = [der::write_unsigned(&r), der::write_unsigned(&s)];
         assert_eq!(
             key.sign(Digest::Sha256, b"sample"),

@@ -62,7 +62,8 @@ fn parse(bytes: &[u8]) -> Result<Request, InvalidDer> {
             }
         }
     }
-    let (der, tbs) = (bytes.to_vec(), tbs.raw.to_vec());
+    let der = bytes.to_vec();
+    let tbs = tbs.raw.to_vec();
     let algorithm = SignatureAlgorithm::parse(algorithm)?;
     Ok(Request { der, tbs, subject, public_key, extensions, algorithm, signature })
 }

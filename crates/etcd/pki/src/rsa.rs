@@ -138,7 +138,8 @@ impl RsaPrivateKey {
         ))?;
         let mut next = || next().map(|digits| from_bytes(&digits));
         let exponent = next()?;
-        let (primes, exponents) = ([next()?, next()?], [next()?, next()?]);
+        let primes = [next()?, next()?];
+        let exponents = [next()?, next()?];
         let coefficient = next()?;
         reader.expect_end()?;
         let is_whole = primes.iter().all(|prime| Modulus::new(prime).is_some())

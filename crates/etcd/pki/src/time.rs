@@ -6,8 +6,8 @@ use crate::der::{GENERALIZED_TIME, InvalidDer, UTC_TIME, write};
 
 /// Year, month, day, and the time of that day.
 fn to_date_time(unix_s: i64) -> (i64, i64, i64, [i64; 3]) {
-    let ((year, month, day), s) =
-        (civil_from_days(unix_s.div_euclid(DAY_S)), unix_s.rem_euclid(DAY_S));
+    let (year, month, day) = civil_from_days(unix_s.div_euclid(DAY_S));
+    let s = unix_s.rem_euclid(DAY_S);
     (year, month, day, [s / 3_600, s / 60 % 60, s % 60])
 }
 
@@ -48,7 +48,11 @@ pub(crate) fn read_time(tag: u8, text: &[u8]) -> Result<i64, InvalidDer> {
         (_, year) => year,
     };
     let at = |pair: usize| number(year_digits + 2 * pair..year_digits + 2 * pair + 2);
-    let (month, day, hour, minute, second) = (at(0), at(1), at(2), at(3), at(4));
+    let month = at(0);
+    let day = at(1);
+    let hour = at(2);
+    let minute = at(3);
+    let second = at(4);
     if hour > 23 || minute > 59 || second > 59 || !(1..=12).contains(&month) {
         return Err(InvalidDer);
     }

@@ -88,10 +88,13 @@ impl<'a> ChainBuilder<'a> {
     /// Extends the chain from its last certificate; `Ok` if a root was reached.
     fn build_chains(&mut self, chain: &mut Vec<&'a Certificate>) -> Result<(), Error> {
         let child = chain[chain.len() - 1];
-        let (options, intermediates) = (self.options, self.intermediates);
+        let options = self.options;
+        let intermediates = self.intermediates;
         let roots = options.roots.iter().map(|root| (root, ChainPosition::Root));
         let others = intermediates.iter().map(|other| (other, ChainPosition::Intermediate));
-        let (mut reached, mut error, mut hint) = (false, None, None);
+        let mut reached = false;
+        let mut error = None;
+        let mut hint = None;
         for (candidate, place) in roots.chain(others) {
             let is_in_chain = chain.iter().any(|link| {
                 link.subject == candidate.subject && link.public_key == candidate.public_key
@@ -181,7 +184,9 @@ fn check_validity(
     if certificate.has_unhandled_critical {
         return Err(Error::UnhandledCriticalExtension);
     }
-    let (now_s, from_s, to_s) = (options.now_s, certificate.not_before_s, certificate.not_after_s);
+    let now_s = options.now_s;
+    let from_s = certificate.not_before_s;
+    let to_s = certificate.not_after_s;
     let detail = |word: &str, other_s: i64| {
         format!("current time {} is {word} {}", format_rfc3339(now_s), format_rfc3339(other_s))
     };

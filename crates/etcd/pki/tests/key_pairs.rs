@@ -49,7 +49,8 @@ fn keys_of_real_tools_load() {
 #[test]
 fn invalid_key_pair_files_give_gos_errors() {
     let (ca, alice) = ca_and_alice();
-    let (cert, key) = (pem_of(&alice), alice.key.to_pem());
+    let cert = pem_of(&alice);
+    let key = alice.key.to_pem();
     let odd = pem::encode("ODD", &[1]);
     let broken = pem::encode("CERTIFICATE", &[0x30, 0]);
     for (cert, key, text) in [
@@ -118,7 +119,8 @@ fn present_client_chain(
         roots: vec![ca.certificate.clone()],
         insecure_skip_verify: false,
     };
-    let (server_chain, proof) = (server.key_pair.chain_der(), server.sign_transcript(&transcript));
+    let server_chain = server.key_pair.chain_der();
+    let proof = server.sign_transcript(&transcript);
     let shown = ServerCredentials { chain: &server_chain, signature: &proof };
     assert_eq!(client.check_server(&transcript, shown, "localhost", NOW_S), Ok(()));
     let (own, signature) = client.chain_and_signature(&transcript);

@@ -248,7 +248,8 @@ fn message_to_json(message: &str, mut bytes: &[u8], out: &mut String, depth: u32
             _ => return None,
         };
         let Some(place) = place else { continue };
-        let (field, shown) = (&fields[place], &mut shown[place]);
+        let field = &fields[place];
+        let shown = &mut shown[place];
         let is_packed = wire == WireType::LengthDelimited
             && !matches!(field.kind, Kind::Text | Kind::Bytes | Kind::Message(_));
         if is_packed {

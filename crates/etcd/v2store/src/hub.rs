@@ -94,7 +94,8 @@ impl WatcherHub {
             if !wanted || event.index() < watcher.since_index {
                 return true;
             }
-            let (event, last) = (event.clone(), !watcher.stream);
+            let event = event.clone();
+            let last = !watcher.stream;
             notices.push(Notification { watcher: watcher.id, event, last });
             watcher.stream
         });

@@ -153,7 +153,8 @@ fn parse_events(queue: &Value) -> Result<Vec<Arc<Event>>, CorruptSnapshot> {
             _ => Err(corrupt_error("events are no list")),
         };
     };
-    let (size, front) = (parse_number(&queue["Size"])?, parse_number(&queue["Front"])?);
+    let size = parse_number(&queue["Size"])?;
+    let front = parse_number(&queue["Front"])?;
     let length = ring.len() as u64;
     if size > length || (size > 0 && front >= length) {
         return Err(corrupt_error("the event queue is out of bounds"));

@@ -6,10 +6,14 @@ const SECOND_NS: i64 = 1_000_000_000;
 
 /// `2026-11-21T01:50:56.284582249Z` of nanoseconds since 1970.
 pub fn format(unix_ns: i64) -> String {
-    let (seconds, fraction) = (unix_ns.div_euclid(SECOND_NS), unix_ns.rem_euclid(SECOND_NS));
-    let (day, second) = (seconds.div_euclid(DAY_S), seconds.rem_euclid(DAY_S));
+    let seconds = unix_ns.div_euclid(SECOND_NS);
+    let fraction = unix_ns.rem_euclid(SECOND_NS);
+    let day = seconds.div_euclid(DAY_S);
+    let second = seconds.rem_euclid(DAY_S);
     let (year, month, date) = civil_from_days(day);
-    let (h, m, s) = (second / 3600, second / 60 % 60, second % 60);
+    let h = second / 3600;
+    let m = second / 60 % 60;
+    let s = second % 60;
     let mut text = format!("{year:04}-{month:02}-{date:02}T{h:02}:{m:02}:{s:02}");
     if fraction > 0 {
         let digits = format!(".{fraction:09}");
@@ -31,8 +35,12 @@ pub fn parse(text: &str) -> Option<i64> {
     if marks.iter().any(|(at, mark)| clock.as_bytes()[*at] != *mark) {
         return None;
     }
-    let (year, month, date) = (digits(0, 4)?, digits(5, 7)?, digits(8, 10)?);
-    let (h, m, s) = (digits(11, 13)?, digits(14, 16)?, digits(17, 19)?);
+    let year = digits(0, 4)?;
+    let month = digits(5, 7)?;
+    let date = digits(8, 10)?;
+    let h = digits(11, 13)?;
+    let m = digits(14, 16)?;
+    let s = digits(17, 19)?;
     let day = days_from_civil(year, month, date);
     if civil_from_days(day) != (year, month, date) || h > 23 || m > 59 || s > 59 {
         return None;

@@ -124,7 +124,8 @@ impl Store {
         let path = path::clean(path);
         let check = |node: &Node| compare_error(node, &path, prev_value, prev_index);
         let swapped = self.update_node(Action::CompareAndSwap, &path, check, value, ttl, now_ns);
-        let (success, fail) = (Stat::CompareAndSwapSuccess, Stat::CompareAndSwapFail);
+        let success = Stat::CompareAndSwapSuccess;
+        let fail = Stat::CompareAndSwapFail;
         self.stats.record(&swapped, success, fail, &[Code::RootReadOnly]);
         Ok(self.commit(Arc::new(swapped?)))
     }
@@ -178,7 +179,8 @@ impl Store {
                 None => Ok(self.removal_event(Action::CompareAndDelete, path, node, now_ns)),
             }
         });
-        let (success, fail) = (Stat::CompareAndDeleteSuccess, Stat::CompareAndDeleteFail);
+        let success = Stat::CompareAndDeleteSuccess;
+        let fail = Stat::CompareAndDeleteFail;
         self.stats.record(&deleted, success, fail, &[Code::NotFile, Code::TestFailed]);
         Ok(self.remove(deleted?))
     }
@@ -316,7 +318,8 @@ impl Store {
         let (dir, name) = path::split(&event.node.key);
         let dir = self.find_mut(dir).and_then(Node::children_mut);
         let removed = dir.and_then(|children| children.remove(name));
-        let (ttl_keys, hub) = (&mut self.ttl_keys, &mut self.hub);
+        let ttl_keys = &mut self.ttl_keys;
+        let hub = &mut self.hub;
         if let Some(node) = removed {
             node.walk_post_order(event.node.key.clone(), &mut |path, node| {
                 if let Some(expire_ns) = node.expire_ns {

@@ -68,7 +68,8 @@ fn a_stream_on_a_deleted_key_is_notified_twice() {
     let notifications = store.take_notifications().into_iter();
     let notifications: Vec<_> =
         notifications.map(|n| (n.watcher, n.event.action.name(), n.last)).collect();
-    let (set, delete) = ("set", "delete");
+    let set = "set";
+    let delete = "delete";
     let wanted = [
         (above, set, false),
         (at, set, false),
@@ -84,7 +85,8 @@ fn a_stream_on_a_deleted_key_is_notified_twice() {
 
 #[test]
 fn the_shared_image_excludes_stats_and_remaining_ttls() {
-    let (mut early, mut late) = (Store::new(NAMESPACES), Store::new(NAMESPACES));
+    let mut early = Store::new(NAMESPACES);
+    let mut late = Store::new(NAMESPACES);
     let ttl = TtlOptionSet { expire_ns: Some(NOW_NS + 10_000_000_000), refresh: false };
     early.set("/1/k", false, "v", ttl, NOW_NS).expect("a set");
     late.set("/1/k", false, "v", ttl, NOW_NS + 3_000_000_000).expect("a set");

@@ -71,7 +71,8 @@ impl Model {
 
     fn add(&mut self, path: &str, value: Option<String>, expire_ns: Option<i64>) {
         self.index += 1;
-        let (created, modified) = (self.index, self.index);
+        let created = self.index;
+        let modified = self.index;
         for dir in ancestors(path) {
             let entry = Entry { value: None, created, modified, expire_ns: None };
             self.entries.entry(dir).or_insert(entry);
@@ -211,7 +212,8 @@ fn check_matches_model(store: &mut Store, model: &Model) -> Result<(), TestCaseE
     for (path, entry) in &model.entries {
         let event =
             store.get(path, false, NOW_NS).map_err(|e| TestCaseError::fail(e.to_string()))?;
-        let (node, value) = (event.node, entry.value.clone());
+        let node = event.node;
+        let value = entry.value.clone();
         let seen = (node.value, node.created_index, node.modified_index, node.expiration_ns);
         prop_assert_eq!(seen, (value, entry.created, entry.modified, entry.expire_ns), "{}", path);
         if entry.value.is_none() {
@@ -249,7 +251,8 @@ fn any_path() -> impl Strategy<Value = String> {
 fn any_op() -> impl Strategy<Value = Op> {
     let prev = || (prop::sample::select(vec!["", "1", "2", "7"]), 0_u64..12);
     let prev = move || prev().prop_map(|(value, index)| (value.to_owned(), index));
-    let (dir, unique) = (|| prop::bool::weighted(0.3), prop::bool::weighted(0.2));
+    let dir = || prop::bool::weighted(0.3);
+    let unique = prop::bool::weighted(0.2);
     let value = prop::sample::select(vec!["", "u"]).prop_map(str::to_owned);
     prop_oneof![
         (any_path(), dir(), unique, any_ttl()).prop_map(|(path, dir, unique, ttl)| Op::Create {
@@ -278,7 +281,8 @@ fn any_op() -> impl Strategy<Value = Op> {
 proptest! {
     #[test]
     fn the_tree_matches_a_flat_model(ops in prop::collection::vec(any_op(), 1..60)) {
-        let (mut store, mut model) = (Store::new(NAMESPACES), Model::new());
+        let mut store = Store::new(NAMESPACES);
+        let mut model = Model::new();
         for (number, op) in ops.iter().enumerate() {
             let value = number.to_string();
             let before = store.replicated_json();
@@ -300,7 +304,8 @@ proptest! {
     fn a_watcher_is_notified_of_every_change(ops in prop::collection::vec(any_op(), 1..60)) {
         let mut store = Store::new(NAMESPACES);
         let watcher = store.watch("/", true, true, 0).expect("a watch").watcher;
-        let (mut heard, mut wanted) = (Vec::new(), Vec::new());
+        let mut heard = Vec::new();
+        let mut wanted = Vec::new();
         for (number, op) in ops.iter().enumerate() {
             let before = store.index();
             let _refused = run(&mut store, op, &number.to_string());

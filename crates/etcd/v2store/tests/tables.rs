@@ -77,7 +77,8 @@ impl Fixture {
     fn new(case: &Value) -> Fixture {
         let namespaces = case["namespaces"].as_array().into_iter().flatten();
         let namespaces: Vec<&str> = namespaces.map(|name| name.as_str().expect("a path")).collect();
-        let (store, watches) = (Store::new(&namespaces), BTreeMap::new());
+        let store = Store::new(&namespaces);
+        let watches = BTreeMap::new();
         Fixture { store, now_ns: START_NS, watches }
     }
 
@@ -93,11 +94,13 @@ impl Fixture {
             prev_value: text("prev_value"),
             prev_index: step["prev_index"].as_u64().unwrap_or(0),
         };
-        let (path, now_ns) = (text("path"), self.now_ns);
+        let path = text("path");
+        let now_ns = self.now_ns;
         let answer = match text("op") {
             "get" => result_fields(self.store.get(path, flag("recursive"), now_ns).map(Arc::new)),
             "create" => {
-                let (ttl, unique) = (self.parse_ttl(step), flag("unique"));
+                let ttl = self.parse_ttl(step);
+                let unique = flag("unique");
                 result_fields(self.store.create(
                     path,
                     flag("dir"),
@@ -146,8 +149,10 @@ impl Fixture {
     }
 
     fn watch(&mut self, step: &Value) -> BTreeMap<String, Value> {
-        let (path, since) = (step["path"].as_str().expect("a path"), &step["since_index"]);
-        let (recursive, stream) = (step["recursive"] == true, step["stream"] == true);
+        let path = step["path"].as_str().expect("a path");
+        let since = &step["since_index"];
+        let recursive = step["recursive"] == true;
+        let stream = step["stream"] == true;
         let since = since.as_u64().expect("an index");
         match self.store.watch(path, recursive, stream, since) {
             Err(error) => error_fields(&error),
@@ -173,7 +178,8 @@ impl Fixture {
 #[test]
 fn the_store_matches_etcds_test_cases() {
     let cases = crate::support::load_cases("etcd-v2store/v2store_ops.jsonl");
-    let (mut steps, mut checks) = (0, 0);
+    let mut steps = 0;
+    let mut checks = 0;
     for case in cases.iter().filter(|case| case.get("steps").is_some()) {
         let mut bench = Fixture::new(case);
         for (number, step) in case["steps"].as_array().expect("steps").iter().enumerate() {

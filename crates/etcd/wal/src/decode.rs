@@ -315,7 +315,8 @@ fn parse_frame(rest: &[u8]) -> Result<Frame<'_>, Error> {
     if len >= MAX_RECORD_SIZE_BYTES as u64 {
         return Err(Error::MaxEntrySizeExceeded);
     }
-    let (len, pad) = (len as usize, pad as usize);
+    let len = len as usize;
+    let pad = pad as usize;
     if !(len + pad).is_multiple_of(FRAME_ALIGN_BYTES) || pad >= FRAME_ALIGN_BYTES {
         // A valid frame always ends on an aligned offset.
         return Err(Error::RecordCrcMismatch);

@@ -75,7 +75,8 @@ impl Encoder {
     /// Length, record and padding. The record is written field by field, so that data is copied
     /// once only.
     fn encode_frame(&self, kind: RecordType, data: Option<&[u8]>, out: &mut Vec<u8>) -> usize {
-        let (kind, crc) = (kind as u64, u64::from(self.crc));
+        let kind = kind as u64;
+        let crc = u64::from(self.crc);
         let mut len = 2 + encoded_len_varint(kind) + encoded_len_varint(crc);
         if let Some(data) = data {
             len += 1 + encoded_len_varint(data.len() as u64) + data.len();

@@ -38,7 +38,9 @@ fn a_log_of_etcd_is_read_in_full() {
 #[test]
 fn entry_payloads_decode_and_re_encode_to_the_same_bytes() {
     let found = read_all(LOG).expect("etcd's own log");
-    let (mut puts, mut changes, mut v2_paths) = (0, 0, vec![]);
+    let mut puts = 0;
+    let mut changes = 0;
+    let mut v2_paths = vec![];
     for logged in &found.entries {
         let entry = Entry::decode(logged.raw.clone()).expect("an entry");
         assert_eq!((entry.index, entry.term), (logged.index, logged.term));

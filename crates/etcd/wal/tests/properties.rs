@@ -12,7 +12,8 @@ fn entry(index: u64, term: u64, data: &[u8]) -> Entry {
 }
 
 fn encode_log(batches: &[(HardState, Vec<Entry>)]) -> Vec<u8> {
-    let (mut encoder, mut out) = (Encoder::new(0), vec![]);
+    let mut encoder = Encoder::new(0);
+    let mut out = vec![];
     encoder.encode_first_header(b"meta", &mut out);
     for (state, entries) in batches {
         encoder.save(state, entries, &mut out);
@@ -94,7 +95,9 @@ fn a_length_that_reaches_over_other_records_into_preallocated_zeroes_is_an_error
 
 #[test]
 fn the_checksum_rolls_from_file_to_file() {
-    let (mut encoder, mut first, mut second) = (Encoder::new(0), vec![], vec![]);
+    let mut encoder = Encoder::new(0);
+    let mut first = vec![];
+    let mut second = vec![];
     encoder.encode_first_header(b"meta", &mut first);
     encoder.save(&hard_state(1, 1, 0), &[entry(1, 1, b"a"), entry(2, 1, b"b")], &mut first);
     let place = walpb::Snapshot { index: 1, term: 1, conf_state: None };
@@ -115,10 +118,12 @@ fn the_checksum_rolls_from_file_to_file() {
     assert_eq!(read_files(&[&first, &second], &absent), Err(Error::SnapshotNotFound));
     let cut = &first[..first.len() - 8];
     assert_eq!(read_files(&[cut, &second], &from_zero), Err(Error::UnexpectedEof));
-    let (mut other, mut alien) = (Encoder::new(7), vec![]);
+    let mut other = Encoder::new(7);
+    let mut alien = vec![];
     other.encode_cut_header(b"meta", &hard_state(1, 1, 2), &mut alien);
     assert_eq!(read_files(&[&first, &alien], &from_zero), Err(Error::FileCrcMismatch));
-    let (mut same, mut foreign) = (Encoder::new(encoder.crc()), vec![]);
+    let mut same = Encoder::new(encoder.crc());
+    let mut foreign = vec![];
     same.encode_cut_header(b"else", &hard_state(1, 1, 2), &mut foreign);
     let files: [&[u8]; 3] = [&first, &second, &foreign];
     assert_eq!(read_files(&files, &from_zero), Err(Error::MetadataConflict));
@@ -146,7 +151,9 @@ prop_compose! {
     fn batches()(
         plan in prop::collection::vec((0u64..3, any_payload()), 1..12)
     ) -> Vec<(HardState, Vec<Entry>)> {
-        let (mut next, mut term, mut batches) = (1u64, 1u64, vec![]);
+        let mut next = 1u64;
+        let mut term = 1u64;
+        let mut batches = vec![];
         for (back, data) in plan {
             if back > 0 && next > back {
                 next -= back;
@@ -263,7 +270,8 @@ fn a_flipped_bit_in_a_record_type_is_an_error_or_harmless() {
 
 /// Offsets of the type's tag and number in each record.
 fn type_offsets(bytes: &[u8]) -> Vec<usize> {
-    let (mut at, mut found) = (0, vec![]);
+    let mut at = 0;
+    let mut found = vec![];
     while at < bytes.len() {
         let len = u32::from_le_bytes(bytes[at..at + 4].try_into().expect("4 bytes")) as usize;
         found.extend([at + 8, at + 9]);

@@ -4,7 +4,8 @@ use golang::date::{DAY_S, days_from_civil};
 
 /// `93s`, `2m27s`, `3h5m`, `2d5h`.
 pub fn human_duration(seconds: i64) -> String {
-    let (minutes, hours) = (seconds / 60, seconds / 3_600);
+    let minutes = seconds / 60;
+    let hours = seconds / 3_600;
     let pair = |large: i64, unit: char, small: i64, next: char| match small {
         0 => format!("{large}{unit}"),
         small => format!("{large}{unit}{small}{next}"),
@@ -33,7 +34,8 @@ pub fn parse_time(text: &str) -> Option<i64> {
         let parts: Option<Vec<i64>> = text.split(between).map(|part| part.parse().ok()).collect();
         parts?.try_into().ok()
     };
-    let ([year, month, day], [hour, minute, second]) = (numbers(date, '-')?, numbers(time, ':')?);
+    let [year, month, day] = numbers(date, '-')?;
+    let [hour, minute, second] = numbers(time, ':')?;
     let is_date =
         (1..=12).contains(&month) && (1..=31).contains(&day) && (0..=9_999).contains(&year);
     let is_time =

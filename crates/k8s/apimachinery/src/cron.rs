@@ -187,8 +187,8 @@ impl Fields {
     fn matches_day(&self, day: i64) -> bool {
         let (_, month, of_month) = civil_from_days(day);
         // The first day of Unix time was a Thursday.
-        let (is_day, is_weekday) =
-            (self.days.matches(of_month), self.weekdays.matches((day + 4).rem_euclid(7)));
+        let is_day = self.days.matches(of_month);
+        let is_weekday = self.weekdays.matches((day + 4).rem_euclid(7));
         let is_either = if self.days.is_wildcard || self.weekdays.is_wildcard {
             is_day && is_weekday
         } else {

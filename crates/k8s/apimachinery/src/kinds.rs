@@ -206,7 +206,9 @@ impl TypeTable {
             } else {
                 let mut words = line.split(' ');
                 let mut word = || words.next().unwrap_or_default();
-                let (api_version, name, of) = (word(), word(), place(word()));
+                let api_version = word();
+                let name = word();
+                let of = place(word());
                 let stored_as = Some(word()).filter(|word| !word.is_empty()).unwrap_or(api_version);
                 table.kinds.push(Kind { api_version, name, stored_as, type_index: of });
             }

@@ -54,7 +54,8 @@ pub fn parse(bytes: &[u8]) -> Result<Value, String> {
         typed.map_err(|why| format!("{VERSION_KIND_ERROR}: {why}"))?;
         Ok::<_, String>(config[field].as_str().filter(|own| !own.is_empty()).unwrap_or(fallback))
     };
-    let (version, kind) = (named("apiVersion", "v1")?, named("kind", "Config")?);
+    let version = named("apiVersion", "v1")?;
+    let kind = named("kind", "Config")?;
     if (version, kind) != ("v1", "Config") {
         return Err(format!(
             "no kind \"{kind}\" is registered for version \"{version}\" in scheme \

@@ -93,7 +93,8 @@ fn decode_json(bytes: &[u8]) -> Result<Value, String> {
             Err(unread(error))
         }
     };
-    let (api_version, name) = (text("apiVersion")?, text("kind")?);
+    let api_version = text("apiVersion")?;
+    let name = text("kind")?;
     if api_version.matches('/').count() > 1 {
         return Err(format!("unexpected GroupVersion string: {api_version}"));
     }

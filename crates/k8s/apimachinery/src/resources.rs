@@ -72,8 +72,9 @@ impl Resource {
         let spec = &definition["spec"];
         let list = |value: &Value| value.items().iter().map(Value::string).collect();
         let names = &spec["names"];
-        let (group, plural, kind) =
-            (spec["group"].string(), names["plural"].string(), names["kind"].string());
+        let group = spec["group"].string();
+        let plural = names["plural"].string();
+        let kind = names["kind"].string();
         let versions = spec["versions"].items().iter();
         let served = versions.filter(|version| version["served"] == true).map(|version| Resource {
             singular: match names["singular"].as_str() {

@@ -104,7 +104,8 @@ impl Requirement {
         let shown = |text: &str| golang::quote::quote(text.as_bytes());
         let mut check = |path: String, value: &str, errors_of: Vec<String>| {
             if !errors_of.is_empty() {
-                let (value, text) = (shown(value), errors_of.join("; "));
+                let value = shown(value);
+                let text = errors_of.join("; ");
                 errors.push(format!("{path}: Invalid value: {value}: {text}"));
             }
         };
@@ -147,8 +148,8 @@ impl Requirement {
         let label = labels.get(&self.key).and_then(Value::as_str);
         let compared = |wanted: Ordering| {
             let number = |text: &str| golang::number::parse_int(text, 10).ok();
-            let (own, label) =
-                (self.values.first().and_then(|own| number(own)), label.and_then(number));
+            let own = self.values.first().and_then(|own| number(own));
+            let label = label.and_then(number);
             label.zip(own).is_some_and(|(label, own)| label.cmp(&own) == wanted)
         };
         match self.operator {
@@ -178,8 +179,8 @@ impl fmt::Display for Selector {
 
 impl fmt::Display for Requirement {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (key, values) =
-            (&self.key, Vec::from_iter(self.values.iter().map(String::as_str)).join(","));
+        let key = &self.key;
+        let values = Vec::from_iter(self.values.iter().map(String::as_str)).join(",");
         match self.operator {
             Operator::In => write!(out, "{key} in ({values})"),
             Operator::NotIn => write!(out, "{key} notin ({values})"),

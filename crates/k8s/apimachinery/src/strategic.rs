@@ -47,8 +47,9 @@ pub fn three_way_diff(
     modified: &Value,
     current: &Value,
 ) -> Result<Value, String> {
-    let (original, modified, current) =
-        (to_fields(original)?, to_fields(modified)?, to_fields(current)?);
+    let original = to_fields(original)?;
+    let modified = to_fields(modified)?;
+    let current = to_fields(current)?;
     let schema = Schema::Struct(kind.struct_type());
     let options =
         diff::Options { order: true, changes: true, deletions: false, retain_keys: false };
@@ -154,7 +155,8 @@ mod tests {
             let object = &row["modified"];
             let text = |name: &str| object[name].as_str().unwrap();
             let kind = find_kind(text("apiVersion"), text("kind")).unwrap();
-            let (original, current) = (&row["original"], &row["current"]);
+            let original = &row["original"];
+            let current = &row["current"];
             for (call, result) in [
                 ("apply", apply(kind, current, &row["patch"])),
                 ("diff", diff(kind, original, object)),

@@ -2,7 +2,8 @@
 
 /// A random UUID of version 4, made of two random numbers.
 pub fn uuid(high: u64, low: u64) -> String {
-    let (high, low) = (high & !0xf000 | 0x4000, low & !(3 << 62) | 2 << 62);
+    let high = high & !0xf000 | 0x4000;
+    let low = low & !(3 << 62) | 2 << 62;
     format!(
         "{:08x}-{:04x}-{:04x}-{:04x}-{:012x}",
         high >> 32,

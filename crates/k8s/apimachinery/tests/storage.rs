@@ -26,7 +26,9 @@ fn parse_rows(text: &str) -> Vec<(String, Vec<u8>)> {
 
 /// Asserts that every value round-trips. Returns the numbers of protobuf and JSON values.
 fn assert_round_trips(rows: Vec<(String, Vec<u8>)>) -> (usize, usize) {
-    let (mut protobuf, mut json, mut wrong) = (0, 0, Vec::new());
+    let mut protobuf = 0;
+    let mut json = 0;
+    let mut wrong = Vec::new();
     for (key, mut value) in rows {
         if value.starts_with(b"k8s:enc:") || key == "compact_rev_key" {
             continue;

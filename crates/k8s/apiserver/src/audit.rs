@@ -229,7 +229,8 @@ impl Audit {
         let is_settled = |write: &&WriteView| {
             !write.program.is_empty() || write.written_us + ATTRIBUTION_DELAY_US <= now_us
         };
-        let (writes, leases) = (self.writes.borrow(), self.leases.borrow());
+        let writes = self.writes.borrow();
+        let leases = self.leases.borrow();
         let all = writes.iter().chain(leases.iter()).filter(is_settled);
         let mut writes: Vec<WriteView> = all.cloned().collect();
         writes.sort_by_key(|write| (write.written_us, write.revision));

@@ -55,7 +55,8 @@ async fn probe_healthz(server: &Server, port: u16) -> Result<String, String> {
         target: "/healthz".into(),
         ..http::Request::default()
     };
-    let (metadata, request) = (Metadata::default(), request.encode_to_vec().into());
+    let metadata = Metadata::default();
+    let request = request.encode_to_vec().into();
     let answer = peer.call(&*server.kernel, METHOD, &metadata, request).await;
     let failed = |why: String| format!("Get \"https://{host}/healthz\": {why}");
     match answer.map_err(|why| failed(why.to_string()))? {

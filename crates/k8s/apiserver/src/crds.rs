@@ -132,8 +132,10 @@ pub(crate) fn set_defaults(definition: &mut Value) {
 
 /// Validates a CRD.
 pub(crate) fn validate(definition: &Value) -> Vec<FieldError> {
-    let (spec, mut causes) = (&definition["spec"], Vec::new());
-    let (plural, group) = (spec["names"]["plural"].string(), spec["group"].string());
+    let spec = &definition["spec"];
+    let mut causes = Vec::new();
+    let plural = spec["names"]["plural"].string();
+    let group = spec["group"].string();
     let name = definition.name();
     if name != format!("{plural}.{group}") {
         let why = "must be spec.names.plural+\".\"+spec.group";
@@ -219,13 +221,15 @@ pub(crate) fn mark_terminating(definition: &mut Value, now: &str) {
 fn served_resources(prefix: &str, definition: &Value) -> Vec<Resource> {
     let spec = &definition["spec"];
     let texts = |value: &Value| value.items().iter().map(Value::string).collect::<Vec<_>>();
-    let (group, names) = (spec["group"].string(), &spec["names"]);
+    let group = spec["group"].string();
+    let names = &spec["names"];
     let dir = format!("/{group}/{}", names["plural"].string());
     let cache = Rc::new(Cache::new(format!("{prefix}{dir}/"), Encoding::Custom));
     let served = spec_versions(definition).iter().filter(|version| version["served"] == true);
     served
         .map(|version| {
-            let (sub, schema) = (&version["subresources"], &version["schema"]["openAPIV3Schema"]);
+            let sub = &version["subresources"];
+            let schema = &version["schema"]["openAPIV3Schema"];
             let fields = version["selectableFields"].items().iter();
             let selectable =
                 fields.map(|field| field["jsonPath"].string().trim_start_matches('.').into());
@@ -378,8 +382,8 @@ fn mark_established(definition: &mut Value, now: &str) {
 
 fn register_resources(server: &Rc<Server>, definition: &Value) {
     let generation = definition["metadata"]["generation"].int();
-    let (group, plural) =
-        (definition["spec"]["group"].string(), definition["spec"]["names"]["plural"].string());
+    let group = definition["spec"]["group"].string();
+    let plural = definition["spec"]["names"]["plural"].string();
     let existing = server.registry.versions(&group, &plural);
     if existing.iter().any(|resource| resource.generation == generation) {
         return;
@@ -398,8 +402,8 @@ async fn finalize(server: &Rc<Server>, place: &ObjectRef<'_>, definition: &Value
     if !finalizers.iter().any(|it| it == CLEANUP_FINALIZER) {
         return;
     }
-    let (group, plural) =
-        (definition["spec"]["group"].string(), definition["spec"]["names"]["plural"].string());
+    let group = definition["spec"]["group"].string();
+    let plural = definition["spec"]["names"]["plural"].string();
     // A server that started during the deletion does not serve the resource yet.
     if server.registry.versions(&group, &plural).is_empty() {
         register_resources(server, definition);

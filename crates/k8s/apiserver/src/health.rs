@@ -83,7 +83,8 @@ const INFORMERS: [&str; 6] = ["Namespace", "Node", "Pod", "Secret", "Service", "
 /// Lists each of [`INFORMERS`] until that succeeds. One value that cannot be decrypted or decoded
 /// fails a list, and so keeps a newly started server from becoming ready.
 pub(crate) async fn sync_informers(server: Rc<Server>) {
-    let (unsynced, mut pause_us) = (&server.health.unsynced, 1_000_000);
+    let unsynced = &server.health.unsynced;
+    let mut pause_us = 1_000_000;
     while !unsynced.borrow().is_empty() {
         for resource in &server.registry.all() {
             let ResourceName { group, plural, kind } = &resource.name;
@@ -150,7 +151,8 @@ impl Probe {
 impl Health {
     /// Takes the etcd timeouts for the health and readiness checks.
     pub(crate) fn new(health_us: u64, ready_us: u64) -> Health {
-        let (etcd, readiness) = (Probe::new(health_us), Probe::new(ready_us));
+        let etcd = Probe::new(health_us);
+        let readiness = Probe::new(ready_us);
         Health {
             is_bootstrapped: Cell::new(false),
             unsynced: RefCell::new(INFORMERS.into()),
@@ -213,7 +215,9 @@ async fn run_all_checks(
     checks: impl Iterator<Item = &(&'static str, &'static [&'static str], CheckKind)>,
 ) -> Response {
     let excluded: Vec<&str> = request.query_values("exclude").collect();
-    let (mut text, mut has_failed, mut known) = (String::new(), false, Vec::new());
+    let mut text = String::new();
+    let mut has_failed = false;
+    let mut known = Vec::new();
     for (name, _, looks) in checks {
         if excluded.contains(name) {
             known.push(*name);

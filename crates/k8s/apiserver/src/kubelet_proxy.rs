@@ -49,7 +49,8 @@ async fn resolve_location(
         let all = pod["spec"][field].items().iter();
         all.filter_map(|it| it["name"].as_str()).map(String::from).collect()
     };
-    let (main, starting) = (names("containers"), names("initContainers"));
+    let main = names("containers");
+    let starting = names("initContainers");
     let container = match (request.query("container"), &main[..]) {
         (Some(container), _) if main.iter().chain(&starting).any(|own| own == container) => {
             container.to_string()

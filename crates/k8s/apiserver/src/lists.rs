@@ -115,7 +115,8 @@ pub(crate) fn check_options(request: &Request, is_watch: bool) -> Outcome<()> {
     const MATCH: &str = "resourceVersionMatch";
     const INITIAL: &str = "sendInitialEvents";
     let has = |name: &str| request.query(name).is_some();
-    let (matching, mut causes) = (request.query(MATCH), Vec::new());
+    let matching = request.query(MATCH);
+    let mut causes = Vec::new();
     let mut forbid = |is_wrong: bool, field: &str, why: &str| {
         causes.extend(is_wrong.then(|| FieldError::forbidden(field, why)));
     };
@@ -188,7 +189,8 @@ impl ListScope<'_> {
 
     /// Waits until the cache is at least as new as a revision.
     pub(crate) async fn wait_for_revision(&self, request: &Request, revision: i64) -> Outcome<()> {
-        let (cache, etcd) = (&self.resource.cache, &self.server.etcd);
+        let cache = &self.resource.cache;
+        let etcd = &self.server.etcd;
         cache.wait_until_ready().await;
         let timeout_ns =
             request.query("timeout").and_then(|text| golang::duration::parse_ns(text).ok());
@@ -236,7 +238,8 @@ impl ListScope<'_> {
         request: &Request,
         min_revision: Option<i64>,
     ) -> Outcome<(Vec<Rc<StoredObject>>, i64)> {
-        let (cache, etcd) = (&self.resource.cache, &self.server.etcd);
+        let cache = &self.resource.cache;
+        let etcd = &self.server.etcd;
         let is_cached = self.has_cache()
             && match min_revision {
                 Some(min_revision) => {
@@ -282,8 +285,8 @@ impl ListScope<'_> {
         let prefix = self.prefix() + "/";
         let selectors = Selectors::from_request(request, self.resource)?;
         check_options(request, false)?;
-        let (revision, limit) =
-            (Self::requested_revision(request)?, request.query_number("limit")?);
+        let revision = Self::requested_revision(request)?;
+        let limit = request.query_number("limit")?;
         let token = request.query("continue").map(ContinueToken::decode).transpose()?;
         if token.is_some() && revision.is_some_and(|revision| revision > 0) {
             return Err(bad_request_error(
@@ -307,7 +310,9 @@ impl ListScope<'_> {
             (None, min_revision) => self.list_latest(request, min_revision).await?,
         };
         let from = token.map(|token| self.prefix() + &token.start).unwrap_or_default();
-        let (mut objects, mut last, mut left) = (Vec::new(), String::new(), 0_u64);
+        let mut objects = Vec::new();
+        let mut last = String::new();
+        let mut left = 0_u64;
         for stored in all.iter().filter(|it| it.key.starts_with(&prefix) && it.key >= from) {
             let object =
                 stored.object().as_ref().map_err(|why| self.corrupt_object_error(stored, why))?;

@@ -217,10 +217,10 @@ pub(crate) fn update(old: &Value, new: &mut Value, manager: &Manager) {
     // Fields that every object of a kind has get no owner.
     let bare =
         kind.filter(|_| old["kind"].is_null()).and_then(|kind| to_typed(kind, &json!({})).ok());
-    let (before, after) =
-        (ownable_fields(bare.as_ref().unwrap_or(old), kind), ownable_fields(new, kind));
-    let (mut changed, gone) =
-        (FieldSet::from_changes(&before, &after), removed_fields(&before, &after));
+    let before = ownable_fields(bare.as_ref().unwrap_or(old), kind);
+    let after = ownable_fields(new, kind);
+    let mut changed = FieldSet::from_changes(&before, &after);
+    let gone = removed_fields(&before, &after);
     if let Some(path) = &manager.claimed_path {
         // A scale request owns the replica count even if it is unchanged.
         let mut claimed = Value::Null;
@@ -303,7 +303,8 @@ pub(crate) fn server_side_apply(
     {
         fields.remove("f:metadata");
     }
-    let (fields, mut object) = (FieldSet::from_config(&wanted), live.clone());
+    let fields = FieldSet::from_config(&wanted);
+    let mut object = live.clone();
     let mut differing = FieldSet::from_changes(&ownable_fields(live, kind), &wanted);
     // The root object exists on both sides and has no owner.
     differing.is_member = false;
@@ -331,7 +332,9 @@ pub(crate) fn server_side_apply(
 }
 
 fn check_conflicts(others: &[Value], differing: &FieldSet) -> Result<(), Status> {
-    let (mut count, mut texts, mut causes) = (0, Vec::new(), Vec::new());
+    let mut count = 0;
+    let mut texts = Vec::new();
+    let mut causes = Vec::new();
     for entry in others {
         let mut paths = Vec::new();
         FieldSet::from_json(&entry["fieldsV1"]).collect_common_paths(differing, "", &mut paths);

@@ -73,7 +73,8 @@ async fn storage_usage(
     server: &Server,
     all: &BTreeMap<String, Rc<Resource>>,
 ) -> BTreeMap<String, [usize; 2]> {
-    let (etcd, mut usage) = (&server.etcd, BTreeMap::new());
+    let etcd = &server.etcd;
+    let mut usage = BTreeMap::new();
     let prefix = format!("{}/", server.prefix);
     let request = RangeRequest {
         range_end: prefix_end(&prefix),

@@ -48,7 +48,8 @@ pub(crate) fn index(server: &Server) -> Value {
 pub(crate) fn document(server: &Server, wanted: &str) -> Option<Value> {
     let all: Vec<_> =
         server.registry.all().into_iter().filter(|it| document_path(it) == wanted).collect();
-    let (mut paths, mut schemas) = (Map::new(), Map::new());
+    let mut paths = Map::new();
+    let mut schemas = Map::new();
     for resource in &all {
         let named = &resource.name;
         let kind = json!({ "group": named.group, "kind": named.kind, "version": resource.version });
@@ -95,7 +96,8 @@ fn schema_ref(name: &str) -> String {
 }
 
 fn struct_schema(of: &Type, schemas: &mut Map<String, Value>) -> Value {
-    let (mut properties, mut required) = (Map::new(), Vec::new());
+    let mut properties = Map::new();
+    let mut required = Vec::new();
     for field in &of.fields {
         match (&field.shape, field.name) {
             (FieldType::Struct(inline), "") => {

@@ -45,7 +45,8 @@ pub(crate) async fn run_kube_apiserver(process: Process) -> ToolResult {
 }
 
 async fn run(process: Process, serves_built_in_kinds: bool) -> ToolResult {
-    let (kernel, log) = (process.kernel.clone(), Log::new(&process));
+    let kernel = process.kernel.clone();
+    let log = Log::new(&process);
     let flags = match Flags::parse(&process.name(), &process.text_arguments()) {
         Ok(flags) => Rc::new(flags),
         Err(FlagError::Parse(why)) => {
@@ -61,7 +62,8 @@ async fn run(process: Process, serves_built_in_kinds: bool) -> ToolResult {
         all => process.eprint(format!("{} change nothing in this lab\n", all.join(", "))).await?,
     }
     log.write_line('I', "server.go:151", "Version: v1.37.2").await;
-    let (address, port) = (flags.text("bind-address").to_string(), flags.port());
+    let address = flags.text("bind-address").to_string();
+    let port = flags.port();
     let place = if address.contains(':') {
         format!("[{address}]:{port}")
     } else {
@@ -111,7 +113,8 @@ async fn run(process: Process, serves_built_in_kinds: bool) -> ToolResult {
             server.start_cache(&namespaces);
         }
         server.spawn(health::sync_informers(server.clone()));
-        let (writer, trusted) = (server.clone(), authentication_info(&process, &flags));
+        let writer = server.clone();
+        let trusted = authentication_info(&process, &flags);
         server.spawn(async move {
             bootstrap::ensure_objects(&writer, port, trusted).await;
             writer.health.is_bootstrapped.set(true);
@@ -173,8 +176,8 @@ fn authentication_info(process: &Process, flags: &Flags) -> Value {
         "uid-headers",
         "username-headers",
     ] {
-        let (name, names) =
-            (format!("requestheader-{name}"), flags.slice(&format!("requestheader-{name}")));
+        let name = format!("requestheader-{name}");
+        let names = flags.slice(&name);
         if !names.is_empty() {
             trusted[name] = json!(names).to_string().into();
         }
@@ -184,7 +187,8 @@ fn authentication_info(process: &Process, flags: &Flags) -> Value {
 
 /// Logs a startup failure and exits with status 1.
 async fn fail_startup(process: &Process, why: &str) -> ToolResult {
-    let (wall_us, pid) = (process.kernel.wall_us(), process.proc.pid);
+    let wall_us = process.kernel.wall_us();
+    let pid = process.proc.pid;
     process.eprint(golang::klog::format_command_failure(wall_us, pid, why)).await?;
     Ok(1)
 }
@@ -196,7 +200,8 @@ fn read_file(process: &Process, name: &str) -> Result<Vec<u8>, String> {
 
 /// Reads the listener's TLS files.
 fn read_tls_files(process: &Process, flags: &Flags) -> Result<TlsFiles, String> {
-    let (certificate, key) = (flags.text("tls-cert-file"), flags.text("tls-private-key-file"));
+    let certificate = flags.text("tls-cert-file");
+    let key = flags.text("tls-private-key-file");
     let serving_pair = match (certificate, key) {
         ("", "") => None,
         _ => Some((read_file(process, certificate)?, read_file(process, key)?)),
@@ -208,8 +213,8 @@ fn read_tls_files(process: &Process, flags: &Flags) -> Result<TlsFiles, String> 
 
 /// The signer of service account tokens.
 fn load_token_signer(process: &Process, flags: &Flags) -> Result<Signer, String> {
-    let (name, issuer) =
-        (flags.text("service-account-signing-key-file"), flags.text("service-account-issuer"));
+    let name = flags.text("service-account-signing-key-file");
+    let issuer = flags.text("service-account-issuer");
     if name.is_empty() {
         return Ok(Signer::with_random_key(&*process.kernel, issuer));
     }
@@ -263,8 +268,11 @@ async fn connect_etcd(
     let connected = match load_etcd_tls(process, flags) {
         Err(why) => Err(why),
         Ok(tls) => {
-            let (kernel, tls) = (&process.kernel, Rc::new(tls));
-            let (own, given, roots) = (process.clone(), flags.clone(), tls.roots.clone());
+            let kernel = &process.kernel;
+            let tls = Rc::new(tls);
+            let own = process.clone();
+            let given = flags.clone();
+            let roots = tls.roots.clone();
             // Only the key pair is read again. A new CA needs a restart.
             let reload = Rc::new(move || {
                 Some(ClientConfig { roots: roots.clone(), ..load_etcd_tls(&own, &given).ok()? })
@@ -323,13 +331,16 @@ fn override_clients(flags: &Flags, new: impl Fn(&[String]) -> Client) -> Vec<(St
 /// `--etcd-cafile`, `--etcd-certfile` and `--etcd-keyfile` (`transport.TLSInfo`).
 fn load_etcd_tls(process: &Process, flags: &Flags) -> Result<ClientConfig, String> {
     let text = |name: &str| flags.text(name);
-    let (authority, cert, key) = (text("etcd-cafile"), text("etcd-certfile"), text("etcd-keyfile"));
+    let authority = text("etcd-cafile");
+    let cert = text("etcd-certfile");
+    let key = text("etcd-keyfile");
     if cert.is_empty() != key.is_empty() {
         return Err(format!("KeyFile and CertFile must both be present[key: {key}, cert: {cert}]"));
     }
     let mut config = ClientConfig::default();
     if !cert.is_empty() {
-        let (cert, key) = (read_file(process, cert)?, read_file(process, key)?);
+        let cert = read_file(process, cert)?;
+        let key = read_file(process, key)?;
         config.key_pair = Some(KeyPair::parse(&cert, &key).map_err(|error| error.to_string())?);
     }
     if !authority.is_empty() {

@@ -75,7 +75,8 @@ pub fn report(kernel: &dyn Kernel) -> Option<(ApiServerReport, Connection)> {
         let resource = server.registry.get("", "v1", plural)?;
         (resource.cache.revision() > 0).then(|| resource.cache.clone())
     };
-    let (nodes, pods) = (cache("nodes"), cache("pods"));
+    let nodes = cache("nodes");
+    let pods = cache("pods");
     let is_stale =
         |cache: &Rc<Cache>| server.etcd.revisions.has_rolled_back_since(cache.listed_us());
     let is_unscheduled = |pod: &Value| pod["spec"]["nodeName"].text().is_empty().then_some(());

@@ -38,7 +38,8 @@ impl Request {
             (query_unescape_lossy(name), query_unescape_lossy(value))
         };
         let query = query.split('&').filter(|pair| !pair.is_empty()).map(pair).collect();
-        let (method, path) = (message.method.clone(), query_unescape_lossy(path));
+        let method = message.method.clone();
+        let path = query_unescape_lossy(path);
         Request { method, path, user: User::default(), query, message }
     }
 

@@ -53,7 +53,8 @@ async fn review_access(server: &Rc<Server>, request: &Request, of_self: bool) ->
     let mut review = request.json_as(kind)?;
     let spec = &review["spec"];
     let some = |text: String| Some(text).filter(|text| !text.is_empty());
-    let (of_objects, of_paths) = (&spec["resourceAttributes"], &spec["nonResourceAttributes"]);
+    let of_objects = &spec["resourceAttributes"];
+    let of_paths = &spec["nonResourceAttributes"];
     if of_objects.is_null() == of_paths.is_null() {
         let why = "exactly one of nonResourceAttributes or resourceAttributes must be specified";
         let cause = FieldError::invalid("spec.resourceAttributes", "null", why);

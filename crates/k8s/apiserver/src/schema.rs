@@ -58,7 +58,8 @@ fn prune_at(value: &mut Value, schema: &Value, path: &str, unknown: &mut Vec<Str
     let keeps_all = schema["x-kubernetes-preserve-unknown-fields"] == true;
     match value {
         Value::Object(fields) => {
-            let (known, more) = (&schema["properties"], &schema["additionalProperties"]);
+            let known = &schema["properties"];
+            let more = &schema["additionalProperties"];
             fields.retain(|name, value| {
                 let path = child_path(path, name);
                 if path == *name && COMMON_FIELDS.contains(&path.as_str()) {
@@ -135,7 +136,8 @@ fn validate_at(value: &Value, schema: &Value, path: &str, causes: &mut Vec<Field
                     causes.push(FieldError::required(&child_path(path, name), ""));
                 }
             }
-            let (known, more) = (&schema["properties"], &schema["additionalProperties"]);
+            let known = &schema["properties"];
+            let more = &schema["additionalProperties"];
             for (name, value) in fields {
                 let below = known.get(name).or_else(|| more.is_object().then_some(more));
                 if let Some(schema) = below {

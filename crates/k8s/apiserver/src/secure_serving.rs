@@ -132,7 +132,8 @@ impl TlsListener {
 
     fn handshake(&self, caller: &dyn IncomingCall) -> Result<bytes::Bytes, proto::Status> {
         let sessions = self.sessions.as_ref().ok_or_else(closed)?;
-        let (mut sessions, message) = (sessions.borrow_mut(), caller.request().ok_or_else(closed)?);
+        let mut sessions = sessions.borrow_mut();
+        let message = caller.request().ok_or_else(closed)?;
         if caller.method() == HELLO {
             let words = std::iter::repeat_with(|| self.kernel.random_u64().to_le_bytes());
             let random = |_| words.flatten().take(RANDOM_BYTES).collect();
@@ -171,13 +172,12 @@ impl TlsListener {
     fn verify_chain(&self, chain: &[Certificate]) -> TlsOutcome {
         let Some(own) = chain.first() else { return TlsOutcome::Accepted(None) };
         let now_s = i64::try_from(self.kernel.wall_us() / 1_000_000).unwrap_or(i64::MAX);
-        let (roots, usage) = (&self.client_cas[..], ExtKeyUsage::ClientAuth);
+        let roots = &self.client_cas[..];
+        let usage = ExtKeyUsage::ClientAuth;
         if let Err(why) = verify(chain, &VerifyOptions { roots, host: None, now_s, usage }) {
-            let (serial, id, issuer) = (
-                format_decimal(&own.serial),
-                format_colon_hex(&own.subject_key_id),
-                format_colon_hex(&own.authority_key_id()),
-            );
+            let serial = format_decimal(&own.serial);
+            let id = format_colon_hex(&own.subject_key_id);
+            let issuer = format_colon_hex(&own.authority_key_id());
             return TlsOutcome::InvalidCertificate(format!(
                 "verifying certificate SN={serial}, SKID={id}, AKID={issuer} failed: {why}"
             ));

@@ -62,7 +62,8 @@ impl Server {
         prefix: String,
         signer: Signer,
     ) -> Rc<Server> {
-        let (registry, tasks) = (Registry::default(), RefCell::default());
+        let registry = Registry::default();
+        let tasks = RefCell::default();
         let health = Health::new(etcd.settings.health_us, etcd.settings.ready_us);
         let modes = RefCell::new(vec![Mode::AlwaysAllow]);
         let terminating_namespaces = TerminatingNamespaces::default();
@@ -91,7 +92,8 @@ impl Server {
     /// Starts a resource's watch cache on first use.
     pub(crate) fn start_cache(self: &Rc<Self>, resource: &Resource) {
         if resource.cache.try_mark_started() {
-            let (cache, server) = (resource.cache.clone(), self.clone());
+            let cache = resource.cache.clone();
+            let server = self.clone();
             self.spawn(async move { cache.run(&server.etcd).await });
         }
     }
@@ -317,7 +319,8 @@ async fn handle_resource(
             let (objects, meta) = scope.list(request).await?;
             for object in &objects {
                 let text = |field: &str| object["metadata"][field].as_str().map(String::from);
-                let (namespace, name) = (text("namespace"), text("name").unwrap_or_default());
+                let namespace = text("namespace");
+                let name = text("name").unwrap_or_default();
                 let place = ObjectRef {
                     server,
                     resource,

@@ -191,7 +191,8 @@ impl StubServer {
 }
 
 fn apply_patch(request: &Request, resource: &Resource, before: &Value) -> Outcome<Value> {
-    let (body, mut after) = (request.json()?, before.clone());
+    let body = request.json()?;
+    let mut after = before.clone();
     match request.header("Content-Type") {
         "application/json-patch+json" => {
             patch::apply_json(&mut after, &body).map_err(bad_request_error)?

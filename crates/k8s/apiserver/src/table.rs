@@ -142,7 +142,9 @@ pub(crate) fn set_at_path(object: &mut Value, path: &str, new: Value) {
 }
 
 fn split_path(path: &str) -> Vec<String> {
-    let (mut steps, mut step, mut letters) = (Vec::new(), String::new(), path.chars());
+    let mut steps = Vec::new();
+    let mut step = String::new();
+    let mut letters = path.chars();
     while let Some(character) = letters.next() {
         match character {
             '\\' => step.extend(letters.next()),

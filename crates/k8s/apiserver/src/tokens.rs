@@ -55,7 +55,8 @@ pub(crate) async fn issue(place: &ObjectRef<'_>, request: &Request) -> Outcome<V
         return Err(place.resource.name.invalid_error(place.name, &[cause]));
     }
     let now_s = server.kernel.wall_us() / 1_000_000;
-    let (namespace, name) = (account.namespace(), account.name());
+    let namespace = account.namespace();
+    let name = account.name();
     let mut own = json!({
         "namespace": namespace,
         "serviceaccount": { "name": name, "uid": account.uid() },

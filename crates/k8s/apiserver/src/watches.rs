@@ -92,7 +92,8 @@ impl ListScope<'_> {
         selectors: &Selectors,
         begins_at: Option<i64>,
     ) {
-        let (cache, prefix) = (&self.resource.cache, self.prefix() + "/");
+        let cache = &self.resource.cache;
+        let prefix = self.prefix() + "/";
         cache.wait_until_ready().await;
         let mut seen = match begins_at {
             Some(revision) => revision,

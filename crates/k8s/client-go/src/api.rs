@@ -99,8 +99,9 @@ impl Api {
 
     /// A client that does not keep the program's event queue alive.
     pub(crate) fn without_event_queue(&self) -> Api {
-        let (kernel, transport, agent) =
-            (self.kernel.clone(), self.transport.clone(), self.agent.clone());
+        let kernel = self.kernel.clone();
+        let transport = self.transport.clone();
+        let agent = self.agent.clone();
         Api { kernel, transport, agent, events: Rc::default(), first_error: RefCell::default() }
     }
 
@@ -168,7 +169,8 @@ impl Api {
 
     async fn round_trip(&self, message: Bytes) -> Result<Response, Status> {
         let gone = |why: String| Status::new(503, "ServiceUnavailable", why);
-        let (line, metadata) = (&self.transport.connection, Metadata::default());
+        let line = &self.transport.connection;
+        let metadata = Metadata::default();
         let call = line.peer.call(&*self.kernel, METHOD, &metadata, message);
         let reachability = &line.status.reachability;
         reachability.record_request(self.kernel.now_us());

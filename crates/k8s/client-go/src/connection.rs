@@ -47,7 +47,8 @@ impl Drop for PendingRead<'_> {
 impl Connection {
     pub(crate) fn new(peer: Peer, status: Rc<ClientStatus>, now_us: u64) -> Connection {
         let (last, pending_reads) = Default::default();
-        let (peer, last_received_us) = (peer.with_dial_timeout(DIAL_US), Cell::new(now_us));
+        let peer = peer.with_dial_timeout(DIAL_US);
+        let last_received_us = Cell::new(now_us);
         Connection { peer, status, last_received_us, last, pending_reads }
     }
 

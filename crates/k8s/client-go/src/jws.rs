@@ -30,10 +30,8 @@ mod tests {
     /// The expected signatures are upstream's.
     #[test]
     fn signatures_are_the_real_ones() {
-        let (text, head) = (
-            "Hello from the other side. I must have called a thousand times.",
-            "eyJhbGciOiJIUzI1NiIsImtpZCI6Impvc2h1YSJ9",
-        );
+        let text = "Hello from the other side. I must have called a thousand times.";
+        let head = "eyJhbGciOiJIUzI1NiIsImtpZCI6Impvc2h1YSJ9";
         for (text, secret, signature) in [
             (text, "my voice is my passcode", "VShe2taLd-YTrmWuRkcL_8QTNDHYxQIEBsAYYiIj1_8"),
             ("", "my voice is my passcode", "7Ui1ALizW4jXphVUB7xUqC9vLYLL9RZeOFfVLoB7Tgk"),

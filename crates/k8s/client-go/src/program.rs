@@ -24,7 +24,9 @@ impl Flags {
     /// Parses the command line and exits on an unknown flag. Entries of `known` that end with a
     /// dash are accepted with a notice that they have no effect.
     pub async fn parse(process: &Process, known: &[&str]) -> Result<Flags, Exit> {
-        let (mut flags, mut idle, words) = (Vec::new(), Vec::new(), process.text_arguments());
+        let mut flags = Vec::new();
+        let mut idle = Vec::new();
+        let words = process.text_arguments();
         let mut words = words.iter();
         while let Some(word) = words.next() {
             let flag = word.strip_prefix("--").unwrap_or_default();
@@ -56,12 +58,14 @@ impl Flags {
 
     /// The client configuration from `--kubeconfig` and `--master`. Exits if it is invalid.
     pub async fn client_config(&self, process: &Process) -> Result<Config, Exit> {
-        let (file, master) = (self.get("kubeconfig"), self.get("master"));
+        let file = self.get("kubeconfig");
+        let master = self.get("master");
         let config = Config::load(process, file.unwrap_or_default(), master.unwrap_or_default());
         match config {
             Ok(config) => Ok(config),
             Err(why) => {
-                let (wall_us, pid) = (process.kernel.wall_us(), process.proc.pid);
+                let wall_us = process.kernel.wall_us();
+                let pid = process.proc.pid;
                 process.eprint(golang::klog::format_command_failure(wall_us, pid, &why)).await?;
                 Err(Exit(1))
             }
@@ -110,7 +114,8 @@ pub async fn with_timeout<T>(
     limit_us: u64,
     work: impl Future<Output = T>,
 ) -> Option<T> {
-    let (mut work, mut late) = (pin!(work), pin!(kernel.sleep_us(limit_us)));
+    let mut work = pin!(work);
+    let mut late = pin!(kernel.sleep_us(limit_us));
     std::future::poll_fn(|cx| match work.as_mut().poll(cx) {
         Poll::Pending => late.as_mut().poll(cx).map(|()| None),
         Poll::Ready(done) => Poll::Ready(Some(done)),

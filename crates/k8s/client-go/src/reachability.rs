@@ -53,7 +53,8 @@ struct Clients(RefCell<Vec<Weak<ClientStatus>>>);
 impl ClientStatus {
     pub(crate) fn register(kernel: &dyn Kernel, program: &str, endpoint: &str) -> Rc<ClientStatus> {
         let clients = kernel.extensions().get_or_default::<Clients>();
-        let (program, endpoint) = (program.into(), endpoint.into());
+        let program = program.into();
+        let endpoint = endpoint.into();
         let (reachability, is_standby) = Default::default();
         let status = Rc::new(ClientStatus { program, endpoint, reachability, is_standby });
         let mut clients = clients.0.borrow_mut();

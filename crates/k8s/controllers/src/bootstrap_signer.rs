@@ -21,7 +21,8 @@ pub(crate) async fn reconcile(api: &Api, stores: &Stores) {
         .map(|(key, value)| (key.clone(), value.clone()))
         .collect();
     for token in bootstrap_secrets(stores) {
-        let (id, secret) = (secret_entry(&token, "token-id"), secret_entry(&token, "token-secret"));
+        let id = secret_entry(&token, "token-id");
+        let secret = secret_entry(&token, "token-secret");
         let may_sign = secret_entry(&token, "usage-bootstrap-signing") == "true";
         if !id.is_empty() && !secret.is_empty() && may_sign && !has_expired(api, &token) {
             let signature = jws::sign(text, &id, &secret);

@@ -58,7 +58,8 @@ async fn sync_daemon_set(api: &Api, stores: &Stores, set: &Value) {
     let hash = template_hash(&set["spec"]["template"]);
     sync_history(api, stores, set, &hash).await;
     let mut existing = owned_pods(stores, set);
-    let (mut wanted, mut kept) = (Vec::new(), Vec::new());
+    let mut wanted = Vec::new();
+    let mut kept = Vec::new();
     for node in stores.nodes.all() {
         let name = node.name();
         let pod = build_pod(set, name, &hash);

@@ -35,12 +35,11 @@ pub(crate) async fn sync_status(
     hash: &str,
     has_begun: bool,
 ) {
-    let (name, namespace) = (deployment.name(), deployment.namespace());
+    let name = deployment.name();
+    let namespace = deployment.namespace();
     let Some(deployment) = stores.deployments.get(namespace, name) else { return };
-    let (sets, wanted) = (
-        owned_replica_sets(stores, &deployment),
-        deployment["spec"]["replicas"].as_u64().unwrap_or(1),
-    );
+    let sets = owned_replica_sets(stores, &deployment);
+    let wanted = deployment["spec"]["replicas"].as_u64().unwrap_or(1);
     let sum =
         |field: &str| sets.iter().map(|set| count_or_zero(&set["status"][field])).sum::<u64>();
     let available = sum("availableReplicas");
@@ -68,8 +67,10 @@ pub(crate) async fn sync_status(
     } else {
         ("False", "MinimumReplicasUnavailable", "Deployment does not have minimum availability.")
     };
-    let (wall_us, old) = (api.kernel.wall_us(), deployment["status"]["conditions"].as_array());
-    let (now, mut conditions) = (format_timestamp(wall_us), old.cloned().unwrap_or_default());
+    let wall_us = api.kernel.wall_us();
+    let old = deployment["status"]["conditions"].as_array();
+    let now = format_timestamp(wall_us);
+    let mut conditions = old.cloned().unwrap_or_default();
     let availability = Condition { kind: "Available", status: is_so, reason, message: text.into() };
     set_condition(&mut conditions, availability, &now);
     if deadline_s(&deployment).is_none() {

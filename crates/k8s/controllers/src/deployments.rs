@@ -70,7 +70,8 @@ fn revision(set: &Value) -> u64 {
 }
 
 async fn sync_deployment(api: &Api, stores: &Stores, deployment: &Value) {
-    let (spec, sets) = (&deployment["spec"], owned_replica_sets(stores, deployment));
+    let spec = &deployment["spec"];
+    let sets = owned_replica_sets(stores, deployment);
     let wanted = spec["replicas"].as_u64().unwrap_or(1);
     let hash = template_hash(&spec["template"]);
     let is_new =
@@ -179,7 +180,8 @@ async fn create_replica_set(
     max_replicas: u64,
 ) -> bool {
     let spec = &deployment["spec"];
-    let (mut template, mut selector) = (spec["template"].clone(), spec["selector"].clone());
+    let mut template = spec["template"].clone();
+    let mut selector = spec["selector"].clone();
     template["metadata"]["labels"][HASH] = hash.into();
     selector["matchLabels"][HASH] = hash.into();
     let name = format!("{}-{hash}", deployment.name());
@@ -233,7 +235,8 @@ async fn scale_replica_set(
     revision: Option<u64>,
     max_replicas: u64,
 ) -> bool {
-    let (now, mut next) = (count_or_zero(&set["spec"]["replicas"]), (**set).clone());
+    let now = count_or_zero(&set["spec"]["replicas"]);
+    let mut next = (**set).clone();
     next["spec"]["replicas"] = replicas.into();
     let notes = &mut next["metadata"]["annotations"];
     notes[DESIRED_REPLICAS] =

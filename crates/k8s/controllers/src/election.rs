@@ -129,7 +129,8 @@ impl Election {
             if !self.is_holder(&lease) {
                 return Ok(());
             }
-            let (now, spec) = (self.now(), &mut lease["spec"]);
+            let now = self.now();
+            let spec = &mut lease["spec"];
             spec["holderIdentity"] = "".into();
             spec["leaseDurationSeconds"] = RELEASED_S.into();
             spec["acquireTime"] = now.clone().into();

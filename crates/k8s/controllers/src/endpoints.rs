@@ -43,7 +43,8 @@ pub(crate) fn has_selector(service: &Value) -> bool {
 }
 
 async fn sync_service(api: &Api, stores: &Stores, service: &Value) {
-    let (name, namespace) = (service.name(), service.namespace());
+    let name = service.name();
+    let namespace = service.namespace();
     let mut wanted = json!({
         "apiVersion": "v1",
         "kind": "Endpoints",
@@ -91,7 +92,8 @@ async fn delete_orphaned(api: &Api, stores: &Stores) {
         let name = |it: &Rc<Value>| (it.namespace().into(), it.name().into());
         all.iter().map(name).collect()
     };
-    let (existing, served) = (names(stores.services.all()), &stores.state.known_services.0);
+    let existing = names(stores.services.all());
+    let served = &stores.state.known_services.0;
     let known = served.take().unwrap_or_else(|| {
         let all = stores.endpoints.all().into_iter();
         names(all.filter(|it| it["metadata"]["annotations"][LOCK].is_null()).collect())

@@ -103,8 +103,8 @@ async fn confirm_owners_gone(api: &Api, namespace: &str, owners: &[Value]) -> bo
 /// Handles the foreground or orphan finalizer of a terminating owner.
 async fn finalize_owner(api: &Api, stores: &Stores, store: &Store, owner: &Value) {
     let finalizers = owner["metadata"]["finalizers"].items().to_vec();
-    let (foreground, orphan) =
-        (finalizers.contains(&FOREGROUND.into()), finalizers.contains(&ORPHAN.into()));
+    let foreground = finalizers.contains(&FOREGROUND.into());
+    let orphan = finalizers.contains(&ORPHAN.into());
     if !foreground && !orphan {
         return;
     }

@@ -149,7 +149,8 @@ async fn run_controllers(process: &Process, flags: &Flags, api: Rc<Api>) -> Tool
     accounts::reconcile(&api, &stores).await;
     let root_ca = namespaces::read_root_ca(process.files(), flags.get("root-ca-file"));
     let flag = |name: &str| flags.get(name).unwrap_or_default();
-    let (certificate, key) = (flag("cluster-signing-cert-file"), flag("cluster-signing-key-file"));
+    let certificate = flag("cluster-signing-cert-file");
+    let key = flag("cluster-signing-key-file");
     let signer = Authority::load(process.files(), certificate, key);
     let grace = flags.get("node-monitor-grace-period").unwrap_or(nodes::GRACE);
     let Ok(grace_ns) = golang::duration::parse_ns(grace) else {

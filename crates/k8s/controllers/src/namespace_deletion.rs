@@ -118,7 +118,8 @@ fn build_conditions(left: &RemainingContent, old: &Value, now: &str) -> Value {
     };
     let failure = |kind: &str| match kind {
         "NamespaceDeletionContentFailure" if !left.failures.is_empty() => {
-            let (count, all) = (left.failures.len(), left.failures.join(", "));
+            let count = left.failures.len();
+            let all = left.failures.join(", ");
             let text = format!("Failed to delete all resource types, {count} remaining: {all}");
             Some(("ContentDeletionFailed", text))
         }

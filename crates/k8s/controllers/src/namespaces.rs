@@ -23,7 +23,8 @@ pub(crate) async fn reconcile(api: &Api, stores: &Stores) {
     let mut left: Vec<LocalFuture<'_, ()>> = Vec::new();
     for namespace in stores.namespaces.all().into_iter().filter(|it| is_terminating(it)) {
         left.push(Box::pin(async move {
-            let (api, name) = (api.for_component(NAMESPACE_CONTROLLER), namespace.name());
+            let api = api.for_component(NAMESPACE_CONTROLLER);
+            let name = namespace.name();
             let work = empty_namespace(&api, stores, name);
             stores
                 .state

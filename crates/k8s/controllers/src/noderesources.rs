@@ -31,7 +31,8 @@ pub(crate) fn insufficient_resources(
 
 /// The pod's peak request: init containers run one at a time, and sidecars keep running.
 fn requested_nanos(pod: &Value, resource: &str) -> i128 {
-    let (mut running, mut peak) = (0_i128, 0);
+    let mut running = 0_i128;
+    let mut peak = 0;
     for list in ["initContainers", "containers"] {
         for container in pod["spec"][list].items() {
             let with = running

@@ -30,7 +30,8 @@ pub(crate) fn now_s(api: &Api) -> i64 {
 
 /// Marks nodes unreachable whose Lease has not been renewed for `grace_s`.
 pub(crate) async fn reconcile(program: &Api, stores: &Stores, grace_s: i64) {
-    let (api, greeter) = (program.for_component(NAME), program.for_component(TTL_CONTROLLER));
+    let api = program.for_component(NAME);
+    let greeter = program.for_component(TTL_CONTROLLER);
     for node in stores.nodes.all() {
         let attempts = &stores.state.retries;
         if node["metadata"]["annotations"][TTL].is_null() {

@@ -46,7 +46,8 @@ impl MissingNodes {
 }
 
 pub(crate) async fn reconcile(api: &Api, stores: &Stores) {
-    let (api, orphans) = (api.for_component(NAME), &stores.state.missing_nodes);
+    let api = api.for_component(NAME);
+    let orphans = &stores.state.missing_nodes;
     let now_us = api.kernel.now_us();
     if now_us < orphans.next_us.get() {
         return;

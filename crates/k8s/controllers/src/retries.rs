@@ -94,7 +94,8 @@ impl Retries {
         };
         let why = klog::format_key_value("err", &format!("sync {name:?} failed with {why}"));
         let text = format!("\"Unhandled Error\"{why}{}", klog::format_key_value("logger", by));
-        let (wall_us, pid) = (self.process.kernel.wall_us(), self.process.proc.pid);
+        let wall_us = self.process.kernel.wall_us();
+        let pid = self.process.proc.pid;
         let place = concat!("retries.rs:", line!());
         // stderr may be closed.
         let _ = self.process.eprint(klog::format_line(wall_us, pid, 'E', place, &text)).await;

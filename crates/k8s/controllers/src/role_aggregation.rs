@@ -11,7 +11,8 @@ use crate::manager::Stores;
 const NAME: &str = "clusterrole-aggregation-controller";
 
 pub(crate) async fn reconcile(api: &Api, stores: &Stores) {
-    let (api, seen) = (api.for_component(NAME), &stores.state.aggregated_changes);
+    let api = api.for_component(NAME);
+    let seen = &stores.state.aggregated_changes;
     let changes = stores.roles.change_count();
     if seen.get() == changes {
         return;

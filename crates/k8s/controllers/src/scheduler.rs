@@ -78,7 +78,8 @@ pub(crate) async fn run(process: Process) -> ToolResult {
 
 /// Runs `work`; `None` if the process is signalled first.
 async fn unless_signalled<T>(process: &Process, work: impl Future<Output = T>) -> Option<T> {
-    let (signals, mut work) = (process.proc.catch_signals(), std::pin::pin!(work));
+    let signals = process.proc.catch_signals();
+    let mut work = std::pin::pin!(work);
     std::future::poll_fn(|cx| match work.as_mut().poll(cx) {
         Poll::Pending => signals.poll_next(cx).map(|_| None),
         Poll::Ready(done) => Poll::Ready(Some(done)),
@@ -98,12 +99,14 @@ async fn stop_health_server(process: &Process, health: HealthServer) -> Result<(
 /// Never ends.
 async fn scheduling_loop(api: Rc<Api>, instance: &str) -> ToolResult {
     let notify = Rc::new(Notify::default());
-    let (pods, nodes) = (Store::new("v1", "Pod", &notify), Store::new("v1", "Node", &notify));
+    let pods = Store::new("v1", "Pod", &notify);
+    let nodes = Store::new("v1", "Node", &notify);
     let _followed = Informers::new(&api, &[&pods, &nodes]);
     wait_for_cache_sync(&notify, &[&pods, &nodes]).await;
     loop {
         let before = notify.generation();
-        let (all, mut has_failed) = (pods.all(), false);
+        let all = pods.all();
+        let mut has_failed = false;
         let mut loads = None;
         for pod in &all {
             let is_open = pod["spec"]["nodeName"].text().is_empty();
@@ -169,7 +172,8 @@ async fn schedule_pod(
     loads: &mut NodeLoads,
     pod: &Rc<Value>,
 ) -> bool {
-    let (mut diagnosis, mut fitting) = (Diagnosis::default(), Vec::new());
+    let mut diagnosis = Diagnosis::default();
+    let mut fitting = Vec::new();
     for node in &nodes.all() {
         let load = loads.entry(node.name().into()).or_default();
         let node_pods: Vec<&Value> = load.running.iter().map(Rc::as_ref).collect();
@@ -209,7 +213,8 @@ async fn schedule_pod(
     if let Ok(bound) = api.get(&path).await {
         pods.cache_object(bound);
     }
-    let (namespace, name) = (pod.namespace(), pod.name());
+    let namespace = pod.namespace();
+    let name = pod.name();
     let text = format!("Successfully assigned {namespace}/{name} to {node}");
     Event::new(pod, NAME, "Scheduled", &text).send_with_action(api, "Binding", instance).await;
     true

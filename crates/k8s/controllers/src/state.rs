@@ -36,7 +36,8 @@ impl ControllerState {
                     klog::format_key_value("err", &why)
                 );
                 let place = concat!("state.rs:", line!());
-                let (wall_us, pid) = (process.kernel.wall_us(), process.proc.pid);
+                let wall_us = process.kernel.wall_us();
+                let pid = process.proc.pid;
                 process.eprint(klog::format_line(wall_us, pid, 'E', place, &text)).await?;
                 return Err(Exit(1));
             }

@@ -146,7 +146,8 @@ impl Reconciler<'_> {
     }
 
     async fn create_pod(&self, number: u64) {
-        let (name, namespace) = (self.set.name(), self.set.namespace());
+        let name = self.set.name();
+        let namespace = self.set.namespace();
         let own = format!("{name}-{number}");
         let (template, revision) = self.template(number);
         let mut pod = json!({
@@ -216,7 +217,8 @@ impl Reconciler<'_> {
 
     async fn delete_pod(&self, pod: &Value) {
         self.stores.pods.delete(self.api, pod, &json!({})).await;
-        let (pod, set) = (pod.name(), self.set.name());
+        let pod = pod.name();
+        let set = self.set.name();
         let text = format!("delete Pod {pod} in StatefulSet {set} successful");
         self.record_event("SuccessfulDelete", &text).await;
     }
@@ -231,7 +233,8 @@ impl Reconciler<'_> {
         let of = |revision: &str| {
             count(&|pod| !is_terminating(pod) && pod["metadata"]["labels"][HASH] == revision)
         };
-        let (ready, updated) = (count(&|pod| is_ready(pod)), of(&self.update_revision));
+        let ready = count(&|pod| is_ready(pod));
+        let updated = of(&self.update_revision);
         let is_over = self.set["spec"]["updateStrategy"]["type"] != "OnDelete"
             && [ready, updated, pods.len()].iter().all(|count| *count as u64 == self.replicas);
         let current = if is_over { &self.update_revision } else { &self.current_revision };

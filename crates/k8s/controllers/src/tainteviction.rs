@@ -20,7 +20,8 @@ const REASON: &str = "TaintManagerEviction";
 pub(crate) struct TolerationTimers(RefCell<BTreeMap<String, u64>>);
 
 pub(crate) async fn reconcile(program: &Api, stores: &Stores) {
-    let (api, memory) = (program.for_component(ACCOUNT), &stores.state);
+    let api = program.for_component(ACCOUNT);
+    let memory = &stores.state;
     let pods = stores.pods.all();
     let existing: BTreeSet<&str> = pods.iter().map(|pod| pod.uid()).collect();
     memory.timers.0.borrow_mut().retain(|uid, _| existing.contains(uid.as_str()));
@@ -51,7 +52,8 @@ pub(crate) async fn reconcile(program: &Api, stores: &Stores) {
 
 /// How long a pod tolerates its node's taints. `None` means indefinitely.
 fn toleration_s(taints: &Value, tolerations: &Value) -> Option<u64> {
-    let (taints, tolerations) = (taints.items(), tolerations.items());
+    let taints = taints.items();
+    let tolerations = tolerations.items();
     let taints = taints.iter().filter(|taint| taint["effect"] == "NoExecute");
     let of_each =
         taints.filter_map(|taint| match tolerations.iter().find(|it| tolerates_taint(it, taint)) {
@@ -133,7 +135,8 @@ mod tests {
     #[test]
     fn the_shortest_toleration_decides_when_a_pod_is_evicted() {
         let taint = |key: &str, value: &str, effect: &str| json!({ "key": key, "value": value, "effect": effect });
-        let (own, lost) = (taint("x", "y", "NoExecute"), taint("lost", "", "NoExecute"));
+        let own = taint("x", "y", "NoExecute");
+        let lost = taint("lost", "", "NoExecute");
         let for_a_while = json!({ "key": "lost", "operator": "Exists", "effect": "NoExecute", "tolerationSeconds": 300 });
         let always = json!({ "operator": "Exists" });
         let equal = json!({ "key": "x", "value": "y", "tolerationSeconds": -1 });

@@ -35,7 +35,8 @@ impl Context {
 
     /// Logs a warning in klog format.
     pub(crate) async fn warn(&self, place: &str, text: &str) -> Result<(), Exit> {
-        let (now_us, pid) = (self.process.kernel.wall_us(), self.process.proc.pid);
+        let now_us = self.process.kernel.wall_us();
+        let pid = self.process.proc.pid;
         self.process.eprint(golang::klog::format_line(now_us, pid, 'W', place, text)).await
     }
 
@@ -62,8 +63,9 @@ impl Context {
 
     /// Writes a file, creating its parent directories.
     pub(crate) fn write_file(&self, path: &str, bytes: impl AsRef<[u8]>, mode: u32) -> Outcome {
-        let (files, user, path) =
-            (self.process.files(), self.process.user, self.process.absolute_path(path));
+        let files = self.process.files();
+        let user = self.process.user;
+        let path = self.process.absolute_path(path);
         let failed = |error| format!("open {path}: {}", go_error(error));
         files.make_dirs(posix::path::parent(&path), user).map_err(failed)?;
         files.write(&path, bytes.as_ref(), user).map_err(failed)?;
@@ -73,7 +75,8 @@ impl Context {
 
     /// Creates a directory and its parents.
     pub(crate) fn make_dir(&self, path: &str, mode: u32) -> Outcome {
-        let (files, path) = (self.process.files(), self.process.absolute_path(path));
+        let files = self.process.files();
+        let path = self.process.absolute_path(path);
         let created = files.make_dirs(&path, self.process.user);
         let created = created.and_then(|()| files.set_mode(&path, mode));
         Ok(created.map_err(|error| format!("mkdir {path}: {}", go_error(error)))?)

@@ -222,7 +222,8 @@ pub(crate) async fn check_external(context: &Context, external: &Value) -> Vec<S
         let peer = Peer::new(host, (scheme == "https").then(|| tls.clone()));
         let request =
             Request { method: "GET".into(), target: "/version".into(), ..Request::default() };
-        let (kernel, metadata) = (&*context.process.kernel, Metadata::default());
+        let kernel = &*context.process.kernel;
+        let metadata = Metadata::default();
         let call = peer.call(kernel, http::METHOD, &metadata, request.encode_to_vec().into());
         let body = match with_timeout(kernel, VERSION_US, call).await {
             Some(Ok(CallResult::Reply(Ok(bytes)))) => {
@@ -278,7 +279,8 @@ async fn discover_endpoints(admin: &Client) -> Outcome<Vec<String>> {
 
 fn load_tls(context: &Context, dir: &str) -> Outcome<ClientConfig> {
     let read = |file: &str| context.read_file(&format!("{dir}/{file}"));
-    let (certificate, key) = (read("healthcheck-client.crt")?, read("healthcheck-client.key")?);
+    let certificate = read("healthcheck-client.crt")?;
+    let key = read("healthcheck-client.key")?;
     Ok(ClientConfig {
         key_pair: Some(KeyPair::parse(&certificate, &key)?),
         roots: parse_cert_pool(&read("ca.crt")?)?,

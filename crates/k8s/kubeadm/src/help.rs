@@ -8,7 +8,8 @@ use crate::workflow::format_phase_list;
 use crate::{init, join, reset};
 
 pub(crate) fn render(found: &Found<'_>) -> String {
-    let (command, path) = (found.command, &found.path);
+    let command = found.command;
+    let path = &found.path;
     let mut text = format!("{}\n\n", command.short);
     let phases = match path.as_str() {
         "kubeadm init" => Some(format_phase_list(init::PHASES, "init")),

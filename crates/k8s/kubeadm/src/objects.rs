@@ -36,7 +36,8 @@ fn fill_placeholders(text: &str, gaps: &[(&str, &str)]) -> String {
 
 /// As `kubeadm init phase addon coredns --print-manifest` prints it.
 pub(crate) fn coredns_manifest(config: &Config) -> String {
-    let (image, address) = (config.image("coredns"), config.service_address(10));
+    let image = config.image("coredns");
+    let address = config.service_address(10);
     let domain = config.networking_field("dnsDomain");
     fill_placeholders(COREDNS, &[("IMAGE", &image), ("ADDRESS", &address), ("DOMAIN", &domain)])
 }

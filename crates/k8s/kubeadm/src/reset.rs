@@ -162,7 +162,8 @@ impl Reset {
     }
 
     async fn remove_member(&self) -> Outcome {
-        let (context, config) = (&*self.context, self.config.as_ref());
+        let context = &*self.context;
+        let config = self.config.as_ref();
         if config.is_some_and(|config| config.external_etcd().is_some()) {
             let text = "[reset] No etcd config found. Assuming external etcd\n\
                         [reset] Please, manually reset etcd to prevent further issues";
@@ -246,7 +247,8 @@ impl Reset {
             folders.push(format!("{KUBERNETES_DIR}/tmp"));
         }
         let files = FILES.map(|file| format!("{KUBERNETES_DIR}/{file}"));
-        let (all_folders, all_files) = (folders.join(" "), files.join(" "));
+        let all_folders = folders.join(" ");
+        let all_files = files.join(" ");
         if self.is_dry_run {
             let text = format!(
                 "[dryrun] Would delete contents of directories: [{all_folders}]\n\

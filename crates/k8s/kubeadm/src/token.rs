@@ -47,7 +47,8 @@ pub(crate) async fn create(context: Rc<Context>) -> Outcome {
     }
     let file = kubeconfig_path(&context);
     let client = Client::from_file(&context, &file)?;
-    let (usages, groups) = (context.flags.slice("usages"), context.flags.slice("groups"));
+    let usages = context.flags.slice("usages");
+    let groups = context.flags.slice("groups");
     let known = ["signing", "authentication"];
     if let Some(usage) = usages.iter().find(|usage| !known.contains(&usage.as_str())) {
         return Err(format!(
@@ -116,7 +117,8 @@ pub(crate) async fn list(context: Rc<Context>) -> Outcome {
     let mut text = String::new();
     let secrets = list["items"].items().iter();
     for secret in secrets.filter(|secret| secret["type"] == kind) {
-        let (id, key) = (secret_entry(secret, "token-id"), secret_entry(secret, "token-secret"));
+        let id = secret_entry(secret, "token-id");
+        let key = secret_entry(secret, "token-secret");
         if id.is_empty() {
             let text = format!("bootstrap Token Secret has no token-id data: {}", secret.name());
             context.process.eprint(text).await?;

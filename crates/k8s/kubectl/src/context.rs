@@ -48,7 +48,8 @@ impl Context {
         let mut args = args;
         let trailing_args =
             flags.args_len_at_dash().map(|at| args.split_off(at)).unwrap_or_default();
-        let (config, client) = (OnceCell::new(), OnceCell::new());
+        let config = OnceCell::new();
+        let client = OnceCell::new();
         Context { process, path, flags, args, trailing_args, config, client }
     }
 

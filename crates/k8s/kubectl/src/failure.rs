@@ -179,7 +179,8 @@ fn format_invalid(status: &Status) -> String {
     };
     let field = |name: &str| details[name].text();
     let causes = details["causes"].items();
-    let (kind, name) = (field("kind"), field("name"));
+    let kind = field("kind");
+    let name = field("name");
     let mut text = String::from("The request is invalid");
     if !kind.is_empty() || !name.is_empty() {
         text = format!("The {kind} {} is invalid", golang::quote::quote(name.as_bytes()));

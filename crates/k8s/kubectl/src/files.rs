@@ -22,7 +22,8 @@ impl FileReader for ProcessFiles<'_> {
     }
 
     fn list(&self, path: &str) -> Option<Vec<String>> {
-        let (files, dir) = (self.0.files(), self.0.absolute_path(path));
+        let files = self.0.files();
+        let dir = self.0.absolute_path(path);
         if !files.is_dir(&dir) {
             return None;
         }

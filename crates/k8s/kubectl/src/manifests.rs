@@ -117,7 +117,8 @@ fn expand_path(context: &Context, name: &str) -> Outcome<Vec<String>> {
     if name.starts_with("http://") || name.starts_with("https://") {
         return Err(Failure::unsupported("-f with a URL"));
     }
-    let (files, full) = (context.process.files(), context.process.absolute_path(name));
+    let files = context.process.files();
+    let full = context.process.absolute_path(name);
     if context.process.open_fd(name.as_bytes()).is_some() {
         return Ok(vec![name.into()]);
     }

@@ -44,7 +44,8 @@ impl Context {
 
 /// The command line with arguments first, then flags with explicit values.
 fn format_command_line(words: &[String], flags: &FlagSet) -> String {
-    let (mut text, mut options) = (String::from("kubectl"), String::new());
+    let mut text = String::from("kubectl");
+    let mut options = String::new();
     let mut words = words.iter();
     while let Some(word) = words.next() {
         if word == "--" {

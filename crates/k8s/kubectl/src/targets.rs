@@ -91,7 +91,8 @@ pub(crate) async fn parse_selection(
     rules: ArgRules,
 ) -> Outcome<TargetSelection> {
     let flags = &context.flags;
-    let (selector, fields) = (flags.text("selector").trim(), flags.text("field-selector").trim());
+    let selector = flags.text("selector").trim();
+    let fields = flags.text("field-selector").trim();
     if manifests::are_given(context) {
         let files = manifests::read(context, rules.validates).await?;
         return match words {
@@ -290,7 +291,8 @@ pub(crate) async fn find_local(context: &Context) -> Outcome<ResolvedTargets> {
         .into_iter()
         .map(|Manifest { source, object }| {
             let text = |name: &str| object["metadata"][name].string();
-            let (name, namespace) = (text("name"), text("namespace"));
+            let name = text("name");
+            let namespace = text("namespace");
             Target { resource: Resource::from_builtin(&object), namespace, name, source, object }
         })
         .collect();
@@ -307,9 +309,11 @@ pub(crate) async fn resolve_manifest(
 ) -> Outcome<Target> {
     let Manifest { source, mut object } = manifest;
     let client = context.client().await?;
-    let (name, own) = (object.name().to_string(), object.namespace().to_string());
+    let name = object.name().to_string();
+    let own = object.namespace().to_string();
     let Some(resource) = client.resource_for_object(context, &object).await? else {
-        let (kind, version) = (object["kind"].string(), object["apiVersion"].string());
+        let kind = object["kind"].string();
+        let version = object["apiVersion"].string();
         if (kind.as_str(), version.as_str()) == ("HorizontalPodAutoscaler", "autoscaling/v1") {
             return Err(Failure::Text(format!("{version} is not in this lab; autoscaling/v2 is")));
         }
@@ -351,8 +355,10 @@ pub(crate) async fn list(
                 object["apiVersion"] = resource.api_version().into();
             }
             let text = |name: &str| item["metadata"][name].string();
-            let (name, namespace) = (text("name"), text("namespace"));
-            let (resource, source) = (resource.clone(), String::new());
+            let name = text("name");
+            let namespace = text("namespace");
+            let resource = resource.clone();
+            let source = String::new();
             targets.push(Target { resource, namespace, name, source, object });
         }
     }
@@ -369,10 +375,12 @@ pub(crate) async fn fetch_pages(
 ) -> Outcome<Vec<Value>> {
     let client = context.client().await?;
     let flags = &context.flags;
-    let (labels, fields) = (flags.text("selector").trim(), flags.text("field-selector").trim());
+    let labels = flags.text("selector").trim();
+    let fields = flags.text("field-selector").trim();
     let chunk = if flags.text("sort-by").is_empty() { flags.int("chunk-size") } else { 0 };
     let limit = if chunk > 0 { chunk.to_string() } else { String::new() };
-    let (mut pages, mut token) = (Vec::new(), String::new());
+    let mut pages = Vec::new();
+    let mut token = String::new();
     loop {
         let mut pairs = vec![
             ("labelSelector", labels),

@@ -63,7 +63,8 @@ fn current_cert_path(config: &Config) -> String {
 }
 
 fn write_private_file(process: &Process, path: &str, text: &str) {
-    let (files, path) = (process.files(), process.absolute_path(path));
+    let files = process.files();
+    let path = process.absolute_path(path);
     let _ = files.make_dirs(path::parent(&path), User::ROOT);
     let _ = files.write(&path, text.as_bytes(), User::ROOT);
     let _ = files.set_mode(&path, 0o600);
@@ -75,7 +76,8 @@ fn store_certificate(process: &Process, config: &Config, both: &str) -> String {
     let file = format!("{}/kubelet-client-{date}.pem", config.cert_dir);
     write_private_file(process, &file, both);
     let current = current_cert_path(config);
-    let (files, place) = (process.files(), process.absolute_path(&current));
+    let files = process.files();
+    let place = process.absolute_path(&current);
     let _ = files.remove_file(&place);
     let _ = files.make_symlink(&place, file.as_bytes(), User::ROOT);
     current
@@ -123,13 +125,15 @@ pub(crate) fn ensure_serving_cert(process: &Process, config: &Config) {
         not_before_s: now_s - HOUR_S,
         not_after_s: now_s - HOUR_S + YEAR_S,
     };
-    let (authority_key, key) = (new_key(process), new_key(process));
+    let authority_key = new_key(process);
+    let key = new_key(process);
     let name = format!("{}-ca@{now_s}", config.name);
     let authority = subject(name.as_str(), &[][..], Usage::Authority);
     let authority =
         pki::issue(&authority, &authority_key.public_key(), Issuer::SelfSigned(&authority_key));
     let Ok(parsed) = Certificate::parse(&authority) else { return };
-    let (name, hosts) = (format!("{}@{now_s}", config.name), [config.name.as_str()]);
+    let name = format!("{}@{now_s}", config.name);
+    let hosts = [config.name.as_str()];
     let own = subject(name.as_str(), &hosts[..], Usage::Server);
     let own = pki::issue(&own, &key.public_key(), Issuer::Authority(&parsed, &authority_key));
     let chain = pem::encode("CERTIFICATE", &own) + &pem::encode("CERTIFICATE", &authority);

@@ -290,7 +290,8 @@ fn long_flag_name(flags: &[&str], name: &str) -> String {
 /// Docker's `units.HumanDuration`.
 fn human_duration(us: u64) -> String {
     let seconds = us / 1_000_000;
-    let (minutes, hours) = (seconds / 60, (seconds + 1_800) / 3_600);
+    let minutes = seconds / 60;
+    let hours = (seconds + 1_800) / 3_600;
     let text = match seconds {
         0 => "Less than a second".into(),
         1 => "1 second".into(),
@@ -486,11 +487,9 @@ impl Crictl {
     }
 
     async fn ps(&self, given: &ParsedArgs) -> Result<i32, Failure> {
-        let (name, pod, wanted) = (
-            given.flag_value("name"),
-            given.flag_value("pod"),
-            given.flag_value("state").to_lowercase(),
-        );
+        let name = given.flag_value("name");
+        let pod = given.flag_value("pod");
+        let wanted = given.flag_value("state").to_lowercase();
         let fits =
             |it: &Rc<Container>| posix::regex::is_match(name, &it.config.name).unwrap_or(false);
         let all = given.has_flag("all")
@@ -548,7 +547,8 @@ impl Crictl {
     async fn pods(&self, given: &ParsedArgs) -> Result<i32, Failure> {
         let mut found = self.runtime.pods.borrow().clone();
         found.reverse();
-        let (name, namespace) = (given.flag_value("name"), given.flag_value("namespace"));
+        let name = given.flag_value("name");
+        let namespace = given.flag_value("namespace");
         found.retain(|it| {
             it.name.contains(name) && (namespace.is_empty() || it.namespace == namespace)
         });

@@ -14,7 +14,8 @@ pub(crate) async fn log(
     let quoted = golang::quote::quote(text.as_bytes());
     let pairs: String =
         pairs.iter().map(|(key, value)| klog::format_key_value(key, value)).collect();
-    let (wall_us, pid) = (process.kernel.wall_us(), process.proc.pid);
+    let wall_us = process.kernel.wall_us();
+    let pid = process.proc.pid;
     let _ = process
         .eprint(klog::format_line(wall_us, pid, level, place, &format!("{quoted}{pairs}")))
         .await;

@@ -169,7 +169,8 @@ impl Node {
             return;
         }
         // A static pod uses its own UID here, not its mirror pod's.
-        let (object, field) = (pod.object(), pod.container_field_path(container));
+        let object = pod.object();
+        let field = pod.container_field_path(container);
         let event = Event::new(&object, NAME, reason, message);
         event.with_field_path(&field).with_node(&self.config.name).send(&self.api);
     }
@@ -210,7 +211,8 @@ impl Node {
     pub(crate) async fn wait_for_predecessors(&self, pod: &Rc<PodWorker>) {
         loop {
             let before = self.notify.generation();
-            let (own, workers) = (pod.object(), self.workers.borrow().clone());
+            let own = pod.object();
+            let workers = self.workers.borrow().clone();
             let mut older = workers.iter().take_while(|other| !Rc::ptr_eq(other, pod));
             let is_namesake = |other: Rc<Value>| {
                 other.name() == own.name() && other.namespace() == own.namespace()
@@ -318,7 +320,8 @@ impl Node {
                 None => self.outbox_notify.notified_since(before).await,
                 Some(PodUpdate::Status(pod)) => {
                     if !self.send_pod_status(&pod).await {
-                        let (node, pod) = (self.clone(), pod.clone());
+                        let node = self.clone();
+                        let pod = pod.clone();
                         self.spawn(async move {
                             node.kernel().sleep_us(RETRY_US).await;
                             node.enqueue_update(PodUpdate::Status(pod));
@@ -393,7 +396,8 @@ impl Node {
 
     async fn create_mirror_pod(&self, pod: &PodWorker) -> Option<Rc<Value>> {
         let mut object = (*pod.object()).clone();
-        let (namespace, name) = (object.namespace().to_string(), object.name().to_string());
+        let namespace = object.namespace().to_string();
+        let name = object.name().to_string();
         if let Some(old) = self.pods.get(&namespace, &name) {
             self.pods.delete(&self.api, &old, &json!({ "gracePeriodSeconds": 0 })).await;
         }

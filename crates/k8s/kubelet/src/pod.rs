@@ -308,7 +308,8 @@ impl PodWorker {
         container_spec: &Value,
         restarts: &str,
     ) -> Option<u64> {
-        let (kernel, name) = (node.kernel(), container_spec["name"].text());
+        let kernel = node.kernel();
+        let name = container_spec["name"].text();
         let again_us = self.retries.borrow().get(name).copied();
         if let Some(again_us) = again_us.filter(|again_us| kernel.now_us() < *again_us) {
             return Some(again_us);
@@ -422,8 +423,11 @@ impl PodWorker {
         else {
             return;
         };
-        let (own, event_node, name) = (self.clone(), node.clone(), container.config.name.clone());
-        let (id, pid) = (container.id.clone(), container.pid);
+        let own = self.clone();
+        let event_node = node.clone();
+        let name = container.config.name.clone();
+        let id = container.id.clone();
+        let pid = container.pid;
         let on_event = move |event| match event {
             ProbeEvent::Changed => own.notify.notify_all(),
             ProbeEvent::Unhealthy(text) => event_node.record_event(&own, &name, "Unhealthy", &text),
@@ -432,7 +436,8 @@ impl PodWorker {
                 event_node.record_event(&own, &name, "Killing", &text);
                 let running = own.container_instances(&name).into_iter().find(|it| it.id == id);
                 if let Some(container) = running.filter(|it| it.pid == pid) {
-                    let (node, runtime) = (event_node.clone(), own.runtime.clone());
+                    let node = event_node.clone();
+                    let runtime = own.runtime.clone();
                     let grace_us = own.grace_us();
                     event_node.spawn(async move {
                         stop(node.kernel(), &runtime, &container, grace_us).await

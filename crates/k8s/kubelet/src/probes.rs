@@ -101,10 +101,8 @@ pub(crate) async fn run_probes(
         }
     }
     set(&|it| it.has_started = true);
-    let (liveness, readiness) = (
-        Probe::from_container(&container_spec, "livenessProbe"),
-        Probe::from_container(&container_spec, "readinessProbe"),
-    );
+    let liveness = Probe::from_container(&container_spec, "livenessProbe");
+    let readiness = Probe::from_container(&container_spec, "readinessProbe");
     if readiness.is_none() {
         set(&|it| it.is_ready = true);
     }
@@ -112,8 +110,10 @@ pub(crate) async fn run_probes(
     let due = |probe: &Option<Probe<'_>>| {
         probe.as_ref().map(|probe| started_us + probe.initial_delay_us())
     };
-    let (mut live_us, mut ready_us) = (due(&liveness), due(&readiness));
-    let (mut not_live, mut not_ready) = (0, 0);
+    let mut live_us = due(&liveness);
+    let mut ready_us = due(&readiness);
+    let mut not_live = 0;
+    let mut not_ready = 0;
     while container.is_running() {
         let Some(next_us) = live_us.into_iter().chain(ready_us).min() else { return };
         kernel.clock().sleep_until_us(next_us).await;

@@ -117,8 +117,10 @@ async fn run_standalone(
 
 /// The sync loop. Never returns.
 async fn sync_loop(node: &Rc<Node>, manifests: &mut Manifests) {
-    let (process, dir) = (&node.process, &node.config.static_pod_dir);
-    let (runtime, notify) = (node.runtime.clone(), node.notify.clone());
+    let process = &node.process;
+    let dir = &node.config.static_pod_dir;
+    let runtime = node.runtime.clone();
+    let notify = node.notify.clone();
     node.spawn(async move {
         let mut before = runtime.notify.generation();
         loop {

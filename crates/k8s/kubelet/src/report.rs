@@ -40,7 +40,8 @@ type Containers<'a> = BTreeMap<&'a str, BTreeMap<&'a str, &'a Container>>;
 /// The running kubelets, and the nodes whose pods have outlived their kubelet.
 pub fn kubelets(kernel: &dyn Kernel) -> Vec<KubeletReport> {
     let Some(runtime) = kernel.extensions().get::<Runtime>() else { return Vec::new() };
-    let (sandboxes, instances) = (runtime.pods.borrow(), runtime.containers.borrow());
+    let sandboxes = runtime.pods.borrow();
+    let instances = runtime.containers.borrow();
     let mut containers = Containers::new();
     for container in instances.iter() {
         let config = &container.config;

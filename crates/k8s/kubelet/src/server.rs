@@ -346,7 +346,8 @@ async fn serve_exec(
             }
         }
     });
-    let (mut is_written, mut ended) = (false, None);
+    let mut is_written = false;
+    let mut ended = None;
     let mut gone = std::pin::pin!(caller.until_disconnected());
     let code = std::future::poll_fn(|cx| {
         if !is_written {

@@ -23,7 +23,8 @@ pub(crate) fn pod_status(pod: &PodWorker, old: &Value, now_us: u64) -> Value {
             .map(|container_spec| container_status(pod, container_spec))
             .collect()
     };
-    let (starting, main) = (of("initContainers"), of("containers"));
+    let starting = of("initContainers");
+    let main = of("containers");
     let is_initialized = starting.iter().all(|it| it["state"]["terminated"]["exitCode"] == 0);
     let is_ready = !main.is_empty() && main.iter().all(|it| it["ready"] == true);
     let phase = phase(spec, &starting, &main, pod.is_terminating.get() && !pod.is_static);

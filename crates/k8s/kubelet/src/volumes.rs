@@ -307,7 +307,8 @@ pub(crate) async fn container_env(
         }
     }
     for variable in container["env"].items() {
-        let (name, from) = (variable["name"].text(), &variable["valueFrom"]);
+        let name = variable["name"].text();
+        let from = &variable["valueFrom"];
         let mut value: Option<ByteString> =
             Some(expand_variables(variable["value"].text(), &env).as_str().into());
         if from["fieldRef"].is_object() {
@@ -319,7 +320,8 @@ pub(crate) async fn container_env(
             if !from.is_object() {
                 continue;
             }
-            let (object, key) = (from["name"].text(), from["key"].text());
+            let object = from["name"].text();
+            let key = from["key"].text();
             let place = format!("{}/{object}", pod.namespace());
             let found = match fetch_data(api, pod, kind, object).await {
                 Ok(data) => {
@@ -355,7 +357,8 @@ fn downward_api_field(pod: &Value, path: &str) -> String {
 
 /// Expands `$(NAME)` references, leaving unknown ones unchanged.
 pub(crate) fn expand_variables(text: &str, env: &Env) -> String {
-    let (mut out, mut rest) = (String::new(), text);
+    let mut out = String::new();
+    let mut rest = text;
     while let Some((before, after)) = rest.split_once('$') {
         out.push_str(before);
         let name = after.strip_prefix('(').and_then(|after| after.split_once(')'));

@@ -107,7 +107,8 @@ impl Consoles {
         let machine = machine.for_user(account.user);
         // Best effort: the path is normalised, so this fails only if a non-directory such as a
         // device is in the way.
-        let (kernel, cwd) = (machine.kernel(), path::normalise(b"/", cwd));
+        let kernel = machine.kernel();
+        let cwd = path::normalise(b"/", cwd);
         if account.user.is_root() {
             let _ = kernel.files().make_dirs(&cwd, User::ROOT);
         }

@@ -143,7 +143,8 @@ type FileVersion = (String, usize, u64);
 
 fn find_databases(kernel: &dyn Kernel) -> Vec<(String, Option<u64>)> {
     let cache = kernel.extensions().get_or_default::<KeyCountCache>();
-    let (known, suffix) = (cache.0.take(), format!("/{DATABASE}"));
+    let known = cache.0.take();
+    let suffix = format!("/{DATABASE}");
     let mut found = Vec::new();
     for (path, node) in SEARCH_DIRS.iter().flat_map(|top| kernel.descendants(top.as_bytes())) {
         let (Some(dir), Kind::File(file)) = (path.strip_suffix(suffix.as_bytes()), node.kind)

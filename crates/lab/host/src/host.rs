@@ -96,7 +96,8 @@ impl Host {
     /// Puts a file into the host's file system, with its parent directories. The error is the C
     /// library's, such as `Is a directory`.
     pub fn write_file(&mut self, path: &str, bytes: &[u8]) -> Result<(), &'static str> {
-        let (kernel, path) = (self.machine.kernel(), self.resolve_path(path));
+        let kernel = self.machine.kernel();
+        let path = self.resolve_path(path);
         kernel.make_dirs(path::parent(&path), User::ROOT)?;
         kernel.write(&path, bytes, User::ROOT)
     }
@@ -119,7 +120,8 @@ impl Host {
         {
             use kube_report::{KubeQuery, KubeReply};
             if question == KubeQuery::ControlPlane {
-                let (kernel, services) = (self.machine.kernel(), self.init.service_states());
+                let kernel = self.machine.kernel();
+                let services = self.init.service_states();
                 let report = crate::control_plane::machine_report(&*kernel, &services);
                 return primitives::encode(&KubeReply::ControlPlane(report));
             }
@@ -220,7 +222,8 @@ impl actor::Console for Host {
             }
             HostQuery::Judge { step, situation } => {
                 let first = self.first_console();
-                let (env, activity) = (&first.env.borrow(), &self.consoles.activity);
+                let env = &first.env.borrow();
+                let activity = &self.consoles.activity;
                 let files = HostFiles { kernel: &*self.machine.kernel(), activity, env };
                 return goal_checks::evaluate_goals(&files, &step, situation.as_deref());
             }
@@ -230,8 +233,11 @@ impl actor::Console for Host {
             }
         };
         let console = self.consoles.get(console).unwrap_or_else(|| self.first_console());
-        let (kernel, names) = (console.machine.kernel(), console.listeners.tips.shell_snapshot());
-        let (profile, files, key_reply) = (kernel.profile(), kernel.files(), key_reply.as_deref());
+        let kernel = console.machine.kernel();
+        let names = console.listeners.tips.shell_snapshot();
+        let profile = kernel.profile();
+        let files = kernel.files();
+        let key_reply = key_reply.as_deref();
         let has_kubernetes = self.options.has_kubernetes;
         let state = State { profile, names: &names, files, key_reply, has_kubernetes };
         complete(&line, cursor, &state)
@@ -279,7 +285,8 @@ mod tests {
 
     #[test]
     fn a_machine_wakes_up_for_cron_only_while_it_has_a_job() {
-        let (mut host, mut now) = (Host::new(HostOptions::default()), 0);
+        let mut host = Host::new(HostOptions::default());
+        let mut now = 0;
         // Runs a line, and returns whether the machine still wants a turn five minutes later.
         let mut keeps_waking = |line: &str| {
             let end = now + 300_000_000;

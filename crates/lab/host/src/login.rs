@@ -101,7 +101,8 @@ async fn run_command(
         kernel: kernel.clone(),
         depth: 0,
     };
-    let (pid, group) = (process.proc.pid, process.proc.group);
+    let pid = process.proc.pid;
+    let group = process.proc.group;
     let downloads = kernel.extensions().get::<tools::Downloads>();
     if let Some(downloads) = &downloads {
         let visit = visit.clone();
@@ -118,7 +119,8 @@ async fn run_command(
             }
         }
     });
-    let (gone, watched) = (visit.clone(), kernel.clone());
+    let gone = visit.clone();
+    let watched = kernel.clone();
     machine.spawn(async move {
         gone.until_disconnected().await;
         watched.signal_tree(pid, SIGHUP);

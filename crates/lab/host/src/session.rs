@@ -265,7 +265,8 @@ async fn read_command(
 
 /// The next line of an unfinished command; None if Ctrl-C drops it.
 async fn read_continuation(console: &Console, last: bool) -> Option<Line> {
-    let (machine, exec) = (&console.machine, console.exec.get());
+    let machine = &console.machine;
+    let exec = console.exec.get();
     if last {
         machine.push_output(HostOutput::Unfinished { exec });
     }

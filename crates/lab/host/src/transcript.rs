@@ -157,7 +157,9 @@ fn diff_lines(expected: &[String], actual: &[String], cwd: &str) -> Vec<(char, S
             };
         }
     }
-    let (mut e, mut a, mut out) = (0, 0, Vec::new());
+    let mut e = 0;
+    let mut a = 0;
+    let mut out = Vec::new();
     while e < expected.len() || a < actual.len() {
         if e < expected.len() && a < actual.len() && same(e, a) {
             out.push((' ', actual[a].clone()));

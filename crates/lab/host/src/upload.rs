@@ -25,7 +25,8 @@ enum WriteOutcome {
 
 /// Starts an upload, which reports its result as the line `exec`.
 pub(crate) fn start(console: &Console, exec: u64, name: String, content: Option<Bytes>) {
-    let (machine, kernel) = (console.machine.clone(), console.kernel.borrow().clone());
+    let machine = console.machine.clone();
+    let kernel = console.kernel.borrow().clone();
     let cwd = console.cwd.borrow().clone();
     console.machine.spawn(async move {
         let (text, code) = match upload(&kernel, &cwd, &name, content).await {
@@ -54,7 +55,8 @@ async fn upload(
     let target = path::normalise(cwd.as_bytes(), name);
     kernel.fetch_data_dirs(std::slice::from_ref(&target)).await;
     let written = write_atomically(&**kernel, &target, &content);
-    let (place, size) = (format!("{}:{}", kernel.name(), sanitise_name(&target)), content.len());
+    let place = format!("{}:{}", kernel.name(), sanitise_name(&target));
+    let size = content.len();
     let saved = format!("Saved {place} ({size} byte{})\n", if size == 1 { "" } else { "s" });
     Ok(match written? {
         WriteOutcome::New => saved,

@@ -24,7 +24,8 @@ fn run_line(host: &mut Host, now: &mut u64, line: &str) -> Option<i32> {
 
 /// Runs `line` on the file `/tmp/f` that `setup` writes, and on `count` damaged versions of it.
 fn check_mutations(setup: &str, line: &str, count: usize) {
-    let (mut host, mut now) = (Host::new(HostOptions::default()), 0);
+    let mut host = Host::new(HostOptions::default());
+    let mut now = 0;
     assert_eq!(run_line(&mut host, &mut now, &format!("cd /tmp\n{setup}")), Some(0));
     let valid = host.read_file("/tmp/f").expect("the setup writes it");
     assert_eq!(run_line(&mut host, &mut now, line), Some(0), "the valid file works");

@@ -38,7 +38,8 @@ proptest! {
         keys in prop::collection::vec(0..4u8, 4),
     ) {
         let mut host = Host::new(HostOptions { terminal, ..HostOptions::default() });
-        let (mut now, mut edit) = (0, 0);
+        let mut now = 0;
+        let mut edit = 0;
         for (exec, line) in (1..).zip(&lines) {
             let line = line.join(" ");
             let mut inputs = vec![HostInput::Exec { exec, line }];

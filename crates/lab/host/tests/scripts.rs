@@ -41,7 +41,8 @@ fn check_transcript(name: &str, text: &str) {
     let case = transcript::parse(text).expect(name);
     assert!(!case.steps.is_empty(), "{name} has commands");
     let mut host = Host::new(HostOptions::default());
-    let (mut now, mut failures) = (0, String::new());
+    let mut now = 0;
+    let mut failures = String::new();
     for (at, step) in case.steps.iter().enumerate() {
         let (status, output) = run_line(&mut host, &mut now, at as u64 + 1, &step.command);
         if let Some(diff) = transcript::diff_step(step, status, &output, &host.cwd()) {
@@ -131,8 +132,10 @@ fn etcdctl_calls_the_cluster_and_a_pipe_takes_its_output() {
     use prost::Message;
     let mut host = Host::new(HostOptions::default());
     let line = "printf v1 | etcdctl put k | tr K k; lab kill m2".to_string();
-    let (mut inputs, mut now) = (vec![HostInput::Exec { exec: 1, line }], 0);
-    let (mut shown, mut seen) = (String::new(), Vec::new());
+    let mut inputs = vec![HostInput::Exec { exec: 1, line }];
+    let mut now = 0;
+    let mut shown = String::new();
+    let mut seen = Vec::new();
     while host.is_busy() || !inputs.is_empty() {
         for output in host.turn(now, std::mem::take(&mut inputs)) {
             match output {

@@ -128,7 +128,8 @@ impl Checkpoints {
             return None;
         }
         self.last_id += 1;
-        let (id, parent) = (self.last_id, parent.map(|(id, _)| id));
+        let parent = parent.map(|(id, _)| id);
+        let id = self.last_id;
         self.all.push(Checkpoint { id, position, parent, used_at: id, is_step_start });
         Some(id)
     }

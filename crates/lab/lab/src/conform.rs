@@ -284,7 +284,8 @@ impl MemberFlags {
         let flags = EtcdFlags::parse(profile, &words, &BTreeMap::new(), &|path| Err(path.into()))
             .map_err(|error| format!("'etcd-args: {args}' cannot be read: {error:?}"))?;
         let small = |number: u64| u32::try_from(number).unwrap_or(u32::MAX);
-        let (mut config, mut unsupported_flag) = (MemberConfig::default(), None);
+        let mut config = MemberConfig::default();
+        let mut unsupported_flag = None;
         let names = words.iter().filter_map(|word| word.strip_prefix("--"));
         for name in names.map(|word| word.split('=').next().unwrap_or(word)) {
             match name.trim_start_matches("experimental-") {

@@ -126,7 +126,9 @@ impl Lab {
                 return Ok(Applied::Started(exec));
             }
             SessionInput::Upload { name, content, .. } => {
-                let (exec, name, content) = (self.start_line(began), name.clone(), content.clone());
+                let exec = self.start_line(began);
+                let name = name.clone();
+                let content = content.clone();
                 self.send_to_console(began, HostInput::Upload { exec, name, content });
                 return Ok(Applied::Started(exec));
             }

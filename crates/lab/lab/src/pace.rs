@@ -162,7 +162,8 @@ mod tests {
 
     #[test]
     fn a_hidden_tab_that_polls_once_a_second_keeps_pace() {
-        let (mut pace, mut now) = (Pace::default(), 0);
+        let mut pace = Pace::default();
+        let mut now = 0;
         for _ in 0..60 {
             let target = pace.target(now, 1_000_000, false).expect("it plays");
             pace.reached(now, target);

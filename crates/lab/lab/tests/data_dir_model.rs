@@ -110,7 +110,8 @@ impl Run {
         }
         self.expect(to.machine, &format!("rm -rf {}", to.path), "");
         self.model.insert(to, contents);
-        let (source, target) = (from.path, to.path);
+        let source = from.path;
+        let target = to.path;
         if self.is_in_use(from) && self.pick(&[true, false]) {
             let save =
                 format!("etcdctl snapshot save s.db > log 2>&1 && scp s.db {}:r.db", to.machine);
@@ -153,7 +154,8 @@ fn no_command_loses_a_data_directory_or_sees_an_old_one() {
             running: BTreeMap::new(),
         };
         for step in 0..STEPS {
-            let (dir, other) = (run.pick_dir(), run.pick_dir());
+            let dir = run.pick_dir();
+            let other = run.pick_dir();
             match run.pick(&["start", "start", "fail", "stop", "read", "copy", "copy", "copy"]) {
                 "start" => run.start(dir, step),
                 "fail" => run.fail_to_start(dir),

@@ -40,7 +40,8 @@ fn a_restored_member_is_in_a_separate_cluster() {
          --listen-peer-urls http://127.0.0.1:42380 > r1.log 2>&1 &\nlab wait m4",
     );
     let frame = frame(&run);
-    let (m1, r1) = (member_named(&frame, "m1"), member_named(&frame, "r1"));
+    let m1 = member_named(&frame, "m1");
+    let r1 = member_named(&frame, "r1");
     assert!(m1.cluster_id != 0 && r1.cluster_id != 0 && m1.cluster_id != r1.cluster_id);
     let ids = |m: &MemberView| m.peers.iter().map(|peer| peer.id).collect::<Vec<_>>();
     assert_eq!(ids(r1), [r1.id]);

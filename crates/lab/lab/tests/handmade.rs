@@ -85,7 +85,8 @@ fn the_real_openssl_takes_what_the_lab_makes_and_reads_the_same_in_it() {
         expected += &ran(&["x509", "-in", &file, "-noout", "-text"]);
     }
     for name in ["m1", "m2", "m3"] {
-        let (file, key) = (format!("{name}.pem"), format!("{name}-key.pem"));
+        let file = format!("{name}.pem");
+        let key = format!("{name}-key.pem");
         let public = ran(&["pkey", "-in", &key, "-pubout"]);
         assert_eq!(ran(&["x509", "-in", &file, "-noout", "-pubkey"]), public, "{name}");
     }

@@ -136,7 +136,8 @@ fn a_large_store_is_paged_and_a_large_delete_leaves_room_for_other_keys() {
     let newest = report(&session, &query(""));
     assert_eq!((newest.keys.len(), newest.changed_count, newest.later), (KEYS_MAX, 101, None));
     assert_eq!(newest.keys.last().unwrap().key, b"z");
-    let (mut seen, mut page) = (Vec::new(), newest);
+    let mut seen = Vec::new();
+    let mut page = newest;
     while let Some(until) = page.earlier {
         seen.extend(columns(&page));
         page = report(&session, &Query { until: Some(until), ..query("") });

@@ -152,8 +152,8 @@ fn etcd_is_a_pod_that_kubectl_reaches_with_certificates() {
 #[test]
 fn etcdctl_in_the_pod_without_certificates_gets_a_tip_with_the_flags() {
     let mut session = Session::with_terminal();
-    let (exec, get) =
-        ("kubectl exec etcd-controlplane -n kube-system --", "get / --prefix --keys-only");
+    let exec = "kubectl exec etcd-controlplane -n kube-system --";
+    let get = "get / --prefix --keys-only";
     session.0.lab_mut().exec("client", &format!("{exec} etcdctl {get}")).expect("the console");
     session.0.run_until(session.now() + 10_000_000);
     let tip = session.0.take_events().into_iter().rev().find_map(|event| match event {

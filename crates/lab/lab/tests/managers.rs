@@ -110,6 +110,7 @@ for n in $(seq 60); do {kubectl} get replicasets -o name | grep web && break; sl
     let of_first = |write: &&frame::kubernetes::WriteView| write.machine == "controlplane";
     let last = writes.iter().filter(of_first).map(|write| write.written_us).max();
     let next = writes.iter().filter(|write| !of_first(write)).map(|write| write.written_us).min();
-    let (last, next) = (last.expect("it has led"), next.expect("another leads"));
+    let last = last.expect("it has led");
+    let next = next.expect("another leads");
     assert!(next >= last + 15_000_000, "{last} and {next}");
 }

@@ -36,7 +36,8 @@ impl PkiFiles {
 }
 
 fn subject<'a>(common_name: &'a str, usage: Usage, hosts: &'a [&'a str]) -> Subject<'a> {
-    let (not_before_s, not_after_s) = (START_S - DAY_S, START_S + DAY_S);
+    let not_before_s = START_S - DAY_S;
+    let not_after_s = START_S + DAY_S;
     Subject { common_name, organization: "", hosts, usage, not_before_s, not_after_s }
 }
 
@@ -193,7 +194,8 @@ fn an_expired_server_certificate_is_refused() {
 fn a_certificates_name_is_the_user_and_a_claim_is_not() {
     let mut lab = Session::new("3.4");
     lab.start_etcd(SERVER_FLAGS);
-    let (root, alice) = (client_flags("root"), client_flags("alice"));
+    let root = client_flags("root");
+    let alice = client_flags("alice");
     for line in ["user add root:root", "user add alice:a", "role add r"] {
         lab.run_ok(&format!("etcdctl {root} {line}"));
     }

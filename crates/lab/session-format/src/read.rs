@@ -174,7 +174,8 @@ impl Reader<'_> {
         time: &str,
         inputs: &str,
     ) -> Result<(usize, Moment), DecodeProblem> {
-        let (branch, inputs): (usize, u32) = (parse_number(branch)?, parse_number(inputs)?);
+        let branch: usize = parse_number(branch)?;
+        let inputs: u32 = parse_number(inputs)?;
         let time_us = self.check_time_limit(parse_number(time)?)?;
         let log = &self.session.branches.get(branch).ok_or(DecodeProblem::Altered)?.log;
         let (past, future) =

@@ -134,8 +134,8 @@ fn group_commands(log: &SessionLog) -> Vec<Command> {
             }
             (_, open) => {
                 let Some(line) = what.command() else { continue };
-                let (end_us, status) =
-                    (result.map(|it| it.ended_us), result.map_or(0, |it| it.code));
+                let end_us = result.map(|it| it.ended_us);
+                let status = result.map_or(0, |it| it.code);
                 match open {
                     // Only the first line of a command has a result, whatever the others are for.
                     Some(open) if result.is_none() && is_incomplete(&open.text) => {

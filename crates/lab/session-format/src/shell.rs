@@ -34,7 +34,9 @@ pub(crate) fn format_here_document(text: &str) -> String {
 
 /// Whether the shell would ask for a continuation line.
 pub(crate) fn is_incomplete(text: &str) -> bool {
-    let (mut quote, mut depth, mut is_continued) = (None, 0, false);
+    let mut quote = None;
+    let mut depth = 0;
+    let mut is_continued = false;
     let mut delimiters: Vec<String> = Vec::new();
     for line in text.split('\n') {
         if let Some(delimiter) = delimiters.first().filter(|_| quote.is_none() && !is_continued) {

@@ -86,7 +86,8 @@ impl<'a> Writer<'a> {
     fn write_branch(&mut self, earlier: &[Branch], branch: &'a Branch) {
         let origin = branch.origin.filter(|(parent, _)| *parent < earlier.len());
         let (index, moment) = origin.unwrap_or_default();
-        let (parent, log) = (&earlier[index].log, &branch.log);
+        let parent = &earlier[index].log;
+        let log = &branch.log;
         let pairs = parent.inputs.iter().zip(&log.inputs).take(moment.inputs as usize);
         let shared = pairs.take_while(|(a, b)| is_same_input(a, b)).count();
         self.write_line(&[&"branch", &index, &moment.time_us, &shared]);

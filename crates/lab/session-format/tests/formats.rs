@@ -14,7 +14,8 @@ fn arbitrary_input() -> impl Strategy<Value = SessionInput> {
     (0..17, 0..3usize, vec(any::<char>(), 0..20), any::<u64>()).prop_map(
         |(kind, host, text, edit)| {
             let host = ["client", "client:1", "node01"][host].to_string();
-            let (text, member) = (String::from_iter(text), "m1".to_string());
+            let text = String::from_iter(text);
+            let member = "m1".to_string();
             let name = format!("a\tb\\{text}");
             match kind {
                 0 => SessionInput::Act(Action::Member { kind: ProcessAction::Kill, member }),
@@ -157,7 +158,8 @@ fn every_truncation_is_named_and_keeps_a_prefix_of_the_inputs() {
 fn every_changed_lost_or_added_character_of_a_link_is_named() {
     let text = link::encode(&session_with_lines(12, 1_000_003));
     for at in 2..text.len() {
-        let (before, after) = (&text[..at], &text[at + 1..]);
+        let before = &text[..at];
+        let after = &text[at + 1..];
         let other = if text[at..].starts_with('A') { "B" } else { "A" };
         let mut damaged = vec![format!("{before}{other}{after}")];
         if at + 3 < text.len() {

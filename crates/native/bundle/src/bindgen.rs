@@ -45,7 +45,8 @@ pub fn run_bindgen(
         Glue::Factory => bindgen.no_modules(true)?,
     };
     let compiled = fs::read(input).with_context(|| format!("cannot read {}", input.display()))?;
-    let (stamp, input_hash) = (scratch.join("made-of"), short_hash(&compiled));
+    let stamp = scratch.join("made-of");
+    let input_hash = short_hash(&compiled);
     if fs::read_to_string(&stamp).ok().as_ref() != Some(&input_hash) {
         let _ = fs::remove_dir_all(scratch);
         bindgen

@@ -14,7 +14,8 @@ pub(crate) fn strip_comments(name: &str, bytes: Vec<u8>) -> Vec<u8> {
 }
 
 fn strip_css(text: &str) -> String {
-    let (mut kept, mut rest) = (String::new(), text);
+    let mut kept = String::new();
+    let mut rest = text;
     while let Some((before, comment)) = rest.split_once("/*") {
         kept += before;
         rest = comment.split_once("*/").map_or("", |(_, after)| after);

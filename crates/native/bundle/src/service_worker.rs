@@ -37,7 +37,8 @@ pub(crate) fn generate<'a>(
     files: impl Iterator<Item = (&'a str, &'a str, usize)>,
     purpose: BuildMode,
 ) -> Vec<u8> {
-    let (mut sizes, mut required) = (Vec::new(), Vec::new());
+    let mut sizes = Vec::new();
+    let mut required = Vec::new();
     for (source, name, length) in files.filter(|(source, ..)| *source != INDEX) {
         // A file without a hash is stored through a hashed copy.
         if source == name {

@@ -38,7 +38,8 @@ pub(crate) fn snip(wasm: &[u8]) -> Result<(Vec<u8>, usize, usize)> {
     let names = function_names(wasm)?;
     let mut imported = 0;
     let mut out = wasm[..8].to_vec();
-    let (mut count, mut bytes) = (0, 0);
+    let mut count = 0;
+    let mut bytes = 0;
     let mut bodies: Vec<Vec<u8>> = Vec::new();
     for payload in Parser::new(0).parse_all(wasm) {
         match payload? {

@@ -33,7 +33,8 @@ const LOADER: &str = include_str!("later.js");
 pub(crate) fn split(input: &Path, workspace: &Workspace) -> Result<(PathBuf, Vec<u8>)> {
     let dir = workspace.scratch_path("split");
     let _ = fs::remove_dir_all(&dir);
-    let (first, compiled) = (dir.join("ui.wasm"), fs::read(input)?);
+    let first = dir.join("ui.wasm");
+    let compiled = fs::read(input)?;
     let mut options = Options::new(&compiled);
     (options.output_dir, options.main_out_path, options.link_name) = (&dir, &first, LINK);
     let halves = transform(options).map_err(|error| anyhow!("cannot split ui.wasm: {error:#}"))?;

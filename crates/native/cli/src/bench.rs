@@ -70,7 +70,8 @@ fn start_cluster(options: &SessionOptions) -> Result<InProcess, String> {
 
 fn measure_idle(options: &SessionOptions, seconds: f64) -> Result<()> {
     let mut session = start_cluster(options)?;
-    let (started, before) = (Instant::now(), session.lab().now());
+    let started = Instant::now();
+    let before = session.lab().now();
     let events = session.lab().world().events();
     while started.elapsed().as_secs_f64() < seconds {
         let now = session.lab().now();
@@ -99,7 +100,9 @@ fn measure_load(
         session.run_until(now + 100_000);
     }
     let done = |session: &InProcess| session.lab().load().map_or(0, Load::acknowledged);
-    let (started, before, at) = (Instant::now(), done(&session), session.lab().now());
+    let started = Instant::now();
+    let before = done(&session);
+    let at = session.lab().now();
     while started.elapsed().as_secs_f64() < seconds {
         let now = session.lab().now();
         session.run_until(now + 100_000);

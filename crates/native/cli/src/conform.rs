@@ -39,7 +39,9 @@ pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
         }
     }
     cases.sort();
-    let (mut passed, mut failed, mut listed) = (0, 0, 0);
+    let mut passed = 0;
+    let mut failed = 0;
+    let mut listed = 0;
     let progress = Progress::bar(cases.len() as u64, "cases");
     for path in cases {
         let name = case_name(&path);

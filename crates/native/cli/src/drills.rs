@@ -66,7 +66,9 @@ fn check(matches: &ArgMatches) -> Result<u8> {
     let is_selected = |case: &DrillCase| ids.is_empty() || ids.contains(&case.drill.id);
     let total = seeds.iter().flat_map(|seed| DrillCase::all(*seed)).filter(is_selected).count();
     let progress = Progress::bar(total as u64, "drills");
-    let (mut passed, mut failed, mut wrong) = (0, 0, 0);
+    let mut passed = 0;
+    let mut failed = 0;
+    let mut wrong = 0;
     for seed in &seeds {
         for case in DrillCase::all(*seed).filter(is_selected) {
             let id = &case.drill.id;

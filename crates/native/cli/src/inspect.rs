@@ -277,7 +277,8 @@ fn format_text(summary: &Summary) -> String {
     let rows = summary.prefixes.iter().take(ROWS_MAX).map(|usage| {
         let prefix = ellipsise(&usage.prefix.to_string(), KEY_CHARS_MAX);
         let prefix = if prefix.is_empty() { "(other keys)" } else { &prefix };
-        let (live, history) = (format_bytes(usage.live_bytes), format_bytes(usage.history_bytes));
+        let live = format_bytes(usage.live_bytes);
+        let history = format_bytes(usage.history_bytes);
         format!("{:>9}{live:>11}{history:>11}  {prefix}", usage.keys)
     });
     let header =

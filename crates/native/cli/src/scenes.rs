@@ -88,7 +88,8 @@ pub(crate) fn check(scene: &Scene) -> Result<u64, Vec<Problem>> {
         cluster.lab_mut().begin_step(Step { saves: Vec::new(), goals })?;
         let deadline = cluster.lab().now() + CHECK_TIMEOUT_US;
         loop {
-            let (result, now) = (cluster.judge()?, cluster.lab().now());
+            let result = cluster.judge()?;
+            let now = cluster.lab().now();
             if now >= deadline || result.goals.iter().all(|goal| goal.met) {
                 return Ok((result, now));
             }

@@ -85,7 +85,8 @@ pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
     let log_lines = args::required_value::<u64>(matches, "log") as usize;
     let replay = replay_options(matches, options);
     let started = std::time::Instant::now();
-    let (mut totals, mut failed) = (Totals::default(), 0u64);
+    let mut totals = Totals::default();
+    let mut failed = 0u64;
     let progress = Progress::bar(count, "seeds");
     let run_seed = |seed| simulate_seed(SimOptions { seed, ..options }, bug, scene.as_ref());
     map_in_order(seeds, run_seed, |report| {
@@ -346,7 +347,8 @@ pub(crate) fn map_in_order<T: Send>(
 ) -> Result<()> {
     let threads = std::thread::available_parallelism().map_or(1, usize::from);
     let (jobs, queue) = mpsc::channel::<(u64, mpsc::Sender<T>)>();
-    let (queue, cancelled) = (Mutex::new(queue), AtomicBool::new(false));
+    let queue = Mutex::new(queue);
+    let cancelled = AtomicBool::new(false);
     std::thread::scope(|scope| {
         // Moved in here so that it is dropped, which stops the threads, before they are joined.
         let jobs = jobs;

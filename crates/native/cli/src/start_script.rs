@@ -12,7 +12,8 @@ const OUTPUT_LINES_MAX: usize = 10;
 /// Runs a script command by command in a new session. Returns the commands that fail, with their
 /// statuses and output, as indented lines that each start with a line break.
 pub(crate) fn describe_failures(mut session: InProcess, script: &str) -> String {
-    let (mut failures, mut command) = (Vec::new(), Vec::new());
+    let mut failures = Vec::new();
+    let mut command = Vec::new();
     for line in script.lines() {
         command.push(line);
         let failure = match enter_line(&mut session, line) {

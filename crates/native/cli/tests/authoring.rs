@@ -160,7 +160,8 @@ fn a_preview_follows_changes_and_keeps_the_last_good_version() {
     let mut lines = BufReader::new(server.0.stdout.take().unwrap()).lines().map(Result::unwrap);
     let address = lines.find_map(|line| Some(line.split('/').nth(2)?.to_string())).unwrap();
     let get = |path: &str| {
-        let (mut stream, mut response) = (TcpStream::connect(&address).unwrap(), String::new());
+        let mut stream = TcpStream::connect(&address).unwrap();
+        let mut response = String::new();
         write!(stream, "GET /{path} HTTP/1.0\r\n\r\n").unwrap();
         stream.read_to_string(&mut response).unwrap();
         response.split_once("\r\n\r\n").unwrap().1.to_string()
@@ -173,7 +174,8 @@ fn a_preview_follows_changes_and_keeps_the_last_good_version() {
         dir.write("saved", text);
         std::fs::rename(dir.0.join("saved"), dir.0.join("mine/x1/en.md")).unwrap();
     };
-    let (good, html) = (after(&Value::Null), get(""));
+    let good = after(&Value::Null);
+    let html = get("");
     assert!(html.contains(good["version"].as_str().unwrap()), "{html}");
     assert!(get("service-worker.js").contains("\"isDevelopment\":true"));
 

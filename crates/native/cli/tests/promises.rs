@@ -56,7 +56,8 @@ fn command_lines_end_as_they_did() {
     for version in versions_with_file("commands.txt") {
         for line in fs::read_to_string(version.join("commands.txt")).unwrap().lines() {
             let mut parts = line.splitn(3, "  ");
-            let (status, words) = (parts.next().expect("a status"), parts.next().expect("words"));
+            let status = parts.next().expect("a status");
+            let words = parts.next().expect("words");
             // None is `etcd-lab` alone.
             let command: Vec<&str> = parts.next().unwrap_or_default().split(' ').collect();
             let command: Vec<&str> = command.into_iter().filter(|word| !word.is_empty()).collect();

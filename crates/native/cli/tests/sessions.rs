@@ -50,7 +50,8 @@ impl User {
     /// Each line is a command, `^C`, a click's `!kill MEMBER`, or an editor's `:s/OLD/NEW/FILE`.
     fn type_lines(&mut self, host: &str, lines: &str) {
         for line in lines.lines().map(str::trim) {
-            let (host, edit) = (host.to_string(), self.editor.0);
+            let host = host.to_string();
+            let edit = self.editor.0;
             if let Some(member) = line.strip_prefix("!kill ") {
                 self.send_input(SessionInput::Act(Action::Member {
                     kind: ProcessAction::Kill,
@@ -78,7 +79,8 @@ impl User {
 
     /// Runs the exported script and returns its standard output.
     fn run_export(&self, name: &str, scenes: &[Scene]) -> String {
-        let (dir, script) = (TempDir::new(name), script::export(&self.cluster.lab().log(), scenes));
+        let dir = TempDir::new(name);
+        let script = script::export(&self.cluster.lab().log(), scenes);
         dir.write(script::FILE_NAME, &script);
         let usage = script.lines().nth(1).expect("a usage line");
         let words: Vec<&str> = usage.split_whitespace().skip(2).collect();
@@ -104,7 +106,8 @@ fn url(session: &Session) -> String {
 fn ten_minutes_with_a_cluster_fit_in_a_link_that_gives_the_same_hash() {
     let mut user = User::new(&Scene::default(), 10_000_000);
     user.type_lines("client", include_str!("sessions/cluster.txt"));
-    let (session, dir) = (user.session(""), TempDir::new("link"));
+    let session = user.session("");
+    let dir = TempDir::new("link");
     assert!(session.moment.inputs >= 60 && session.moment.time_us > 540_000_000);
     let url = url(&session);
     println!("{} inputs, {} characters", session.moment.inputs, url.len());

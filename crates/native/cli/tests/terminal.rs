@@ -107,7 +107,8 @@ fn lines_can_be_edited_completed_and_recalled_in_a_later_session() {
 #[test]
 fn long_lines_are_not_truncated() {
     let dir = TempDir::new("long-lines");
-    let (mut terminal, text) = (Terminal::shell(&dir, &[]), "x".repeat(6000));
+    let mut terminal = Terminal::shell(&dir, &[]);
+    let text = "x".repeat(6000);
     terminal.run(&format!("\x1b[200~echo {text} | wc -c\x1b[201~\r"), "6001\r\n");
     terminal.press("echo $((6 * 7)); wc -c\r").expect("42\r\n");
     terminal.run(&format!("{text}\r\x04"), "6001\r\n");

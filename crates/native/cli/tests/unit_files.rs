@@ -196,7 +196,8 @@ fn every_setting_of_systemd_252_is_documented_or_reported_on_the_console() {
         return test_support::skip("there is no systemd 252 on this machine to list its settings");
     };
     let supported = [documented_settings("Obeyed"), documented_settings("Without effect")].concat();
-    let (mut section, mut keys) = ("", Vec::new());
+    let mut section = "";
+    let mut keys = Vec::new();
     let mut script = String::from(
         "cd /etc/systemd/system; printf '[Service]\\nExecStart=/bin/true\\n' > base.service\n",
     );

@@ -29,8 +29,8 @@ struct UpProcess {
 
 impl UpProcess {
     fn start(dir: &TempDir, flags: &[&str]) -> UpProcess {
-        let (mut command, state) =
-            (etcd_lab(&["up", "--client-port=0", "--port=0"]), dir.0.join("state"));
+        let mut command = etcd_lab(&["up", "--client-port=0", "--port=0"]);
+        let state = dir.0.join("state");
         command
             .args(flags)
             .env("ETCD_LAB_STATE_DIR", &state)
@@ -324,8 +324,8 @@ fn only_a_request_with_the_right_host_origin_and_token_controls_the_lab() {
 #[test]
 fn ctl_finds_the_lab_through_a_private_file_and_reports_as_lab_does() {
     let dir = TempDir::new("up-ctl");
-    let (first, second) =
-        (UpProcess::start(&dir, &[]), UpProcess::start(&dir, &["--members", "1"]));
+    let first = UpProcess::start(&dir, &[]);
+    let second = UpProcess::start(&dir, &["--members", "1"]);
     #[cfg(unix)]
     for file in std::fs::read_dir(&first.state).unwrap() {
         let mode = std::os::unix::fs::MetadataExt::mode(&file.unwrap().metadata().unwrap());
@@ -401,7 +401,8 @@ fn tokens_repeat_only_with_a_seed_and_the_clock_is_real() {
     assert_eq!(token(&["--seed=5"]), token(&["--seed=5"]));
 
     let now_s = || SystemTime::now().duration_since(UNIX_EPOCH).unwrap().as_secs() as f64;
-    let (before, up) = (now_s(), UpProcess::start(&dir, &["--members=1"]));
+    let before = now_s();
+    let up = UpProcess::start(&dir, &["--members=1"]);
     let (_, metrics) = read_response(send(&up.members[0], "GET /metrics", "", ""));
     let started = metrics.lines().find_map(|line| line.strip_prefix("process_start_time_seconds "));
     let started: f64 = started.expect(&metrics).parse().unwrap();

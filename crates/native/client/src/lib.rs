@@ -34,7 +34,8 @@ pub fn run_etcdutl(args: &[OsString]) -> u8 {
     run("etcdutl", args, |system, args| {
         Box::pin(async move {
             if system.profile() < proto::Profile::V3_5 {
-                let (variable, release) = (os::PROFILE_VARIABLE, system.profile().minor_version());
+                let variable = os::PROFILE_VARIABLE;
+                let release = system.profile().minor_version();
                 let line = format!(
                     "etcdutl: release {release} has no etcdutl; set {variable} to 3.5 or later\n"
                 );

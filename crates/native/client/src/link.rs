@@ -75,7 +75,8 @@ impl AsyncRead for Link {
         context: &mut Context<'_>,
         buffer: &mut ReadBuf<'_>,
     ) -> Poll<io::Result<()>> {
-        let (capacity, start) = (buffer.remaining(), buffer.filled().len());
+        let capacity = buffer.remaining();
+        let start = buffer.filled().len();
         let result = ready!(Pin::new(&mut self.socket).poll_read(context, buffer));
         let state = &self.state;
         match &result {

@@ -50,7 +50,8 @@ mod tests {
         let path = std::env::temp_dir().join(name);
         let holder = File::create(&path).unwrap();
         holder.lock().unwrap();
-        let (locks, text) = (Locks::default(), path.to_str().unwrap());
+        let locks = Locks::default();
+        let text = path.to_str().unwrap();
         assert!(tokio::time::timeout(2 * RETRY_PAUSE, locks.acquire(text)).await.is_err());
         holder.unlock().unwrap();
         locks.acquire(text).await;

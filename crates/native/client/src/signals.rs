@@ -30,7 +30,8 @@ impl Signals {
     pub(crate) fn install(&self) -> &watch::Sender<Signal> {
         self.listeners.get_or_init(|| {
             let listeners = watch::Sender::new(Signal::Interrupt);
-            let (sender, echo) = (listeners.clone(), self.echo.clone());
+            let sender = listeners.clone();
+            let echo = self.echo.clone();
             platform::install_handler(Rc::new(move |signal| {
                 if echo.restore() {
                     std::process::exit(PROMPT_INTERRUPTED);

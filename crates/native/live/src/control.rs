@@ -88,7 +88,8 @@ impl ControlServer {
     pub(crate) async fn serve(self, listener: TcpListener) {
         let control = Arc::new(self);
         loop {
-            let ((stream, _), control) = (crate::ports::accept(&listener).await, control.clone());
+            let (stream, _) = crate::ports::accept(&listener).await;
+            let control = control.clone();
             let service = hyper::service::service_fn(move |request| {
                 let control = control.clone();
                 async move { Ok::<_, Infallible>(with_security_headers(control.handle(request).await)) }

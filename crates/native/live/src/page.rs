@@ -110,7 +110,8 @@ impl Page {
     /// Sends everything that is due. Returns false if the page has gone or has stopped reading.
     pub(crate) fn send_updates(&mut self, driver: &Driver, events: Vec<LabEvent>) -> bool {
         let Driver { cluster, clients, calls, .. } = driver;
-        let (world, now) = (cluster.lab().world(), Instant::now());
+        let world = cluster.lab().world();
+        let now = Instant::now();
         events.into_iter().for_each(|event| self.forward_event(event));
         let members = 0..world.member_count() as u16;
         members.filter(|it| !world.process(*it).is_alive()).for_each(|it| self.answers.ended(it));

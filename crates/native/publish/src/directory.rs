@@ -24,7 +24,8 @@ pub struct SourceFile {
 /// # Errors
 /// `root` cannot be read.
 pub fn list(root: &Path) -> Result<Vec<SourceFile>, String> {
-    let (mut files, mut dirs) = (Vec::new(), vec![String::new()]);
+    let mut files = Vec::new();
+    let mut dirs = vec![String::new()];
     while let Some(dir) = dirs.pop() {
         let entries = match fs::read_dir(root.join(&dir)) {
             Ok(entries) => entries,
@@ -44,7 +45,8 @@ pub fn list(root: &Path) -> Result<Vec<SourceFile>, String> {
             } else if metadata.is_dir() && dir.matches('/').count() < DEPTH_MAX {
                 dirs.push(format!("{path}/"));
             } else if metadata.is_file() && Sources::is_lesson_file(&path) {
-                let (size_bytes, modified) = (metadata.len(), metadata.modified().ok());
+                let size_bytes = metadata.len();
+                let modified = metadata.modified().ok();
                 files.push(SourceFile { path, size_bytes, modified });
             }
         }

@@ -39,7 +39,8 @@ pub fn measure_go_client(
     // The first answer comes once the watchers exist.
     let [_, first, last] = [Duration::ZERO, WARM_UP, duration].map(&mut sample_after);
     client.wait()?;
-    let ((.., before), (count, p99_us, after)) = (first?, last?);
+    let (.., before) = first?;
+    let (count, p99_us, after) = last?;
     let measurement = Measurement {
         per_second: f64::from(count) / (after.0 - before.0).as_secs_f64(),
         p99: Duration::from_micros(p99_us.into()),

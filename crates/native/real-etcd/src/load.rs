@@ -69,11 +69,14 @@ pub async fn measure(
     }
     tokio::time::sleep(WARM_UP).await;
     load.latencies.take();
-    let (started, before, cpu_before) = (Instant::now(), load.done.get(), cluster.cpu_time());
+    let started = Instant::now();
+    let before = load.done.get();
+    let cpu_before = cluster.cpu_time();
     if let Ok(Some(Ok(Err(status)))) = tokio::time::timeout(duration, tasks.join_next()).await {
         return Err(status);
     }
-    let (count, mut latencies) = ((load.done.get() - before) as f64, load.latencies.take());
+    let count = (load.done.get() - before) as f64;
+    let mut latencies = load.latencies.take();
     let per_second = count / started.elapsed().as_secs_f64();
     let cpu = cluster.cpu_time().saturating_sub(cpu_before).div_f64(count.max(1.0));
     latencies.sort_unstable();

@@ -73,8 +73,8 @@ impl RealCluster {
         for (at, (client, peer)) in clients.iter().zip(peers).enumerate() {
             let name = format!("r{}", at + 1);
             let log = fs::File::create(cluster.dir.join(format!("{name}.log")))?;
-            let (client, peer) =
-                (format!("http://127.0.0.1:{client}"), format!("http://127.0.0.1:{peer}"));
+            let client = format!("http://127.0.0.1:{client}");
+            let peer = format!("http://127.0.0.1:{peer}");
             let mut command = Command::new(program);
             command.args(["--name", &name, "--logger", "zap", "--log-level", "error"]);
             command.arg("--data-dir").arg(cluster.dir.join(&name));

@@ -167,7 +167,8 @@ impl SingleMember {
         self.calls += 1;
         let call = self.calls;
         self.unread.insert(call, VecDeque::new());
-        let (method, metadata) = (method.to_owned(), metadata.clone());
+        let method = method.to_owned();
+        let metadata = metadata.clone();
         self.run_turn(vec![
             Input::Open { call, method, metadata },
             Input::Message { call, message: message.into() },

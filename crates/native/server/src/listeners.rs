@@ -74,7 +74,8 @@ fn server_tls(
 
 impl Listeners {
     pub(crate) async fn bind(flags: &EtcdFlags, start: &MemberStart) -> Result<Listeners, String> {
-        let (config, native) = (&start.config, &flags.native);
+        let config = &start.config;
+        let native = &flags.native;
         let peer_tls = server_tls(
             config.options.peer_tls.as_deref(),
             &flags.peer_tls,

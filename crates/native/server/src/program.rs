@@ -109,7 +109,8 @@ async fn serve(
         .map(StartFailure::Start)
         .map_or(Ok(()), Err)?;
     let is_new = dir.create().map_err(StartFailure::Directory)?;
-    let (mut locks, syncs) = (lock_data_dir(&dir, log).await?, !flags.native.unsafe_no_fsync);
+    let mut locks = lock_data_dir(&dir, log).await?;
+    let syncs = !flags.native.unsafe_no_fsync;
     dir.lock_wal(&mut locks, syncs).map_err(StartFailure::Start)?;
     let files = dir.read().map_err(StartFailure::Start)?;
     let dialer = Dialer::new(flags, start.peer_tls.as_deref()).map_err(StartFailure::Start)?;

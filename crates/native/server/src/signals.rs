@@ -30,7 +30,8 @@ mod platform {
 
     impl Signals {
         pub(crate) fn catch() -> std::io::Result<Signals> {
-            let (interrupt, terminate) = (SignalKind::interrupt(), SignalKind::terminate());
+            let interrupt = SignalKind::interrupt();
+            let terminate = SignalKind::terminate();
             Ok(Signals(unix::signal(interrupt)?, unix::signal(terminate)?))
         }
 

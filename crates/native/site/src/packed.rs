@@ -34,7 +34,8 @@ pub fn unpack(packed: &'static [u8]) -> Option<BTreeMap<&'static str, &'static [
     let count = number(take(4)?)?;
     let mut files = BTreeMap::new();
     for _ in 0..count {
-        let (name, content) = (number(take(4)?)?, number(take(4)?)?);
+        let name = number(take(4)?)?;
+        let content = number(take(4)?)?;
         files.insert(std::str::from_utf8(take(name)?).ok()?, take(content)?);
     }
     (rest.is_empty() && count > 0).then_some(files)

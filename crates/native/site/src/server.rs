@@ -153,7 +153,8 @@ fn accept_loop(listener: &TcpListener, site: &Site, stop: &Arc<AtomicBool>) {
             open.fetch_sub(1, Ordering::Relaxed);
             continue;
         }
-        let (site, open) = (site.clone(), Arc::clone(&open));
+        let site = site.clone();
+        let open = Arc::clone(&open);
         thread::spawn(move || {
             // A client disconnect is not a server error.
             let _ = serve_connection(&stream, &site);
@@ -212,7 +213,8 @@ struct Request {
 
 fn read_request(reader: &mut impl BufRead) -> io::Result<ParsedHead> {
     let mut head = reader.take(HEAD_BYTES_MAX);
-    let (mut bytes, mut lines) = (Vec::new(), 0);
+    let mut bytes = Vec::new();
+    let mut lines = 0;
     while !bytes.ends_with(b"\n\r\n") && !bytes.ends_with(b"\n\n") {
         if head.read_until(b'\n', &mut bytes)? == 0 {
             let status = if head.limit() == 0 { 431 } else { 400 };
@@ -236,7 +238,8 @@ fn parse_request(bytes: &[u8], lines: usize) -> Option<Request> {
         None => head.path?,
     };
     let path = target.split(['?', '#']).next().filter(|path| path.starts_with('/'))?.into();
-    let (method, is_http_1_0) = (head.method?.into(), head.version? == 0);
+    let method = head.method?.into();
+    let is_http_1_0 = head.version? == 0;
     let mut request = Request { method, path, close: is_http_1_0, ..Request::default() };
     let mut hosts = 0;
     for header in head.headers.iter() {
@@ -269,8 +272,10 @@ pub fn respond(
     path: &str,
     header: impl Fn(&str) -> String,
 ) -> FileResponse {
-    let (accept_encoding, if_none_match) = (header("accept-encoding"), header("if-none-match"));
-    let (method, path) = (method.into(), path.into());
+    let accept_encoding = header("accept-encoding");
+    let if_none_match = header("if-none-match");
+    let method = method.into();
+    let path = path.into();
     handle_request(pages, &Request { method, path, accept_encoding, if_none_match, close: false })
 }
 

@@ -62,7 +62,8 @@ impl FrameDecoder {
         else {
             return Ok(None);
         };
-        let (length, max) = (u32::from_be_bytes(*length) as usize, self.message_bytes_max);
+        let length = u32::from_be_bytes(*length) as usize;
+        let max = self.message_bytes_max;
         if length > max {
             let text = format!("grpc: received message larger than max ({length} vs. {max})");
             return Err(Status::new(Code::ResourceExhausted, text));
@@ -205,7 +206,8 @@ mod tests {
 
         #[test]
         fn every_status_round_trips(at in 0usize..16, message in any::<String>()) {
-            let (status, mut headers) = (Status::new(CODES[at], message), HeaderMap::new());
+            let status = Status::new(CODES[at], message);
+            let mut headers = HeaderMap::new();
             put_status(&mut headers, Err(&status));
             prop_assert_eq!(parse_status(&headers), Some(Err(status)));
         }

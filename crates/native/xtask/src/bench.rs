@@ -35,7 +35,8 @@ impl Row {
 fn parse_rows(text: &str, before_mode: &str) -> Vec<Row> {
     let row = |line: &str| {
         let mut parts = line.strip_prefix("row\t")?.split('\t').map(str::to_owned);
-        let (label, value) = (parts.next()?, parts.next()?);
+        let label = parts.next()?;
+        let value = parts.next()?;
         let mode = format!("{before_mode}{}", parts.next()?);
         Some(Row { label, value, mode })
     };
@@ -220,8 +221,10 @@ fn measure_transfer(workspace: &Workspace) -> Result<Vec<Row>> {
     let text = fs::read_to_string(workspace.scratch_path(SIZES))?;
     let row = |line: &str| {
         let mut parts = line.split('\t');
-        let (label, raw, gzip, brotli) =
-            (parts.next()?, parts.next()?, parts.next()?, parts.next()?);
+        let label = parts.next()?;
+        let raw = parts.next()?;
+        let gzip = parts.next()?;
+        let brotli = parts.next()?;
         Some(Row {
             label: label.into(),
             value: format!("{brotli} B"),

@@ -116,7 +116,8 @@ impl System {
     }
 
     fn measure(&self, title: &str, user: &str, script: &str) -> Result<()> {
-        let (start, before_bytes) = (Instant::now(), received_bytes()?);
+        let start = Instant::now();
+        let before_bytes = received_bytes()?;
         let result = run_step(title, || self.run(user, script));
         let megabytes = (received_bytes()? - before_bytes) / 1_000_000;
         println!("   {title}: {} s, {megabytes} MB downloaded", start.elapsed().as_secs());

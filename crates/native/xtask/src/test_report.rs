@@ -131,7 +131,8 @@ fn summary_text(outcomes: &[Outcome]) -> String {
         }
     }
     let total = |count: fn(&Outcome) -> usize| outcomes.iter().map(count).sum::<usize>();
-    let (passed, failed) = (total(Outcome::passed_count), total(Outcome::failed_count));
+    let passed = total(Outcome::passed_count);
+    let failed = total(Outcome::failed_count);
     let skipped = total(|outcome| outcome.skipped.len());
     format!("{text}\n{passed} passed, {failed} failed, {skipped} skipped")
 }

@@ -109,7 +109,9 @@ fn extract_from_rust(text: &str) -> Vec<(usize, String)> {
 
 /// The literals up to the closing parenthesis, excluding match patterns.
 fn argument_literals(chars: &[char], code: &[char], from: usize) -> Vec<(usize, String)> {
-    let (mut found, mut depth, mut at) = (Vec::new(), 1, from);
+    let mut found = Vec::new();
+    let mut depth = 1;
+    let mut at = from;
     while at < code.len() && depth > 0 {
         let end = skip_comment_or_literal(chars, at);
         if end == at {
@@ -130,7 +132,8 @@ fn argument_literals(chars: &[char], code: &[char], from: usize) -> Vec<(usize, 
 
 /// Resolves the escapes of a Rust string literal.
 pub(crate) fn unescape(literal: &[char]) -> String {
-    let (mut text, mut rest) = (String::new(), literal.iter().copied().peekable());
+    let mut text = String::new();
+    let mut rest = literal.iter().copied().peekable();
     while let Some(c) = rest.next() {
         if c != '\\' {
             text.push(c);

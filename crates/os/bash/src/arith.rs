@@ -311,7 +311,8 @@ impl<'a> Evaluator<'a> {
         let mut place = Lvalue { name: rest[..end].into(), index: None };
         self.at += end;
         if rest[end..].starts_with('[') {
-            let (mut depth, mut close) = (0, None);
+            let mut depth = 0;
+            let mut close = None;
             for (at, c) in rest[end..].char_indices() {
                 depth += i32::from(c == '[') - i32::from(c == ']');
                 if depth == 0 {

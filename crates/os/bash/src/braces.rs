@@ -87,7 +87,8 @@ fn expand_atoms(atoms: &[Atom], depth: u32) -> Result<Vec<Vec<Atom>>, Limit> {
 
 /// The positions of the closing brace and the top-level commas of the group that starts at `open`.
 fn find_group(atoms: &[Atom], open: usize) -> Option<(usize, Vec<usize>)> {
-    let (mut depth, mut commas) = (0, Vec::new());
+    let mut depth = 0;
+    let mut commas = Vec::new();
     for (at, atom) in atoms.iter().enumerate().skip(open) {
         match atom {
             Atom::Char('{') => depth += 1,
@@ -121,7 +122,8 @@ fn expand_group(
             words.into_iter().map(|word| word.chars().map(Atom::Char).collect()).collect()
         }));
     }
-    let (mut words, mut from) = (Vec::new(), 0);
+    let mut words = Vec::new();
+    let mut from = 0;
     for comma in commas.iter().map(|at| at - offset).chain([inner.len()]) {
         words.extend(expand_atoms(&inner[from..comma], depth + 1)?);
         from = comma + 1;
@@ -135,7 +137,8 @@ fn expand_group(
 /// `1..9`, `09..1..2` or `a..e`.
 fn expand_sequence(text: &str) -> Option<Vec<String>> {
     let mut ends = text.split("..");
-    let (first, last) = (ends.next()?, ends.next()?);
+    let first = ends.next()?;
+    let last = ends.next()?;
     let step: i64 = ends.next().map_or(Some(1), |step| step.parse().ok())?;
     if ends.next().is_some() {
         return None;
@@ -155,7 +158,8 @@ fn expand_sequence(text: &str) -> Option<Vec<String>> {
         let c = chars.next().filter(char::is_ascii_alphabetic);
         c.filter(|_| chars.next().is_none())
     };
-    let (from, to) = (letter(first)?, letter(last)?);
+    let from = letter(first)?;
+    let to = letter(last)?;
     let letters = stepped_range(i64::from(u32::from(from)), i64::from(u32::from(to)), step)?;
     Some(letters.map(|n| char::from(n as u8).to_string()).collect())
 }

@@ -104,7 +104,8 @@ impl Commands {
     }
 
     fn resolve_command(&self, process: &Process) -> ResolvedCommand {
-        let (name, kernel) = (&*process.name(), &*process.kernel);
+        let name = &*process.name();
+        let kernel = &*process.kernel;
         let has_no_file = |name: &str| self.has_without_file(kernel, strip_bin_dir(name));
         let file = match name.contains('/') {
             // A file at that path takes precedence over the built-in program.

@@ -45,7 +45,8 @@ impl Shell {
         words: &[Word],
         io: &Io,
     ) -> Result<Vec<String>, Flow> {
-        let (mut fields, mut bytes) = (Vec::new(), 0);
+        let mut fields = Vec::new();
+        let mut bytes = 0;
         let braces = self.options.has(BRACEEXPAND);
         for word in words {
             let words = if braces { braces::expand(word) } else { Ok(vec![Cow::Borrowed(word)]) };
@@ -148,7 +149,8 @@ impl Shell {
         io: &'a Io,
     ) -> Pin<Box<dyn Future<Output = Pieces> + 'a>> {
         Box::pin(async move {
-            let (mut pieces, mut bytes) = (Vec::new(), 0);
+            let mut pieces = Vec::new();
+            let mut bytes = 0;
             for part in word {
                 let before = pieces.len();
                 match part {
@@ -391,7 +393,8 @@ fn split_fields(pieces: &[Piece], ifs: &str) -> Vec<Field> {
 
 /// Has an unquoted `*`, `?` or `[...]`.
 fn is_pattern(text: &str) -> bool {
-    let (mut chars, mut is_open) = (text.chars(), false);
+    let mut chars = text.chars();
+    let mut is_open = false;
     while let Some(c) = chars.next() {
         match c {
             '*' | '?' => return true,

@@ -27,7 +27,8 @@ const fn long_option(name: &'static str, is_on: bool, support: OptionSupport) ->
 const fn option_index(name: &str) -> ShellOption {
     let mut at = 0;
     while at < SHELL_OPTIONS.len() {
-        let (row, name) = (SHELL_OPTIONS[at].name.as_bytes(), name.as_bytes());
+        let row = SHELL_OPTIONS[at].name.as_bytes();
+        let name = name.as_bytes();
         let mut same = 0;
         while same < row.len() && same < name.len() && row[same] == name[same] {
             same += 1;

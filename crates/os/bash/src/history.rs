@@ -40,7 +40,10 @@ impl History {
     /// As in bash 5.2, single quotes (`'…'` and `$'…'`) and backslashes prevent expansion, but
     /// double quotes do not.
     pub(crate) fn expand(&self, line: &str) -> Result<Option<String>, String> {
-        let (mut out, mut rest, mut double, mut changed) = (String::new(), line, false, false);
+        let mut out = String::new();
+        let mut rest = line;
+        let mut double = false;
+        let mut changed = false;
         while let Some(c) = rest.chars().next() {
             let kept = match c {
                 '"' => {

@@ -24,7 +24,8 @@ enum UserInput {
 /// Runs commands until `exit` or end of input, and returns the exit status.
 pub(crate) async fn run(shell: Shell, process: &Process) -> i32 {
     let mut shell = shell.into_interactive(false);
-    let (io, depth) = (&process.io, shell.depth);
+    let io = &process.io;
+    let depth = shell.depth;
     let stdin = io.get(0).unwrap_or(Fd::Null);
     let sign = if process.user.is_root() { '#' } else { '$' };
     let prompt = format!("{}-5.2{sign} ", process.name());
@@ -47,7 +48,8 @@ pub(crate) async fn run(shell: Shell, process: &Process) -> i32 {
 }
 
 async fn read_command(shell: &Shell, stdin: &Fd, io: &Io, prompt: &str) -> UserInput {
-    let (mut text, mut prompt) = (String::new(), prompt);
+    let mut text = String::new();
+    let mut prompt = prompt;
     loop {
         let _ = io.write(2, prompt.as_bytes()).await;
         let line = read_line(stdin).await;

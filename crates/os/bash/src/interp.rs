@@ -97,7 +97,8 @@ fn spawn_child(shell: Shell, work: SubshellBody, io: Io) -> Child {
 
 /// Starts a subshell as a task and records its exit status in `job`.
 fn spawn(mut shell: Shell, work: SubshellBody, io: Io, job: Rc<Job>) -> TaskId {
-    let (kernel, proc) = (shell.kernel.clone(), shell.proc.clone());
+    let kernel = shell.kernel.clone();
+    let proc = shell.proc.clone();
     let done = JobGuard(job);
     let process = proc.run_main(Box::pin(async move {
         shell.exec = match &work {
@@ -307,7 +308,8 @@ impl Shell {
     /// Waits for a foreground program. Returns early on a fatal signal if the shell has an EXIT
     /// trap to run.
     async fn wait_for_program(&self, program: impl Future<Output = ProcessEnd>) -> ProcessEnd {
-        let (mut program, mut signal) = (pin!(program), pin!(self.proc.until_trapped()));
+        let mut program = pin!(program);
+        let mut signal = pin!(self.proc.until_trapped());
         let has_exit_trap = self.traps.contains_key(&crate::traps::EXIT);
         std::future::poll_fn(|cx| {
             if let Poll::Ready(end) = program.as_mut().poll(cx) {
@@ -364,10 +366,12 @@ impl Shell {
 
 /// The output of `time`. Programs take virtual time but no CPU time.
 fn format_times(took_us: u64, posix: bool) -> String {
-    let (seconds, ms) = (took_us / 1_000_000, took_us / 1_000 % 1_000);
+    let seconds = took_us / 1_000_000;
+    let ms = took_us / 1_000 % 1_000;
     if posix {
         return format!("real {seconds}.{:02}\nuser 0.00\nsys 0.00\n", ms / 10);
     }
-    let (minutes, seconds) = (seconds / 60, seconds % 60);
+    let minutes = seconds / 60;
+    let seconds = seconds % 60;
     format!("\nreal\t{minutes}m{seconds}.{ms:03}s\nuser\t0m0.000s\nsys\t0m0.000s\n")
 }

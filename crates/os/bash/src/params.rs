@@ -492,7 +492,8 @@ fn replace_matches(
         ReplaceMode::Start => Anchor::Start,
         ReplaceMode::End => Anchor::End,
     };
-    let (mut out, mut at) = (String::new(), 0);
+    let mut out = String::new();
+    let mut at = 0;
     for found in pattern::find_matches(subject, &pattern, anchor) {
         out.push_str(&text[at..found.start]);
         at = found.end;

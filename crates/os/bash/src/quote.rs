@@ -88,7 +88,8 @@ pub(crate) fn backslash_quote(text: &str) -> String {
     if text.contains(is_control) {
         return ansi_c_quote(text);
     }
-    let (mut out, mut before) = (String::new(), None);
+    let mut out = String::new();
+    let mut before = None;
     for c in text.chars() {
         let first = match c {
             '#' => before.is_none(),

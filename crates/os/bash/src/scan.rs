@@ -92,7 +92,9 @@ pub fn scan(text: &str, lookup: VariableLookup<'_>) -> Scan {
         (None, None) => EndContext::Argument,
     };
     let word = level.word.unwrap_or_else(|| Word::starting_at(end));
-    let (start, value, quote) = (word.start, word.value, word.quote);
+    let start = word.start;
+    let value = word.value;
+    let quote = word.quote;
     let word = LastWord { start, end: reader.word_end.unwrap_or(end), value, quote };
     Scan { commands: reader.done, last: level.simple, word, context }
 }

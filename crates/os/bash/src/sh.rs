@@ -17,7 +17,8 @@ const SCRIPT_DEPTH: u32 = 3;
 pub(crate) async fn sh(process: Process) -> ToolResult {
     let words: Vec<String> = process.arguments().iter().map(|word| encode_lossless(word)).collect();
     let mut words = words.as_slice();
-    let (mut is_text, mut reads_stdin) = (false, false);
+    let mut is_text = false;
+    let mut reads_stdin = false;
     let mut shell = Shell::for_process(&process);
     let has_terminal = process.io.get(0).is_some_and(|stdin| stdin.is_terminal());
     while let [word, rest @ ..] = words

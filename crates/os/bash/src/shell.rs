@@ -139,7 +139,8 @@ pub(crate) struct Job {
 
 impl Job {
     pub(crate) fn new(number: u32, pid: u32, text: String) -> Rc<Job> {
-        let (end, wakers) = (Cell::new(None), RefCell::default());
+        let end = Cell::new(None);
+        let wakers = RefCell::default();
         Rc::new(Job { number, pid, text, end, wakers })
     }
 

@@ -116,7 +116,8 @@ impl Peer {
         let turns = std::iter::once(last).chain((0..addresses.len()).filter(|turn| *turn != last));
         for (tried, turn) in turns.enumerate() {
             let until_us = end_us.map(|end_us| {
-                let (now_us, left) = (kernel.now_us(), (addresses.len() - tried) as u64);
+                let now_us = kernel.now_us();
+                let left = (addresses.len() - tried) as u64;
                 now_us + (end_us.saturating_sub(now_us) / left).max(ADDRESS_US_MIN)
             });
             match attempt(addresses[turn].clone(), until_us).await {

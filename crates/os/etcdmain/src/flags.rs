@@ -119,7 +119,8 @@ impl EtcdFlags {
         env: &BTreeMap<String, String>,
         read: &dyn Fn(&str) -> Result<Vec<u8>, String>,
     ) -> Result<EtcdFlags, FlagError> {
-        let (given, profile) = (RawFlags::read(release, host, words, env, read)?, release.profile);
+        let given = RawFlags::read(release, host, words, env, read)?;
+        let profile = release.profile;
         let log = LogFlags::from_raw(profile, &given)?;
         validate(release, &given)?;
         Ok(build_flags(profile, given, log))
@@ -264,7 +265,8 @@ fn check_ticks(given: &RawFlags) -> Result<(), FlagError> {
         let number = given.text(name).and_then(parse_integer);
         number.and_then(|number| u64::try_from(number).ok()).unwrap_or(default)
     };
-    let (beat, election) = (ms("heartbeat-interval", 100), ms("election-timeout", 1_000));
+    let beat = ms("heartbeat-interval", 100);
+    let election = ms("election-timeout", 1_000);
     for (name, ms) in [("heartbeat-interval", beat), ("election-timeout", election)] {
         if ms == 0 {
             return error(format!("--{name} must be >0 (set to 0ms)"));

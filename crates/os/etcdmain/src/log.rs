@@ -401,7 +401,8 @@ impl<'p> Log<'p> {
         id: u64,
         cluster_id: u64,
     ) -> Result<(), Exit> {
-        let (name, advertised) = (&flags.name, &flags.advertise_client_urls);
+        let name = &flags.name;
+        let advertised = &flags.advertise_client_urls;
         let place = |line: u32| format!("embed/serve.go:{line}");
         let attributes = format!("{{Name:{name} ClientURLs:[{}]}}", advertised.join(" "));
         if self.is_capnslog() {

@@ -55,7 +55,8 @@ pub async fn log_start(log: &Log<'_>, flags: &EtcdFlags) -> Result<(), Exit> {
 
 /// Prints why no member starts, and returns the exit status.
 async fn report_flag_error(system: &dyn System, error: FlagError) -> Result<i32, Exit> {
-    let (log, release) = (Log::unconfigured(system), system.release());
+    let log = Log::unconfigured(system);
+    let release = system.release();
     match error {
         FlagError::Help => system.print(false, format_usage(release.profile)).await.map(|()| 0),
         FlagError::Version => system.print(false, format_version(release)).await.map(|()| 0),

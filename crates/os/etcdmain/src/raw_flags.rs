@@ -56,7 +56,8 @@ impl RawFlags {
         env: &BTreeMap<String, String>,
         read: &dyn Fn(&str) -> Result<Vec<u8>, String>,
     ) -> Result<RawFlags, FlagError> {
-        let (mut given, profile) = (RawFlags { host, ..RawFlags::default() }, release.profile);
+        let mut given = RawFlags { host, ..RawFlags::default() };
+        let profile = release.profile;
         given.parse_args(release, words)?;
         if given.is_on("version") {
             return Err(FlagError::Version);
@@ -136,7 +137,8 @@ impl RawFlags {
         release: Release,
         env: &BTreeMap<String, String>,
     ) -> Result<(), FlagError> {
-        let (mut shadowed, profile) = (None, release.profile);
+        let mut shadowed = None;
+        let profile = release.profile;
         for (variable, value) in env {
             let Some(rest) = variable.strip_prefix("ETCD_") else { continue };
             let name = rest.to_ascii_lowercase().replace('_', "-");

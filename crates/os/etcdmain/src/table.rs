@@ -316,13 +316,15 @@ mod tests {
                 .map(|flags| EtcdFlags { settings: Vec::new(), ..flags })
             };
             for flag in all_flags().filter(|flag| flag.is_in_release(release)) {
-                let (name, (value, others)) = (flag.name, sample_value(flag));
+                let name = flag.name;
+                let (value, others) = sample_value(flag);
                 let value = match (name, release.profile) {
                     ("enable-v2", Profile::V3_3) => "false",
                     ("logger", Profile::V3_4) => "zap",
                     _ => value,
                 };
-                let (without, with) = (parse(others), parse(&format!("{others} --{name}={value}")));
+                let without = parse(others);
+                let with = parse(&format!("{others} --{name}={value}"));
                 let note = StartupNote::Unsupported(vec![format!("--{name}")]);
                 let (holds, title) = match flag.effect {
                     // Both of these end the program, and `--logger` has only one value since 3.5.

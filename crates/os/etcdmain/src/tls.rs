@@ -155,7 +155,8 @@ impl TlsFlags {
 
     /// Reads the files and checks that the certificate and key match.
     fn load(&self, files: &dyn Files) -> Result<TlsInfo, String> {
-        let (cert, key) = (&self.cert_file, &self.key_file);
+        let cert = &self.cert_file;
+        let key = &self.key_file;
         if cert.is_empty() || key.is_empty() {
             return Err(format!(
                 "KeyFile and CertFile must both be present[key: {key}, cert: {cert}]"
@@ -163,7 +164,8 @@ impl TlsFlags {
         }
         let (cert, key) = read_pair(files, cert, key, self.is_native)?;
         self.load_client_pair(files)?;
-        let (cn, hostname) = (&self.allowed_cn, &self.allowed_hostname);
+        let cn = &self.allowed_cn;
+        let hostname = &self.allowed_hostname;
         if !cn.is_empty() && !hostname.is_empty() {
             return Err(format!(
                 "AllowedCN and AllowedHostname are mutually exclusive (cn={cn:?}, hostname={hostname:?})"
@@ -180,7 +182,8 @@ impl TlsFlags {
 
     /// Reads the separate certificate and key for outgoing connections, if there are any.
     fn load_client_pair(&self, files: &dyn Files) -> Result<Option<PemPair>, String> {
-        let (cert, key) = (&self.client_cert_file, &self.client_key_file);
+        let cert = &self.client_cert_file;
+        let key = &self.client_key_file;
         match (cert.is_empty(), key.is_empty()) {
             (true, true) => Ok(None),
             (false, false) => read_pair(files, cert, key, self.is_native).map(Some),
@@ -196,7 +199,8 @@ impl TlsFlags {
 type PemPair = (Vec<u8>, Vec<u8>);
 
 fn read_pair(files: &dyn Files, cert: &str, key: &str, is_native: bool) -> Result<PemPair, String> {
-    let (cert, key) = (files.read_file(cert)?, files.read_file(key)?);
+    let cert = files.read_file(cert)?;
+    let key = files.read_file(key)?;
     let has_other_key =
         |leaf: &pki::Certificate| matches!(leaf.public_key, pki::PublicKey::Other { .. });
     if !(is_native
@@ -209,7 +213,8 @@ fn read_pair(files: &dyn Files, cert: &str, key: &str, is_native: bool) -> Resul
 
 /// The certificates and keys that etcd reads again for every handshake.
 pub(crate) fn key_paths(system: &dyn System, flags: &EtcdFlags) -> Vec<KeyPaths> {
-    let (client, peer) = (&flags.client_tls, &flags.peer_tls);
+    let client = &flags.client_tls;
+    let peer = &flags.peer_tls;
     let pairs = [
         (KeyUse::ClientListener, &client.cert_file, &client.key_file),
         (KeyUse::PeerListener, &peer.cert_file, &peer.key_file),
@@ -280,7 +285,8 @@ impl Log<'_> {
         } else {
             format!("{scheme} while key and cert files are present; ignoring key and cert files")
         };
-        let (name, url) = (format!("{listener_kind}-url"), json_string(url));
+        let name = format!("{listener_kind}-url");
+        let url = json_string(url);
         self.write_zap("warn", false, &place, &text, &[(&name, url)]).await
     }
 }
@@ -360,8 +366,8 @@ pub(crate) fn load_peer_tls(files: &dyn Files, flags: &EtcdFlags) -> Option<Box<
     let requires_client_cert =
         tls.client_cert_auth || loaded.as_ref().is_some_and(|tls| tls.trusted_ca.is_some());
     let is_plain = !listens && loaded.is_none();
-    let (dialer, skips_names) =
-        (tls.load_client_pair(files).ok().flatten(), tls.skip_client_san_verification);
+    let dialer = tls.load_client_pair(files).ok().flatten();
+    let skips_names = tls.skip_client_san_verification;
     (!is_plain).then(|| {
         Box::new(PeerTls {
             listens,

@@ -89,7 +89,8 @@ pub(crate) fn parse_feature_gates(
         let Some((name, on)) = pair.split_once('=') else {
             return Err(format!("missing bool value for {}", pair.trim()));
         };
-        let (name, on) = (name.trim(), on.trim());
+        let name = name.trim();
+        let on = on.trim();
         let on = parse_bool(on).ok_or_else(|| {
             let why = format!("strconv.ParseBool: parsing {on:?}: invalid syntax");
             format!("invalid value of {name}={on}, err: {why}")

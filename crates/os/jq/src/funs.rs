@@ -177,7 +177,9 @@ fn remove_key(mut cv: Cv<'_, Jq>) -> BoxIter<'_, ValX<'_, Val>> {
 /// `range($from; $to; $by)`, which counts its steps.
 fn range(mut cv: Cv<'_, Jq>) -> BoxIter<'_, ValX<'_, Val>> {
     let pop = |ctx: &mut Ctx<'_, Jq>| ctx.pop_var();
-    let (by, to, from) = (pop(&mut cv.0), pop(&mut cv.0), pop(&mut cv.0));
+    let by = pop(&mut cv.0);
+    let to = pop(&mut cv.0);
+    let from = pop(&mut cv.0);
     let run = cv.0.data().run;
     let direction = by.cmp(&Val::from(0isize));
     let mut next = Some(Ok(from));

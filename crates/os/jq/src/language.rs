@@ -153,7 +153,8 @@ fn compile(program: &str, names: &[String]) -> Result<Filter<Jq>, String> {
 
 /// The maximum bracket depth, counting brackets in strings too.
 fn nesting_depth(program: &str) -> usize {
-    let (mut open, mut deepest) = (0usize, 0);
+    let mut open = 0usize;
+    let mut deepest = 0;
     for byte in program.bytes() {
         match byte {
             b'(' | b'[' | b'{' => open += 1,
@@ -167,7 +168,8 @@ fn nesting_depth(program: &str) -> usize {
 
 /// Tokens, those in brackets and in texts included.
 fn count_tokens(tokens: &[Token<&str>]) -> usize {
-    let (mut count, mut open) = (0, vec![tokens]);
+    let mut count = 0;
+    let mut open = vec![tokens];
     while let Some(tokens) = open.pop() {
         count += tokens.len();
         for Token(_, kind) in tokens {

@@ -58,7 +58,10 @@ fn escape_non_ascii(text: &str) -> String {
 
 /// Pretty-prints compact JSON as jq does, indenting each level by `unit`.
 fn indent(compact: &str, unit: &str) -> String {
-    let (mut out, mut level, mut quoted, mut escaped) = (String::new(), 0usize, false, false);
+    let mut out = String::new();
+    let mut level = 0usize;
+    let mut quoted = false;
+    let mut escaped = false;
     let mut chars = compact.chars().peekable();
     while let Some(c) = chars.next() {
         if quoted {

@@ -42,7 +42,9 @@ pub(crate) fn parse_value(bytes: &[u8]) -> Result<Val, String> {
 
 /// Where a text is nested too deeply to be read.
 fn find_excess_nesting(bytes: &[u8]) -> Option<usize> {
-    let (mut depth, mut quoted, mut escaped) = (0u32, false, false);
+    let mut depth = 0u32;
+    let mut quoted = false;
+    let mut escaped = false;
     for (at, byte) in bytes.iter().enumerate() {
         if quoted {
             quoted = *byte != b'"' || escaped;
@@ -62,7 +64,9 @@ fn find_excess_nesting(bytes: &[u8]) -> Option<usize> {
 
 /// Whole numbers beyond 2^53 become the 17 digits of their double and zeros.
 fn round_numbers(text: &str) -> String {
-    let (mut out, mut quoted, mut escaped) = (String::new(), false, false);
+    let mut out = String::new();
+    let mut quoted = false;
+    let mut escaped = false;
     let mut chars = text.chars().peekable();
     while let Some(c) = chars.next() {
         if quoted || !c.is_ascii_digit() {

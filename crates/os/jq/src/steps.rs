@@ -104,7 +104,8 @@ impl Instrumenter {
         op: BinaryOp<&'s str>,
         right: Ast<'s>,
     ) -> Ast<'s> {
-        let (left, right) = (self.instrument_term(left), self.instrument_term(right));
+        let left = self.instrument_term(left);
+        let right = self.instrument_term(right);
         let join = |left, op, right| Term::BinOp(Box::new(left), op, Box::new(right));
         match op {
             BinaryOp::Pipe(pattern) => {

@@ -99,7 +99,8 @@ impl Sockets for Machine {
         let (completer, waiting) = completion();
         self.shared.calls.unary.borrow_mut().insert(call, completer);
         self.record_owner(call);
-        let (address, method) = (address.to_string(), method.to_string());
+        let address = address.to_string();
+        let method = method.to_string();
         self.push_output(HostOutput::Call { call, address, method, metadata, request });
         Box::pin(Call { machine: self.clone(), call, waiting, done: false })
     }
@@ -120,7 +121,8 @@ impl Sockets for Machine {
         self.shared.calls.streams.borrow_mut().insert(call, state.clone());
         self.record_owner(call);
         state.observer.on_stream_event(self.clock().now_us(), call, StreamEvent::Opened(method));
-        let (address, method) = (address.to_string(), method.to_string());
+        let address = address.to_string();
+        let method = method.to_string();
         self.push_output(HostOutput::Open { call, address, method, metadata });
         Box::new(OpenStream { machine: self.clone(), call, state, closed: Cell::new(false) })
     }

@@ -99,7 +99,8 @@ impl DataDirs for Machine {
     }
 
     fn volumes(&self) -> LocalFuture<'_, Vec<Volume>> {
-        let ((completer, waiting), call) = (completion(), self.shared.calls.next_id());
+        let (completer, waiting) = completion();
+        let call = self.shared.calls.next_id();
         self.shared.data_dirs.waiting_for_volumes.borrow_mut().insert(call, completer);
         self.push_output(HostOutput::ReadVolumes { call });
         Box::pin(
@@ -226,7 +227,8 @@ impl Machine {
                 continue;
             };
             copy.writes += 1;
-            let (before, path) = (std::mem::replace(&mut copy.files, files.clone()), path.clone());
+            let before = std::mem::replace(&mut copy.files, files.clone());
+            let path = path.clone();
             self.push_output(if copy.in_use {
                 let is_gone = |old: &&DiskFile| files.iter().all(|file| file.path != old.path);
                 let removed = before.iter().filter(is_gone).map(|old| old.path.clone()).collect();
@@ -253,7 +255,8 @@ impl Machine {
             |dir: &String| copy.open.iter().all(|(name, file)| self.is_file_at(file, dir, name));
         let moved_to =
             self.path_of_file(database).and_then(|path| data_dir_of(&path)).filter(has_all);
-        let (stale_from_pid, writes) = (copy.stale_from_pid, copy.writes + 1);
+        let stale_from_pid = copy.stale_from_pid;
+        let writes = copy.writes + 1;
         let copy =
             std::mem::replace(copy, DirCopy { stale_from_pid, writes, ..DirCopy::default() });
         let change = match moved_to {

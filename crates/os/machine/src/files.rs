@@ -149,7 +149,8 @@ impl Machine {
         }
         let path = self.writable_path(place)?;
         self.check_entry_writable(&tree, &path)?;
-        let (directory, mut owner) = (tree.node(parent(&path))?, creator);
+        let directory = tree.node(parent(&path))?;
+        let mut owner = creator;
         if directory.mode & SET_GROUP != 0 {
             owner.group = directory.owner.group;
             mode |= if matches!(kind, Kind::Directory) { SET_GROUP } else { 0 };
@@ -376,7 +377,8 @@ impl Files for Machine {
     }
 
     fn rename(&self, from: &[u8], to: &[u8]) -> Result<(), FsError> {
-        let (from, to) = (self.resolve_subtree(from)?, self.resolve_subtree(to)?);
+        let from = self.resolve_subtree(from)?;
+        let to = self.resolve_subtree(to)?;
         let mut tree = self.shared.tree.borrow_mut();
         let node = tree.node(&from.path)?.clone();
         if !tree.is_dir(parent(&to.path)) {
@@ -385,7 +387,8 @@ impl Files for Machine {
         if from.path == to.path {
             return Ok(());
         }
-        let (from, to) = (self.writable_path(from)?, self.writable_path(to)?);
+        let from = self.writable_path(from)?;
+        let to = self.writable_path(to)?;
         self.check_entry_writable(&tree, &from)?;
         self.check_entry_writable(&tree, &to)?;
         match (tree.is_dir(&from), tree.is_dir(&to)) {
@@ -438,8 +441,10 @@ mod tests {
     #[test]
     fn names_are_bytes_files_have_owners_and_machines_share_none() {
         let machine = || Machine::new(&HostOptions::default(), Box::new(NoPrograms), Rc::new(()));
-        let (first, second) = (machine(), machine());
-        let (path, creator) = (b"/home/\xff/f", User { id: 1000, group: 1000 });
+        let first = machine();
+        let second = machine();
+        let path = b"/home/\xff/f";
+        let creator = User { id: 1000, group: 1000 };
         assert_eq!(first.write(path, b"x", creator), Err(NOT_FOUND));
         assert_eq!(first.make_dirs(parent(path), User::ROOT), Ok(()));
         assert_eq!(first.write(path, b"x", creator), Ok(()));
@@ -473,8 +478,10 @@ mod tests {
     #[test]
     fn permissions_are_enforced_for_users_other_than_root() {
         let machine = Machine::new(&HostOptions::default(), Box::new(NoPrograms), Rc::new(()));
-        let (ann, bob) = (User { id: 1000, group: 1000 }, User { id: 1001, group: 1001 });
-        let (as_ann, as_bob) = (machine.as_user(ann), machine.as_user(bob));
+        let ann = User { id: 1000, group: 1000 };
+        let bob = User { id: 1001, group: 1001 };
+        let as_ann = machine.as_user(ann);
+        let as_bob = machine.as_user(bob);
         assert_eq!(as_ann.write(b"/etc/x", b"", ann), Err(DENIED));
         assert_eq!(as_ann.write(b"/tmp/key", b"secret", ann), Ok(()));
         assert_eq!(as_ann.set_mode(b"/tmp/key", 0o600), Ok(()));
@@ -497,7 +504,8 @@ mod tests {
             ("/root".into(), Access::Inaccessible),
         ];
         let attributes = Attributes { umask: 0o077, restrictions, ..Attributes::default() };
-        let (kernel, root) = (machine.with_attributes(attributes), User::ROOT);
+        let kernel = machine.with_attributes(attributes);
+        let root = User::ROOT;
         assert_eq!(kernel.write(b"/etc/x", b"", root), Err(READ_ONLY));
         assert_eq!(kernel.remove_dir(b"/opt"), Err(READ_ONLY));
         assert_eq!(kernel.write(b"/dev/null", b"x", root), Ok(()));

@@ -22,7 +22,8 @@ impl Processes for Machine {
         let pid = table.next_pid();
         table.next_pid.set(pid + 1);
         let on_change = {
-            let (table, parts) = (table.clone(), Rc::downgrade(&self.shared));
+            let table = table.clone();
+            let parts = Rc::downgrade(&self.shared);
             move |change| match (change, parts.upgrade()) {
                 // The borrow ends before the process is dropped.
                 (StateChange::Exited, _) => drop(table.remove(pid)),

@@ -39,7 +39,8 @@ impl Machine {
 
 /// The name, mode and content of each file of a process.
 fn process_files(proc: &Proc) -> [(&'static str, u32, Vec<u8>); 4] {
-    let (mut cmdline, mut environ) = (Vec::new(), Vec::new());
+    let mut cmdline = Vec::new();
+    let mut environ = Vec::new();
     for word in proc.argv() {
         cmdline.extend([&word[..], b"\0"].concat());
     }

@@ -127,9 +127,11 @@ impl Keyboard {
             typed.pop_front();
             return Some((Line::Eof, None));
         };
-        let (exec, text) = (entry.exec, entry.lines.pop_front().unwrap_or_default());
+        let exec = entry.exec;
+        let text = entry.lines.pop_front().unwrap_or_default();
         entry.taken_by = by.filter(|by| *by != exec);
-        let (last, taken_by) = (entry.lines.is_empty(), entry.taken_by);
+        let last = entry.lines.is_empty();
+        let taken_by = entry.taken_by;
         if last {
             typed.pop_front();
         }
@@ -159,7 +161,8 @@ impl Terminal for Machine {
     }
 
     fn attach_console(&self, machine: &str, console: u16) {
-        let (exec, machine) = (self.console_state.exec.get(), machine.to_string());
+        let exec = self.console_state.exec.get();
+        let machine = machine.to_string();
         self.push_output(HostOutput::Follow { exec, machine, console });
     }
 }

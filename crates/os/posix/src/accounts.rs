@@ -38,7 +38,9 @@ pub fn accounts(files: &dyn Files) -> Vec<Account> {
     };
     let mut all: Vec<Account> = text.lines().filter_map(account).collect();
     if !all.iter().any(|account| account.user.is_root()) {
-        let (name, home, shell) = ("root".into(), "/root".into(), "/bin/bash".into());
+        let name = "root".into();
+        let home = "/root".into();
+        let shell = "/bin/bash".into();
         all.insert(0, Account { name, user: User::ROOT, home, shell });
     }
     all

@@ -31,7 +31,8 @@ pub enum Access {
 
 impl Default for Attributes {
     fn default() -> Self {
-        let (groups, restrictions) = (Vec::new(), Vec::new());
+        let groups = Vec::new();
+        let restrictions = Vec::new();
         Attributes { umask: 0o022, groups, restrictions, has_private_network: false }
     }
 }

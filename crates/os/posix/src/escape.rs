@@ -23,7 +23,8 @@ pub struct Unescaped {
 /// Decodes escapes. Unknown ones are left unchanged.
 pub fn unescape(text: &str, style: Style) -> Unescaped {
     let bytes = &decode_lossless(text);
-    let (mut out, mut at) = (Vec::new(), 0);
+    let mut out = Vec::new();
+    let mut at = 0;
     while at < bytes.len() {
         if bytes[at] != b'\\' || at + 1 == bytes.len() {
             out.push(bytes[at]);

@@ -178,7 +178,8 @@ mod tests {
             ("+g", 0.0, "+0"),
             ("#.3g", 1.0, "1.00"),
         ] {
-            let (mut spec, mut out) = (Spec::default(), Vec::new());
+            let mut spec = Spec::default();
+            let mut out = Vec::new();
             let rest = spec.parse(format, &mut &[][..]);
             spec.write_float(rest.chars().next().unwrap_or('f'), value, &mut out);
             assert_eq!(String::from_utf8_lossy(&out), expected, "{format} {value}");
@@ -191,7 +192,8 @@ mod tests {
             (".3d", 5, "005"),
             ("05d", -42, "-0042"),
         ] {
-            let (mut spec, mut out) = (Spec::default(), Vec::new());
+            let mut spec = Spec::default();
+            let mut out = Vec::new();
             let rest = spec.parse(format, &mut &[][..]);
             spec.write_integer(rest.chars().next().unwrap_or('d'), value, &mut out);
             assert_eq!(String::from_utf8_lossy(&out), expected, "{format} {value}");

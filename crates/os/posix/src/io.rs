@@ -59,7 +59,8 @@ impl Fd {
     }
 
     pub fn file(kernel: &Rc<dyn Kernel>, file: FileRef, append: bool) -> Fd {
-        let (offset, kernel) = (Cell::new(0), kernel.clone());
+        let offset = Cell::new(0);
+        let kernel = kernel.clone();
         Fd::File(Rc::new(OpenFile { file, offset, append, kernel }))
     }
 

@@ -13,7 +13,8 @@ pub fn matches(pattern: &str, text: &str) -> bool {
 /// Iterative with a single backtracking point, so the time is bounded by the product of the
 /// lengths.
 fn matches_chars(pattern: &[char], text: &[char]) -> bool {
-    let (mut p, mut t) = (0, 0);
+    let mut p = 0;
+    let mut t = 0;
     let mut back: Option<(usize, usize)> = None;
     while t < text.len() {
         if pattern.get(p) == Some(&'*') {
@@ -75,7 +76,8 @@ fn set_contains(set: &[char], c: char) -> bool {
         Some('!' | '^') => (true, &set[1..]),
         _ => (false, set),
     };
-    let (mut at, mut found) = (0, false);
+    let mut at = 0;
+    let mut found = false;
     while at < set.len() {
         if set[at] == '[' && set.get(at + 1) == Some(&':') {
             let name: String = set[at + 2..].iter().take_while(|c| **c != ':').collect();
@@ -178,7 +180,8 @@ pub fn find_matches(text: &str, pattern: &str, anchor: Anchor) -> Vec<Range<usiz
         return longest(0).map(|end| bytes(0, end)).into_iter().collect();
     }
     let Anchor::Times(matches_max) = anchor else { return Vec::new() };
-    let (mut found, mut at) = (Vec::new(), 0);
+    let mut found = Vec::new();
+    let mut at = 0;
     while at < chars.len() && found.len() < matches_max && !pattern.is_empty() {
         match longest(at).filter(|end| *end > at) {
             Some(end) => {
@@ -193,7 +196,8 @@ pub fn find_matches(text: &str, pattern: &str, anchor: Anchor) -> Vec<Range<usiz
 
 /// How many characters a pattern matches, if that is always the same number.
 fn fixed_width(pattern: &[char]) -> Option<usize> {
-    let (mut at, mut count) = (0, 0);
+    let mut at = 0;
+    let mut count = 0;
     while at < pattern.len() {
         at += match pattern[at] {
             '*' => return None,

@@ -218,7 +218,8 @@ impl Process {
     /// Everything in the named files (standard input if none), with errors reported as coreutils
     /// do; the flag is false if a file could not be read.
     pub async fn read_files(&self, names: &[ByteString]) -> Result<(Vec<u8>, bool), Exit> {
-        let (mut all, mut fine) = (Vec::new(), true);
+        let mut all = Vec::new();
+        let mut fine = true;
         let stdin = ["-".into()];
         for name in if names.is_empty() { &stdin } else { names } {
             match self.open(name).await {

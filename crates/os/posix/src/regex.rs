@@ -28,7 +28,8 @@ pub fn compile(text: &str, dialect: Dialect, ignore_case: bool) -> Result<Regex,
 /// Decodes the escapes for single characters that sed and awk know and grep does not, such as `\r`
 /// and `\x1b`, also inside brackets. Other escapes are kept.
 pub fn decode_escapes(text: &str) -> String {
-    let (mut out, mut rest) = (String::new(), text);
+    let mut out = String::new();
+    let mut rest = text;
     while let Some((before, after)) = rest.split_once('\\') {
         out.push_str(before);
         let length = match decode_escape(after) {
@@ -88,7 +89,8 @@ pub fn match_groups(
 
 fn translate(text: &str, extended: bool) -> Result<String, String> {
     let chars: Vec<char> = text.chars().collect();
-    let (mut out, mut at) = (String::new(), 0);
+    let mut out = String::new();
+    let mut at = 0;
     let mut depth = 0i32;
     // At the start of an expression `*` is plain and `^` an anchor.
     let mut start = true;

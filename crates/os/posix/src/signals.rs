@@ -458,7 +458,8 @@ impl Future for ProcessFuture {
     fn poll(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<ProcessEnd> {
         let this = &mut *self;
         loop {
-            let (death, stopped) = (this.proc.fatal_signal.get(), this.proc.stopped.get());
+            let death = this.proc.fatal_signal.get();
+            let stopped = this.proc.stopped.get();
             if let Some(number) = death
                 && (!stopped || number == SIGKILL)
             {

@@ -77,7 +77,8 @@ struct DateParts {
 impl DateParts {
     fn from_wall_us(wall_us: i64) -> DateParts {
         let seconds = wall_us.div_euclid(1_000_000);
-        let (days, second) = (seconds.div_euclid(86_400), seconds.rem_euclid(86_400));
+        let days = seconds.div_euclid(86_400);
+        let second = seconds.rem_euclid(86_400);
         let (year, month, day) = golang::date::civil_from_days(days);
         DateParts {
             seconds,

@@ -61,7 +61,9 @@ fn header_checksum(header: &[u8]) -> u64 {
 /// # Errors
 /// If the input is not a tar archive or is truncated.
 pub fn read(mut bytes: &[u8]) -> Result<Vec<Entry>, ArchiveError> {
-    let (mut entries, mut long, mut long_target) = (Vec::new(), None, None);
+    let mut entries = Vec::new();
+    let mut long = None;
+    let mut long_target = None;
     while let Some((header, rest)) = bytes.split_at_checked(BLOCK) {
         if header.iter().all(|byte| *byte == 0) {
             return Ok(entries);
@@ -141,7 +143,8 @@ pub fn write(entries: &[Entry]) -> Vec<u8> {
         };
         for (long_kind, text) in [(b'K', target), (b'L', &entry.name)] {
             if text.len() > NAME_BYTES {
-                let (name, bytes) = (LONG_NAME.to_vec(), Some([text, b"\0"].concat()));
+                let name = LONG_NAME.to_vec();
+                let bytes = Some([text, b"\0"].concat());
                 append_entry(&mut all, &Entry { name, bytes, ..Entry::default() }, long_kind, b"");
             }
         }

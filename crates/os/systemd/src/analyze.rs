@@ -48,7 +48,8 @@ pub(crate) async fn analyze(process: Process) -> ToolResult {
 }
 
 async fn verify(process: &Process, operand: &str) -> ToolResult {
-    let (manager, files) = (Manager::for_machine(&*process.kernel), process.files());
+    let manager = Manager::for_machine(&*process.kernel);
+    let files = process.files();
     let path = process.absolute_path(operand).into_text();
     let (directory, name) = path.rsplit_once('/').unwrap_or_default();
     if !names::is_valid(name) {
@@ -75,7 +76,8 @@ async fn verify(process: &Process, operand: &str) -> ToolResult {
         let reason = missing.map(|other| LoadState::NotFound.start_error(other));
         errors.extend(reason.map(|why| format!("{name}: Failed to create {name}/start: {why}")));
         for command in config.all_commands().iter().filter(|it| !it.prefixes.contains('-')) {
-            let (kernel, program) = (&*process.kernel, &command.program);
+            let kernel = &*process.kernel;
+            let program = &command.program;
             if kernel.programs().locate(kernel, DEFAULT_PATH, program).is_none() {
                 let why = files.access(&process.absolute_path(program), posix::EXECUTE).err();
                 let why = why.unwrap_or(NOT_FOUND);

@@ -330,7 +330,8 @@ impl Apt {
 }
 
 pub(crate) async fn apt_mark(process: Process) -> ToolResult {
-    let (words, files) = (process.text_arguments(), process.files());
+    let words = process.text_arguments();
+    let files = process.files();
     let (verb, names) = words.split_first().map_or(("", &[][..]), |(verb, names)| (verb, names));
     if verb == "showhold" {
         let held: String = list_dir(files, HELD_DIR).into_iter().map(|name| name + "\n").collect();

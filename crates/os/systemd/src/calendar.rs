@@ -180,7 +180,8 @@ fn parse_weekdays(text: &str) -> Option<u8> {
     };
     text.trim_end_matches(',').split(',').try_fold(0, |bits, item| {
         let (first, last) = item.split_once("..").or(item.split_once('-')).unwrap_or((item, item));
-        let (first, last) = (number(first)?, number(last)?);
+        let first = number(first)?;
+        let last = number(last)?;
         (first <= last).then(|| (first..=last).fold(bits, |bits, day| bits | (1 << day)))
     })
 }

@@ -5,7 +5,9 @@ use std::str::Chars;
 
 /// The assignments in order. Their names may be invalid.
 pub(crate) fn parse(text: &str) -> Vec<(String, String)> {
-    let (mut all, mut chars, mut name) = (Vec::new(), text.chars(), String::new());
+    let mut all = Vec::new();
+    let mut chars = text.chars();
+    let mut name = String::new();
     while let Some(c) = chars.next() {
         match c {
             '\n' | '\r' => name.clear(),
@@ -32,7 +34,8 @@ pub(crate) fn parse(text: &str) -> Vec<(String, String)> {
 fn parse_value(chars: &mut Chars<'_>) -> String {
     let mut text = String::new();
     // Quotes count only before the first unquoted character. Unquoted blanks at the end are cut.
-    let (mut is_bare, mut kept) = (false, 0);
+    let mut is_bare = false;
+    let mut kept = 0;
     while let Some(c) = chars.next() {
         match c {
             '\n' | '\r' => break,

@@ -27,7 +27,8 @@ impl Init {
     pub fn new(kernel: &dyn Kernel) -> Init {
         let _ = kernel.files().make_dirs(LIB.as_bytes(), User::ROOT);
         cron::install(kernel.files());
-        let (manager, epoch_us) = (Manager::for_machine(kernel), kernel.epoch_us());
+        let manager = Manager::for_machine(kernel);
+        let epoch_us = kernel.epoch_us();
         Init { manager, epoch_us, minute: 0, next_wake: None }
     }
 
@@ -38,7 +39,8 @@ impl Init {
             self.manager.wake_waiters();
         }
         let wall_us = kernel.wall_us().saturating_sub(CRON_OFFSET_US);
-        let (minute, past_us) = (wall_us / MINUTE_US, wall_us % MINUTE_US);
+        let minute = wall_us / MINUTE_US;
+        let past_us = wall_us % MINUTE_US;
         let is_new = std::mem::replace(&mut self.minute, minute) != minute;
         if is_new && past_us < SECOND_US && cron::has_work(&self.manager) {
             cron::run_jobs(&self.manager, Some(minute));

@@ -110,8 +110,8 @@ pub(crate) async fn journalctl(process: Process) -> ToolResult {
         process.eprint(NOT_PERMITTED).await?;
     }
     let wants = |entry: &Entry| may_read && query.matches_entry(&manager, entry);
-    let (mut entries, mut last) =
-        (manager.journal.entries_after(0, wants), manager.journal.last_number());
+    let mut entries = manager.journal.entries_after(0, wants);
+    let mut last = manager.journal.last_number();
     entries.drain(..entries.len().saturating_sub(query.lines));
     if options.has('r') {
         entries.reverse();
@@ -140,7 +140,8 @@ pub(crate) async fn journalctl(process: Process) -> ToolResult {
 fn list_boots(manager: &Manager) -> String {
     let mut text = format!("IDX {:32} {:27} LAST ENTRY\n", "BOOT ID", "FIRST ENTRY");
     for entries in manager.journal.entries_after(0, |_| true).chunk_by(|a, b| a.boot == b.boot) {
-        let (first, last) = (&entries[0], &entries[entries.len() - 1]);
+        let first = &entries[0];
+        let last = &entries[entries.len() - 1];
         let index = i64::from(first.boot) - i64::from(manager.boot.get());
         let [from, to] = [first, last].map(|entry| format_timestamp(entry.wall_us));
         text += &format!("{index:>3} {} {from} {to}\n", manager.boot_id(first.boot));
@@ -172,7 +173,8 @@ fn json_string(text: &str) -> String {
 }
 
 fn format_entry(manager: &Manager, options: &ParsedArgs, output: &str, entry: &Entry) -> String {
-    let (date, us) = (|format| format_date(entry.wall_us, format), entry.wall_us % SECOND_US);
+    let date = |format| format_date(entry.wall_us, format);
+    let us = entry.wall_us % SECOND_US;
     let time = match output {
         "cat" => return format!("{}\n", entry.text),
         "json" | "json-pretty" => {

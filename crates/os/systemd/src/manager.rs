@@ -453,7 +453,8 @@ impl Manager {
     }
 
     fn set_active_state(&self, unit: &Unit, active: ActiveState) {
-        let (now_us, wall_us) = (self.kernel.now_us(), self.kernel.wall_us());
+        let now_us = self.kernel.now_us();
+        let wall_us = self.kernel.wall_us();
         let mut state = unit.state.borrow_mut();
         let before = std::mem::replace(&mut state.active, active);
         match (before.is_up(), active.is_up()) {

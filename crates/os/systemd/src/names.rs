@@ -86,7 +86,8 @@ impl Specifiers {
         let unescaped_parts = [prefix, instance.unwrap_or(""), last].map(unescaped);
         let as_path = format!("/{}", unescaped(instance.unwrap_or(prefix)));
         let credentials = format!("/run/credentials/{}", self.unit);
-        let (mut out, mut chars) = (String::new(), text.chars());
+        let mut out = String::new();
+        let mut chars = text.chars();
         while let Some(c) = chars.next() {
             if c != '%' {
                 out.push(c);

@@ -25,7 +25,8 @@ const UNITS: [(&str, u64); 9] = [
 
 /// Parses `5`, `1min 30s` or `infinity`.
 pub(crate) fn parse_span(text: &str) -> Option<u64> {
-    let (mut rest, mut sum) = (text.trim_ascii(), None::<u64>);
+    let mut rest = text.trim_ascii();
+    let mut sum = None::<u64>;
     if rest == "infinity" {
         return Some(NEVER);
     }
@@ -54,7 +55,8 @@ pub(crate) fn format_span(mut us: u64) -> String {
         if us < unit_us || (unit_us == 1 && !parts.is_empty()) {
             continue;
         }
-        let (count, rest) = (us / unit_us, us % unit_us);
+        let count = us / unit_us;
+        let rest = us % unit_us;
         if unit_us == SECOND_US && rest >= 1000 {
             parts.push(format!("{count}.{:03}s", rest / 1000));
             break;
@@ -68,7 +70,9 @@ pub(crate) fn format_span(mut us: u64) -> String {
 /// `3s ago` or `1h 5min left`, as systemd rounds it.
 pub(crate) fn format_relative(wall_us: u64, now_us: u64) -> String {
     let us = wall_us.abs_diff(now_us);
-    let (s, minutes, hours) = (us / SECOND_US, us / MINUTE_US, us / HOUR_US);
+    let s = us / SECOND_US;
+    let minutes = us / MINUTE_US;
+    let hours = us / HOUR_US;
     let span = match minutes {
         _ if s == 0 => format!("{}ms", us / 1000),
         0 => format!("{s}s"),

@@ -66,7 +66,9 @@ pub(crate) fn parse(bytes: &[u8], sections: &[&'static str]) -> Vec<(usize, Line
 /// backslash that is not itself escaped.
 fn logical_lines(bytes: &[u8]) -> Vec<(usize, Vec<u8>)> {
     let mut rest = bytes.strip_prefix(b"\xef\xbb\xbf").unwrap_or(bytes);
-    let (mut all, mut whole, mut number) = (Vec::new(), Vec::new(), 0);
+    let mut all = Vec::new();
+    let mut whole = Vec::new();
+    let mut number = 0;
     while !rest.is_empty() {
         let end = rest.iter().position(|byte| b"\n\r\0".contains(byte)).unwrap_or(rest.len());
         let (line, after) = rest.split_at(end);
@@ -96,7 +98,8 @@ mod tests {
     #[test]
     fn a_command_over_many_lines_is_one_setting() {
         let text = "[Service]\r\n# why\rExecStart=etcd \\\n --name a \\\r\n  # not this\n -x\n";
-        let (key, value) = ("ExecStart".into(), "etcd   --name a   -x".into());
+        let key = "ExecStart".into();
+        let value = "etcd   --name a   -x".into();
         let setting = Line::Setting { section: "Service", key, value };
         assert_eq!(parse(text.as_bytes(), &SECTIONS), [(6, setting)]);
     }

@@ -18,7 +18,8 @@ pub(crate) struct Word {
 pub(crate) fn extract_first_word(rest: &mut &str, c_escapes: bool) -> Option<Word> {
     let mut chars = rest.trim_start_matches(BLANKS).chars();
     chars.clone().next()?;
-    let (mut word, mut quote) = (Word::default(), None);
+    let mut word = Word::default();
+    let mut quote = None;
     while let Some(c) = chars.next() {
         match c {
             '\\' if !c_escapes => word.text.extend(chars.next()),
@@ -75,7 +76,8 @@ pub(crate) fn expand_variables(words: &[String], env: &BTreeMap<String, String>)
             all.extend(split(value(name)));
             continue;
         }
-        let (mut out, mut rest) = (String::new(), word.as_str());
+        let mut out = String::new();
+        let mut rest = word.as_str();
         while let Some((before, after)) = rest.split_once('$') {
             out += before;
             let braced = after.strip_prefix('{').and_then(|inner| inner.split_once('}'));

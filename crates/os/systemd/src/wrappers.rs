@@ -84,7 +84,8 @@ pub(crate) async fn logger(process: Process) -> ToolResult {
             }
         }
     };
-    let (manager, pid) = (Manager::for_machine(&*process.kernel), process.proc.pid);
+    let manager = Manager::for_machine(&*process.kernel);
+    let pid = process.proc.pid;
     let tag = options.value('t').unwrap_or(user_name(process.files(), process.user));
     let mut units = manager.units().into_iter();
     let unit = units.find(|unit| manager.unit_processes(unit).iter().any(|proc| proc.pid == pid));

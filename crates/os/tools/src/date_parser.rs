@@ -34,7 +34,10 @@ pub(crate) fn parse_clock_operand(text: &str, now_us: u64) -> Option<i64> {
         return None;
     }
     let pair = |at: usize| digits.get(at..at + 2)?.parse::<i64>().ok();
-    let (month, day, hour, minute) = (pair(0)?, pair(2)?, pair(4)?, pair(6)?);
+    let month = pair(0)?;
+    let day = pair(2)?;
+    let hour = pair(4)?;
+    let minute = pair(6)?;
     let year = match digits.len() {
         8 => civil_from_days(i64::try_from(now_us).ok()? / SECOND_US / DAY_S).0,
         10 => pair(8).map(|year| if year < 69 { 2000 + year } else { 1900 + year })?,
@@ -69,7 +72,8 @@ enum Token {
 
 fn tokenise(text: &str) -> Option<Vec<Token>> {
     let chars: Vec<char> = text.chars().collect();
-    let (mut tokens, mut at) = (Vec::new(), 0);
+    let mut tokens = Vec::new();
+    let mut at = 0;
     while at < chars.len() {
         let c = chars[at];
         let run = |from: usize, holds: fn(&char) -> bool| -> String {
@@ -204,7 +208,8 @@ impl DateParts {
                 Some(3 + usize::from(matches!(rest.first(), Some(Word(t)) if t == "t")))
             }
             [Number(month, None), Sign('/'), day, Sign('/'), year, ..] => {
-                let (first, year) = (month.parse::<i64>().ok()?, number(year)?);
+                let first = month.parse::<i64>().ok()?;
+                let year = number(year)?;
                 // 2024/1/9 or 1/9/2024.
                 self.date = Some(if month.len() >= 4 {
                     (first, number(day)?, year)
@@ -215,7 +220,8 @@ impl DateParts {
             }
             [Number(hour, None), Sign(':'), minute, ..] => {
                 let mut used = 3;
-                let (hour, minute) = (hour.parse::<i64>().ok()?, number(minute)?);
+                let hour = hour.parse::<i64>().ok()?;
+                let minute = number(minute)?;
                 let mut us = 0;
                 if let [Sign(':'), second, ..] = &tokens[used..] {
                     us = number(second)? * SECOND_US;

@@ -93,7 +93,8 @@ async fn run_with_output(adapter: &Adapter, running: impl Future<Output = i32>) 
 
 impl Adapter {
     fn new(process: Process, stdin: Option<Reader>) -> Adapter {
-        let (files, stdin) = (GoFiles::for_process(&process), RefCell::new(stdin));
+        let files = GoFiles::for_process(&process);
+        let stdin = RefCell::new(stdin);
         Adapter {
             process,
             files,
@@ -333,8 +334,9 @@ mod tests {
     /// Starts a test program as a process on a new machine.
     fn start(program: Program) -> (Machine, Rc<Proc>, Rc<Cell<Option<ProcessEnd>>>) {
         let profile = Profile::V3_5;
-        let (tools, unsupported, on_exit) =
-            (crate::find_program, crate::NOT_IN_THIS_LAB, Rc::new(|_, _: &_, _| {}));
+        let tools = crate::find_program;
+        let unsupported = crate::NOT_IN_THIS_LAB;
+        let on_exit = Rc::new(|_, _: &_, _| {});
         let commands = Box::new(Commands {
             profile,
             tools,

@@ -20,7 +20,8 @@ pub(crate) struct GoFiles {
 
 impl GoFiles {
     pub(crate) fn for_process(process: &Process) -> GoFiles {
-        let (kernel, cwd) = (process.kernel.clone(), process.cwd.clone());
+        let kernel = process.kernel.clone();
+        let cwd = process.cwd.clone();
         GoFiles { kernel, cwd, user: process.user }
     }
 
@@ -64,7 +65,8 @@ impl Files for GoFiles {
     }
 
     fn write_private_file(&self, path: &str, bytes: &[u8]) -> Result<(), String> {
-        let (files, full) = (self.kernel.files(), self.resolve_path(path));
+        let files = self.kernel.files();
+        let full = self.resolve_path(path);
         let is_new = !files.exists(&full);
         self.write_file(path, bytes)?;
         let closed = if is_new { files.set_mode(&full, PRIVATE_FILE_MODE) } else { Ok(()) };
@@ -72,7 +74,8 @@ impl Files for GoFiles {
     }
 
     fn make_dirs(&self, path: &str) -> Result<(), String> {
-        let (files, full) = (self.kernel.files(), self.resolve_path(path));
+        let files = self.kernel.files();
+        let full = self.resolve_path(path);
         let mut new: Vec<&[u8]> = Vec::new();
         let mut dir: &[u8] = &full;
         while !files.exists(dir) {

@@ -4,7 +4,8 @@ use std::cmp::Ordering;
 
 /// `4.0K`, `12M`: rounded up.
 pub(crate) fn format_size(bytes: usize) -> String {
-    let (mut tenths, mut unit) = (bytes as u64 * 10, 0);
+    let mut tenths = bytes as u64 * 10;
+    let mut unit = 0;
     while tenths >= 10_240 && unit < 4 {
         tenths = tenths.div_ceil(1024);
         unit += 1;
@@ -18,18 +19,21 @@ pub(crate) fn format_size(bytes: usize) -> String {
 
 /// `1.9` before `1.10`: runs of digits are numbers.
 pub(crate) fn compare_versions(a: &[u8], b: &[u8]) -> Ordering {
-    let (mut a, mut b) = (a, b);
+    let mut a = a;
+    let mut b = b;
     loop {
         let split = |text: &[u8], digits: bool| {
             text.iter().position(|byte| byte.is_ascii_digit() != digits).unwrap_or(text.len())
         };
-        let (text_a, text_b) = (split(a, false), split(b, false));
+        let text_a = split(a, false);
+        let text_b = split(b, false);
         let order = a[..text_a].cmp(&b[..text_b]);
         if order.is_ne() || a.len() == text_a || b.len() == text_b {
             return order.then(a.len().cmp(&b.len()));
         }
         (a, b) = (&a[text_a..], &b[text_b..]);
-        let (end_a, end_b) = (split(a, true), split(b, true));
+        let end_a = split(a, true);
+        let end_b = split(b, true);
         let number = |digits: &[u8]| {
             let zeros = digits.iter().take_while(|byte| **byte == b'0').count();
             (digits.len() - zeros, digits[zeros..].to_vec())

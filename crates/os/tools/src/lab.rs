@@ -56,7 +56,8 @@ async fn print_answer(process: &Process) -> ToolResult {
 /// so a terminal user gets a new session and a script gets instructions.
 async fn show_or_switch_profile(process: &Process) -> ToolResult {
     let present = process.kernel.profile();
-    let (name, version) = (present.minor_version(), present.version());
+    let name = present.minor_version();
+    let version = present.version();
     let wanted = match &process.text_arguments()[1..] {
         [] => {
             let compared = if present.is_compared() {

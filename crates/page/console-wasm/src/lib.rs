@@ -75,7 +75,9 @@ pub fn console_turn(bytes: &[u8]) {
     HOST.with_borrow_mut(|host| {
         let Some(host) = host else { return reply(Vec::new()) };
         let outputs = host.turn(now, inputs);
-        let (prompts, next_wake, services) = (host.prompts(), host.next_wake(), host.services());
+        let prompts = host.prompts();
+        let next_wake = host.next_wake();
+        let services = host.services();
         reply(primitives::encode(&ConsoleTurn { outputs, next_wake, prompts, services }));
     });
 }

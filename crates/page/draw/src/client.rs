@@ -14,7 +14,8 @@ const DEFAULT_ENDPOINT: &str = "127.0.0.1:2379";
 
 pub(crate) fn draw(context: &Context) -> Option<Group> {
     let Context { frame, language, layout, view, .. } = context;
-    let (host, cell) = (frame.hosts.first()?, layout.client?);
+    let host = frame.hosts.first()?;
+    let cell = layout.client?;
     let call = host.last_call.as_ref();
     let endpoint = call.map_or(DEFAULT_ENDPOINT, |call| &call.endpoint);
     let target = frame.members.iter().find(|member| serves_endpoint(member, endpoint));
@@ -54,7 +55,8 @@ pub(crate) fn draw_box(
     items: &mut Vec<Item>,
 ) -> Option<String> {
     items.push(path_item("client-box", rounded_rect_path(cell, 8.0)));
-    let (centre, width) = (cell.centre(), cell.width - 6.0);
+    let centre = cell.centre();
+    let width = cell.width - 6.0;
     items.extend(fitted_text("client-name", centre.x, centre.y - 3.0, width, &[name.into()]));
     let (class, variants): (_, &[&'static str]) = match call.map(|call| call.outcome) {
         None => ("call", &texts(["no request yet", "idle"])),
@@ -69,10 +71,8 @@ pub(crate) fn draw_box(
         Some(Outcome::Failed) => ("call bad", &texts(["{0} failed", "failed"])),
         Some(Outcome::Unknown) => ("call unknown", &texts(["{0}: no answer", "no answer", "?"])),
     };
-    let (method, took) = (
-        call.map_or("", etcdctl_verb),
-        wording::format_duration(call.map_or(0, |call| call.took_us)),
-    );
+    let method = call.map_or("", etcdctl_verb);
+    let took = wording::format_duration(call.map_or(0, |call| call.took_us));
     let variants: Vec<String> =
         variants.iter().map(|v| language.fill(v, &[&method, &took])).collect();
     let state = Style::for_class(class).first_fitting(width, &variants);

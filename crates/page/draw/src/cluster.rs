@@ -49,7 +49,8 @@ pub fn clusters(frame: &Frame) -> Vec<Cluster<'_>> {
         match found.iter_mut().find(|cluster| cluster.id == id) {
             Some(cluster) => cluster.members.push(member),
             None => {
-                let (members, links) = (vec![member], frame.links.as_slice());
+                let members = vec![member];
+                let links = frame.links.as_slice();
                 found.push(Cluster { id, members, peers: &[], links });
             }
         }

@@ -17,11 +17,13 @@ type Note = (&'static str, Vec<String>);
 pub(crate) fn draw(context: &Context, groups: &mut Vec<Group>) {
     let Context { layout, language, view, .. } = context;
     // The log and the ring are each labelled once, at the first member that has space.
-    let (mut labels_log, mut labels_timer) = (true, !layout.size.is_small());
+    let mut labels_log = true;
+    let mut labels_timer = !layout.size.is_small();
     for cluster in context.clusters.iter().filter(|_| !view.starting) {
         for member in &cluster.members {
             let Some(slot) = layout.slot(&member.name) else { continue };
-            let (look, size) = (Appearance::for_member(member, cluster), layout.size);
+            let look = Appearance::for_member(member, cluster);
+            let size = layout.size;
             let is_selected = view.selected.as_ref() == Some(&member.name);
             let mut all = member_notes(member, look, cluster, context);
             if is_selected {
@@ -75,8 +77,8 @@ pub(crate) fn draw_notes(all: &[Note], slot: Slot, top: f64, lines: u32) -> Vec<
     };
     let mut items = Vec::new();
     for (class, variants) in all {
-        let (class, y) =
-            (format!("{class}{anchor}"), top + 11.5 + LINE_HEIGHT * items.len() as f64);
+        let class = format!("{class}{anchor}");
+        let y = top + 11.5 + LINE_HEIGHT * items.len() as f64;
         let has_number = variants.last().is_some_and(|last| last.contains(char::is_numeric));
         let is_lost =
             has_number && Style::for_class(&class).first_fitting(space.width, variants).is_none();
@@ -94,7 +96,8 @@ fn member_notes(
     cluster: &Cluster,
     context: &Context,
 ) -> Vec<Note> {
-    let (language, size) = (context.language, context.layout.size);
+    let language = context.language;
+    let size = context.layout.size;
     let mut all: Vec<Note> = state_note(member, look, cluster, context).into_iter().collect();
     if !look.is_label_inside(size, language) {
         let label = look.label(language).to_string();
@@ -138,7 +141,8 @@ fn state_note(
     let language = context.language;
     let leader = cluster.leader_with_quorum();
     let behind = leader.map_or(0, |leader| leader.last_index.saturating_sub(member.last_index));
-    let (votes, voters) = (cluster.votes_for(member), cluster.voter_names().len());
+    let votes = cluster.votes_for(member);
+    let voters = cluster.voter_names().len();
     // At real speed an entry is uncommitted for milliseconds, and a note on that would flicker.
     let is_waiting =
         member.last_index > member.commit && (is_slow_motion(context.frame) || leader.is_none());

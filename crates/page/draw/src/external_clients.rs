@@ -58,7 +58,8 @@ fn draw_column(context: &Context) -> (Vec<Group>, Vec<Group>) {
         let lowest_ranked = (0..hosts.len()).min_by_key(|at| rank(hosts[*at]));
         hosts.remove(lowest_ranked.unwrap_or(0));
     }
-    let (mut boxes, mut flights) = (Vec::new(), Vec::new());
+    let mut boxes = Vec::new();
+    let mut flights = Vec::new();
     for (index, host) in hosts.into_iter().enumerate() {
         let y = MARGIN + index as f64 * (height + GAP);
         let cell = Rect { x: MARGIN, y, width: layout.column_width() - 2.0 * MARGIN, height };
@@ -89,10 +90,12 @@ fn frame_for_client(host: &HostView, frame: &Frame) -> Frame {
 }
 
 fn draw_client(host: &HostView, cell: Rect, context: &Context) -> Group {
-    let (language, call) = (context.language, host.last_call.as_ref());
+    let language = context.language;
+    let call = host.last_call.as_ref();
     let mut items = draw_connections(host, context);
     let title = if host.name == ALL_CLIENTS {
-        let (Point { x, y }, width) = (cell.centre(), cell.width - 6.0);
+        let Point { x, y } = cell.centre();
+        let width = cell.width - 6.0;
         items.push(path_item("client-box", rounded_rect_path(cell, 8.0)));
         items.extend(fitted_text("role", x, y - 3.0, width, &[language.say("All clients").into()]));
         items.extend(fitted_text(
@@ -117,7 +120,8 @@ fn draw_client(host: &HostView, cell: Rect, context: &Context) -> Group {
 
 /// A line to each member that the client is connected to, has called last, or is cut off from.
 fn draw_connections(host: &HostView, context: &Context) -> Vec<Item> {
-    let (frame, mut items) = (context.frame, Vec::new());
+    let frame = context.frame;
+    let mut items = Vec::new();
     for member in &frame.members {
         let Some(route) = context.layout.route(None, Some(&member.name)) else { continue };
         let has_called =

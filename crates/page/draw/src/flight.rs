@@ -207,8 +207,8 @@ pub(crate) fn first_index(append: &Flight) -> Option<u64> {
 
 /// The label of the first entry of an append, if its sender's log tail still has that entry.
 pub(crate) fn entry_label<'f>(append: &Flight, frame: &'f Frame) -> Option<&'f str> {
-    let (index, sender) =
-        (first_index(append)?, frame.members.iter().find(|m| m.name == append.from)?);
+    let index = first_index(append)?;
+    let sender = frame.members.iter().find(|m| m.name == append.from)?;
     let label = sender.cells.iter().find(|cell| cell.index == index)?.label.as_str();
     // A new leader's first entry has no data. Raft calls it a no-op.
     Some(if label == "empty" { "no-op" } else { label })

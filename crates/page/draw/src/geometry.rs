@@ -112,7 +112,8 @@ impl Route {
 
     /// The SVG path of the first `part` of the route.
     pub(crate) fn svg_path(self, part: f64) -> String {
-        let (via, to) = (self.from.lerp(self.via, part), self.point_at(part));
+        let via = self.from.lerp(self.via, part);
+        let to = self.point_at(part);
         format!("M{}Q{} {}", format_point(self.from), format_point(via), format_point(to))
     }
 }
@@ -121,7 +122,9 @@ impl Route {
 /// library's versions add 7 KB of tables for large angles.
 pub(crate) fn sin_cos(angle: f64) -> (f64, f64) {
     let angle = angle - 2.0 * PI * (angle / (2.0 * PI)).round();
-    let (mut sin, mut cos, mut term) = (0.0, 0.0, 1.0);
+    let mut sin = 0.0;
+    let mut cos = 0.0;
+    let mut term = 1.0;
     for power in 0..24 {
         match power % 4 {
             0 => cos += term,
@@ -139,7 +142,8 @@ pub(crate) fn sin_cos(angle: f64) -> (f64, f64) {
 pub fn format_coordinate(value: f64) -> String {
     let tenths = (value * 10.0).round() as i64;
     let sign = if tenths < 0 { "-" } else { "" };
-    let (whole, tenth) = (tenths.unsigned_abs() / 10, tenths.unsigned_abs() % 10);
+    let whole = tenths.unsigned_abs() / 10;
+    let tenth = tenths.unsigned_abs() % 10;
     if tenth == 0 { format!("{sign}{whole}") } else { format!("{sign}{whole}.{tenth}") }
 }
 

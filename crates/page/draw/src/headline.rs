@@ -43,7 +43,8 @@ pub fn replay_headline(frame: &Frame, language: &Language) -> Headline {
     let clusters = clusters(frame);
     let uncommitted = clusters.iter().find_map(|cluster| {
         let leader = cluster.leader_with_quorum()?;
-        let (copies, needed) = (count_copies(leader, cluster), cluster.quorum());
+        let copies = count_copies(leader, cluster);
+        let needed = cluster.quorum();
         let text = texts("At this point, entry {0} had {1} of the {2} copies needed to commit it.");
         (copies < needed).then(|| language.fill(text, &[&leader.last_index, &copies, &needed]))
     });
@@ -97,8 +98,9 @@ fn summarise_clusters(frame: &Frame, language: &Language) -> Headline {
 /// The headline for one cluster. At real speed an entry is uncommitted too briefly to read about
 /// it, so that is only reported if `is_slow`.
 pub(crate) fn summarise_cluster(cluster: &Cluster, is_slow: bool, language: &Language) -> Headline {
-    let (voters, needed, up) =
-        (cluster.voter_names().len(), cluster.quorum(), cluster.available_voters());
+    let voters = cluster.voter_names().len();
+    let needed = cluster.quorum();
+    let up = cluster.available_voters();
     if let Some(leader) = cluster.leader_with_quorum() {
         let text = language.fill("{0} is the leader (term {1})", &[&leader.name, &leader.term]);
         let detail = describe_uncommitted(leader, cluster, language).filter(|_| is_slow);
@@ -174,7 +176,8 @@ fn describe_uncommitted(
     cluster: &Cluster,
     language: &Language,
 ) -> Option<String> {
-    let (copies, needed) = (count_copies(leader, cluster), cluster.quorum());
+    let copies = count_copies(leader, cluster);
+    let needed = cluster.quorum();
     let text = texts("Entry {0} is not committed yet: {1} of the {2} copies needed.");
     (copies < needed).then(|| language.fill(text, &[&leader.last_index, &copies, &needed]))
 }
@@ -190,7 +193,8 @@ fn describe_health(leader: &MemberView, cluster: &Cluster, language: &Language) 
         voters.filter(|m| is(m)).map(|m| m.name.clone()).collect()
     };
     let is_cut_off = |m: &MemberView| {
-        let (a, b) = (&m.name, &leader.name);
+        let a = &m.name;
+        let b = &leader.name;
         m.status == Status::Running && (cluster.is_cut(a, b) || cluster.is_cut(b, a))
     };
     let unstarted = cluster.unstarted_peers().filter(|peer| !peer.learner).map(peer_name).collect();

@@ -72,7 +72,8 @@ impl Language {
 fn capture<'t>(template: &str, text: &'t str) -> Option<(usize, [&'t str; 10])> {
     let mut parts = template.split('{').peekable();
     let prefix = parts.next()?;
-    let (mut rest, mut literal_bytes) = (text.strip_prefix(prefix)?, prefix.len());
+    let mut rest = text.strip_prefix(prefix)?;
+    let mut literal_bytes = prefix.len();
     let mut values = [""; 10];
     while let Some(part) = parts.next() {
         let (place, literal) = part.split_once('}')?;
@@ -112,7 +113,8 @@ pub fn pseudo_localise(english: &str) -> String {
         ('C', 'Ç'),
         ('E', 'É'),
     ];
-    let (mut text, mut is_kept) = (String::from("\u{27e6}"), false);
+    let mut text = String::from("\u{27e6}");
+    let mut is_kept = false;
     for c in english.chars() {
         is_kept = match c {
             '{' => true,

@@ -49,7 +49,8 @@ impl Layout {
         view: &View,
         has_column: bool,
     ) -> Layout {
-        let (width, height) = (view.width.max(200.0), view.height.max(60.0));
+        let width = view.width.max(200.0);
+        let height = view.height.max(60.0);
         let mut scale = 1.0 / (width / UNSCALED.0).min(height / UNSCALED.1).max(1.0);
         let empty = |pane, size| Layout {
             pane,
@@ -93,7 +94,8 @@ impl Layout {
     }
 
     fn place_regions(&mut self, regions: &[Region], rows: bool) -> Option<()> {
-        let (size, (width, height)) = (self.size, self.client_size());
+        let size = self.size;
+        let (width, height) = self.client_size();
         let is_low = self.pane.height < RING_HEIGHT;
         let mut free = self.pane.inset(if self.pane.height < 150.0 { 2.0 } else { 8.0 });
         let margin = if self.pane.width > 520.0 { 16.0 } else { 4.0 };
@@ -212,7 +214,8 @@ impl Layout {
             Some(name) => self.slot(name).map(|slot| slot.at),
             None => self.client.map(Rect::centre),
         };
-        let (a, b) = (centre(from)?, centre(to)?);
+        let a = centre(from)?;
+        let b = centre(to)?;
         let is_between = |(_, slot): &&(String, Slot)| {
             let Point { x, y } = slot.at;
             (y - a.y).abs() + (y - b.y).abs() < 2.0 && (x - a.x) * (x - b.x) < -1.0
@@ -227,7 +230,8 @@ impl Layout {
             _ if skipped == 0 => own.offset_polar(own.angle_to(other), self.size.radius),
             _ => own.offset_polar(PI * if other.x > own.x { -0.3 } else { -0.7 }, self.size.radius),
         };
-        let (from, to) = (edge(from, a, b), edge(to, b, a));
+        let from = edge(from, a, b);
+        let to = edge(to, b, a);
         let mut via = from.lerp(to, 0.5);
         if skipped > 0 {
             let apex = (a.y - self.size.outer_radius() - 6.0 - 12.0 * skipped as f64).max(2.0);
@@ -243,7 +247,8 @@ fn divide_rect(whole: Rect, weights: &[f64], is_stacked: bool, gap: f64) -> Vec<
     let unit = (length - gap * (weights.len() as f64 - 1.0)) / weights.iter().sum::<f64>();
     let mut offset = 0.0;
     let part = |weight: &f64| {
-        let (start, length) = (offset, weight * unit);
+        let start = offset;
+        let length = weight * unit;
         offset += length + gap;
         if is_stacked {
             Rect { y: whole.y + start, height: length, ..whole }

@@ -155,7 +155,8 @@ impl Term<'_> {
     fn is_in(&self, text: &str) -> bool {
         let is_letter = |c: char| c.is_ascii_alphanumeric() || !c.is_ascii();
         text.match_indices(self.text).any(|(at, found)| {
-            let (before, after) = (&text[..at], &text[at + found.len()..]);
+            let before = &text[..at];
+            let after = &text[at + found.len()..];
             !(self.is_whole_word && (before.ends_with(is_letter) || after.starts_with(is_letter)))
         })
     }

@@ -56,7 +56,8 @@ pub(crate) fn is_across_partition(from: &str, to: &str, context: &Context) -> bo
 
 /// A red dashed line with a cross. If only one direction is cut, an arrow runs into the cross.
 pub(crate) fn draw_cut_marks(route: Route, is_one_way: bool) -> [Item; 2] {
-    let (middle, angle) = (route.point_at(0.5), route.angle());
+    let middle = route.point_at(0.5);
+    let angle = route.angle();
     let mut mark = cross_path(middle, 5.0);
     if is_one_way {
         let tip = middle.offset_polar(angle, -11.0);

@@ -87,7 +87,8 @@ pub(crate) fn draw(machines: &[Machine], regions: &[Region], context: &Context) 
             if is_current { " current" } else { "" }
         );
         let mut items = vec![path_item(class, rounded_rect_path(*cell, 10.0))];
-        let (x, top) = (cell.centre().x, cell.bottom() - layout.footer_height());
+        let x = cell.centre().x;
+        let top = cell.bottom() - layout.footer_height();
         if machine.members.is_empty() && !machine.is_client() {
             items.extend(draw_server_icon(Point { x, y: (cell.y + top) / 2.0 }));
         }
@@ -106,9 +107,11 @@ fn draw_footer(host: &HostView, cell: Rect) -> Vec<Item> {
     let (class, mut states) = service_status(host).unwrap_or(("address", Vec::new()));
     let both = states.first().map(|state| format!("{address} \u{b7} {state}"));
     states.insert(0, both.unwrap_or_else(|| address.clone()));
-    let (style, names, y) =
-        (Style::for_class(class), [name.clone(), initials(name)], cell.y + 12.0);
-    let (x, width) = (cell.centre().x, cell.width - 6.0);
+    let style = Style::for_class(class);
+    let names = [name.clone(), initials(name)];
+    let y = cell.y + 12.0;
+    let x = cell.centre().x;
+    let width = cell.width - 6.0;
     let inline_state = style
         .first_fitting(cell.width - 30.0 - Style::for_class("client-name").width(name), &states);
     let lines = match inline_state.filter(|_| cell.height < 2.0 * FOOTER_LINE) {

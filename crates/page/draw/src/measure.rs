@@ -35,7 +35,8 @@ impl Item {
             Anchor::Middle => x - width / 2.0,
             Anchor::End => x - width,
         };
-        let (top, bottom) = (y - 0.8 * style.size, y + 0.24 * style.size);
+        let top = y - 0.8 * style.size;
+        let bottom = y + 0.24 * style.size;
         Some(TextBox { left, top, right: left + width, bottom })
     }
 }

@@ -85,7 +85,8 @@ impl Appearance {
 pub(crate) fn draw(member: &MemberView, cluster: &Cluster, context: &Context) -> Option<Group> {
     let Context { view, language, layout, .. } = context;
     let MemberView { name, role, status, term, .. } = member;
-    let (at, size) = (layout.slot(name)?.at, layout.size);
+    let at = layout.slot(name)?.at;
+    let size = layout.size;
     let look =
         if view.starting { Appearance::Unstarted } else { Appearance::for_member(member, cluster) };
     let mut items = vec![circle("focus-mark", at, size.outer_radius() + 2.0)];
@@ -115,7 +116,8 @@ pub(crate) fn draw(member: &MemberView, cluster: &Cluster, context: &Context) ->
 
 /// The placeholder for a member that is in the configuration but has never started.
 pub(crate) fn draw_unstarted(peer: &PeerView, context: &Context) -> Option<Group> {
-    let (layout, language) = (context.layout, context.language);
+    let layout = context.layout;
+    let language = context.language;
     let slot = layout.slot(&format_id(peer.id))?;
     let mut items = draw_disc(Appearance::Unstarted, slot.at, layout.size, 0, 0);
     let look = if peer.learner { Appearance::Learner } else { Appearance::Unstarted };

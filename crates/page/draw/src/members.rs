@@ -164,7 +164,8 @@ impl Context<'_> {
     }
 
     fn card(&self, peer: &PeerView) -> Card {
-        let (member, leader) = (self.cluster.member(peer.id), self.cluster.leader_with_quorum());
+        let member = self.cluster.member(peer.id);
+        let leader = self.cluster.leader_with_quorum();
         let behind =
             |member| leader.map_or(0, |it| it.commit.saturating_sub(match_index(it, member)));
         let (note, count) = match member {
@@ -347,7 +348,8 @@ impl Context<'_> {
 
     /// The frame after a change of this cluster's member list.
     fn with_peers(&self, change: impl Fn(&mut Vec<PeerView>)) -> Frame {
-        let (mut after, mut peers) = (self.frame.clone(), self.cluster.peers.to_vec());
+        let mut after = self.frame.clone();
+        let mut peers = self.cluster.peers.to_vec();
         change(&mut peers);
         let own = after.members.iter_mut().filter(|member| member.cluster_id == self.cluster.id);
         own.for_each(|member| member.peers.clone_from(&peers));

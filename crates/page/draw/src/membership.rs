@@ -17,8 +17,10 @@ pub struct MembershipChange {
 impl MembershipChange {
     /// The change that the first cluster has applied between two frames, if any.
     pub fn between_frames(before: &Frame, after: &Frame) -> Option<MembershipChange> {
-        let (old, new) = (clusters(before), clusters(after));
-        let (old, new) = (old.first()?, new.first()?);
+        let old = clusters(before);
+        let new = clusters(after);
+        let old = old.first()?;
+        let new = new.first()?;
         // Without a leader, member lists only differ because members replay their logs.
         let applied = old.leader()?.applied;
         let has_progressed = new.members.iter().any(|member| member.applied >= applied);
@@ -53,7 +55,8 @@ impl MembershipChange {
         let action = language.fill(action, &[&name.unwrap_or_default()]);
         let [was, voters] = [&self.before, &self.after]
             .map(|peers| peers.iter().filter(|p| !p.learner).count() as u64);
-        let (old_quorum, quorum) = (was / 2 + 1, voters / 2 + 1);
+        let old_quorum = was / 2 + 1;
+        let quorum = voters / 2 + 1;
         if was == voters {
             return language.fill("{0}: quorum stays {1} of {2}.", &[&action, &quorum, &voters]);
         }
@@ -61,7 +64,8 @@ impl MembershipChange {
         let clusters = clusters(frame);
         let own = clusters.iter().find(|cluster| cluster.id == self.cluster);
         let up = own.map_or(0, |cluster| cluster.available_voters()) as u64;
-        let (old_spare, spare) = (was.saturating_sub(old_quorum), up.saturating_sub(quorum));
+        let old_spare = was.saturating_sub(old_quorum);
+        let spare = up.saturating_sub(quorum);
         let tolerance = match spare {
             _ if old.is_none() && started.is_none() => {
                 texts("and it counts as down until it starts")

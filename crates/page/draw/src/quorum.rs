@@ -22,8 +22,9 @@ pub struct Gauge {
 pub fn gauge(frame: &Frame, language: &Language) -> Option<Gauge> {
     let clusters = clusters(frame);
     let [cluster] = clusters.as_slice() else { return None };
-    let (up, voters, needed) =
-        (cluster.available_voters(), cluster.voter_names().len(), cluster.quorum());
+    let up = cluster.available_voters();
+    let voters = cluster.voter_names().len();
+    let needed = cluster.quorum();
     let started = voters - cluster.unstarted_peers().filter(|peer| !peer.learner).count();
     let segment = |index: usize| match index {
         _ if index < up => "up",

@@ -45,7 +45,8 @@ pub(crate) fn regions(clusters: &[Cluster], language: &Language) -> Vec<Region> 
                 };
                 captions.push((class, side_caption(side, cluster, language)));
             } else if clusters.len() > 1 {
-                let (up, voters) = (cluster.available_voters(), cluster.voter_names().len());
+                let up = cluster.available_voters();
+                let voters = cluster.voter_names().len();
                 let up = language.fill("{0} of {1} up", &[&up, &voters]);
                 let state = summarise_cluster(cluster, false, language).text;
                 captions.push(("side", vec![format!("{state}, {up}"), state, up]));
@@ -107,7 +108,8 @@ pub(crate) fn draw(regions: &[Region], machines: &[Machine], context: &Context) 
 }
 
 fn divider_path(before: Rect, after: Rect) -> String {
-    let (x, y) = ((before.right() + after.x) / 2.0, (before.bottom() + after.y) / 2.0);
+    let x = (before.right() + after.x) / 2.0;
+    let y = (before.bottom() + after.y) / 2.0;
     let ends = if after.x > before.x {
         [Point { x, y: after.y }, Point { x, y: after.bottom() }]
     } else {

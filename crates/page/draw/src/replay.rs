@@ -73,7 +73,9 @@ fn first_per_receiver<'f>(flights: &mut dyn Iterator<Item = &'f Flight>) -> Vec<
 
 impl Replay {
     fn new(member: &str, leader: &str, subject: Subject, end: &Frame) -> Replay {
-        let (member, leader, end) = (member.into(), leader.into(), end.clone());
+        let member = member.into();
+        let leader = leader.into();
+        let end = end.clone();
         // The subject of a removal stays for its replay.
         let is_change = matches!(subject, Subject::Write { change: Some(_), .. });
         let end = crate::members::without_removed(&end).filter(|_| !is_change).unwrap_or(end);
@@ -225,7 +227,8 @@ impl Replay {
                 first_per_receiver(&mut own.rev())
             }
         };
-        let (pre_votes, requests) = (sent(K::PreVote), sent(K::Vote));
+        let pre_votes = sent(K::PreVote);
+        let requests = sent(K::Vote);
         let votes = find_responses(flights, &requests, K::VoteReply);
         votes.iter().find(|vote| !vote.rejected)?;
         let is_transfer =
@@ -349,8 +352,8 @@ impl Replay {
                     *matched = until(has_acked(name)).min(*matched);
                 }
             } else {
-                let (has, knows_commit) =
-                    (has_received(&member.name, true), has_received(&member.name, false));
+                let has = has_received(&member.name, true);
+                let knows_commit = has_received(&member.name, false);
                 truncate_log(member, until(has), until(knows_commit));
             }
         }

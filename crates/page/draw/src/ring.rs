@@ -66,7 +66,8 @@ pub(crate) struct Slot {
 
 impl Slot {
     fn new(at: Point, details_side: DetailsSide, size: MemberSize) -> Slot {
-        let (width, height) = (size.width, size.details_height());
+        let width = size.width;
+        let height = size.details_height();
         let reach = size.outer_radius() + size.gap();
         // Beside a disc, the log is level with the disc's centre if the notes then still fit.
         let level = at.y - f64::max(10.0, height - size.outer_radius());
@@ -124,7 +125,9 @@ impl GroupArea {
             };
             (Point { x, y }, details_side)
         };
-        let (mut rx, mut ry, mut lowest) = (f64::MAX, f64::MAX, 0.0_f64);
+        let mut rx = f64::MAX;
+        let mut ry = f64::MAX;
+        let mut lowest = 0.0_f64;
         for (out, details_side) in (1..count).map(direction) {
             let details = Slot::new(Point { x: 0.0, y: 0.0 }, details_side, size).details;
             let wide = details.right().max(-details.x).max(size.outer_radius());
@@ -201,7 +204,8 @@ impl GroupArea {
 
     /// Whether a slot is inside the cell and keeps its distance from everything else.
     fn is_clear(self, slots: &[Slot], index: usize) -> bool {
-        let (Slot { at, details, .. }, outer) = (slots[index], self.size.outer_radius());
+        let Slot { at, details, .. } = slots[index];
+        let outer = self.size.outer_radius();
         let padded = details.inset(-3.0);
         let link = if self.size.is_small() { 8.0 } else { 40.0 };
         let is_apart = |(other_index, other): (usize, &Slot)| {

@@ -25,8 +25,9 @@ pub fn describe(frame: &Frame, language: &Language) -> Vec<String> {
     for cluster in &clusters {
         let Headline { text, detail, .. } =
             summarise_cluster(cluster, crate::is_slow_motion(frame), language);
-        let (up, voters, needed) =
-            (cluster.available_voters(), cluster.voter_names().len(), cluster.quorum());
+        let up = cluster.available_voters();
+        let voters = cluster.voter_names().len();
+        let needed = cluster.quorum();
         let quorum = language.fill("Quorum: {0} of {1} up, {2} needed", &[&up, &voters, &needed]);
         let mut line = format!("{text}. {detail} {quorum}.");
         if clusters.len() > 1 {
@@ -90,7 +91,8 @@ pub(crate) fn describe_cluster_member(
             _ => "{0} is a {1} with {4} of {5} votes (term {3})",
         }),
     };
-    let (role, votes) = (language.say(member.role.as_str()), cluster.votes_for(member));
+    let role = language.say(member.role.as_str());
+    let votes = cluster.votes_for(member);
     let mut state =
         language.fill(text, &[name, &role, leader, term, &votes, &cluster.voter_names().len()]);
     if !vote.is_empty() && vote != name {
@@ -172,7 +174,8 @@ fn describe_cut_links(frame: &Frame, language: &Language) -> Vec<String> {
         |from: &str, to: &str| frame.links.iter().any(|l| l.from == from && l.to == to && l.cut);
     let mut lines = Vec::new();
     for link in frame.links.iter().filter(|l| l.cut) {
-        let (from, to) = (&link.from, &link.to);
+        let from = &link.from;
+        let to = &link.to;
         let text = match is_cut(to, from) {
             false => texts("The link from {0} to {1} is cut. The other direction works."),
             true if from < to => texts("The link between {0} and {1} is cut."),

@@ -196,8 +196,11 @@ fn membership_changes_state_their_effect_on_quorum() {
         members[count..].iter_mut().for_each(|member| member.peers.clear());
         frame_with(members)
     };
-    let (three, learner, four) = (state(3, &[], &[]), state(4, &[4], &[]), state(4, &[], &[]));
-    let (two, unstarted) = (state(2, &[], &[]), state(3, &[], &[0xabcdef]));
+    let three = state(3, &[], &[]);
+    let learner = state(4, &[4], &[]);
+    let four = state(4, &[], &[]);
+    let two = state(2, &[], &[]);
+    let unstarted = state(3, &[], &[0xabcdef]);
     let pairs = [
         (&three, &learner),
         (&learner, &four),

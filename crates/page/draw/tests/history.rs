@@ -7,7 +7,8 @@ use draw::{Item, Language, Shape};
 use mvcc_report::{Key, Report, Revision, Version, Watcher};
 
 fn put(mod_revision: i64, version: i64, value: &[u8]) -> Version {
-    let (value, value_bytes) = (value.to_vec(), value.len() as u64);
+    let value_bytes = value.len() as u64;
+    let value = value.to_vec();
     Version { mod_revision, create_revision: 2, version, lease: 0, value, value_bytes }
 }
 
@@ -16,7 +17,9 @@ fn key(name: &[u8], versions: Vec<Version>) -> Key {
 }
 
 fn watcher(start: i64, reached: i64, is_cancelled: bool) -> Watcher {
-    let (member, key, range_end) = ("controlplane".into(), b"/a/".to_vec(), b"/a0".to_vec());
+    let member = "controlplane".into();
+    let key = b"/a/".to_vec();
+    let range_end = b"/a0".to_vec();
     Watcher { member, key, range_end, is_prefix: true, start, reached, is_cancelled }
 }
 
@@ -53,7 +56,8 @@ fn texts(items: &[Item]) -> Vec<&str> {
 #[test]
 fn a_version_lasts_until_the_next_change_and_a_transaction_is_one_column() {
     let diagram = diagram(&compacted_report(), 740.0);
-    let (x, y) = (&diagram.keys[0], &diagram.keys[1]);
+    let x = &diagram.keys[0];
+    let y = &diagram.keys[1];
     assert_eq!(x.bars[0].right, x.bars[1].left);
     assert_eq!(x.bars[1].left, y.bars[1].left, "both changed at revision 7");
     assert_eq!(x.bars[1].right, y.bars[2].right, "both are current");

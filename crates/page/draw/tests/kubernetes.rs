@@ -88,7 +88,8 @@ impl Session {
             let name = format!("node0{number}");
             session.add_machine(&name, Vec::new(), vec![kubelet(&name, pods)]);
         }
-        let (machines, members) = (&mut session.reports.machines, &mut session.frame.members);
+        let machines = &mut session.reports.machines;
+        let members = &mut session.frame.members;
         let nodes = machines.iter().flat_map(|it| &it.kubelets).map(|it| (it.node.clone(), true));
         let server = ApiServerReport { nodes: Some(nodes.collect()), ..ApiServerReport::default() };
         machines[..control_planes].iter_mut().for_each(|it| it.api_server = Some(server.clone()));
@@ -236,7 +237,8 @@ fn three_control_planes_survive_one_failure_but_not_two() {
             .headline()
             .starts_with("2 of 3 etcd members are reachable / Kubernetes still works")
     );
-    let (from, to) = ("controlplane01".into(), "controlplane02".into());
+    let from = "controlplane01".into();
+    let to = "controlplane02".into();
     session.frame.links.push(LinkView { from, to, cut: true, ..LinkView::default() });
     assert!(texts(&layout(&session.model(), 1330.0, 190.0)).contains(&"its etcd has no quorum"));
     assert!(
@@ -283,8 +285,11 @@ fn contains(outer: &Rect, inner: &Rect) -> bool {
 /// Descriptions of everything that is cut off, or covered by something else.
 fn layout_defects(diagram: &Diagram) -> Vec<String> {
     let pane = Rect { x: 0.0, y: 0.0, width: diagram.width, height: diagram.height };
-    let (mut found, mut boxes, mut tiles, mut marks, mut lines) =
-        (vec![], vec![], vec![], vec![], vec![]);
+    let mut found = vec![];
+    let mut boxes = vec![];
+    let mut tiles = vec![];
+    let mut marks = vec![];
+    let mut lines = vec![];
     for group in &diagram.groups {
         let mut outer = pane;
         for shape in &group.shapes {
@@ -293,8 +298,10 @@ fn layout_defects(diagram: &Diagram) -> Vec<String> {
                 Shape::Text(text, _) => (text.bounds(), &text.text),
                 Shape::Line(points) => {
                     lines.extend(points.windows(2).map(|ends| {
-                        let ((x, y), (to_x, to_y)) = (ends[0], ends[1]);
-                        let (width, height) = ((to_x - x).abs(), (to_y - y).abs());
+                        let (x, y) = ends[0];
+                        let (to_x, to_y) = ends[1];
+                        let width = (to_x - x).abs();
+                        let height = (to_y - y).abs();
                         Rect { x: x.min(to_x), y: y.min(to_y), width, height }
                     }));
                     continue;

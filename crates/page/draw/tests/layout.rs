@@ -159,7 +159,8 @@ type Disc = (usize, f64, f64, f64);
 
 /// All words of a scene and all discs.
 fn texts_and_discs(scene: &Drawing) -> (Vec<PlacedText<'_>>, Vec<Disc>) {
-    let (mut words, mut discs) = (Vec::new(), Vec::new());
+    let mut words = Vec::new();
+    let mut discs = Vec::new();
     for (group, item) in
         scene.groups.iter().enumerate().flat_map(|(i, g)| g.items.iter().map(move |x| (i, x)))
     {

@@ -213,7 +213,8 @@ fn flight_progress(frame: &Frame) -> Option<f64> {
         let exact = Frame { time_us, held: true, ..frame.clone() };
         flight_label_x(&exact)
     };
-    let (start, end) = (at(1_998_000)?, at(2_003_000)?);
+    let start = at(1_998_000)?;
+    let end = at(2_003_000)?;
     let now = flight_label_x(frame)?;
     Some((now - start) / (end - start))
 }
@@ -264,7 +265,8 @@ fn every_size_keeps_every_member_inside_the_picture() {
         for (width, height) in [(320.0, 300.0), (390.0, 460.0), (760.0, 430.0), (1600.0, 900.0)] {
             let view = View { width, height, starting: true, ..View::default() };
             let scene = draw(&draw::placeholder_frame(count), &view);
-            let (width, height) = (scene.width, scene.height);
+            let width = scene.width;
+            let height = scene.height;
             for group in scene.groups {
                 for item in group.items {
                     if let (true, draw::Shape::Circle { cx, cy, r }) =

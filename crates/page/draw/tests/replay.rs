@@ -10,7 +10,8 @@ use MessageKind as K;
 
 fn flight(kind: K, from: &str, to: &str, sent_us: u64, arrives_us: u64) -> Flight {
     let entries = u32::from(kind == K::Append);
-    let (from, to) = (from.to_string(), to.to_string());
+    let from = from.to_string();
+    let to = to.to_string();
     Flight {
         id: sent_us * 10 + arrives_us,
         kind,
@@ -67,7 +68,8 @@ fn final_frame() -> Frame {
 }
 
 fn replay_of(method: &str, flights: &[Flight]) -> Option<Replay> {
-    let (method, outcome) = (method.into(), Outcome::Ok);
+    let method = method.into();
+    let outcome = Outcome::Ok;
     let call = CallView { method, outcome, sent_us: 1_000, took_us: 32_000, ..CallView::default() };
     Replay::for_call(flights, &call, None, &final_frame())
 }

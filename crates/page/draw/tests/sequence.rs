@@ -15,14 +15,16 @@ fn change(time_us: u64, lane: u16, role: Role, term: u64) -> StateChange {
 
 /// A put, a partition of the leader m1, and the election of the last member.
 fn failover(members: u16) -> Sequence {
-    let (client, last) = (members, members - 1);
+    let client = members;
+    let last = members - 1;
     let lane = |at| Lane { name: format!("m{}", at + 1), is_member: true };
     let mut lanes: Vec<Lane> = (0..members).map(lane).collect();
     lanes.push(Lane { name: "client".into(), is_member: false });
     let mut messages = Vec::new();
     let mut send = |sent_us, from, to, kind| {
         let is_lost = sent_us > FAULT_US && (from == 0 || to == 0);
-        let (arrives_us, method) = (sent_us + 5_000, "Put".into());
+        let arrives_us = sent_us + 5_000;
+        let method = "Put".into();
         let message =
             Message { from, to, kind, sent_us, arrives_us, is_lost, method, ..Message::default() };
         messages.push(Message { entries: 1, key: "name".into(), ..message });

@@ -41,7 +41,8 @@ fn layout(
 ) -> Layout {
     let mut branches = Vec::new();
     for (name, (log, origin)) in ('A'..).zip(all) {
-        let (name, origin) = (name.to_string(), *origin);
+        let name = name.to_string();
+        let origin = *origin;
         branches.push(Branch { name, log, origin, end_us: END_US, overview, known_us: END_US });
     }
     Layout::new(&branches, current, None, width, &Language::ENGLISH)

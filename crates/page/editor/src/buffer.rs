@@ -167,7 +167,8 @@ impl Buffer {
 
     /// The text from `start` up to, but excluding, `end`.
     pub(crate) fn slice(&self, start: Pos, end: Pos) -> Vec<Line> {
-        let (start, end) = (self.clamp(start), self.clamp(end.max(start)));
+        let end = self.clamp(end.max(start));
+        let start = self.clamp(start);
         let mut lines = self.lines(start.line, end.line);
         lines[end.line - start.line].truncate(end.col);
         let skipped = start.col.min(lines[0].len());
@@ -220,7 +221,9 @@ impl Buffer {
     }
 
     fn new_undo_step(&self, cursor: Pos) -> UndoStep {
-        let (number, is_empty, marks) = (self.change_number, self.is_empty, self.marks.clone());
+        let number = self.change_number;
+        let is_empty = self.is_empty;
+        let marks = self.marks.clone();
         UndoStep { splices: Vec::new(), cursor, number, is_empty, marks }
     }
 
@@ -263,7 +266,8 @@ impl Buffer {
         let mut top: Option<usize> = None;
         let total = change.splices.len();
         for (index, splice) in change.splices.into_iter().rev().enumerate() {
-            let (first, count) = (splice.first, splice.lines.len());
+            let first = splice.first;
+            let count = splice.lines.len();
             if top.is_none_or(|top| first < top) {
                 let pairs = splice.lines.iter().zip(&self.lines[first..first + splice.count]);
                 let same = pairs.take_while(|(new, old)| new == old).count();

@@ -85,7 +85,8 @@ impl Editor {
             "nano" => Box::new(nano::Nano::new(launch, text)),
             _ => Box::new(vim::Vim::new(launch, text)),
         };
-        let (typeahead, effects) = (VecDeque::new(), Vec::new());
+        let typeahead = VecDeque::new();
+        let effects = Vec::new();
         let mut editor =
             Editor { program, typeahead, effects, is_waiting: false, is_closed: false };
         editor.resize(80, 24);

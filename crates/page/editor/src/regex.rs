@@ -189,7 +189,8 @@ impl Parser<'_> {
     fn parse_set(&mut self) -> Option<Op> {
         let is_negated = self.rest.first() == Some(&'^');
         let mut rest = &self.rest[usize::from(is_negated)..];
-        let (mut ranges, mut classes) = (Vec::new(), Vec::new());
+        let mut ranges = Vec::new();
+        let mut classes = Vec::new();
         loop {
             let length = match *rest {
                 [] => return None,
@@ -291,14 +292,16 @@ impl Regex {
         }
         let found = (from..=line.len()).find_map(|at| Some((at, matcher.run(&self.program, at)?)));
         self.steps.set(matcher.steps);
-        let ((start, end), slots) = (found?, matcher.slots);
+        let (start, end) = found?;
+        let slots = matcher.slots;
         let start = slots[0].unwrap_or(start);
         Some(Match { start, end: slots[1].unwrap_or(end).max(start), slots })
     }
 
     /// All matches that do not overlap. As in vim, an empty one cannot follow another directly.
     pub(crate) fn find_all(&self, line: &[char]) -> Vec<Match> {
-        let (mut all, mut from) = (Vec::<Match>::new(), 0);
+        let mut all = Vec::<Match>::new();
+        let mut from = 0;
         while let Some(found) = self.find(line, from) {
             if all.last().is_some_and(|last| last.end == found.end) {
                 from += 1;

@@ -94,7 +94,8 @@ impl Row {
 
 /// Wraps a message or prompt into rows. `cursor` counts characters.
 pub(crate) fn wrap(text: &str, style: Style, cursor: Option<usize>, width: usize) -> Vec<Row> {
-    let (mut rows, mut row) = (Vec::new(), Row::default());
+    let mut rows = Vec::new();
+    let mut row = Row::default();
     for (at, c) in text.chars().chain(cursor.map(|_| ' ')).enumerate() {
         if row.width + cell_width(c) > width {
             rows.push(std::mem::take(&mut row));

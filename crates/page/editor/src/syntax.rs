@@ -37,7 +37,9 @@ fn highlight_yaml(line: &[char], mut start: usize, styles: &mut [Style]) {
         styles[start] = Style::Punctuation;
         start += 1 + indent_len(&line[start + 1..]);
     }
-    let (mut quote, mut colon, mut end) = (None, None, line.len());
+    let mut quote = None;
+    let mut colon = None;
+    let mut end = line.len();
     for at in start..line.len() {
         let starts_word = at == start || is_blank(line[at - 1]);
         match (quote, line[at]) {

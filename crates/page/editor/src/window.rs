@@ -130,7 +130,8 @@ impl Window {
 
     /// The first and last line where the cursor can be without scrolling.
     pub(crate) fn cursor_range(&self) -> (usize, usize) {
-        let (bottom, last) = (self.bottom_line(), self.buffer.last_line_index());
+        let bottom = self.bottom_line();
+        let last = self.buffer.last_line_index();
         let first = if self.top == 0 { 0 } else { (self.top + self.scroll_margin()).min(bottom) };
         let end = if bottom >= last { last } else { bottom.saturating_sub(self.scroll_margin()) };
         (first.min(last), end.max(first).min(last))
@@ -143,7 +144,8 @@ impl Window {
     /// Scrolls the cursor into view. After a long jump it is centred.
     pub(crate) fn scroll_to_cursor(&mut self) {
         self.cursor = self.buffer.clamp(self.cursor);
-        let (line, last) = (self.cursor.line, self.buffer.last_line_index());
+        let line = self.cursor.line;
+        let last = self.buffer.last_line_index();
         self.pinned = self.pinned.filter(|pinned| *pinned == line);
         let margin = if self.pinned.is_some() { 0 } else { self.scroll_margin() };
         let highest = line.saturating_sub(margin);
@@ -175,7 +177,8 @@ impl Window {
 
     /// The position shown in a cell of the window.
     pub(crate) fn pos_at(&self, column: usize, row: usize) -> Pos {
-        let (mut line, mut row) = (self.top, row.min(self.height - 1) + self.skipped_rows());
+        let mut line = self.top;
+        let mut row = row.min(self.height - 1) + self.skipped_rows();
         while line < self.buffer.last_line_index() && row >= self.line_height(line) {
             row -= self.line_height(line);
             line += 1;
@@ -186,7 +189,8 @@ impl Window {
 
     /// Exactly `height` rows. Lines outside the window are not looked at.
     pub(crate) fn draw_rows(&self, overlay: &Overlay) -> Vec<Row> {
-        let (mut rows, skipped) = (Vec::new(), self.skipped_rows());
+        let mut rows = Vec::new();
+        let skipped = self.skipped_rows();
         for line in self.top..=self.buffer.last_line_index() {
             if rows.len() >= skipped + self.height {
                 break;
@@ -199,7 +203,8 @@ impl Window {
     }
 
     fn draw_line(&self, line: usize, overlay: &Overlay, rows: &mut Vec<Row>, rows_max: usize) {
-        let (text, gutter) = (self.buffer.line(line), self.gutter_width());
+        let text = self.buffer.line(line);
+        let gutter = self.gutter_width();
         let styles = self.syntax.highlight_line(text);
         let mut highlights = vec![Highlight::None; text.len() + 1];
         for found in overlay.matches.map(|regex| regex.find_all(text)).unwrap_or_default() {

@@ -52,7 +52,8 @@ impl Random {
 }
 
 fn check_random_input(program: &str, seed: u64, undo: &str) {
-    let (keys, mut random) = (Key::parse_all(KEYS), Random(seed));
+    let keys = Key::parse_all(KEYS);
+    let mut random = Random(seed);
     let text = if seed.is_multiple_of(10) { "" } else { TEXT };
     let mut editor = Editor::new(&launch(program, "f"), text);
     let height = 5 + random.below(12);

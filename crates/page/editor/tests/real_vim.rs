@@ -13,7 +13,9 @@ fn sample(name: &str) -> String {
 
 #[test]
 fn key_sequences_have_the_same_result_as_in_vim() {
-    let (mut text, mut failures, mut count) = (String::new(), Vec::new(), 0);
+    let mut text = String::new();
+    let mut failures = Vec::new();
+    let mut count = 0;
     for case in include_str!("recording/vim.tsv").lines() {
         if let Some(name) = case.strip_prefix("# ") {
             text = sample(name);

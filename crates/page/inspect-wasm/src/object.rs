@@ -39,8 +39,8 @@ pub(crate) fn decode(key: &[u8], pair: Pair, reveals: bool) -> DecodedObject {
                     .any(|kind| contains(&value, kind)),
             });
     let is_masked = is_secret && !reveals;
-    let (mut decoded, mut manifest) =
-        (DecodedValue { segments, ..Default::default() }, String::new());
+    let mut decoded = DecodedValue { segments, ..Default::default() };
+    let mut manifest = String::new();
     match parsed {
         Ok(mut object) => {
             if is_masked {

@@ -131,7 +131,8 @@ impl Conductor {
 
     /// Stores the nearest checkpoint.
     fn store_checkpoint_if_due(&mut self) {
-        let (now_ms, present) = (hooks::now_ms(), self.position());
+        let now_ms = hooks::now_ms();
+        let present = self.position();
         if self.is_storing_due(now_ms) {
             let cache = &mut self.control.cache;
             cache.stored = Some((now_ms, present.events));
@@ -156,7 +157,8 @@ impl Conductor {
     /// Ends the search in the browser's storage, and returns the id for the checkpoint that it found.
     pub(crate) fn finish_checkpoint_load(&mut self, found: Option<Position>) -> Option<u32> {
         self.control.cache.is_loading = false;
-        let ((lineage, _), position) = (self.first_seek_target()?, found?);
+        let (lineage, _) = self.first_seek_target()?;
+        let position = found?;
         self.control.cache.stored = Some((hooks::now_ms(), position.events));
         self.control.cache.index.add(&lineage, position, false)
     }

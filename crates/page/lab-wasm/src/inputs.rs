@@ -185,7 +185,8 @@ impl Conductor {
     fn finish_line(&mut self, exec: u64, code: i32, output: String, after: CommandEnd) {
         if let Some(call) = self.answers.done(exec) {
             let kept = replayed_call_id(&self.lab, exec);
-            let (no_output, same) = (String::new(), after.clone());
+            let no_output = String::new();
+            let same = after.clone();
             self.transcript.push(FromLab::Done {
                 call: kept,
                 code,

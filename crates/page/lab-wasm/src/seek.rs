@@ -128,7 +128,9 @@ impl Conductor {
     /// Does the next piece of a seek. Returns false if it must wait for the machines' module.
     pub(crate) fn advance_seek(&mut self, now_ms: f64) -> bool {
         let Some(seeking) = &mut self.control.seeking else { return true };
-        let (call, to, now_us) = (seeking.call, seeking.to, self.lab.now());
+        let call = seeking.call;
+        let to = seeking.to;
+        let now_us = self.lab.now();
         if now_ms - seeking.reported_ms > PROGRESS_MS {
             seeking.reported_ms = now_ms;
             post(&FromLab::Session(Event::Progress { call, from_us: seeking.from_us, now_us }));

@@ -26,7 +26,8 @@ pub(crate) fn build_contents(course: &Course) -> Contents {
     let scenes = scenes.flat_map(|scene| scene.texts.iter().map(|text| index_scene(scene, text)));
     let drills = patterns.iter().map(|pattern| index_drill(pattern));
     let incidents = course.scenarios.iter().filter_map(|scenario| {
-        let (id, first) = (scenario.dir.strip_prefix("incidents/")?, scenario.variants.first()?);
+        let id = scenario.dir.strip_prefix("incidents/")?;
+        let first = scenario.variants.first()?;
         Some(first.lessons.iter().map(move |lesson| index_incident(id, lesson)))
     });
     let documents = lessons.chain(drills).chain(scenes).chain(incidents.flatten()).collect();

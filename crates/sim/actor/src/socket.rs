@@ -86,7 +86,9 @@ mod tests {
     #[test]
     fn a_wildcard_listener_accepts_and_collides_with_every_address() {
         let at = |address: &str| Socket::parse(address).expect("an address");
-        let (any, own, local) = (at("0.0.0.0:1"), at("10.0.0.1:1"), at("http://localhost:1/"));
+        let any = at("0.0.0.0:1");
+        let own = at("10.0.0.1:1");
+        let local = at("http://localhost:1/");
         assert!(any.hears(own) && any.hears(local));
         assert!(own.hears(own) && !own.hears(local) && !local.hears(own));
         assert!(own.collides(any) && any.collides(own) && !own.collides(local));

@@ -369,7 +369,8 @@ impl World {
         if let Some(InjectedBug::LyingDisk { bytes }) = self.options.planted {
             slot.disk.lose_durable_bytes(bytes);
         }
-        let (name, id) = (slot.name.clone(), slot.id);
+        let name = slot.name.clone();
+        let id = slot.id;
         // Exiting because of a corrupt or full disk is correct behaviour.
         let bad_disk = slot.started_on_corrupt_disk || slot.disk.is_full();
         self.disk_tally.refused += u64::from(failed && slot.started_on_corrupt_disk);
@@ -442,7 +443,8 @@ impl World {
         from: &[String],
         to: &[String],
     ) -> Result<(), LabError> {
-        let (sources, targets) = (self.actors_named(from)?, self.actors_named(to)?);
+        let sources = self.actors_named(from)?;
+        let targets = self.actors_named(to)?;
         if sources.iter().any(|source| targets.contains(source)) {
             return Err(InvalidPartition.error("a member is on both sides of the partition"));
         }

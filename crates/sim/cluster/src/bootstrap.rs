@@ -29,7 +29,8 @@ impl World {
             return Ok(());
         }
         let MemberSlot { id: own_id, joins, config, .. } = slot;
-        let (own_id, joins) = (*own_id, *joins);
+        let own_id = *own_id;
+        let joins = *joins;
         // Ask only the peers in `--initial-cluster`, never a removed member that is unaware of its
         // removal.
         let urls = join::peer_urls(config);

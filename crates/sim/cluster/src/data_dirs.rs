@@ -52,7 +52,8 @@ impl World {
             let is_shown = paths.iter().any(|path| slot.uses_data_dir(&(machine, path.clone())));
             // Reading a directory must not fill a disk with limited space.
             if is_shown && slot.process == Process::Running && slot.disk.is_unlimited() {
-                let (incarnation, input) = (slot.incarnation, Input::Commit);
+                let incarnation = slot.incarnation;
+                let input = Input::Commit;
                 let event = Event::Member { incarnation, from: None, input };
                 self.queue.push(at, Some(ActorId::Member(actor as u16)), event);
                 commits = true;
@@ -97,7 +98,8 @@ impl World {
         let machine = self.hosts[usize::from(host)].machine;
         let own = self.members.iter().filter(|slot| slot.machine == machine);
         let volumes = own.filter_map(|slot| {
-            let (used_bytes, free_bytes) = (slot.disk.used_bytes(), slot.disk.free_bytes()?);
+            let used_bytes = slot.disk.used_bytes();
+            let free_bytes = slot.disk.free_bytes()?;
             Some(Volume { path: slot.data_dir.clone(), used_bytes, free_bytes })
         });
         let input = HostInput::Volumes { call, volumes: volumes.collect() };

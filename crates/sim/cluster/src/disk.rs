@@ -442,7 +442,8 @@ mod tests {
 
     #[test]
     fn appends_are_preserved_across_block_boundaries() {
-        let (mut file, mut bytes) = (File::default(), Vec::new());
+        let mut file = File::default();
+        let mut bytes = Vec::new();
         for (number, len) in
             [0, 1, BLOCK_BYTES - 1, BLOCK_BYTES, 7, 3 * BLOCK_BYTES + 5, 2].into_iter().enumerate()
         {

@@ -113,7 +113,8 @@ impl World {
     pub(crate) fn corrupt_database(&mut self, time: Micros, actor: u16) -> Result<(), LabError> {
         let text = "the newest value in its database is corrupted";
         let slot = &mut self.members[usize::from(actor)];
-        let (name, is_alive) = (slot.name.clone(), slot.process.is_alive());
+        let name = slot.name.clone();
+        let is_alive = slot.process.is_alive();
         let no_values = || {
             InvalidDiskFault.error(format!("{name} has no values in its database: put a key first"))
         };
@@ -159,7 +160,8 @@ impl World {
         let own = self.options.disk_latency_us;
         let slowest = slot.disk_latency_us.filter(|slowest| *slowest > own);
         let latency_us = slowest.map_or(own, |slowest| {
-            let (stream_id, number) = (u64::from(actor), slot.disk_ops);
+            let stream_id = u64::from(actor);
+            let number = slot.disk_ops;
             random_range(
                 self.options.seed,
                 Purpose::DiskLatency,
@@ -220,7 +222,8 @@ impl World {
         // A full disk does not matter, as the process is about to crash.
         let _ = slot.disk.issue(0, ops.clone());
         self.disk_tally.crashes_at_start += 1;
-        let (member, is_run) = (slot.name.clone(), slot.owner.is_some());
+        let member = slot.name.clone();
+        let is_run = slot.owner.is_some();
         self.end_process(time, actor, MemberEnd::Killed);
         // A member started by a program is restarted by that program.
         if !is_run {
@@ -245,7 +248,8 @@ impl World {
             return;
         }
         let slot = &self.members[usize::from(actor)];
-        let (member, is_run) = (slot.name.clone(), slot.owner.is_some());
+        let member = slot.name.clone();
+        let is_run = slot.owner.is_some();
         // Mostly while the vote is still being written.
         let writing_us = self.options.disk_latency_us - self.lookahead_us();
         let dies_us = time + self.lookahead_us() + draw(1, writing_us + 500);

@@ -39,7 +39,8 @@ impl EventLog {
         let mut at = self.lines.len() - 1;
         while at > 0 && self.lines[at - 1].time_us > time_us {
             self.lines.swap(at - 1, at);
-            let (before, after) = (self.lines[at - 1].seq, self.lines[at].seq);
+            let before = self.lines[at - 1].seq;
+            let after = self.lines[at].seq;
             (self.lines[at - 1].seq, self.lines[at].seq) = (after, before);
             at -= 1;
         }

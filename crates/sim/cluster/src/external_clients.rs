@@ -223,7 +223,8 @@ impl World {
         groups: &[Vec<String>],
         is_one_way: bool,
     ) -> Result<(), LabError> {
-        let (mut clients, mut members) = (Vec::new(), Vec::new());
+        let mut clients = Vec::new();
+        let mut members = Vec::new();
         let mut member_groups = vec![Vec::new(); groups.len()];
         for (side, group) in groups.iter().enumerate() {
             for name in group {

@@ -40,7 +40,8 @@ impl World {
             }
             slot.config.epoch_us = epoch_us;
             if slot.process.is_alive() {
-                let (incarnation, input) = (slot.incarnation, Input::Clock { epoch_us });
+                let incarnation = slot.incarnation;
+                let input = Input::Clock { epoch_us };
                 let event = Event::Member { incarnation, from: None, input };
                 let at_us = time + self.options.network.latency_us;
                 self.queue.push(at_us, Some(ActorId::Member(at)), event);

@@ -67,7 +67,8 @@ impl World {
             return;
         };
         let from_id = self.members[usize::from(from)].id;
-        let (source, target) = (ActorId::Member(from), ActorId::Member(to));
+        let source = ActorId::Member(from);
+        let target = ActorId::Member(to);
         if self.in_different_clusters(from, to) {
             return self.refuse_other_cluster(time, from, to);
         }
@@ -137,7 +138,8 @@ impl World {
         let [from, to] = [sender, receiver].map(|at| &self.members[usize::from(at)]);
         let is_member = to.membership.iter().any(|member| member.id == from.id);
         if !is_member && !to.remotes.contains_key(&from.id) {
-            let (id, urls) = (from.id, from.config.peer_urls().to_vec());
+            let id = from.id;
+            let urls = from.config.peer_urls().to_vec();
             self.members[usize::from(receiver)].remotes.insert(id, urls);
         }
     }
@@ -164,7 +166,8 @@ impl World {
         if slot.mismatched_peers.insert(from) {
             let name = slot.name.clone();
             let other = &self.members[usize::from(from)];
-            let (theirs, ours) = (other.cluster_id, self.members[usize::from(to)].cluster_id);
+            let theirs = other.cluster_id;
+            let ours = self.members[usize::from(to)].cluster_id;
             let text = format!(
                 "refuses {}: request cluster ID mismatch (got {theirs:x} want {ours:x})",
                 other.name
@@ -181,7 +184,8 @@ impl World {
             let release = slot.config.release.unwrap_or(slot.config.profile.release());
             let peer = ForeignMember { id: slot.id, cluster_id: slot.cluster_id, release };
             let slot = &self.members[usize::from(at)];
-            let (id, cluster_id) = (slot.id, slot.cluster_id);
+            let id = slot.id;
+            let cluster_id = slot.cluster_id;
             self.notify_event(
                 time,
                 at,
@@ -395,7 +399,8 @@ impl World {
         message: Bytes,
     ) {
         let Some(open) = self.calls.get(&call) else { return };
-        let (host, host_call) = (ActorId::Host(open.host), open.host_call);
+        let host = ActorId::Host(open.host);
+        let host_call = open.host_call;
         let label = open.label.to_streamed();
         let delivery = self.network.send_on_connection(time, from, host);
         let (arrives_us, lost) = match delivery {

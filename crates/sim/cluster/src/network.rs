@@ -140,10 +140,12 @@ impl Network {
 
     /// Sends a raft message, which may be lost, duplicated or reordered.
     fn send(&mut self, now: Micros, from: ActorId, to: ActorId) -> Delivery {
-        let (seed, options) = (self.seed, self.options);
+        let seed = self.seed;
+        let options = self.options;
         let link = self.links.entry((from, to)).or_default();
         link.sent_count += 1;
-        let (stream_id, number) = (link_id(from, to), link.sent_count);
+        let stream_id = link_id(from, to);
+        let number = link.sent_count;
         let rng = |purpose, ppm| {
             ppm > 0 && random_range(seed, purpose, stream_id, number, 0, 1_000_000) < ppm
         };

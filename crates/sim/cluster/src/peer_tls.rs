@@ -62,7 +62,8 @@ impl World {
         if slots.iter().all(|slot| slot.peer_tls.is_none()) {
             return true;
         }
-        let (low, high) = (from.min(to), from.max(to));
+        let low = from.min(to);
+        let high = from.max(to);
         let incarnation = |at: u16| self.members[usize::from(at)].incarnation;
         let incarnations = (incarnation(low), incarnation(high));
         let links = &self.members[usize::from(low)].links;
@@ -105,7 +106,8 @@ impl World {
             }
             _ => {}
         }
-        let (incarnation, input) = (slot.incarnation, Input::Reload(Box::new(files)));
+        let incarnation = slot.incarnation;
+        let input = Input::Reload(Box::new(files));
         let event = Event::Member { incarnation, from: None, input };
         let due_us = time + self.options.network.latency_us;
         self.queue.push(due_us, Some(ActorId::Member(at as u16)), event);
@@ -176,7 +178,8 @@ impl World {
 
     /// Connects `from` to `to` at `url`. Returns the failure, if any.
     pub(crate) fn dial(&self, time: Micros, from: u16, to: u16, url: &str) -> Option<DialFailure> {
-        let (dialer, listener) = (&self.members[usize::from(from)], &self.members[usize::from(to)]);
+        let dialer = &self.members[usize::from(from)];
+        let listener = &self.members[usize::from(to)];
         let listens = listener.peer_tls.as_ref().filter(|tls| tls.listens);
         let plain = |dialer: &str, listener: Option<&str>| {
             let listener = listener.map(String::from);
@@ -200,7 +203,8 @@ impl World {
         let offer = |slot: &MemberSlot, files: Option<&TlsInfo>| {
             tls_policy::offer(&slot.config, files.unwrap_or(&TlsInfo::default()))
         };
-        let (server, client) = (offer(listener, tls.files.as_ref()), offer(dialer, own));
+        let server = offer(listener, tls.files.as_ref());
+        let client = offer(dialer, own);
         let version = match tls_policy::negotiate(&server, served.iter().flatten().next(), &client)
         {
             Ok(negotiated) => negotiated.version,
@@ -211,7 +215,8 @@ impl World {
         if !skips_verification {
             let chain = served.unwrap_or_default();
             let roots = own.map(trusted_roots).unwrap_or_default();
-            let (now_s, usage) = (self.unix_time_s(time, from), ExtKeyUsage::ServerAuth);
+            let now_s = self.unix_time_s(time, from);
+            let usage = ExtKeyUsage::ServerAuth;
             let options = VerifyOptions { roots: &roots, host: Some(host), now_s, usage };
             if let Err(error) = verify(&chain, &options) {
                 return Some(DialFailure::rejected_by_dialer(&error));
@@ -233,7 +238,8 @@ impl World {
         };
         let Some(chain) = presented else { return reject(ClientAuthError::NoCertificate) };
         let roots = tls.files.as_ref().map(trusted_roots).unwrap_or_default();
-        let (now_s, usage) = (self.unix_time_s(time, to), ExtKeyUsage::ClientAuth);
+        let now_s = self.unix_time_s(time, to);
+        let usage = ExtKeyUsage::ClientAuth;
         if let Err(error) =
             verify(&chain, &VerifyOptions { roots: &roots, host: None, now_s, usage })
         {

@@ -252,13 +252,15 @@ impl World {
                 _ => ProcessState::Stopped,
             },
         };
-        let (role, term) = (slot.facts.role, slot.facts.term);
+        let role = slot.facts.role;
+        let term = slot.facts.term;
         self.sequence.add_change(StateChange { time_us, lane: actor, process, role, term });
     }
 
     /// Records the blocked links if they have changed.
     pub(crate) fn record_partition(&mut self, time_us: Micros) {
-        let (blocked, recorder) = (self.network.cut_links(), &mut self.sequence);
+        let blocked = self.network.cut_links();
+        let recorder = &mut self.sequence;
         if recorder.partitions.back().map_or(&[][..], |(_, last)| last) == blocked {
             return;
         }
@@ -271,7 +273,8 @@ impl World {
 
     /// The newest part of the run, for the sequence diagram.
     pub fn sequence(&self, query: &Query) -> Sequence {
-        let (recorder, end_us) = (&self.sequence, query.end_us.min(self.now()));
+        let recorder = &self.sequence;
+        let end_us = query.end_us.min(self.now());
         let (start_us, records) = recorder.select_records(end_us, query.elections_only);
         let members = (0..self.members.len() as u16).map(ActorId::Member);
         let is_client = |host: &ActorId| records.iter().any(|it| [it.from, it.to].contains(host));

@@ -103,7 +103,8 @@ impl World {
         };
         let mut all = Vec::new();
         for other in self.members.iter().filter(is_peer) {
-            let (own, theirs) = (listens(member, other.machine), listens(other, member.machine));
+            let own = listens(member, other.machine);
+            let theirs = listens(other, member.machine);
             let number = |from: &MemberSlot, to: &MemberSlot| from.id.rotate_left(1) ^ to.id;
             let dials = ephemeral_socket(own.ip, number(member, other));
             all.push(connected_socket(dials, theirs, owner));

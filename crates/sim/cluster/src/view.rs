@@ -277,7 +277,8 @@ impl World {
             .filter(|(from, to)| from != to)
             .map(|(from, to)| {
                 let lock = self.link_tls_state(from, to);
-                let (from, to) = (ActorId::Member(from), ActorId::Member(to));
+                let from = ActorId::Member(from);
+                let to = ActorId::Member(to);
                 LinkView {
                     lock,
                     from: self.name(from).to_string(),

@@ -420,7 +420,9 @@ fn to_operations(events: &[HistoryEvent]) -> Vec<Operation<Request, Response>> {
 
 #[test]
 fn histories_that_the_search_rejects_are_rejected() {
-    let (mut impossible, mut possible, mut flagged) = (0, 0, 0);
+    let mut impossible = 0;
+    let mut possible = 0;
+    let mut flagged = 0;
     for seed in 0..1500 {
         let mut rng = SplitMix64(seed ^ 0xface);
         let (mut events, store) = random_history(seed, 40, 4, true);

@@ -13,7 +13,8 @@ where
     M: Model<State = State, Input = Request, Output = Response>,
 {
     let text = load_table(&format!("etcd-robustness/{name}"))?;
-    let (mut rows, mut ops) = (0, 0);
+    let mut rows = 0;
+    let mut ops = 0;
     for case in parse_cases(&text) {
         let mut states = vec![model.initial()];
         for (n, op) in json::as_list(&case["ops"]).iter().enumerate() {

@@ -72,7 +72,8 @@ fn parse_watch_response(case: &Value) -> WatchResponse {
 fn exactly_the_broken_watch_guarantees_are_flagged() {
     let Some(text) = load_table("etcd-robustness/watch_guarantees.jsonl") else { return };
     let mut flagged: BTreeMap<String, u32> = BTreeMap::new();
-    let (mut rows, mut with_others) = (0, 0);
+    let mut rows = 0;
+    let mut with_others = 0;
     for case in parse_cases(&text) {
         let replay = build_replay(&case);
         let revision_unique = case["expect_revision_unique"] == true;
@@ -112,7 +113,8 @@ fn exactly_the_broken_watch_guarantees_are_flagged() {
 #[test]
 fn exactly_the_wrong_serializable_reads_are_flagged() {
     let Some(text) = load_table("etcd-robustness/serializable_reads.jsonl") else { return };
-    let (mut rows, mut reads) = (0, 0);
+    let mut rows = 0;
+    let mut reads = 0;
     for case in parse_cases(&text) {
         let replay = build_replay(&case);
         let mut first = None;

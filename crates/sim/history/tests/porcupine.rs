@@ -74,7 +74,9 @@ fn parse_jepsen_log(text: &str) -> RegisterHistory {
         let (_, rest) = line.split_once(" - ").expect("a line of the log");
         let mut words = rest.split_whitespace();
         let mut word = || words.next().expect("a word").to_owned();
-        let (process, kind, function) = (word(), word(), word());
+        let process = word();
+        let kind = word();
+        let function = word();
         let value = words.collect::<Vec<_>>().join(" ");
         if kind == ":invoke" {
             let input = match function.as_str() {

@@ -86,7 +86,8 @@ pub struct Drill {
 impl Drill {
     /// The options of its session with an etcd release.
     pub fn session_options(&self, profile: &str) -> SessionOptions {
-        let (name, address) = ("controlplane".into(), "172.30.1.2".into());
+        let name = "controlplane".into();
+        let address = "172.30.1.2".into();
         let machine = self.kubernetes.then_some(MachineOptions { name, address, has_etcd: true });
         SessionOptions {
             seed: self.seed,

@@ -233,7 +233,8 @@ impl Action {
 
 /// The shortest exact decimal: `0.05` for 50_000 ppm.
 fn format_ppm(ppm: u64) -> String {
-    let (whole, rest) = (ppm / 1_000_000, ppm % 1_000_000);
+    let whole = ppm / 1_000_000;
+    let rest = ppm % 1_000_000;
     if rest == 0 {
         return whole.to_string();
     }

@@ -169,7 +169,8 @@ impl AlertRule {
             AlertRule::DatabaseGrowth => ("etcdExcessiveDatabaseGrowth", false, 0, 240, 10),
             AlertRule::Fragmentation => ("etcdDatabaseHighFragmentationRatio", false, 50, 0, 10),
         };
-        let (window_s, for_s) = (window_minutes * 60, for_minutes * 60);
+        let window_s = window_minutes * 60;
+        let for_s = for_minutes * 60;
         RuleDefinition { name, is_critical, threshold, window_s, for_s }
     }
 

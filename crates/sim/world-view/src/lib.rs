@@ -56,7 +56,8 @@ pub struct Loss {
 impl Loss {
     /// A one-sentence description.
     pub fn text(&self) -> String {
-        let (leader, writes) = (&self.leader, self.named());
+        let leader = &self.leader;
+        let writes = self.named();
         format!("{leader} leads without writes that were acknowledged: {writes}")
     }
 

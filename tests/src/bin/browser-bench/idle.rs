@@ -28,7 +28,8 @@ pub(crate) fn measure() {
 }
 
 fn measure_cpu_share(lab: &LabPage) -> String {
-    let (before, began) = (Usage::browser_cpu_s(lab), Instant::now());
+    let before = Usage::browser_cpu_s(lab);
+    let began = Instant::now();
     std::thread::sleep(MEASURE_TIME);
     match before.zip(Usage::browser_cpu_s(lab)) {
         Some((before, after)) => {

@@ -66,7 +66,8 @@ fn time_scene_start_ms(lab: &LabPage) -> f64 {
 
 fn measure_idle(lab: &LabPage, label: &str) {
     std::thread::sleep(SETTLE_TIME);
-    let (before, began) = (Usage::for_renderer(lab), Instant::now());
+    let before = Usage::for_renderer(lab);
+    let began = Instant::now();
     std::thread::sleep(MEASURE_TIME);
     if let (Some(before), Some(after)) = (before, Usage::for_renderer(lab)) {
         let share = (after.cpu_s - before.cpu_s) / began.elapsed().as_secs_f64();

@@ -127,7 +127,8 @@ fn measure_free_running(lab: &LabPage) {
             }})"
         );
         let measured = lab.await_promise(&script, vec![]);
-        let (events, times) = (number_field(&measured, "events"), number_field(&measured, "times"));
+        let events = number_field(&measured, "events");
+        let times = number_field(&measured, "times");
         print_row("idle cluster, free-running", format!("{events:.0} events/s"), mode);
         print_row("idle cluster, free-running", format!("{times:.0} x real time"), mode);
     }
@@ -167,7 +168,8 @@ fn measure_memory(lab: &LabPage) {
         let measured = lab.await_promise(&call, vec![]);
         points.push((number_field(&measured, "done"), number_field(&measured, "memory_bytes")));
     }
-    let (revisions, bytes) = (points[1].0 - points[0].0, points[1].1 - points[0].1);
+    let revisions = points[1].0 - points[0].0;
+    let bytes = points[1].1 - points[0].1;
     let value = format!("{:.1} MB", bytes / revisions.max(1.0) * 100_000.0 / 1e6);
     print_row("memory of 100,000 revisions, one member", value, mode);
 }
@@ -260,7 +262,8 @@ fn measure_frame_gap(lab: &LabPage, label: &str, line: &str, mode: &str) {
         return {longest, all: performance.now() - start, lines: output.split('\\n').length - 1};
     })(args[0])";
     let measured = lab.await_promise(script, vec![Value::from(line)]);
-    let (longest, all) = (number_field(&measured, "longest"), number_field(&measured, "all"));
+    let longest = number_field(&measured, "longest");
+    let all = number_field(&measured, "all");
     print_row(&format!("{label}: longest frame"), format!("{longest:.0} ms"), mode);
     print_row(&format!("{label}: in all"), format!("{all:.0} ms"), mode);
     print_row(&format!("{label}: lines"), format!("{:.0}", number_field(&measured, "lines")), mode);
@@ -281,8 +284,8 @@ fn measure_diagram(lab: &LabPage) {
         lab.wait_for("a leader", |state| state["members"].to_string().contains("\"leader\""));
         let script = format!("({COUNT_FRAMES_SCRIPT})({speed}, async () => {{ {meanwhile} }})");
         let measured = lab.await_promise(&script, vec![]);
-        let (drawn, longest) =
-            (number_field(&measured, "drawn"), number_field(&measured, "longest"));
+        let drawn = number_field(&measured, "drawn");
+        let longest = number_field(&measured, "longest");
         // Browsers only report tasks of 50 ms or more.
         let longest = if longest > 0.0 { format!("{longest:.0} ms") } else { "< 50 ms".into() };
         print_row(&format!("5 members, {label}: pictures"), format!("{drawn:.0} /s"), MODES[0].1);

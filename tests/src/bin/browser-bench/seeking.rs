@@ -37,7 +37,8 @@ pub(crate) fn measure() {
 fn measure_long_session(workload: &Workload) {
     let lab = start_browser(LabPage::start_as_visitor);
     let samples = workload.run(&lab, 1800, SEEKS);
-    let (end_ms, hash) = (lab.state()["time_ms"].clone(), lab.trace_hash());
+    let end_ms = lab.state()["time_ms"].clone();
+    let hash = lab.trace_hash();
     let times_ms = samples.iter().map(|sample| sample.seek(&lab)).collect();
     print_quantiles("seek in 30 minutes", times_ms, workload.name);
     let cache = lab.await_promise("etcdlab.checkpoints()", vec![]);
@@ -85,6 +86,7 @@ fn time_restore_ms(lab: &LabPage, hash: &str) -> f64 {
 
 fn print_quantiles(label: &str, mut times_ms: Vec<f64>, mode: &str) {
     times_ms.sort_by(f64::total_cmp);
-    let (median, longest) = (times_ms[times_ms.len() / 2], times_ms[times_ms.len() - 1]);
+    let median = times_ms[times_ms.len() / 2];
+    let longest = times_ms[times_ms.len() - 1];
     print_row(label, format!("median {median:.0} ms, most {longest:.0} ms"), mode);
 }

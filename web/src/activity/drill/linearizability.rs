@@ -165,7 +165,8 @@ fn Drill(props: &Props) -> Html {
 /// A row with one column for each tick, because the page's policy forbids inline styles.
 fn render_client(round: &UseReducerHandle<Round>, client: usize) -> Html {
     let gap = |ticks: u64| (ticks > 0).then(|| html! { <td colspan={ticks.to_string()}></td> });
-    let (mut cells, mut tick) = (Vec::new(), 0);
+    let mut cells = Vec::new();
+    let mut tick = 0;
     for (at, operation) in round.history.iter().enumerate().filter(|(_, it)| it.client == client) {
         cells.extend(gap(operation.start_tick - tick));
         tick = operation.end_tick.unwrap_or(TICKS);

@@ -113,7 +113,8 @@ pub(crate) fn start_drill_series(controller: &Rc<Controller>, topic: Option<Topi
 
 /// Starts the next drill, chosen from the learner's lessons and results.
 pub(crate) fn start_next_drill(controller: &Rc<Controller>) {
-    let (seed, topic) = (random_seed(), controller.state().activities.drill.topic.clone());
+    let seed = random_seed();
+    let topic = controller.state().activities.drill.topic.clone();
     let profile = topic.as_ref().and_then(|topic| topic.profile.clone());
     prepare_drill_panel(controller, profile.clone());
     send_drill_request(controller, |mut criteria| match topic {

@@ -77,7 +77,8 @@ pub(crate) fn DrillPanel(props: &Props) -> Html {
 /// The link to all drills, the learner's score and the button that leaves.
 fn render_header(props: &Props) -> Html {
     let Props { controller, drill: drill_state, .. } = props;
-    let (progress, repeat) = (&drill_state.progress, drill_state.to_repeat.len());
+    let progress = &drill_state.progress;
+    let repeat = drill_state.to_repeat.len();
     let text = texts(match repeat {
         0 => "today {0} \u{b7} streak {1}",
         _ => "today {0} \u{b7} streak {1} \u{b7} to repeat {2}",

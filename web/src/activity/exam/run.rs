@@ -313,7 +313,8 @@ pub(crate) fn hand_in_exam(controller: &Rc<Controller>) {
     let Some(task) = shown_exam_task(controller).filter(|_| begin_grading(controller)) else {
         return;
     };
-    let (controller, ended_ms) = (Rc::clone(controller), now_ms());
+    let controller = Rc::clone(controller);
+    let ended_ms = now_ms();
     spawn_local(async move {
         run_queued_input(&controller, &task).await;
         update_attempt(&controller, &task, &mut |attempt| {

@@ -24,7 +24,8 @@ pub(super) fn render_debrief(
     incident: &Incident,
     run: &Run,
 ) -> Html {
-    let (controller, lang) = (&props.controller, &AttrValue::from(lesson.language.clone()));
+    let controller = &props.controller;
+    let lang = &AttrValue::from(lesson.language.clone());
     let impact = Impact::from_observed(&run.observed);
     let events = props.history.as_ref().map_or_else(Vec::new, |(branches, overview)| {
         let overview: Overview = frame::decode(overview).unwrap_or_default();
@@ -123,7 +124,8 @@ fn render_event_list(events: &[(u64, Event)]) -> Html {
 fn render_related_lessons(props: &Props, ids: &[String]) -> Html {
     let cards = props.learning.cards().iter().filter(|card| ids.contains(&card.id));
     let link = |card: &frame::LessonCard| {
-        let (id, text) = (card.id.clone(), localised_card_text(card, &language::current_code())?);
+        let id = card.id.clone();
+        let text = localised_card_text(card, &language::current_code())?;
         let onclick = click_callback(&props.controller, move |controller| {
             begin_lesson(controller, id.clone())
         });

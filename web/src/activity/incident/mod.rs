@@ -51,7 +51,8 @@ pub(crate) fn render_incident(
     else {
         return Html::default();
     };
-    let (controller, is_over) = (&props.controller, is_over(run));
+    let controller = &props.controller;
+    let is_over = is_over(run);
     let incident = props.learning.practice.catalogue().and_then(|it| it.incident(&id));
     let (content, actions) = match incident.filter(|_| is_over) {
         Some(incident) => {
@@ -87,7 +88,8 @@ pub(crate) fn render_incident(
 }
 
 fn render_alert(props: &Props, lesson: &Lesson, step: &LessonStep, run: &Run) -> Html {
-    let (controller, lang) = (&props.controller, &AttrValue::from(lesson.language.clone()));
+    let controller = &props.controller;
+    let lang = &AttrValue::from(lesson.language.clone());
     let impact = Impact::from_observed(&run.observed);
     let (class, health) = match impact.stable_s {
         0 => ("chip bad", fill("Writes are failing", &[])),

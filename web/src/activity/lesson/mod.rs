@@ -178,7 +178,8 @@ impl LearningState {
         if self.is_loading() {
             return Some(SetupProgress { stage: 1, stages: 1, done: 0, total: 1 });
         }
-        let (lesson, run) = (self.lesson.as_ref()?, self.active_run());
+        let lesson = self.lesson.as_ref()?;
+        let run = self.active_run();
         let is_starting = run.phase == Phase::Preparing && (run.is_fast || !is_ready);
         if matches!(run.phase, Phase::Failed(_)) || !(is_starting || run.step_index < run.target) {
             return None;
@@ -211,7 +212,8 @@ impl LearningState {
 
     /// Keeps a fetched lesson's guidance until the lesson is opened.
     pub(crate) fn add_guidance(&mut self, lesson: &Lesson, steps: Vec<Guidance>) {
-        let (id, language) = (lesson.id.clone(), lesson.language.clone());
+        let id = lesson.id.clone();
+        let language = lesson.language.clone();
         self.guidance.retain(|known| known.id != id || known.language != language);
         self.guidance.push(ByIdentity(Rc::new(LessonGuidance { id, language, steps })));
     }

@@ -161,7 +161,9 @@ pub(super) fn play_lesson_setup(controller: &Rc<Controller>) {
 /// Enters the next line if it is due, and moves on once all lines have finished.
 pub(super) fn advance_player(controller: &Rc<Controller>) {
     let moment = console_status(controller);
-    let (mut next, mut is_quiet, mut is_over) = (None, false, false);
+    let mut next = None;
+    let mut is_quiet = false;
+    let mut is_over = false;
     update_learning(controller, |learning| {
         let run = learning.active_run_mut();
         let was_playing = run.is_playing();
@@ -369,7 +371,8 @@ fn handle_lesson_evaluation(
         Err(text) => return fail_lesson(controller, text),
     };
     let now_us = controller.state().frame.time_us;
-    let (mut has_begun, mut passed) = (false, false);
+    let mut has_begun = false;
+    let mut passed = false;
     // An exam grades the final state, so its tasks are never passed while they are open.
     let is_exam = controller.state().activities.learning.category() == Category::Exams;
     let goals = evaluation.goals.clone();

@@ -37,9 +37,11 @@ fn find_clean_start(
     inputs: &[RecordedInput],
     target: usize,
 ) -> Option<(usize, Moment)> {
-    let (mut found, mut solution) = (None, [].iter());
+    let mut found = None;
+    let mut solution = [].iter();
     // Whether the player entered the step's lines. It takes as long as the solution needs.
-    let (mut is_played, mut previous_us) = (true, 0);
+    let mut is_played = true;
+    let mut previous_us = 0;
     for (count, input) in (1..).zip(inputs) {
         let pause_us = input.time_us - std::mem::replace(&mut previous_us, input.time_us);
         is_played = match input.what {
@@ -81,7 +83,8 @@ fn find_clean_start(
 /// whose index is returned.
 fn find_clean_branch(controller: &Controller, target: usize) -> Option<(usize, Branch)> {
     let state = controller.state();
-    let (learning, branches) = (&state.activities.learning, &state.branches);
+    let learning = &state.activities.learning;
+    let branches = &state.branches;
     let is_usable = learning.run.session == controller.session_number() && state.fatal.is_none();
     let lesson = learning.lesson.as_ref().filter(|_| is_usable && state.seeking.is_none())?;
     let own = branches.all.iter().enumerate().map(|(index, branch)| (Some(index), branch));
@@ -123,7 +126,8 @@ pub(crate) fn start_solution_demo(controller: &Rc<Controller>) {
     }
     let (target, back) = {
         let state = controller.state();
-        let (branch, plays) = (state.branches.current, !state.is_paused());
+        let branch = state.branches.current;
+        let plays = !state.is_paused();
         (
             state.activities.learning.run.step_index,
             SeekTarget { branch, moment: state.moment(), plays },
@@ -268,7 +272,8 @@ mod tests {
         let input = |dotted: &&str| {
             let text = dotted.trim_end_matches('.');
             time_us += (dotted.len() - text.len()) as u64 * 60_000_000;
-            let (host, line) = ("client".to_string(), text.to_string());
+            let host = "client".to_string();
+            let line = text.to_string();
             let session_input = match text.split_at(1) {
                 ("#", id) => SessionInput::StepBegins { id: id.into() },
                 ("~", _) => SessionInput::HiddenExec { host, line },

@@ -262,7 +262,8 @@ pub(crate) fn fetch_lesson(
             let unknown = || fill("There is no lesson {0}. Choose one below.", &[&id]);
             text.map(|text| text.file.clone()).ok_or_else(unknown)
         });
-        let (handle, then) = (Rc::clone(&handle), then.clone());
+        let handle = Rc::clone(&handle);
+        let then = then.clone();
         match file {
             Ok(file) => fetch("fetchLessons", Some(&file), move |bytes| {
                 let decode = |bytes| frame::decode(&Uint8Array::new(&bytes).to_vec());

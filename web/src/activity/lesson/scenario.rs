@@ -63,7 +63,8 @@ pub(crate) fn fetch_scenario(
             Ok(found) => found,
             Err(text) => return then(Err(text)),
         };
-        let (handle, then) = (Rc::clone(&handle), then.clone());
+        let handle = Rc::clone(&handle);
+        let then = then.clone();
         fetch_variant(&scenario, variant, move |file| {
             let id = reference.to_string();
             then(

@@ -71,7 +71,8 @@ pub(crate) fn PuzzlePage(props: &Props) -> Html {
     let is_won = matches!(verdict, Some(Verdict::Won(_)));
     use_win_recording(props, verdict.map(|_| is_won), *hints == puzzle.text.hints.len());
     use_effect_with(position.clone(), {
-        let (controller, id) = (controller.clone(), puzzle.id.clone());
+        let controller = controller.clone();
+        let id = puzzle.id.clone();
         move |position| keep_moves(&controller, &id, position)
     });
     let last = payoff.map_or(0, |it| it.boards.len().saturating_sub(1));
@@ -163,7 +164,8 @@ pub(crate) fn PuzzlePage(props: &Props) -> Html {
 fn use_win_recording(props: &Props, is_won: Option<bool>, has_last_hint: bool) {
     let was_won = use_mut_ref(|| None::<bool>);
     let has_seen_solution = use_mut_ref(|| false);
-    let (controller, id) = (props.controller.clone(), props.puzzle.id.clone());
+    let controller = props.controller.clone();
+    let id = props.puzzle.id.clone();
     use_effect_with(is_won, move |is_won| {
         let Some(is_won) = *is_won else { return };
         match (was_won.replace(Some(is_won)), is_won) {
@@ -214,7 +216,8 @@ fn render_win(props: &Props, replay: Option<&ReplayHandle>) -> Html {
     let next = match replay {
         None => render_explanation(props),
         Some(replay) => {
-            let (replay, plays) = (replay.setter(), !props.controller.state().page.reduced_motion);
+            let replay = replay.setter();
+            let plays = !props.controller.state().page.reduced_motion;
             let onclick = Callback::from(move |_| replay.set(Some((0, plays))));
             html! { <button class="primary" data-focus="" data-testid="puzzle-replay" {onclick}>{ say("Replay with the rule on") }</button> }
         }

@@ -42,7 +42,8 @@ struct Moment {
 
 pub(crate) fn render_story(controller: ControllerHandle, state: &State) -> Html {
     let Some(story) = state.activities.story else { return html! { <span hidden=true></span> } };
-    let (scene, time_us) = (story.scene(), state.frame.time_us);
+    let scene = story.scene();
+    let time_us = state.frame.time_us;
     let has_arrived = story.has_session(&controller) && state.seeking.is_none();
     let is_inside = (scene.start_ms * 1000..=scene.end_ms * 1000).contains(&time_us);
     let request = scene.request().map(|line| {
@@ -183,7 +184,8 @@ fn render_progress(props: &Props) -> Html {
 }
 
 fn render_words(controller: &ControllerHandle, story: Story) -> Html {
-    let (scene, is_over) = (story.scene(), story.phase == Phase::After);
+    let scene = story.scene();
+    let is_over = story.phase == Phase::After;
     let option = |(index, text): (usize, &&'static str)| {
         let (class, sign, verdict) = match story.bet == Some(index) {
             _ if is_over && index == scene.correct_option => {
@@ -236,7 +238,8 @@ struct DiagramProps {
 /// Keeps the previous picture until the next one is ready.
 #[component]
 fn Diagram(props: &DiagramProps) -> Html {
-    let (node, last) = (use_node_ref(), use_mut_ref(|| None::<Moment>));
+    let node = use_node_ref();
+    let last = use_mut_ref(|| None::<Moment>);
     let (width, height) = use_size(&node);
     if props.moment.is_some() {
         last.borrow_mut().clone_from(&props.moment);

@@ -31,7 +31,8 @@ impl Table<'_> {
     }
 
     fn render_member(&self, member: &BoardMember, draft: &Draft) -> Html {
-        let (language, name) = (current_language(), member.name.as_str());
+        let language = current_language();
+        let name = member.name.as_str();
         let role = match member.role {
             _ if !member.is_up => "down",
             Role::Leader => "leader",
@@ -85,7 +86,8 @@ impl Table<'_> {
             Move::Group { peers, .. } if peers.len() == 1 => offer.clone(),
             _ => with_peers(offer, Vec::new()),
         };
-        let (draft, next) = (draft.setter(), (!is_open).then_some(first));
+        let draft = draft.setter();
+        let next = (!is_open).then_some(first);
         html! {
             <button key={offer.verb()} aria-expanded={is_open.to_string()} data-group={offer.verb()} onclick={move |_| draft.set(next.clone())}>
                 { button_label(offer, true, &language) }
@@ -99,7 +101,8 @@ impl Table<'_> {
         };
         let toggle = |peer: &String| {
             let toggled = all.iter().filter(|it| peers.contains(it) != (*it == peer));
-            let (draft, next) = (draft.setter(), with_peers(offer, toggled.cloned().collect()));
+            let draft = draft.setter();
+            let next = with_peers(offer, toggled.cloned().collect());
             html! {
                 <label key={peer.clone()} translate="no">
                     <input type="checkbox" checked={peers.contains(peer)} data-peer={peer.clone()} onchange={move |_| draft.set(Some(next.clone()))} />

@@ -145,7 +145,8 @@ struct Table<'t> {
 
 impl Table<'_> {
     fn render_offer(&self, offer: &Move, is_up: bool, class: &'static str) -> Html {
-        let (language, played) = (current_language(), offer.clone());
+        let language = current_language();
+        let played = offer.clone();
         let title = Some(draw::board::describe_offer(offer, &language)).filter(|it| !it.is_empty());
         html! {
             <button key={offer.to_string()} {class} {title} data-move={offer.to_string()} onclick={self.play.reform(move |_| played.clone())}>
@@ -160,11 +161,14 @@ pub(crate) fn BoardPanes(props: &PanesProps) -> Html {
     let PanesProps { controller, board, .. } = props;
     let language = current_language();
     // The group move whose peers are being chosen, and the earlier move whose explanation is shown.
-    let (draft, explained) = (use_state_eq(|| None::<Move>), use_state_eq(|| None::<usize>));
+    let draft = use_state_eq(|| None::<Move>);
+    let explained = use_state_eq(|| None::<usize>);
     let root = use_node_ref();
     let hash = board.moves.last().map(|it| it.position_hash);
     use_effect_with((board.moves.len(), hash, props.is_locked, props.is_replay), {
-        let (draft, explained, root) = (draft.setter(), explained.setter(), root.clone());
+        let draft = draft.setter();
+        let explained = explained.setter();
+        let root = root.clone();
         let member = board.moves.last().and_then(|it| it.played.member()).map(String::from);
         move |&(moves, ..)| {
             draft.set(None);

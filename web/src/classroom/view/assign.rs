@@ -94,8 +94,8 @@ fn render_choices(course: &Course, draft: &UseReducerHandle<Draft>) -> Html {
     let choice = |item: Item| {
         let position = draft.assignment.items.iter().position(|it| *it == item);
         let minutes = course.find_item(&item).map_or(0, |(_, minutes)| minutes);
-        let (title, testid) =
-            (course.render_title(&item), format!("assign-{}", item.name().replace('.', "-")));
+        let title = course.render_title(&item);
+        let testid = format!("assign-{}", item.name().replace('.', "-"));
         let draft = draft.dispatcher();
         let onchange = move |_| {
             let item = item.clone();
@@ -230,7 +230,9 @@ mod tests {
         let assignment =
             Assignment { items: vec![Item::Lesson("v1".into())], ..Assignment::default() };
         let finish = |seed: &str, limit: &str| {
-            let (assignment, seed, limit) = (assignment.clone(), seed.into(), limit.into());
+            let assignment = assignment.clone();
+            let seed = seed.into();
+            let limit = limit.into();
             Draft { assignment, seed, limit, ..Draft::default() }.to_assignment()
         };
         assert_eq!(finish(" 7", "30 ").map(|it| (it.seed, it.limit_minutes)), Ok((7, Some(30))));

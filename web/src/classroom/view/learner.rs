@@ -52,7 +52,8 @@ pub(super) fn LearnerView(props: &Props) -> Html {
     let Some(active) = &learning.classroom.active else {
         return html! { <span hidden=true></span> };
     };
-    let (course, submission) = (Course::from_learning(learning), active.submission(learning));
+    let course = Course::from_learning(learning);
+    let submission = active.submission(learning);
     let limit_s = course.limit_minutes(&active.assignment).map(|it| u32::from(it) * 60);
     let clock = |in_bar| html! { <Clock controller={controller.clone()} active={active.clone()} {limit_s} {in_bar} /> };
     let is_over = active.work.ended_ms.is_some();
@@ -104,7 +105,8 @@ fn render_sheet(
     course: &Course,
     submission: &Submission,
 ) -> Html {
-    let (controller, work) = (&props.controller, &active.work);
+    let controller = &props.controller;
+    let work = &active.work;
     let is_exam = active.assignment.exam().is_some();
     let items = active.assignment.items.iter().zip(&submission.items).enumerate();
     let is_open =
@@ -168,7 +170,8 @@ fn render_row(
     is_next: bool,
 ) -> Html {
     let CourseEntry { index: at, item, result } = entry;
-    let (work, found) = (&active.work, course.find_item(item));
+    let work = &active.work;
+    let found = course.find_item(item);
     let kind = say(match item {
         Item::Lesson(_) => "Lesson",
         Item::Incident(_) => "Incident",
@@ -213,7 +216,8 @@ fn render_hand_in(
     submission: &Submission,
     is_grading: bool,
 ) -> Html {
-    let (work, is_exam) = (&active.work, active.assignment.exam().is_some());
+    let work = &active.work;
+    let is_exam = active.assignment.exam().is_some();
     let rename = {
         let controller = Rc::clone(controller);
         move |event: InputEvent| {
@@ -275,8 +279,9 @@ fn EarlierWork(props: &EarlierProps) -> Html {
     let field = use_node_ref();
     let is_unknown = use_state(|| false);
     let onsubmit = {
-        let (controller, field, is_unknown) =
-            (Rc::clone(&props.controller), field.clone(), is_unknown.clone());
+        let controller = Rc::clone(&props.controller);
+        let field = field.clone();
+        let is_unknown = is_unknown.clone();
         move |event: SubmitEvent| {
             event.prevent_default();
             let Some(field) = field.cast::<HtmlInputElement>() else { return };
@@ -311,10 +316,14 @@ struct CodeProps {
 /// Without a clipboard API, the copy button only selects the code.
 #[component]
 fn ResultCode(props: &CodeProps) -> Html {
-    let (field, is_copied) = (use_node_ref(), use_state(|| false));
-    let (code, submission) = (props.submission.to_code(), props.submission.clone());
+    let field = use_node_ref();
+    let is_copied = use_state(|| false);
+    let code = props.submission.to_code();
+    let submission = props.submission.clone();
     let copy = {
-        let (code, field, is_copied) = (code.clone(), field.clone(), is_copied.clone());
+        let code = code.clone();
+        let field = field.clone();
+        let is_copied = is_copied.clone();
         move |_| {
             field.cast::<HtmlTextAreaElement>().iter().for_each(HtmlTextAreaElement::select);
             let is_copied = is_copied.clone();
@@ -346,7 +355,8 @@ struct ClockProps {
 /// Shows the time left, or the time used if there is no limit or the work is handed in.
 #[component]
 fn Clock(props: &ClockProps) -> Html {
-    let (work, redraw) = (&props.active.work, use_force_update());
+    let work = &props.active.work;
+    let redraw = use_force_update();
     let is_running = work.started_ms.is_some() && work.ended_ms.is_none();
     use_effect_with(is_running, move |is_running| {
         let interval = is_running.then(|| Interval::new(1000, move || redraw.force_update()));

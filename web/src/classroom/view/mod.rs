@@ -20,7 +20,8 @@ use yew::prelude::*;
 
 /// The assignment's bar, the three dialogs and the presenter window.
 pub(crate) fn render_teaching(controller: ControllerHandle, state: &State) -> Html {
-    let (learning, dialog) = (&state.activities.learning, state.page.dialog);
+    let learning = &state.activities.learning;
+    let dialog = state.page.dialog;
     let course = Course::from_learning(learning);
     html! {
         <div class="teaching">

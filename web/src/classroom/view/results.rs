@@ -111,7 +111,8 @@ impl Inbox {
 pub(super) fn Results(props: &Props) -> Html {
     let inbox = use_reducer(Inbox::load);
     use_effect_with(props.open || props.takes_drops, {
-        let (controller, inbox) = (props.controller.clone(), inbox.dispatcher());
+        let controller = props.controller.clone();
+        let inbox = inbox.dispatcher();
         move |takes_drops| {
             let listeners = takes_drops.then(|| accept_drops(&controller, &inbox));
             move || drop(listeners)
@@ -136,7 +137,8 @@ fn accept_drops(
 ) -> Option<[EventListener; 2]> {
     let document = web_sys::window()?.document()?;
     Some(["dragover", "drop"].map(|name| {
-        let (controller, inbox) = (Rc::clone(controller), inbox.clone());
+        let controller = Rc::clone(controller);
+        let inbox = inbox.clone();
         let options = EventListenerOptions::enable_prevent_default();
         EventListener::new_with_options(&document, name, options, move |event| {
             let Some(data) = drag_data(event, "Files") else { return };
@@ -203,7 +205,8 @@ struct PasteProps {
 fn PasteField(props: &PasteProps) -> Html {
     let field = use_node_ref();
     let onclick = {
-        let (field, inbox) = (field.clone(), props.add.clone());
+        let field = field.clone();
+        let inbox = props.add.clone();
         move |_| {
             let Some(field) = field.cast::<HtmlTextAreaElement>() else { return };
             if !field.value().trim().is_empty() {
@@ -296,7 +299,8 @@ fn explain_rejection(rejection: Rejection<'_>) -> (&'static str, String) {
             ("duplicate", fill("is a duplicate of {0}.", &[&ellipsise(first, 240)]))
         }
         Rejection::OtherAssignment(it) => {
-            let (title, seed) = (display_title(&it.assignment), it.assignment.seed);
+            let title = display_title(&it.assignment);
+            let seed = it.assignment.seed;
             (
                 "other-assignment",
                 fill(

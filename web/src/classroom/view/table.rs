@@ -42,10 +42,12 @@ struct View<'v> {
 
 #[component]
 pub(super) fn Tables(props: &Props) -> Html {
-    let (table, lessons, by_step) =
-        (props.inbox.table(), use_reducer(Lessons::default), use_state(|| false));
+    let table = props.inbox.table();
+    let lessons = use_reducer(Lessons::default);
+    let by_step = use_state(|| false);
     use_effect_with((table.assignment.map(|it| it.items.clone()), language::current_code()), {
-        let (controller, lessons) = (Rc::clone(&props.controller), lessons.dispatcher());
+        let controller = Rc::clone(&props.controller);
+        let lessons = lessons.dispatcher();
         move |(items, _)| {
             for item in items.iter().flatten().filter(|it| matches!(it, Item::Lesson(_))) {
                 let lessons = lessons.clone();
@@ -86,7 +88,8 @@ impl View<'_> {
     }
 
     fn column_title(&self, column: &Column<'_>) -> String {
-        let (item, language) = (&self.assignment.items[column.item], language::current_code());
+        let item = &self.assignment.items[column.item];
+        let language = language::current_code();
         match (item, column.part) {
             (_, Part::Quiz) => fill("Quiz", &[]),
             (Item::Incident(_), _) => fill("Resolve the incident", &[]),
@@ -160,7 +163,8 @@ impl View<'_> {
     fn render_by_step(&self) -> Html {
         let is_exam = self.assignment.exam().is_some();
         let row = |(at, column): (usize, &Column<'_>)| {
-            let (summary, title) = (self.table.summary(*column), self.column_title(column));
+            let summary = self.table.summary(*column);
+            let title = self.column_title(column);
             let title =
                 if column.part == Part::Quiz { title } else { format!("{}. {title}", at + 1) };
             let counts = match column.part {

@@ -69,7 +69,9 @@ pub(crate) struct Props {
 #[component]
 pub(crate) fn Blackholes(Props { controller, frame }: &Props) -> Html {
     let switch = |client: &str, label: &str, member: &MemberView| {
-        let (controller, from, to) = (controller.clone(), client.to_string(), member.name.clone());
+        let controller = controller.clone();
+        let from = client.to_string();
+        let to = member.name.clone();
         let onclick = move |_| {
             let frame = controller.state().frame.clone();
             // A one-way cut is healed from the side of its sender.

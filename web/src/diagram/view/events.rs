@@ -24,7 +24,8 @@ pub(crate) fn Events(props: &Props) -> Html {
     let end = use_mut_ref(|| AutoScroll::new(GrowthDirection::Down));
     let onscroll = scroll_handler(&list, &end);
     use_effect_with((), {
-        let (list, end) = (list.clone(), end.clone());
+        let list = list.clone();
+        let end = end.clone();
         move |()| follow_on_resize(list, end)
     });
     let newest = props.frame.log.last().map(|line| line.seq);

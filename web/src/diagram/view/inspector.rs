@@ -39,7 +39,8 @@ fn render_table(props: &Props) -> Html {
     let several = draw::clusters(&props.frame).len() > 1;
     let row = |member: &MemberView| {
         let name = &member.name;
-        let (role, status) = (say(member.role.as_str()), say(member.status.as_str()));
+        let role = say(member.role.as_str());
+        let status = say(member.status.as_str());
         let role = match member.status {
             _ if !props.started => fill("starting", &[]),
             Status::Running => role.to_string(),
@@ -134,11 +135,14 @@ fn render_detail(member: &MemberView, props: &Props) -> Html {
 }
 
 fn render_links(member: &MemberView, props: &Props) -> Html {
-    let (frame, controller, name) = (&props.frame, &props.controller, &member.name);
+    let frame = &props.frame;
+    let controller = &props.controller;
+    let name = &member.name;
     let is_cut = |a: &str, b: &str| frame.links.iter().any(|l| l.cut && l.from == a && l.to == b);
     let others = frame.members.iter().map(|m| &m.name).filter(|n| *n != name);
     let link = |other: &String| {
-        let (out, back) = (is_cut(name, other), is_cut(other, name));
+        let out = is_cut(name, other);
+        let back = is_cut(other, name);
         let from_cut = if out || !back { (name, other) } else { (other, name) };
         let actions = link_actions(frame, from_cut.0, from_cut.1, false);
         let press = {

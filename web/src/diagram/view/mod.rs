@@ -137,7 +137,8 @@ fn DiagramGroup(GroupProps { controller, group }: &GroupProps) -> Html {
             };
         }
         Entity::Link { from, to, cut } => {
-            let (a, b) = (from.clone(), to.clone());
+            let a = from.clone();
+            let b = to.clone();
             let (onclick, onkeydown) = activation_handlers(controller, move |controller, shift| {
                 toggle_link(controller, &a, &b, shift)
             });
@@ -198,7 +199,8 @@ fn activation_handlers(
     act: impl Fn(&ControllerHandle, bool) + 'static,
 ) -> (Callback<MouseEvent>, Callback<KeyboardEvent>) {
     let act = Rc::new(act);
-    let (click_lab, click_act) = (controller.clone(), Rc::clone(&act));
+    let click_lab = controller.clone();
+    let click_act = Rc::clone(&act);
     let key_lab = controller.clone();
     (
         Callback::from(move |event: MouseEvent| click_act(&click_lab, event.shift_key())),
@@ -231,7 +233,8 @@ pub(crate) fn link_actions(frame: &Frame, from: &str, to: &str, one_way: bool) -
     }
     let mut actions = vec![Action::Heal];
     for link in frame.links.iter().filter(|l| l.cut) {
-        let (a, b) = (link.from.as_str(), link.to.as_str());
+        let a = link.from.as_str();
+        let b = link.to.as_str();
         if (a, b) == (from, to) || (b, a) == (from, to) {
             continue;
         }

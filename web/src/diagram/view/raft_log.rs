@@ -60,7 +60,8 @@ pub(crate) fn RaftLogTab(props: &Props) -> Html {
     let end = use_mut_ref(|| AutoScroll::new(GrowthDirection::Right));
     let onscroll = scroll_handler(&node, &end);
     use_effect_with((), {
-        let (node, end) = (node.clone(), end.clone());
+        let node = node.clone();
+        let end = end.clone();
         move |()| follow_on_resize(node, end)
     });
     let newest = columns.iter().filter_map(|at| at.last().copied()).max();

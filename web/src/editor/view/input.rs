@@ -40,7 +40,8 @@ struct InputHandler {
 type Handler = fn(&InputHandler, &Event);
 
 pub(super) fn listen(handle: &Handle) -> Option<Listeners> {
-    let (window, field) = (web_sys::window()?, handle.text_area()?);
+    let window = web_sys::window()?;
+    let field = handle.text_area()?;
     let (is_ctrl_down, is_filling, drag_cell, wheel_remainder_px) = Default::default();
     let input = Rc::new(InputHandler {
         handle: handle.clone(),
@@ -94,7 +95,8 @@ impl InputHandler {
     /// Whether a program, or Cmd-A, has selected the whole text area. The editor never does.
     fn is_all_selected(&self) -> bool {
         self.handle.text_area().is_some_and(|field| {
-            let (start, end) = (field.selection_start(), field.selection_end());
+            let start = field.selection_start();
+            let end = field.selection_end();
             start == Ok(Some(0)) && end == Ok(Some(field.text_length()))
         })
     }
@@ -152,10 +154,12 @@ impl InputHandler {
     /// Returns `None` for keys that the browser keeps.
     fn translate_key(&self, event: &KeyboardEvent) -> Option<Key> {
         let session = self.handle.session.borrow();
-        let (mode, name) = (session.editor.mode(), event.key());
+        let mode = session.editor.mode();
+        let name = event.key();
         let is_alt_graph =
             event.get_modifier_state("AltGraph") || event.ctrl_key() && event.alt_key();
-        let (ctrl, alt) = (event.ctrl_key() && !is_alt_graph, event.alt_key() && !is_alt_graph);
+        let ctrl = event.ctrl_key() && !is_alt_graph;
+        let alt = event.alt_key() && !is_alt_graph;
         let is_command = matches!(mode, Mode::Normal | Mode::Visual);
         let mut chars = name.chars();
         let typed = chars.next().filter(|_| chars.next().is_none());

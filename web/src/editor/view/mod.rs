@@ -37,7 +37,8 @@ pub(crate) fn Editor(props: &Props) -> Html {
     });
     let identity = handle.as_ref().map(Handle::identity);
     use_effect_with(identity, {
-        let (handle, nodes) = (handle.clone(), nodes.clone());
+        let handle = handle.clone();
+        let nodes = nodes.clone();
         move |_| {
             nodes.set_open(handle.is_some());
             let listeners = handle.map(|handle| {

@@ -229,7 +229,8 @@ impl Handle {
             (self.cell_size(), self.nodes.screen.cast::<Element>())
         {
             let area = screen.get_bounding_client_rect();
-            let (columns, rows) = (area.width() / width, area.height() / height);
+            let columns = area.width() / width;
+            let rows = area.height() / height;
             self.session.borrow_mut().editor.resize(columns as usize, rows as usize);
         }
         self.update(|_| {});
@@ -260,7 +261,8 @@ impl Handle {
         let effects = session.editor.take_effects();
         drop(session);
         for effect in effects {
-            let (host, edit) = (self.editing.host.to_string(), self.editing.edit);
+            let host = self.editing.host.to_string();
+            let edit = self.editing.edit;
             match effect {
                 Effect::Request(request) => {
                     self.controller.send(&ToLab::Editor { host, edit, request })

@@ -61,7 +61,8 @@ pub(super) fn render_diagram(
         }
     };
     let number = |column: Option<&mvcc_report::Revision>| column.map_or(0, |it| it.number);
-    let (first, last) = (number(report.revisions.first()), number(report.revisions.last()));
+    let first = number(report.revisions.first());
+    let last = number(report.revisions.last());
     let view_box =
         |height: f64| format!("0 0 {} {}", format_coordinate(width), format_coordinate(height));
     html! {

@@ -54,12 +54,14 @@ fn use_scoped_state<T: Clone + PartialEq + 'static>(
 
 #[component]
 pub(crate) fn HistoryTab(props: &Props) -> Html {
-    let (controller, prefix) = (&props.controller, &props.history.prefix);
+    let controller = &props.controller;
+    let prefix = &props.history.prefix;
     // After a seek, the same revision number may belong to another write.
     let scope = (props.epoch, prefix.clone());
     let (until, set_until) = use_scoped_state::<i64>(scope.clone());
     let (selected, select) = use_scoped_state::<Selection>(scope);
-    let (tab, area) = (use_node_ref(), use_node_ref());
+    let tab = use_node_ref();
+    let area = use_node_ref();
     let scale = if props.is_presenting { PRESENTING_SCALE } else { 1.0 };
     let width = (f64::from(use_size(&area).0) / scale).floor();
     // The rows' height follows the whole tab, so that selecting a version does not move them.
@@ -100,8 +102,9 @@ pub(crate) fn HistoryTab(props: &Props) -> Html {
         }
     });
     let onkeydown = {
-        let (diagram, select, has_selection) =
-            (Rc::clone(&diagram), select.clone(), selected.is_some());
+        let diagram = Rc::clone(&diagram);
+        let select = select.clone();
+        let has_selection = selected.is_some();
         move |event: KeyboardEvent| {
             let direction = match event.key().as_str() {
                 "ArrowLeft" => Some(Direction::Left),

@@ -39,7 +39,9 @@ pub(crate) fn KeyPanel(props: &Props) -> Html {
     let grid = use_node_ref();
     let before = use_mut_ref(|| (keys.detail.is_some(), None));
     use_effect({
-        let (grid, controller, keys) = (grid.clone(), controller.clone(), Rc::clone(keys));
+        let grid = grid.clone();
+        let controller = controller.clone();
+        let keys = Rc::clone(keys);
         move || {
             let now =
                 (keys.detail.is_some(), keys.results.as_ref().map(|seen| seen.fetched_for.clone()));
@@ -55,7 +57,8 @@ pub(crate) fn KeyPanel(props: &Props) -> Html {
         }
     });
     let onkeydown = {
-        let (controller, grid) = (controller.clone(), grid.clone());
+        let controller = controller.clone();
+        let grid = grid.clone();
         Callback::from(move |event: KeyboardEvent| {
             let is_taken = grid.cast().is_some_and(|grid| handle_key(&controller, &grid, &event));
             if is_taken {
@@ -167,7 +170,8 @@ fn format_status(keys: &Keyspace) -> String {
 fn render_rows(controller: &ControllerHandle, keys: &Keyspace, node: NodeRef) -> Html {
     let nothing = KeyResults::default();
     let seen = keys.results.as_deref().unwrap_or(&nothing);
-    let (count, viewport) = (seen.row_count, keys.viewport);
+    let count = seen.row_count;
+    let viewport = keys.viewport;
     let first = viewport.first.saturating_sub(OVERSCAN).min(count);
     let last = (viewport.first + viewport.count + OVERSCAN).clamp(first, count);
     let active =
@@ -179,7 +183,8 @@ fn render_rows(controller: &ControllerHandle, keys: &Keyspace, node: NodeRef) ->
         html! { <svg class="space" width="1" height={px.to_string()} aria-hidden="true" /> }
     };
     let onscroll = {
-        let (controller, node) = (controller.clone(), node.clone());
+        let controller = controller.clone();
+        let node = node.clone();
         Callback::from(move |_: yew::Event| {
             if let Some(grid) = node.cast() {
                 report_viewport(&grid, &controller);
@@ -270,7 +275,8 @@ fn handle_key(controller: &ControllerHandle, grid: &HtmlElement, event: &Keyboar
     if event.ctrl_key() || event.meta_key() || event.alt_key() {
         return false;
     }
-    let (keys, key) = (Rc::clone(&controller.state().keyspace), event.key());
+    let keys = Rc::clone(&controller.state().keyspace);
+    let key = event.key();
     if key == "Escape" && keys.detail.is_some() {
         controller.dispatch(Event::Keys(KeysEvent::Detail(None)));
         return true;
@@ -332,7 +338,8 @@ fn report_viewport(grid: &HtmlElement, controller: &ControllerHandle) {
     let keys = Rc::clone(&controller.state().keyspace);
     let row = grid.query_selector("[id^=key-row-]").ok().flatten();
     let row_px = row.map_or(0, |row| row.client_height());
-    let (height, row_px) = (grid.client_height(), if row_px > 0 { row_px } else { 24 });
+    let height = grid.client_height();
+    let row_px = if row_px > 0 { row_px } else { 24 };
     let first = (grid.scroll_top() / row_px) as usize;
     let viewport = Viewport { first, count: (height / row_px + 1) as usize, row_px };
     // A hidden grid has no height.

@@ -27,7 +27,8 @@ pub(crate) fn render_header() -> Html {
 pub(crate) fn render_row(keys: &Keyspace, place: usize, row: Option<&Row>) -> Html {
     let bytes: &[u8] = row.map_or(&[], |row| &row.pair.key);
     let kind = row.map(|row| row.kind);
-    let (is_open, name) = (keys.is_open(bytes), display_key(bytes));
+    let is_open = keys.is_open(bytes);
+    let name = display_key(bytes);
     let level = row.filter(|_| !keys.is_sorted).map(|row| row.level.to_string());
     let expanded = (kind == Some(Kind::Prefix)).then(|| is_open.to_string());
     let is_active = place == keys.active_row;

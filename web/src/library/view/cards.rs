@@ -71,7 +71,8 @@ impl Listing<'_> {
         if !self.language.starts_with(&text.language) {
             facts.push(fill("in English", &[]));
         }
-        let (done, is_done) = (progress.completed_steps(card), progress.is_finished(card));
+        let done = progress.completed_steps(card);
+        let is_done = progress.is_finished(card);
         if done > 0 && !is_done {
             facts.push(fill("{0} of {1} steps", &[&done, &card.steps.len()]));
         }

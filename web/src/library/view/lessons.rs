@@ -18,7 +18,8 @@ impl Listing<'_> {
     /// One filter for each audience that has lessons.
     pub(super) fn render_filters(&self, chosen: Option<&str>) -> Html {
         let filter = |audience: Option<&'static str>| {
-            let (text, name) = (audience_title(audience), audience.unwrap_or("all"));
+            let text = audience_title(audience);
+            let name = audience.unwrap_or("all");
             let onclick = click_callback(self.controller, move |controller| {
                 open_library(controller, Category::Lessons, audience)
             });
@@ -88,7 +89,8 @@ impl Listing<'_> {
     }
 
     fn render_path(&self, path: &Path, is_primary: bool) -> Html {
-        let (progress, cards) = (&self.learning.progress, self.lessons_of_path(path));
+        let progress = &self.learning.progress;
+        let cards = self.lessons_of_path(path);
         let done = cards.iter().filter(|card| progress.is_finished(card)).count();
         let next = self.next_lesson(&cards);
         let verb = say(match next {
@@ -98,7 +100,8 @@ impl Listing<'_> {
         });
         let lesson =
             next.or(cards.first().copied()).map(|card| card.id.clone()).unwrap_or_default();
-        let (id, testid) = (path.id.clone(), format!("library-path-{}", path.id));
+        let id = path.id.clone();
+        let testid = format!("library-path-{}", path.id);
         let onclick = click_callback(self.controller, move |controller| {
             begin_lesson_on_path(controller, lesson.clone(), Some(id.clone()))
         });

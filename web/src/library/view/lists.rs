@@ -93,7 +93,8 @@ impl Listing<'_> {
         let group = |(category, _): (Category, &str)| {
             let hits = hits.iter().filter(|hit| hit.category == category);
             let cards: Vec<Html> = hits.filter_map(|hit| self.render_search_hit(hit)).collect();
-            let (count, cards) = (cards.len(), cards.into_iter().collect());
+            let count = cards.len();
+            let cards = cards.into_iter().collect();
             (count > 0).then(|| {
                 render_row(
                     "of-results",

@@ -164,7 +164,8 @@ fn render_search_field(props: &Props) -> Html {
 /// The way back to a lesson that is still running behind the library.
 fn render_running_lesson(props: &Props) -> Html {
     let Some(lesson) = &props.learning.lesson else { return html! { <p hidden=true></p> } };
-    let (id, is_exam) = (lesson.id.clone(), lesson.id.starts_with("exam."));
+    let id = lesson.id.clone();
+    let is_exam = lesson.id.starts_with("exam.");
     let onclick =
         click_callback(&props.controller, move |controller| begin_lesson(controller, id.clone()));
     html! {

@@ -22,7 +22,8 @@ pub(crate) struct Props {
 pub(crate) fn Banner(props: &Props) -> Html {
     let is_outdated = use_state(|| false);
     use_effect_with((), {
-        let (is_outdated, controller) = (is_outdated.setter(), props.controller.clone());
+        let is_outdated = is_outdated.setter();
+        let controller = props.controller.clone();
         move |()| {
             fetch("whenUpdated", None, move |result| is_outdated.set(result.is_ok()));
             let listener = listen_on_window("etcdlab-notice", move |text| {

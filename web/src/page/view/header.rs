@@ -102,7 +102,8 @@ pub(crate) fn Header(props: &Props) -> Html {
 fn render_release_select(props: &Props, node: &NodeRef) -> Html {
     let present = &props.frame.profile;
     let onchange = {
-        let (controller, present) = (props.controller.clone(), present.clone());
+        let controller = props.controller.clone();
+        let present = present.clone();
         Callback::from(move |event: Event| {
             if let Some(select) = event.target_dyn_into::<HtmlSelectElement>()
                 && !switch_profile(&controller, &select.value())

@@ -16,8 +16,9 @@ use crate::widgets::ControllerHandle;
 use yew::prelude::*;
 
 pub(crate) fn render_main_pane(controller: &ControllerHandle, state: &State) -> Html {
-    let (frame, facts, started) =
-        (&state.diagram.shown_frame, &state.diagram.stable_frame, state.started);
+    let frame = &state.diagram.shown_frame;
+    let facts = &state.diagram.stable_frame;
+    let started = state.started;
     let shows_members = state.view() == View::Members;
     let drawn = if shows_members { state.diagram_frame() } else { frame.clone() };
     let caption = state.diagram.replays.caption(frame).filter(|_| shows_members);

@@ -126,7 +126,8 @@ pub(crate) fn Offline(props: &Props) -> Html {
         }
     });
     let state = status.state_attribute();
-    let (stored, total) = (status.stored_bytes, status.total_bytes);
+    let stored = status.stored_bytes;
+    let total = status.total_bytes;
     let label = match state {
         "failed" => say("Retry"),
         "partial" => {

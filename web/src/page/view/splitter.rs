@@ -80,7 +80,8 @@ pub(crate) struct Props {
 #[component]
 pub(crate) fn Splitter(props: &Props) -> Html {
     let edge = props.edge;
-    let (controller, panes) = (props.controller.clone(), props.panes);
+    let controller = props.controller.clone();
+    let panes = props.panes;
     let place = move |percent: i32| {
         let settings = controller.state().page.settings;
         let panes = edge.resize_panes(settings.panes, percent);

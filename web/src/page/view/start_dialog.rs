@@ -36,7 +36,8 @@ pub(crate) fn StartDialog(props: &Props) -> Html {
                     list.cast::<HtmlSelectElement>().map(|list| list.value()).unwrap_or_default()
                 };
                 let seed = seed.cast::<HtmlInputElement>().map(|field| field.value());
-                let (members, profile) = (chosen(&members), chosen(&profile));
+                let members = chosen(&members);
+                let profile = chosen(&profile);
                 let seed = seed.unwrap_or_default();
                 start_from_query(
                     controller,

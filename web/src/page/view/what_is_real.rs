@@ -177,10 +177,8 @@ fn describe_load(measure: &BenchmarkState) -> String {
             virtual_us,
             ..
         }) => {
-            let (wall, time) = (
-                draw::wording::format_duration(*wall_us),
-                draw::wording::format_duration(*virtual_us),
-            );
+            let wall = draw::wording::format_duration(*wall_us);
+            let time = draw::wording::format_duration(*virtual_us);
             fill(
                 "{0} puts of {1} B in {2}, {3} in flight; {4} of virtual time.",
                 &[&group_digits(*done), value_bytes, &wall, in_flight, &time],

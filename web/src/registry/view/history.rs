@@ -28,7 +28,8 @@ pub(super) fn render_history(key: &str, registry: &Registry, panel: &RegistryCon
     };
     let step = |(delay, text): &(String, String)| html! { <li><span class="muted">{ delay }</span>{ render_code_spans(text) }</li> };
     let item = |write: &WriteView| {
-        let (is_open, chosen) = (write.revision == open.revision, write.clone());
+        let is_open = write.revision == open.revision;
+        let chosen = write.clone();
         let onclick =
             panel.update_callback(move |it, _: MouseEvent| it.select_write(chosen.clone()));
         html! {
@@ -81,7 +82,8 @@ fn describe_write_steps(
         0 => String::new(),
         us => format!("+{}", format_duration(us)),
     };
-    let (writer, request) = (writer_label(write, &current_language()), &write.request);
+    let writer = writer_label(write, &current_language());
+    let request = &write.request;
     let first = match () {
         () if write.program.is_empty() => {
             fill("A client writes directly to etcd, bypassing the API server.", &[])

@@ -31,12 +31,15 @@ pub(super) struct Props {
 pub(super) fn KeyTree(Props { explorer: handle, on_switch, no_match }: &Props) -> Html {
     let list = use_node_ref();
     let (_, height) = use_size(&list);
-    let (top_row, row_px) = (use_state_eq(|| 0), use_state_eq(|| ROW_PX));
+    let top_row = use_state_eq(|| 0);
+    let row_px = use_state_eq(|| ROW_PX);
     let explorer = handle.state.borrow();
-    let (rows, cursor) = (explorer.row_count(), explorer.row_of(&explorer.cursor));
+    let rows = explorer.row_count();
+    let cursor = explorer.row_of(&explorer.cursor);
     let page = (height / *row_px) as usize;
     use_effect_with((height, rows > 0), {
-        let (list, row_px) = (list.clone(), row_px.setter());
+        let list = list.clone();
+        let row_px = row_px.setter();
         move |_| {
             let row = list.cast::<Element>().and_then(|it| it.query_selector(".tree-row").ok()?);
             if let Some(px) = row.map(|row| row.client_height()).filter(|px| *px > 0) {
@@ -45,7 +48,8 @@ pub(super) fn KeyTree(Props { explorer: handle, on_switch, no_match }: &Props) -
         }
     });
     use_effect_with((explorer.cursor.clone(), height > 0), {
-        let (list, px) = (list.clone(), *row_px);
+        let list = list.clone();
+        let px = *row_px;
         let is_open = explorer.row(cursor).is_some_and(|row| row.is_open);
         let wanted_px = px * if is_open { 1 + CHILDREN_REVEALED } else { 1 };
         move |_| {
@@ -56,7 +60,9 @@ pub(super) fn KeyTree(Props { explorer: handle, on_switch, no_match }: &Props) -
         }
     });
     let onscroll = {
-        let (list, top_row, px) = (list.clone(), top_row.setter(), *row_px);
+        let list = list.clone();
+        let top_row = top_row.setter();
+        let px = *row_px;
         Callback::from(move |_| {
             top_row.set(list.cast::<Element>().map_or(0, |it| it.scroll_top() / px))
         })
@@ -132,18 +138,18 @@ fn render_row(
     explorer: &Explorer,
     handle: &ExplorerHandle,
 ) -> Html {
-    let (node, is_directory) = (&row.node, row.node.is_directory);
+    let node = &row.node;
+    let is_directory = row.node.is_directory;
     let path = AttrValue::from(crate::keys::display_key(&node.path));
     let name = node.label(&current_language());
     let is_resource = is_directory && node.parent() == ROOT.as_bytes();
     let alias = kubectl_name(&name).filter(|_| is_resource).map(|alias| format!(" ({alias})"));
     let hue = is_resource.then(|| Category::for_path(&path).class());
     let is_selected = explorer.selected.as_ref() == Some(node);
-    let (expanded, keys) = (
-        is_directory.then(|| row.is_open.to_string()),
-        is_directory.then(|| format_count(row.keys as u64)),
-    );
-    let (id, level) = (row_id(explorer, at), row.level.to_string());
+    let expanded = is_directory.then(|| row.is_open.to_string());
+    let keys = is_directory.then(|| format_count(row.keys as u64));
+    let id = row_id(explorer, at);
+    let level = row.level.to_string();
     let on_action = handle.on_action.clone();
     let onclick = Callback::from(move |_| {
         activation_actions(&row).into_iter().for_each(|it| on_action.emit(it))

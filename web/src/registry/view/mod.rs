@@ -174,7 +174,8 @@ pub(crate) fn RegistryPanel(props: &Props) -> Html {
         version: registry.explorer.borrow().version,
         on_action: panel.update_callback(Registry::apply_action),
     };
-    let (view, key) = (props.view, registry.selected_key());
+    let view = props.view;
+    let key = registry.selected_key();
     let has_key = key.is_some();
     let pane = use_focus_keeper(has_key);
     let content = match key {
@@ -233,7 +234,8 @@ fn render_inspector_pane(
 /// Returns the reference for the views' element, in which [`keep_focus`] runs.
 #[hook]
 fn use_focus_keeper(has_key: bool) -> NodeRef {
-    let (panel, had_key) = (use_node_ref(), use_memo((), |()| Cell::new(false)));
+    let panel = use_node_ref();
+    let had_key = use_memo((), |()| Cell::new(false));
     use_effect_with((panel.clone(), has_key), move |(panel, has_key)| {
         if had_key.replace(*has_key) != *has_key {
             panel.cast().and_then(|panel| keep_focus(&panel));
@@ -267,7 +269,8 @@ fn render_inspector(key: Vec<u8>, registry: &Registry, panel: &RegistryControlle
         _ => None,
     };
     let on_put = {
-        let (controller, name) = (panel.controller.clone(), name.clone());
+        let controller = panel.controller.clone();
+        let name = name.clone();
         Callback::from(move |edit: Edit| run_put(&controller, &name, &edit))
     };
     html! {

@@ -38,7 +38,8 @@ pub(super) fn Treemap(Props { explorer: handle, status, on_switch, is_large }: &
     let (width, height) = use_size(&pane);
     let is_large = *is_large || width >= LARGE_FROM_PX.0 && height >= LARGE_FROM_PX.1;
     let percent = if is_large { LARGE_PERCENT } else { 100 };
-    let (width, height) = (width * 100 / percent, height * 100 / percent);
+    let width = width * 100 / percent;
+    let height = height * 100 / percent;
     let explorer = handle.state.borrow();
     let aggregated = use_memo((Rc::as_ptr(&handle.state), explorer.map_version), |_| {
         aggregate_children(&explorer)
@@ -69,7 +70,8 @@ pub(super) fn Treemap(Props { explorer: handle, status, on_switch, is_large }: &
     categories.dedup();
     let own: Vec<Node> = tiles.iter().filter_map(|tile| tile.content.node.clone()).collect();
     let on_action = {
-        let (pane, on_action) = (pane.clone(), handle.on_action.clone());
+        let pane = pane.clone();
+        let on_action = handle.on_action.clone();
         Callback::from(move |action: Action| {
             // A zoom removes the focused tile.
             if let Some(pane) =
@@ -81,7 +83,8 @@ pub(super) fn Treemap(Props { explorer: handle, status, on_switch, is_large }: &
         })
     };
     let onkeydown = {
-        let (handle, on_action) = (handle.clone(), on_action.clone());
+        let handle = handle.clone();
+        let on_action = on_action.clone();
         Callback::from(move |event: KeyboardEvent| {
             let outer = zoom_out_target(&handle.state.borrow());
             if let Some(outer) =

@@ -65,7 +65,8 @@ pub(crate) struct Props {
 
 #[component]
 pub(crate) fn ValueInspector(props: &Props) -> Html {
-    let (chosen, is_editing) = (use_state_eq(|| None), use_state_eq(|| false));
+    let chosen = use_state_eq(|| None);
+    let is_editing = use_state_eq(|| false);
     let field = use_node_ref();
     let loaded = match &props.value {
         SelectedValue::Loaded(loaded) => Some(Rc::clone(loaded)),
@@ -96,7 +97,8 @@ pub(crate) fn ValueInspector(props: &Props) -> Html {
         _ => Tab::Yaml,
     });
     let show = |tab: Tab, edits: bool| {
-        let (chosen, is_editing) = (chosen.setter(), is_editing.setter());
+        let chosen = chosen.setter();
+        let is_editing = is_editing.setter();
         Callback::from(move |_: MouseEvent| {
             chosen.set(Some(tab));
             is_editing.set(edits);
@@ -113,7 +115,9 @@ pub(crate) fn ValueInspector(props: &Props) -> Html {
         html! { <button aria-pressed={(own == tab).to_string()} data-testid={testid} {onclick}>{ say(title) }</button> }
     };
     let put = {
-        let (field, on_put, close) = (field.clone(), props.on_put.clone(), show(Tab::Yaml, false));
+        let field = field.clone();
+        let on_put = props.on_put.clone();
+        let close = show(Tab::Yaml, false);
         let is_protobuf = loaded
             .as_ref()
             .is_some_and(|it| detect_encoding(&it.0.value, &it.1) == Encoding::Protobuf);

@@ -52,7 +52,8 @@ pub(super) fn WriteLog(props: &Props) -> Html {
     let last = use_mut_ref(|| (None, (0, 0)));
     let newest = groups.iter().rfind(|it| it.line.is_some() && !it.is_truncated).map(|it| it.id);
     use_effect_with((Rc::clone(groups), size, follow.clone()), {
-        let (list, last) = (list.clone(), Rc::clone(&last));
+        let list = list.clone();
+        let last = Rc::clone(&last);
         move |(groups, size, follow)| {
             let Some(list) = list.cast::<Element>().filter(|_| size.1 > 0) else { return };
             let is_new = last.borrow().0 != newest && **follow != FollowMode::Nothing;
@@ -69,12 +70,14 @@ pub(super) fn WriteLog(props: &Props) -> Html {
         }
     });
     let onscroll = {
-        let (list, follow) = (list.clone(), follow.setter());
+        let list = list.clone();
+        let follow = follow.setter();
         Callback::from(move |_| {
             let Some(list) = list.cast::<Element>().filter(|it| it.client_height() > 0) else {
                 return;
             };
-            let (top, height) = (list.scroll_top(), list.scroll_height());
+            let top = list.scroll_top();
+            let height = list.scroll_height();
             let before = std::mem::replace(&mut last.borrow_mut().1, (top, height));
             // When rows come and go, it is the browser that moves the list and not the user.
             if before.0 != top && before.1 == height {

@@ -41,7 +41,9 @@ pub(crate) fn SequenceView(props: &Props) -> Html {
     let seek = props.on_seek.clone().unwrap_or_default();
 
     let onkeydown = {
-        let (diagram, selected, seek) = (Rc::clone(&diagram), selected.setter(), seek.clone());
+        let diagram = Rc::clone(&diagram);
+        let selected = selected.setter();
+        let seek = seek.clone();
         move |event: KeyboardEvent| {
             let Some(last) = diagram.arrows.len().checked_sub(1) else { return };
             let next = match (event.key().as_str(), at) {
@@ -61,7 +63,9 @@ pub(crate) fn SequenceView(props: &Props) -> Html {
         }
     };
     let onclick = {
-        let (diagram, svg, seek) = (Rc::clone(&diagram), props.svg.clone(), seek.clone());
+        let diagram = Rc::clone(&diagram);
+        let svg = props.svg.clone();
+        let seek = seek.clone();
         move |event: MouseEvent| {
             let Some(svg) = svg.cast::<Element>() else { return };
             let x = (f64::from(event.client_x()) - svg.get_bounding_client_rect().left())
@@ -76,8 +80,10 @@ pub(crate) fn SequenceView(props: &Props) -> Html {
         move || selected.set(id.clone())
     };
     let arrow = |(index, arrow): (usize, &Arrow)| {
-        let (enter, leave) = (select(Some(arrow.id.clone())), select(None));
-        let (seek, time_us) = (seek.clone(), arrow.time_us);
+        let enter = select(Some(arrow.id.clone()));
+        let leave = select(None);
+        let seek = seek.clone();
+        let time_us = arrow.time_us;
         let onclick = move |event: MouseEvent| {
             event.stop_propagation();
             seek.emit(time_us);
@@ -98,10 +104,8 @@ pub(crate) fn SequenceView(props: &Props) -> Html {
             </g>
         }
     };
-    let (start, end) = (
-        wording::format_time(diagram.axis.start_us()),
-        wording::format_time(diagram.axis.end_us()),
-    );
+    let start = wording::format_time(diagram.axis.start_us());
+    let end = wording::format_time(diagram.axis.end_us());
     let is_empty = props.sequence.changes.is_empty();
     let blur = select(None);
     html! {

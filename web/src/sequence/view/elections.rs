@@ -29,7 +29,9 @@ pub(super) fn Elections(props: &Props) -> Html {
     let experiment = (*latest).clone().filter(|it| it.session == props.session);
     let obstacle = find_obstacle(&controller.state().diagram.stable_frame);
     let start = {
-        let (controller, runner, latest) = (controller.clone(), runner.clone(), latest.setter());
+        let controller = controller.clone();
+        let runner = runner.clone();
+        let latest = latest.setter();
         Callback::from(move |()| {
             let latest = latest.clone();
             let report = Callback::from(move |it| latest.set(Some(Rc::new(it))));
@@ -41,7 +43,8 @@ pub(super) fn Elections(props: &Props) -> Html {
     // Results stay, so that the user can open several runs in turn.
     let has_results = experiment.as_ref().is_some_and(|it| !it.runs.is_empty());
     use_effect_with((props.open, props.session), {
-        let (start, stop) = (start.clone(), stop.clone());
+        let start = start.clone();
+        let stop = stop.clone();
         move |(open, _)| {
             if *open && !has_results && obstacle.is_none() {
                 start.emit(());
@@ -100,10 +103,8 @@ fn find_obstacle(frame: &Frame) -> Option<&'static str> {
 
 /// Explains what the runs do.
 fn describe_method(controller: &ControllerHandle, experiment: &Experiment) -> String {
-    let (time, branch) = (
-        wording::format_time(experiment.moment.time_us),
-        crate::timeline::branches::branch_label(experiment.branch),
-    );
+    let time = wording::format_time(experiment.moment.time_us);
+    let branch = crate::timeline::branches::branch_label(experiment.branch);
     let mut text = fill(
         "Every run starts at {0} of branch {1}, with its own seed for the election timeouts.",
         &[&time, &branch],
@@ -146,10 +147,8 @@ fn format_summary(experiment: &Experiment) -> String {
             &[&format_seconds(median), &splits],
         ));
     }
-    let (failures, limit) = (
-        runs.iter().filter(|it| it.is_none()).count(),
-        wording::format_duration(experiment.limit_us),
-    );
+    let failures = runs.iter().filter(|it| it.is_none()).count();
+    let limit = wording::format_duration(experiment.limit_us);
     if failures > 0 {
         sentences.push(fill("{0} had no leader after {1}.", &[&failures, &limit]));
     }
@@ -200,14 +199,17 @@ fn Plot(props: &PlotProps) -> Html {
     let selected = use_state_eq(|| None::<usize>);
     let at = plot.dots.iter().position(|dot| Some(dot.run) == *selected);
     let open = {
-        let (controller, experiment) = (props.controller.clone(), Rc::clone(experiment));
+        let controller = props.controller.clone();
+        let experiment = Rc::clone(experiment);
         Callback::from(move |run: usize| {
             controller.dispatch(PageEvent::Open(Dialog::None));
             experiment.open_run(&controller, run);
         })
     };
     let onkeydown = {
-        let (dots, selected, open) = (plot.dots.clone(), selected.setter(), open.clone());
+        let dots = plot.dots.clone();
+        let selected = selected.setter();
+        let open = open.clone();
         move |event: KeyboardEvent| {
             let next = match (event.key().as_str(), at) {
                 ("Enter" | " ", Some(at)) => {
@@ -228,7 +230,8 @@ fn Plot(props: &PlotProps) -> Html {
         }
     };
     let dot = |dot: &Dot| {
-        let (run, election) = (dot.run, experiment.runs[dot.run].as_ref());
+        let run = dot.run;
+        let election = experiment.runs[dot.run].as_ref();
         let outcome =
             election.map_or("none", |it| if it.has_split_vote { "split" } else { "elected" });
         let is_selected = *selected == Some(run);

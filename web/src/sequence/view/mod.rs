@@ -55,7 +55,8 @@ fn render_label(long: AttrValue, short: AttrValue) -> Html {
 #[component]
 pub(crate) fn SequenceTab(props: &Props) -> Html {
     let controller = &props.controller;
-    let (zoom, chosen) = (use_state(|| 0), use_state(|| None));
+    let zoom = use_state(|| 0);
+    let chosen = use_state(|| None);
     let elections_only = chosen.unwrap_or(props.prefers_elections);
     crate::sequence::use_polling(controller, props.epoch, props.is_shown, elections_only);
     let sequence = use_memo(Rc::clone(&props.answer), |answer| {
@@ -68,7 +69,8 @@ pub(crate) fn SequenceTab(props: &Props) -> Html {
         html! { <button aria-pressed={(elections_only == value).to_string()} data-testid={testid} {onclick}>{ text }</button> }
     };
     let zoom_button = |sign: &'static str, name: AttrValue, testid: &'static str, by: i8| {
-        let (next, zoom) = (*zoom + by, zoom.setter());
+        let next = *zoom + by;
+        let zoom = zoom.setter();
         html! {
             <button class="square" title={name.clone()} aria-label={name} data-testid={testid} disabled={!ZOOMS.contains(&next)} onclick={move |_| zoom.set(next)}>
                 <span aria-hidden="true">{ sign }</span>

@@ -97,7 +97,8 @@ fn render_actions(
     selection: &Selection,
     inspection: &SnapshotController,
 ) -> Html {
-    let (is_masked, is_yaml) = (is_masked(object), !object.manifest.is_empty());
+    let is_masked = is_masked(object);
+    let is_yaml = !object.manifest.is_empty();
     let on_download = {
         let object = Rc::clone(object);
         move |_| {

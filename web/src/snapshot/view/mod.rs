@@ -100,7 +100,8 @@ pub(crate) fn SnapshotExplorer(Props { controller, open, file }: &Props) -> Html
     });
     let root = use_node_ref();
     use_effect_with(*open, {
-        let (controller, root) = (controller.clone(), root.clone());
+        let controller = controller.clone();
+        let root = root.clone();
         move |_| {
             let dialog = root.cast::<Element>().and_then(|root| root.closest("dialog").ok()?);
             let listeners = dialog.map(|dialog| accept_drops(&controller, &dialog));
@@ -148,7 +149,8 @@ pub(crate) fn SnapshotExplorer(Props { controller, open, file }: &Props) -> Html
 
 fn accept_drops(controller: &ControllerHandle, dialog: &Element) -> [EventListener; 3] {
     ["dragover", "dragleave", "drop"].map(|name| {
-        let (controller, target) = (controller.clone(), dialog.clone());
+        let controller = controller.clone();
+        let target = dialog.clone();
         let options = EventListenerOptions::enable_prevent_default();
         EventListener::new_with_options(dialog, name, options, move |event| {
             let Some(data) = drag_data(event, "Files") else { return };
@@ -217,7 +219,9 @@ fn render_toolbar(
     let is_archive = summary.file_bytes != file.size() as u64;
     let on_start = {
         let release = etcd_release(summary).unwrap_or_default().to_string();
-        let (controller, file, inspection) = (controller.clone(), file.clone(), inspection.clone());
+        let controller = controller.clone();
+        let file = file.clone();
+        let inspection = inspection.clone();
         move |_| {
             spawn_local(start_cluster(
                 controller.clone(),

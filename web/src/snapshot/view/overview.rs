@@ -16,7 +16,8 @@ const KEY_CHARS_MAX: usize = 160;
 const BAR_UNITS: u64 = 10_000;
 
 pub(super) fn render_overview(summary: &Summary, inspection: &SnapshotController) -> Html {
-    let (language, parts) = (current_language(), snapshot::file_parts(summary));
+    let language = current_language();
+    let parts = snapshot::file_parts(summary);
     let (main, others) = parts.split_at(MAIN_PARTS);
     let part = |part: &FilePart| {
         html! {
@@ -28,8 +29,8 @@ pub(super) fn render_overview(summary: &Summary, inspection: &SnapshotController
         }
     };
     let segments: Vec<_> = parts.iter().map(|part| (part.id, part.bytes)).collect();
-    let (savings, status) =
-        (snapshot::estimate_savings(summary), snapshot::status_fields(summary, &language));
+    let savings = snapshot::estimate_savings(summary);
+    let status = snapshot::status_fields(summary, &language);
     html! {
         <div key="overview" class="snapshot-overview" tabindex="0" role="group" aria-label={say("Overview")} data-testid="snapshot-summary">
             <section class="snapshot-space">
@@ -109,7 +110,8 @@ fn render_ranking(ranking: &KeyRanking<'_>, inspection: &SnapshotController) -> 
     let highest = ranking.rows.first().map_or(0, |(_, figure, _)| *figure);
     let part = if ranking.id == "largest" { "live" } else { "history" };
     let key_row = |(usage, figure, text): &(&KeyUsage, u64, String)| {
-        let (node, is_deleted) = (Node::key(&usage.key.0), usage.live_bytes == 0);
+        let node = Node::key(&usage.key.0);
+        let is_deleted = usage.live_bytes == 0;
         let onclick = inspection.update_callback(move |it, _| {
             it.go_to_node(node.clone(), it.with_history || is_deleted)
         });

@@ -108,7 +108,8 @@ impl Console {
 
     /// Opens a block for an upload. Like a click, it does not wait for the foreground command.
     pub(crate) fn add_upload(&mut self, call: u64, prompt: String, name: &str) {
-        let (calls, line) = (vec![call], crate::terminal::files::format_upload_line(name));
+        let calls = vec![call];
+        let line = crate::terminal::files::format_upload_line(name);
         self.push_block(Block {
             calls,
             prompt,

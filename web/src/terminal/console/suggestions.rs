@@ -45,7 +45,8 @@ fn is_nearly_empty(console: &Console) -> bool {
 }
 
 fn candidates(state: &State) -> Vec<String> {
-    let (options, hosts) = (&state.params.options, &state.diagram.stable_frame.hosts);
+    let options = &state.params.options;
+    let hosts = &state.diagram.stable_frame.hosts;
     let tab = hosts.iter().find(|host| host.name == *state.terminal.consoles.host);
     let machine = tab.and_then(|tab| hosts.iter().find(|host| host.name == tab.at));
     let has = |unit: &str| machine.is_some_and(|it| it.services.iter().any(|own| own.0 == unit));

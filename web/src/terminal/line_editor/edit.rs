@@ -7,7 +7,8 @@ impl LineEditor {
     /// The position that a motion leads to. In multi-line text, start and end refer to the current
     /// line.
     pub(super) fn motion_target(&self, motion: Motion) -> usize {
-        let (text, at) = (self.text.as_str(), self.cursor);
+        let text = self.text.as_str();
+        let at = self.cursor;
         match motion {
             Motion::Left => words::previous_grapheme(text, at),
             Motion::Right => words::next_grapheme(text, at),
@@ -28,7 +29,8 @@ impl LineEditor {
     /// Kills the text up to the motion's target. Consecutive kills form one kill ring entry.
     pub(super) fn kill(&mut self, motion: Motion, joins: bool) {
         let to = self.motion_target(motion);
-        let (start, end) = (to.min(self.cursor), to.max(self.cursor));
+        let start = to.min(self.cursor);
+        let end = to.max(self.cursor);
         let cut = self.text[start..end].to_owned();
         let is_back = to < self.cursor;
         self.replace(start, end, "");

@@ -3,7 +3,8 @@
 use super::*;
 
 fn key(name: &str) -> Key<'_> {
-    let (ctrl, alt) = (name.starts_with("C-"), name.starts_with("A-"));
+    let ctrl = name.starts_with("C-");
+    let alt = name.starts_with("A-");
     let name = if ctrl || alt { &name[2..] } else { name };
     Key { name, ctrl, alt, ..Key::default() }
 }

@@ -66,7 +66,9 @@ fn skip_forward_while(text: &str, at: usize, skip: impl Fn(char) -> bool) -> usi
 /// The last shell word of a line. Quoted or escaped whitespace does not split words.
 pub(super) fn last_word(line: &str) -> &str {
     let line = line.trim_end();
-    let (mut start, mut quote, mut escaped) = (0, None, false);
+    let mut start = 0;
+    let mut quote = None;
+    let mut escaped = false;
     for (at, c) in line.char_indices() {
         if std::mem::take(&mut escaped) {
             continue;

@@ -208,10 +208,13 @@ fn render_copy_button(props: &Props, pre: NodeRef) -> Html {
 
 /// Copies the output, or selects it if the clipboard is unavailable.
 fn copy_callback(props: &Props, pre: NodeRef) -> Callback<MouseEvent> {
-    let (controller, block) = (props.controller.clone(), props.block.clone());
+    let controller = props.controller.clone();
+    let block = props.block.clone();
     Callback::from(move |event: MouseEvent| {
         event.stop_propagation();
-        let (controller, pre, lines) = (controller.clone(), pre.clone(), block.output.line_count());
+        let controller = controller.clone();
+        let pre = pre.clone();
+        let lines = block.output.line_count();
         write_clipboard(&block.output.text(), move |is_written| {
             let message = if is_written {
                 fill("{0} lines copied", &[&lines])

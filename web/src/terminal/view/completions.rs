@@ -85,7 +85,8 @@ fn scroll_to_selected(list: &NodeRef) {
     let chosen = list.query_selector("[aria-selected=true]").ok().flatten();
     let chosen = chosen.and_then(|c| wasm_bindgen::JsCast::dyn_into::<HtmlElement>(c).ok());
     let Some(chosen) = chosen else { return };
-    let (top, bottom) = (chosen.offset_top(), chosen.offset_top() + chosen.offset_height());
+    let top = chosen.offset_top();
+    let bottom = chosen.offset_top() + chosen.offset_height();
     if top < list.scroll_top() {
         list.set_scroll_top(top);
     } else if bottom > list.scroll_top() + list.client_height() {

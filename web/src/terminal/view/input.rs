@@ -84,7 +84,9 @@ pub(crate) fn InputLine(props: &Props) -> Html {
     });
     // Also re-renders the parts that depend on the line.
     let change: ApplyEdit = {
-        let (field, typing, redraw) = (field.clone(), typing.clone(), redraw.clone());
+        let field = field.clone();
+        let typing = typing.clone();
+        let redraw = redraw.clone();
         Rc::new(move |act| {
             let Some(field) = field.cast::<HtmlTextAreaElement>() else { return };
             typing.borrow_mut().read_from_field(&field);
@@ -94,7 +96,8 @@ pub(crate) fn InputLine(props: &Props) -> Html {
         })
     };
     use_effect_with(props.completion_reply.clone(), {
-        let (change, controller) = (change.clone(), props.controller.clone());
+        let change = change.clone();
+        let controller = props.controller.clone();
         move |completed: &Option<Rc<(u64, Completion)>>| {
             if let Some(completed) = completed {
                 change(&|typing| apply_completion(&controller, typing, completed));
@@ -102,7 +105,8 @@ pub(crate) fn InputLine(props: &Props) -> Html {
         }
     });
     use_effect_with(props.insert.clone(), {
-        let (change, field) = (change.clone(), field.clone());
+        let change = change.clone();
+        let field = field.clone();
         move |insert: &Option<Rc<(u64, String)>>| {
             if let (Some(insert), Some(field)) = (insert, field.cast::<HtmlElement>()) {
                 change(&|typing| typing.editor.set_line(insert.1.clone(), insert.1.len()));
@@ -221,9 +225,12 @@ impl Handlers {
         typing: &Rc<std::cell::RefCell<InputState>>,
         redraw: UseForceUpdateHandle,
     ) -> Handlers {
-        let (controller, history) = (props.controller.clone(), props.history.clone());
-        let (completion_enabled, is_secret) = (props.completion_enabled, props.is_secret);
-        let (on_key, key_redraw) = (typing.clone(), redraw.clone());
+        let controller = props.controller.clone();
+        let history = props.history.clone();
+        let completion_enabled = props.completion_enabled;
+        let is_secret = props.is_secret;
+        let on_key = typing.clone();
+        let key_redraw = redraw.clone();
         let keydown = Callback::from(move |event: KeyboardEvent| {
             let Some(field) = target_field(&event) else { return };
             let mut typing = on_key.borrow_mut();
@@ -236,7 +243,8 @@ impl Handlers {
             pressed.handle_key(&event, &field, &mut typing);
             key_redraw.force_update();
         });
-        let (on_input, input_redraw) = (typing.clone(), redraw.clone());
+        let on_input = typing.clone();
+        let input_redraw = redraw.clone();
         let input = Callback::from(move |event: InputEvent| {
             let Some(field) = target_field(&event) else { return };
             let mut typing = on_input.borrow_mut();
@@ -245,7 +253,8 @@ impl Handlers {
             input_redraw.force_update();
         });
         let controller = props.controller.clone();
-        let (on_paste, paste_redraw) = (typing.clone(), redraw);
+        let on_paste = typing.clone();
+        let paste_redraw = redraw;
         let paste = Callback::from(move |event: DomEvent| {
             handle_paste(&controller, &event);
             // A paste that runs at once empties the field without an input event.

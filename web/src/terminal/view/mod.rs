@@ -93,15 +93,18 @@ pub(crate) fn ConsolePane(props: &Props) -> Html {
     let list = use_node_ref();
     let end = use_mut_ref(|| AutoScroll::new(GrowthDirection::Down));
     use_effect_with((props.console.clone(), props.is_paused, props.is_loading), {
-        let (list, end) = (list.clone(), end.clone());
+        let list = list.clone();
+        let end = end.clone();
         move |_| end.borrow_mut().scroll_to_end(&list)
     });
     use_effect_with((), {
-        let (list, end) = (list.clone(), end.clone());
+        let list = list.clone();
+        let end = end.clone();
         move |()| follow_on_resize(list, end)
     });
     let onclick = {
-        let (controller, list) = (props.controller.clone(), list.clone());
+        let controller = props.controller.clone();
+        let list = list.clone();
         Callback::from(move |event: MouseEvent| focus_unless_selecting(&controller, &list, &event))
     };
     let onscroll = scroll_handler(&list, &end);
@@ -301,7 +304,8 @@ fn render_switch(
     change: impl Fn(bool) -> Settings,
 ) -> Html {
     let SwitchView { name, title, on, disabled } = view;
-    let (controller, turned) = (props.controller.clone(), change(!on));
+    let controller = props.controller.clone();
+    let turned = change(!on);
     let onchange = Callback::from(move |_: DomEvent| change_settings(&controller, turned));
     html! {
         <label class="switch" {title}>

@@ -62,7 +62,8 @@ pub(crate) fn Upload(props: &Props) -> Html {
 
 fn accept_drops(controller: &Rc<Controller>, pane: &HtmlElement) -> [EventListener; 4] {
     ["dragenter", "dragover", "dragleave", "drop"].map(|name| {
-        let (controller, target) = (Rc::clone(controller), pane.clone());
+        let controller = Rc::clone(controller);
+        let target = pane.clone();
         let options = EventListenerOptions::enable_prevent_default();
         EventListener::new_with_options(pane, name, options, move |event| {
             let Some(data) = drag_data(event, "Files") else { return };
@@ -118,10 +119,12 @@ fn dropped_files(data: &DataTransfer) -> Vec<(File, bool)> {
 
 /// Reads the files one after the other, which keeps them in order.
 fn upload(controller: &Rc<Controller>, files: Vec<(File, bool)>) {
-    let (controller, host) = (Rc::clone(controller), controller.active_host());
+    let controller = Rc::clone(controller);
+    let host = controller.active_host();
     spawn_local(async move {
         for (file, is_directory) in files {
-            let (host, name) = (host.to_string(), file.name());
+            let host = host.to_string();
+            let name = file.name();
             match read_file(&file, is_directory).await {
                 Ok(content) => {
                     submit_input(&controller, Input::Upload { host, name, content });

@@ -102,7 +102,8 @@ impl Follower {
         if runs {
             self.send(&ToLab::Act { call, action: Action::Run { until_ms: goal.time_us / 1000 } });
         } else {
-            let (inputs, to) = (goal.log.inputs.clone(), goal.log.moment_at(goal.time_us));
+            let inputs = goal.log.inputs.clone();
+            let to = goal.log.moment_at(goal.time_us);
             let seek =
                 Box::new(Seek { call, inputs, to, steps: self.controller.state().step_goals() });
             self.send(&match self.sent {
@@ -147,7 +148,8 @@ impl Follower {
             return;
         }
         let Some(FollowTarget { branch, log, .. }) = &self.sent else { return };
-        let (branch, moment) = (*branch, log.moment_at(self.frame.time_us));
+        let branch = *branch;
+        let moment = log.moment_at(self.frame.time_us);
         self.report(TimelineEvent::OtherFrame(branch, Rc::clone(&self.frame)));
         if std::mem::take(&mut self.is_overview_stale) {
             self.pending_overviews.push((branch, moment));

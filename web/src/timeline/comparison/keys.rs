@@ -63,7 +63,8 @@ pub(super) fn render_table(reply: Option<&FromLab>, opposite_reply: Option<&From
         own.pairs.iter().map(|pair| (pair, opposite.and_then(|it| describe_difference(pair, it))));
     let (different, same): (Vec<_>, Vec<_>) = compared.partition(|(_, note)| note.is_some());
     let row = |(pair, note): (&PairView, Option<AttrValue>)| {
-        let (key, is_cut) = (display_key(&pair.key), pair.value_bytes > pair.value.len() as u64);
+        let key = display_key(&pair.key);
+        let is_cut = pair.value_bytes > pair.value.len() as u64;
         html! {
             <tr key={key.clone()} data-key={key.clone()} data-differs={note.is_some().to_string()}>
                 <td translate="no" title={key.clone()}>{ key }</td>

@@ -61,7 +61,8 @@ fn SideBySide(props: &Props) -> Html {
         is_playing: !frame.held && props.time_us == frame.time_us,
     };
     use_effect_with(goal, {
-        let (controller, follower) = (controller.clone(), follower.clone());
+        let controller = controller.clone();
+        let follower = follower.clone();
         move |goal| match &*follower {
             Ok(follower) => follower.borrow_mut().follow(goal.clone()),
             Err(text) => {
@@ -85,7 +86,8 @@ fn SideBySide(props: &Props) -> Html {
     let on_tab = use_callback(tab.setter(), |chosen: SideTab, tab| tab.set(chosen));
     let side = |branch: usize| {
         let is_current = branch == comparison.current;
-        let (current_reply, other_reply) = (&comparison.current_reply, &comparison.other_reply);
+        let current_reply = &comparison.current_reply;
+        let other_reply = &comparison.other_reply;
         let (frame, send, reply, opposite_reply) = if is_current {
             (Some(Rc::clone(frame)), &send_current, current_reply, other_reply)
         } else {
@@ -112,7 +114,8 @@ fn SideBySide(props: &Props) -> Html {
             />
         }
     };
-    let (current, other) = (comparison.current, comparison.other);
+    let current = comparison.current;
+    let other = comparison.other;
     html! {
         <div class="comparison" data-testid="comparison">
             { for [current.min(other), current.max(other)].into_iter().map(side) }

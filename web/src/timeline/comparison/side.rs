@@ -89,13 +89,15 @@ pub(super) fn Side(props: &Props) -> Html {
         query.iter().for_each(|(message, _)| send.emit(message.clone()));
     });
     let tab_button = |it: &SideTab| {
-        let (it, (title, testid)) = (*it, it.title_and_testid());
+        let (title, testid) = it.title_and_testid();
+        let it = *it;
         let onclick = props.on_tab.reform(move |_: MouseEvent| it);
         html! {
             <button key={testid} aria-pressed={(it == *tab).to_string()} data-testid={testid} {onclick}>{ title }</button>
         }
     };
-    let (branch, name) = (*branch, branch_label(*branch));
+    let name = branch_label(*branch);
+    let branch = *branch;
     let content = match (frame, &props.failure) {
         (_, Some(text)) => {
             let text = fill("Branch {0} could not be replayed: {1}", &[&name, text]);
@@ -142,7 +144,8 @@ pub(super) fn Side(props: &Props) -> Html {
 }
 
 fn render_tab_content(props: &Props, frame: &Rc<Frame>) -> Html {
-    let (controller, frame) = (props.controller.clone(), Rc::clone(frame));
+    let controller = props.controller.clone();
+    let frame = Rc::clone(frame);
     match props.tab {
         SideTab::Cluster => html! { <Diagram {controller} {frame} is_still={props.is_still} /> },
         SideTab::Sequence => {

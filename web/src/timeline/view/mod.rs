@@ -59,7 +59,8 @@ impl Props {
         let known =
             |branch: usize| state.timeline.overviews.get(branch).cloned().unwrap_or_default();
         let ends = |branch: usize| {
-            let (mut end_us, known_us) = (state.end_us(branch), known(branch).until.time_us);
+            let mut end_us = state.end_us(branch);
+            let known_us = known(branch).until.time_us;
             if is_playing && branch == current {
                 // With reduced motion, the time that is shown lags behind.
                 end_us = state.branches.log().end_us.max(state.diagram.shown_frame.time_us);
@@ -141,8 +142,10 @@ pub(crate) fn Timeline(props: &Props) -> Html {
     });
     let drag = use_mut_ref(|| None::<Drag>);
     let onpointerdown = {
-        let (controller, node, drawn, drag) =
-            (Rc::clone(controller), node.clone(), drawn.clone(), drag.clone());
+        let controller = Rc::clone(controller);
+        let node = node.clone();
+        let drawn = drawn.clone();
+        let drag = drag.clone();
         Callback::from(move |event: PointerEvent| {
             let Some(element) = node.cast::<Element>().filter(|_| event.button() == 0) else {
                 return;
@@ -153,8 +156,10 @@ pub(crate) fn Timeline(props: &Props) -> Html {
         })
     };
     let onpointermove = {
-        let (controller, node, drawn, drag) =
-            (Rc::clone(controller), node.clone(), drawn.clone(), drag.clone());
+        let controller = Rc::clone(controller);
+        let node = node.clone();
+        let drawn = drawn.clone();
+        let drag = drag.clone();
         Callback::from(move |event: PointerEvent| {
             let mut drag = drag.borrow_mut();
             let drag = drag.as_mut().filter(|drag| drag.pointer == event.pointer_id());
@@ -168,7 +173,8 @@ pub(crate) fn Timeline(props: &Props) -> Html {
     };
     let onpointerup = Callback::from(move |_: PointerEvent| *drag.borrow_mut() = None);
     let onkeydown = {
-        let (controller, source) = (Rc::clone(controller), source.clone());
+        let controller = Rc::clone(controller);
+        let source = source.clone();
         Callback::from(move |event: KeyboardEvent| {
             let is_plain = !(event.ctrl_key() || event.meta_key() || event.alt_key());
             if is_plain && handle_key(&controller, &source.branches(&overviews), &event) {
@@ -176,7 +182,8 @@ pub(crate) fn Timeline(props: &Props) -> Html {
             }
         })
     };
-    let (time, end) = (draw::wording::format_time(*time_us), draw::wording::format_time(*end_us));
+    let time = draw::wording::format_time(*time_us);
+    let end = draw::wording::format_time(*end_us);
     let value = match source.ends.len() {
         1 => fill("{0} of {1}", &[&time, &end]),
         _ => fill("{0} of {1}, branch {2}", &[&time, &end, &branch_label(source.current)]),
@@ -311,7 +318,8 @@ pub(crate) fn BranchControls(props: &BranchProps) -> Html {
     let first_fork = branches.all.iter().filter_map(|it| it.origin).map(|(_, at)| at).min();
     let row = |(index, branch): (usize, &crate::timeline::branches::Branch)| {
         let from = branch.origin.map(|(_, moment)| moment).or(first_fork).unwrap_or_default();
-        let (name, is_current) = (branch_label(index), index == branches.current);
+        let name = branch_label(index);
+        let is_current = index == branches.current;
         html! {
             <div key={index} class="branch-row">
                 <button

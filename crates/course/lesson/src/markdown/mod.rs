@@ -56,7 +56,8 @@ pub(crate) fn parse_sections(
     let text = tree::normalise(source);
     let nodes = tree::parse(&text, errors);
     let mut converter = Converter { dir, images, errors, commands: Vec::new() };
-    let (mut sections, mut current) = (Vec::new(), Section::default());
+    let mut sections = Vec::new();
+    let mut current = Section::default();
     let mut nodes = nodes.iter().peekable();
     while let Some(node) = nodes.next() {
         if let Some(level) = section_level(node) {

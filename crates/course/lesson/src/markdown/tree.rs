@@ -45,7 +45,9 @@ pub(super) fn normalise(source: &str) -> String {
 pub(super) fn parse<'t>(text: &'t str, errors: &mut Vec<Located<String>>) -> Vec<Node<'t>> {
     let line_starts: Vec<usize> =
         std::iter::once(0).chain(text.match_indices('\n').map(|(at, _)| at + 1)).collect();
-    let (mut blocks, mut open, mut skipped) = (Vec::new(), Vec::<Node<'t>>::new(), 0_usize);
+    let mut blocks = Vec::new();
+    let mut open = Vec::<Node<'t>>::new();
+    let mut skipped = 0_usize;
     for (event, range) in Parser::new_ext(text, OPTIONS).into_offset_iter() {
         let line = line_starts.partition_point(|start| *start <= range.start);
         let node = Node {

@@ -38,7 +38,8 @@ pub(crate) trait StoreExt {
 
 impl StoreExt for AuthStore {
     fn add_user(&mut self, name: &str, password: &str) -> Result<(), Error> {
-        let (name, password) = (name.into(), password.into());
+        let name = name.into();
+        let password = password.into();
         let mut request = AuthUserAddRequest { name, password, ..Default::default() };
         hash_user_add(&mut request, 4, SALT);
         self.user_add(&request).map(|_| ())
@@ -56,7 +57,8 @@ impl StoreExt for AuthStore {
     }
 
     fn passwd(&mut self, name: &str, password: &str) -> Result<(), Error> {
-        let (name, password) = (name.into(), password.into());
+        let name = name.into();
+        let password = password.into();
         let mut request = AuthUserChangePasswordRequest { name, password, ..Default::default() };
         auth::hash_change_password(&mut request, 4, SALT);
         self.user_change_password(&request).map(|_| ())
@@ -86,7 +88,8 @@ impl StoreExt for AuthStore {
     }
 
     fn revoke(&mut self, role: &str, key: &str, end: &str) -> Result<(), Error> {
-        let (key, range_end) = (key.to_owned().into(), end.to_owned().into());
+        let key = key.to_owned().into();
+        let range_end = end.to_owned().into();
         let request = AuthRoleRevokePermissionRequest { role: role.into(), key, range_end };
         self.role_revoke_permission(&request).map(|_| ())
     }
@@ -134,6 +137,7 @@ pub(crate) fn readwrite_permission(key: &str, end: &str) -> Permission {
 }
 
 fn permission(kind: Type, key: &str, end: &str) -> Permission {
-    let (key, range_end) = (key.to_owned().into(), end.to_owned().into());
+    let key = key.to_owned().into();
+    let range_end = end.to_owned().into();
     Permission { perm_type: kind.into(), key, range_end }
 }

@@ -19,7 +19,8 @@ impl<'a> Client<'a> {
         endpoint: &str,
     ) -> Result<StatusResponse, ClientError> {
         let client = self.dial(endpoint).await?;
-        let (method, request) = (method::maintenance::STATUS, StatusRequest::default());
+        let method = method::maintenance::STATUS;
+        let request = StatusRequest::default();
         client.call(deadline, method, &request, Retry::Repeatable).await
     }
 
@@ -31,7 +32,8 @@ impl<'a> Client<'a> {
         revision: i64,
     ) -> Result<HashKvResponse, ClientError> {
         let client = self.dial(endpoint).await?;
-        let (method, request) = (method::maintenance::HASH_KV, HashKvRequest { revision });
+        let method = method::maintenance::HASH_KV;
+        let request = HashKvRequest { revision };
         client.call(deadline, method, &request, Retry::Repeatable).await
     }
 
@@ -42,7 +44,8 @@ impl<'a> Client<'a> {
         endpoint: &str,
     ) -> Result<DefragmentResponse, ClientError> {
         let client = self.dial(endpoint).await?;
-        let (method, request) = (method::maintenance::DEFRAGMENT, DefragmentRequest {});
+        let method = method::maintenance::DEFRAGMENT;
+        let request = DefragmentRequest {};
         client.call(deadline, method, &request, Retry::Never).await
     }
 

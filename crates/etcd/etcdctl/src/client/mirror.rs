@@ -48,7 +48,8 @@ impl<'c, 'a> Syncer<'c, 'a> {
         let revision = self.revision;
         let request =
             RangeRequest { key, range_end, limit: PAGE_KEYS, revision, ..Default::default() };
-        let (method, retry) = (method::kv::RANGE, Retry::Repeatable);
+        let method = method::kv::RANGE;
+        let retry = Retry::Repeatable;
         let page: RangeResponse =
             self.client.call(Deadline::NEVER, method, &request, retry).await?;
         if page.more {

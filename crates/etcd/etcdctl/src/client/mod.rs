@@ -384,7 +384,8 @@ impl<'a> Client<'a> {
     /// that started before auth was enabled.
     fn is_stale_login(&self, status: &Status) -> bool {
         let is = |known: Status| status.message == known.message;
-        let (has_login, is_new) = (self.config.login.is_some(), self.profile >= Profile::V3_6);
+        let has_login = self.config.login.is_some();
+        let is_new = self.profile >= Profile::V3_6;
         let is_stale = is(error::invalid_auth_token())
             || (self.profile > Profile::V3_4 && is(error::auth_old_revision()));
         if has_login {

@@ -158,7 +158,8 @@ impl<'s, 'c, 'a> Mutex<'s, 'c, 'a> {
 
     pub(crate) async fn unlock(&self, key: &Bytes) -> Result<(), ClientError> {
         let request = DeleteRangeRequest { key: key.clone(), ..DeleteRangeRequest::default() };
-        let (client, method) = (self.session.client, method::kv::DELETE_RANGE);
+        let client = self.session.client;
+        let method = method::kv::DELETE_RANGE;
         let _reply: DeleteRangeResponse =
             client.call(Deadline::NEVER, method, &request, Retry::Never).await?;
         Ok(())

@@ -42,7 +42,8 @@ impl<'a> Client<'a> {
         &self,
         deadline: Deadline,
     ) -> Result<DownloadedSnapshot, ClientError> {
-        let (mut file, mut version) = (Vec::new(), String::new());
+        let mut file = Vec::new();
+        let mut version = String::new();
         loop {
             let wire =
                 self.open_stream_before(deadline, method::maintenance::SNAPSHOT, false).await?;

@@ -54,9 +54,11 @@ impl TlsFiles<'_> {
                 "KeyFile and CertFile must both be present[key: {key}, cert: {cert}]"
             ));
         }
-        let (files, mut config) = (system.files(), TlsConfig::default());
+        let files = system.files();
+        let mut config = TlsConfig::default();
         if !cert.is_empty() {
-            let (cert, key) = (files.read_file(cert)?, files.read_file(key)?);
+            let cert = files.read_file(cert)?;
+            let key = files.read_file(key)?;
             match system.dialer() {
                 Some(dialer) => dialer.check_key_pair(&cert, &key)?,
                 None => {

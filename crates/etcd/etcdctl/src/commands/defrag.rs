@@ -18,7 +18,8 @@ pub(super) async fn run(mut invocation: Invocation<'_>) -> Result<(), Exit> {
     let data_dir = invocation.flags.text("data-dir").to_string();
     if !data_dir.is_empty() {
         if invocation.profile() >= Profile::V3_5 {
-            let (hint, end) = ("Use `etcdutl defrag` instead.", "decomissioned in v3.6");
+            let hint = "Use `etcdutl defrag` instead.";
+            let end = "decomissioned in v3.6";
             invocation.print_stderr(format!("{hint} The --data-dir is going to be {end}.\n\n"));
         }
         defrag_offline(&invocation, &data_dir).await?;
@@ -161,7 +162,8 @@ impl Log<'_> {
 
     fn log_finish(&self, before: u64, after: u64, took_us: u64) {
         let size = humanize::format_bytes(after);
-        let (before, now) = (before.cast_signed(), after.cast_signed());
+        let before = before.cast_signed();
+        let now = after.cast_signed();
         self.write(
             539,
             "finished defragmenting directory",

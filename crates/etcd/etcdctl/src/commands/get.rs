@@ -14,7 +14,8 @@ use golang::quote::quote;
 pub(super) fn plan(invocation: &Invocation<'_>) -> Result<CallPlan, Exit> {
     let request = build_request(invocation)?;
     let flags = &invocation.flags;
-    let (count_only, value_only) = (flags.bool("count-only"), flags.bool("print-value-only"));
+    let count_only = flags.bool("count-only");
+    let value_only = flags.bool("print-value-only");
     let show = move |answer: &mut CallReply<'_, '_>| {
         let format = answer.display.format;
         if count_only && format != Format::Fields {

@@ -20,7 +20,8 @@ pub(super) async fn run(invocation: &Invocation<'_>) -> Result<(), Exit> {
             ("path", golang::json::encode_string(path)),
             ("error", golang::json::encode_string(&why)),
         ];
-        let (place, text) = ("backend/backend.go:188", "failed to open database");
+        let place = "backend/backend.go:188";
+        let text = "failed to open database";
         data_dir::log_console_line(invocation, "panic", place, text, &fields);
         data_dir::simulate_panic(invocation, text)
     })?;

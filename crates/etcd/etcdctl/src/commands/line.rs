@@ -28,7 +28,8 @@ pub(crate) fn argify(invocation: &Invocation<'_>, line: &str) -> Result<Vec<Stri
 /// The result of Go's `word[1:count-1]`, or its panic message.
 fn go_slice_inner(word: &str, count: usize) -> Result<String, String> {
     let word = decode_lossless(word);
-    let (end, length) = (count - 1, word.len());
+    let end = count - 1;
+    let length = word.len();
     let out_of_range = |range| format!("runtime error: slice bounds out of range {range}");
     match word.get(1..end) {
         Some(kept) => Ok(encode_lossless(kept)),

@@ -16,7 +16,8 @@ pub(super) async fn run(mut invocation: Invocation<'_>) -> Result<(), Exit> {
             "lock takes a lock name argument and an optional command to execute",
         ));
     };
-    let (name, command) = (name.clone(), command.to_vec());
+    let name = name.clone();
+    let command = command.to_vec();
     let (client, display) = invocation.client_and_printer().await?;
     let session = Session::new(&client, invocation.flags.int("ttl")).await.map_err(Exit::error)?;
     let interrupt = Interrupt::default();

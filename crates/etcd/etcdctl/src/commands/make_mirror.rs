@@ -56,8 +56,8 @@ async fn destination_config(invocation: &Invocation<'_>, endpoint: String) -> Re
 }
 
 async fn destination_credentials(invocation: &Invocation<'_>) -> Result<Option<Credentials>, Exit> {
-    let (user, password) =
-        (invocation.flags.text("dest-user"), invocation.flags.text("dest-password"));
+    let user = invocation.flags.text("dest-user");
+    let password = invocation.flags.text("dest-password");
     let (name, password) = match user.split_once(':') {
         _ if user.is_empty() => return Ok(None),
         _ if !password.is_empty() => (user, password.to_string()),
@@ -113,7 +113,8 @@ impl<'a> Mirror<'a> {
         {
             for kv in page.kvs {
                 let put = self.put_request(&kv.key, kv.value);
-                let (method, retry) = (method::kv::PUT, Retry::Never);
+                let method = method::kv::PUT;
+                let retry = Retry::Never;
                 let _: PutResponse =
                     self.destination.call(Deadline::NEVER, method, &put, retry).await?;
                 self.copied.set(self.copied.get() + 1);
@@ -155,7 +156,8 @@ impl<'a> Mirror<'a> {
 
     async fn commit(&self, success: Vec<RequestOp>) -> Result<(), ClientError> {
         let txn = TxnRequest { success, ..TxnRequest::default() };
-        let (method, retry) = (method::kv::TXN, Retry::Never);
+        let method = method::kv::TXN;
+        let retry = Retry::Never;
         let _: TxnResponse = self.destination.call(Deadline::NEVER, method, &txn, retry).await?;
         Ok(())
     }

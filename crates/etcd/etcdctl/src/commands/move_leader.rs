@@ -23,7 +23,8 @@ pub(super) async fn run(mut invocation: Invocation<'_>) -> Result<(), Exit> {
         if status.leader != status.header.unwrap_or_default().member_id {
             continue;
         }
-        let (leader, method) = (status.leader, method::maintenance::MOVE_LEADER);
+        let leader = status.leader;
+        let method = method::maintenance::MOVE_LEADER;
         let request = MoveLeaderRequest { target_id };
         let reply: MoveLeaderResponse = client
             .call(deadline, method, &request, Retry::Repeatable)

@@ -22,7 +22,8 @@ pub(super) async fn build_request(
     invocation: &Invocation<'_>,
     from_stdin: bool,
 ) -> Result<PutRequest, Exit> {
-    let (args, flags) = (&invocation.args, &invocation.flags);
+    let args = &invocation.args;
+    let flags = &invocation.flags;
     let usage =
         || Exit::bad_args("put command needs 1 argument and input from stdin or 2 arguments");
     let key = args.first().ok_or_else(usage)?;

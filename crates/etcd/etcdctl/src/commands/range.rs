@@ -20,8 +20,10 @@ pub(super) fn check_flags(invocation: &Invocation<'_>) -> Result<(), Exit> {
 
 /// Start and end of the range that the first one or two arguments and the flags name.
 pub(super) fn key_and_end(invocation: &Invocation<'_>) -> Result<(Bytes, Bytes), Exit> {
-    let (args, flags) = (&invocation.args, &invocation.flags);
-    let (prefix, from_key) = (flags.bool("prefix"), flags.bool("from-key"));
+    let args = &invocation.args;
+    let flags = &invocation.flags;
+    let prefix = flags.bool("prefix");
+    let from_key = flags.bool("from-key");
     let key = Bytes::from(decode_lossless(&args[0]));
     if let Some(end) = args.get(1) {
         if prefix || from_key {

@@ -101,7 +101,8 @@ fn permission_range(
     end: Option<&String>,
 ) -> Result<(Bytes, Bytes), Exit> {
     let flags = &invocation.flags;
-    let (prefix, from_key) = (flags.bool("prefix"), flags.bool("from-key"));
+    let prefix = flags.bool("prefix");
+    let from_key = flags.bool("from-key");
     if prefix && from_key {
         return Err(Exit::bad_args("--from-key and --prefix flags are mutually exclusive"));
     }

@@ -61,7 +61,8 @@ fn parse_compare(invocation: &Invocation<'_>, line: &str) -> Result<Compare, Exi
     let (target, rest) = line.split_once('(').ok_or_else(|| malformed(String::new()))?;
     let line::CompareFields { key, operator, value, count } = line::scan_compare(rest);
     if count < 3 {
-        let (key, value) = (quote(&key), quote(&value));
+        let key = quote(&key);
+        let value = quote(&value);
         return Err(malformed(format!("; got {target}({key}) {operator} {value}")));
     }
     let number = |base: u32| {

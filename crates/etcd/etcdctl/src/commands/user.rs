@@ -19,7 +19,8 @@ use golang::strings::encode_lossless;
 pub(super) async fn add(invocation: &Invocation<'_>) -> Result<CallPlan, Exit> {
     let given = invocation.expect_one_arg("user add command requires user name as its argument")?;
     let flags = &invocation.flags;
-    let (no_password, flag) = (flags.bool("no-password"), flags.text("new-user-password"));
+    let no_password = flags.bool("no-password");
+    let flag = flags.text("new-user-password");
     let (name, password) = match given.split_once(':') {
         _ if no_password => (given, String::new()),
         _ if !flag.is_empty() => (given, flag.to_string()),
@@ -104,7 +105,8 @@ pub(super) fn grant_or_revoke(invocation: &Invocation<'_>) -> Result<CallPlan, E
         let usage = format!("user {verb} requires user name and role name as its argument");
         return Err(Exit::bad_args(usage));
     };
-    let (user, role) = (user.clone(), role.clone());
+    let user = user.clone();
+    let role = role.clone();
     let done = if grants { "granted to" } else { "revoked from" };
     let text = format!("Role {role} is {done} user {user}\n");
     Ok(if grants {

@@ -4,7 +4,8 @@ use crate::exit::Exit;
 use crate::process::Invocation;
 
 pub(super) fn run(invocation: &Invocation<'_>) -> Result<(), Exit> {
-    let (version, api) = (invocation.system.release(), invocation.profile().minor_version());
+    let version = invocation.system.release();
+    let api = invocation.profile().minor_version();
     let tool = invocation.tool;
     invocation.print(format!("{tool} version: {version}\nAPI version: {api}\n"));
     Ok(())

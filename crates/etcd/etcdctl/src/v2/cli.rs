@@ -183,7 +183,8 @@ fn reorder_args(flags: &'static [Flag], words: &[String], profile: Profile) -> V
         !name.is_empty() && find_flag(flags.iter().chain([&HELP]), name).is_some()
     };
     let later = profile == Profile::V3_4;
-    let (mut moved, mut others) = (Vec::new(), Vec::new());
+    let mut moved = Vec::new();
+    let mut others = Vec::new();
     let mut value_follows = false;
     for (at, word) in words.iter().enumerate() {
         let is_value = if later { !is_flag(word) } else { !word.starts_with('-') };

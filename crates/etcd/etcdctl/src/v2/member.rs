@@ -64,7 +64,8 @@ pub(super) async fn list(context: &Context<'_>) -> Outcome {
         Err(failure) => return context.fail_plain(format!("Failed to get leader:  {failure}")),
     };
     for Member { id, name, peer_urls, client_urls } in &members {
-        let (peer_urls, client_urls) = (peer_urls.join(","), client_urls.join(","));
+        let peer_urls = peer_urls.join(",");
+        let client_urls = client_urls.join(",");
         context.print(match name.as_str() {
             "" => format!("{id}[unstarted]: peerURLs={peer_urls}\n"),
             name => format!(
@@ -98,7 +99,8 @@ pub(super) async fn add(context: &Context<'_>) -> Outcome {
         let name = if member.id == id { name } else { &member.name };
         cluster.extend(member.peer_urls.iter().map(|url| format!("{name}={url}")));
     }
-    let (name, cluster) = (quote(name.as_bytes()), quote(cluster.join(",").as_bytes()));
+    let name = quote(name.as_bytes());
+    let cluster = quote(cluster.join(",").as_bytes());
     context.print(format!(
         "\nETCD_NAME={name}\nETCD_INITIAL_CLUSTER={cluster}\nETCD_INITIAL_CLUSTER_STATE=\"existing\"\n"
     ));

@@ -144,7 +144,8 @@ impl CommandCursor<'_> {
 
     /// Ends with the help where the words are wrong or ask for it.
     fn check_usage(&self, parsed: &ParsedArgs, form: Template) -> Outcome {
-        let (error, twice) = (parsed.error.as_ref(), parsed.duplicate_error.as_ref());
+        let error = parsed.error.as_ref();
+        let twice = parsed.duplicate_error.as_ref();
         // Only a leaf command reports parse errors before flags given by both names.
         let wrong = if form == Template::Command { error.or(twice) } else { twice.or(error) };
         if let Some(wrong) = wrong {

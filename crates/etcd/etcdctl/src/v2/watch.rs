@@ -12,7 +12,8 @@ pub(super) async fn print_events(context: &Context<'_>) -> Outcome {
     let client = context.client().await?;
     let Some(key) = context.args().first() else { return context.fail_bad_args("key required") };
     let flags = &context.local;
-    let (recursive, forever) = (flags.bool("recursive"), flags.bool("forever"));
+    let recursive = flags.bool("recursive");
+    let forever = flags.bool("forever");
     let after_index = flags.int("after-index").cast_unsigned();
     let mut watcher = Watcher::new(&client, key, after_index, recursive);
     let following = async {
@@ -44,7 +45,8 @@ pub(super) async fn exec_watch(context: &Context<'_>) -> Outcome {
     let recursive = context.local.bool("recursive");
     let after_index = context.local.int("after-index").cast_unsigned();
     let mut watcher = Watcher::new(&client, key, after_index, recursive);
-    let (changes, tasks) = (ChangeCounter::default(), RefCell::new(Vec::new()));
+    let changes = ChangeCounter::default();
+    let tasks = RefCell::new(Vec::new());
     let following = async {
         loop {
             let reply = context.or_server_error(watcher.next().await)?;

@@ -209,7 +209,8 @@ impl Store {
             .filter(|kv| is_in_range(&kv.key, &request.key, &request.range_end))
             .cloned()
             .collect();
-        let (order, target) = (request.sort_order(), request.sort_target());
+        let order = request.sort_order();
+        let target = request.sort_target();
         let sort = |kv: &KeyValue| match target {
             SortTarget::Key => (kv.key.clone(), 0),
             SortTarget::Value => (kv.value.clone(), 0),
@@ -421,7 +422,8 @@ impl Store {
     }
 
     fn time_to_live(&self, request: &LeaseTimeToLiveRequest) -> LeaseTimeToLiveResponse {
-        let (header, id) = (header(self.revision), request.id);
+        let header = header(self.revision);
+        let id = request.id;
         match self.leases.get(&id).copied() {
             None => LeaseTimeToLiveResponse { header, id, ttl: -1, ..Default::default() },
             Some(granted_ttl) => {
@@ -445,10 +447,12 @@ impl Store {
             && create.key >= create.range_end
         {
             let reason = Status::new(Code::Unknown, "mvcc: watcher range is empty").message;
-            let (canceled, watch_id) = (true, -1);
+            let canceled = true;
+            let watch_id = -1;
             return vec![WatchResponse { canceled, watch_id, cancel_reason: reason, ..created }];
         }
-        let (start, header) = (create.start_revision, created.header);
+        let start = create.start_revision;
+        let header = created.header;
         if start > 0 && start < self.compacted {
             let compacted = WatchResponse {
                 header,

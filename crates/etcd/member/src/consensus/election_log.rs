@@ -54,8 +54,10 @@ impl ElectionLog {
 
     /// Called before raft handles a message.
     pub(super) fn before_step(&mut self, raft: &Raft<LogStore>, message: &Message) {
-        let (id, term, from, kind) =
-            (raft.id, raft.term, message.from, message_name(message.msg_type));
+        let id = raft.id;
+        let term = raft.term;
+        let from = message.from;
+        let kind = message_name(message.msg_type);
         if is_vote_request(message) {
             self.request = (message.log_term, message.index);
             let is_new_term =
@@ -89,7 +91,10 @@ impl ElectionLog {
 
     /// Called after every call of raft.
     pub(super) fn log_changes(&mut self, raft: &Raft<LogStore>) {
-        let (id, role, term, leader) = (raft.id, raft.state, raft.term, raft.leader_id);
+        let id = raft.id;
+        let role = raft.state;
+        let term = raft.term;
+        let leader = raft.leader_id;
         let Some((last_role, last_term, last_leader)) = self.last.replace((role, term, leader))
         else {
             return self.log_info(format!("{id:x} became follower at term {term}"));
@@ -137,7 +142,10 @@ impl ElectionLog {
         // raft-rs sends requests in the order of a hash map.
         crate::order::sort_by(&mut votes, |one, other| one.to < other.to);
         for message in votes {
-            let (id, term, to, log) = (raft.id, raft.term, message.to, &raft.raft_log);
+            let id = raft.id;
+            let term = raft.term;
+            let to = message.to;
+            let log = &raft.raft_log;
             let own = format!("{id:x} [logterm: {}, index: {}", log.last_term(), log.last_index());
             let kind = message_name(message.msg_type).trim_end_matches("Resp");
             let (log_term, index) = self.request;

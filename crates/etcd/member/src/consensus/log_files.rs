@@ -24,7 +24,8 @@ pub(crate) struct Log {
 pub(crate) fn read_log(dir: &DataDir<'_>) -> Result<Log, wal::Error> {
     for path in dir.snapshot_paths().into_iter().rev() {
         let Some(snapshot) = dir.file(path).and_then(read_snapshot) else { continue };
-        let (index, term) = (snapshot.get_metadata().index, snapshot.get_metadata().term);
+        let index = snapshot.get_metadata().index;
+        let term = snapshot.get_metadata().term;
         let start = proto::walpb::Snapshot { index, term, ..Default::default() };
         match read_wal_from(dir, &start) {
             // A snapshot record beyond the hard state belongs to a save that did not finish.

@@ -206,7 +206,8 @@ impl Consensus {
             }
             if message.get_msg_type() == MessageType::MsgSnapshot {
                 let snapshot = message.get_snapshot();
-                let (index, bytes) = (snapshot.get_metadata().index, snapshot.data.len());
+                let index = snapshot.get_metadata().index;
+                let bytes = snapshot.data.len();
                 out.log(LogMessage::SnapshotSent, &[&Id(message.to), &index, &bytes]);
             }
             match message.write_to_bytes() {

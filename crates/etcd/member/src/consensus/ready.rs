@@ -80,7 +80,8 @@ impl Consensus {
                 Ok(received) => self.batch.snapshot = Some(received),
                 Err(reason) => out.fail(FatalKind::Snapshot, reason),
             }
-            let (index, term) = (snapshot.get_metadata().index, snapshot.get_metadata().term);
+            let index = snapshot.get_metadata().index;
+            let term = snapshot.get_metadata().term;
             out.trace(Trace::Snapshot { index, term });
         }
         self.wal.encode(&ready.entries, ready.hard_state.as_ref(), &mut self.batch.bytes);

@@ -100,7 +100,8 @@ fn create_log(config: &MemberConfig, owner: WalMetadata, entries: &[Entry]) -> R
     let (wal, create) = Wal::create(owner.encode(), entries, &hard_state, config.wal_segment_bytes);
     let log =
         LogStore::from_recovered(hard_state.clone(), ConfState::default(), 0, 0, entries.to_vec());
-    let (snapshots, disk_ops) = (Vec::new(), vec![create]);
+    let snapshots = Vec::new();
+    let disk_ops = vec![create];
     RecoveredLog {
         owner,
         wal,

@@ -190,7 +190,8 @@ impl Wal {
         if self.large_entries.is_empty() {
             return vec![records.into()];
         }
-        let (mut pieces, mut done) = (Vec::new(), 0);
+        let mut pieces = Vec::new();
+        let mut done = 0;
         for (start, data) in self.large_entries.drain(..) {
             pieces.push(Bytes::copy_from_slice(&records[done..start]));
             done = start + data.len();
@@ -201,7 +202,8 @@ impl Wal {
     }
 
     fn cut(&mut self) -> DiskOp {
-        let (seq, index) = (self.seq + 1, self.last_index + 1);
+        let seq = self.seq + 1;
+        let index = self.last_index + 1;
         let path = format!("{WAL_DIR}{}", wal::file_name(seq, index));
         let mut head = Vec::new();
         self.encoder.encode_cut_header(&self.metadata, &self.state, &mut head);

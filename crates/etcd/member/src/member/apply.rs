@@ -41,7 +41,9 @@ impl MemberProcess {
     /// Traces changes of role, leader and vote, and notifies the services.
     fn trace_role(&mut self, now: Micros) {
         let raft = self.consensus.raft_view();
-        let (term, vote, leader) = (raft.term(), raft.vote(), raft.leader().unwrap_or(0));
+        let term = raft.term();
+        let vote = raft.vote();
+        let leader = raft.leader().unwrap_or(0);
         let role = self.role();
         if (role, term, leader) != self.traced {
             let is_elected = leader != 0 && leader != self.traced.2;
@@ -165,7 +167,8 @@ impl MemberProcess {
         let is_full = is_over_quota(&self.config, &self.state, &request);
         let outcome = self.state.apply(&request, now, unix_ns);
         if let Some(set) = &request.cluster_member_attr_set {
-            let (id, members) = (self.owner.member_id, self.state.membership());
+            let id = self.owner.member_id;
+            let members = self.state.membership();
             if set.member_id == id && members.get(id).is_none() && !members.is_removed(id) {
                 return Err("failed to update; member unknown".into());
             }
@@ -267,7 +270,8 @@ impl MemberProcess {
         if self.consensus.wants_snapshot() {
             let raft = self.consensus.raft_view();
             let offered = self.state.db_file(|index| raft.term_and_conf_at(index)).and_then(|db| {
-                let (applied, v2_image) = (self.state.applied_index(), self.state.v2_image());
+                let applied = self.state.applied_index();
+                let v2_image = self.state.v2_image();
                 self.consensus.offer_snapshot(applied, v2_image, db)
             });
             if let Err(reason) = offered {

@@ -12,7 +12,8 @@ use crate::{LogMessage, Micros, limits};
 
 impl MemberProcess {
     pub(super) fn log_start(&mut self, has_wal: bool) {
-        let (id, cluster) = (Id(self.owner.member_id), Id(self.owner.cluster_id));
+        let id = Id(self.owner.member_id);
+        let cluster = Id(self.owner.cluster_id);
         let message = match (has_wal, self.config.force_new_cluster) {
             (false, _) => LogMessage::Starting,
             (true, false) => LogMessage::Restarting,
@@ -85,16 +86,17 @@ impl MemberProcess {
         let took_us = std::mem::take(&mut self.slow_disk_us);
         if took_us > 0 {
             self.counters.slow_applies += 1;
-            let (took, expected) =
-                (Duration(took_us), Duration(self.config.options.warning_apply_us));
-            let (request, size) =
-                (log::LoggableRequest(request), format!("size:{}", response.bytes.len()));
+            let took = Duration(took_us);
+            let expected = Duration(self.config.options.warning_apply_us);
+            let request = log::LoggableRequest(request);
+            let size = format!("size:{}", response.bytes.len());
             self.out.log(LogMessage::SlowApply, &[&took, &expected, &"", &request, &size, &""]);
         }
         if let Some(compaction) = &request.compaction {
             let store = self.state.store();
             let hash = store.last_compaction_hash().map_or(0, |hash| hash.hash);
-            let (size, used) = (store.size_bytes(), store.size_in_use_bytes());
+            let size = store.size_bytes();
+            let used = store.size_in_use_bytes();
             self.out.log(LogMessage::Compacted, &[&compaction.revision, &hash, &size, &used]);
         } else if let Some(alarm) = &request.alarm {
             let message = match AlarmAction::try_from(alarm.action) {

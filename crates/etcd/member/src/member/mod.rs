@@ -208,7 +208,8 @@ impl MemberProcess {
         if !ops.is_empty() {
             outputs.push(Output::Disk { op: 0, ops });
         }
-        let (owner, replayed_to) = (found.owner, found.commit_index());
+        let owner = found.owner;
+        let replayed_to = found.commit_index();
         let mut consensus = Consensus::new(&config, found).map_err(config_error)?;
         // 3.7 also takes Raft's configuration from the backend.
         if config.profile >= Profile::V3_7 {
@@ -622,7 +623,8 @@ impl MemberProcess {
 
     /// Traces the current membership.
     fn trace_membership(&mut self) {
-        let (cluster_id, membership) = (self.owner.cluster_id, self.state.membership());
+        let cluster_id = self.owner.cluster_id;
+        let membership = self.state.membership();
         let members = membership.members().cloned().collect();
         let version = self.cluster_version.clone();
         self.out.trace(Trace::Membership { cluster_id, members, version });

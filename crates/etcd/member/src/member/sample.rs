@@ -99,7 +99,8 @@ impl Member {
                 ));
             }
         }
-        let (raft, store) = (running.consensus.raft_view(), running.state.store());
+        let raft = running.consensus.raft_view();
+        let store = running.state.store();
         Some(MetricsSample {
             has_leader: raft.leader().is_some(),
             is_leader: raft.leader() == Some(running.owner.member_id),

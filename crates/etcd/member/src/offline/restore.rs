@@ -111,7 +111,8 @@ pub fn snapshot_db(file: &Bytes, skip_hash_check: bool) -> Result<Bytes, String>
     if db.len() == file.len() && !skip_hash_check {
         return Err("snapshot missing hash but --skip-hash-check=false".into());
     }
-    let (expected, got) = (&file[db.len()..], Sha256::digest(&db));
+    let expected = &file[db.len()..];
+    let got = Sha256::digest(&db);
     if !skip_hash_check && expected != &got[..] {
         let list = |bytes: &[u8]| {
             let numbers: Vec<String> = bytes.iter().map(u8::to_string).collect();

@@ -67,7 +67,8 @@ pub(super) fn handle_call(
 
 /// Replaces the password with its hash, so that it never enters the log.
 fn hash_user_add(ctx: &mut ServiceContext<'_>, add: &mut AuthUserAddRequest) {
-    let (cost, salt) = (ctx.flags.bcrypt_cost, ctx.requests.ids.random_bytes());
+    let cost = ctx.flags.bcrypt_cost;
+    let salt = ctx.requests.ids.random_bytes();
     ::auth::hash_user_add(add, cost, salt);
 }
 
@@ -76,7 +77,8 @@ fn hash_change_password(ctx: &mut ServiceContext<'_>, change: &mut AuthUserChang
     if ctx.flags.profile >= Profile::V3_5 && change.password.is_empty() {
         return;
     }
-    let (cost, salt) = (ctx.flags.bcrypt_cost, ctx.requests.ids.random_bytes());
+    let cost = ctx.flags.bcrypt_cost;
+    let salt = ctx.requests.ids.random_bytes();
     ::auth::hash_change_password(change, cost, salt);
 }
 

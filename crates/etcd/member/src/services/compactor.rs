@@ -27,7 +27,8 @@ impl Compactor {
     /// Called on every tick. Only the leader compacts, but all members sample so that a new leader
     /// knows the age of each revision.
     pub(super) fn tick(&mut self, ctx: &mut ServiceContext<'_>) {
-        let (now, current) = (ctx.now, ctx.state.store().rev());
+        let now = ctx.now;
+        let current = ctx.state.store().rev();
         let leads = ctx.raft.is_leader();
         if self.samples.is_empty() && ctx.flags.auto_compaction != AutoCompaction::Off {
             self.last_check_us = now;

@@ -142,7 +142,8 @@ impl ServiceContext<'_> {
         &mut self,
         metadata: &Metadata,
     ) -> Result<Option<AuthInfo>, auth::Error> {
-        let (auth, token) = (self.state.auth(), self.token(metadata));
+        let auth = self.state.auth();
+        let token = self.token(metadata);
         // Up to 3.5 a token is checked even if auth is disabled.
         if !auth.is_enabled() && (token.is_none() || self.flags.profile >= Profile::V3_6) {
             return Ok(None);

@@ -76,7 +76,9 @@ impl CorruptionChecker {
         if self.round.is_some() {
             return;
         }
-        let (now, options, is_leader) = (ctx.now, &ctx.flags.options, ctx.raft.is_leader());
+        let now = ctx.now;
+        let options = &ctx.flags.options;
+        let is_leader = ctx.raft.is_leader();
         let is_due = |due_us: &mut Micros, interval_us: Micros| {
             let is_due = interval_us > 0 && now >= *due_us;
             if is_due {
@@ -109,7 +111,8 @@ impl CorruptionChecker {
         let request =
             PeerMessage::HashRequest { number: ctx.now, revision: own_hash.hash_revision };
         waiting.iter().for_each(|peer| ctx.out.send_peer_message(*peer, &request));
-        let (peers, hashes) = (waiting.len(), BTreeMap::new());
+        let peers = waiting.len();
+        let hashes = BTreeMap::new();
         self.round = Some(Round { check, start_us: ctx.now, own_hash, waiting, peers, hashes });
         self.finish_round(ctx);
     }
@@ -181,7 +184,8 @@ impl Round {
         let HashKv { hash, compact_revision, hash_revision } = self.own_hash;
         let mut first = None;
         for (id, peer) in self.comparable_hashes().filter(|(_, peer)| peer.hash != hash) {
-            let (revision, theirs) = (&peer.revision, &peer.hash);
+            let revision = &peer.revision;
+            let theirs = &peer.hash;
             ctx.out.log(
                 message,
                 &[&hash_revision, &compact_revision, &hash, &Id(*id), revision, theirs],
@@ -256,7 +260,8 @@ impl Round {
 }
 
 fn raise_alarm(ctx: &mut ServiceContext<'_>, member_id: u64) {
-    let (action, alarm) = (AlarmAction::Activate as i32, AlarmType::Corrupt as i32);
+    let action = AlarmAction::Activate as i32;
+    let alarm = AlarmType::Corrupt as i32;
     let alarm = Some(Box::new(AlarmRequest { action, member_id, alarm }));
     ctx.submit_internal(
         Waiter::NoReply,

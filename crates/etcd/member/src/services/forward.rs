@@ -54,10 +54,12 @@ impl Forwarder {
         if ctx.raft.is_leader() {
             return self.open.remove(&number);
         }
-        let (leader, request) = (ctx.raft.leader()?, self.open.get_mut(&number)?);
+        let leader = ctx.raft.leader()?;
+        let request = self.open.get_mut(&number)?;
         if request.sent_to != Some(leader) {
             request.sent_to = Some(leader);
-            let (method, body) = (request.method.to_string(), request.body.to_vec());
+            let method = request.method.to_string();
+            let body = request.body.to_vec();
             ctx.out.send_peer_message(leader, &PeerMessage::Request { number, method, body });
         }
         None

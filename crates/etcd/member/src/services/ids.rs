@@ -30,7 +30,8 @@ impl IdGenerator {
 
     /// Sixteen random bytes, for a salt or a token.
     pub(super) fn random_bytes(&mut self) -> [u8; 16] {
-        let (low, high) = (self.random_u64(), self.random_u64());
+        let low = self.random_u64();
+        let high = self.random_u64();
         let mut bytes = [0; 16];
         bytes[..8].copy_from_slice(&low.to_le_bytes());
         bytes[8..].copy_from_slice(&high.to_le_bytes());

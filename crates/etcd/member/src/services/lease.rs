@@ -76,7 +76,8 @@ fn list_leases(ctx: &ServiceContext<'_>) -> Body {
 
 /// Reports a lease's remaining TTL. Runs on the leader.
 pub(super) fn time_to_live(ctx: &ServiceContext<'_>, request: &LeaseTimeToLiveRequest) -> Body {
-    let (store, lessor) = (ctx.state.store(), ctx.state.lessor());
+    let store = ctx.state.store();
+    let lessor = ctx.state.lessor();
     let mut response = mvcc::request::lease_time_to_live(store, lessor, request, ctx.now);
     response.header = None;
     Body::new(&response)

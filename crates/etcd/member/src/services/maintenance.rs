@@ -71,7 +71,8 @@ pub(super) fn defragment(ctx: &mut ServiceContext<'_>) {
     let before = ctx.state.store().size_bytes();
     let written = ctx.state.defragment(|index| ctx.raft.term_and_conf_at(index));
     ctx.out.write_backend(written);
-    let (after, used) = (ctx.state.store().size_bytes(), ctx.state.store().size_in_use_bytes());
+    let after = ctx.state.store().size_bytes();
+    let used = ctx.state.store().size_in_use_bytes();
     let change = after as i64 - before as i64;
     ctx.out.log(LogMessage::Defragmented, &[&before, &used, &after, &change]);
     let took_us = ctx.counters.mean_sync_us();
@@ -170,7 +171,8 @@ pub(super) fn snapshot(ctx: &mut ServiceContext<'_>) -> Result<Vec<Bytes>, Statu
     ctx.out.log(LogMessage::DatabaseSent, &[&file.len()]);
     ctx.counters.backend_snapshot.observe(0);
     let sum = Bytes::copy_from_slice(&Sha256::digest(&file));
-    let (mut rest, mut pieces) = (file, Vec::new());
+    let mut rest = file;
+    let mut pieces = Vec::new();
     while !rest.is_empty() {
         let blob = rest.split_to(rest.len().min(limits::SNAPSHOT_CHUNK_BYTES));
         pieces.push(snapshot_chunk(rest.len() as u64, blob, &version));

@@ -55,7 +55,8 @@ pub(super) fn send_chunks(
         Err(status) => return ctx.reply(call, Err(status)),
     };
     let encode = |chunk| RangeStreamResponse { range_response: Some(chunk) }.encode_to_vec();
-    let (mut keys, target_bytes) = (FIRST_CHUNK_KEYS, ctx.flags.max_request_bytes as usize);
+    let mut keys = FIRST_CHUNK_KEYS;
+    let target_bytes = ctx.flags.max_request_bytes as usize;
     let mut rest = std::mem::take(&mut last.kvs).into_iter();
     while rest.len() > keys {
         let kvs = rest.by_ref().take(keys).collect();

@@ -63,7 +63,8 @@ impl PendingRead {
             ReadOperation::MemberList | ReadOperation::Password(_) => return,
         };
         ctx.counters.slow_applies += 1;
-        let (took, expected) = (Duration(took_us), Duration(expected_us));
+        let took = Duration(took_us);
+        let expected = Duration(expected_us);
         let error = result.err().unwrap_or_default();
         ctx.out
             .log(LogMessage::SlowApply, &[&took, &expected, &prefix, &request, &response, &error]);

@@ -90,7 +90,8 @@ impl Services {
 
     /// The member has recovered its state; `has_wal` if this is not its first start.
     pub(crate) fn start(&mut self, ctx: &mut ServiceContext<'_>, has_wal: bool) {
-        let (store, threshold) = (ctx.state.store(), ctx.flags.options.bootstrap_defrag_bytes);
+        let store = ctx.state.store();
+        let threshold = ctx.flags.options.bootstrap_defrag_bytes;
         let free_bytes = store.size_bytes().saturating_sub(store.size_in_use_bytes());
         if threshold > 0 && free_bytes >= threshold {
             maintenance::defragment(ctx);
@@ -194,7 +195,8 @@ impl Services {
         self.tls.tick(ctx);
         self.corruption.tick(ctx);
         if self.publication != Publication::Done && ctx.now >= self.publish_deadline_us {
-            let (flags, timeout_us) = (ctx.flags, ctx.flags.request_timeout_us());
+            let flags = ctx.flags;
+            let timeout_us = ctx.flags.request_timeout_us();
             self.publish_deadline_us = ctx.now + timeout_us;
             let urls = flags.advertise_client_urls.join(" ");
             let attributes = format!("{{Name:{} ClientURLs:[{urls}]}}", flags.name);

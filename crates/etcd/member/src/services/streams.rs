@@ -88,7 +88,8 @@ impl Services {
                 return ctx.reply(call, sent);
             }
             StreamKind::Range => {
-                let (to, metadata) = (Recipient::RangeStream(call), stream.metadata.clone());
+                let to = Recipient::RangeStream(call);
+                let metadata = stream.metadata.clone();
                 ctx.clients.streams.remove(call);
                 let answer =
                     range_stream::handle_call(ctx, Caller { to, metadata: &metadata }, message);

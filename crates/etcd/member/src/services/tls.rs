@@ -101,10 +101,12 @@ impl TlsListener {
         if let Some(error) = &self.load_error {
             return Err(Some(Rejection::new(error, "internal error")));
         }
-        let (own, theirs) = (tls_policy::offer(ctx.flags, &self.info), Offer::decode(hello));
+        let own = tls_policy::offer(ctx.flags, &self.info);
+        let theirs = Offer::decode(hello);
         let certificate = self.sessions.config.key_pair.chain.first();
         let negotiated = tls_policy::negotiate(&own, certificate, &theirs.unwrap_or_default())?;
-        let (seed, member_id) = (ctx.flags.seed, ctx.member_id);
+        let seed = ctx.flags.seed;
+        let member_id = ctx.member_id;
         let answer = self.sessions.handle_hello(hello, |session| {
             let word =
                 |n| random_u64(seed, Purpose::TlsRandom, member_id, session * 4 + n).to_le_bytes();
@@ -131,7 +133,8 @@ impl TlsListener {
             None => tls_policy::offer(ctx.flags, &self.info).max_version,
         };
         let transcript = self.sessions.take_transcript(finished.session).ok_or(None)?;
-        let (chain, signature) = (&finished.certificates, &finished.signature);
+        let chain = &finished.certificates;
+        let signature = &finished.signature;
         let now_s = ctx.unix_ns() / 1_000_000_000;
         let client = self.sessions.config.check_client(&transcript, chain, signature, now_s);
         let client = client.map_err(|fault| tls_policy::reject(ctx.flags, version, &fault))?;

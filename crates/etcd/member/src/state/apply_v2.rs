@@ -37,7 +37,8 @@ impl State {
             prev_index: request.prev_index,
         };
         let compares = !prev.prev_value.is_empty() || prev.prev_index != 0;
-        let (store, value) = (&mut self.v2, request.val.as_str());
+        let store = &mut self.v2;
+        let value = request.val.as_str();
         let event = match request.method.as_str() {
             "POST" => {
                 store.create(path, request.dir, value, true, ttl_options(request), unix_ns)?
@@ -84,7 +85,8 @@ impl State {
             }
             return Ok(None);
         }
-        let (path, value) = (&request.path, &request.val);
+        let path = &request.path;
+        let value = &request.val;
         self.v2.set(path, request.dir, value, ttl_options(request), unix_ns).map(Some)
     }
 
@@ -117,8 +119,8 @@ impl State {
                 self.mirror_to_v2(|v2| v2.update(&path, &json, PERMANENT, unix_ns));
             }
             Kind::Remove => {
-                let (member, removed) =
-                    (format!("{MEMBERS}/{id:x}"), format!("{REMOVED_MEMBERS}/{id:x}"));
+                let member = format!("{MEMBERS}/{id:x}");
+                let removed = format!("{REMOVED_MEMBERS}/{id:x}");
                 self.mirror_to_v2(|v2| v2.delete(&member, true, true, unix_ns));
                 self.mirror_to_v2(|v2| v2.create(&removed, false, "", false, PERMANENT, unix_ns));
             }

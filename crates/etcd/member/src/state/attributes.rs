@@ -20,7 +20,9 @@ pub(crate) fn publish_request(id: u64, attributes: &Attributes) -> Request {
 
 /// The request by which the leader sets the cluster's version.
 pub(crate) fn cluster_version_request(version: &str) -> Request {
-    let (method, path, val) = ("PUT".into(), VERSION.into(), version.into());
+    let method = "PUT".into();
+    let path = VERSION.into();
+    let val = version.into();
     Request { method, path, val, ..Request::default() }
 }
 

@@ -47,7 +47,8 @@ impl State {
             return PairsView::default();
         };
         let count = u64::try_from(found.count).unwrap_or(0);
-        let (skip, limit) = (range.skip as usize, range.limit as usize);
+        let skip = range.skip as usize;
+        let limit = range.limit as usize;
         if !range.as_tree {
             let pairs = found.kvs.iter().skip(skip).map(|kv| self.pair_view(kv, range)).collect();
             return PairsView { pairs, count, pair_count: count };

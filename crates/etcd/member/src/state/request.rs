@@ -117,7 +117,8 @@ mod tests {
             methods.iter().flat_map(|m| ["", "/1/a", "/0/version"].map(|p| (m, p)))
         {
             for id in [0, 1, u64::MAX] {
-                let (method, path) = ((*method).to_owned(), path.to_owned());
+                let method = (*method).to_owned();
+                let path = path.to_owned();
                 let request = Request { id, method, path, time: 5, ..Request::default() };
                 let read = decode(&Bytes::from(request.encode_to_vec())).expect("a request");
                 assert_eq!(read.v2, Some(Box::new(request)));

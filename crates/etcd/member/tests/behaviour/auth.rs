@@ -142,7 +142,8 @@ fn wrong_names_and_passwords_look_alike() {
 #[test]
 fn a_new_token_is_valid_on_every_member_at_once() {
     let (mut lab, _, _) = cluster_with_auth(3);
-    let (endpoint, slow) = (lab.leader(), lab.follower());
+    let endpoint = lab.leader();
+    let slow = lab.follower();
     let alice = lab.log_in(endpoint, "alice", "a").unwrap();
     // The other one has not applied the login yet: the call waits for it.
     put_as(&mut lab, &alice, slow, "a").unwrap();
@@ -281,7 +282,8 @@ fn a_provided_token_survives_a_restart_but_not_a_change_of_users() {
     restart(&mut lab);
     assert_eq!(put_as(&mut lab, &simple, 0, "a"), Err(error::invalid_auth_token()));
     assert_eq!(lab.log_in(0, "alice", "wrong"), Err(error::auth_failed()));
-    let (root, alice) = (lab.log_in(0, "root", "r").unwrap(), lab.log_in(0, "alice", "a").unwrap());
+    let root = lab.log_in(0, "root", "r").unwrap();
+    let alice = lab.log_in(0, "alice", "a").unwrap();
     restart(&mut lab);
     put_as(&mut lab, &alice, 0, "a").unwrap();
     assert_eq!(put_as(&mut lab, &alice, 0, "x"), Err(error::permission_denied()));

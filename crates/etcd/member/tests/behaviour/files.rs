@@ -159,7 +159,8 @@ const WAL: &str = "member/wal/0000000000000000-0000000000000000.wal";
 
 /// A log of these records, each with a correct checksum.
 fn build_wal(records: &[(wal::RecordType, &[u8])]) -> Vec<u8> {
-    let (mut encoder, mut bytes) = (wal::Encoder::new(0), Vec::new());
+    let mut encoder = wal::Encoder::new(0);
+    let mut bytes = Vec::new();
     for (kind, data) in records {
         encoder.encode_raw(*kind, data, &mut bytes);
     }
@@ -188,8 +189,10 @@ fn restart_with_edits(
 #[test]
 fn a_wal_without_a_member_id_fails_startup_as_in_etcd() {
     use wal::RecordType::{Metadata, Snapshot};
-    let (whose, none) = (&[8u8, 7, 16, 9][..], &[8u8, 0, 16, 0][..]);
-    let (snapshot, late) = (&[8u8, 0, 16, 0][..], &[8u8, 0, 16, 5][..]);
+    let whose = &[8u8, 7, 16, 9][..];
+    let none = &[8u8, 0, 16, 0][..];
+    let snapshot = &[8u8, 0, 16, 0][..];
+    let late = &[8u8, 0, 16, 5][..];
     let whole = build_wal(&[(Metadata, whose), (Snapshot, snapshot)]);
     let torn = |bytes: usize| whole[..whole.len() - bytes].to_vec();
     let zero_id_error = Some("cannot use none as id");

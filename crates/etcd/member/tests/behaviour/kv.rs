@@ -185,7 +185,8 @@ fn only_serializable_reads_answer_without_a_quorum() {
 fn a_linearizable_read_sees_every_put_that_was_answered() {
     let mut lab = TestCluster::new(3);
     for n in 0..10 {
-        let (writer, reader) = (n % 3, (n + 1) % 3);
+        let writer = n % 3;
+        let reader = (n + 1) % 3;
         lab.put(writer, "a", &n.to_string());
         assert_eq!(lab.get(reader, "a"), Some(n.to_string()));
     }
@@ -223,7 +224,8 @@ fn a_timed_out_write_reports_the_cause() {
     assert_eq!(put_at(&mut lab, at).code, Code::Unavailable);
     // The write was sent to a leader that died, and another has been elected since.
     let mut lab = TestCluster::new(3);
-    let (leader, at) = (lab.leader(), lab.follower());
+    let leader = lab.leader();
+    let at = lab.follower();
     lab.kill(leader);
     assert_eq!(put_at(&mut lab, at), error::timeout_due_to_leader_fail());
     lab.settle();

@@ -115,7 +115,8 @@ fn renewals_on_one_stream_are_answered_one_after_the_other() {
 fn a_renewal_survives_a_change_of_the_leader() {
     let mut lab = TestCluster::new(3);
     lab.grant(0, 7, 10);
-    let (leader, at) = (lab.leader(), lab.follower());
+    let leader = lab.leader();
+    let at = lab.follower();
     lab.kill(leader);
     // The leader's failure is not detected yet, or there is no leader: the renewal waits for the
     // next.

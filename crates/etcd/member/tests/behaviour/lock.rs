@@ -169,7 +169,8 @@ fn a_waiter_survives_a_change_of_the_leader() {
     let mut lab = TestCluster::new(3);
     lab.grant(0, 1, 60);
     lab.grant(0, 2, 60);
-    let (leader, waits) = (lab.leader(), lab.follower());
+    let leader = lab.leader();
+    let waits = lab.follower();
     let first = lock(&mut lab, waits, 1);
     let held: LockResponse = lab.await_response(first).unwrap();
     let second = lock(&mut lab, waits, 2);

@@ -53,7 +53,8 @@ fn status_reports_leader_log_and_version() {
         let mut lab = TestCluster::with_config(3, |config| config.profile = profile);
         lab.put(0, "a", "1");
         lab.run_for(S);
-        let (at, leader) = (lab.follower(), lab.leader());
+        let at = lab.follower();
+        let leader = lab.leader();
         let shown = status(&mut lab, at);
         let own = lab.status(at);
         assert_eq!((shown.version.as_str(), shown.leader), (version, lab.members[leader].id));
@@ -186,12 +187,14 @@ fn alarms_are_listed_by_kind_and_cleared_one_by_one() {
 #[test]
 fn the_leadership_is_moved_by_the_leader_to_a_voter() {
     let mut lab = TestCluster::new(3);
-    let (old, new) = (lab.leader(), lab.follower());
+    let old = lab.leader();
+    let new = lab.follower();
     let to = |lab: &mut TestCluster, at: usize, target_id: u64| {
         let request = MoveLeaderRequest { target_id };
         lab.call::<MoveLeaderResponse>(at, method::maintenance::MOVE_LEADER, &request)
     };
-    let (old_id, new_id) = (lab.members[old].id, lab.members[new].id);
+    let old_id = lab.members[old].id;
+    let new_id = lab.members[new].id;
     assert_eq!(to(&mut lab, new, new_id), Err(error::not_leader()));
     assert_eq!(to(&mut lab, old, 12345), Err(error::bad_leader_transferee()));
     // etcd's response has no header.
@@ -258,7 +261,8 @@ fn a_new_leader_goes_on_compacting_by_time() {
         lab.run_for(5 * S);
     }
     assert!(!is_compacted(&mut lab, 9), "the old leader has done that already");
-    let (leader, follower) = (lab.leader(), lab.follower());
+    let leader = lab.leader();
+    let follower = lab.follower();
     let request = MoveLeaderRequest { target_id: lab.members[follower].id };
     lab.call::<MoveLeaderResponse>(leader, method::maintenance::MOVE_LEADER, &request).unwrap();
     lab.run_for(20 * S);

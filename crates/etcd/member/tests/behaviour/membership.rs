@@ -146,7 +146,8 @@ fn the_same_member_cannot_be_added_twice() {
 #[test]
 fn an_addition_needs_all_voters_connected_and_started() {
     let mut lab = TestCluster::new(3);
-    let (endpoint, dead) = (lab.leader(), lab.follower());
+    let endpoint = lab.leader();
+    let dead = lab.follower();
     lab.kill(dead);
     lab.run_for(6 * S);
     let url = "http://10.0.0.9:2380";
@@ -235,7 +236,8 @@ fn a_removal_must_leave_a_quorum_of_active_members() {
     lab.kill(dead);
     lab.run_for(6 * S);
     let id = |lab: &TestCluster, at: usize| lab.members[at].id;
-    let (alive, dead) = (id(&lab, alive), id(&lab, dead));
+    let alive = id(&lab, alive);
+    let dead = id(&lab, dead);
     assert_eq!(remove(&mut lab, endpoint, alive), Err(error::unhealthy()));
     assert_eq!(remove(&mut lab, endpoint, 12345), Err(error::member_not_found()));
     // A dead member may be removed.
@@ -397,7 +399,8 @@ fn ids_are_those_of_the_table() {
     let mut wrong = Vec::new();
     for case in &cases {
         let urls: Vec<String> = serde_json::from_value(case["peer_urls"].clone()).unwrap();
-        let (token, time) = (case["token"].as_str().unwrap(), case["unix_time"].as_u64());
+        let token = case["token"].as_str().unwrap();
+        let time = case["unix_time"].as_u64();
         let id = member::id::member_id(&urls, token, time).to_string();
         if id != case["want_id"] {
             wrong.push(format!("{case}: {id}"));

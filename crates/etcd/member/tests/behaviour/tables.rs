@@ -97,7 +97,8 @@ fn matches_expected<T>(result: &Result<T, Status>, case: &Value) -> bool {
 fn ranges_answer_as_in_the_table() {
     let file = "etcd-server/range_request.jsonl";
     let Some(cases) = tables::load_cases(file) else { return };
-    let (mut ran, mut wrong) = (0, Vec::new());
+    let mut ran = 0;
+    let mut wrong = Vec::new();
     for case in &cases {
         let mut lab = TestCluster::new(3);
         for (n, key) in case["put_keys_in_order"].as_array().unwrap().iter().enumerate() {
@@ -127,7 +128,8 @@ fn ranges_answer_as_in_the_table() {
 fn ignore_value_and_ignore_lease_match_the_table() {
     let file = "etcd-server/put_ignore.jsonl";
     let Some(cases) = tables::load_cases(file) else { return };
-    let (mut ran, mut wrong) = (0, Vec::new());
+    let mut ran = 0;
+    let mut wrong = Vec::new();
     for case in &cases {
         let mut lab = TestCluster::new(3);
         lab.grant(0, L1, 30);

@@ -133,7 +133,8 @@ fn issue_15247_a_deposed_leader_revokes_no_lease() {
     // The lessor checks at every fifth tick.
     for ticks in 0..5 {
         let mut lab = cluster(3, Profile::V3_4);
-        let (old, follower) = (lab.leader(), lab.follower());
+        let old = lab.leader();
+        let follower = lab.follower();
         let lease = lab.grant(old, 0, 5);
         lab.run_for(ticks * TICK_US);
         for peer in 0..3 {

@@ -131,7 +131,8 @@ fn a_change_without_a_quorum_of_started_members_is_an_internal_error() {
 #[test]
 fn followers_and_leaders_report_their_statistics() {
     let mut lab = TestCluster::with_config(3, with_v2);
-    let (leader, follower) = (lab.leader(), lab.follower());
+    let leader = lab.leader();
+    let follower = lab.follower();
     lab.curl("-XPUT /v2/keys/a -d value=1");
     let stats = lab.curl_at(leader, "/v2/stats/leader");
     assert_eq!(stats.matches("\"latency\"").count(), 2, "{stats}");

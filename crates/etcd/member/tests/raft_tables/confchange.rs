@@ -108,7 +108,8 @@ impl Members {
         members.sort_unstable_by_key(|(id, _)| **id);
         let member = |(id, progress): (&u64, &raft::Progress)| {
             let learner = if learners.contains(id) { " learner" } else { "" };
-            let (matched, next) = (progress.matched, progress.next_idx);
+            let matched = progress.matched;
+            let next = progress.next_idx;
             format!("{id}: {} match={matched} next={next}{learner}", state_name(progress.state))
         };
         let mut lines = vec![describe_config(&self.tracker)];

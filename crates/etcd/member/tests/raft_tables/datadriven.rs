@@ -88,7 +88,9 @@ pub(crate) fn parse(text: &str) -> Result<Vec<Case>, String> {
 
 /// Splits at spaces, except inside parentheses.
 fn split_words(line: &str) -> Result<Vec<String>, String> {
-    let (mut words, mut word, mut inside) = (Vec::new(), String::new(), false);
+    let mut words = Vec::new();
+    let mut word = String::new();
+    let mut inside = false;
     for c in line.chars() {
         match c {
             '(' if inside => return Err("parentheses inside parentheses".to_owned()),

@@ -324,8 +324,10 @@ impl Env {
         use raft::Storage;
         let store = self.nodes[&id].store();
         if store.log().is_empty() {
-            let (first, last) = (store.first_index(), store.last_index());
-            let (first, last) = (first.expect("an index"), last.expect("an index"));
+            let first = store.first_index();
+            let last = store.last_index();
+            let first = first.expect("an index");
+            let last = last.expect("an index");
             return vec![format!("log is empty: first index={first}, last index={last}")];
         }
         store.log().iter().map(notation::format_entry).collect()

@@ -89,7 +89,8 @@ fn join_message_lines(lines: &[String]) -> Vec<String> {
 /// Parses an expectation; a Ready without a heading belongs to `node`.
 pub(crate) fn parse(lines: &[String], node: u64) -> Expected {
     let mut expected = Expected::default();
-    let (mut node, mut section) = (node, Section::None);
+    let mut node = node;
+    let mut section = Section::None;
     for line in join_message_lines(lines) {
         let level = line.split(' ').next().unwrap_or_default();
         if let Some(heading) = line.strip_prefix("> ") {

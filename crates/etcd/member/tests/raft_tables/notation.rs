@@ -28,7 +28,9 @@ pub(crate) fn format_message(m: &Message) -> String {
         MessageType::MsgPropose => "MsgProp",
         other => panic!("no table has {other:?}"),
     };
-    let (from, to, term) = (m.from, m.to, m.term);
+    let from = m.from;
+    let to = m.to;
+    let term = m.term;
     let mut text = format!("{from}->{to} {kind} Term:{term} Log:{}/{}", m.log_term, m.index);
     if m.reject {
         write!(text, " Rejected (Hint: {})", m.reject_hint).expect("text grows");
@@ -88,7 +90,8 @@ pub(crate) fn decode_conf_change_v2(e: &Entry) -> ConfChangeV2 {
 }
 
 pub(crate) fn format_snapshot(s: &Snapshot) -> String {
-    let (meta, conf) = (s.get_metadata(), s.get_metadata().get_conf_state());
+    let meta = s.get_metadata();
+    let conf = s.get_metadata().get_conf_state();
     let list = |ids: &[u64]| {
         let mut ids = ids.to_vec();
         ids.sort_unstable();

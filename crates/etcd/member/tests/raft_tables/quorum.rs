@@ -101,7 +101,8 @@ pub(crate) fn run(case: &Case) -> Outcome {
     };
     let last = case.expected.last().expect("an expectation");
     let expected = last.strip_prefix("<empty majority quorum>").unwrap_or(last);
-    let (incoming, outgoing) = (parse_ids(case, "cfg"), parse_ids(case, "cfgj"));
+    let incoming = parse_ids(case, "cfg");
+    let outgoing = parse_ids(case, "cfgj");
     let mut verdicts = vec![("as given", verdict(&incoming, &outgoing))];
     if outgoing.is_empty() {
         verdicts.push(("paired with itself", verdict(&incoming, &incoming)));

@@ -441,7 +441,8 @@ impl TestCluster {
         request: &impl prost::Message,
     ) -> CallId {
         let call = self.new_call_id(at);
-        let (method, metadata) = (method.to_owned(), metadata.clone());
+        let method = method.to_owned();
+        let metadata = metadata.clone();
         let request = request.encode_to_vec().into();
         self.deliver_input(at, Input::Call { call, method, metadata, request });
         call
@@ -489,7 +490,8 @@ impl TestCluster {
         method: &str,
     ) -> CallId {
         let call = self.new_call_id(at);
-        let (method, metadata) = (method.to_owned(), metadata.clone());
+        let method = method.to_owned();
+        let metadata = metadata.clone();
         self.deliver_input(at, Input::Open { call, method, metadata });
         call
     }

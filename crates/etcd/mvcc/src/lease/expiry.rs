@@ -125,7 +125,8 @@ impl Lessor {
         let Some(expiries) = &mut self.expiries else { return };
         let remaining = |expiries: &Expiries, id| expiries.get(id).unwrap_or(now) - now;
         let mut base = order.first().map_or(0, |id| remaining(expiries, *id));
-        let (mut next, mut ends) = (base.saturating_add(SECOND), 0);
+        let mut next = base.saturating_add(SECOND);
+        let mut ends = 0;
         for id in order {
             let left = remaining(expiries, id);
             if left > next {

@@ -70,7 +70,8 @@ fn collect_writes(ops: &[RequestOp]) -> Result<WriteSet<'_>, Status> {
     }
     for op in ops {
         let Some(Request::RequestTxn(txn)) = &op.request else { continue };
-        let (success, failure) = (collect_writes(&txn.success)?, collect_writes(&txn.failure)?);
+        let success = collect_writes(&txn.success)?;
+        let failure = collect_writes(&txn.failure)?;
         // Only one of the two branches happens, so both may put the same key.
         for key in success.puts.union(&failure.puts) {
             record_put(&mut all, key)?;

@@ -24,7 +24,8 @@ pub(super) fn split_response(
     response.fragment = true;
     let empty = response.encoded_len() as u64 + HEADER_REST_BYTES;
     let mut pieces = vec![];
-    let (mut piece, mut size) = (response.clone(), empty);
+    let mut piece = response.clone();
+    let mut size = empty;
     for event in events {
         let bytes = event.encoded_len();
         let bytes = (1 + prost::length_delimiter_len(bytes) + bytes) as u64;

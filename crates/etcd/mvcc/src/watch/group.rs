@@ -63,7 +63,8 @@ impl<W: Copy + Ord> WatcherGroup<W> {
         }
         let end = RangeEnd::from_wire(range_end);
         let place = self.search_range(key, &end).unwrap_or_else(|place| {
-            let (start, max_end) = (key.clone(), end.clone());
+            let start = key.clone();
+            let max_end = end.clone();
             self.ranges.insert(place, Node { start, end, max_end, watchers: BTreeSet::new() });
             self.max_ends_valid = false;
             place

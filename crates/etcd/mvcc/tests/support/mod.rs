@@ -52,12 +52,14 @@ pub(crate) mod build {
     }
 
     pub(crate) fn get(key: &str, range_end: &str) -> RequestOp {
-        let (key, range_end) = (bytes(key), bytes(range_end));
+        let key = bytes(key);
+        let range_end = bytes(range_end);
         op(Request::RequestRange(RangeRequest { key, range_end, ..RangeRequest::default() }))
     }
 
     pub(crate) fn delete(key: &str, range_end: &str) -> RequestOp {
-        let (key, range_end) = (bytes(key), bytes(range_end));
+        let key = bytes(key);
+        let range_end = bytes(range_end);
         let request = DeleteRangeRequest { key, range_end, prev_kv: false };
         op(Request::RequestDeleteRange(request))
     }
@@ -71,7 +73,8 @@ pub(crate) mod build {
         success: &[RequestOp],
         failure: &[RequestOp],
     ) -> TxnRequest {
-        let (compare, success) = (compare.to_vec(), success.to_vec());
+        let compare = compare.to_vec();
+        let success = success.to_vec();
         TxnRequest { compare, success, failure: failure.to_vec() }
     }
 

@@ -303,7 +303,8 @@ impl Model {
             };
             responses.push(ResponseOp { response: Some(response) });
         }
-        let (header, succeeded) = (Some(ResponseHeader::default()), path.succeeded);
+        let header = Some(ResponseHeader::default());
+        let succeeded = path.succeeded;
         Ok(TxnResponse { header, succeeded, responses })
     }
 }
@@ -312,7 +313,8 @@ impl Model {
 /// twice.
 #[allow(clippy::type_complexity)] // two lists
 pub(crate) fn collect_writes(ops: &[RequestOp]) -> Option<(Vec<Bytes>, Vec<(Bytes, Bytes)>)> {
-    let (mut puts, mut deletes) = (vec![], vec![]);
+    let mut puts = vec![];
+    let mut deletes = vec![];
     let clash = |puts: &[Bytes], deletes: &[(Bytes, Bytes)], key: &Bytes| {
         // Open-ended deletes are ignored, as in etcd.
         let hit = |(first, end): &(Bytes, Bytes)| end != "\0" && is_in_range(key, first, end);
@@ -325,8 +327,8 @@ pub(crate) fn collect_writes(ops: &[RequestOp]) -> Option<(Vec<Bytes>, Vec<(Byte
     }
     for op in ops {
         let Some(Request::RequestTxn(txn)) = &op.request else { continue };
-        let ((mut both, gone), (failure, also_gone)) =
-            (collect_writes(&txn.success)?, collect_writes(&txn.failure)?);
+        let (mut both, gone) = collect_writes(&txn.success)?;
+        let (failure, also_gone) = collect_writes(&txn.failure)?;
         both.extend(failure.into_iter().filter(|key| !both.contains(key)).collect::<Vec<_>>());
         if both.iter().any(|key| clash(&puts, &deletes, key)) {
             return None;

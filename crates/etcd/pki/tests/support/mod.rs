@@ -14,7 +14,8 @@ pub(crate) struct CertifiedKey {
 
 /// The usual subject: valid for a year around now, no hosts.
 pub(crate) fn subject(common_name: &str, usage: Usage) -> Subject<'_> {
-    let (not_before_s, not_after_s) = (NOW_S - YEAR_S, NOW_S + YEAR_S);
+    let not_before_s = NOW_S - YEAR_S;
+    let not_after_s = NOW_S + YEAR_S;
     Subject { common_name, organization: "", hosts: &[], usage, not_before_s, not_after_s }
 }
 

@@ -282,7 +282,8 @@ fn eval_array(input: Matches<'_>, params: [SliceParam; 3]) -> Result<Matches<'_>
         let Some(step) = usize::try_from(step).ok().filter(|step| *step > 0) else {
             return Err("step must be > 0".into());
         };
-        let (start, end) = (usize::try_from(start), usize::try_from(end));
+        let start = usize::try_from(start);
+        let end = usize::try_from(end);
         let (Ok(start), Ok(end)) = (start, end) else { continue };
         all.extend(items.into_iter().take(end).skip(start).step_by(step));
     }

@@ -202,7 +202,9 @@ impl<'t> Parser<'t> {
     }
 
     fn parse_filter(&mut self) -> Result<Node, String> {
-        let (mut begins, mut ends, mut pair) = (false, false, ' ');
+        let mut begins = false;
+        let mut ends = false;
+        let mut pair = ' ';
         loop {
             match self.next() {
                 None | Some('\n') => return Err("unterminated filter".into()),

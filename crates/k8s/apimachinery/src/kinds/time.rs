@@ -15,7 +15,9 @@ pub const ZERO_S: i64 = -62_135_596_800;
 pub fn format(seconds: i64) -> String {
     let (year, month, day) = civil_from_days(seconds.div_euclid(DAY_S));
     let of_day = seconds.rem_euclid(DAY_S);
-    let (hour, minute, second) = (of_day / 3600, of_day / 60 % 60, of_day % 60);
+    let hour = of_day / 3600;
+    let minute = of_day / 60 % 60;
+    let second = of_day % 60;
     format!("{year:04}-{month:02}-{day:02}T{hour:02}:{minute:02}:{second:02}Z")
 }
 
@@ -44,7 +46,8 @@ fn parse_layout(text: &str, layout: &str, micro: bool) -> Result<Timestamp, Stri
     let mut numbers = [0i64; 6];
     let parts = [("", "2006"), ("-", "01"), ("-", "02"), ("T", "15"), (":", "04"), (":", "05")];
     let misfit = |rest: &str, part: &str| {
-        let (text, rest) = (quote(text.as_bytes()), quote(rest.as_bytes()));
+        let text = quote(text.as_bytes());
+        let rest = quote(rest.as_bytes());
         format!("parsing time {text} as \"{layout}\": cannot parse {rest} as \"{part}\"")
     };
     for (number, (before, part)) in numbers.iter_mut().zip(parts) {
@@ -73,7 +76,8 @@ fn parse_layout(text: &str, layout: &str, micro: bool) -> Result<Timestamp, Stri
     }
     let (offset_s, rest) = parse_zone(rest).ok_or_else(|| misfit(rest, "Z07:00"))?;
     if !rest.is_empty() {
-        let (text, rest) = (quote(text.as_bytes()), quote(rest.as_bytes()));
+        let text = quote(text.as_bytes());
+        let rest = quote(rest.as_bytes());
         return Err(format!("parsing time {text}: extra text: {rest}"));
     }
     let [year, month, day, hour, minute, second] = numbers;

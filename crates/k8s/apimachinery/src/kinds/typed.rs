@@ -161,7 +161,8 @@ impl Normaliser {
             "" => field.go_name(),
             name => name.to_string(),
         };
-        let (owner, path) = (self.owner, self.path.iter().map(name).collect::<Vec<_>>().join("."));
+        let owner = self.owner;
+        let path = self.path.iter().map(name).collect::<Vec<_>>().join(".");
         format!(
             "json: cannot unmarshal {found_type} into Go struct field {owner}.{path} of type {wanted}"
         )

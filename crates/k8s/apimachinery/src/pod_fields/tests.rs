@@ -111,7 +111,8 @@ fn every_field_of_the_type_table_is_listed_once() {
         .unwrap()
         .element_type()
         .unwrap();
-    let (mut real, mut listed) = (Vec::new(), listed_fields());
+    let mut real = Vec::new();
+    let mut listed = listed_fields();
     collect_fields(spec.name, spec, &mut real);
     real.sort_unstable();
     real.dedup();

@@ -13,7 +13,9 @@ pub(super) fn decode_object(mut body: &[u8]) -> Result<Value, String> {
     if body.is_empty() {
         return Err("empty body".to_string());
     }
-    let (mut api_version, mut name, mut raw) = (String::new(), String::new(), &[][..]);
+    let mut api_version = String::new();
+    let mut name = String::new();
+    let mut raw = &[][..];
     while let Some(mut part) = read_field("Unknown", &mut body)? {
         match part.number {
             1 => {
@@ -98,7 +100,8 @@ fn decode_field(
             }
         }
         FieldType::Map(of) => {
-            let (mut key, mut value) = (String::new(), Value::Null);
+            let mut key = String::new();
+            let mut value = Value::Null;
             let mut entry = part.expect_bytes(name)?;
             while let Some(mut part) = self::read_field("map", &mut entry)? {
                 match part.number {
@@ -125,11 +128,13 @@ fn decode_field(
 
 /// The types that are messages.
 fn decode_nested(shape: &FieldType, bytes: &[u8]) -> Result<Value, String> {
-    let (mut numbers, mut texts) = ([0i64; 3], [&[][..]; 4]);
+    let mut numbers = [0i64; 3];
+    let mut texts = [&[][..]; 4];
     match shape {
         FieldType::Struct(of) => return Ok(Value::Object(decode_message(of.resolve(), bytes)?)),
         FieldType::Wrapped(of) => {
-            let (mut rest, mut items) = (bytes, Value::Array(Vec::new()));
+            let mut rest = bytes;
+            let mut items = Value::Array(Vec::new());
             while let Some(mut part) = read_field("items", &mut rest)? {
                 decode_field(
                     &mut part,
@@ -143,7 +148,8 @@ fn decode_nested(shape: &FieldType, bytes: &[u8]) -> Result<Value, String> {
         }
         _ => {}
     }
-    let (name, mut rest) = (message_name(shape), bytes);
+    let name = message_name(shape);
+    let mut rest = bytes;
     while let Some(mut part) = read_field(name, &mut rest)? {
         let at = part.number as usize;
         match part.wire_type {

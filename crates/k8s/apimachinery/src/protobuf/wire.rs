@@ -24,7 +24,8 @@ pub(super) fn read_field<'b>(
     }
     let tag = read_varint(bytes)?;
     // Go truncates the field number to 32 bits.
-    let (number, wire_type) = ((tag >> 3) as u32, tag & 7);
+    let number = (tag >> 3) as u32;
+    let wire_type = tag & 7;
     if wire_type == 4 {
         return Err(format!("proto: {message}: wiretype end group for non-group"));
     }

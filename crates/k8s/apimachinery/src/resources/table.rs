@@ -83,7 +83,9 @@ pub(super) fn parse() -> Vec<Resource> {
     let row = |line: &str| {
         let mut columns = line.split(' ');
         let mut next = || columns.next().unwrap_or_default();
-        let (api_version, plural, kind) = (next(), next(), next());
+        let api_version = next();
+        let plural = next();
+        let kind = next();
         let (group, version) = api_version.split_once('/').unwrap_or(("", api_version));
         Resource {
             plural: plural.into(),

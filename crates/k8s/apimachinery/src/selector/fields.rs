@@ -46,7 +46,9 @@ impl Selector {
 
 /// Splits at unescaped commas.
 fn split_terms(text: &str) -> Vec<&str> {
-    let (mut parts, mut start, mut escaped) = (Vec::new(), 0, false);
+    let mut parts = Vec::new();
+    let mut start = 0;
+    let mut escaped = false;
     for (at, character) in text.char_indices() {
         if character == ',' && !escaped {
             parts.push(&text[start..at]);
@@ -88,8 +90,8 @@ impl fmt::Display for Selector {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         for (at, term) in self.terms.iter().enumerate() {
             let value = term.value.replace('\\', "\\\\").replace(',', "\\,").replace('=', "\\=");
-            let (comma, sign) =
-                (if at > 0 { "," } else { "" }, if term.is_negated { "!=" } else { "=" });
+            let comma = if at > 0 { "," } else { "" };
+            let sign = if term.is_negated { "!=" } else { "=" };
             write!(out, "{comma}{}{sign}{value}", term.field)?;
         }
         Ok(())

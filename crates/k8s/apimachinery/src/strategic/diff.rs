@@ -130,7 +130,8 @@ fn diff_map_lists(
     options: Options,
 ) -> Result<ListChange, String> {
     let key = meta.merge_key;
-    let (mut changes, mut deletions) = (Vec::new(), Vec::new());
+    let mut changes = Vec::new();
+    let mut deletions = Vec::new();
     for pair in
         zip_by_key(&sort_by_merge_key(original, key), &sort_by_merge_key(modified, key), key)
     {
@@ -175,7 +176,8 @@ fn diff_scalar_lists(
     options: Options,
 ) -> Result<ListChange, String> {
     let original = sort_by_merge_key(original, "");
-    let (mut added, mut gone) = (Vec::new(), Vec::new());
+    let mut added = Vec::new();
+    let mut gone = Vec::new();
     for pair in zip_by_key(&original, &sort_by_merge_key(modified, ""), "") {
         match pair {
             (None, Some(new)) if options.changes => added.push(new.clone()),
@@ -210,7 +212,8 @@ fn zip_by_key<'v>(
     right: &'v [Value],
     merge_key: &str,
 ) -> Vec<(Option<&'v Value>, Option<&'v Value>)> {
-    let (mut left, mut right) = (left.iter().peekable(), right.iter().peekable());
+    let mut left = left.iter().peekable();
+    let mut right = right.iter().peekable();
     let mut pairs = Vec::new();
     while left.peek().is_some() || right.peek().is_some() {
         let order = match (left.peek(), right.peek()) {

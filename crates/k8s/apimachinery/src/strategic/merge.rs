@@ -95,7 +95,8 @@ fn retain_keys(original: &mut Fields, patch: &mut Fields, options: Options) -> R
         if *before == keys {
             return Ok(());
         }
-        let (before, keys) = (format_value(before), format_value(&keys));
+        let before = format_value(before);
+        let keys = format_value(&keys);
         let text = "are not deep equal: this may happen when calculating the 3-way diff patch";
         return Err(format!("{before} and {keys} {text}"));
     }
@@ -133,7 +134,8 @@ fn merge_ordered_lists(
             Some(Value::Array(items)) => Ok(Some(items.clone())),
             Some(other) => Err(bad_type_error(LIST, other)),
         };
-        let (old, change) = (list_of(original)?, list_of(patch)?);
+        let old = list_of(original)?;
+        let change = list_of(patch)?;
         let meta = schema.patch_meta(&name)?;
         let key = meta.merge_key;
         check_order(change.as_deref().unwrap_or_default(), &order, key)?;
@@ -198,7 +200,8 @@ fn check_order(patch: &[Value], order: &[Value], merge_key: &str) -> Result<(), 
         };
         loop {
             let Some(next) = rest.next() else {
-                let (patch, order) = (format_list(patch), format_list(order));
+                let patch = format_list(patch);
+                let order = format_list(order);
                 return Err(format!(
                     "The order in patch list:\n{patch}\n doesn't match {SET_ORDER} list:\n{order}\n"
                 ));
@@ -266,7 +269,8 @@ fn apply_directives(
     patch: Vec<Value>,
     merge_key: &str,
 ) -> Result<(Vec<Value>, Vec<Value>), String> {
-    let (mut rest, mut replaces) = (Vec::new(), false);
+    let mut rest = Vec::new();
+    let mut replaces = false;
     for element in patch {
         let Value::Object(fields) = &element else { continue };
         match fields.get(DIRECTIVE) {

@@ -47,7 +47,8 @@ impl<'t> Documents<'t> {
     /// The lines up to the next separator.
     fn next_yaml_chunk(&mut self) -> Option<Result<&'t str, String>> {
         let text = self.rest;
-        let (mut start, mut at) = (0, 0);
+        let mut start = 0;
+        let mut at = 0;
         for line in text.split_inclusive('\n') {
             if let Some(after) = line.strip_prefix("---") {
                 let after = after.trim();

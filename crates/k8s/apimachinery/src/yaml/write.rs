@@ -227,8 +227,10 @@ impl AllowedStyles {
         } || text.starts_with("---")
             || text.starts_with("...");
         let mut has_indicator = starts_oddly;
-        let (mut is_special, mut has_break) = (false, false);
-        let (mut break_space, mut space_break) = (false, false);
+        let mut is_special = false;
+        let mut has_break = false;
+        let mut break_space = false;
+        let mut space_break = false;
         let mut before = None;
         for (at, character) in text.char_indices() {
             has_indicator |= at > 0
@@ -294,9 +296,11 @@ fn escape(character: char) -> String {
 
 /// go-yaml's order of keys: signs before letters, and numbers inside of names by their value.
 fn compare_keys(a: &str, b: &str) -> Ordering {
-    let (a, b): (Vec<char>, Vec<char>) = (a.chars().collect(), b.chars().collect());
+    let a: Vec<char> = a.chars().collect();
+    let b: Vec<char> = b.chars().collect();
     for at in 0..a.len().min(b.len()) {
-        let (left, right) = (a[at], b[at]);
+        let left = a[at];
+        let right = b[at];
         if left == right {
             continue;
         }

@@ -68,7 +68,8 @@ pub(super) fn extract(flags: &FlagSet, file: &[u8]) -> Result<Vec<u8>, String> {
     let output = flags.text("output");
     let media =
         MediaType::parse(output).map_err(|why| format!("invalid --output {output}: {why}"))?;
-    let (key, prefix) = (flags.text("key"), flags.text("keys-by-prefix"));
+    let key = flags.text("key");
+    let prefix = flags.text("keys-by-prefix");
     match (key.is_empty(), prefix.is_empty()) {
         (false, false) => Err("--keys-by-prefix and --key may not be used together".into()),
         (false, true) => extract_key(flags, file, media),
@@ -104,7 +105,8 @@ fn extract_key(flags: &FlagSet, file: &[u8], media: MediaType) -> Result<Vec<u8>
 }
 
 fn list_keys(flags: &FlagSet, file: &[u8]) -> Result<Vec<u8>, String> {
-    let (prefix, mut text) = (flags.text("keys-by-prefix").as_bytes(), String::new());
+    let prefix = flags.text("keys-by-prefix").as_bytes();
+    let mut text = String::new();
     let all = key_histories(file, flags.int("revision"))?;
     for (key, history) in all.iter().filter(|(key, _)| key.starts_with(prefix)) {
         let cell = |field: &str| match field {
@@ -122,8 +124,10 @@ fn list_keys(flags: &FlagSet, file: &[u8]) -> Result<Vec<u8>, String> {
 }
 
 pub(super) fn analyze(_: &FlagSet, file: &[u8]) -> Result<Vec<u8>, String> {
-    let (mut total, mut current) = (0, 0);
-    let (mut counts, mut sizes) = (BTreeMap::<String, usize>::new(), Vec::new());
+    let mut total = 0;
+    let mut current = 0;
+    let mut counts = BTreeMap::<String, usize>::new();
+    let mut sizes = Vec::new();
     for (key, history) in &key_histories(file, 0)? {
         total += key.len() * history.len() + value_bytes(history);
         current += key.len() + newest_value(history).len();

@@ -243,7 +243,8 @@ fn encode(flags: &FlagSet, bytes: &[u8]) -> Result<Vec<u8>, String> {
     };
     let unread = |why: String| format!("error decoding from {media}: {why}");
     let name = |name: &str| object[name].text();
-    let (version, kind) = (name("apiVersion"), name("kind"));
+    let version = name("apiVersion");
+    let kind = name("kind");
     for (missing, given) in [("Kind", kind), ("apiVersion", version)] {
         if given.is_empty() {
             return Err(unread(format!("Object '{missing}' is missing in '{text}'")));

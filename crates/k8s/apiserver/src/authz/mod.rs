@@ -131,7 +131,8 @@ impl Attributes {
 
     fn forbidden_error(&self, user: &User, why: &str) -> Status {
         let why = if why.is_empty() { String::new() } else { format!(": {why}") };
-        let (name, verb) = (&user.name, &self.verb);
+        let name = &user.name;
+        let verb = &self.verb;
         match &self.target {
             AuthzTarget::Path(path) => {
                 let message =
@@ -144,7 +145,8 @@ impl Attributes {
                     Some(namespace) => format!("in the namespace \"{namespace}\""),
                     None => "at the cluster scope".into(),
                 };
-                let (resource, group) = (Attributes::resource(target), &target.group);
+                let resource = Attributes::resource(target);
+                let group = &target.group;
                 let why = format!(
                     "User \"{name}\" cannot {verb} resource \"{resource}\" in API group \"{group}\" {place}{why}"
                 );

@@ -100,13 +100,15 @@ pub(super) async fn authorize(
 ) -> Result<String, String> {
     let cluster_roles = Lister::for_resource(server, "clusterroles").await;
     let everywhere = Lister::for_resource(server, "clusterrolebindings").await;
-    let (mut roles, mut own) = (Lister::default(), Lister::default());
+    let mut roles = Lister::default();
+    let mut own = Lister::default();
     if attributes.namespace().is_some() {
         roles = Lister::for_resource(server, "roles").await;
         own = Lister::for_resource(server, "rolebindings").await;
     }
     let inside = attributes.namespace().unwrap_or_default();
-    let (everywhere, own) = (everywhere.all(), own.all());
+    let everywhere = everywhere.all();
+    let own = own.all();
     let own =
         own.iter().filter_map(decoded_object).filter(|it| it["metadata"]["namespace"] == inside);
     let everywhere = everywhere.iter().filter_map(decoded_object);
@@ -117,7 +119,8 @@ pub(super) async fn authorize(
         let Some(subject) = subjects.find_map(|it| match_subject(it, namespace, user)) else {
             continue;
         };
-        let (kind, name) = (binding["roleRef"]["kind"].text(), &binding["roleRef"]["name"]);
+        let kind = binding["roleRef"]["kind"].text();
+        let name = &binding["roleRef"]["name"];
         let role = match kind {
             "Role" => roles.get(server, &format!("{namespace}/{}", name.text())),
             _ => cluster_roles.get(server, name.text()),

@@ -35,7 +35,8 @@ fn server(more: &[Value]) -> Bench {
 }
 
 fn run_authorizer(bench: &Bench, user: &User, attributes: Attributes) -> Result<String, String> {
-    let (server, user) = (bench.server.clone(), user.clone());
+    let server = bench.server.clone();
+    let user = user.clone();
     bench.run(async move { authorize(&server, &user, &attributes).await }).0
 }
 
@@ -56,7 +57,8 @@ fn rbac_allows_and_denies_by_role() {
     let scheduler = "RBAC: allowed by ClusterRoleBinding \"system:kube-scheduler\" of ClusterRole \
                      \"system:kube-scheduler\" to User \"system:kube-scheduler\"";
     let own = "RBAC: allowed by RoleBinding \"own/default\" of ClusterRole \"system:aggregate-to-edit\" to User \"alice\"";
-    let (no, alice) = (Err(String::new()), authenticated_user("alice", &[]));
+    let no = Err(String::new());
+    let alice = authenticated_user("alice", &[]);
     for (user, attributes, answer) in [
         (
             authenticated_user("system:kube-scheduler", &[]),
@@ -142,7 +144,8 @@ fn a_denial_names_the_user_verb_and_scope() {
             target: target.into(),
             ..Default::default()
         };
-        let (server, request) = (bench.server.clone(), Request::new(message));
+        let server = bench.server.clone();
+        let request = Request::new(message);
         let admitted = bench.run(async move {
             authorize_request(&server, authenticated_user("alice", &[]), &request).await
         });

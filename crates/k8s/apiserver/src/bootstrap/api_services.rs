@@ -114,7 +114,8 @@ mod tests {
         let bench = Bench::new();
         let versions = json!([{ "name": "v1", "served": true }, { "name": "v0", "served": false }]);
         let definition = json!({ "spec": { "group": "stable.example.com", "versions": versions } });
-        let (server, own) = (bench.server.clone(), definition.clone());
+        let server = bench.server.clone();
+        let own = definition.clone();
         bench.run(async move { register(&server, &own).await });
         let key = "/registry/apiregistration.k8s.io/apiservices/v1.stable.example.com";
         assert_eq!(bench.sizes.borrow().get(key), Some(&885));

@@ -128,10 +128,12 @@ async fn create_all(server: &Rc<Server>, jobs: Vec<BootstrapObject>) {
 }
 
 async fn create(server: &Rc<Server>, manager: &str, object: Value) {
-    let (kind, meta) = (object["kind"].string(), &object["metadata"]);
+    let kind = object["kind"].string();
+    let meta = &object["metadata"];
     let Some(of) = find_by_kind(object["apiVersion"].text(), &kind) else { return };
     let Some(resource) = server.registry.get(&of.group, &of.version, &of.plural) else { return };
-    let (name, namespace) = (meta["name"].string(), meta["namespace"].as_str().map(String::from));
+    let name = meta["name"].string();
+    let namespace = meta["namespace"].as_str().map(String::from);
     let place = |subresource| ObjectRef {
         server,
         resource: &resource,

@@ -52,7 +52,8 @@ fn parse_role(text: &str) -> Value {
         let words = words.split(',').map(|word| if word == "-" { "" } else { word });
         words.collect()
     };
-    let (mut role, mut rules) = (json!({}), Vec::new());
+    let mut role = json!({});
+    let mut rules = Vec::new();
     for part in text.split("; ").filter(|part| !part.is_empty()) {
         if let Some(label) = part.strip_prefix('+') {
             role["metadata"]["labels"][format!("{GROUP}/{label}")] = "true".into();

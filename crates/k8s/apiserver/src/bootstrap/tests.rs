@@ -86,7 +86,9 @@ fn bootstrap_value_sizes_match_a_real_server() {
     let server = bench.server.clone();
     bench.run(async move { ensure_objects(&server, 6443, Value::Null).await });
     let text = test_support::read_recording("data/golden/apiserver-bootstrap-writes.txt");
-    let (sizes, mut same, mut others) = (bench.sizes.borrow(), 0, Vec::new());
+    let sizes = bench.sizes.borrow();
+    let mut same = 0;
+    let mut others = Vec::new();
     for line in text.lines() {
         let [_, "CREATE", _, size, key, ..] = line.split(' ').collect::<Vec<_>>()[..] else {
             continue;

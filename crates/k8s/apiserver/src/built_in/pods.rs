@@ -123,7 +123,8 @@ pub(super) fn append_to_list(object: &mut Value, field: &str, item: Value) {
 }
 
 async fn admit_priority(place: &ObjectRef<'_>, pod: &mut Value) -> Outcome<()> {
-    let (group, plural) = ("scheduling.k8s.io", "priorityclasses");
+    let group = "scheduling.k8s.io";
+    let plural = "priorityclasses";
     let name = pod["spec"].get("priorityClassName").and_then(Value::as_str).unwrap_or_default();
     let class = match name {
         "" => {
@@ -179,7 +180,8 @@ fn add_default_tolerations(spec: &mut Value) {
 /// The QoS class (`apis/core/v1/helper/qos`).
 fn qos_class(spec: &Value) -> &'static str {
     let lists = ["containers", "initContainers"].map(|name| spec[name].as_array());
-    let (mut has_any, mut has_all) = (false, true);
+    let mut has_any = false;
+    let mut has_all = true;
     for container in lists.into_iter().flatten().flatten() {
         for name in ["cpu", "memory"] {
             let amount = |list: &str| {
@@ -187,7 +189,8 @@ fn qos_class(spec: &Value) -> &'static str {
                 let amount = quantity::parse(text).ok()??.nanos;
                 Some(amount).filter(|amount| *amount > 0)
             };
-            let (request, limit) = (amount("requests"), amount("limits"));
+            let request = amount("requests");
+            let limit = amount("limits");
             has_any |= request.is_some() || limit.is_some();
             has_all &= limit.is_some() && request == limit;
         }

@@ -195,7 +195,8 @@ pub(super) fn keep_allocations(
     before: &Value,
     service: &mut Value,
 ) -> Result<(), FieldError> {
-    let (old, new) = (&before["spec"], &mut service["spec"]);
+    let old = &before["spec"];
+    let new = &mut service["spec"];
     if new["type"] == "ExternalName" || old["type"] == "ExternalName" {
         return allocate_node_ports(place, before, service);
     }

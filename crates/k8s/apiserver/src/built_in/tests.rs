@@ -53,7 +53,9 @@ fn merge_managed_fields(object: &mut Value) {
 #[test]
 fn manifests_are_stored_as_on_a_real_server() {
     const APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration";
-    let (bench, mut kinds, mut wrong) = (bench(), Vec::new(), Vec::new());
+    let bench = bench();
+    let mut kinds = Vec::new();
+    let mut wrong = Vec::new();
     // ControllerRevisions are copies, and Nodes have many writers.
     let others = ["ControllerRevision", "Node"];
     let objects = measured::objects().into_iter();
@@ -87,7 +89,10 @@ fn manifests_are_stored_as_on_a_real_server() {
 /// A pod from the template of its owner.
 #[test]
 fn pod_admission_matches_a_real_server() {
-    let (bench, objects, mut wrong, mut count) = (bench(), measured::objects(), Vec::new(), 0);
+    let bench = bench();
+    let objects = measured::objects();
+    let mut wrong = Vec::new();
+    let mut count = 0;
     for (key, mut real) in
         objects.iter().filter(|(key, _)| key.starts_with("/registry/pods/")).cloned()
     {

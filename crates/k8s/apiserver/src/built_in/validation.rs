@@ -354,7 +354,8 @@ fn validate_workload(kind: &str, spec: &Value, causes: &mut ErrorList) {
         causes.check_one_of(&pod["restartPolicy"], "spec.template.spec.restartPolicy", &["Always"]);
     }
     if kind == "Deployment" {
-        let (strategy, path) = (&spec["strategy"], "spec.strategy");
+        let strategy = &spec["strategy"];
+        let path = "spec.strategy";
         let rolling = &strategy["rollingUpdate"];
         let is_zero = |value: &Value| *value == 0 || *value == "0%";
         if strategy["type"] == "Recreate" && !rolling.is_null() {
@@ -394,7 +395,8 @@ fn validate_service(spec: &Value, before: Option<&Value>, causes: &mut ErrorList
         "spec.type",
         &["ClusterIP", "ExternalName", "LoadBalancer", "NodePort"],
     );
-    let (mut seen, mut taken) = (Vec::new(), Vec::new());
+    let mut seen = Vec::new();
+    let mut taken = Vec::new();
     for (at, port) in ports.iter().enumerate() {
         let path = format!("spec.ports[{at}]");
         if ports.len() > 1 || !port["name"].text().is_empty() {
@@ -434,7 +436,8 @@ fn validate_policy_rules(rules: &Value, is_namespaced: bool, causes: &mut ErrorL
             causes.add_required(&format!("{path}.verbs"), "verbs must contain at least one value");
         }
         if !is_empty("nonResourceURLs") {
-            let (urls, field) = (&rule["nonResourceURLs"], format!("{path}.nonResourceURLs"));
+            let urls = &rule["nonResourceURLs"];
+            let field = format!("{path}.nonResourceURLs");
             if is_namespaced {
                 causes.add_invalid(
                     &field,

@@ -92,7 +92,8 @@ fn check_type(config: &Value, whole: &str) -> Result<(), String> {
              \"json:\\\"kind,omitempty\\\"\" }}"
         ));
     }
-    let (kind, version) = (config["kind"].text(), config["apiVersion"].text());
+    let kind = config["kind"].text();
+    let version = config["apiVersion"].text();
     match (kind, version) {
         ("EncryptionConfiguration", "apiserver.config.k8s.io/v1") | ("EncryptionConfig", "v1") => {}
         ("", _) => return Err(format!("Object 'Kind' is missing in '{whole}'")),
@@ -154,8 +155,8 @@ fn validate(config: &Value) -> Vec<FieldError> {
         return vec![missing("resources", "resources")];
     }
     for (at, entry) in config["resources"].items().iter().enumerate() {
-        let (resources, providers) =
-            (format!("resources[{at}].resources"), format!("resources[{at}].providers"));
+        let resources = format!("resources[{at}].resources");
+        let providers = format!("resources[{at}].providers");
         let names: Vec<&str> = entry["resources"].items().iter().map(Value::text).collect();
         if names.is_empty() {
             causes.push(missing(&resources, &resources));
@@ -236,7 +237,8 @@ fn check_provider(provider: &Value, field: &str) -> Vec<FieldError> {
         }
     };
     let Some((_, lengths)) = cipher else { return Vec::new() };
-    let (keys, field) = (&provider[*name]["keys"], format!("{field}.{name}.keys"));
+    let keys = &provider[*name]["keys"];
+    let field = format!("{field}.{name}.keys");
     if keys.items().is_empty() {
         return vec![FieldError::required(&field, "at least one keys is required")];
     }
@@ -246,7 +248,8 @@ fn check_provider(provider: &Value, field: &str) -> Vec<FieldError> {
 
 fn check_key(key: &Value, field: &str, lengths: &[usize]) -> Vec<FieldError> {
     let mut causes = Vec::new();
-    let (name, secret) = (key["name"].text(), key["secret"].text());
+    let name = key["name"].text();
+    let secret = key["secret"].text();
     if name.is_empty() {
         let field = format!("{field}.name");
         causes.push(FieldError::required(&field, "name is a mandatory field for a key"));

@@ -80,7 +80,8 @@ impl Encryption {
     /// Decrypts a stored value. Fails if no key matches or the value is corrupt.
     pub(crate) fn decrypt(&self, key: &str, stored: &Bytes) -> Result<Decrypted, String> {
         let rules = self.rules.borrow();
-        let (mut errors, mut has_any) = (Vec::new(), false);
+        let mut errors = Vec::new();
+        let mut has_any = false;
         for (turn, provider) in self.providers(&rules, key).enumerate() {
             has_any = true;
             match provider {

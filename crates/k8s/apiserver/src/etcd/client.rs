@@ -61,7 +61,8 @@ impl Endpoint {
 
     /// The member's status; `None` if it does not answer in time.
     pub(crate) async fn status(&self, kernel: &Rc<dyn Kernel>) -> Option<StatusResponse> {
-        let (peer, metadata) = (self.peer(), Metadata::default());
+        let peer = self.peer();
+        let metadata = Metadata::default();
         let call = peer.call(&**kernel, method::maintenance::STATUS, &metadata, Bytes::new());
         match with_deadline(kernel, kernel.now_us() + STATUS_US, call).await {
             Some(Ok(CallResult::Reply(Ok(bytes)))) => StatusResponse::decode(bytes).ok(),
@@ -249,12 +250,14 @@ impl Client {
         method: &str,
         request: &impl Message,
     ) -> Result<A, Failure> {
-        let (kernel, request) = (&self.kernel, Bytes::from(request.encode_to_vec()));
+        let kernel = &self.kernel;
+        let request = Bytes::from(request.encode_to_vec());
         let until_us = kernel.now_us() + REQUEST_US;
         let mut refused = 0;
         self.reachability.record_request(kernel.now_us());
         while kernel.now_us() < until_us {
-            let (turn, endpoint) = (self.failover_count.get(), self.current_endpoint());
+            let turn = self.failover_count.get();
+            let endpoint = self.current_endpoint();
             let metadata = Metadata::default();
             let peer = endpoint.peer();
             let sent = peer.call(&**kernel, method, &metadata, request.clone());
@@ -307,7 +310,8 @@ impl Client {
         self.fail_over(turn);
         loop {
             self.kernel.sleep_us(RETRY_US).await;
-            let (turn, endpoint) = (self.failover_count.get(), self.current_endpoint());
+            let turn = self.failover_count.get();
+            let endpoint = self.current_endpoint();
             let until_us = self.kernel.now_us() + DIAL_US;
             let peer = endpoint.peer();
             let dial = peer.connect(&*self.kernel);

@@ -189,13 +189,15 @@ impl Etcd {
 
     pub(crate) async fn range(&self, request: &RangeRequest) -> Result<RangeResponse, Failure> {
         let sent_us = self.kernel.now_us();
-        let (client, known) = (self.client_for_key(&request.key), self.revisions.latest());
+        let client = self.client_for_key(&request.key);
+        let known = self.revisions.latest();
         let answer: Result<RangeResponse, _> = client.call(method::kv::RANGE, request).await;
         if let Ok(RangeResponse { header: Some(header), .. }) = &answer
             && std::ptr::eq(client, &self.main)
             && !request.serializable
         {
-            let (connections, now_us) = (client.connection_count(), self.kernel.now_us());
+            let connections = client.connection_count();
+            let now_us = self.kernel.now_us();
             self.revisions.record(known, header.revision, connections, now_us);
         }
         let operation = if request.range_end.is_empty() { "get" } else { "list" };
@@ -225,10 +227,8 @@ impl Etcd {
                  desc:{why:?}}}: {why}",
                 status.code as u32
             );
-            let (why, logger) = (
-                klog::format_key_value("err", &why),
-                klog::format_key_value("logger", "UnhandledError"),
-            );
+            let why = klog::format_key_value("err", &why);
+            let logger = klog::format_key_value("logger", "UnhandledError");
             let text = format!("\"Unhandled Error\"{why}{logger}");
             self.settings.log.write_line('E', "status.go:71", &text).await;
         }

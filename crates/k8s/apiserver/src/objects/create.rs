@@ -137,7 +137,9 @@ impl ObjectRef<'_> {
     /// Sets the server-generated metadata of a new object.
     pub(super) fn init_metadata(&self, object: &mut Value) {
         let kernel = &self.server.kernel;
-        let (uid, now, name) = (meta::new_uid(kernel), meta::now(kernel), self.name);
+        let uid = meta::new_uid(kernel);
+        let now = meta::now(kernel);
+        let name = self.name;
         let namespace = self.namespace;
         let fields = meta::metadata_mut(object);
         for gone in

@@ -24,7 +24,9 @@ impl ObjectRef<'_> {
     /// Deletes a value only if it is unreadable (`corrupt_obj_deleter.go`). Its finalizers and
     /// dependents are unknown, so there is no waiting and no cleanup.
     pub(crate) async fn delete_corrupt(&self, options: &DeleteOptions) -> Outcome<Value> {
-        let (etcd, key, named) = (&self.server.etcd, self.key(), &self.resource.name);
+        let etcd = &self.server.etcd;
+        let key = self.key();
+        let named = &self.resource.name;
         for _ in 0..ATTEMPTS_MAX {
             let stored = self.read_from_etcd().await?;
             if stored.object().is_ok() {
@@ -45,7 +47,9 @@ impl ObjectRef<'_> {
     }
 
     pub(crate) async fn delete(&self, options: &DeleteOptions) -> Outcome<Value> {
-        let (is_dry, waits_for, options) = (options.is_dry_run(), options.finalizer(), &options.0);
+        let is_dry = options.is_dry_run();
+        let waits_for = options.finalizer();
+        let options = &options.0;
         let named = &self.resource.name;
         if named.kind == "Namespace" && IMMORTAL.contains(&self.name) {
             let message = format!(
@@ -62,7 +66,8 @@ impl ObjectRef<'_> {
         let left = std::cell::Cell::new(false);
         let object = self.guaranteed_update(is_dry, |before| {
             for (field, name) in [("uid", "UID"), ("resourceVersion", "ResourceVersion")] {
-                let (wanted, is) = (&options["preconditions"][field], before.meta_text(field));
+                let wanted = &options["preconditions"][field];
+                let is = before.meta_text(field);
                 if let Some(wanted) = wanted.as_str().filter(|wanted| *wanted != is) {
                     return Err(named.conflict_error(
                         self.name,

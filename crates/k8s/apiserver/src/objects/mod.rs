@@ -171,7 +171,8 @@ impl ObjectRef<'_> {
         is_dry: bool,
         change: impl Fn(&Value) -> Outcome<WriteAction>,
     ) -> Outcome<Value> {
-        let (server, key) = (self.server, self.key());
+        let server = self.server;
+        let key = self.key();
         let mut known = self.resource.cache.get(&key);
         // The cached object may be stale.
         let mut is_sure = false;
@@ -264,7 +265,8 @@ fn check_no_new_finalizers(before: &Value, new: &Value) -> Option<FieldError> {
 
 /// The name of a new object, which may be left to the server.
 pub(crate) fn resolve_name(server: &Rc<Server>, object: &Value) -> String {
-    let (name, begins) = (object.name(), object.meta_text("generateName"));
+    let name = object.name();
+    let begins = object.meta_text("generateName");
     if name.is_empty() && !begins.is_empty() {
         return format!("{begins}{}", meta::random_suffix(&server.kernel));
     }

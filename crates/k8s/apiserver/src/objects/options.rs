@@ -47,7 +47,8 @@ impl DeleteOptions {
     fn from_json(given: &Value) -> Outcome<DeleteOptions> {
         let options = DeleteOptions(to_typed_struct(KIND, given).map_err(bad_request_error)?);
         let is_set = |name: &&str| !options.0[name].is_null();
-        let (policy, dry_run) = (&options.0[POLICY], &options.0["dryRun"]);
+        let policy = &options.0[POLICY];
+        let dry_run = &options.0["dryRun"];
         let mut causes = Vec::new();
         if is_set(&POLICY) && is_set(&ORPHANS) {
             let why = "orphanDependents and deletionPropagation cannot be both set";

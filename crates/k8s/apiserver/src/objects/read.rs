@@ -20,14 +20,16 @@ impl ObjectRef<'_> {
         request: &Request,
         mut object: Value,
     ) -> Outcome<(Value, Vec<String>)> {
-        let (kind, version) = (&self.resource.name.kind, self.resource.api_version());
+        let kind = &self.resource.name.kind;
+        let version = self.resource.api_version();
         // For built-in kinds, a missing kind or version is taken from the path.
         if let Some(fields) = object.as_object_mut().filter(|_| self.resource.kind().is_some()) {
             fields.entry("kind").or_insert_with(|| kind.as_str().into());
             fields.entry("apiVersion").or_insert_with(|| version.as_str().into());
         }
         let given = |field: &str| object[field].string();
-        let (given_kind, given_version) = (given("kind"), given("apiVersion"));
+        let given_kind = given("kind");
+        let given_version = given("apiVersion");
         if given_kind.is_empty() {
             return Err(bad_request_error("Object 'Kind' is missing in the request body"));
         }
@@ -86,8 +88,8 @@ impl ObjectRef<'_> {
         // Ratcheting: an invalid field that has not changed does not block the update.
         if let Some(before) = before {
             causes.retain(|cause| {
-                let (old, new) =
-                    (value_at_path(before, &cause.field), value_at_path(object, &cause.field));
+                let old = value_at_path(before, &cause.field);
+                let new = value_at_path(object, &cause.field);
                 old != new || old.is_null()
             });
         }

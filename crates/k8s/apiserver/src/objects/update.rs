@@ -53,7 +53,8 @@ impl ObjectRef<'_> {
         if !revision.is_empty() && revision != text(before, "resourceVersion") {
             return Err(named.modified_error(self.name));
         }
-        let (wanted, uid) = (text(&new, "uid"), text(before, "uid"));
+        let wanted = text(&new, "uid");
+        let uid = text(before, "uid");
         if !wanted.is_empty() && wanted != uid {
             return Err(self.precondition_error(&format!(
                 "Precondition failed: UID in precondition: {wanted}, UID in object meta: {uid}"

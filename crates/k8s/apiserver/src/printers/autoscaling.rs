@@ -38,7 +38,8 @@ fn format_metric(spec: &Value, status: &Value) -> String {
         "ContainerResource" => "containerResource",
         _ => return "<unknown type>".into(),
     };
-    let (spec, now) = (&spec[field], &status[field]["current"]);
+    let spec = &spec[field];
+    let now = &status[field]["current"];
     let target = &spec["target"];
     let has_average = !target["averageValue"].is_null();
     match kind {

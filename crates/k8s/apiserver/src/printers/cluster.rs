@@ -32,7 +32,8 @@ pub(super) fn cells(kind: &str, of: &RowSource<'_>) -> Option<Vec<Value>> {
             vec![object["value"].int().into(), is_global.into(), of.age(), policy.into()]
         }
         "ResourceQuota" => {
-            let (mut requests, mut limits) = (Vec::new(), Vec::new());
+            let mut requests = Vec::new();
+            let mut limits = Vec::new();
             for (name, hard) in status["hard"].as_object().into_iter().flatten() {
                 let used = text_or(&status["used"][name], "0");
                 let list = if name.starts_with("limits.") { &mut limits } else { &mut requests };
@@ -87,7 +88,8 @@ pub(super) fn cells(kind: &str, of: &RowSource<'_>) -> Option<Vec<Value>> {
 }
 
 fn node_cells(of: &RowSource<'_>) -> Vec<Value> {
-    let (info, conditions) = (&of.status["nodeInfo"], of.status["conditions"].items());
+    let info = &of.status["nodeInfo"];
+    let conditions = of.status["conditions"].items();
     let ready = match conditions.iter().rfind(|own| own["type"] == "Ready") {
         None => "Unknown",
         Some(ready) if ready["status"] == "True" => "Ready",
@@ -127,7 +129,8 @@ fn node_cells(of: &RowSource<'_>) -> Vec<Value> {
 
 /// All of an event's row, which does not begin with its name.
 pub(super) fn event_cells(of: &RowSource<'_>) -> Vec<Value> {
-    let (all, series) = (of.object, &of.object["series"]);
+    let all = of.object;
+    let series = &of.object["series"];
     let first = if all["firstTimestamp"].is_null() {
         of.time_since(&all["eventTime"])
     } else {

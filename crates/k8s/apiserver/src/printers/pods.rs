@@ -37,7 +37,9 @@ pub(super) fn pod_cells(of: &RowSource<'_>) -> Vec<Value> {
         .collect();
     let total = of.spec["containers"].items().len() + sidecars.len();
 
-    let (mut ready, mut all, mut lasting) = (0, RestartStats::default(), RestartStats::default());
+    let mut ready = 0;
+    let mut all = RestartStats::default();
+    let mut lasting = RestartStats::default();
     let mut is_beginning = false;
     for (at, container) in status["initContainerStatuses"].items().iter().enumerate() {
         all.add(container);

@@ -37,8 +37,8 @@ pub(super) fn cells(kind: &str, of: &RowSource<'_>) -> Option<Vec<Value>> {
             ]
         }
         "PriorityLevelConfiguration" => {
-            let (limited, queuing) =
-                (&spec["limited"], &spec["limited"]["limitResponse"]["queuing"]);
+            let limited = &spec["limited"];
+            let queuing = &spec["limited"]["limitResponse"]["queuing"];
             let number = |of: &Value, field: &str| {
                 if of.is_null() { NONE.into() } else { Value::from(of[field].int()) }
             };

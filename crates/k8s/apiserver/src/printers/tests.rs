@@ -29,7 +29,9 @@ struct Line {
 
 /// All tables of a transcript.
 fn parse_tables(text: &str) -> Vec<Line> {
-    let (mut word, mut heads, mut lines) = ("", Vec::new(), Vec::new());
+    let mut word = "";
+    let mut heads = Vec::new();
+    let mut lines = Vec::new();
     for line in text.lines() {
         if let Some(command) = line.strip_prefix("$ kubectl ") {
             let command = if command.contains("custom-columns") { "" } else { command };
@@ -69,7 +71,8 @@ fn rows_are_those_of_a_real_cluster() {
         let passing = ["AGE", "LAST SEEN", "NAMESPACE", "LABELS"];
         cells.iter().filter(|(head, _)| !passing.contains(&head.as_str())).cloned().collect()
     };
-    let (mut same, mut wrong) = (0, Vec::new());
+    let mut same = 0;
+    let mut wrong = Vec::new();
     let mut known = std::collections::BTreeSet::new();
     for line in parse_tables(&text) {
         let of_kind =

@@ -89,7 +89,8 @@ pub(super) fn cells(kind: &str, of: &RowSource<'_>) -> Option<Vec<Value>> {
 
 fn job_cells(of: &RowSource<'_>) -> Vec<Value> {
     let RowSource { spec, status, .. } = *of;
-    let (done, at_once) = (status["succeeded"].int(), spec["parallelism"].int());
+    let done = status["succeeded"].int();
+    let at_once = spec["parallelism"].int();
     let completions = match spec["completions"].as_i64() {
         Some(wanted) => format!("{done}/{wanted}"),
         None if at_once > 1 => format!("{done}/1 of {at_once}"),

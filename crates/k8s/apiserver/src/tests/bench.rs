@@ -108,7 +108,8 @@ impl Bench {
         world: impl Fn(HostOutput) -> Option<HostInput>,
     ) -> (T, u64) {
         let result = Rc::new(RefCell::new(None));
-        let (slot, begun_us) = (result.clone(), self.server.kernel.now_us());
+        let slot = result.clone();
+        let begun_us = self.server.kernel.now_us();
         self.machine.spawn(async move { *slot.borrow_mut() = Some(work.await) });
         for _ in 0..100_000 {
             self.machine.run();
@@ -235,7 +236,8 @@ impl Bench {
         let work = async move {
             let of = find_by_kind(object["apiVersion"].text(), object["kind"].text()).unwrap();
             let resource = server.registry.get(&of.group, &of.version, &of.plural).unwrap();
-            let (name, namespace) = (object.name().to_string(), object.namespace().to_string());
+            let name = object.name().to_string();
+            let namespace = object.namespace().to_string();
             let place = ObjectRef {
                 server: &server,
                 resource: &resource,

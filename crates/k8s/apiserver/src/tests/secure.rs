@@ -165,7 +165,8 @@ fn a_secret_is_encrypted_on_its_way_to_etcd() {
 fn health_is_reported_per_check() {
     let session = Session::new();
     session.start(NO_REPLACEMENT, "--authorization-mode=Node,RBAC");
-    let (admin, alice) = (session.client("ca", "admin"), session.client("ca", "alice"));
+    let admin = session.client("ca", "admin");
+    let alice = session.client("ca", "alice");
     session.wait_until_ready(&admin);
     let (_, all) = session.request(&alice, "GET", "/readyz?verbose", "").unwrap();
     assert!(all.starts_with("[+]ping ok\n[+]log ok\n[+]etcd ok\n[+]etcd-readiness ok\n"), "{all}");

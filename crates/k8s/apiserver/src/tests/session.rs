@@ -82,7 +82,8 @@ impl Session {
         let Ok(Kind::File(log)) = kernel.files().create(b"/root/api.log", User::ROOT) else {
             panic!("it can be made")
         };
-        let (etcd, calls) = (RefCell::new(Sessions::new(config, 1)), RefCell::default());
+        let etcd = RefCell::new(Sessions::new(config, 1));
+        let calls = RefCell::default();
         Session { bench, kernel, files, etcd, calls, program: Cell::new(None), log }
     }
 
@@ -102,8 +103,8 @@ impl Session {
             proc: self.kernel.add_process(0, None),
             depth: 0,
         };
-        let (status, program) =
-            (Rc::new(Cell::new(None)), crate::find_program("kube-apiserver").unwrap());
+        let status = Rc::new(Cell::new(None));
+        let program = crate::find_program("kube-apiserver").unwrap();
         let slot = status.clone();
         let task = self.kernel.executor().spawn(async move {
             let result = program(process).await;
@@ -172,7 +173,8 @@ impl Session {
             headers: Vec::new(),
             body: body.to_string().into(),
         };
-        let (client, kernel) = (client.clone(), self.kernel.clone());
+        let client = client.clone();
+        let kernel = self.kernel.clone();
         let answer = self.run(async move {
             let message = request.encode_to_vec().into();
             client.call(&*kernel, METHOD, &Metadata::default(), message).await
@@ -211,7 +213,9 @@ impl Session {
                 }),
                 "127.0.0.1:6443" if self.program.get().is_some() => {
                     self.calls.borrow_mut().insert(call, call);
-                    let (from, at, request) = ("client".into(), Socket::any(6443), Some(request));
+                    let from = "client".into();
+                    let at = Socket::any(6443);
+                    let request = Some(request);
                     Some(HostInput::Served { call, from, at, method, metadata, request })
                 }
                 _ => Some(HostInput::Refused { call }),
@@ -240,7 +244,8 @@ impl Session {
                 let finished = ClientFinished::decode(request).unwrap();
                 let transcript = etcd.take_transcript(finished.session).unwrap();
                 let now_s = i64::try_from(self.kernel.wall_us() / 1_000_000).unwrap();
-                let (chain, signature) = (&finished.certificates, &finished.signature);
+                let chain = &finished.certificates;
+                let signature = &finished.signature;
                 match etcd.config.check_client(&transcript, chain, signature, now_s) {
                     Err(fault) => Some(Err(alert(fault.alert()))),
                     Ok(_) => {

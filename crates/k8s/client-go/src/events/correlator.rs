@@ -64,7 +64,8 @@ impl<T> LruCache<T> {
 
 /// A cache key made of the event's source, object and type, and the fields in `more`.
 fn cache_key(event: &Value, more: &[&str]) -> String {
-    let (source, object) = (&event["source"], &event["involvedObject"]);
+    let source = &event["source"];
+    let object = &event["involvedObject"];
     let mut parts = vec![&source["component"], &source["host"]];
     parts.extend(["kind", "namespace", "name", "uid", "apiVersion"].map(|field| &object[field]));
     parts.push(&event["type"]);
@@ -106,7 +107,8 @@ impl Correlator {
                 event["metadata"]["name"] = name.clone();
                 event["firstTimestamp"] = first.clone();
                 event["count"] = count.into();
-                let (last, message) = (&event["lastTimestamp"], &event["message"]);
+                let last = &event["lastTimestamp"];
+                let message = &event["message"];
                 Some(json!({ "count": count, "lastTimestamp": last, "message": message }))
             }
         };

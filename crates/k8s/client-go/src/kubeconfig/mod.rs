@@ -71,12 +71,13 @@ impl Config {
             let why = "no configuration has been provided, try setting KUBERNETES_MASTER environment variable";
             return Err(format!("invalid configuration: {why}"));
         }
-        let (mut errors, context) =
-            (Vec::new(), find_entry(config, "contexts", "context", current));
+        let mut errors = Vec::new();
+        let context = find_entry(config, "contexts", "context", current);
         if !current.is_empty() && context.is_null() {
             errors.push(format!("context was not found for specified context: {current}"));
         }
-        let (user_name, cluster_name) = (context["user"].string(), context["cluster"].string());
+        let user_name = context["user"].string();
+        let cluster_name = context["cluster"].string();
         let user = find_entry(config, "users", "user", &user_name);
         let cluster = find_entry(config, "clusters", "cluster", &cluster_name);
         let server = match master {

@@ -34,7 +34,8 @@ const BACKOFF_S: i64 = 10;
 const BACKOFF_MAX_S: i64 = 600;
 
 pub(crate) async fn reconcile(program: &Api, stores: &Stores) {
-    let (api, sweeper) = (program.for_component(NAME), program.for_component(TTL_CONTROLLER));
+    let api = program.for_component(NAME);
+    let sweeper = program.for_component(TTL_CONTROLLER);
     for job in stores.jobs.all() {
         let attempts = &stores.state.retries;
         if is_finished(&job) {

@@ -100,8 +100,8 @@ fn format_indexes(indexes: &BTreeSet<u64>) -> String {
 impl PodCounts {
     /// The counts in a status, including its uncounted terminated pods.
     pub(super) fn from_status(job: &Value, status: &Value, pods: &[Rc<Value>]) -> PodCounts {
-        let (succeeded, failed) =
-            (uncounted_uids(status, "succeeded"), uncounted_uids(status, "failed"));
+        let succeeded = uncounted_uids(status, "succeeded");
+        let failed = uncounted_uids(status, "failed");
         let indexes = parse_indexes(status["completedIndexes"].text());
         let mut recorded: BTreeSet<String> = succeeded.iter().chain(&failed).cloned().collect();
         if is_indexed(job) {
@@ -154,8 +154,8 @@ impl PodCounts {
 
 /// The job's next status.
 pub(super) fn compute(job: &Value, pods: &[Rc<Value>], now_s: i64) -> Value {
-    let (spec, now) =
-        (&job["spec"], format_timestamp(u64::try_from(now_s).unwrap_or(0) * 1_000_000));
+    let spec = &job["spec"];
+    let now = format_timestamp(u64::try_from(now_s).unwrap_or(0) * 1_000_000);
     let mut status = job["status"].clone();
     if !status.is_object() {
         status = json!({});

@@ -144,7 +144,8 @@ pub(crate) async fn ensure_certificate(
 }
 
 async fn new_authority(context: &Context, config: &Config, spec: &Spec) -> Outcome {
-    let (dir, file) = (config.certificates_dir(), spec.file);
+    let dir = config.certificates_dir();
+    let file = spec.file;
     if disk::load_certificate(context, &dir, file).is_ok() {
         let kind = match disk::load_key(context, &dir, file) {
             Ok(_) => "",
@@ -161,7 +162,8 @@ async fn new_authority(context: &Context, config: &Config, spec: &Spec) -> Outco
 }
 
 async fn ensure_leaf(context: &Context, config: &Config, spec: &Spec, by: &Spec) -> Outcome {
-    let (dir, file) = (config.certificates_dir(), spec.file);
+    let dir = config.certificates_dir();
+    let file = spec.file;
     let load = format!("couldn't load CA certificate {}", by.name);
     if let Ok(certificate) = disk::load_certificate(context, &dir, file) {
         let authority = disk::load_certificate(context, &dir, by.file).wrap_err(&load)?;
@@ -183,7 +185,8 @@ pub(crate) async fn new_leaf(
     spec: &Spec,
     authority: &Authority,
 ) -> Outcome {
-    let (dir, file) = (config.certificates_dir(), spec.file);
+    let dir = config.certificates_dir();
+    let file = spec.file;
     let key = new_key(context, config)?;
     let hosts = spec.alt_names(config);
     let wanted = CertConfig {
@@ -196,7 +199,8 @@ pub(crate) async fn new_leaf(
     context.print_line(format!("[certs] Generating \"{file}\" certificate and key")).await?;
     disk::write_pair(context, &dir, file, &certificate, &key)?;
     if spec.usages.contains(&pki::extension::SERVER_AUTH) {
-        let (names, addresses) = (hosts.names.join(" "), hosts.addresses.join(" "));
+        let names = hosts.names.join(" ");
+        let addresses = hosts.addresses.join(" ");
         context
             .print_line(format!(
                 "[certs] {file} serving cert is signed for DNS names [{names}] and IPs \

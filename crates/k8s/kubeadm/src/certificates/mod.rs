@@ -47,7 +47,8 @@ const fn authority_spec(
     file: &'static str,
     common_name: &'static str,
 ) -> Spec {
-    let (organization, names) = ("", SanSet::None);
+    let organization = "";
+    let names = SanSet::None;
     Spec { name, long_name, file, authority: None, common_name, organization, usages: &[], names }
 }
 
@@ -195,7 +196,8 @@ impl Spec {
     /// The subject alternative names.
     pub(crate) fn alt_names(&self, config: &Config) -> AltNames {
         let mut hosts = AltNames::default();
-        let (node, address) = (config.node_name(), config.advertise_address());
+        let node = config.node_name();
+        let address = config.advertise_address();
         let mut add = |all: &[String]| all.iter().for_each(|host| hosts.add(host));
         let own: &[String] = &match self.names {
             SanSet::None => Vec::new(),

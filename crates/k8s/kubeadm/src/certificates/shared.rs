@@ -103,7 +103,8 @@ fn load_and_verify(
     spec: &Spec,
     authority: &pki::Certificate,
 ) -> Outcome<pki::Certificate> {
-    let (dir, file) = (config.certificates_dir(), spec.file);
+    let dir = config.certificates_dir();
+    let file = spec.file;
     disk::load_key(context, &dir, file).wrap_err(&format!("failure loading {file} key"))?;
     let certificate = disk::load_certificate(context, &dir, file);
     let certificate = certificate.wrap_err(&format!("failure loading {file} certificate"))?;

@@ -56,7 +56,8 @@ pub(crate) async fn read_documents(context: &Context, path: &str) -> Outcome<Vec
         let document = document.map_err(|why| {
             format!("could not interpret GroupVersionKind; unmarshal error: {why}")
         })?;
-        let (version, kind) = (document["apiVersion"].string(), document["kind"].string());
+        let version = document["apiVersion"].string();
+        let kind = document["kind"].string();
         if !version.contains('/') || kind.is_empty() {
             // Go prints `group/version` even if the group is empty.
             let slash = if version.contains('/') { "" } else { "/" };
@@ -87,7 +88,8 @@ pub(crate) async fn read_documents(context: &Context, path: &str) -> Outcome<Vec
 
 /// Warns about unknown fields in a document and rejects invalid ones.
 async fn check_document(context: &Context, document: &Value) -> Outcome {
-    let (api_version, kind) = (document["apiVersion"].string(), document["kind"].string());
+    let api_version = document["apiVersion"].string();
+    let kind = document["kind"].string();
     let (group, version) = api_version.split_once('/').unwrap_or_default();
     if ["kubelet.config.k8s.io", "kubeproxy.config.k8s.io"].contains(&group) {
         return Ok(());
@@ -192,10 +194,8 @@ impl Config {
 
     async fn apply_file(&mut self, context: &Context, path: &str) -> Outcome {
         let documents = read_documents(context, path).await?;
-        let (init, cluster) = (
-            find_document(&documents, "InitConfiguration"),
-            find_document(&documents, "ClusterConfiguration"),
-        );
+        let init = find_document(&documents, "InitConfiguration");
+        let cluster = find_document(&documents, "ClusterConfiguration");
         if init.is_none() && cluster.is_none() {
             let text = "no InitConfiguration or ClusterConfiguration kind was found in the \
                         configuration file";

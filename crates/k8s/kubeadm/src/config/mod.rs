@@ -210,8 +210,9 @@ pub(crate) fn omit_empty(value: &mut Value, kept: &[&str]) {
 
 /// A node's taint as Kubernetes writes it: `KEY=VALUE:EFFECT`.
 pub(crate) fn format_taint(taint: &Value) -> String {
-    let (key, value, effect) =
-        (taint["key"].string(), taint["value"].string(), taint["effect"].string());
+    let key = taint["key"].string();
+    let value = taint["value"].string();
+    let effect = taint["effect"].string();
     if value.is_empty() { format!("{key}:{effect}") } else { format!("{key}={value}:{effect}") }
 }
 

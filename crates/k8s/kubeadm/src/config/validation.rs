@@ -127,7 +127,8 @@ impl ErrorList {
                        .Etcd.External.CAFile";
             self.add_invalid("etcd.external", "", why);
         }
-        let (urls, field) = (external["endpoints"].items(), "etcd.external.endpoints");
+        let urls = external["endpoints"].items();
+        let field = "etcd.external.endpoints";
         if urls.is_empty() {
             self.add_invalid(field, "", "at least one endpoint must be specified");
         }
@@ -172,8 +173,8 @@ impl Config {
         if !is_subdomain(&domain) {
             faults.add_invalid("networking.dnsDomain", &domain, BAD_NAME);
         }
-        let (services, field) =
-            (self.networking_field("serviceSubnet"), "networking.serviceSubnet");
+        let services = self.networking_field("serviceSubnet");
+        let field = "networking.serviceSubnet";
         if let Some((address, bits)) = faults.check_subnet(field, &services, 10) {
             let all = if address.is_ipv4() { 32 } else { 128 };
             if all - bits > 20 {
@@ -185,7 +186,8 @@ impl Config {
                 faults.add_invalid(field, &services, why);
             }
         }
-        let (pods, field) = (self.networking_field("podSubnet"), "networking.podSubnet");
+        let pods = self.networking_field("podSubnet");
+        let field = "networking.podSubnet";
         if !pods.is_empty()
             && let Some((address, bits)) = faults.check_subnet(field, &pods, 14)
         {

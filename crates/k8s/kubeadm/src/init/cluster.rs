@@ -316,7 +316,8 @@ pub(crate) fn ca_cert_hash(authority: &pki::Certificate) -> String {
 }
 
 pub(super) async fn show_join_command(init: &Init) -> Outcome {
-    let (context, admin) = (&init.context, init.admin_kubeconfig());
+    let context = &init.context;
+    let admin = init.admin_kubeconfig();
     let key = if context.flags.bool("skip-certificate-key-print") {
         "<value withheld>".into()
     } else {

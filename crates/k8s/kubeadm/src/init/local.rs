@@ -57,7 +57,8 @@ pub(crate) fn create_etcd_data_dir(context: &Context, config: &Config) -> Outcom
 }
 
 pub(super) async fn write_etcd_manifest(init: &Init) -> Outcome {
-    let (context, dir) = (&init.context, init.output_dir(MANIFESTS_DIR));
+    let context = &init.context;
+    let dir = init.output_dir(MANIFESTS_DIR);
     if init.config.external_etcd().is_some() {
         return Ok(());
     }

@@ -50,7 +50,8 @@ impl Init {
         let certificate_key = RefCell::new(certificate_key.into());
         let is_dry = context.flags.bool("dry-run") || config.init["dryRun"] == true;
         let dry_run_dir = if is_dry {
-            let (variable, name) = ("KUBEADM_INIT_DRYRUN_DIR", "kubeadm-init-dryrun");
+            let variable = "KUBEADM_INIT_DRYRUN_DIR";
+            let name = "kubeadm-init-dryrun";
             Some(dry_run::create_dir(&context, variable, name).await?)
         } else {
             None

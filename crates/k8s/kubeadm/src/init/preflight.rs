@@ -153,7 +153,8 @@ impl<'c> Checks<'c> {
 }
 
 pub(super) async fn run(init: &Init) -> Outcome {
-    let (context, config) = (&init.context, &init.config);
+    let context = &init.context;
+    let config = &init.config;
     context.print_line("[preflight] Running pre-flight checks").await?;
     let mut checks = Checks::new(context, ignored_checks(context, config)?);
     checks.check_root_user().await?;

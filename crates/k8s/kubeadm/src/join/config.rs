@@ -126,7 +126,8 @@ fn validate(context: &Context, join: &Value) -> Outcome {
         &join["controlPlane"]["certificateKey"],
     );
     let discovery = &join["discovery"];
-    let (token, file) = (&discovery["bootstrapToken"], &discovery["file"]);
+    let token = &discovery["bootstrapToken"];
+    let file = &discovery["file"];
     let later = discovery["tlsBootstrapToken"].string();
     match (token.is_null(), file.is_null()) {
         (true, true) => faults.add_invalid("discovery", "", "bootstrapToken or file must be set"),

@@ -69,7 +69,8 @@ pub(super) async fn download_certificates(join: &Join) -> Outcome {
     if key.is_empty() {
         return Ok(());
     }
-    let (config, client) = (join.config_with_cert_dir().await?, join.bootstrap_client().await?);
+    let config = join.config_with_cert_dir().await?;
+    let client = join.bootstrap_client().await?;
     let done = copy_certs::download(&join.context, &config, &client, &key).await;
     done.wrap_err("error downloading certs")
 }
@@ -90,7 +91,8 @@ pub(super) async fn write_kubeconfigs(join: &Join) -> Outcome {
     if !join.is_control_plane() {
         return Ok(());
     }
-    let (context, config) = (&join.context, join.config_with_cert_dir().await?);
+    let context = &join.context;
+    let config = join.config_with_cert_dir().await?;
     let dir = join.output_dir(KUBERNETES_DIR);
     context.print_line("[kubeconfig] Generating kubeconfig files").await?;
     context.print_line(format!("[kubeconfig] Using kubeconfig folder \"{dir}\"")).await?;
@@ -106,8 +108,9 @@ pub(super) async fn write_manifests(join: &Join) -> Outcome {
     if !join.is_control_plane() {
         return Ok(());
     }
-    let (context, config, dir) =
-        (&join.context, join.config().await?, join.output_dir(MANIFESTS_DIR));
+    let context = &join.context;
+    let config = join.config().await?;
+    let dir = join.output_dir(MANIFESTS_DIR);
     context.print_line(format!("[control-plane] Using manifest folder \"{dir}\"")).await?;
     for name in CONTROL_PLANE {
         let text = format!("[control-plane] Creating static Pod manifest for \"{name}\"");
@@ -121,7 +124,8 @@ pub(super) async fn check_etcd(join: &Join) -> Outcome {
     if !join.is_control_plane() {
         return Ok(());
     }
-    let (context, config) = (&join.context, join.config().await?);
+    let context = &join.context;
+    let config = join.config().await?;
     if config.external_etcd().is_some() {
         return Ok(context.print_line("[check-etcd] Skipping etcd check in external mode").await?);
     }
@@ -140,7 +144,8 @@ pub(super) async fn join_etcd(join: &Join) -> Outcome {
     if !join.is_control_plane() {
         return Ok(());
     }
-    let (context, mut config) = (&join.context, join.config().await?);
+    let context = &join.context;
+    let mut config = join.config().await?;
     if config.external_etcd().is_some() {
         let text = "[control-plane-join] Using external etcd - no local stacked instance added";
         return Ok(context.print_line(text).await?);
@@ -183,7 +188,8 @@ pub(super) async fn run_mark_control_plane(join: &Join) -> Outcome {
     if !join.is_control_plane() {
         return Ok(());
     }
-    let (context, config) = (&join.context, join.config().await?);
+    let context = &join.context;
+    let config = join.config().await?;
     if join.is_dry_run() {
         let text = format!(
             "[control-plane-join] Would mark node {} as a control-plane",
@@ -200,7 +206,8 @@ pub(super) async fn wait_until_healthy(join: &Join) -> Outcome {
     if !join.is_control_plane() || join.is_dry_run() {
         return Ok(());
     }
-    let (context, config) = (&join.context, join.config().await?);
+    let context = &join.context;
+    let config = join.config().await?;
     let own = Client::from_file_with_server(context, ADMIN_KUBECONFIG, &config.local_server_url())?;
     let all = crate::wait::for_control_plane(context, &config, &own).await;
     all.wrap_err("failed while waiting for the control plane to start")

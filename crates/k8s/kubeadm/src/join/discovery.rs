@@ -181,7 +181,8 @@ async fn discover_by_token(context: &Context, join: &Value, is_dry: bool) -> Out
     let cluster = &document["clusters"][0]["cluster"];
     let authority = kubeconfig::cluster_ca(context, cluster)
         .wrap_err("failed to parse cluster CA from the cluster-info ConfigMap")?;
-    let (pins, hash) = (string_list(&token["caCertHashes"]), ca_cert_hash(&authority));
+    let pins = string_list(&token["caCertHashes"]);
+    let hash = ca_cert_hash(&authority);
     check_pins(&pins).wrap_err("invalid discovery token CA certificate hash")?;
     if !pins.is_empty() && !pins.iter().any(|pin| pin.eq_ignore_ascii_case(&hash)) {
         let pins: Vec<String> = pins.iter().map(|pin| pin.to_lowercase()).collect();

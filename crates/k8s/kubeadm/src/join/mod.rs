@@ -70,12 +70,14 @@ impl Join {
     async fn new(context: Rc<Context>) -> Outcome<Join> {
         let join = config::load(&context).await?;
         let dry_run_dir = if context.flags.bool("dry-run") || join["dryRun"] == true {
-            let (variable, name) = ("KUBEADM_JOIN_DRYRUN_DIR", "kubeadm-join-dryrun");
+            let variable = "KUBEADM_JOIN_DRYRUN_DIR";
+            let name = "kubeadm-join-dryrun";
             Some(dry_run::create_dir(&context, variable, name).await?)
         } else {
             None
         };
-        let (kubeconfig, config) = (RefCell::default(), RefCell::default());
+        let kubeconfig = RefCell::default();
+        let config = RefCell::default();
         Ok(Join { context, join, dry_run_dir, kubeconfig, config })
     }
 
@@ -134,7 +136,8 @@ impl Join {
     }
 
     async fn read_config(&self) -> Outcome<Config> {
-        let (context, join) = (&*self.context, &self.join);
+        let context = &*self.context;
+        let join = &self.join;
         let client = self.bootstrap_client().await?;
         context
             .print(

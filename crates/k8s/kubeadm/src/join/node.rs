@@ -38,7 +38,8 @@ pub(super) async fn preflight(join: &Join) -> Outcome {
 /// Writes the kubelet's files and starts it.
 pub(super) async fn start_kubelet(join: &Join) -> Outcome {
     let context = &join.context;
-    let (config, mut kubeconfig) = (join.config().await?, join.kubeconfig().await?);
+    let config = join.config().await?;
+    let mut kubeconfig = join.kubeconfig().await?;
     let client = join.bootstrap_client().await?;
     if join.is_control_plane() {
         // The kubelet of a control plane node uses its local API server.
@@ -96,7 +97,8 @@ pub(super) async fn finish_tls_bootstrap(join: &Join) -> Outcome {
 }
 
 async fn wait_for_tls_bootstrap(join: &Join) -> Outcome {
-    let (context, config) = (&join.context, join.config().await?);
+    let context = &join.context;
+    let config = join.config().await?;
     let healthy = wait::for_kubelet(context, &config).await;
     healthy.wrap_err("failed while waiting for the kubelet to start")?;
     context

@@ -151,7 +151,8 @@ fn controller_manager_args(context: &Context, config: &Config) -> Vec<Argument> 
 }
 
 fn etcd_args(config: &Config) -> Vec<Argument> {
-    let (node, client) = (config.node_name(), client_url(config));
+    let node = config.node_name();
+    let client = client_url(config);
     let peer = peer_url(config);
     let of_member = |(name, url): &(String, String)| format!("{name}={url}");
     let initial: Vec<String> = config.initial_cluster.iter().map(of_member).collect();

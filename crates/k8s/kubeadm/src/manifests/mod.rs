@@ -72,7 +72,9 @@ struct Mount {
 
 impl Mount {
     fn new(name: &str, path: &str, is_read_only: bool, kind: &str) -> Mount {
-        let (name, kind, path) = (name.to_string(), kind.to_string(), path.to_string());
+        let name = name.to_string();
+        let kind = kind.to_string();
+        let path = path.to_string();
         Mount { name, host_path: path.clone(), path, is_read_only, kind }
     }
 

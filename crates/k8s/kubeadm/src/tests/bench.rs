@@ -209,8 +209,8 @@ impl Bench {
 
     /// Fakes the TLS bootstrap: `kubelet.conf` appears once the bootstrap kubeconfig exists.
     fn fake_tls_bootstrap(&self) {
-        let (first, own) =
-            ("/etc/kubernetes/bootstrap-kubelet.conf", "/etc/kubernetes/kubelet.conf");
+        let first = "/etc/kubernetes/bootstrap-kubelet.conf";
+        let own = "/etc/kubernetes/kubelet.conf";
         if self.exists(first) && !self.exists(own) {
             self.write(own, &self.read(first));
         }

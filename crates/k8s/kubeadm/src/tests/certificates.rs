@@ -82,7 +82,8 @@ fn certificates_are_generated_once_with_the_right_usages() {
             ExtKeyUsage::ClientAuth,
         ),
     ] {
-        let (own, roots) = (read(file), [read(by)]);
+        let own = read(file);
+        let roots = [read(by)];
         assert_eq!(
             (own.common_name.as_str(), own.subject_name().last_value("O")),
             (subject, ""),
@@ -122,7 +123,8 @@ fn certificates_are_renewed_in_place() {
     // The recording was made one second later.
     bench.advance_s(1);
     assert_eq!(run_ok(&bench, "certs check-expiration --config c.yaml"), TABLE);
-    let (crt, key) = ("/etc/kubernetes/pki/etcd/server.crt", "/etc/kubernetes/pki/etcd/server.key");
+    let crt = "/etc/kubernetes/pki/etcd/server.crt";
+    let key = "/etc/kubernetes/pki/etcd/server.key";
     let before = (certificate(&bench.read(crt)), bench.read(key));
     bench.advance_s(100 * 86_400);
     let renewed = run_ok(&bench, "certs renew etcd-server --config c.yaml");

@@ -149,7 +149,8 @@ fn a_dry_reset_and_a_dry_upgrade_change_nothing() {
     run_ok(&bench, "init --config c.yaml");
     bench.write("/var/lib/etcd/member/snap/db", "x");
     let manifest = "/etc/kubernetes/manifests/etcd.yaml";
-    let (before, objects) = (bench.read(manifest), bench.objects.borrow().clone());
+    let before = bench.read(manifest);
+    let objects = bench.objects.borrow().clone();
     bench.take_calls();
     let out = run_ok(&bench, "reset --dry-run");
     let expected = "[preflight] Running pre-flight checks

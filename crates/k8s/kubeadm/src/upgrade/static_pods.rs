@@ -79,7 +79,8 @@ async fn upgrade_component(
     new: &str,
     old: &str,
 ) -> Outcome {
-    let (manifest, next) = (format!("{MANIFESTS_DIR}/{name}.yaml"), format!("{new}/{name}.yaml"));
+    let manifest = format!("{MANIFESTS_DIR}/{name}.yaml");
+    let next = format!("{new}/{name}.yaml");
     context.print_line(format!("[upgrade/staticpods] Preparing for \"{name}\" upgrade")).await?;
     let existing = kubeconfig::read(context, &manifest);
     let existing = existing.wrap_err(&format!("failed to read manifest for \"{manifest}\""))?;

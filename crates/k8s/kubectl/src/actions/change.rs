@@ -85,7 +85,8 @@ pub(super) async fn edit_and_patch(
             failures.push(if should_print {
                 failure
             } else {
-                let (kinds, name) = (&target.resource.name, &target.name);
+                let kinds = &target.resource.name;
+                let name = &target.name;
                 Failure::Text(format!("error: {kinds}/{name} {text}"))
             });
         }

@@ -80,7 +80,8 @@ async fn named_targets(context: &Context) -> Outcome<Vec<Target>> {
     let mut targets = Vec::new();
     for (kind, name) in pairs {
         let resource = client.resource_by_name(context, kind).await?;
-        let (namespace, name) = (namespace.clone(), name.to_string());
+        let namespace = namespace.clone();
+        let name = name.to_string();
         let mut target = Target { resource, namespace, name, ..Target::default() };
         target.object = client.fetch_object(target.get_request()).await?;
         targets.push(target);

@@ -73,7 +73,8 @@ async fn set_unschedulable(context: &Context, nodes: &[Target], closes: bool) ->
                 _ => *get_or_insert(&mut changed, &["spec", "unschedulable"]) = json!(true),
             }
             if let Err(failure) = send_patch(context, node, &changed, dry_run).await {
-                let (verb, name) = (done.trim_end_matches("ed"), &node.name);
+                let verb = done.trim_end_matches("ed");
+                let name = &node.name;
                 let why = failure.text();
                 context.eprint(format!("error: unable to {verb} node \"{name}\": {why}\n")).await?;
                 continue;
@@ -88,12 +89,14 @@ pub(super) async fn drain(context: &Context) -> Outcome {
     let nodes = find_nodes(context).await?;
     set_unschedulable(context, &nodes, true).await?;
     let dry_run = context.dry_run().await?;
-    let (mut failures, mut left) = (Vec::new(), String::new());
+    let mut failures = Vec::new();
+    let mut left = String::new();
     for node in &nodes {
         match drain_node(context, node, dry_run).await {
             Ok(()) => print_result(context, &node.object, "drained", dry_run).await?,
             Err(failure) => {
-                let (name, why) = (&node.name, failure.text());
+                let name = &node.name;
+                let why = failure.text();
                 let text = format!("unable to drain node \"{name}\" due to error: {why}");
                 context.eprint(format!("error: {text}, continuing command...\n")).await?;
                 left.push_str(&format!(" {name}\n"));
@@ -141,7 +144,9 @@ async fn drain_node(context: &Context, node: &Target, dry_run: DryRun) -> Outcom
     if !selector.is_empty() {
         terms += &format!("&labelSelector={}", query_escape(selector));
     }
-    let (mut going, mut warnings, mut faults) = (Vec::new(), Vec::new(), Vec::new());
+    let mut going = Vec::new();
+    let mut warnings = Vec::new();
+    let mut faults = Vec::new();
     for pod in describer.list("/api/v1/pods", &terms).await? {
         let name = pod_name(&pod);
         match drain_decision(context, &pod, describer.now_s).await {
@@ -204,7 +209,8 @@ fn add_pod_reason(notes: &mut Vec<(String, Vec<String>)>, why: &str, pod: String
 
 async fn drain_decision(context: &Context, pod: &Value, now_s: i64) -> DrainDecision {
     let flags = &context.flags;
-    let (metadata, owner) = (&pod["metadata"], controller_ref(pod));
+    let metadata = &pod["metadata"];
+    let owner = controller_ref(pod);
     let has_ended = ["Succeeded", "Failed"].contains(&pod["status"]["phase"].text());
     let timeout_s = flags.int("skip-wait-for-delete-timeout");
     let deleted_s = parse_unix_s(&metadata["deletionTimestamp"]);
@@ -212,7 +218,8 @@ async fn drain_decision(context: &Context, pod: &Value, now_s: i64) -> DrainDeci
         return DrainDecision::Skip;
     }
     if let Some(owner) = owner.filter(|owner| owner["kind"] == "DaemonSet" && !has_ended) {
-        let (namespace, name) = (metadata["namespace"].string(), owner["name"].string());
+        let namespace = metadata["namespace"].string();
+        let name = owner["name"].string();
         let path = format!("/apis/apps/v1/namespaces/{namespace}/daemonsets/{name}");
         let known = match context.client().await {
             Ok(client) => client.fetch_object(Request::get(path)).await,

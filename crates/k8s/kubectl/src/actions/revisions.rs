@@ -34,7 +34,9 @@ pub(super) async fn list_revisions(
 ) -> Outcome<BTreeMap<i64, Revision>> {
     let api = context.client().await?;
     let describer = Describer { api, now_s: 0, shows_events: false, chunk_size: 0 };
-    let (kind, name, object) = (&target.resource.kind[..], &target.name, &target.object);
+    let kind = &target.resource.kind[..];
+    let name = &target.name;
+    let object = &target.object;
     match kind {
         "Deployment" => {
             let (old, new) = describer.replica_sets(object).await.map_err(|failure| {

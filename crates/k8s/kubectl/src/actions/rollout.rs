@@ -241,7 +241,8 @@ async fn patch_workloads(
     let mut failures = Vec::new();
     let printer = Printer::new(context, done).await?;
     for target in find_workloads(context).await? {
-        let (kind, mut changed) = (&target.resource.kind[..], target.object.clone());
+        let kind = &target.resource.kind[..];
+        let mut changed = target.object.clone();
         let is_supported = match done {
             "restarted" => ["Deployment", "DaemonSet", "StatefulSet"].contains(&kind),
             _ => kind == "Deployment",

@@ -7,7 +7,9 @@ const REVISION: &str = "deployment.kubernetes.io/revision";
 
 /// A rollout's status message, and whether the rollout is complete.
 pub(super) fn status_message(object: &Value, revision: i64) -> Result<(String, bool), String> {
-    let (metadata, spec, status) = (&object["metadata"], &object["spec"], &object["status"]);
+    let metadata = &object["metadata"];
+    let spec = &object["spec"];
+    let status = &object["status"];
     let name = metadata["name"].text();
     let count = |field: &str| status[field].int();
     let is_seen = metadata["generation"].int() <= count("observedGeneration");
@@ -28,8 +30,9 @@ pub(super) fn status_message(object: &Value, revision: i64) -> Result<(String, b
             if progressing.next().is_some_and(|one| one["reason"] == "ProgressDeadlineExceeded") {
                 return Err(format!("deployment \"{name}\" exceeded its progress deadline"));
             }
-            let (updated, all, available) =
-                (count("updatedReplicas"), count("replicas"), count("availableReplicas"));
+            let updated = count("updatedReplicas");
+            let all = count("replicas");
+            let available = count("availableReplicas");
             let wanted = spec["replicas"].as_i64().unwrap_or(updated);
             let rest = if updated < wanted {
                 format!("{updated} out of {wanted} new replicas have been updated")
@@ -46,11 +49,9 @@ pub(super) fn status_message(object: &Value, revision: i64) -> Result<(String, b
             Err("rollout status is only available for RollingUpdate strategy type".into())
         }
         "DaemonSet" => {
-            let (updated, wanted, available) = (
-                count("updatedNumberScheduled"),
-                count("desiredNumberScheduled"),
-                count("numberAvailable"),
-            );
+            let updated = count("updatedNumberScheduled");
+            let wanted = count("desiredNumberScheduled");
+            let available = count("numberAvailable");
             let rest = if !is_seen {
                 return waits("daemon set spec update to be observed".into());
             } else if updated < wanted {
@@ -66,12 +67,14 @@ pub(super) fn status_message(object: &Value, revision: i64) -> Result<(String, b
             if !is_seen || count("observedGeneration") == 0 {
                 return waits("statefulset spec update to be observed".into());
             }
-            let (ready, updated) = (count("readyReplicas"), count("updatedReplicas"));
+            let ready = count("readyReplicas");
+            let updated = count("updatedReplicas");
             let wanted = spec["replicas"].as_i64().unwrap_or(ready);
             if ready < wanted {
                 return waits(format!("{} pods to be ready", wanted - ready));
             }
-            let (now, new) = (status["currentRevision"].text(), status["updateRevision"].text());
+            let now = status["currentRevision"].text();
+            let new = status["updateRevision"].text();
             let rolling = &spec["updateStrategy"]["rollingUpdate"];
             let left = wanted - rolling["partition"].int();
             if !rolling.is_null() {

@@ -107,7 +107,8 @@ pub(super) async fn resources(context: &Context) -> Outcome {
     let parse = |spec: &str| {
         parse_resource_limits(spec).map_err(|why| why.replacen("Invalid", "invalid", 1))
     };
-    let (limit_spec, request_spec) = (parse(limit_spec)?, parse(request_spec)?);
+    let limit_spec = parse(limit_spec)?;
+    let request_spec = parse(request_spec)?;
     let pattern = flags.text("containers");
     let change = |object: &mut Value| {
         let found = select_containers(pod_spec(object)?, |name| matches_pattern(name, pattern));
@@ -178,7 +179,8 @@ pub(super) async fn env(context: &Context) -> Outcome {
     if lists && !flags.text("output").is_empty() {
         return Err("--list and --output may not be specified together".into());
     }
-    let (keys, from) = (flags.slice("keys"), flags.text("from"));
+    let keys = flags.slice("keys");
+    let from = flags.text("from");
     if !keys.is_empty() && from.is_empty() {
         return Err(
             "when specifying --keys, a configmap or secret must be provided with --from".into()
@@ -236,7 +238,8 @@ pub(super) async fn env(context: &Context) -> Outcome {
 
 /// Variables to set, and names of those to remove.
 fn parse_env_changes(words: &[String]) -> Result<(Vec<Value>, Vec<String>), String> {
-    let (mut new, mut gone) = (Vec::new(), Vec::new());
+    let mut new = Vec::new();
+    let mut gone = Vec::new();
     for word in words {
         match (word.split_once('='), word.strip_suffix('-')) {
             (Some((name, value)), _) => {
@@ -295,7 +298,8 @@ fn format_env_list(object: &mut Value, pattern: &str) -> Outcome<String> {
         let of = |value: &Value| value.string();
         text += &format!("# {kind} {name}, container {}\n", of(&container["name"]));
         for variable in container["env"].items() {
-            let (name, from) = (of(&variable["name"]), &variable["valueFrom"]);
+            let name = of(&variable["name"]);
+            let from = &variable["valueFrom"];
             let key = |from: &Value| format!("{}, key {}", of(&from["name"]), of(&from["key"]));
             let source = if from.is_null() {
                 text += &format!("{name}={}\n", of(&variable["value"]));

@@ -45,7 +45,8 @@ impl Cache {
     /// Best effort: write errors are ignored.
     pub(super) fn write(&self, name: &str, value: &Value) {
         let path = path::join(&self.dir, name);
-        let (files, user) = (self.process.files(), self.process.user);
+        let files = self.process.files();
+        let user = self.process.user;
         let text = apimachinery::json::marshal(value) + "\n";
         if files.make_dirs(path::parent(&path), user).is_ok() {
             let _ = files.write(&path, text.as_bytes(), user);

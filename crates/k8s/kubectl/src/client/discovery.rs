@@ -172,7 +172,8 @@ fn read_groups(list: &Value) -> Vec<Group> {
         let versions: Vec<String> = versions.map(Into::into).collect();
         let preferred = group["preferredVersion"]["version"].as_str();
         let preferred = preferred.or(versions.first().map(String::as_str)).unwrap_or_default();
-        let (name, preferred) = (group["name"].text(), preferred.into());
+        let name = group["name"].text();
+        let preferred = preferred.into();
         Group { name: name.into(), versions, preferred }
     };
     list["groups"].items().iter().map(read).collect()

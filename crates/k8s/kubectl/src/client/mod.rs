@@ -201,7 +201,8 @@ impl Client {
         object: &Value,
     ) -> Outcome<Option<Resource>> {
         let text = |name: &str| object[name].text();
-        let (api_version, kind) = (text("apiVersion"), text("kind"));
+        let api_version = text("apiVersion");
+        let kind = text("kind");
         self.look_up_resource(context, |discovery| {
             discovery.find_by_kind(api_version, kind).cloned()
         })

@@ -45,7 +45,8 @@ impl Resource {
     /// The resource of an object, from the built-in table instead of discovery.
     pub(crate) fn from_builtin(object: &Value) -> Resource {
         let text = |name: &str| object[name].text();
-        let (api_version, kind) = (text("apiVersion"), text("kind"));
+        let api_version = text("apiVersion");
+        let kind = text("kind");
         let (group, version) = api_version.split_once('/').unwrap_or(("", api_version));
         let singular = kind.to_lowercase();
         let (name, is_namespaced) = match apimachinery::resources::find_by_kind(api_version, kind) {

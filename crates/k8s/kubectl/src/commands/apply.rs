@@ -46,7 +46,8 @@ pub(super) async fn run(context: &Context) -> Outcome {
     if files.is_empty() {
         return Err("no objects passed to apply".into());
     }
-    let (mut targets, mut failures) = (Vec::new(), Vec::new());
+    let mut targets = Vec::new();
+    let mut failures = Vec::new();
     for manifest in files {
         match resolve_manifest(context, manifest, &namespace, is_explicit).await {
             Ok(target) => targets.push(target),
@@ -170,7 +171,8 @@ async fn apply_client_side(
     };
     let annotation = current.annotations()[LAST_APPLIED].as_str();
     if annotation.is_none() {
-        let (resource, name) = (&target.resource.name, &target.name);
+        let resource = &target.resource.name;
+        let name = &target.name;
         let text = format!(
             "Warning: resource {resource}/{name} is missing the {LAST_APPLIED} annotation which is required by kubectl \
              apply. kubectl apply should only be used on resources created declaratively by either kubectl create \
@@ -225,7 +227,8 @@ pub(super) fn patch_locally(
         PatchType::Strategic => {
             let text = |name: &str| object[name].text();
             let Some(known) = kinds::find_kind(text("apiVersion"), text("kind")) else {
-                let (api_version, kind) = (text("apiVersion"), text("kind"));
+                let api_version = text("apiVersion");
+                let kind = text("kind");
                 return Err(format!(
                     "strategic merge patch is not supported for {api_version}, Kind={kind} locally, try --type merge"
                 ));

@@ -73,7 +73,8 @@ pub(super) async fn run(context: &Context) -> Outcome {
     let [from, to] = &context.args[..] else {
         return Err("source and destination are required".into());
     };
-    let (from, to) = (FileSpec::parse(from)?, FileSpec::parse(to)?);
+    let from = FileSpec::parse(from)?;
+    let to = FileSpec::parse(to)?;
     if !from.pod.is_empty() && !to.pod.is_empty() {
         return Err("one of src or dest must be a local file specification".into());
     }
@@ -129,7 +130,9 @@ fn archive_entries(context: &Context, top: &ByteString, name: &str) -> Outcome<V
             }
             _ => Some(files.read(path).map_err(failed)?),
         };
-        let (mode, owner, group) = (node.mode, node.owner.id, node.owner.group);
+        let mode = node.mode;
+        let owner = node.owner.id;
+        let group = node.owner.group;
         let modified_s = node.modified_us() / 1_000_000;
         entries.push(Entry {
             name: stored,
@@ -158,7 +161,8 @@ async fn copy_from_pod(context: &Context, from: &FileSpec<'_>, file: &str) -> Ou
     let prefix = clean_path(from.file.trim_start_matches('/'));
     let prefix = prefix.trim_start_matches("../");
     let prefix = if [".", ".."].contains(&prefix) { "" } else { prefix };
-    let (files, user) = (context.process.files(), context.process.user);
+    let files = context.process.files();
+    let user = context.process.user;
     for entry in entries {
         let name = String::from_utf8_lossy(&entry.name).into_owned();
         let Some(rest) = name.strip_prefix(prefix) else {
@@ -279,7 +283,9 @@ impl<'c> RemoteContainer<'c> {
     /// Archives a remote path with `tar`. Reconnects up to `--retries` times.
     async fn fetch_archive(&self, file: &str) -> Outcome<(Vec<u8>, Option<Vec<u8>>)> {
         let max_retries = self.context.flags.int("retries");
-        let (mut archive, mut retries, mut from) = (Vec::new(), 0, 0);
+        let mut archive = Vec::new();
+        let mut retries = 0;
+        let mut from = 0;
         loop {
             let resuming = format!("tar cf - {file} | tail -c+{from}");
             let command = match max_retries {

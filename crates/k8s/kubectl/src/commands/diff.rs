@@ -38,7 +38,8 @@ pub(super) async fn run(context: &Context) -> Outcome {
     let root = context.process.env.get("TMPDIR").cloned().unwrap_or_else(|| "/tmp".into());
     let number = context.process.kernel.random_u64() % 10_000_000_000;
     let dirs = ["LIVE", "MERGED"].map(|side| path::join(&root, format!("{side}-{number}")));
-    let (files, user) = (context.process.files(), context.process.user);
+    let files = context.process.files();
+    let user = context.process.user;
     let failed = |error| format!("mkdir {root}: {}", crate::files::go_error(error));
     for dir in &dirs {
         files.make_dirs(dir, user).map_err(failed)?;

@@ -41,7 +41,8 @@ pub(super) async fn run(context: &Context) -> Outcome {
     };
     let original = yaml::write(&object);
     let mut file = TempFile::new(context);
-    let (mut text, mut reasons) = (original.clone(), String::new());
+    let mut text = original.clone();
+    let mut reasons = String::new();
     loop {
         let before = text.clone();
         text = file.edit(&format!("{HEAD}{reasons}{text}")).await?;
@@ -192,7 +193,8 @@ impl<'c> TempFile<'c> {
 
     async fn edit(&mut self, text: &str) -> Outcome<String> {
         let process = &self.context.process;
-        let (files, user) = (process.files(), process.user);
+        let files = process.files();
+        let user = process.user;
         let failed = |error| format!("open {}: {}", self.path, crate::files::go_error(error));
         files.write(&self.path, text.as_bytes(), user).map_err(failed)?;
         let editor = match process.editor_command(&["KUBE_EDITOR", "EDITOR"]) {

@@ -29,7 +29,8 @@ pub(super) async fn run(context: &Context) -> Outcome {
                 return Err("--for must be in resource/name form".into());
             };
             let resource = client.resource_by_name(context, kind).await?;
-            let (kind, version) = (&resource.kind, resource.api_version());
+            let kind = &resource.kind;
+            let version = resource.api_version();
             format!(
                 "involvedObject.kind={kind},involvedObject.apiVersion={version},involvedObject.name={name}"
             )
@@ -128,7 +129,9 @@ fn format_row(event: &Value, has_namespace: bool, now_s: i64) -> String {
     let namespace =
         if has_namespace { text(&event["metadata"]["namespace"]) + "\t" } else { String::new() };
     let object = &event["involvedObject"];
-    let (kind, name) = (text(&object["kind"]), text(&object["name"]));
-    let (r#type, reason) = (text(&event["type"]), text(&event["reason"]));
+    let kind = text(&object["kind"]);
+    let name = text(&object["name"]);
+    let r#type = text(&event["type"]);
+    let reason = text(&event["reason"]);
     format!("{namespace}{seen}\t{}\t{reason}\t{kind}/{name}\t{}\n", r#type, text(&event["message"]))
 }

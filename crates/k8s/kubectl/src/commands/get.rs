@@ -93,7 +93,8 @@ async fn print_tables(context: &Context) -> Outcome {
     let mut kinds: Vec<&Resource> = all_rows.iter().map(|rows| &rows.resource).collect();
     kinds.dedup();
     let with_kind = kinds.len() > 1 || context.flags.bool("show-kind");
-    let (mut has_printed, mut is_all_namespaced) = (false, !context.flags.bool("all-namespaces"));
+    let mut has_printed = false;
+    let mut is_all_namespaced = !context.flags.bool("all-namespaces");
     for Rows { resource, mut table } in all_rows {
         is_all_namespaced &= resource.is_namespaced;
         let sort_by = context.flags.text("sort-by");
@@ -125,7 +126,8 @@ async fn fetch_tables(
     requested: TargetSelection,
     namespace: &str,
 ) -> Outcome<(Vec<Rows>, Vec<Failure>)> {
-    let (mut all_rows, mut failures): (Vec<Rows>, _) = (Vec::new(), Vec::new());
+    let mut all_rows: Vec<Rows> = Vec::new();
+    let mut failures = Vec::new();
     let mut add = |resource: &Resource, answer: Value| {
         let mut table = to_table(context, answer);
         match all_rows.last_mut() {

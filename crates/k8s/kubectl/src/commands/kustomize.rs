@@ -20,7 +20,8 @@ pub(super) async fn run(context: &Context) -> Outcome {
     if output.is_empty() {
         return context.print(text).await;
     }
-    let (files, full) = (context.process.files(), context.process.absolute_path(output));
+    let files = context.process.files();
+    let full = context.process.absolute_path(output);
     files
         .write(&full, text.as_bytes(), context.process.kernel.user())
         .map_err(|error| format!("open {output}: {}", crate::files::go_error(error)).into())

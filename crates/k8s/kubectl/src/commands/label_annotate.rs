@@ -180,9 +180,11 @@ fn check_args(
 }
 
 fn format_list(target: &Target, marks: &MetadataKind, is_single: bool) -> String {
-    let (mut text, mut indent) = (String::new(), "");
+    let mut text = String::new();
+    let mut indent = "";
     if !is_single {
-        let (kind, group) = (&target.resource.kind, &target.resource.group);
+        let kind = &target.resource.kind;
+        let group = &target.resource.group;
         text = format!("Listing {} for {kind}.{group}/{}:\n", marks.field, target.name);
         indent = " ";
     }

@@ -12,7 +12,8 @@ use crate::targets::{ArgRules, find, find_local};
 pub(super) async fn run(context: &Context) -> Outcome {
     let flags = &context.flags;
     let writer = Writer::new(context).await?;
-    let (given, file) = (flags.text("patch"), flags.text("patch-file"));
+    let given = flags.text("patch");
+    let file = flags.text("patch-file");
     if !given.is_empty() && !file.is_empty() {
         return Err("cannot specify --patch and --patch-file together".into());
     }
@@ -71,7 +72,8 @@ pub(super) async fn run(context: &Context) -> Outcome {
         let patched = match patched {
             Ok(patched) => patched,
             Err(failure) if failure.has_reason("UnsupportedMediaType") => {
-                let (api_version, name) = (target.resource.api_version(), &target.resource.kind);
+                let api_version = target.resource.api_version();
+                let name = &target.resource.kind;
                 failures.push(Failure::Text(format!(
                     "{} is not supported by {api_version}, Kind={name}: {}",
                     kind.content_type(),

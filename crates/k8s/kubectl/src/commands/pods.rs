@@ -11,7 +11,8 @@ use crate::targets::Target;
 pub(super) async fn first_for_target(context: &Context, target: Target) -> Outcome<Target> {
     let is_pod = target.resource.kind == "Pod";
     let mut pods = all_for_target(context, target).await?;
-    let (count, pod) = (pods.len(), pods.remove(0));
+    let count = pods.len();
+    let pod = pods.remove(0);
     if !is_pod && count > 1 && context.path.ends_with("logs") {
         context.eprint(format!("Found {count} pods, using pod/{}\n", pod.name)).await?;
     }

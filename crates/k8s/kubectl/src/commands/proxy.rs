@@ -71,7 +71,8 @@ async fn serve(context: &Context, client: &Client, caller: Box<dyn IncomingCall>
     let is_own =
         |header: &Header| ["host", "authorization"].contains(&header.name.to_lowercase().as_str());
     let headers = incoming.headers.into_iter().filter(|header| !is_own(header)).collect();
-    let (target, body) = (incoming.target, incoming.body.to_vec());
+    let target = incoming.target;
+    let body = incoming.body.to_vec();
     let request = Request { method, target, headers, body, ..Request::default() };
     if !is_stream {
         let response = match client.send_unchecked(&request).await {

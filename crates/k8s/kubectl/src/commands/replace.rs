@@ -29,7 +29,8 @@ pub(super) async fn run(context: &Context) -> Outcome {
     if raw::is_requested(context) {
         return raw::send(context, "PUT").await;
     }
-    let (mut targets, mut failures) = (Vec::new(), Vec::new());
+    let mut targets = Vec::new();
+    let mut failures = Vec::new();
     for manifest in manifests::read(context, flags.text("validate") != "false").await? {
         match resolve_manifest(context, manifest, &namespace, is_explicit).await {
             Ok(target) => targets.push(target),

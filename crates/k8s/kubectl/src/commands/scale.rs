@@ -52,7 +52,8 @@ async fn scale(context: &Context, target: &Target, dry_run: DryRun) -> Outcome {
     let wanted = flags.int("replicas");
     let path = format!("{}/scale", target.path());
     let dry_run = encode_query(&[("dryRun", if dry_run == DryRun::Server { "All" } else { "" })]);
-    let (current, version) = (flags.int("current-replicas"), flags.text("resource-version"));
+    let current = flags.int("current-replicas");
+    let version = flags.text("resource-version");
     if current == -1 && version.is_empty() {
         let patch = json!({"spec": {"replicas": wanted}});
         let mut request = Request::with_body("PATCH", format!("{path}{dry_run}"), &patch);

@@ -16,7 +16,8 @@ pub(super) async fn api_resources(context: &Context) -> Outcome {
         let words = context.args.join(" ");
         return Err(context.usage_error(format!("unexpected arguments: [{words}]")));
     }
-    let (output, sort_by) = (flags.text("output"), flags.text("sort-by"));
+    let output = flags.text("output");
+    let sort_by = flags.text("sort-by");
     if !["", "name", "kind"].contains(&sort_by) {
         return Err("--sort-by accepts only name or kind".into());
     }
@@ -34,7 +35,8 @@ pub(super) async fn api_resources(context: &Context) -> Outcome {
     } else {
         client.discover(context, 1).await?
     };
-    let (verbs, categories) = (flags.slice("verbs"), flags.slice("categories"));
+    let verbs = flags.slice("verbs");
+    let categories = flags.slice("categories");
     let is_shown = |resource: &&Resource| {
         !resource.verbs.is_empty()
             && (!flags.changed("api-group") || resource.group == flags.text("api-group"))
@@ -61,10 +63,12 @@ pub(super) async fn api_resources(context: &Context) -> Outcome {
     }
     for resource in shown {
         let Resource { name, kind, is_namespaced, .. } = resource;
-        let (short, version) = (resource.short_names.join(","), resource.api_version());
+        let short = resource.short_names.join(",");
+        let version = resource.api_version();
         text.push_str(&format!("{name}\t{short}\t{version}\t{is_namespaced}\t{kind}"));
         if wide {
-            let (verbs, categories) = (resource.verbs.join(","), resource.categories.join(","));
+            let verbs = resource.verbs.join(",");
+            let categories = resource.categories.join(",");
             text.push_str(&format!("\t{verbs}\t{categories}"));
         }
         text.push('\n');
@@ -107,7 +111,8 @@ pub(super) async fn cluster_info(context: &Context) -> Outcome {
     let url = client.url();
     let mut text = format!("Kubernetes control plane is running at {url}\n");
     for service in services["items"].items() {
-        let (metadata, labels) = (&service["metadata"], service.labels());
+        let metadata = &service["metadata"];
+        let labels = service.labels();
         let name = metadata["name"].text();
         let title = labels["kubernetes.io/name"].as_str().unwrap_or(name);
         let port = service["spec"]["ports"][0]["name"].as_str();

@@ -37,7 +37,8 @@ pub(super) async fn with_timeout<T>(
 
 /// The timeout error.
 pub(super) fn timeout_error(target: &Target) -> Failure {
-    let (resource, name) = (&target.resource.name, &target.name);
+    let resource = &target.resource.name;
+    let name = &target.name;
     Failure::Text(format!("timed out waiting for the condition on {resource}/{name}"))
 }
 

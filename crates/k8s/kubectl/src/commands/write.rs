@@ -48,8 +48,8 @@ impl<'c> Writer<'c> {
             Some(_) => field_validation(context)?,
             None => "",
         };
-        let (manager, subresource) =
-            (flags.text("field-manager").into(), flags.text("subresource"));
+        let manager = flags.text("field-manager").into();
+        let subresource = flags.text("subresource");
         Ok(Writer { context, dry_run, manager, validation, subresource })
     }
 

@@ -17,7 +17,9 @@ pub(super) async fn signing_request(
     describer: &Describer<'_>,
     object: &Value,
 ) -> Result<Description, Failure> {
-    let (metadata, spec, status) = (&object["metadata"], &object["spec"], &object["status"]);
+    let metadata = &object["metadata"];
+    let spec = &object["spec"];
+    let status = &object["status"];
     let events = describer.events(object).await;
     let file = decode_padded(spec["request"].text()).unwrap_or_default();
     let request = match &pem::parse_blocks(&file)[..] {

@@ -188,7 +188,8 @@ fn write_scopes(page: &mut Description, quota: &Value, level: usize, bullet: &st
 fn write_quota_usage(page: &mut Description, quota: &Value, level: usize) {
     for (resource, hard) in sorted_fields(&quota["status"]["hard"]) {
         let of = |amount: &Value| Quantity::parse(amount.text()).unwrap_or_default();
-        let (mut used, hard) = (of(&quota["status"]["used"][resource]), of(hard));
+        let mut used = of(&quota["status"]["used"][resource]);
+        let hard = of(hard);
         // Within a namespace's description, usage is not converted to the limit's units.
         if level == 0 {
             used = used.in_units_of(&hard);

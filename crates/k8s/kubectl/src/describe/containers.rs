@@ -95,7 +95,9 @@ fn write_basic_info(page: &mut Description, container: &Value, status: Option<&V
 }
 
 fn write_state(page: &mut Description, title: &str, state: &Value) {
-    let (running, waiting, ended) = (&state["running"], &state["waiting"], &state["terminated"]);
+    let running = &state["running"];
+    let waiting = &state["waiting"];
+    let ended = &state["terminated"];
     if !running.is_null() {
         page.write_field(2, title, "Running");
         page.write_field(3, "Started", format_date(&running["startedAt"]));
@@ -142,7 +144,9 @@ fn format_probe(probe: &Value) -> String {
         number("successThreshold"),
         number("failureThreshold"),
     );
-    let (http, tcp, grpc) = (&probe["httpGet"], &probe["tcpSocket"], &probe["grpc"]);
+    let http = &probe["httpGet"];
+    let tcp = &probe["tcpSocket"];
+    let grpc = &probe["grpc"];
     if !probe["exec"].is_null() {
         let command = match &probe["exec"]["command"] {
             Value::Null => "[]".into(),
@@ -151,7 +155,8 @@ fn format_probe(probe: &Value) -> String {
         return format!("exec {command} {numbers}");
     }
     if !http.is_null() {
-        let (host, path) = (http["host"].text(), http["path"].text());
+        let host = http["host"].text();
+        let path = http["path"].text();
         let host = if host.contains(':') { format!("[{host}]") } else { host.to_string() };
         let port = format_value(&http["port"]);
         let scheme = match http["scheme"].text().to_lowercase() {
@@ -197,7 +202,8 @@ fn write_env(page: &mut Description, container: &Value, pod: Option<&Value>) {
     let variables = container["env"].items();
     page.write_line(2, if variables.is_empty() { "Environment:\t<none>" } else { "Environment:" });
     for variable in variables {
-        let (name, from) = (variable["name"].text(), &variable["valueFrom"]);
+        let name = variable["name"].text();
+        let from = &variable["valueFrom"];
         if from.is_null() {
             for (index, line) in variable["value"].text().split('\n').enumerate() {
                 let name = if index == 0 { format!("{name}:") } else { String::new() };
@@ -205,7 +211,8 @@ fn write_env(page: &mut Description, container: &Value, pod: Option<&Value>) {
             }
             continue;
         }
-        let (field, resource) = (&from["fieldRef"], &from["resourceFieldRef"]);
+        let field = &from["fieldRef"];
+        let resource = &from["resourceFieldRef"];
         if !field.is_null() {
             let path = field["fieldPath"].text();
             let value = pod.map(|pod| field_ref_value(pod, path)).unwrap_or_default();
@@ -218,7 +225,8 @@ fn write_env(page: &mut Description, container: &Value, pod: Option<&Value>) {
                 Value::Null => (&from["configMapKeyRef"], "of config map"),
                 from => (from, "in secret"),
             };
-            let (key, object) = (from["key"].text(), from["name"].text());
+            let key = from["key"].text();
+            let object = from["name"].text();
             let optional = from["optional"] == true;
             let value =
                 format!("<set to the key '{key}' {words} '{object}'>\tOptional: {optional}");
@@ -264,7 +272,8 @@ fn write_mounts(page: &mut Description, container: &Value) {
             "" => String::new(),
             path => format!(",path={}", quote(path.as_bytes())),
         };
-        let (path, name) = (mount["mountPath"].text(), mount["name"].text());
+        let path = mount["mountPath"].text();
+        let name = mount["name"].text();
         page.write_line(3, format!("{path} from {name} ({access}{part})"));
     }
     let devices = sorted("volumeDevices", "devicePath");

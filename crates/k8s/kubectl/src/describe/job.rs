@@ -11,7 +11,9 @@ use super::value::{format_bool, format_or, format_selector, format_value};
 
 pub(super) async fn job(describer: &Describer<'_>, job: &Value) -> Description {
     let events = describer.events(job).await;
-    let (metadata, spec, status) = (&job["metadata"], &job["spec"], &job["status"]);
+    let metadata = &job["metadata"];
+    let spec = &job["spec"];
+    let status = &job["status"];
     let mut page = Description::default();
     page.write_field(0, "Name", metadata["name"].text());
     page.write_field(0, "Namespace", metadata["namespace"].text());
@@ -29,7 +31,8 @@ pub(super) async fn job(describer: &Describer<'_>, job: &Value) -> Description {
     ] {
         page.write_optional_field(0, title, &spec[field]);
     }
-    let (started, ended) = (&status["startTime"], &status["completionTime"]);
+    let started = &status["startTime"];
+    let ended = &status["completionTime"];
     for (title, time) in [("Start Time", started), ("Completed At", ended)] {
         if !time.is_null() {
             page.write_field(0, title, format_date(time));
@@ -76,7 +79,9 @@ fn truncate_indexes(indexes: &str) -> String {
 
 pub(super) async fn cron_job(describer: &Describer<'_>, cron_job: &Value) -> Description {
     let events = describer.events(cron_job).await;
-    let (metadata, spec, status) = (&cron_job["metadata"], &cron_job["spec"], &cron_job["status"]);
+    let metadata = &cron_job["metadata"];
+    let spec = &cron_job["spec"];
+    let status = &cron_job["status"];
     let mut page = Description::default();
     page.write_field(0, "Name", metadata["name"].text());
     page.write_field(0, "Namespace", metadata["namespace"].text());

@@ -10,7 +10,8 @@ use super::value::{format_labels, format_or, format_value, join_or};
 use crate::client::Failure;
 
 pub(super) async fn service(describer: &Describer<'_>, service: &Value) -> Description {
-    let (metadata, spec) = (&service["metadata"], &service["spec"]);
+    let metadata = &service["metadata"];
+    let spec = &service["spec"];
     let slices =
         list_endpoint_slices(describer, metadata["namespace"].text(), metadata["name"].text())
             .await
@@ -45,7 +46,8 @@ pub(super) async fn service(describer: &Describer<'_>, service: &Value) -> Descr
         page.write_field(0, "LoadBalancer Ingress", balancers.join(", "));
     }
     for port in spec["ports"].items() {
-        let (name, protocol) = (format_or(&port["name"], "<unset>"), port["protocol"].text());
+        let name = format_or(&port["name"], "<unset>");
+        let protocol = port["protocol"].text();
         page.write_field(0, "Port", format!("{name}\t{}/{protocol}", port["port"].int()));
         page.write_field(
             0,
@@ -92,7 +94,8 @@ fn format_endpoints(slices: &[Value], port: &str) -> String {
         return "<none>".into();
     }
     let mut shown: Vec<String> = Vec::new();
-    let (mut count, mut is_more) = (0, false);
+    let mut count = 0;
+    let mut is_more = false;
     for slice in slices {
         let ports: Vec<Option<String>> = match slice["ports"].items() {
             [] => vec![None],
@@ -186,7 +189,8 @@ pub(super) async fn endpoint_slice(describer: &Describer<'_>, slice: &Value) -> 
 
 pub(super) async fn ingress(describer: &Describer<'_>, ingress: &Value) -> Description {
     let events = describer.events(ingress).await;
-    let (metadata, spec) = (&ingress["metadata"], &ingress["spec"]);
+    let metadata = &ingress["metadata"];
+    let spec = &ingress["spec"];
     let namespace = metadata["namespace"].text();
     let mut page = Description::default();
     page.write_field(0, "Name", metadata["name"].text());
@@ -239,7 +243,8 @@ pub(super) async fn ingress(describer: &Describer<'_>, ingress: &Value) -> Descr
 }
 
 async fn format_backend(describer: &Describer<'_>, namespace: &str, backend: &Value) -> String {
-    let (service, resource) = (&backend["service"], &backend["resource"]);
+    let service = &backend["service"];
+    let resource = &backend["resource"];
     if service.is_null() {
         return match resource {
             Value::Null => String::new(),
@@ -251,7 +256,8 @@ async fn format_backend(describer: &Describer<'_>, namespace: &str, backend: &Va
             ),
         };
     }
-    let (name, port) = (service["name"].text(), &service["port"]);
+    let name = service["name"].text();
+    let port = &service["port"];
     let number = port["number"].int();
     let shown = match number {
         0 => format!("{name}:{}", port["name"].text()),
@@ -277,7 +283,8 @@ async fn format_backend(describer: &Describer<'_>, namespace: &str, backend: &Va
 
 pub(super) async fn ingress_class(describer: &Describer<'_>, class: &Value) -> Description {
     let events = describer.events(class).await;
-    let (spec, parameters) = (&class["spec"], &class["spec"]["parameters"]);
+    let spec = &class["spec"];
+    let parameters = &class["spec"]["parameters"];
     let mut page = cluster_header(class);
     page.write_field(0, "Controller", spec["controller"].text());
     if !parameters.is_null() {

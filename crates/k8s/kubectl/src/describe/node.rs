@@ -16,7 +16,9 @@ use crate::client::Failure;
 use crate::quantity::Quantity;
 
 pub(super) async fn node(describer: &Describer<'_>, node: &Value) -> Result<Description, Failure> {
-    let (metadata, spec, status) = (&node["metadata"], &node["spec"], &node["status"]);
+    let metadata = &node["metadata"];
+    let spec = &node["spec"];
+    let status = &node["status"];
     let name = metadata["name"].text();
     let terms = format!("spec.nodeName={name},status.phase!=Failed,status.phase!=Succeeded");
     let pods =
@@ -159,7 +161,8 @@ fn write_pods(page: &mut Description, status: &Value, pods: &[Value], now_s: i64
             [&request, &limit].map(|amounts| format_usage(amounts, &allocatable, name)).join("\t")
         });
         let metadata = &pod["metadata"];
-        let (namespace, name) = (metadata["namespace"].text(), metadata["name"].text());
+        let namespace = metadata["namespace"].text();
+        let name = metadata["name"].text();
         let age = format_age(&metadata["creationTimestamp"], now_s);
         page.write_line(1, format!("{namespace}\t{name}\t\t{}\t{age}", cells.join("\t")));
         add_resource_list(&mut requests, &request);

@@ -10,7 +10,9 @@ use super::value::{controller_ref, format_selector_or_none, format_value};
 use super::{resources, volumes};
 
 pub(super) async fn pod(describer: &Describer<'_>, pod: &Value) -> Description {
-    let (metadata, spec, status) = (&pod["metadata"], &pod["spec"], &pod["status"]);
+    let metadata = &pod["metadata"];
+    let spec = &pod["spec"];
+    let status = &pod["status"];
     // The kubelet's events about a static pod use its config hash as the UID.
     let uid = match &metadata["annotations"]["kubernetes.io/config.mirror"] {
         Value::String(hash) => hash,
@@ -171,7 +173,8 @@ fn write_topology_spread(page: &mut Description, spec: &Value, space: &str) {
 /// Prints a controller's pod template.
 pub(crate) fn write_template(page: &mut Description, template: &Value) {
     page.write_line(0, "Pod Template:");
-    let (metadata, spec) = (&template["metadata"], &template["spec"]);
+    let metadata = &template["metadata"];
+    let spec = &template["spec"];
     page.write_labels("  Labels", &metadata["labels"]);
     if super::value::sorted_fields(&metadata["annotations"]).next().is_some() {
         page.write_annotations("  Annotations", &metadata["annotations"]);

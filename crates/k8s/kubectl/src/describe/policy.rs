@@ -11,7 +11,8 @@ use super::value::{format_or, format_selector_or_none, format_value, join_or};
 
 pub(super) async fn autoscaler(describer: &Describer<'_>, scaler: &Value) -> Description {
     let events = describer.events(scaler).await;
-    let (spec, status) = (&scaler["spec"], &scaler["status"]);
+    let spec = &scaler["spec"];
+    let status = &scaler["status"];
     let target = &spec["scaleTargetRef"];
     let mut page = namespaced_header(scaler);
     page.write_field(0, "CreationTimestamp", format_date(&scaler["metadata"]["creationTimestamp"]));
@@ -62,8 +63,10 @@ fn format_metric(metric: &Value, current: &Value) -> String {
             return format!("<unknown metric type {}>", golang::quote::quote(other.as_bytes()));
         }
     };
-    let (wanted, now) = (&metric[field], &current[field]["current"]);
-    let (name, target) = (wanted["metric"]["name"].text(), &wanted["target"]);
+    let wanted = &metric[field];
+    let now = &current[field]["current"];
+    let name = wanted["metric"]["name"].text();
+    let target = &wanted["target"];
     let amounts = |field: &str| {
         let now =
             if now[field].is_null() { "<unknown>".into() } else { format_quantity(&now[field]) };
@@ -119,7 +122,8 @@ fn write_scaling_behavior(page: &mut Description, title: &str, rules: &Value) {
         page.write_line(2, "Policies:");
     }
     for policy in policies {
-        let (kind, value) = (policy["type"].text(), policy["value"].int());
+        let kind = policy["type"].text();
+        let value = policy["value"].int();
         let period = policy["periodSeconds"].int();
         page.write_line(3, format!("- Type: {kind}\tValue: {value}\tPeriod: {period} seconds"));
     }
@@ -127,7 +131,8 @@ fn write_scaling_behavior(page: &mut Description, title: &str, rules: &Value) {
 
 pub(super) async fn disruption_budget(describer: &Describer<'_>, budget: &Value) -> Description {
     let events = describer.events(budget).await;
-    let (spec, status) = (&budget["spec"], &budget["status"]);
+    let spec = &budget["spec"];
+    let status = &budget["status"];
     let mut page = Description::default();
     page.write_field(0, "Name", budget.name());
     page.write_field(0, "Namespace", budget.namespace());
@@ -155,7 +160,8 @@ pub(super) async fn disruption_budget(describer: &Describer<'_>, budget: &Value)
 }
 
 pub(super) fn network_policy(policy: &Value) -> Description {
-    let (metadata, spec) = (&policy["metadata"], &policy["spec"]);
+    let metadata = &policy["metadata"];
+    let spec = &policy["spec"];
     let mut page = Description::default();
     page.write_field(0, "Name", metadata["name"].text());
     page.write_field(0, "Namespace", metadata["namespace"].text());
@@ -205,7 +211,8 @@ fn write_traffic_rule(page: &mut Description, rule: &Value, from: &str, source: 
         page.write_line(2, "To Port: <any> (traffic allowed to all ports)");
     }
     for port in ports {
-        let (number, protocol) = (format_value(&port["port"]), format_or(&port["protocol"], "TCP"));
+        let number = format_value(&port["port"]);
+        let protocol = format_or(&port["protocol"], "TCP");
         match &port["endPort"] {
             Value::Null => page.write_line(2, format!("To Port: {number}/{protocol}")),
             end => page

@@ -26,7 +26,9 @@ pub(super) fn role(role: &Value) -> Description {
     let mut lines: Vec<(String, String)> = Vec::new();
     for (line, verbs) in verbs_by_rule(role) {
         let of = |value: Option<&str>| format!("[{}]", value.unwrap_or_default());
-        let (name, url, verbs) = (of(line.name), of(line.url), verbs.join(" "));
+        let name = of(line.name);
+        let url = of(line.url);
+        let verbs = verbs.join(" ");
         let shown = match line.resource.split_once('/') {
             _ if line.url.is_some() => String::new(),
             _ if line.group.is_empty() => line.resource.to_string(),

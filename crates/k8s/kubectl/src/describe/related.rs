@@ -179,7 +179,8 @@ impl Describer<'_> {
                 Value::Null => &event["firstTimestamp"],
                 time => time,
             };
-            let (series, count) = (&event["series"], event["count"].int());
+            let series = &event["series"];
+            let count = event["count"].int();
             let repeated = |last: &Value, count: i64| {
                 let [last, first] = [last, first].map(|time| time::format_age(time, self.now_s));
                 format!("{last} (x{count} over {first})")

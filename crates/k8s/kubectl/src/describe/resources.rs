@@ -52,7 +52,8 @@ pub(super) fn pod_totals(pod: &Value, field: &str) -> ResourceList {
     for container in spec["containers"].items() {
         add_resource_list(&mut sum, &parse_resource_list(&container["resources"][field]));
     }
-    let (mut staying, mut peak) = (ResourceList::new(), ResourceList::new());
+    let mut staying = ResourceList::new();
+    let mut peak = ResourceList::new();
     for container in spec["initContainers"].items() {
         let own = parse_resource_list(&container["resources"][field]);
         if container["restartPolicy"] == "Always" {
@@ -106,7 +107,8 @@ pub(super) fn percent(part: i128, whole: i128) -> i64 {
 
 /// Divides, rounding to nearest with ties to even.
 fn divide_rounded(part: u128, whole: u128) -> u128 {
-    let (quotient, rest) = (part / whole, part % whole);
+    let quotient = part / whole;
+    let rest = part % whole;
     let is_up = rest * 2 > whole || (rest * 2 == whole && quotient % 2 == 1);
     quotient + u128::from(is_up)
 }

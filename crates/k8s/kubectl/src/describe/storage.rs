@@ -136,7 +136,9 @@ pub(super) fn write_claim_template(page: &mut Description, claim: &Value, level:
 }
 
 fn write_claim_body(page: &mut Description, claim: &Value, level: usize, is_whole: bool) {
-    let (metadata, spec, status) = (&claim["metadata"], &claim["spec"], &claim["status"]);
+    let metadata = &claim["metadata"];
+    let spec = &claim["spec"];
+    let status = &claim["status"];
     page.write_field(level, "Volume", spec["volumeName"].text());
     page.nested = level;
     page.write_labels("Labels", &metadata["labels"]);

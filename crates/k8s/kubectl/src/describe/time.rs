@@ -16,12 +16,15 @@ pub(crate) fn parse_unix_s(time: &Value) -> Option<i64> {
 /// `Sun, 01 Mar 2026 08:10:00 +0000`. A missing time is Go's zero time.
 pub(super) fn format_date(time: &Value) -> String {
     let unix_s = parse_unix_s(time).unwrap_or_else(|| days_from_civil(1, 1, 1) * DAY_S);
-    let (day, second) = (unix_s.div_euclid(DAY_S), unix_s.rem_euclid(DAY_S));
+    let day = unix_s.div_euclid(DAY_S);
+    let second = unix_s.rem_euclid(DAY_S);
     let (year, month, date) = civil_from_days(day);
     // 1970 began on a Thursday.
     let weekday = WEEKDAYS[(day + 3).rem_euclid(7) as usize];
     let month = MONTHS[(month - 1).rem_euclid(12) as usize];
-    let (hour, minute, second) = (second / 3_600, second / 60 % 60, second % 60);
+    let hour = second / 3_600;
+    let minute = second / 60 % 60;
+    let second = second % 60;
     format!("{weekday}, {date:02} {month} {year:04} {hour:02}:{minute:02}:{second:02} +0000")
 }
 

@@ -138,8 +138,10 @@ pub(super) fn write_source(page: &mut Description, volume: &Value) {
         }
         return;
     }
-    let (empty, projected) = (&volume["emptyDir"], &volume["projected"]);
-    let (downward, csi) = (&volume["downwardAPI"], &volume["csi"]);
+    let empty = &volume["emptyDir"];
+    let projected = &volume["projected"];
+    let downward = &volume["downwardAPI"];
+    let csi = &volume["csi"];
     if !empty.is_null() {
         page.write_field(
             2,

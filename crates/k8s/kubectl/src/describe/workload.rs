@@ -16,8 +16,9 @@ use crate::client::Failure;
 pub(super) async fn deployment(describer: &Describer<'_>, deployment: &Value) -> Description {
     let events = describer.events(deployment).await;
     let sets = describer.replica_sets(deployment).await;
-    let (metadata, spec, status) =
-        (&deployment["metadata"], &deployment["spec"], &deployment["status"]);
+    let metadata = &deployment["metadata"];
+    let spec = &deployment["spec"];
+    let status = &deployment["status"];
     let mut page = Description::default();
     page.write_field(0, "Name", metadata["name"].text());
     page.write_field(0, "Namespace", metadata["namespace"].text());
@@ -57,7 +58,8 @@ pub(super) async fn deployment(describer: &Describer<'_>, deployment: &Value) ->
 
 fn format_replica_sets(sets: &[Value]) -> String {
     let names = sets.iter().map(|set| {
-        let (current, wanted) = (set["status"]["replicas"].int(), set["spec"]["replicas"].int());
+        let current = set["status"]["replicas"].int();
+        let wanted = set["spec"]["replicas"].int();
         format!("{} ({current}/{wanted} replicas created)", set.name())
     });
     match names.collect::<Vec<_>>() {
@@ -67,7 +69,8 @@ fn format_replica_sets(sets: &[Value]) -> String {
 }
 
 pub(super) async fn replica_set(describer: &Describer<'_>, set: &Value) -> Description {
-    let (metadata, spec) = (&set["metadata"], &set["spec"]);
+    let metadata = &set["metadata"];
+    let spec = &set["spec"];
     let pods = describer.count_pods(set, &format_selector(&spec["selector"])).await;
     let events = describer.events(set).await;
     let mut page = Description::default();
@@ -92,7 +95,8 @@ pub(super) async fn replica_set(describer: &Describer<'_>, set: &Value) -> Descr
 }
 
 fn write_replicas(page: &mut Description, set: &Value) {
-    let (current, wanted) = (set["status"]["replicas"].int(), set["spec"]["replicas"].int());
+    let current = set["status"]["replicas"].int();
+    let wanted = set["spec"]["replicas"].int();
     page.write_field(0, "Replicas", format!("{current} current / {wanted} desired"));
 }
 
@@ -100,7 +104,8 @@ pub(super) async fn replication_controller(
     describer: &Describer<'_>,
     controller: &Value,
 ) -> Result<Description, Failure> {
-    let (metadata, spec) = (&controller["metadata"], &controller["spec"]);
+    let metadata = &controller["metadata"];
+    let spec = &controller["spec"];
     let labels = format_labels(&spec["selector"]);
     let terms = if labels == "<none>" { "" } else { &labels };
     let pods = describer.count_pods(controller, terms).await?;
@@ -123,7 +128,9 @@ pub(super) async fn daemon_set(
     describer: &Describer<'_>,
     set: &Value,
 ) -> Result<Description, Failure> {
-    let (metadata, spec, status) = (&set["metadata"], &set["spec"], &set["status"]);
+    let metadata = &set["metadata"];
+    let spec = &set["spec"];
+    let status = &set["status"];
     let terms = format_selector(&spec["selector"]);
     let pods = describer.count_pods(set, &terms).await?;
     let events = describer.events(set).await;
@@ -153,7 +160,9 @@ pub(super) async fn stateful_set(
     describer: &Describer<'_>,
     set: &Value,
 ) -> Result<Description, Failure> {
-    let (metadata, spec, status) = (&set["metadata"], &set["spec"], &set["status"]);
+    let metadata = &set["metadata"];
+    let spec = &set["spec"];
+    let status = &set["status"];
     let terms = format_selector(&spec["selector"]);
     let pods = describer.count_pods(set, &terms).await?;
     let events = describer.events(set).await;
@@ -171,7 +180,8 @@ pub(super) async fn stateful_set(
             page.write_field(0, title, spec[field].text());
         }
     }
-    let (wanted, current) = (format_number(&spec["replicas"]), status["replicas"].int());
+    let wanted = format_number(&spec["replicas"]);
+    let current = status["replicas"].int();
     page.write_field(0, "Replicas", format!("{wanted} desired | {current} total"));
     page.write_field(0, "Update Strategy", spec["updateStrategy"]["type"].text());
     let rolling = &spec["updateStrategy"]["rollingUpdate"];
@@ -199,7 +209,8 @@ pub(super) async fn stateful_set(
 }
 
 fn write_volume_claim(page: &mut Description, claim: &Value) {
-    let (metadata, spec) = (&claim["metadata"], &claim["spec"]);
+    let metadata = &claim["metadata"];
+    let spec = &claim["spec"];
     page.write_field(1, "Name", metadata["name"].text());
     page.write_field(1, "StorageClass", storage_class_name(claim));
     page.write_labels("  Labels", &metadata["labels"]);

@@ -44,7 +44,8 @@ pub(crate) fn autoscaler(
 ) -> Result<Value, String> {
     const SCALABLE: [&str; 4] =
         ["Deployment", "ReplicaSet", "ReplicationController", "StatefulSet"];
-    let (version, kind) = (target["apiVersion"].string(), target["kind"].string());
+    let version = target["apiVersion"].string();
+    let kind = target["kind"].string();
     if !SCALABLE.contains(&&kind[..]) {
         // In this message a core group version has a leading slash.
         let version = if version.contains('/') { version } else { format!("/{version}") };

@@ -84,7 +84,8 @@ pub(super) const SECRET_DOCKER_REGISTRY: Generator = Generator {
 fn config_map(args: &GeneratorArgs<'_>) -> Result<Vec<Value>, String> {
     let name = required_name(args, CONFIG_MAP.name)?;
     check_combination(args)?;
-    let (mut data, mut binary) = (Map::new(), Map::new());
+    let mut data = Map::new();
+    let mut binary = Map::new();
     let mut add = |(key, bytes): Entry| {
         let faults = validate_data_key(&key);
         let quoted = quote(key.as_bytes());
@@ -149,14 +150,16 @@ fn add_to_secret(data: &mut Map<String, Value>, (key, bytes): Entry) -> Result<(
 
 fn tls_secret(args: &GeneratorArgs<'_>) -> Result<Vec<Value>, String> {
     let name = required_name(args, SECRET_TLS.name)?;
-    let (cert, key) = (args.flags.text("cert"), args.flags.text("key"));
+    let cert = args.flags.text("cert");
+    let key = args.flags.text("key");
     if cert.is_empty() || key.is_empty() {
         return Err("key and cert must be specified".into());
     }
     let read = |path: &str| {
         args.files.read(path).map_err(|why| format!("Cannot read file {path}, open {path}: {why}"))
     };
-    let (cert, key) = (read(cert)?, read(key)?);
+    let cert = read(cert)?;
+    let key = read(key)?;
     pki::KeyPair::parse(&cert, &key).map_err(|error| error.to_string())?;
     let mut data = Map::new();
     add_to_secret(&mut data, ("tls.crt".into(), cert))?;

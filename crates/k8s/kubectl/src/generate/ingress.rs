@@ -27,7 +27,8 @@ pub(super) const INGRESS: Generator = Generator {
 
 fn ingress(args: &GeneratorArgs<'_>) -> Result<Vec<Value>, String> {
     let name = required_name(args, INGRESS.name)?;
-    let (rules, fallback) = (args.flags.slice("rule"), args.flags.text("default-backend"));
+    let rules = args.flags.slice("rule");
+    let fallback = args.flags.text("default-backend");
     if rules.is_empty() && fallback.is_empty() {
         return Err("not enough information provided: every ingress has to either specify a default-backend \
                     (which catches all traffic) or a list of rules (which catch specific paths)"
@@ -86,7 +87,8 @@ impl<'a> Rule<'a> {
         let is_word = |byte: u8| byte.is_ascii_alphanumeric() || b"_-".contains(&byte);
         let is_name = |text: &str| !text.is_empty() && text.bytes().all(is_word);
         let mut parts = rule.split(',');
-        let (route, tls) = (parts.next().unwrap_or_default(), parts.next());
+        let route = parts.next().unwrap_or_default();
+        let tls = parts.next();
         // Like the real kubectl, ignore the options if there is more than one comma.
         let tls = tls.filter(|_| parts.next().is_none());
         let (host, rest) = route.split_once('/').ok_or_else(fault)?;

@@ -51,7 +51,8 @@ pub(super) const EXTERNAL_NAME: Generator = Generator {
 
 fn service(args: &GeneratorArgs<'_>, kind: &str) -> Result<Vec<Value>, String> {
     let name = required_name(args, &format!("service {}", kind.to_lowercase()))?;
-    let (cluster_ip, external) = (args.flags.text("clusterip"), args.flags.text("external-name"));
+    let cluster_ip = args.flags.text("clusterip");
+    let external = args.flags.text("external-name");
     let pairs = args.flags.slice("tcp");
     if pairs.is_empty() && cluster_ip != "None" && kind != "ExternalName" {
         return Err("at least one tcp port specifier must be provided".into());

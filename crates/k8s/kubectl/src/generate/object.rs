@@ -81,9 +81,11 @@ pub(super) fn parse_labels(spec: &str) -> Result<BTreeMap<String, String>, Strin
 pub(crate) fn parse_label_selector(text: &str) -> Result<Value, String> {
     let selector = Selector::parse(text)
         .map_err(|why| format!("couldn't parse the selector string \"{text}\": {why}"))?;
-    let (mut labels, mut expressions) = (BTreeMap::new(), Vec::new());
+    let mut labels = BTreeMap::new();
+    let mut expressions = Vec::new();
     for requirement in selector.requirements().unwrap_or_default() {
-        let (key, values) = (&requirement.key, &requirement.values);
+        let key = &requirement.key;
+        let values = &requirement.values;
         let operator = match requirement.operator {
             Operator::Equals | Operator::DoubleEquals => {
                 labels.insert(key, values.first());

@@ -282,7 +282,8 @@ fn role(args: &GeneratorArgs<'_>) -> Result<Vec<Value>, String> {
 
 fn cluster_role(args: &GeneratorArgs<'_>) -> Result<Vec<Value>, String> {
     let name = required_name(args, CLUSTER_ROLE.name)?;
-    let (grant, urls) = (Grant::from_args(args), deduplicate(args.flags.slice("non-resource-url")));
+    let grant = Grant::from_args(args);
+    let urls = deduplicate(args.flags.slice("non-resource-url"));
     let mut object = json!({
         "apiVersion": format!("{GROUP}/v1"),
         "kind": "ClusterRole",

@@ -104,7 +104,8 @@ fn container_name(image: &str) -> String {
 
 fn job(args: &GeneratorArgs<'_>) -> Result<Vec<Value>, String> {
     let name = required_name(args, JOB.name)?;
-    let (image, from) = (args.flags.text("image"), args.flags.text("from"));
+    let image = args.flags.text("image");
+    let from = args.flags.text("from");
     if image.is_empty() == from.is_empty() {
         return Err("either --image or --from must be specified".into());
     }

@@ -89,7 +89,8 @@ impl Config {
 
     /// Parses a kubeconfig file. Errors match those of Go's decoder.
     pub(crate) fn parse(bytes: &[u8], origin: &str) -> Result<Config, String> {
-        let (mut config, file) = (Config::default(), apimachinery::kubeconfig::parse(bytes)?);
+        let mut config = Config::default();
+        let file = apimachinery::kubeconfig::parse(bytes)?;
         for (list, item, known) in KINDS {
             for entry in file[list].items() {
                 let name = entry["name"].string();
@@ -97,8 +98,8 @@ impl Config {
                 let fields = fields::check_types(given, known, list, item)?;
                 let stanza = Stanza { fields, origin: origin.into() };
                 if config.stanzas_mut(list).insert(name.clone(), stanza).is_some() {
-                    let (list_type, map_type) =
-                        (fields::go_list_type(list), fields::go_map_type(list));
+                    let list_type = fields::go_list_type(list);
+                    let map_type = fields::go_map_type(list);
                     return Err(format!(
                         "error converting *{list_type} into *{map_type}: duplicate name \"{name}\" in list: {list_type}"
                     ));

@@ -94,7 +94,8 @@ impl Paths {
             })?;
         }
         for (list, ..) in KINDS {
-            let (before, after) = (old.stanzas(list), new.stanzas(list));
+            let before = old.stanzas(list);
+            let after = new.stanzas(list);
             let place = |stanza: &Stanza| match stanza.origin.as_str() {
                 "" => self.default_file(process).to_string(),
                 origin => origin.to_string(),

@@ -134,7 +134,8 @@ impl<'c> SelectedConfig<'c> {
         let name = self.entry_name("user", "user").0;
         if let Some(user) = self.user() {
             let has = |field: &str| !user.text(field).is_empty();
-            let (cert, key) = (has("client-certificate"), has("client-key"));
+            let cert = has("client-certificate");
+            let key = has("client-key");
             if cert || has("client-certificate-data") {
                 if !key && !has("client-key-data") {
                     errors.push(format!(
@@ -186,8 +187,8 @@ impl<'c> SelectedConfig<'c> {
     }
 
     pub(crate) fn server(&self) -> Result<Server, Failure> {
-        let (user_name, cluster_name) =
-            (self.entry_name("user", "user").0, self.entry_name("cluster", "cluster").0);
+        let user_name = self.entry_name("user", "user").0;
+        let cluster_name = self.entry_name("cluster", "cluster").0;
         let user = self.user();
         let user = user.ok_or_else(|| format!("auth info \"{user_name}\" does not exist"))?;
         let context = self.flags.text("context");

@@ -39,7 +39,8 @@ impl Kustomization<'_> {
     }
 
     fn generate_resource(&self, kind: &str, wanted: &Value) -> Result<Resource, String> {
-        let (mut data, mut binary) = (Map::new(), Map::new());
+        let mut data = Map::new();
+        let mut binary = Map::new();
         for (name, bytes) in self.load_pairs(wanted)? {
             match String::from_utf8(bytes) {
                 Ok(text) if kind == "ConfigMap" => data.insert(name, text.into()),

@@ -53,7 +53,8 @@ impl Resource {
         let or =
             |text: &str, other: &str| if text.is_empty() { other.into() } else { text.to_string() };
         let kind = Kind::from_builtin(&self.object);
-        let (group, namespace) = (or(&kind.group, "[noGrp]"), or(self.namespace(), "[noNs]"));
+        let group = or(&kind.group, "[noGrp]");
+        let namespace = or(self.namespace(), "[noNs]");
         format!("{}.{}.{group}/{name}.{namespace}", kind.kind, kind.version)
     }
 }

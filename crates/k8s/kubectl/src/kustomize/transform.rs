@@ -25,7 +25,8 @@ impl Kustomization<'_> {
         if !text("namespace").is_empty() {
             resources.iter_mut().for_each(|one| set_namespace(one, text("namespace")));
         }
-        let (before, after) = (text("namePrefix"), text("nameSuffix"));
+        let before = text("namePrefix");
+        let after = text("nameSuffix");
         if !before.is_empty() || !after.is_empty() {
             let fixed = ["CustomResourceDefinition", "APIService", "Namespace"];
             for one in resources.iter_mut().filter(|one| !fixed.contains(&one.kind())) {

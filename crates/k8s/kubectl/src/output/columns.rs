@@ -57,7 +57,8 @@ impl CustomColumns {
                 Err(Failure::Text(format!("invalid template, missing {error_prefix} line. {FORM}")))
             }
         };
-        let (headers, paths) = (line("header")?, line("spec")?);
+        let headers = line("header")?;
+        let paths = line("spec")?;
         if headers.len() != paths.len() {
             return Err(Failure::Text(format!(
                 "number of headers ({}) and field specifications ({}) don't match",

@@ -36,7 +36,8 @@ impl FakeApi {
             }
             _ => "",
         };
-        let (resource, name) = (parts[0], parts.get(1).copied());
+        let resource = parts[0];
+        let name = parts.get(1).copied();
         let known = resources::builtin().iter().find(|known| known.plural == resource);
         let kind = known.map_or("", |known| &known.kind);
         let fits = |object: &&Value| {

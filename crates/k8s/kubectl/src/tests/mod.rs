@@ -50,7 +50,8 @@ fn parse(text: &str) -> Vec<RecordedCommand> {
 /// expansions.
 fn split_words(command: &str) -> Option<Vec<String>> {
     let mut words = Vec::new();
-    let (mut word, mut quote) = (None::<String>, None);
+    let mut word = None::<String>;
+    let mut quote = None;
     for character in command.chars() {
         match (character, quote) {
             ('\'' | '"', None) => {
@@ -69,9 +70,11 @@ fn split_words(command: &str) -> Option<Vec<String>> {
 
 /// Asserts that the texts match. `[..]` matches anything within a line.
 fn assert_output_matches(command: &str, output: &str, expected: &str) {
-    let (mut lines, mut wanted) = (output.lines(), expected.lines());
+    let mut lines = output.lines();
+    let mut wanted = expected.lines();
     loop {
-        let (line, want) = (lines.next(), wanted.next());
+        let line = lines.next();
+        let want = wanted.next();
         let is_same = match (line, want) {
             (None, None) => return,
             (Some(line), Some(want)) => match want.split_once("[..]") {

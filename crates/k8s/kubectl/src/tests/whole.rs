@@ -12,8 +12,12 @@ const ALL: &str = include_str!("../../tests/fixtures/commands.txt");
 #[test]
 fn every_command_and_flag_is_known_or_named_as_absent() {
     let root = commands::tree();
-    let (mut known, mut absent, mut missing) = (Vec::new(), Vec::new(), Vec::new());
-    let (mut flags_known, mut flags_idle, mut flags_absent) = (0, 0, Vec::new());
+    let mut known = Vec::new();
+    let mut absent = Vec::new();
+    let mut missing = Vec::new();
+    let mut flags_known = 0;
+    let mut flags_idle = 0;
+    let mut flags_absent = Vec::new();
     for line in ALL.lines() {
         let (path, flags) = line.split_once(": ").unwrap_or((line.trim_end_matches(':'), ""));
         let words: Vec<String> = path.split(' ').skip(1).map(String::from).collect();

@@ -70,7 +70,8 @@ pub(crate) fn start(
                  failed: unable to start container process: error during container init: {}",
                 missing.text()
             );
-            let (reason, finished_us) = ("StartError", kernel.wall_us());
+            let reason = "StartError";
+            let finished_us = kernel.wall_us();
             *container.state.get_mut() =
                 State::Exited { code: NOT_STARTED, finished_us, reason, message };
             None
@@ -99,13 +100,16 @@ fn supervise(
     for (fd, stream) in [(1, "stdout"), (2, "stderr")] {
         let (writer, reader) = pipe(PIPE_BYTES);
         process.io.set(fd, Fd::Writer(writer));
-        let (kernel, file) = (kernel.clone(), file.clone());
+        let kernel = kernel.clone();
+        let file = file.clone();
         kernel
             .clone()
             .executor()
             .spawn(async move { log::copy_from_pipe(&kernel, reader, stream, file).await });
     }
-    let (ended, runtime, kernel) = (container.clone(), runtime.clone(), kernel.clone());
+    let ended = container.clone();
+    let runtime = runtime.clone();
+    let kernel = kernel.clone();
     let watch = spawn_entrypoint(process, &container.config);
     kernel.clone().executor().spawn(async move {
         let end = watch.await;

@@ -64,7 +64,8 @@ impl ErrorList {
 
     /// Validates a volume or container name: a DNS label that must be unique.
     fn check_unique_name<'v>(&mut self, of: &'v Value, path: &str, seen: &mut Vec<&'v str>) {
-        let (name, field) = (of["name"].text(), format!("{path}.name"));
+        let name = of["name"].text();
+        let field = format!("{path}.name");
         if name.is_empty() {
             return self.add(&field, "Required value");
         }
@@ -76,9 +77,11 @@ impl ErrorList {
     }
 
     fn check_spec(&mut self, pod: &Value) {
-        let (spec, name) = (&pod["spec"], pod.name());
+        let spec = &pod["spec"];
+        let name = pod.name();
         self.add_invalid(name, "metadata.name", names::validate_dns_subdomain(name));
-        let (mut volumes, mut containers) = (Vec::new(), Vec::new());
+        let mut volumes = Vec::new();
+        let mut containers = Vec::new();
         for (at, volume) in spec["volumes"].items().iter().enumerate() {
             let path = format!("spec.volumes[{at}]");
             self.check_unique_name(volume, &path, &mut volumes);
@@ -108,7 +111,8 @@ impl ErrorList {
         let mut dirs = Vec::new();
         for (at, mount) in container["volumeMounts"].items().iter().enumerate() {
             let path = format!("{path}.volumeMounts[{at}]");
-            let (name, dir) = (mount["name"].text(), mount["mountPath"].text());
+            let name = mount["name"].text();
+            let dir = mount["mountPath"].text();
             self.check_required(mount, &path, "name");
             if !volumes.contains(&name) {
                 self.add(&format!("{path}.name"), format!("Not found: {}", quote(name.as_bytes())));

@@ -27,7 +27,8 @@ impl Node {
     /// kubelet restarts.
     pub(crate) async fn run_heartbeats(self: Rc<Self>) {
         let path = format!("/api/v1/nodes/{}", self.config.name);
-        let (mut is_known, mut is_refused) = (false, false);
+        let mut is_known = false;
+        let mut is_refused = false;
         loop {
             let update = async {
                 if !is_known {
@@ -199,7 +200,8 @@ impl Node {
     }
 
     async fn renew_lease(&self, node: &Value) -> Result<(), Status> {
-        let (now, name) = (self.kernel().wall_us(), &self.config.name);
+        let now = self.kernel().wall_us();
+        let name = &self.config.name;
         let renewed =
             format!("{}.{:06}Z", posix::format_date(now, "%Y-%m-%dT%H:%M:%S"), now % 1_000_000);
         let path = "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases";

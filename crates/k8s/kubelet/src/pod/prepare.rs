@@ -102,7 +102,8 @@ impl PodWorker {
             let words = container_spec[field].items().iter().filter_map(Value::as_str);
             words.map(|word| volumes::expand_variables(word, &env)).collect()
         };
-        let (command, args) = (words("command"), words("args"));
+        let command = words("command");
+        let args = words("args");
         // `args` replace the image's command, unless they start with a flag for its program.
         let words = match (command.is_empty(), args.is_empty()) {
             (true, true) => image.entrypoint(),

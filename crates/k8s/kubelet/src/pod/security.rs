@@ -33,7 +33,8 @@ pub(super) fn resolve_user(pod: &Value, container: &Value) -> Result<User, Setup
 }
 
 pub(super) fn process_attributes(pod: &Value, container: &Value) -> Attributes {
-    let (spec, mut attributes) = (&pod["spec"], Attributes::default());
+    let spec = &pod["spec"];
+    let mut attributes = Attributes::default();
     let context = &spec["securityContext"];
     let groups = std::iter::once(&context["fsGroup"]).chain(context["supplementalGroups"].items());
     attributes.groups = groups.filter_map(as_u32).collect();

@@ -67,7 +67,9 @@ impl Candidates {
         end: Suffix,
     ) {
         if value.starts_with(&self.typed) && !value.contains(|c: char| c.is_control()) {
-            let (value, label, description) = (value.into(), label.into(), description.into());
+            let value = value.into();
+            let label = label.into();
+            let description = description.into();
             self.items.push(RawCandidate { value, label, description, end, is_syntax: false });
         }
     }
@@ -76,7 +78,8 @@ impl Candidates {
     pub(super) fn add_variable(&mut self, name: &str, braces: bool) {
         if name.starts_with(&self.typed) {
             let value = if braces { format!("{name}}}") } else { name.to_string() };
-            let (label, description) = (name.to_string(), String::new());
+            let label = name.to_string();
+            let description = String::new();
             self.items.push(RawCandidate {
                 value,
                 label,

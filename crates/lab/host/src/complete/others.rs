@@ -39,7 +39,8 @@ pub(super) fn complete_path(
         }
         let path = path::normalise(&directory, &name);
         if state.files.is_dir(&path) {
-            let (value, shown) = (format!("{above}{name}/"), format!("{name}/"));
+            let value = format!("{above}{name}/");
+            let shown = format!("{name}/");
             offers.add_labelled(&value, &shown, "", Suffix::Open);
         } else if wanted == EntryFilter::Files {
             offers.add_labelled(&format!("{above}{name}"), &name, "", Suffix::Space);

@@ -72,7 +72,8 @@ pub(super) fn complete_word(
 
 /// The words that are not options, and the option whose value comes next, if any.
 fn parse_operands<'a>(words: &[&'a str], with_value: &str) -> (Vec<&'a str>, Option<char>) {
-    let (mut operands, mut value_of) = (Vec::new(), None);
+    let mut operands = Vec::new();
+    let mut value_of = None;
     for word in words {
         if value_of.take().is_some() {
             continue;

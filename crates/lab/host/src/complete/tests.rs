@@ -150,7 +150,8 @@ fn check_completion(line: &str, cursor: u32, profile: Profile) {
         let text = format!("{}{}", &line[..start], candidate.text);
         let after = scan(&text, &lookup);
         let whole = candidate.text.ends_with(' ');
-        let (mut words, mut others) = (after.last.words.clone(), before.last.words.clone());
+        let mut words = after.last.words.clone();
+        let mut others = before.last.words.clone();
         if !whole {
             words.push(after.word.value.clone());
         }

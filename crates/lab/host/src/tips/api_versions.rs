@@ -213,7 +213,8 @@ fn wrong_subcommand_tip(case: &FinishedLine<'_>) -> Option<String> {
             && !call.words[*at].starts_with('-')
     })?;
     let group = outline::completion_context(case.profile, Api::V3, &call.words[..at])?;
-    let (name, typed) = (group.path[0], &call.words[at]);
+    let name = group.path[0];
+    let typed = &call.words[at];
     if group.commands.iter().any(|command| command.name == typed) || !case.output_contains("USAGE")
     {
         return None;

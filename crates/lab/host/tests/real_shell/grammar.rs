@@ -93,13 +93,15 @@ fn random_statement(rng: &mut Rng, depth: usize) -> String {
             format!("for {name} in {}; do {body}; done", words.join(" "))
         }
         9 => {
-            let (yes, no) = (random_statement(rng, depth + 1), random_statement(rng, depth + 1));
+            let yes = random_statement(rng, depth + 1);
+            let no = random_statement(rng, depth + 1);
             format!("if {}; then {yes}; else {no}; fi", random_condition(rng))
         }
         10 => {
-            let (first, second) =
-                (random_statement(rng, depth + 1), random_statement(rng, depth + 1));
-            let (pattern, other) = (rng.pick(PATTERNS), rng.pick(PATTERNS));
+            let first = random_statement(rng, depth + 1);
+            let second = random_statement(rng, depth + 1);
+            let pattern = rng.pick(PATTERNS);
+            let other = rng.pick(PATTERNS);
             let end = rng.pick(&[";;", ";;", ";&", ";;&"]);
             format!(
                 "case {} in {pattern}) {first} {end} {other}|z) {second};; esac",
@@ -107,8 +109,8 @@ fn random_statement(rng: &mut Rng, depth: usize) -> String {
             )
         }
         11 => {
-            let (first, second) =
-                (random_statement(rng, depth + 1), random_statement(rng, depth + 1));
+            let first = random_statement(rng, depth + 1);
+            let second = random_statement(rng, depth + 1);
             format!("{first} {} {second}", rng.pick(&["&&", "||", ";"]))
         }
         12 => format!("({})", random_statement(rng, depth + 1)),
@@ -145,7 +147,8 @@ fn random_assignment(rng: &mut Rng) -> String {
 }
 
 fn random_output_command(rng: &mut Rng) -> String {
-    let (first, second) = (random_word(rng), random_word(rng));
+    let first = random_word(rng);
+    let second = random_word(rng);
     match rng.below(5) {
         0 => format!("echo {first} {second}"),
         1 => format!("printf '<%s>' {first} {second}; echo"),
@@ -156,7 +159,8 @@ fn random_output_command(rng: &mut Rng) -> String {
 }
 
 fn random_condition(rng: &mut Rng) -> String {
-    let (left, right) = (random_word(rng), rng.pick(PATTERNS));
+    let left = random_word(rng);
+    let right = rng.pick(PATTERNS);
     match rng.below(8) {
         0 => format!("[[ {left} == {right} ]]"),
         1 => format!("[ -n \"{}\" ]", random_expansion(rng)),
@@ -217,7 +221,8 @@ fn random_arithmetic(rng: &mut Rng, depth: usize) -> String {
     if depth > 2 || rng.below(3) == 0 {
         return rng.pick(&["1", "2", "7", "0", "010", "0x1f", "i", "2#101", "$#"]).into();
     }
-    let (left, right) = (random_arithmetic(rng, depth + 1), random_arithmetic(rng, depth + 1));
+    let left = random_arithmetic(rng, depth + 1);
+    let right = random_arithmetic(rng, depth + 1);
     match rng.below(5) {
         0 => format!("({left} {} {right})", rng.pick(&["+", "-", "*", "&", "|", "^", "<<"])),
         1 => format!("{left} {} {right}", rng.pick(&["+", "-", "*", "<", ">=", "==", "&&", "||"])),
@@ -318,7 +323,8 @@ fn random_stdin_reader(rng: &mut Rng) -> String {
 
 fn random_filter(rng: &mut Rng) -> String {
     let file = rng.pick(&["f1", "f2"]);
-    let (first, second) = (random_stdin_reader(rng), random_stdin_reader(rng));
+    let first = random_stdin_reader(rng);
+    let second = random_stdin_reader(rng);
     match rng.below(3) {
         0 => format!("{first} < {file}"),
         1 => format!("cat {file} | {first} | {second}"),

@@ -46,7 +46,8 @@ fn run_in_lab(script: &str) -> (String, i32) {
     let mut inputs = vec![HostInput::Exec { exec: 1, line: script.into() }];
     // Exit the shell after the script, so that an `EXIT` trap runs.
     let mut last = vec![HostInput::Exec { exec: 2, line: "exit".into() }];
-    let (mut now, mut text) = (0, Vec::new());
+    let mut now = 0;
+    let mut text = Vec::new();
     loop {
         let mut ended = None;
         for output in host.turn(now, std::mem::take(&mut inputs)) {
@@ -150,7 +151,8 @@ fn scripts_behave_as_in_bash() {
     let written = scripts.len();
     scripts.extend((first..first + count.unwrap_or(SCRIPTS)).map(grammar::random_script));
     let dir = scratch_dir();
-    let (mut differ, mut report) = (0, String::new());
+    let mut differ = 0;
+    let mut report = String::new();
     let mut compared = 0;
     for (batch, scripts) in scripts.chunks(BATCH).enumerate() {
         let own = dir.join(format!("batch{batch}"));

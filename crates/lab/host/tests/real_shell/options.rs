@@ -97,7 +97,8 @@ impl OptionCoverage {
 
 #[test]
 fn every_option_of_a_real_tool_is_in_a_table() {
-    let (mut count, mut skipped) = (OptionCoverage::default(), Vec::new());
+    let mut count = OptionCoverage::default();
+    let mut skipped = Vec::new();
     for tool in tools::all_tools() {
         let ArgParser::Options(options) = tool.arg_parser else { continue };
         let name = tool.names[0];

@@ -165,7 +165,8 @@ impl AuthAgent {
     }
 
     fn user_add_request(name: &str) -> Bytes {
-        let (name, password) = (name.to_owned(), name.to_owned());
+        let password = name.to_owned();
+        let name = name.to_owned();
         encode_message(&AuthUserAddRequest { name, password, ..AuthUserAddRequest::default() })
     }
 
@@ -324,7 +325,8 @@ impl Agent for QuotaAgent {
         match step {
             Step::DeleteAll => {
                 // Everything except `a/`, because deleting a lock's key would release the lock.
-                let (key, range_end) = (Bytes::from_static(b"b"), vec![0].into());
+                let key = Bytes::from_static(b"b");
+                let range_end = vec![0].into();
                 let request = DeleteRangeRequest { key, range_end, prev_kv: false };
                 self.caller.send_request(
                     now,

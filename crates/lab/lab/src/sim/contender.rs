@@ -133,7 +133,8 @@ impl Contender {
     }
 
     fn acquire(&mut self, now: Micros, ctx: &mut AgentContext<'_>) {
-        let (name, lease) = (Bytes::from_static(self.name), self.lease);
+        let name = Bytes::from_static(self.name);
+        let lease = self.lease;
         let (method, request) = if self.is_lock() {
             (method::lock::LOCK, encode_message(&LockRequest { name, lease }))
         } else {

@@ -36,7 +36,8 @@ fn schedule_upgrades(options: SimOptions, members: u32, plan: &mut Plan) {
     let pause_us = options.duration_us / (steps + 1);
     let turns = RELEASES.iter().flat_map(|release| (1..=members).map(move |n| (release, n)));
     for (step, (release, number)) in (1..).zip(turns) {
-        let (time, member) = (pause_us * step, format!("m{number}"));
+        let time = pause_us * step;
+        let member = format!("m{number}");
         let act = |kind| Action::Member { kind, member: member.clone() };
         let release = release.to_string();
         plan.schedule(time, act(ProcessAction::Stop));

@@ -53,7 +53,8 @@ impl MemberMachine {
 /// A client and these machines, with nothing on them but etcd's programs.
 pub(crate) fn build(session: &mut SessionOptions, has_tls: bool) -> Vec<MemberMachine> {
     let place = |number| {
-        let (name, address) = (format!("m{number}"), format!("10.240.0.{}", 10 + number));
+        let name = format!("m{number}");
+        let address = format!("10.240.0.{}", 10 + number);
         MemberMachine { name, address, has_tls }
     };
     let places: Vec<MemberMachine> = (1..=session.members + SPARE_MACHINES).map(place).collect();
@@ -164,7 +165,8 @@ impl Machines {
         let MemberMachine { name, address, .. } = place;
         let own_url = all.iter().find(|(other, _)| other == name).map(|(_, url)| url.clone());
         let all: Vec<String> = all.iter().map(|(name, url)| format!("{name}={url}")).collect();
-        let (mut before, mut flags) = (String::new(), String::new());
+        let mut before = String::new();
+        let mut flags = String::new();
         if place.has_tls {
             before = format!(
                 "mkdir -p /etc/etcd\n\
@@ -405,7 +407,8 @@ impl Machines {
         if members.is_empty() {
             return;
         }
-        let (world, now) = (run.lab().world(), run.lab().now());
+        let world = run.lab().world();
+        let now = run.lab().now();
         for place in self.machines.clone() {
             let Ok(at) = world.member_named(&place.name) else { continue };
             if members.iter().any(|member| place.matches_peer_urls(&member.peer_urls)) {

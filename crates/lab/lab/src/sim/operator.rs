@@ -120,7 +120,8 @@ impl Operator {
             }
             return;
         }
-        let (members_max, voters_min) = (self.members + 2, self.members.max(2) - 1);
+        let members_max = self.members + 2;
+        let voters_min = self.members.max(2) - 1;
         match self.rng.below(5) {
             0 | 1 if members.len() < members_max && self.additions < ADDITIONS_MAX => {
                 self.add_member(now, ctx)

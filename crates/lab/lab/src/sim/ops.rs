@@ -125,7 +125,8 @@ impl Kind {
                     (0..rng.in_range(1, 3)).map(|_| range(rng, view)).collect()
                 };
                 let compare = vec![random_compare(rng, view)];
-                let (success, failure) = (ops(rng, view), ops(rng, view));
+                let success = ops(rng, view);
+                let failure = ops(rng, view);
                 (method::kv::TXN, encode_message(&TxnRequest { compare, success, failure }))
             }
             Kind::Compact => {
@@ -240,7 +241,8 @@ fn random_txn(rng: &mut Rng, view: &mut SharedState, depth: u32) -> TxnRequest {
         let count = rng.below(4);
         (0..count).map(|_| random_op(rng, view, depth)).collect()
     };
-    let (success, failure) = (branch(rng), branch(rng));
+    let success = branch(rng);
+    let failure = branch(rng);
     TxnRequest { compare, success, failure }
 }
 

@@ -137,7 +137,8 @@ impl SharedState {
     }
 
     pub(crate) fn report(&self) -> ClientReport {
-        let (ops, refusals) = (self.counts.clone(), self.refusals.clone());
+        let ops = self.counts.clone();
+        let refusals = self.refusals.clone();
         let mut violations = self.violations.clone();
         violations.extend(find_overlaps(&self.holds));
         violations.extend(super::v2::find_violations(&self.v2));

@@ -49,7 +49,8 @@ fn the_registry_has_the_keys_of_a_real_one() {
         };
         text.lines().filter(|line| !line.is_empty()).map(key).collect()
     };
-    let (recorded, own) = (keys(&recorded), keys(&own));
+    let recorded = keys(&recorded);
+    let own = keys(&own);
     println!("{} keys are the same", recorded.intersection(&own).count());
     let lost = recorded.difference(&own).map(|key| format!("-{key}"));
     let new = own.difference(&recorded).map(|key| format!("+{key}"));

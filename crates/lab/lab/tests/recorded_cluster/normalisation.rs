@@ -61,7 +61,8 @@ impl Cell<'_> {
 /// an empty one.
 fn split_cells(line: &str) -> Vec<Cell<'_>> {
     let start = line.len() - line.trim_start().len();
-    let (mut cells, mut from) = (Vec::new(), 0);
+    let mut cells = Vec::new();
+    let mut from = 0;
     let mut search = start;
     while let Some(gap) = line[search..].find("  ").map(|at| at + search) {
         let next = line.len() - line[gap..].trim_start().len();
@@ -106,7 +107,8 @@ impl Normaliser {
     fn normalise_line(&self, block: &[Vec<Cell<'_>>], line: &[Cell<'_>], is_cut: bool) -> String {
         let mut normalised = self.mask_volatile(line[0].text);
         for pair in line.windows(2) {
-            let (before, cell) = (&pair[0], &pair[1]);
+            let before = &pair[0];
+            let cell = &pair[1];
             let gaps = block.iter().flat_map(|line| line.windows(2));
             let gaps = gaps.filter(|pair| pair[1].column == cell.column);
             let gap = gaps.map(|pair| pair[1].column - pair[0].end()).min().unwrap_or(0);

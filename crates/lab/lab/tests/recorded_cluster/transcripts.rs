@@ -203,7 +203,8 @@ struct Step {
 
 /// `$ command`, its output as it is, `[rc=1]` where it has failed, and an empty line.
 fn parse_steps(text: &str) -> Vec<Step> {
-    let (mut steps, mut line) = (Vec::new(), 1);
+    let mut steps = Vec::new();
+    let mut line = 1;
     let text = text.strip_suffix('\n').unwrap_or(text);
     for part in format!("\n{text}").split("\n$ ").skip(1) {
         let (command, output) = part.split_once('\n').unwrap_or((part, ""));
@@ -246,7 +247,8 @@ fn every_command_is_answered_as_by_a_real_cluster() {
     let mut session = Session::from_scene(SCENE, &MACHINES);
     session.run_ok(SETUP);
     let normaliser = Normaliser::new();
-    let (mut same, mut wrong) = (0, Vec::new());
+    let mut same = 0;
+    let mut wrong = Vec::new();
     for (name, steps) in transcripts.iter().zip(steps) {
         for Step { line, command, status, output } in steps {
             let whole = format!("{command}\n{output}");
@@ -259,10 +261,8 @@ fn every_command_is_answered_as_by_a_real_cluster() {
             let (own_status, own_output) = session.run(&entered);
             let output = REWORDED.iter().fold(output, |text, (old, new)| text.replace(old, new));
             let is_cut = command.contains("| head");
-            let (recorded, came) = (
-                normaliser.normalise_lines(&output, is_cut),
-                normaliser.normalise_lines(&own_output, is_cut),
-            );
+            let recorded = normaliser.normalise_lines(&output, is_cut);
+            let came = normaliser.normalise_lines(&own_output, is_cut);
             let differs = format_diff(recorded, status, &came, own_status);
             let excuse = KNOWN_DIFFERENCES.iter().find(|(known, ..)| *known == command);
             match excuse {

@@ -66,7 +66,8 @@ fn add_write(writes: &mut BTreeMap<String, Vec<WriteKind>>, key: &str, write_kin
 }
 
 fn normalise_writes(writes: BTreeMap<String, Vec<WriteKind>>) -> Writes {
-    let (normaliser, mut normalised) = (Normaliser::new(), Writes::new());
+    let normaliser = Normaliser::new();
+    let mut normalised = Writes::new();
     for (key, write_kinds) in writes {
         // An event's name contains its timestamp.
         let key = match key.rsplit_once('.') {

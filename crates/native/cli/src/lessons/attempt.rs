@@ -33,8 +33,8 @@ pub(super) fn command() -> Command {
 }
 
 pub(super) fn run(matches: &ArgMatches) -> Result<u8> {
-    let (id, dir): (String, String) =
-        (args::required_value(matches, "id"), args::required_value(matches, "dir"));
+    let id: String = args::required_value(matches, "id");
+    let dir: String = args::required_value(matches, "dir");
     let course = publish::compile(&super::read_sources(&dir)?.0);
     let lesson = course.lessons.iter().find(|it| super::is_within(&it.manifest, &id));
     let scenario = course.scenarios.iter().find(|scenario| scenario.dir == id).and_then(|it| {

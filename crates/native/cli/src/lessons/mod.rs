@@ -115,7 +115,8 @@ fn check(matches: &ArgMatches) -> Result<u8> {
     }
     let mut scenes = 0;
     for scene in course.scenes.iter().filter(|_| only.is_none()) {
-        let (name, options) = (&scene.scene.name, &scene.scene.options);
+        let name = &scene.scene.name;
+        let options = &scene.scene.options;
         let size = match options.machines.len() {
             0 => format!("{} members", options.members),
             count => format!("{count} machines"),

@@ -174,7 +174,8 @@ impl Verifier<'_> {
     fn new(compiled: &CompiledLesson) -> Result<Verifier<'_>, String> {
         let first = compiled.lessons.first().zip(compiled.guidance.first());
         let (lesson, guidance) = first.ok_or("the lesson has no text")?;
-        let (manifest, ways) = (&compiled.manifest, &compiled.tests);
+        let manifest = &compiled.manifest;
+        let ways = &compiled.tests;
         let grading = match manifest.rsplit('/').next() {
             Some("incident.toml") => Grading::Continuous,
             Some("task.toml") => Grading::AtEnd,
@@ -346,7 +347,8 @@ impl Verifier<'_> {
                 Ok(code) => format!("these commands exit with status {code}"),
                 Err(text) => text,
             };
-            let (file, line) = (shown.file.clone(), shown.line);
+            let file = shown.file.clone();
+            let line = shown.line;
             problems.push(Problem { file, line, text });
         }
         if let Err(text) = self.check_next_step(at, session) {

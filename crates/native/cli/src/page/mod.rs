@@ -70,7 +70,8 @@ impl Page {
         if ![INDEX, SERVICE_WORKER].iter().all(|name| root.join(name).is_file()) {
             return Err(format!("{} does not contain a built page", root.display()));
         }
-        let (mut page, mut dirs) = (Page::default(), vec![String::new()]);
+        let mut page = Page::default();
+        let mut dirs = vec![String::new()];
         let mut read = || -> std::io::Result<()> {
             while let Some(dir) = dirs.pop() {
                 for entry in std::fs::read_dir(root.join(&dir))? {

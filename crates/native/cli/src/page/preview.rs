@@ -118,7 +118,8 @@ impl Watcher<'_> {
                  <script type=\"module\" src=\"./preview.js?version={version}\"></script></head>"
             );
             page.insert(INDEX, html.replacen("</head>", &tags, 1));
-            let (is_complete, problems) = (problems.is_empty(), problems.clone());
+            let is_complete = problems.is_empty();
+            let problems = problems.clone();
             *self.preview.lock_page() = ServedPage { page, version, is_complete, problems };
         } else {
             self.preview.lock_page().problems.clone_from(&problems);

@@ -43,7 +43,8 @@ impl Downloads {
         // A dot file such as `.bash_profile` could be run without the user asking for it.
         let name = name.to_string_lossy();
         let name = name.strip_prefix('.').map_or(name.to_string(), |rest| format!("_{rest}"));
-        let (mut path, mut number) = (self.dir.join(&name), 0);
+        let mut path = self.dir.join(&name);
+        let mut number = 0;
         let mut file = loop {
             match File::create_new(&path) {
                 Err(error) if error.kind() == ErrorKind::AlreadyExists => number += 1,

@@ -173,7 +173,8 @@ impl Shell {
                 Some(terminal) => terminal,
                 none => none.insert(RawMode::enable()?),
             };
-            let (now, fast_until) = (cluster.lab().now(), self.last_input_us + FAST_US);
+            let now = cluster.lab().now();
+            let fast_until = self.last_input_us + FAST_US;
             let reading = cluster.lab().prompt(CONSOLE).1.is_reading;
             if reading && let Some(input) = self.keyboard.next_for_program()? {
                 self.send_input(cluster, input)?;

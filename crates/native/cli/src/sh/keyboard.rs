@@ -149,7 +149,8 @@ mod raw {
 
         /// Returns the bytes that arrive within `timeout`.
         pub(crate) fn read(&self, timeout: Duration) -> Result<Vec<u8>, String> {
-            let (stdin, mut buffer) = (stdin(), [0; 4096]);
+            let stdin = stdin();
+            let mut buffer = [0; 4096];
             let timeout = PollTimeout::try_from(timeout).unwrap_or(PollTimeout::MAX);
             let count = match poll(&mut [PollFd::new(stdin.as_fd(), PollFlags::POLLIN)], timeout) {
                 Ok(0) | Err(Errno::EINTR) => return Ok(Vec::new()),

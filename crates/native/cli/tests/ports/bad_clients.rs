@@ -108,7 +108,8 @@ async fn a_client_that_does_not_read_costs_bounded_memory_and_misses_no_event() 
     let before = real_etcd::resident_bytes(etcd.pid());
 
     // Twice the flow control window of a stream, and 800 MiB for the stalled one.
-    let (mut last, mut seen) = (0, Vec::new());
+    let mut last = 0;
+    let mut seen = Vec::new();
     for _ in 0..128 {
         last = client.put("key", &[7; 64 << 10]).await;
         while seen.last() < Some(&last) {
@@ -125,7 +126,8 @@ async fn a_client_that_does_not_read_costs_bounded_memory_and_misses_no_event() 
     assert_eq!(late, seen);
 
     client.compact(last).await.unwrap();
-    let (mut reached, mut cancelled) = (BTreeMap::new(), 0);
+    let mut reached = BTreeMap::new();
+    let mut cancelled = 0;
     while cancelled < WATCHERS {
         let response = stalled.next().await;
         let reached = reached.entry(response.watch_id).or_insert(1);

@@ -74,7 +74,8 @@ async fn a_foreign_database_is_left_alone_in_a_panic() {
 
 #[tokio::test]
 async fn an_unreadable_key_is_reported() {
-    let (mut etcd, authority) = (Etcd::new(), Authority::new("trusted"));
+    let mut etcd = Etcd::new();
+    let authority = Authority::new("trusted");
     authority.secure_clients(&mut etcd);
     etcd.dir.write("text", "not a key");
     etcd.dir.write("other.key", authority.issue("other").1);

@@ -43,7 +43,8 @@ impl Client {
 
     /// Returns the revision of the write.
     pub(super) async fn try_put(&self, key: &str, value: &[u8]) -> Result<i64, Status> {
-        let (key, value) = (key.to_owned().into(), value.to_vec().into());
+        let key = key.to_owned().into();
+        let value = value.to_vec().into();
         let request = PutRequest { key, value, ..PutRequest::default() };
         let response: PutResponse = self.call(method::kv::PUT, &request).await?;
         Ok(response.header.expect("a header").revision)
@@ -137,8 +138,8 @@ pub(super) fn revisions(response: &WatchResponse) -> impl Iterator<Item = i64> {
 
 /// Sends bytes on a new connection, and returns all that arrives until the server closes it.
 pub(super) async fn exchange_bytes(address: &str, request: &[u8]) -> Vec<u8> {
-    let (mut socket, mut response) =
-        (TcpStream::connect(address).await.expect("a connection"), Vec::new());
+    let mut socket = TcpStream::connect(address).await.expect("a connection");
+    let mut response = Vec::new();
     // A server may reset the connection when it has read enough to refuse the request.
     let _ = with_deadline("a request", socket.write_all(request)).await;
     let _ = with_deadline("the end of a connection", socket.read_to_end(&mut response)).await;

@@ -18,7 +18,8 @@ pub(super) struct Authority {
 
 fn subject(common_name: &str, usage: Usage) -> Subject<'_> {
     let now_s = (transport::os::wall_us() / 1_000_000) as i64;
-    let (not_before_s, not_after_s) = (now_s - DAY_S, now_s + DAY_S);
+    let not_before_s = now_s - DAY_S;
+    let not_after_s = now_s + DAY_S;
     Subject {
         common_name,
         organization: "",
@@ -40,8 +41,8 @@ impl Authority {
     /// A certificate and its key, as PEM.
     pub(super) fn issue(&self, name: &str) -> (String, String) {
         let own = Certificate::parse(&self.der).expect("a certificate");
-        let (key, issuer) =
-            (PrivateKey::from_seed(name.as_bytes()), Issuer::Authority(&own, &self.key));
+        let key = PrivateKey::from_seed(name.as_bytes());
+        let issuer = Issuer::Authority(&own, &self.key);
         let der = issue(&subject(name, Usage::ServerAndClient), &key.public_key(), issuer);
         (pem::encode("CERTIFICATE", &der), key.to_pem())
     }

@@ -82,7 +82,8 @@ async fn find_member_id(client: &Client, url: &str) -> Option<u64> {
 #[tokio::test]
 async fn an_added_member_gets_the_keys_and_a_removed_one_exits() {
     // The strict check would refuse every change during the first five seconds.
-    let (authority, flags) = (Authority::new("peers"), "strict-reconfig-check=false");
+    let authority = Authority::new("peers");
+    let flags = "strict-reconfig-check=false";
     let mut members = start_three_members(&authority, flags).await;
     let mut removed = take_leader(&mut members).await;
     let client = Client::for_member(&members[0]).await;

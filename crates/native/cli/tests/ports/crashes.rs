@@ -72,8 +72,8 @@ impl AcknowledgedWrites {
 /// Kills all members in every other round, and otherwise the first one or two of a rotating order.
 async fn kill_under_load(size: usize) {
     let rounds = std::env::var(ROUNDS_VARIABLE).map_or(3, |it| it.parse().expect("a number"));
-    let (mut members, acknowledged) =
-        (Etcd::cluster(size, |etcd| etcd.set_flags(FLAGS)), AcknowledgedWrites::default());
+    let mut members = Etcd::cluster(size, |etcd| etcd.set_flags(FLAGS));
+    let acknowledged = AcknowledgedWrites::default();
     start_all(&mut members).await;
     for round in 0..rounds {
         let wanted = acknowledged.keys().len() + 50 + random_u64() as usize % 150;
@@ -104,7 +104,8 @@ async fn kill_9_of_three_members_loses_no_acknowledged_write() {
 
 #[tokio::test]
 async fn a_crash_between_the_steps_of_a_commit_or_snapshot_loses_no_acknowledged_write() {
-    let (mut members, acknowledged) = ([Etcd::new()], AcknowledgedWrites::default());
+    let mut members = [Etcd::new()];
+    let acknowledged = AcknowledgedWrites::default();
     let gofail = Port::new();
     members[0].set_flags(FLAGS);
     members[0].env.insert("GOFAIL_HTTP", gofail.address.clone());

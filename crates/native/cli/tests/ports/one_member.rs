@@ -53,7 +53,8 @@ async fn a_link_named_etcd_is_the_server_of_the_chosen_release() {
 
 #[tokio::test]
 async fn only_clients_with_a_certificate_of_the_trusted_authority_are_served() {
-    let (mut etcd, trusted) = (Etcd::new(), Authority::new("trusted"));
+    let mut etcd = Etcd::new();
+    let trusted = Authority::new("trusted");
     trusted.secure_clients(&mut etcd);
     etcd.start().await;
     for (own, reason) in [
@@ -73,7 +74,8 @@ async fn only_clients_with_a_certificate_of_the_trusted_authority_are_served() {
 
 #[tokio::test]
 async fn the_same_requests_give_another_token_in_another_run() {
-    let (mut etcd, mut tokens) = (Etcd::new(), Vec::new());
+    let mut etcd = Etcd::new();
+    let mut tokens = Vec::new();
     let root = || String::from("root");
     for _ in 0..2 {
         etcd.start().await;
@@ -100,10 +102,12 @@ async fn the_same_requests_give_another_token_in_another_run() {
 
 #[tokio::test]
 async fn failpoints_are_listed_set_and_deleted_over_http() {
-    let (mut etcd, gofail) = (Etcd::new(), Port::new());
+    let mut etcd = Etcd::new();
+    let gofail = Port::new();
     etcd.env.insert("GOFAIL_HTTP", gofail.address.clone());
     etcd.start().await;
-    let (client, address) = (Client::for_member(&etcd).await, &gofail.address);
+    let client = Client::for_member(&etcd).await;
+    let address = &gofail.address;
     assert!(http_request(address, "GET /", "").await.1.contains("\nraftBeforeSave=\n"));
     assert_eq!(http_request(address, "PUT /raftDropHeartbeat", "panic").await.0, 400);
     assert_eq!(http_request(address, "PUT /raftBeforeSave", "return").await.0, 400);

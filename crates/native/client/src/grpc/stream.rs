@@ -42,7 +42,8 @@ impl Call {
     ) -> Call {
         shared.open_calls.set(shared.open_calls.get() + 1);
         shared.call_opened.notify_one();
-        let (response, frames) = (Response::Head(head), FrameDecoder::new(MESSAGE_BYTES_MAX));
+        let response = Response::Head(head);
+        let frames = FrameDecoder::new(MESSAGE_BYTES_MAX);
         Call { shared, requests: requests.into(), response: response.into(), frames: frames.into() }
     }
 
@@ -69,7 +70,8 @@ impl Call {
     }
 
     fn poll_next(&self, context: &mut Context<'_>) -> Poll<Result<Option<Bytes>, CallError>> {
-        let (mut response, mut frames) = (self.response.borrow_mut(), self.frames.borrow_mut());
+        let mut response = self.response.borrow_mut();
+        let mut frames = self.frames.borrow_mut();
         loop {
             if let Some(message) = frames.take_message().map_err(CallError::Status)? {
                 return Poll::Ready(Ok(Some(message)));
@@ -147,7 +149,8 @@ fn outcome_of_head(head: &response::Parts) -> Option<Result<(), CallError>> {
     if head.status == StatusCode::OK {
         return Some(Err(status_error(code, mismatch)));
     }
-    let (number, reason) = (head.status.as_u16(), head.status.canonical_reason());
+    let number = head.status.as_u16();
+    let reason = head.status.canonical_reason();
     let text = format!(
         "unexpected HTTP status code received from server: {number} ({}); {mismatch}",
         reason.unwrap_or_default()

@@ -39,7 +39,8 @@ fn certificates(seed: &str) -> [Vec<u8>; 3] {
         not_before_s: 1_000_000_000,
         not_after_s: 4_000_000_000,
     };
-    let (ca_key, key) = (PrivateKey::from_seed(seed.as_bytes()), PrivateKey::from_seed(b"leaf"));
+    let ca_key = PrivateKey::from_seed(seed.as_bytes());
+    let key = PrivateKey::from_seed(b"leaf");
     let ca = pki::issue(
         &subject(seed, Usage::Authority),
         &ca_key.public_key(),
@@ -98,7 +99,8 @@ async fn a_response_larger_than_the_flow_control_window_arrives_whole() {
 #[tokio::test]
 async fn an_endpoint_that_never_answers_does_not_get_the_call() {
     run_with_timeout(async {
-        let ((_silent, first), (listener, second)) = (listen().await, listen().await);
+        let (_silent, first) = listen().await;
+        let (listener, second) = listen().await;
         serve(listener, None, |_, request| {
             range_response(RangeRequest::decode(request).unwrap().key)
         });
@@ -143,7 +145,8 @@ async fn the_server_gets_the_name_in_the_clients_certificate() {
 #[tokio::test]
 async fn a_failed_handshake_reports_its_cause() {
     run_with_timeout(async {
-        let ([ca, ..], [other, ..]) = (certificates("ca"), certificates("other"));
+        let [ca, ..] = certificates("ca");
+        let [other, ..] = certificates("other");
         let address = serve_tls(certificates("ca")).await;
         let unknown = DialError::Handshake("x509: certificate signed by unknown authority".into());
         let required = DialError::Read("remote error: tls: certificate required".into());

@@ -41,7 +41,8 @@ pub(crate) fn serve(
     spawn_local(async move {
         loop {
             let (mut socket, remote) = listener.accept().await;
-            let (front, tls) = (front.clone(), tls.clone());
+            let front = front.clone();
+            let tls = tls.clone();
             spawn_local(async move {
                 let mut client = Client::default();
                 if let Some(tls) = &*tls {
@@ -81,7 +82,8 @@ pub(crate) struct Host {
 
 impl Host {
     pub(crate) fn new(profile: Profile) -> Host {
-        let (network, started) = (Network::new(profile), Instant::now());
+        let network = Network::new(profile);
+        let started = Instant::now();
         Host {
             profile,
             network,

@@ -42,9 +42,11 @@ fn main() -> Result<()> {
 }
 
 fn write_snapshot(path: &Path, size_mb: u64, value_bytes: usize, keys: u64) -> Result<()> {
-    let (mut writer, value) = (bolt::Writer::default(), vec![b'v'; value_bytes]);
+    let mut writer = bolt::Writer::default();
+    let value = vec![b'v'; value_bytes];
     writer.begin_bucket(b"key")?;
-    let (mut revision, mut message) = (2_u64, Vec::new());
+    let mut revision = 2_u64;
+    let mut message = Vec::new();
     // `omitted_range` is the size of the pages so far. Computing it copies the writer's buffers.
     while !revision.is_multiple_of(1024)
         || writer.continuation().omitted_range().end < size_mb * 1_000_000
@@ -79,9 +81,11 @@ impl Source for DiskFile {
 }
 
 fn measure_read(path: &Path) -> Result<()> {
-    let (source, start) = (DiskFile(File::open(path)?, fs::metadata(path)?.len()), Instant::now());
+    let source = DiskFile(File::open(path)?, fs::metadata(path)?.len());
+    let start = Instant::now();
     let database = Database::open(source).map_err(|why| format!("{why:?}"))?;
-    let (seconds, summary) = (start.elapsed().as_secs_f64(), database.summary());
+    let seconds = start.elapsed().as_secs_f64();
+    let summary = database.summary();
     let status = fs::read_to_string("/proc/self/status").unwrap_or_default();
     let peak = status.lines().find_map(|line| line.strip_prefix("VmHWM:")).unwrap_or("unknown");
     let size_mb = summary.file_bytes / 1_000_000;

@@ -35,10 +35,12 @@ fn main() -> Result<(), String> {
     let [ours, real, dir, load @ ..] = &arguments[..] else {
         return Err(USAGE.into());
     };
-    let (load, go_client) = (load.get(..2).unwrap_or(load), load.get(2).map(Path::new));
+    let go_client = load.get(2).map(Path::new);
+    let load = load.get(..2).unwrap_or(load);
     let [ours, real, dir] = [ours, real, dir].map(Path::new);
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
-    let (runtime, tasks) = (runtime.map_err(|error| error.to_string())?, LocalSet::new());
+    let runtime = runtime.map_err(|error| error.to_string())?;
+    let tasks = LocalSet::new();
     if load.is_empty() {
         tasks.block_on(&runtime, measure_starts(ours, real, dir)).map_err(|it| it.to_string())?;
     }
@@ -79,7 +81,8 @@ async fn run(
 
 /// The time to a leader, and the memory of all processes at that moment.
 async fn measure_starts(ours: &Path, real: &Path, dir: &Path) -> io::Result<()> {
-    let (mut real_starts, mut our_starts) = (Vec::new(), Vec::new());
+    let mut real_starts = Vec::new();
+    let mut our_starts = Vec::new();
     for _ in 0..STARTS {
         let start = Instant::now();
         let cluster = RealCluster::start_in(dir, real, MEMBERS, &[]).await?;

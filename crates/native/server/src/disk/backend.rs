@@ -142,7 +142,8 @@ impl DbFilePair {
         if self.new.is_empty() {
             return Ok(());
         }
-        let (spare_path, old_path) = (self.spare_path(), with_suffix(&self.path, ".tmp.old"));
+        let spare_path = self.spare_path();
+        let old_path = with_suffix(&self.path, ".tmp.old");
         let spare = match self.spare.take() {
             Some(spare) => spare,
             None => self.create_spare(&spare_path)?,
@@ -226,7 +227,8 @@ mod tests {
         ) {
             let dir = std::env::temp_dir().join(format!("backend-{}", transport::os::random_u64()));
             fs::create_dir(&dir).expect("a temporary directory");
-            let (path, received) = (dir.join("db"), dir.join("received"));
+            let path = dir.join("db");
+            let received = dir.join("received");
             let mut backend = Backend::start(path.clone(), None, DurableFs { syncs: false }, EventSender::channel().0);
             let mut expected: Vec<u8> = Vec::new();
             for (kind, (from, to), bytes) in steps {

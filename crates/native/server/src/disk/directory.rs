@@ -108,7 +108,8 @@ impl DataDir {
         let Some(name) = names.into_iter().filter(|name| member::is_log_file(name)).max() else {
             return Ok(());
         };
-        let (files, path) = (DurableFs { syncs }, self.path(&name));
+        let files = DurableFs { syncs };
+        let path = self.path(&name);
         let segment = files.open_segment(&path, name)?;
         files.sync(&segment.file).map_err(|error| path_error("sync", &path, &error))?;
         locks.wal = Some(segment);

@@ -35,7 +35,8 @@ pub(crate) struct Disk {
 
 impl Disk {
     pub(crate) fn start(open: OpenDir, events: EventSender) -> Disk {
-        let (dir, (batches, queue)) = (open.dir.clone(), mpsc::channel());
+        let dir = open.dir.clone();
+        let (batches, queue) = mpsc::channel();
         let thread = std::thread::spawn(move || {
             Writer::new(open, events.clone())
                 .run(&queue, &events)

@@ -117,7 +117,8 @@ fn find(name: &str) -> Result<Point, &'static str> {
 }
 
 fn set(name: &str, terms: &str) -> Result<(), String> {
-    let (point, terms) = (find(name)?, Terms::parse(terms)?);
+    let point = find(name)?;
+    let terms = Terms::parse(terms)?;
     lock(&ACTIVE_POINTS).insert(point, terms);
     Ok(())
 }

@@ -46,8 +46,8 @@ impl LocalMember {
     /// The other side, from its headers.
     fn parse_peer_identity(&self, headers: &HeaderMap) -> Option<ForeignMember> {
         let release = headers.get(VERSION).and_then(|it| Release::parse(it.to_str().ok()?));
-        let (id, cluster_id) =
-            (parse_id_header(headers, &FROM)?, parse_id_header(headers, &CLUSTER_ID)?);
+        let id = parse_id_header(headers, &FROM)?;
+        let cluster_id = parse_id_header(headers, &CLUSTER_ID)?;
         Some(ForeignMember { id, cluster_id, release: release.unwrap_or(self.release) })
     }
 
@@ -94,7 +94,8 @@ impl Acceptor {
     pub(crate) async fn serve(self, front: &FrontEnd, socket: Socket, client: Client) {
         let connection = front.connection(client);
         let route = move |request: Request<Incoming>| {
-            let (acceptor, connection) = (self.clone(), connection.clone());
+            let acceptor = self.clone();
+            let connection = connection.clone();
             async move {
                 match request.uri().path() {
                     PATH => acceptor.upgrade(request),
@@ -106,14 +107,16 @@ impl Acceptor {
     }
 
     fn upgrade(self, request: Request<Incoming>) -> Response<Body> {
-        let (Acceptor(local), headers) = (self, request.headers());
+        let Acceptor(local) = self;
+        let headers = request.headers();
         let other = local
             .parse_peer_identity(headers)
             .filter(|_| headers.get(header::UPGRADE) == Some(&PROTOCOL));
         let Some(other) = other else {
             return Body::text_response(StatusCode::BAD_REQUEST, "unknown peer protocol");
         };
-        let (peer, own_headers) = (other.id, local.handshake_headers(other.id));
+        let peer = other.id;
+        let own_headers = local.handshake_headers(other.id);
         let mut response = if other.cluster_id != local.cluster_id() {
             local.events.send(Event::Log(local.cluster_mismatch_event(other, false)));
             Body::text_response(StatusCode::PRECONDITION_FAILED, "cluster ID mismatch")

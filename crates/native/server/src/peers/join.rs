@@ -31,7 +31,8 @@ pub(crate) async fn join(
     let given = config.initial_cluster.iter().flat_map(|peer| &peer.peer_urls);
     let names = resolve_hosts(known.chain(given)).await;
     let join = join::validate(config, &names, cluster)?;
-    let (mut versions, mut is_downgrading) = (BTreeMap::new(), None);
+    let mut versions = BTreeMap::new();
+    let mut is_downgrading = None;
     for peer in join.members.iter().filter(|member| member.id != join.id) {
         let body = query_peer(dialer, peer, BootstrapQuery::Version, "/version", log_events).await;
         let json = body.and_then(|body| serde_json::from_slice::<serde_json::Value>(&body).ok());

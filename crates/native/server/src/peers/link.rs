@@ -117,7 +117,8 @@ async fn write_loop(mut writer: impl AsyncWrite + Unpin, queue: &Queue) -> std::
 
 /// Returns at the end of the stream, after a corrupt frame, or when the peer has gone silent.
 async fn read_loop(mut reader: impl AsyncRead + Unpin, deliver: impl Fn(Bytes)) -> Option<()> {
-    let (mut buffer, mut silent_intervals) = (BytesMut::new(), 0);
+    let mut buffer = BytesMut::new();
+    let mut silent_intervals = 0;
     let mut intervals = tokio::time::interval(KEEP_ALIVE_INTERVAL);
     intervals.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
     while silent_intervals <= SILENT_INTERVALS_MAX {
@@ -157,7 +158,8 @@ struct CorruptFrame;
 /// The next complete message. It is a copy, so that a stored value does not pin the whole buffer.
 fn take_message(buffer: &mut BytesMut) -> Result<Option<Bytes>, CorruptFrame> {
     while let Some((mut header, rest)) = buffer.split_at_checked(HEADER_BYTES) {
-        let (length, checksum) = (header.get_u32(), header.get_u32());
+        let length = header.get_u32();
+        let checksum = header.get_u32();
         if length == KEEP_ALIVE {
             buffer.advance(HEADER_BYTES);
             continue;
@@ -184,7 +186,9 @@ mod tests {
             messages in prop::collection::vec(prop::collection::vec(any::<u8>(), 0..40), 0..8),
             cut in 1usize..20,
         ) {
-            let (mut stream, mut buffer, mut found) = (BytesMut::new(), BytesMut::new(), Vec::new());
+            let mut stream = BytesMut::new();
+            let mut buffer = BytesMut::new();
+            let mut found = Vec::new();
             for message in &messages {
                 stream.put_u64(u64::from(KEEP_ALIVE) << 32);
                 put_frame(&mut stream, message);

@@ -243,7 +243,8 @@ mod tests {
     #[test]
     fn early_messages_are_sent_once_after_the_greeting() {
         let mut peer = Peer { early_messages: Some(vec![Bytes::from("hash?")]), ..Peer::default() };
-        let (first, second) = (Queue::default(), Queue::default());
+        let first = Queue::default();
+        let second = Queue::default();
         peer.send_greeting(&first, b"hello");
         peer.send_greeting(&second, b"hello");
         assert_eq!(first.take_messages(), ["hello", "hash?"]);

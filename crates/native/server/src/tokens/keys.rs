@@ -190,7 +190,8 @@ fn first_pem_block(file: &[u8]) -> Result<Option<Vec<u8>>, &'static str> {
 fn parse_sec1_key(curve: &'static EcdsaSigningAlgorithm, der: &[u8]) -> Option<EcdsaKeyPair> {
     let [_, (_, scalar), .., (_, point)] = parse_der_sequence(der)[..] else { return None };
     let (_, point, _) = parse_der_element(point)?;
-    let (point, random) = (point.get(1..)?, SystemRandom::new());
+    let point = point.get(1..)?;
+    let random = SystemRandom::new();
     EcdsaKeyPair::from_private_key_and_public_key(curve, scalar, point, &random).ok()
 }
 
@@ -201,7 +202,8 @@ fn last_bit_string(der: &[u8]) -> Option<Vec<u8>> {
 
 /// The tags and contents of the elements in a DER SEQUENCE.
 fn parse_der_sequence(der: &[u8]) -> Vec<(u8, &[u8])> {
-    let (mut rest, mut fields) = (parse_der_element(der).unwrap_or_default().1, Vec::new());
+    let mut rest = parse_der_element(der).unwrap_or_default().1;
+    let mut fields = Vec::new();
     while let Some((tag, contents, after)) = parse_der_element(rest) {
         fields.push((tag, contents));
         rest = after;
@@ -252,8 +254,10 @@ mod tests {
 
     #[test]
     fn unsuitable_keys_are_rejected() {
-        let (one, other) = (pki::PrivateKey::from_seed(b"a"), pki::PrivateKey::from_seed(b"b"));
-        let (private, public) = (one.to_pem(), public_pem(&other));
+        let one = pki::PrivateKey::from_seed(b"a");
+        let other = pki::PrivateKey::from_seed(b"b");
+        let private = one.to_pem();
+        let public = public_pem(&other);
         for (result, expected) in [
             (key("ES256", &private, &public), KEY_MISMATCH),
             (key("ES256", "text", ""), NOT_PEM),

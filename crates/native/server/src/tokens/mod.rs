@@ -67,7 +67,8 @@ impl Jwt {
             Some(path) => OsFiles.read_file(path).map_err(|_| INVALID_OPTIONS),
             None => Ok(Vec::new()),
         };
-        let (private, public) = (read("priv-key")?, read("pub-key")?);
+        let private = read("priv-key")?;
+        let public = read("pub-key")?;
         let algorithm = options.get("sign-method").copied().unwrap_or_default();
         let method = match algorithm {
             "ES512" => return Err("not in this lab: sign-method=ES512".into()),
@@ -128,7 +129,8 @@ mod tests {
 
     #[test]
     fn a_token_carries_its_user_and_revision_until_it_expires() {
-        let (jwt, info) = (hmac("HS256", b"a"), AuthInfo { username: "é\"".into(), revision: 7 });
+        let jwt = hmac("HS256", b"a");
+        let info = AuthInfo { username: "é\"".into(), revision: 7 };
         let token = jwt.assign(&info, 100 * SECOND_NS).unwrap();
         assert_eq!(jwt.info(&token, 110 * SECOND_NS - 1), Some(info));
         assert_eq!(jwt.info(&token, 110 * SECOND_NS), None);

@@ -190,7 +190,8 @@ async fn handle_unary(
         Some(limit) => limit.clone().acquire_owned().await.ok(),
         None => None,
     };
-    let (mut call, (reply, answer)) = (CancelOnDrop::new(&connection.front), oneshot::channel());
+    let mut call = CancelOnDrop::new(&connection.front);
+    let (reply, answer) = oneshot::channel();
     call.send(Event::Call(head, request, reply));
     let result = answer.await.unwrap_or_else(|_| Err(stopped_error()));
     call.has_ended = true;

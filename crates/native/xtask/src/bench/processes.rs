@@ -16,7 +16,8 @@ use crate::workspace::Workspace;
 const GO_LOADS: [[&str; 2]; 3] = [["put", "100"], ["get", "100"], ["watch", "10"]];
 
 pub(super) fn measure(workspace: &Workspace) -> Result<Vec<Row>> {
-    let (real, dir) = (real_etcd(workspace)?, workspace.scratch_path("bench-processes"));
+    let real = real_etcd(workspace)?;
+    let dir = workspace.scratch_path("bench-processes");
     let _ = fs::remove_dir_all(&dir);
     fs::create_dir_all(&dir)?;
     let ours = dir.join("etcd");
@@ -28,7 +29,8 @@ pub(super) fn measure(workspace: &Workspace) -> Result<Vec<Row>> {
         capture_stdout(&mut command).map(|text| parse_rows(&text, client))
     };
     crate::browser::ensure_installed()?;
-    let (go_client, page) = (build_go_client(workspace)?, build_release_page(workspace)?);
+    let go_client = build_go_client(workspace)?;
+    let page = build_release_page(workspace)?;
     let mut rows = bench(&[], "")?;
     for [kind, in_flight] in GO_LOADS {
         rows.extend(bench(&[kind, in_flight, &go_client.to_string_lossy()], "Go client, ")?);

@@ -134,7 +134,8 @@ pub fn ensure_installed() -> Result<()> {
 
 /// Tries each source that applies, until one gives a browser.
 fn install() -> Result<Browser> {
-    let (cache, index) = (cache_dir(), chrome_for_testing::index_url());
+    let cache = cache_dir();
+    let index = chrome_for_testing::index_url();
     let milestone = installed_programs().iter().find_map(|program| milestone_of(program));
     let any_will_do = path_from_env(BROWSER_VARIABLE).is_none();
     let sources: [(bool, &dyn Fn() -> Result<()>); 4] = [

@@ -24,7 +24,8 @@ fn compile_go_tests(setup: &Setup<'_>, dir: &Path, name: &str) -> Result<PathBuf
 }
 
 pub(super) fn run_go(setup: &Setup<'_>) -> Result<()> {
-    let (dir, program) = (copy(setup, "go")?, setup.bin_path("example-go"));
+    let dir = copy(setup, "go")?;
+    let program = setup.bin_path("example-go");
     let fault_tests = compile_go_tests(setup, &dir, "faults.test")?;
     run(Command::new("go")
         .args(["build", "-buildvcs=false", "-o"])

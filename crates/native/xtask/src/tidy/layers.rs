@@ -94,7 +94,8 @@ pub fn findings(sources: &[Source]) -> Vec<String> {
     let packages: Vec<Package<'_>> = sources.iter().filter_map(parse_package).collect();
     let mut found = Vec::new();
     for user in &packages {
-        let (path, name) = (&user.source.path, user.name);
+        let path = &user.source.path;
+        let name = user.name;
         if user.group.is_none() {
             found.push(format!("{path}:1: move {name} into one of the groups under crates/"));
             continue;

@@ -53,7 +53,8 @@ fn find_position(chars: &[char], from: usize, done: impl Fn(&[char]) -> bool) ->
 }
 
 fn skip_block_comment(chars: &[char], at: usize) -> usize {
-    let (mut depth, mut here) = (0_usize, at);
+    let mut depth = 0_usize;
+    let mut here = at;
     while here < chars.len() {
         if chars[here..].starts_with(&['/', '*']) {
             depth += 1;

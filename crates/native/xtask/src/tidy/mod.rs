@@ -1,6 +1,7 @@
 //! Source rules that the compiler does not check.
 //!
 //! - [`text`]: rules for every file.
+//! - [`bindings`]: one variable per `let`.
 //! - [`pure`]: rules for the crates that must be deterministic.
 //! - [`layers`]: dependencies between crates.
 //! - [`modules`]: dependencies between the modules of a crate.
@@ -11,6 +12,7 @@
 //!
 //! Each rule returns findings as `path:line: message`.
 
+pub mod bindings;
 pub mod generated;
 pub mod layers;
 pub mod mask;
@@ -66,6 +68,7 @@ pub fn check(root: &Path) -> Result<()> {
     let (sources, mut findings) = read_sources(root)?;
     for source in &sources {
         findings.extend(text::findings(source));
+        findings.extend(bindings::findings(source));
         findings.extend(pure::findings(source));
         findings.extend(modules::findings(source));
     }
@@ -94,7 +97,8 @@ fn read_sources(root: &Path) -> Result<(Vec<Source>, Vec<String>)> {
             paths.push(path);
         }
     }
-    let (mut sources, mut findings) = (Vec::new(), Vec::new());
+    let mut sources = Vec::new();
+    let mut findings = Vec::new();
     for path in paths {
         let relative = relative_path(root, &path)?;
         let bytes = fs::read(&path)?;

@@ -101,7 +101,8 @@ fn module_path(path: &str) -> Vec<String> {
 /// Every multi-segment path and every import in the code, with its line.
 fn referenced_paths(module: &[String], code: &str) -> Vec<(usize, String)> {
     let mut found = Vec::new();
-    let (mut line, mut at) = (1, 0);
+    let mut line = 1;
+    let mut at = 0;
     // The path prefix of each open brace in a `use`.
     let mut groups: Vec<Vec<String>> = Vec::new();
     let mut path: Vec<String> = Vec::new();

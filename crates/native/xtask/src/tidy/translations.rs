@@ -65,7 +65,8 @@ fn ends_with(code: &[char], name: &str) -> bool {
 }
 
 fn language_findings(source: &Source, texts: &Texts) -> Vec<String> {
-    let (path, entries) = (&source.path, parse_entries(&source.text));
+    let path = &source.path;
+    let entries = parse_entries(&source.text);
     let mut found = Vec::new();
     for (text, place) in texts {
         if !entries.iter().any(|entry| entry.english == *text) {

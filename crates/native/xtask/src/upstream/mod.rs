@@ -102,7 +102,8 @@ struct Options {
 
 impl Options {
     fn parse(words: &[&str]) -> Result<Options> {
-        let (mut options, mut words) = (Options::default(), words.iter().copied());
+        let mut options = Options::default();
+        let mut words = words.iter().copied();
         while let Some(word) = words.next() {
             let (name, value) = match word.split_once('=') {
                 Some((name, value)) => (name, Some(value)),

@@ -135,7 +135,8 @@ fn create_go_module(workspace: &Workspace, name: &str) -> Result<PathBuf> {
 pub(crate) fn build_etcd(workspace: &Workspace, release: &str) -> Result<PathBuf> {
     let dir = create_go_module(workspace, &format!("etcd-{release}"))?;
     for (program, module) in PROGRAMS {
-        let (path, module) = (format!("bin/{program}"), format!("go.etcd.io/etcd/{module}/v3"));
+        let path = format!("bin/{program}");
+        let module = format!("go.etcd.io/etcd/{module}/v3");
         if !dir.join(&path).is_file() {
             run(&mut go_command(&dir, &["get", "-tool", &format!("{module}@{release}")]))?;
             run(&mut go_command(&dir, &["build", "-o", &path, &module]))?;

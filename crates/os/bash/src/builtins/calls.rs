@@ -37,7 +37,8 @@ impl Shell {
 
     async fn run_lines(&mut self, text: &str, io: &Io, is_whole: bool) -> RunResult {
         let mut parser = Parser::for_script(text);
-        let (mut status, exec) = (0, self.exec);
+        let mut status = 0;
+        let exec = self.exec;
         loop {
             let aliases = self.options.has(EXPAND_ALIASES).then(|| self.aliases.clone());
             let start = parser.position();

@@ -9,7 +9,8 @@ use crate::quote;
 use crate::shell::{RunResult, Shell};
 
 pub(super) async fn echo(_shell: &mut Shell, call: Invocation, io: &Io) -> RunResult {
-    let (mut newline, mut escapes) = (true, false);
+    let mut newline = true;
+    let mut escapes = false;
     let mut words = call.words.as_slice();
     while let Some((word, rest)) = words.split_first() {
         let flags = word.strip_prefix('-').unwrap_or_default();
@@ -52,7 +53,8 @@ pub(super) async fn printf(shell: &mut Shell, call: Invocation, io: &Io) -> RunR
     let Some((format, mut rest)) = args.split_first() else {
         return print_usage_by_name("printf", io).await;
     };
-    let (mut bytes, mut status) = (Vec::new(), 0);
+    let mut bytes = Vec::new();
+    let mut status = 0;
     loop {
         let before = rest.len();
         let now_us = shell.kernel.wall_us();

@@ -37,7 +37,8 @@ pub(super) async fn getopts(shell: &mut Shell, call: Invocation, io: &Io) -> Run
     let rest: String = letters.get(at + 1..).unwrap_or_default().iter().collect();
     let place = known.find(letter).filter(|_| letter != ':');
     let takes_value = place.is_some_and(|at| known[at + letter.len_utf8()..].starts_with(':'));
-    let (mut next, mut value) = (number + 1, None);
+    let mut next = number + 1;
+    let mut value = None;
     let mut is_value_missing = false;
     if takes_value {
         if !rest.is_empty() {

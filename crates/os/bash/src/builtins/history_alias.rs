@@ -36,7 +36,8 @@ pub(super) async fn history(shell: &mut Shell, call: Invocation, io: &Io) -> Run
 
 pub(super) async fn alias(shell: &mut Shell, call: Invocation, io: &Io) -> RunResult {
     let shown = |name: &str, text: &str| format!("alias {name}={}\n", quote::single_quote(text));
-    let (mut text, mut status) = (String::new(), 0);
+    let mut text = String::new();
+    let mut status = 0;
     if call.words.is_empty() || call.has_flag('p') {
         shell.aliases.iter().for_each(|(name, value)| text.push_str(&shown(name, value)));
     }

@@ -39,7 +39,8 @@ async fn wait_job_or_trap(
     shell: &Shell,
     job: impl Future<Output = ProcessEnd>,
 ) -> Result<ProcessEnd, i32> {
-    let (mut job, mut signal) = (pin!(job), pin!(shell.proc.until_trapped()));
+    let mut job = pin!(job);
+    let mut signal = pin!(shell.proc.until_trapped());
     std::future::poll_fn(|cx| {
         if let Poll::Ready(end) = job.as_mut().poll(cx) {
             return Poll::Ready(Ok(end));
@@ -292,7 +293,8 @@ pub(super) fn format_signal_table() -> String {
 
 /// `kill -l [SIGNAL|STATUS]...`.
 async fn list_signals(shell: &Shell, words: &[String], io: &Io) -> RunResult {
-    let (mut text, mut status) = (String::new(), 0);
+    let mut text = String::new();
+    let mut status = 0;
     if words.is_empty() {
         text = format_signal_table();
     }

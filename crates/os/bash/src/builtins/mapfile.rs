@@ -29,7 +29,8 @@ pub(super) async fn mapfile(shell: &mut Shell, call: Invocation, io: &Io) -> Run
     let end = call.option_value('d').map_or(b'\n', |text| text.bytes().next().unwrap_or(0));
     let name = call.words.first().map_or("MAPFILE", String::as_str);
     let file = io.get(fd as u32).unwrap_or(Fd::Null);
-    let (mut lines, mut line) = (Vec::new(), Vec::new());
+    let mut lines = Vec::new();
+    let mut line = Vec::new();
     let wanted = if count_max == 0 { usize::MAX } else { count_max.saturating_add(skip) };
     let mut held_bytes = 0;
     while lines.len() < wanted {

@@ -136,7 +136,8 @@ pub(super) async fn shopt(shell: &mut Shell, call: Invocation, io: &Io) -> RunRe
     if call.words.is_empty() {
         return print_options(shell, of_set, call.has_flag('p'), on, io).await;
     }
-    let (mut status, mut text) = (0, String::new());
+    let mut status = 0;
+    let mut text = String::new();
     for name in &call.words {
         let found = flags::find_by_name(name, of_set);
         let error = match (found, on) {

@@ -169,7 +169,8 @@ async fn report_assignment(
 
 /// Characters, and whether a backslash protects each from being taken for a separator.
 fn parse_escapes(line: &str, raw: bool) -> Vec<(char, bool)> {
-    let (mut out, mut chars) = (Vec::new(), line.chars());
+    let mut out = Vec::new();
+    let mut chars = line.chars();
     while let Some(c) = chars.next() {
         match c {
             '\\' if !raw => out.extend(chars.next().map(|c| (c, true))),
@@ -185,7 +186,8 @@ fn split_fields(line: &[(char, bool)], ifs: &str, fields_max: usize) -> Vec<Stri
     let is_blank = |at: &(char, bool)| is_separator(at) && at.0.is_whitespace();
     let text = |part: &[(char, bool)]| part.iter().map(|(c, _)| *c).collect::<String>();
     let skip = |from: usize| from + line[from..].iter().take_while(|at| is_blank(at)).count();
-    let (mut words, mut at) = (Vec::new(), skip(0));
+    let mut words = Vec::new();
+    let mut at = skip(0);
     while at < line.len() {
         let end = line[at..].iter().position(is_separator).map_or(line.len(), |end| at + end);
         if words.len() + 1 == fields_max {

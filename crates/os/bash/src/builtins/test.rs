@@ -16,7 +16,8 @@ use crate::variables::Value;
 type TestFuture<'a> = Pin<Box<dyn Future<Output = Result<Result<bool, String>, Flow>> + 'a>>;
 
 pub(super) async fn test(shell: &mut Shell, call: Invocation, io: &Io) -> RunResult {
-    let (name, mut args) = (call.name, call.words);
+    let name = call.name;
+    let mut args = call.words;
     if name == "[" && args.pop().as_deref() != Some("]") {
         shell.print_error(io, "[: missing `]'").await;
         return Ok(2);
@@ -40,10 +41,8 @@ fn eval_expression(shell: &Shell, args: &[String]) -> Result<bool, String> {
     if args.len() > 3 {
         for (word, any) in [("-o", true), ("-a", false)] {
             if let Some(at) = args.iter().rposition(|arg| arg == word) {
-                let (left, right) = (
-                    eval_expression(shell, &args[..at])?,
-                    eval_expression(shell, &args[at + 1..])?,
-                );
+                let left = eval_expression(shell, &args[..at])?;
+                let right = eval_expression(shell, &args[at + 1..])?;
                 return Ok(if any { left || right } else { left && right });
             }
         }
@@ -251,7 +250,8 @@ fn eval_binary(shell: &Shell, left: &str, op: &str, right: &str) -> Result<Optio
                 Ok(Kind::File(file)) => Some(file.borrow().modified_us),
                 _ => None,
             };
-            let (left, right) = (modified(left), modified(right));
+            let left = modified(left);
+            let right = modified(right);
             return Ok(Some(if op == "-nt" { left > right } else { left < right }));
         }
         "-eq" | "-ne" | "-lt" | "-le" | "-gt" | "-ge" => {

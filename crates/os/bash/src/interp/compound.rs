@@ -132,7 +132,8 @@ impl Shell {
 
     async fn run_case(&mut self, word: &Word, arms: &[CaseArm], io: &Io) -> RunResult {
         let text = self.expand_to_string(word, io).await?;
-        let (mut status, mut runs_next) = (0, false);
+        let mut status = 0;
+        let mut runs_next = false;
         for arm in arms {
             if !std::mem::take(&mut runs_next) {
                 let mut found = false;

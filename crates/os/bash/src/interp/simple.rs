@@ -259,7 +259,8 @@ impl Shell {
     /// Runs a function's body in a task of its own, which is polled from the bottom of the stack.
     /// The task works on a copy of the shell, so its changes are lost if it is interrupted.
     fn run_on_new_stack<'a>(&'a mut self, body: Rc<Command>, io: &Io) -> RunFuture<'a> {
-        let (mut shell, io) = (Box::new(self.clone()), io.with_new_layer());
+        let mut shell = Box::new(self.clone());
+        let io = io.with_new_layer();
         shell.depth = shell.base_depth;
         let (completer, done) = executor::completion();
         // The task ends itself once the caller is gone. Killing it would drop nested calls

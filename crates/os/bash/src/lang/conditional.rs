@@ -105,7 +105,8 @@ impl Parser {
 
     /// A regular expression, in which brackets and bars are plain.
     fn parse_regex(&mut self) -> ParseResult<Option<Word>> {
-        let (start, mut parts) = (self.at, Word::new());
+        let start = self.at;
+        let mut parts = Word::new();
         let mut depth = 0;
         self.parse_nested(|parser| {
             parser.parse_word_parts(&mut parts, &mut |c| {

@@ -359,7 +359,8 @@ impl Parser {
 
     fn parse_and_or(&mut self) -> ParseResult<AndOr> {
         self.skip_blanks();
-        let (start, line) = (self.at, self.line_number());
+        let start = self.at;
+        let line = self.line_number();
         let first = self.parse_pipeline()?;
         let mut rest = Vec::new();
         loop {
@@ -377,7 +378,8 @@ impl Parser {
     }
 
     fn parse_pipeline(&mut self) -> ParseResult<Pipeline> {
-        let (mut negated, mut timed) = (false, None);
+        let mut negated = false;
+        let mut timed = None;
         self.expand_aliases();
         loop {
             match self.peek_keyword().as_deref() {
@@ -434,7 +436,8 @@ impl Parser {
         let Some(aliases) = self.aliases.clone() else { return };
         loop {
             self.skip_blanks();
-            let (name, at) = (self.peek_raw_word(), self.at);
+            let name = self.peek_raw_word();
+            let at = self.at;
             let Some(text) = aliases.get(&name) else { return };
             self.active_aliases.retain(|(_, end)| *end > at);
             let own = self.active_aliases.iter().any(|(inside, _)| *inside == name);
@@ -442,7 +445,8 @@ impl Parser {
                 return;
             }
             self.alias_expansions += 1;
-            let (old, new) = (name.chars().count(), text.chars().count());
+            let old = name.chars().count();
+            let new = text.chars().count();
             self.text.splice(at..at + old, text.chars());
             for (_, end) in &mut self.active_aliases {
                 *end = (*end + new).saturating_sub(old);

@@ -111,7 +111,9 @@ impl Parser {
             return (String::new(), false);
         };
         let start = self.at + newline + 1;
-        let (mut at, mut body, mut ended) = (start, String::new(), false);
+        let mut at = start;
+        let mut body = String::new();
+        let mut ended = false;
         while at < self.text.len() {
             let line: String = self.text[at..].iter().take_while(|c| **c != '\n').collect();
             at = (at + line.chars().count() + 1).min(self.text.len());

@@ -349,7 +349,8 @@ impl Parser {
 
     /// The text in the brackets that open here, which are skipped; None if they do not close.
     pub(super) fn take_bracketed(&mut self) -> Option<String> {
-        let (mut depth, mut quote) = (0, None);
+        let mut depth = 0;
+        let mut quote = None;
         for at in self.at..self.text.len() {
             let c = self.text[at];
             match quote {

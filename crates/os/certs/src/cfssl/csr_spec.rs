@@ -39,7 +39,8 @@ impl CsrSpec {
             texts.enumerate().for_each(|(at, text)| add(part, text, at > 0));
         }
         add("CN", json.field("CN").text(), false);
-        let (key, ca) = (json.field("key"), json.field("ca"));
+        let key = json.field("key");
+        let ca = json.field("ca");
         let (algorithm, size) = match key {
             Value::Null => ("ecdsa".to_string(), 256),
             key => (key.field("algo").text().to_string(), key.field("size").uint()),

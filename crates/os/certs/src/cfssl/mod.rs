@@ -318,7 +318,8 @@ impl Invocation<'_> {
                     return Err(error.into());
                 }
                 self.log(INFO, "received CSR").await?;
-                let (algorithm, size) = (&wanted.algorithm, wanted.size);
+                let algorithm = &wanted.algorithm;
+                let size = wanted.size;
                 self.log(INFO, &format!("generating key: {algorithm}-{size}")).await?;
                 match generate_key(self.process, algorithm, size) {
                     Ok(key) => key,
@@ -349,7 +350,8 @@ impl Invocation<'_> {
 
     /// Signs a CSR with the CA in `-ca`.
     async fn sign_csr(&self, request: &[u8], policy: &Policy) -> Outcome<Vec<u8>> {
-        let (name, key) = (self.flags.value("ca"), self.flags.value("ca-key"));
+        let name = self.flags.value("ca");
+        let key = self.flags.value("ca-key");
         if name.is_empty() || key.is_empty() {
             return Err(Error::coded(2_000, "Unknown private key error").into());
         }
@@ -374,7 +376,8 @@ impl Invocation<'_> {
         };
         let id = key_id(&request.public_key);
         let extensions = profile.extensions(&id, Some(&authority.subject_key_id), &names);
-        let (issuer, subject) = (&authority.subject, &request.subject);
+        let issuer = &authority.subject;
+        let subject = &request.subject;
         self.issue_certificate(&profile, issuer, subject, &request.public_key, &extensions, &key)
             .await
     }

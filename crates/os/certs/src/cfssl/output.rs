@@ -156,7 +156,10 @@ const FILES: [(&str, &str, u32); 3] =
     [(".pem", "cert", 0o644), ("-key.pem", "key", 0o600), (".csr", "csr", 0o644)];
 
 pub(crate) async fn cfssljson(process: Process) -> ToolResult {
-    let (mut is_bare, mut to_stdout, mut input, mut base) = (false, false, "-".to_string(), None);
+    let mut is_bare = false;
+    let mut to_stdout = false;
+    let mut input = "-".to_string();
+    let mut base = None;
     let mut words = process.text_arguments().into_iter();
     while let Some(word) = words.next() {
         // Go's flags end at the first operand, and cfssljson ignores all words after that.

@@ -186,7 +186,8 @@ impl Profile {
         if !self.ext_key_usage.is_empty() {
             list.push(Extension::new(false, &Content::ExtKeyUsage(self.ext_key_usage.clone())));
         }
-        let (is_ca, path_len_max) = (self.is_ca, self.path_len_max);
+        let is_ca = self.is_ca;
+        let path_len_max = self.path_len_max;
         list.push(Extension::new(true, &Content::BasicConstraints { is_ca, path_len_max }));
         list.push(Extension::new(false, &Content::SubjectKeyId(key_id.to_vec())));
         if let Some(id) = authority_id.filter(|id| !id.is_empty()) {

@@ -222,7 +222,8 @@ fn parse_extension_content(
     let words = || value.split(',').map(str::trim).filter(|word| !word.is_empty());
     Ok(Some(match name {
         "basicConstraints" => {
-            let (mut is_ca, mut path_len_max) = (false, None);
+            let mut is_ca = false;
+            let mut path_len_max = None;
             for word in words() {
                 match word.split_once(':').map(|(name, value)| (name.trim(), value.trim())) {
                     Some(("CA", "TRUE" | "true" | "Y" | "y" | "YES" | "yes")) => is_ca = true,

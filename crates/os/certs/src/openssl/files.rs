@@ -148,7 +148,8 @@ impl Invocation<'_> {
             fd.write(bytes).await.map_err(|_| failed("No space left on device"))?;
             return Ok(());
         }
-        let (files, path) = (process.files(), process.absolute_path(name));
+        let files = process.files();
+        let path = process.absolute_path(name);
         let is_new = !files.exists(&path);
         files.write(&path, bytes, process.user).map_err(failed)?;
         if is_secret && is_new && matches!(files.kind(&path), Ok(Kind::File(_))) {

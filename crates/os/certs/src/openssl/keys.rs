@@ -112,7 +112,8 @@ impl Invocation<'_> {
         options: &[&str],
         shows_progress: bool,
     ) -> Outcome<PrivateKey> {
-        let (mut bits, mut curve) = (2_048, None);
+        let mut bits = 2_048;
+        let mut curve = None;
         for option in options {
             match option.split_once(':') {
                 Some(("rsa_keygen_bits", value)) if value.parse::<usize>().is_ok() => {

@@ -129,7 +129,8 @@ impl Invocation<'_> {
     async fn load_client_key_pair(&self) -> Outcome<Option<KeyPair>> {
         let Some(cert) = self.args.value("cert") else { return Ok(None) };
         let key = self.args.value("key").unwrap_or(cert);
-        let (cert, key) = (self.read_file(cert).await?, self.read_file(key).await?);
+        let cert = self.read_file(cert).await?;
+        let key = self.read_file(key).await?;
         let pair = KeyPair::parse(&cert, &key);
         pair.map(Some)
             .map_err(|error| EarlyExit::Message(format!("error setting certificate: {error}\n")))
@@ -160,16 +161,14 @@ impl Invocation<'_> {
 
     fn format_session(&self, server: &PendingHandshake, verdict: (u32, &str)) -> String {
         let PendingHandshake { chain, negotiated, .. } = server;
-        let (minor, cipher) = (
-            negotiated.version.saturating_sub(TLS_1_2 - 2),
-            openssl_name(&negotiated.cipher_suite),
-        );
+        let minor = negotiated.version.saturating_sub(TLS_1_2 - 2);
+        let cipher = openssl_name(&negotiated.cipher_suite);
         let not = if negotiated.version == TLS_1_2 { "" } else { " NOT" };
         let leaf = &chain[0];
         let mut text = "CONNECTED(00000003)\n---\nCertificate chain\n".to_string();
         for (depth, certificate) in chain.iter().enumerate() {
-            let (from, to) =
-                (format_date(certificate.not_before_s), format_date(certificate.not_after_s));
+            let from = format_date(certificate.not_before_s);
+            let to = format_date(certificate.not_after_s);
             text += &format!(
                 "{depth:>2} s:{}\n   i:{}\n   a:PKEY: {}; sigalg: {}\n   v:NotBefore: {from}; NotAfter: {to}\n",
                 format_name_default(&certificate.subject_name()),

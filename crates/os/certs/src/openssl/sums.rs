@@ -75,7 +75,8 @@ impl Invocation<'_> {
             _ => hash.name().replace("SHA", "SHA2-"),
         };
         let stdin = [String::new()];
-        let (mut output, mut status) = (Vec::new(), 0);
+        let mut output = Vec::new();
+        let mut status = 0;
         for file in if given.operands.is_empty() { &stdin[..] } else { &given.operands } {
             let sum = match self.read_file_or_stdin(file).await {
                 Ok(bytes) => hash.digest(&bytes),

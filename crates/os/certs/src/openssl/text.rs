@@ -345,7 +345,8 @@ pub(super) fn format_certificate(certificate: &Certificate, without: &str) -> St
         "no_issuer",
         format!("        Issuer: {}\n", format_name_default(&certificate.issuer_name())),
     );
-    let (from, to) = (format_date(certificate.not_before_s), format_date(certificate.not_after_s));
+    let from = format_date(certificate.not_before_s);
+    let to = format_date(certificate.not_after_s);
     let validity = format!("            Not Before: {from}\n            Not After : {to}\n");
     add("no_validity", format!("        Validity\n{validity}"));
     add(

@@ -98,7 +98,8 @@ pub(super) fn verify_chain<'a>(
         return (chain, faults);
     }
     for depth in (0..chain.len()).rev() {
-        let (certificate, issuer) = (chain[depth], chain.get(depth + 1).unwrap_or(&chain[depth]));
+        let certificate = chain[depth];
+        let issuer = chain.get(depth + 1).unwrap_or(&chain[depth]);
         if certificate.check_signed_by(issuer).is_err() {
             faults.push(fault(BAD_SIGNATURE, depth));
             return (chain, faults);
@@ -140,7 +141,8 @@ impl Invocation<'_> {
             })?;
             Ok(pki::parse_cert_pool(&bytes).unwrap_or_default())
         };
-        let (mut trusted, mut untrusted) = (Vec::new(), Vec::new());
+        let mut trusted = Vec::new();
+        let mut untrusted = Vec::new();
         for name in given.values("CAfile").chain(given.values("trusted")) {
             trusted.extend(load(name).await?);
         }

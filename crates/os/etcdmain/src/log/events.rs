@@ -59,8 +59,8 @@ impl Log<'_> {
             _ => {}
         }
         let Some((names, templates)) = find_templates(event.message) else { return Ok(()) };
-        let ([local, cluster], version) =
-            (self.ids.borrow().clone(), self.system.release().to_string());
+        let [local, cluster] = self.ids.borrow().clone();
+        let version = self.system.release().to_string();
         let mut values: Vec<(&str, &str)> =
             names.into_iter().zip(event.values.iter().map(String::as_str)).collect();
         values.extend([

@@ -23,7 +23,8 @@ pub(crate) struct LogFlags {
 
 impl LogFlags {
     pub(super) fn new(profile: Profile) -> LogFlags {
-        let (is_zap, outputs) = (profile >= Profile::V3_5, vec!["default".into()]);
+        let is_zap = profile >= Profile::V3_5;
+        let outputs = vec!["default".into()];
         LogFlags { is_zap, is_console: false, outputs, level: 1, packages: Vec::new() }
     }
 

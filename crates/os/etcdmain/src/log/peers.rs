@@ -40,7 +40,8 @@ impl Log<'_> {
             BootstrapQuery::Version => "version",
             BootstrapQuery::Downgrade => "downgrade/enabled",
         };
-        let (address, error) = (format!("{url}/{path}"), self.format_handshake_error(error));
+        let address = format!("{url}/{path}");
+        let error = self.format_handshake_error(error);
         let error = match self.profile() {
             Profile::V3_3 => format!("Get {address}: {error}"),
             _ => format!("Get {address:?}: {error}"),
@@ -61,7 +62,8 @@ impl Log<'_> {
             return Ok(());
         }
         let place = |lines| format!("etcdserver/cluster_util.go:{}", self.source_line(lines));
-        let (address, error) = (("address", json_string(&address)), ("error", json_string(&error)));
+        let address = ("address", json_string(&address));
+        let error = ("error", json_string(&error));
         if question == BootstrapQuery::Members {
             let text = "failed to get cluster response";
             return self
@@ -195,7 +197,8 @@ impl Log<'_> {
     ) -> Result<(), Exit> {
         let hex = |id: u64| json_string(&format!("{id:x}"));
         if self.is_capnslog() {
-            let (theirs, ours) = (peer.cluster_id, cluster_id);
+            let theirs = peer.cluster_id;
+            let ours = cluster_id;
             let text = if is_refused {
                 format!(
                     "request sent was ignored (cluster ID mismatch: peer[{:x}]={theirs:x}, local={ours:x})",

@@ -140,7 +140,8 @@ impl Config {
                 }
                 Line::Fatal(why, error) => Err((why, LoadState::Error(error))),
             };
-            let (warnings, place) = (parser.warnings, format!("{}:{number}", source.path));
+            let warnings = parser.warnings;
+            let place = format!("{}:{number}", source.path);
             self.problems.extend(warnings.iter().map(|why| (WARNING, format!("{place}: {why}"))));
             if let Err((why, load)) = result {
                 self.problems.push((ERR, format!("{place}: {why}")));

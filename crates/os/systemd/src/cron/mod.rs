@@ -195,7 +195,8 @@ async fn run_job(manager: Manager, job: Job) {
     manager.kernel.executor().spawn(async move {
         process.run().await;
     });
-    let (mut reader, mut has_output) = (Reader::new(Fd::Reader(output)), false);
+    let mut reader = Reader::new(Fd::Reader(output));
+    let mut has_output = false;
     while let Some((line, _)) = reader.read_line().await {
         has_output = true;
         // Without this line, the job's failure would look like a mistake of the user.

@@ -109,7 +109,8 @@ pub(crate) async fn run_parts(process: Process) -> ToolResult {
     let [directory] = &options.operands[..] else {
         return process.fail(1, "missing operand").await;
     };
-    let (files, top) = (process.files(), process.absolute_path(directory));
+    let files = process.files();
+    let top = process.absolute_path(directory);
     if let Err(why) = files.node(&top) {
         return process.fail(1, format!("failed to open directory {directory}: {why}")).await;
     }

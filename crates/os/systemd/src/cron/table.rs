@@ -50,7 +50,8 @@ impl Job {
 /// Parses a crontab. A system crontab has a user before each command. The error has the number of
 /// lines before the wrong one.
 pub(super) fn parse(text: &str, has_users: bool) -> Result<Vec<Job>, (usize, &'static str)> {
-    let (mut jobs, mut env) = (Vec::new(), Vec::new());
+    let mut jobs = Vec::new();
+    let mut env = Vec::new();
     for (number, line) in text.split('\n').enumerate() {
         let line = line.trim_start_matches(BLANKS);
         if line.is_empty() || line.starts_with('#') {
@@ -72,7 +73,8 @@ pub(super) fn lacks_newline(text: &str) -> bool {
 
 fn parse_variable(line: &str) -> Option<(String, String)> {
     let (name, value) = line.split_once('=')?;
-    let (name, value) = (name.trim_end_matches(BLANKS), value.trim_ascii());
+    let name = name.trim_end_matches(BLANKS);
+    let value = value.trim_ascii();
     let unquoted = ['"', '\''].iter().find_map(|it| value.strip_prefix(*it)?.strip_suffix(*it));
     let is_valid = !name.contains(BLANKS) && !value.is_empty();
     is_valid.then(|| (name.into(), unquoted.unwrap_or(value).into()))
@@ -99,7 +101,8 @@ fn parse_job(
         Some("@hourly") => Some("0 * * * *"),
         Some(_) => return Err("bad time specifier"),
     };
-    let (mut times, mut is_either_day) = (None, true);
+    let mut times = None;
+    let mut is_either_day = true;
     if fields != Some("") {
         let times = times.insert([0; 5]);
         for (at, (min, max, names, error)) in FIELDS.into_iter().enumerate() {

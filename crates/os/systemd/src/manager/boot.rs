@@ -87,8 +87,10 @@ impl Manager {
     /// Installs cron's unit as enabled and running since boot. This waits until the unit is first
     /// looked up, because a link slows down every path lookup on the machine.
     pub(super) fn install_cron_unit(&self) {
-        let (files, name) = (self.files(), cron::UNIT);
-        let (path, wants) = (format!("{LIB}/{name}"), format!("{ETC}/multi-user.target.wants"));
+        let files = self.files();
+        let name = cron::UNIT;
+        let path = format!("{LIB}/{name}");
+        let wants = format!("{ETC}/multi-user.target.wants");
         let _ = files.make_dirs(wants.as_bytes(), User::ROOT);
         let _ = files.write(path.as_bytes(), cron::UNIT_FILE.as_bytes(), User::ROOT);
         let _ =

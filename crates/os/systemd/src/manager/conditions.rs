@@ -44,7 +44,8 @@ impl Manager {
     }
 
     fn is_condition_met(&self, check: &str, value: &str) -> bool {
-        let (files, path) = (self.files(), path::normalise(b"/", value));
+        let files = self.files();
+        let path = path::normalise(b"/", value);
         let file = files.node(&path).ok().filter(|node| matches!(node.kind, Kind::File(_)));
         match check {
             "PathExistsGlob" => glob(files, value).iter().any(|it| files.exists(it.as_bytes())),

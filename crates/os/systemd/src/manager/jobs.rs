@@ -102,7 +102,8 @@ impl Manager {
             let why = format!("more than {TRANSACTION_MAX} units at once: not in this lab");
             return Err(JobError::Other(why));
         }
-        let (config, before) = (unit.config(), all.len());
+        let config = unit.config();
+        let before = all.len();
         all.push(unit);
         let result = config
             .list_values("Requires BindsTo")
@@ -168,7 +169,9 @@ impl Manager {
                 required.extend(job.clone().filter(|_| refers_to(unit, "Requires BindsTo", other)));
                 waits.extend(job);
             }
-            let (job, manager, unit) = (Rc::new(Job::default()), self.clone(), unit.clone());
+            let job = Rc::new(Job::default());
+            let manager = self.clone();
+            let unit = unit.clone();
             unit.state.borrow_mut().start_job = Some(job.clone());
             self.kernel.executor().spawn(async move {
                 let is_free = || unit.active_state() != ActiveState::Deactivating;
@@ -242,7 +245,9 @@ impl Manager {
             }
             let later = units.iter().filter(|other| is_ordered_after(other, unit));
             let waits: Vec<_> = later.filter_map(|it| it.state.borrow().stop_job.clone()).collect();
-            let (job, manager, unit) = (Rc::new(Job::default()), self.clone(), unit.clone());
+            let job = Rc::new(Job::default());
+            let manager = self.clone();
+            let unit = unit.clone();
             unit.state.borrow_mut().stop_job = Some(job.clone());
             self.kernel.executor().spawn(async move {
                 manager.wait_until(NEVER, &|| waits.iter().all(|it| it.is_finished())).await;
@@ -271,7 +276,8 @@ impl Manager {
 
     /// Starts the units of `OnFailure=` or `OnSuccess=`.
     pub(super) fn start_triggered_units(&self, unit: &Unit, key: &'static str) {
-        let (manager, config) = (self.clone(), unit.config());
+        let manager = self.clone();
+        let config = unit.config();
         if config.list_value(key).is_empty() || self.is_rebooting.get() {
             return;
         }

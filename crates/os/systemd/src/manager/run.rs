@@ -132,7 +132,8 @@ impl Manager {
     }
 
     fn hits_start_limit(&self, unit: &Unit) -> bool {
-        let (now_us, config) = (self.kernel.now_us(), unit.config());
+        let now_us = self.kernel.now_us();
+        let config = unit.config();
         let interval_us = config.span_us("StartLimitIntervalSec");
         let burst: usize = config.text_value("StartLimitBurst").parse().unwrap_or(0);
         let starts = &mut unit.state.borrow_mut().starts;
@@ -151,7 +152,8 @@ fn job_result(outcome: UnitResult) -> JobResult {
 }
 
 fn should_restart(unit: &Unit, outcome: UnitResult) -> bool {
-    let (config, main) = (unit.config(), unit.state.borrow().main());
+    let config = unit.config();
+    let main = unit.state.borrow().main();
     let ended_as =
         |key| main.as_ref().is_some_and(|main| main.has_exit_status_in(config.list_value(key)));
     match config.text_value("Restart") {

@@ -106,7 +106,8 @@ impl Manager {
 
     /// Waits until the started service ends or must be stopped.
     async fn supervise_service(&self, unit: &Unit) -> UnitResult {
-        let (config, main) = (unit.config(), unit.state.borrow().main());
+        let config = unit.config();
+        let main = unit.state.borrow().main();
         let remains = config.bool_value("RemainAfterExit");
         match (config.text_value("Type"), main) {
             ("oneshot", _) if remains => self.mark_active(unit, ActiveState::Exited, "Finished"),
@@ -210,7 +211,8 @@ impl Manager {
 
     /// Ends the unit's remaining processes as `KillMode=` says.
     async fn terminate(&self, unit: &Unit) -> UnitResult {
-        let (config, children) = (unit.config(), unit.state.borrow().children.clone());
+        let config = unit.config();
+        let children = unit.state.borrow().children.clone();
         let mode = config.text_value("KillMode");
         if mode == "none" {
             return UnitResult::Success;

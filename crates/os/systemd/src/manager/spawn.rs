@@ -97,7 +97,9 @@ impl Manager {
             is_reaped: Cell::new(false),
         });
         unit.state.borrow_mut().children.push(child.clone());
-        let (manager, unit, watched) = (self.clone(), unit.clone(), child.clone());
+        let manager = self.clone();
+        let unit = unit.clone();
+        let watched = child.clone();
         self.kernel.executor().spawn(async move {
             let mut running = match prepared {
                 Ok(process) => process.run(),
@@ -131,7 +133,9 @@ impl Manager {
     }
 
     fn build_environment(&self, unit: &Unit, command: &ExecCommand) -> Result<Variables, FsError> {
-        let (config, state, mut env) = (unit.config(), unit.state.borrow(), Variables::new());
+        let config = unit.config();
+        let state = unit.state.borrow();
+        let mut env = Variables::new();
         let mut set = |name: &str, value: &str| drop(env.insert(name.into(), value.into()));
         set("LANG", "C.UTF-8");
         set("PATH", DEFAULT_PATH);
@@ -305,7 +309,8 @@ impl Manager {
         pid: u32,
         attributes: &Attributes,
     ) -> Result<Io, ExecError> {
-        let (config, kernel) = (unit.config(), self.kernel.with_attributes(attributes.clone()));
+        let config = unit.config();
+        let kernel = self.kernel.with_attributes(attributes.clone());
         let open = |target: &str| {
             let Some((mode, name)) = target.split_once(':') else {
                 let is_journal = target == "journal";
@@ -338,7 +343,9 @@ impl Manager {
 
     /// A descriptor whose lines go to the journal.
     fn journal_pipe(&self, unit: &Unit, command: &ExecCommand, pid: u32) -> Fd {
-        let (manager, name, config) = (self.clone(), unit.name.clone(), unit.config());
+        let manager = self.clone();
+        let name = unit.name.clone();
+        let config = unit.config();
         let identifier = Some(config.text_value("SyslogIdentifier")).filter(|it| !it.is_empty());
         let identifier = identifier.unwrap_or(file_name(&command.program)).to_string();
         let default_priority =

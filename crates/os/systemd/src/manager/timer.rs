@@ -53,7 +53,8 @@ impl Manager {
         self.mark_active(unit, ActiveState::Waiting, "Started");
         let mut is_running = false;
         while !unit.should_stop() {
-            let (config, epoch_us) = (unit.config(), self.kernel.epoch_us());
+            let config = unit.config();
+            let epoch_us = self.kernel.epoch_us();
             let target = self.cached_unit(&target.name).unwrap_or(target.clone());
             let progress = || (target.is_idle(), target.state.borrow().started_us);
             let before = progress();
@@ -94,7 +95,8 @@ impl Manager {
 
     /// The virtual time of the next elapse, which may be in the past.
     fn next_elapse(&self, unit: &Unit, target: &Unit, bases: &BaseTimes) -> Option<u64> {
-        let (config, state) = (unit.config(), target.state.borrow());
+        let config = unit.config();
+        let state = target.state.borrow();
         let calendars = config.list_value("OnCalendar").iter().filter_map(|it| Calendar::parse(it));
         let walls = calendars.filter_map(|calendar| calendar.next_elapse(bases.calendar_us));
         let mut all: Vec<u64> = walls.map(|us| us.saturating_sub(self.kernel.epoch_us())).collect();

@@ -35,7 +35,8 @@ fn read_config(manager: &Manager, name: &str) -> Config {
 
 /// `enabled`, `static` and so on; `None` if there is no such file.
 pub(super) fn file_state(manager: &Manager, name: &str) -> Option<&'static str> {
-    let (config, files) = (read_config(manager, name), manager.files());
+    let config = read_config(manager, name);
+    let files = manager.files();
     let is_linked =
         |alias: &String| files.symlink_node(format!("{ETC}/{alias}").as_bytes()).is_some();
     Some(match config.load {
@@ -182,7 +183,8 @@ impl Invocation {
     }
 
     async fn create_symlink(&self, verb: &str, link: &str, target: &str) -> Result<(), Exit> {
-        let (files, path) = (self.manager.files(), path::normalise(b"/", link));
+        let files = self.manager.files();
+        let path = path::normalise(b"/", link);
         match files.symlink_node(&path).map(|node| node.kind) {
             Some(Kind::Link(known)) if known == *target => return Ok(()),
             // The unit file has moved since it was enabled.

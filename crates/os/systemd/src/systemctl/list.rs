@@ -100,8 +100,8 @@ impl Invocation {
                 rows.push(vec![name, state.into(), preset.into()]);
             }
         }
-        let (footer, is_empty) =
-            (format!("\n{} unit files listed.\n", rows.len()), rows.is_empty());
+        let footer = format!("\n{} unit files listed.\n", rows.len());
+        let is_empty = rows.is_empty();
         self.print_table("UNIT FILE,STATE,PRESET", rows, &footer).await?;
         Ok(i32::from(is_empty))
     }

@@ -99,7 +99,8 @@ pub(crate) async fn systemctl(process: Process) -> ToolResult {
         let text = format!("Failed to {verb}{unit_suffix}: Interactive authentication required.");
         return call.fail(1, &text).await;
     }
-    let (manager, units) = (&call.manager, call.expand_patterns(&names));
+    let manager = &call.manager;
+    let units = call.expand_patterns(&names);
     match verb {
         _ if is_listed(JOB_VERBS, verb) => call.run_jobs(verb, &units).await,
         "status" | "show" if names.is_empty() => {
@@ -185,9 +186,12 @@ impl Invocation {
 
     /// Creates the jobs for all units, then waits for them.
     async fn run_jobs(&self, verb: &str, names: &[String]) -> ToolResult {
-        let (manager, journal_from) = (&self.manager, self.manager.journal.last_number());
-        let (mut status, mut jobs, mut started, mut stopped) =
-            (0, Vec::new(), Vec::new(), Vec::new());
+        let manager = &self.manager;
+        let journal_from = self.manager.journal.last_number();
+        let mut status = 0;
+        let mut jobs = Vec::new();
+        let mut started = Vec::new();
+        let mut stopped = Vec::new();
         for name in names {
             let unit = manager.unit(name);
             if let Some(unit) = &unit {

@@ -64,7 +64,8 @@ impl Invocation {
             return Some(file_state(&self.manager, name).unwrap_or_default().into());
         }
         let config = unit.map(Unit::config).unwrap_or_default();
-        let (known, nothing) = (unit.map(|unit| unit.state.borrow()), UnitState::default());
+        let known = unit.map(|unit| unit.state.borrow());
+        let nothing = UnitState::default();
         let state = known.as_deref().unwrap_or(&nothing);
         let main = state.main();
         let time =

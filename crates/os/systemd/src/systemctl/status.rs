@@ -16,7 +16,8 @@ impl Invocation {
     pub(super) async fn status(&self, names: &[String]) -> ToolResult {
         let lines =
             self.options.value('n').and_then(|lines| lines.parse().ok()).unwrap_or(JOURNAL_LINES);
-        let (manager, mut status) = (&self.manager, 0);
+        let manager = &self.manager;
+        let mut status = 0;
         for (at, name) in names.iter().enumerate() {
             let Some(unit) = manager.unit(name) else {
                 status = self.fail(4, &format!("Unit {name} could not be found.")).await?;
@@ -56,7 +57,8 @@ fn format_row(name: &str, value: &str) -> String {
 
 fn format_status(manager: &Manager, unit: &Unit) -> String {
     let file_state = file_state(manager, &unit.name).unwrap_or("bad");
-    let (config, state) = (unit.config(), unit.state.borrow());
+    let config = unit.config();
+    let state = unit.state.borrow();
     let when =
         |us| format!("{}; {}", format_timestamp(us), format_relative(us, manager.kernel.wall_us()));
     let mut text = format!("{} {}\n", state_glyph(state.active), unit.title());
@@ -105,7 +107,8 @@ fn format_status(manager: &Manager, unit: &Unit) -> String {
     }
     for child in &state.children {
         if let Some(end) = child.end.get() {
-            let (key, line) = (&child.command.key, child.command.line());
+            let key = &child.command.key;
+            let line = child.command.line();
             text += &format_row(
                 "Process",
                 &format!("{} {key}={line} ({})", child.pid, format_exit(end)),

@@ -19,7 +19,8 @@ pub(super) async fn check_contents(
     log: &Log<'_>,
     dir: &str,
 ) -> Result<bool, Exit> {
-    let (files, full) = (process.files(), process.absolute_path(dir));
+    let files = process.files();
+    let full = process.absolute_path(dir);
     let error = match files.node(&full) {
         Ok(node) if matches!(node.kind, Kind::Directory) => {
             if files.access(&full, READ).is_ok() {

@@ -27,7 +27,8 @@ const LOCK_WARNING_US: u64 = 10_000_000;
 /// Runs the member until it exits. SIGTERM and Ctrl-C shut it down gracefully, and the process then
 /// dies of that signal.
 pub(super) async fn etcd(process: Process) -> ToolResult {
-    let (process, system) = (&process, ProcessSystem::new(&process));
+    let system = ProcessSystem::new(&process);
+    let process = &process;
     let (flags, log) =
         etcdmain::configure(&system, &process.text_arguments(), &process.env_texts()).await?;
     let dirs: Vec<ByteString> =
@@ -100,7 +101,8 @@ async fn run_member(
     let flags = &running.flags;
     let signals = process.proc.catch_signals();
     let mut member = process.kernel.start_member(start);
-    let (mut caught, mut purge_failure) = (None, None);
+    let mut caught = None;
+    let mut purge_failure = None;
     let mut purges = std::pin::pin!(purged.wait_for_failure(process));
     loop {
         let next = std::future::poll_fn(|cx| {

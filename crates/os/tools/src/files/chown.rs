@@ -44,7 +44,8 @@ fn parse_owner(files: &dyn Files, text: &str) -> Result<(Option<u32>, Option<u32
 }
 
 pub(super) async fn chown(process: Process) -> ToolResult {
-    let (options, files) = (process.parse_options(&CHOWN).await?, process.files());
+    let options = process.parse_options(&CHOWN).await?;
+    let files = process.files();
     let (owner, names) = match &options.operands[..] {
         [] => return report_missing_operand(&process, "operand").await,
         [owner] => {
@@ -95,7 +96,8 @@ pub(super) async fn chown(process: Process) -> ToolResult {
                 });
             match changed {
                 Ok((old, new)) if old != new && (options.has('v') || options.has('c')) => {
-                    let (old, new) = (describe(old), describe(new));
+                    let old = describe(old);
+                    let new = describe(new);
                     process
                         .print(format!("changed {subject} of '{shown}' from {old} to {new}\n"))
                         .await?;

@@ -108,9 +108,11 @@ impl Copier<'_> {
         left: &mut Vec<Entry>,
         directories: &mut Vec<(ByteString, Node, bool)>,
     ) -> Result<Result<bool, String>, Exit> {
-        let (process, files, Entry { source, target, depth }) =
-            (self.process, self.process.files(), entry);
-        let (from, to) = (process.absolute_path(source), process.absolute_path(target));
+        let process = self.process;
+        let files = self.process.files();
+        let Entry { source, target, depth } = entry;
+        let from = process.absolute_path(source);
+        let to = process.absolute_path(target);
         let cannot_create =
             |kind: &str, error: FsError| format!("cannot create {kind} '{target}': {error}");
         if process.open_fd(source).is_some() {
@@ -130,7 +132,8 @@ impl Copier<'_> {
             Ok(node) => node,
             Err(error) => return Ok(Err(format!("cannot stat '{source}': {error}"))),
         };
-        let (is_new, is_directory) = (!files.exists(&to), matches!(node.kind, Kind::Directory));
+        let is_new = !files.exists(&to);
+        let is_directory = matches!(node.kind, Kind::Directory);
         let real = |path: &ByteString| files.real_path(path).unwrap_or_else(|_| path.clone());
         Ok(match &node.kind {
             Kind::Directory if !self.is_recursive() => {

@@ -30,12 +30,14 @@ pub(super) async fn sync(process: Process) -> ToolResult {
 pub(super) async fn df(process: Process) -> ToolResult {
     let options = process.parse_options(&DF).await?;
     let volumes = process.kernel.volumes().await;
-    let (mut shown, mut status): (Vec<usize>, _) = (Vec::new(), 0);
+    let mut shown: Vec<usize> = Vec::new();
+    let mut status = 0;
     if options.operands.is_empty() {
         shown.extend(0..volumes.len());
     }
     for name in &options.operands {
-        let (files, full) = (process.files(), process.absolute_path(name));
+        let files = process.files();
+        let full = process.absolute_path(name);
         match files.node(&full).and_then(|_| files.real_path(&full)) {
             Ok(real) => shown
                 .extend(volumes.iter().rposition(|it| path::is_within(&real, it.path.as_bytes()))),
@@ -57,7 +59,8 @@ pub(super) async fn df(process: Process) -> ToolResult {
     let row = |device: &str, kind: &str, [total, used, free, share]: [&str; 4], path: &str| {
         let kind = if options.has('T') { format!("{kind:<4} ") } else { String::new() };
         let [wide, free_wide, share_wide] = headers.map(str::len);
-        let (wide, used_wide) = (wide.max(5), if options.has('h') { 5 } else { 6 });
+        let wide = wide.max(5);
+        let used_wide = if options.has('h') { 5 } else { 6 };
         format!(
             "{device:<14} {kind}{total:>wide$} {used:>used_wide$} {free:>free_wide$} {share:>share_wide$} {path}\n"
         )

@@ -56,7 +56,8 @@ pub(super) async fn du(process: Process) -> ToolResult {
         _ if options.has('m') => bytes.div_ceil(1 << 20).to_string(),
         _ => bytes.div_ceil(1024).to_string(),
     };
-    let (mut status, mut sum) = (0, 0);
+    let mut status = 0;
+    let mut sum = 0;
     for name in names {
         let path = process.locate(&name).await;
         let follows = name.ends_with(b"/") || matches!(options.last_of("DHP"), Some('D' | 'H'));

@@ -578,7 +578,8 @@ fn type_letter(node: &Node) -> char {
 
 /// `-printf`. Unknown directives are printed unchanged.
 fn expand_printf(files: &dyn Files, format: &str, shown: &str, name: &str, node: &Node) -> Vec<u8> {
-    let (mut out, mut chars) = (String::new(), format.chars());
+    let mut out = String::new();
+    let mut chars = format.chars();
     while let Some(c) = chars.next() {
         if c == '\\' {
             out.push('\\');

@@ -55,7 +55,8 @@ pub(super) async fn install(process: Process) -> ToolResult {
         let _ = files.make_dirs(&process.absolute_path(directory), process.user);
     }
     for target in resolve_targets(&process, &options).await? {
-        let (source, shown) = (&target.source, &target.display_name);
+        let source = &target.source;
+        let shown = &target.display_name;
         let from = process.absolute_path(source);
         if files.is_dir(&from) {
             status = process.fail(1, format!("omitting directory '{source}'")).await?;

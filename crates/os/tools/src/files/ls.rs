@@ -77,7 +77,9 @@ pub(super) async fn ls(process: Process) -> ToolResult {
     }
     let names =
         if options.operands.is_empty() { vec![".".into()] } else { options.operands.clone() };
-    let (mut status, mut plain, mut directories) = (0, Vec::new(), Vec::new());
+    let mut status = 0;
+    let mut plain = Vec::new();
+    let mut directories = Vec::new();
     for name in names {
         let node = process.files().node(&process.locate(&name).await);
         match node {

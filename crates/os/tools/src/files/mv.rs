@@ -19,7 +19,8 @@ pub(super) async fn mv(process: Process) -> ToolResult {
     let options = process.parse_options(&MV).await?;
     let mut status = 0;
     for target in resolve_targets(&process, &options).await? {
-        let (source, shown) = (&target.source, &target.display_name);
+        let source = &target.source;
+        let shown = &target.display_name;
         let from = process.absolute_path(source);
         let files = process.files();
         let is_folder = |path: &[u8]| files.symlink_node(path).is_none() && files.is_dir(path);

@@ -81,7 +81,8 @@ fn relative_path(from: &[u8], to: &[u8]) -> ByteString {
             .map(<[u8]>::to_vec)
             .collect()
     };
-    let (from, to) = (parts(from), parts(to));
+    let from = parts(from);
+    let to = parts(to);
     let same = from.iter().zip(&to).take_while(|(a, b)| a == b).count();
     let mut way = vec![b"..".to_vec(); from.len() - same];
     way.extend(to[same..].iter().cloned());

@@ -21,7 +21,8 @@ pub(super) async fn rm(process: Process) -> ToolResult {
     if options.operands.is_empty() && !options.has('f') {
         return report_missing_operand(&process, "operand").await;
     }
-    let (all, force) = (options.has('r') || options.has('R'), options.has('f'));
+    let all = options.has('r') || options.has('R');
+    let force = options.has('f');
     let mut status = 0;
     for name in &options.operands {
         let path = process.absolute_path(name);

@@ -119,7 +119,8 @@ fn format_timestamp(us: u64) -> String {
 /// Expands a format. The error is an unsupported conversion character.
 fn expand_format(format: &str, name: &str, facts: &FileInfo) -> Result<String, char> {
     let FileInfo { node, owner, group, kind, size, modified_us } = facts;
-    let (mut text, mut chars) = (String::new(), format.chars());
+    let mut text = String::new();
+    let mut chars = format.chars();
     while let Some(c) = chars.next() {
         let Some(sign) = (if c == '%' { chars.next() } else { None }) else {
             text.push(c);

@@ -17,7 +17,8 @@ pub(super) async fn with_timeout<T>(
     future: impl Future<Output = T>,
 ) -> Option<T> {
     let Some(us) = us else { return Some(future.await) };
-    let (mut future, mut timer) = (pin!(future), pin!(process.kernel.sleep_us(us)));
+    let mut future = pin!(future);
+    let mut timer = pin!(process.kernel.sleep_us(us));
     std::future::poll_fn(|cx| match future.as_mut().poll(cx) {
         Poll::Ready(found) => Poll::Ready(Some(found)),
         Poll::Pending => timer.as_mut().poll(cx).map(|()| None),

@@ -145,7 +145,8 @@ fn list_devices(
     links_only: bool,
     style: &Style,
 ) -> Result<Vec<String>, Failure> {
-    let (mut wanted_name, mut wanted_scope) = (None, None);
+    let mut wanted_name = None;
+    let mut wanted_scope = None;
     loop {
         match filter {
             [] => break,

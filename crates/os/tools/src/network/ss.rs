@@ -160,7 +160,8 @@ fn format_table(rows: &[Row], first: usize, with_heading: bool) -> String {
     let widths: Vec<usize> = (0..COLUMNS.len()).map(width).collect();
     for line in &lines {
         for at in first..COLUMNS.len() {
-            let ((_, is_right, before), width) = (COLUMNS[at], widths[at]);
+            let (_, is_right, before) = COLUMNS[at];
+            let width = widths[at];
             text.push_str(if at > first { before } else { "" });
             text.push_str(&if is_right {
                 format!("{:>width$}", line[at])
@@ -179,7 +180,8 @@ fn format_summary(sockets: &[Socket]) -> String {
     let new = sockets.iter().filter(|socket| is_ipv6(&socket.local)).count();
     let line =
         |name: &str, [all, old, new]: [usize; 3]| format!("{name}\t  {all:<9} {old:<9} {new:<9}\n");
-    let (none, tcp) = ([0; 3], [all, all - new, new]);
+    let none = [0; 3];
+    let tcp = [all, all - new, new];
     let lines = [("RAW", none), ("UDP", none), ("TCP", tcp), ("INET", tcp), ("FRAG", none)];
     let lines: String = lines.into_iter().map(|(name, counts)| line(name, counts)).collect();
     format!(

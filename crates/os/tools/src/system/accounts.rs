@@ -155,8 +155,8 @@ impl Database<'_> {
 
     /// The ID given with an option, or else the next free one. `kind` is `user` or `group`.
     fn new_id(&self, letter: char, kind: &str, taken: &[u32]) -> Result<u32, Failure> {
-        let (is_free, label) =
-            (|id: &u32| !taken.contains(id), if kind == "user" { "UID" } else { "GID" });
+        let is_free = |id: &u32| !taken.contains(id);
+        let label = if kind == "user" { "UID" } else { "GID" };
         let id = match self.options.value(letter) {
             Some(text) => match text.parse() {
                 Ok(id) if is_free(&id) => Some(id),

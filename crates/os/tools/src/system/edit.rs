@@ -43,7 +43,9 @@ pub(super) async fn edit(process: Process) -> ToolResult {
     };
     let status = Rc::new(Cell::new(0));
     let serve = Rc::new({
-        let (process, path, status) = (process.clone(), path.clone(), status.clone());
+        let process = process.clone();
+        let path = path.clone();
+        let status = status.clone();
         move |request| {
             let reply = match request {
                 Request::Read { name } => {
@@ -78,7 +80,8 @@ fn split_arguments(process: &Process) -> (Vec<String>, Vec<ByteString>) {
         "nano" => &["-T"],
         _ => &["-c", "-u", "--cmd"],
     };
-    let (mut options, mut names) = (Vec::new(), Vec::new());
+    let mut options = Vec::new();
+    let mut names = Vec::new();
     let mut words = process.arguments().iter();
     while let Some(word) = words.next() {
         let text = word.text();

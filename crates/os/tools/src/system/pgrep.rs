@@ -90,7 +90,8 @@ pub(super) async fn pgrep(process: Process) -> ToolResult {
         if has('u') && !users.contains(&proc.user().id) {
             continue;
         }
-        let (command, program) = (proc.command_line(), proc.program_name());
+        let command = proc.command_line();
+        let program = proc.program_name();
         let subject = fold(if has('f') { &command } else { &program });
         let is_child = match options.value('P') {
             None => true,
@@ -111,7 +112,8 @@ pub(super) async fn pgrep(process: Process) -> ToolResult {
     }
     let mut rows = Vec::new();
     for proc in &found {
-        let (pid, program) = (proc.pid, proc.program_name());
+        let pid = proc.pid;
+        let program = proc.program_name();
         if kills {
             process.kernel.signal(pid, signal);
             rows.extend(has('e').then(|| format!("{program} killed (pid {pid})")));

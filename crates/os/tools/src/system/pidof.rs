@@ -26,7 +26,8 @@ pub(super) async fn pidof(process: Process) -> ToolResult {
     let omitted =
         options.value('o').unwrap_or_default().replace("%PPID", &process.proc.parent.to_string());
     let is_omitted = |pid: u32| omitted.split(',').any(|omitted| omitted == pid.to_string());
-    let (all, path) = (process.kernel.live_processes(), process.search_path());
+    let all = process.kernel.live_processes();
+    let path = process.search_path();
     let mut found: Vec<String> = Vec::new();
     for name in posix::to_strings(&options.operands) {
         let program = name.rsplit('/').next().unwrap_or(&name);

@@ -57,7 +57,8 @@ struct PsOptions {
 
 impl PsOptions {
     fn parse(words: &[String]) -> Result<PsOptions, String> {
-        let (mut request, mut words) = (PsOptions::default(), words.iter());
+        let mut request = PsOptions::default();
+        let mut words = words.iter();
         while let Some(word) = words.next() {
             if let Some(long) = word.strip_prefix("--") {
                 let (name, value) = long.split_once('=').unwrap_or((long, ""));
@@ -149,7 +150,8 @@ pub(super) async fn ps(process: Process) -> ToolResult {
 
 /// The output, and whether no process was selected.
 fn format_table(process: &Process) -> Result<(String, bool), String> {
-    let (request, files) = (PsOptions::parse(&process.text_arguments())?, process.files());
+    let request = PsOptions::parse(&process.text_arguments())?;
+    let files = process.files();
     let mut specs: Vec<&str> = request.columns.iter().map(String::as_str).collect();
     if specs.is_empty() {
         specs.extend(request.format.unwrap_or(PLAIN).split(' '));
@@ -174,7 +176,8 @@ fn format_table(process: &Process) -> Result<(String, bool), String> {
     {
         return Err("user name does not exist".into());
     }
-    let (alive, mut detached) = (process.kernel.live_processes(), vec![INIT_PID]);
+    let alive = process.kernel.live_processes();
+    let mut detached = vec![INIT_PID];
     // Parents come before their children.
     for proc in &alive {
         if detached.contains(&proc.parent) {

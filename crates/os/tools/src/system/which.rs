@@ -8,7 +8,8 @@ pub(super) async fn which(process: Process) -> ToolResult {
     let options = process.parse_options(&WHICH).await?;
     let mut status = i32::from(options.operands.is_empty());
     for name in &options.operands {
-        let (programs, path) = (process.kernel.programs(), process.search_path());
+        let programs = process.kernel.programs();
+        let path = process.search_path();
         let found = programs.locate(&*process.kernel, &path, &name.text());
         match found {
             Some(_) if options.has('s') => {}

@@ -18,8 +18,10 @@ pub(super) async fn base64(process: Process) -> ToolResult {
         },
     };
     let mut input = Input::new(&process, options.input_files());
-    let (decodes, ignores) = (options.has('d'), options.has('i'));
-    let (mut held, mut column) = (Vec::new(), 0);
+    let decodes = options.has('d');
+    let ignores = options.has('i');
+    let mut held = Vec::new();
+    let mut column = 0;
     loop {
         let bytes = input.read_chunk().await?;
         let is_end = bytes.is_none();
@@ -66,7 +68,10 @@ fn wrap_lines(mut text: &[u8], width: usize, column: &mut usize) -> Vec<u8> {
 
 /// The bytes up to the first error, and whether there was none.
 fn decode(text: &[u8], ignore: bool) -> (Vec<u8>, bool) {
-    let (mut out, mut group, mut count, mut padding) = (Vec::new(), 0u32, 0, 0);
+    let mut out = Vec::new();
+    let mut group = 0u32;
+    let mut count = 0;
+    let mut padding = 0;
     for byte in text {
         let digit = match STANDARD.iter().position(|a| a == byte) {
             Some(digit) if padding == 0 => digit,

@@ -30,10 +30,13 @@ pub(super) async fn cat(process: Process) -> ToolResult {
     let is_cat = process.name().ends_with("cat");
     let options = process.parse_options(if is_cat { &CAT } else { &LESS }).await?;
     let has = |letters: &str| letters.chars().any(|letter| options.has(letter));
-    let (ends, tabs, visible) = (has("AeE"), has("AtT"), has("Aetv"));
+    let ends = has("AeE");
+    let tabs = has("AtT");
+    let visible = has("Aetv");
     let numbers = has("n") && !has("b") || has("N");
     let is_plain = !ends && !tabs && !visible && !has("nbsN");
-    let (mut status, mut number) = (0, 0u64);
+    let mut status = 0;
+    let mut number = 0u64;
     // How many line ends came in a row.
     let mut newlines = 1;
     for name in options.input_files() {

@@ -63,7 +63,9 @@ pub(super) async fn comm(process: Process) -> ToolResult {
     let options = process.parse_options(&COMM).await?;
     let [a, b] = read_both_files(&process, &options.operands).await?;
     let gap = options.value('d').unwrap_or("\t".into());
-    let (mut i, mut j, mut out) = (0, 0, String::new());
+    let mut i = 0;
+    let mut j = 0;
+    let mut out = String::new();
     while i < a.len() || j < b.len() {
         let order = match (a.get(i), b.get(j)) {
             (Some(a), Some(b)) => a.cmp(b),
@@ -109,7 +111,8 @@ pub(super) async fn join(process: Process) -> ToolResult {
             None => line.split_whitespace().map(String::from).collect(),
         }
     };
-    let (a, b): (Vec<_>, Vec<_>) = (a.iter().map(fields).collect(), b.iter().map(fields).collect());
+    let a: Vec<_> = a.iter().map(fields).collect();
+    let b: Vec<_> = b.iter().map(fields).collect();
     let gap = separator.clone().unwrap_or(" ".into());
     let key = |row: &Vec<String>, place: usize| {
         let key = row.get(place).cloned().unwrap_or_default();

@@ -125,8 +125,12 @@ pub(super) async fn dd(process: Process) -> ToolResult {
             }
         },
     };
-    let (mut whole, mut part, mut written, mut buffer) = (0usize, 0usize, Vec::new(), Vec::new());
-    let (mut left, mut copied) = (settings.count.unwrap_or(usize::MAX), 0usize);
+    let mut whole = 0usize;
+    let mut part = 0usize;
+    let mut written = Vec::new();
+    let mut buffer = Vec::new();
+    let mut left = settings.count.unwrap_or(usize::MAX);
+    let mut copied = 0usize;
     let mut skip = settings.skip.saturating_mul(settings.in_bytes);
     let mut status = 0;
     'blocks: while left > 0 {
@@ -181,7 +185,8 @@ pub(super) async fn dd(process: Process) -> ToolResult {
         }
     }
     if let Some((_, Some(file))) = &output {
-        let (start, mut data) = (settings.seek * settings.out_bytes, file.borrow_mut());
+        let start = settings.seek * settings.out_bytes;
+        let mut data = file.borrow_mut();
         let end = start + written.len();
         if data.bytes.len() < end {
             data.bytes.resize(end, 0);

@@ -98,7 +98,8 @@ async fn diff_directories(
     let mut left = vec![(first.clone(), second.clone())];
     while let Some((first, second)) = left.pop() {
         let names = |dir: &ByteString| process.files().list(&process.absolute_path(dir));
-        let (a, b) = (names(&first), names(&second));
+        let a = names(&first);
+        let b = names(&second);
         let mut all: Vec<&ByteString> = a.iter().chain(&b).collect();
         all.sort();
         all.dedup();
@@ -112,7 +113,8 @@ async fn diff_directories(
             };
             let is_folder =
                 |name: &ByteString| process.files().is_dir(&process.absolute_path(name));
-            let (first_is, second_is) = (is_folder(&pair.0), is_folder(&pair.1));
+            let first_is = is_folder(&pair.0);
+            let second_is = is_folder(&pair.1);
             if let Some(dir) = only_in.filter(|_| !options.has('N')) {
                 process.print(format!("Only in {dir}: {name}\n")).await?;
                 status = 1;
@@ -126,7 +128,8 @@ async fn diff_directories(
                 }
             } else if first_is != second_is && only_in.is_none() {
                 let kind = |is_folder| if is_folder { "directory" } else { "regular file" };
-                let (one, other) = (kind(first_is), kind(second_is));
+                let one = kind(first_is);
+                let other = kind(second_is);
                 let text =
                     format!("File {} is a {one} while file {} is a {other}\n", pair.0, pair.1);
                 process.print(text).await?;
@@ -174,7 +177,8 @@ async fn diff_files(
         super::input::enforce_line_limit(process, text, b'\n').await?;
     }
     let texts: Vec<_> = texts.iter().map(|text| posix::encode_lossless(text)).collect();
-    let (a, b) = (split_lines(&texts[0]), split_lines(&texts[1]));
+    let a = split_lines(&texts[0]);
+    let b = split_lines(&texts[1]);
     let key = |line: &str| {
         let text = match (options.has('w'), options.has('b')) {
             (true, _) => line.split_whitespace().collect::<String>(),
@@ -224,8 +228,10 @@ fn compute_changes<T: PartialEq>(a: &[T], b: &[T]) -> Vec<Change> {
     let head = a.iter().zip(b).take_while(|(a, b)| a == b).count();
     let tail =
         a[head..].iter().rev().zip(b[head..].iter().rev()).take_while(|(a, b)| a == b).count();
-    let (a_end, b_end) = (a.len() - tail, b.len() - tail);
-    let (rows, columns) = (a_end - head, b_end - head);
+    let a_end = a.len() - tail;
+    let b_end = b.len() - tail;
+    let rows = a_end - head;
+    let columns = b_end - head;
     if rows == 0 && columns == 0 {
         return Vec::new();
     }
@@ -244,9 +250,12 @@ fn compute_changes<T: PartialEq>(a: &[T], b: &[T]) -> Vec<Change> {
             };
         }
     }
-    let (mut i, mut j, mut found) = (0, 0, Vec::new());
+    let mut i = 0;
+    let mut j = 0;
+    let mut found = Vec::new();
     while i < rows || j < columns {
-        let (from_i, from_j) = (i, j);
+        let from_i = i;
+        let from_j = j;
         while (i < rows || j < columns) && !(i < rows && j < columns && a[head + i] == b[head + j])
         {
             let delete =

@@ -109,15 +109,18 @@ impl Evaluator {
                 match_regex(&text, &self.eval_primary()?)
             }
             "index" => {
-                let (text, set) = (self.eval_primary()?, self.eval_primary()?);
+                let text = self.eval_primary()?;
+                let set = self.eval_primary()?;
                 let at = text.chars().position(|c| set.contains(c));
                 Ok(at.map_or(0, |at| at + 1).to_string())
             }
             "substr" => {
-                let (text, from, length) =
-                    (self.eval_primary()?, self.eval_primary()?, self.eval_primary()?);
+                let text = self.eval_primary()?;
+                let from = self.eval_primary()?;
+                let length = self.eval_primary()?;
                 let number = |text: &str| text.parse::<usize>().unwrap_or(0);
-                let (from, length) = (number(&from), number(&length));
+                let from = number(&from);
+                let length = number(&length);
                 let rest = text.chars().skip(from.saturating_sub(1));
                 Ok(rest.take(if from == 0 { 0 } else { length }).collect())
             }

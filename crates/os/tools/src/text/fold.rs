@@ -46,7 +46,8 @@ pub(super) async fn expand(process: Process) -> ToolResult {
         return process.fail(1, format!("-t {text}: not in this lab")).await;
     };
     let mut input = Input::new(&process, options.input_files());
-    let (mut column, mut is_start) = (0, true);
+    let mut column = 0;
+    let mut is_start = true;
     while let Some(bytes) = input.read_chunk().await? {
         let mut out = Vec::new();
         for byte in bytes {

@@ -189,9 +189,12 @@ struct Search<'a> {
 
 impl Search<'_> {
     async fn run(&self) -> ToolResult {
-        let (process, options) = (self.process, &self.options);
+        let process = self.process;
+        let options = &self.options;
         let recursive = options.has('r') || options.has('R');
-        let (mut any, mut had_error, mut shown_any) = (false, false, false);
+        let mut any = false;
+        let mut had_error = false;
+        let mut shown_any = false;
         let mut files = Vec::new();
         for name in options.input_files() {
             if recursive && options.operands.is_empty() {
@@ -277,9 +280,13 @@ impl Search<'_> {
     ) -> Result<u64, Exit> {
         let options = &self.options;
         let counts_only = "cqlL".chars().any(|letter| options.has(letter));
-        let (mut count, mut number, mut shown, mut owed) = (0u64, 0u64, 0u64, 0usize);
+        let mut count = 0u64;
+        let mut number = 0u64;
+        let mut shown = 0u64;
+        let mut owed = 0usize;
         let mut before: VecDeque<(u64, Vec<u8>)> = VecDeque::new();
-        let (mut has_zero, mut is_binary) = (false, false);
+        let mut has_zero = false;
+        let mut is_binary = false;
         let is_text = options.has('a') || options.has('z');
         while count < self.max_count || owed > 0 {
             let Some((line, _)) = reader.read_until(self.terminator()).await else { break };

@@ -34,7 +34,8 @@ pub(crate) async fn read_tail(
     in_bytes: bool,
     prints_rest: bool,
 ) -> Result<Vec<u8>, Exit> {
-    let (mut held, mut kept) = (Vec::new(), 0);
+    let mut held = Vec::new();
+    let mut kept = 0;
     loop {
         let bytes = reader.read_some().await;
         held.extend_from_slice(&bytes);

@@ -71,7 +71,8 @@ struct Arguments {
 /// Extracts `--arg` and the related options and returns the remaining arguments. The error is a
 /// message.
 async fn extract_arguments(process: &Process) -> Result<(Vec<ByteString>, Arguments), String> {
-    let (mut rest, mut found) = (Vec::new(), Arguments::default());
+    let mut rest = Vec::new();
+    let mut found = Arguments::default();
     let mut words = process.arguments().iter();
     while let Some(word) = words.next() {
         let text = word.text();
@@ -126,8 +127,11 @@ pub(super) fn quote_json(text: &str) -> String {
 
 /// Inserts commas between consecutive JSON values.
 fn insert_commas(text: &str) -> String {
-    let (mut out, mut depth, mut quoted, mut escaped, mut is_open) =
-        (String::new(), 0i32, false, false, false);
+    let mut out = String::new();
+    let mut depth = 0i32;
+    let mut quoted = false;
+    let mut escaped = false;
+    let mut is_open = false;
     for c in text.chars() {
         let starts = depth == 0 && !quoted && !is_open && !c.is_whitespace();
         if starts && !out.trim().is_empty() {
@@ -205,7 +209,8 @@ pub(super) async fn jq(process: Process) -> ToolResult {
     // Do not wait for input that the program will not read.
     let files = if options.has('n') && !reads_inputs { Vec::new() } else { options.input_files() };
     let streams = !reads_inputs && !options.has('s');
-    let (mut input, mut status) = (Input::new(&process, files), None);
+    let mut input = Input::new(&process, files);
+    let mut status = None;
     loop {
         let bytes = {
             let mut next = pin!(input.read_chunk());
@@ -241,7 +246,9 @@ pub(super) async fn jq(process: Process) -> ToolResult {
 
 /// Whether the input ends with a line on which a value ends.
 fn is_complete(input: &[u8], is_raw: bool) -> bool {
-    let (mut depth, mut quoted, mut escaped) = (0i32, false, false);
+    let mut depth = 0i32;
+    let mut quoted = false;
+    let mut escaped = false;
     for byte in input.iter().filter(|_| !is_raw) {
         match byte {
             _ if escaped => escaped = false,

@@ -164,7 +164,9 @@ struct Dump {
 
 impl Dump {
     fn format_lines(&self, bytes: &[u8], skipped: usize) -> String {
-        let (mut out, mut before, mut starred) = (String::new(), None, false);
+        let mut out = String::new();
+        let mut before = None;
+        let mut starred = false;
         for (at, block) in bytes.chunks(self.width).enumerate() {
             if before == Some(block) && !self.shows_duplicates {
                 if !std::mem::replace(&mut starred, true) {
@@ -241,7 +243,8 @@ impl Format {
     fn format_field(self, bytes: &[u8]) -> String {
         let mut all = [0; 8];
         all[..bytes.len()].copy_from_slice(bytes);
-        let (number, digits) = (u64::from_le_bytes(all), self.field_width());
+        let number = u64::from_le_bytes(all);
+        let digits = self.field_width();
         match self.letter {
             'o' => format!("{number:0digits$o}"),
             'x' => format!("{number:0digits$x}"),

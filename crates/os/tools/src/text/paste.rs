@@ -33,7 +33,8 @@ pub(super) async fn paste(process: Process) -> ToolResult {
     if options.has('s') {
         for reader in &mut readers {
             let reader = reader.as_mut().unwrap_or(&mut stdin);
-            let (mut row, mut count) = (Vec::new(), 0);
+            let mut row = Vec::new();
+            let mut count = 0;
             while let Some((line, _)) = reader.read_line().await {
                 if count > 0 {
                     row.extend(separator(count - 1).into_bytes());
@@ -48,7 +49,8 @@ pub(super) async fn paste(process: Process) -> ToolResult {
         return Ok(0);
     }
     loop {
-        let (mut row, mut any) = (Vec::new(), false);
+        let mut row = Vec::new();
+        let mut any = false;
         for (at, reader) in readers.iter_mut().enumerate() {
             if at > 0 {
                 row.extend(separator(at - 1).into_bytes());

@@ -49,7 +49,8 @@ impl PerlRegex {
     ) -> Result<Vec<(usize, usize)>, String> {
         let chars: Vec<char> = text.chars().collect();
         let mut matcher = Matcher::new(&chars, self.slots, REGEX_STEPS.max);
-        let (mut found, mut start) = (Vec::new(), 0);
+        let mut found = Vec::new();
+        let mut start = 0;
         let offsets = LazyCell::new(|| Vec::from_iter(text.char_indices().map(|(at, _)| at)));
         let offset = |at: usize| offsets.get(at).copied().unwrap_or(text.len());
         while start <= chars.len() && found.len() < matches_max {
@@ -96,7 +97,8 @@ impl Parser<'_> {
     fn parse_alternatives(&mut self, looks_behind: bool) -> Result<Fragment, String> {
         let mut all: Option<Fragment> = None;
         loop {
-            let (mut ops, mut width) = (Vec::new(), Some(0usize));
+            let mut ops = Vec::new();
+            let mut width = Some(0usize);
             while !self.rest.is_empty() && !self.rest.starts_with(['|', ')']) {
                 let (atom, atom_width) = self.parse_atom()?;
                 let (more, more_width) = self.parse_repetition(atom, atom_width)?;
@@ -233,7 +235,8 @@ impl Parser<'_> {
     }
 
     fn parse_bracket(&mut self) -> Result<(Vec<(char, char)>, bool), String> {
-        let (negated, mut ranges) = (self.eat("^"), Vec::new());
+        let negated = self.eat("^");
+        let mut ranges = Vec::new();
         while ranges.is_empty() || !self.eat("]") {
             let mut item = self.parse_bracket_item()?;
             if let [(first, last)] = &mut item[..]

@@ -60,11 +60,14 @@ pub(super) async fn seq(process: Process) -> ToolResult {
     let shown_digits = first.1.max(step.1);
     let scaled =
         |(value, own): (i128, usize)| value.saturating_mul(10i128.pow((digits - own) as u32));
-    let (first, step, last) = (scaled(first), scaled(step), scaled(last));
+    let first = scaled(first);
+    let step = scaled(step);
+    let last = scaled(last);
     let cut = 10i128.pow((digits - shown_digits) as u32);
     let shown = |value: i128| {
         let value = value / cut;
-        let (sign, size) = (if value < 0 { "-" } else { "" }, value.unsigned_abs());
+        let sign = if value < 0 { "-" } else { "" };
+        let size = value.unsigned_abs();
         if shown_digits == 0 {
             return format!("{sign}{size}");
         }
@@ -76,7 +79,9 @@ pub(super) async fn seq(process: Process) -> ToolResult {
     let end = first + steps * step;
     let width = if options.has('w') { shown(first).len().max(shown(end).len()) } else { 0 };
     let separator = options.value('s').unwrap_or("\n".into());
-    let (mut number, mut chunk, mut any) = (first, String::new(), false);
+    let mut number = first;
+    let mut chunk = String::new();
+    let mut any = false;
     while if step > 0 { number <= last } else { number >= last } {
         if any {
             chunk.push_str(&separator);

@@ -25,7 +25,9 @@ pub(super) const SHA256SUM: Options = Options::new(&[
 pub(super) async fn sha256sum(process: Process) -> ToolResult {
     let options = process.parse_options(&SHA256SUM).await?;
     let program = process.program_name();
-    let (mut status, mut bad, mut lost) = (0, 0, 0);
+    let mut status = 0;
+    let mut bad = 0;
+    let mut lost = 0;
     for name in options.input_files() {
         let mut reader = match process.open(&name).await {
             Ok(reader) => reader,
@@ -43,8 +45,8 @@ pub(super) async fn sha256sum(process: Process) -> ToolResult {
                 .await?;
             continue;
         }
-        let (digits, mut has_lines) =
-            (compute_checksum(&program, Reader::new(posix::Fd::Null)).await.len(), false);
+        let digits = compute_checksum(&program, Reader::new(posix::Fd::Null)).await.len();
+        let mut has_lines = false;
         for line in String::from_utf8_lossy(&reader.read_to_end().await).lines() {
             let is_sum =
                 |text: &str| text.len() == digits && text.bytes().all(|it| it.is_ascii_hexdigit());

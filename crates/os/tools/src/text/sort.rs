@@ -162,7 +162,8 @@ pub(super) async fn sort(process: Process) -> ToolResult {
         }
         keys.iter().fold(Ordering::Equal, |before, key| {
             before.then_with(|| {
-                let (a, b) = (extract_key(a, key, separator), extract_key(b, key, separator));
+                let a = extract_key(a, key, separator);
+                let b = extract_key(b, key, separator);
                 key.order.unwrap_or(order).compare(a, b)
             })
         })
@@ -212,7 +213,8 @@ pub(super) async fn sort(process: Process) -> ToolResult {
 /// `2`, `2,3`, `2n`, `2.3,2.5b`.
 fn parse_key(text: &str) -> Option<Key> {
     let (from, to) = text.split_once(',').unwrap_or((text, ""));
-    let (mut order, mut has_order) = (Order::default(), false);
+    let mut order = Order::default();
+    let mut has_order = false;
     let mut place = |text: &str, order: &mut Order| {
         let end = text.find(|c: char| c.is_ascii_alphabetic()).unwrap_or(text.len());
         let (numbers, letters) = text.split_at(end);
@@ -242,7 +244,8 @@ fn parse_key(text: &str) -> Option<Key> {
 
 /// The start and end of each field. Without a separator, a field includes its leading blanks.
 fn field_ranges(line: &[u8], separator: Option<u8>) -> Vec<(usize, usize)> {
-    let (mut fields, mut at) = (Vec::new(), 0);
+    let mut fields = Vec::new();
+    let mut at = 0;
     if let Some(separator) = separator {
         for part in line.split(|byte| *byte == separator) {
             fields.push((at, at + part.len()));

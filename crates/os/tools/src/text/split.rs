@@ -39,7 +39,8 @@ pub(super) async fn split(process: Process) -> ToolResult {
         None => Ok(default),
         Some(text) => parse_byte_count(&text).filter(|count| *count > 0).ok_or(text),
     };
-    let (length, lines) = (number('a', 2), number('l', 1000));
+    let length = number('a', 2);
+    let lines = number('l', 1000);
     let bytes = number('b', 0);
     let (length, lines, bytes) = match (length, lines, bytes) {
         (Ok(length), Ok(lines), Ok(bytes)) => (length, lines, bytes),

@@ -35,9 +35,11 @@ pub(super) async fn strings(process: Process) -> ToolResult {
                 continue;
             }
         };
-        let (mut run, mut offset) = (Vec::new(), 0u64);
+        let mut run = Vec::new();
+        let mut offset = 0u64;
         loop {
-            let (bytes, mut out) = (reader.read_some().await, Vec::new());
+            let bytes = reader.read_some().await;
+            let mut out = Vec::new();
             // The end of the file ends a run, as a NUL does.
             for &byte in if bytes.is_empty() { &[0][..] } else { &bytes } {
                 offset += 1;

@@ -10,7 +10,8 @@ pub(super) const TEE: Options =
 
 pub(super) async fn tee(process: Process) -> ToolResult {
     let options = process.parse_options(&TEE).await?;
-    let (mut files, mut status) = (Vec::new(), 0);
+    let mut files = Vec::new();
+    let mut status = 0;
     if options.has('i') {
         process.proc.set_disposition(SIGINT, Some(Disposition::Ignored));
     }

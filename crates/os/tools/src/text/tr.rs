@@ -16,7 +16,8 @@ pub(super) const TR: Options = Options::new(&[
 /// `tr [-d] [-s] [-c] SET1 [SET2]`, over bytes.
 pub(super) async fn tr(process: Process) -> ToolResult {
     let options = process.parse_options(&TR).await?;
-    let (delete, squeeze) = (options.has('d'), options.has('s'));
+    let delete = options.has('d');
+    let squeeze = options.has('s');
     let (first, second) = match options.operands.as_slice() {
         [first, second] => (expand_set(&first.text()), Some(expand_set(&second.text()))),
         [first] if delete || squeeze => (expand_set(&first.text()), None),
@@ -100,7 +101,8 @@ fn expand_set(text: &str) -> Vec<u8> {
 
 fn expand_ranges(text: &str) -> Vec<u8> {
     let text = unescape(text, Style::Format).bytes;
-    let (mut out, mut at) = (Vec::new(), 0);
+    let mut out = Vec::new();
+    let mut at = 0;
     while at < text.len() {
         if at + 2 < text.len() && text[at + 1] == b'-' && text[at] <= text[at + 2] {
             out.extend(text[at]..=text[at + 2]);

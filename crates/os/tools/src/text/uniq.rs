@@ -54,7 +54,9 @@ pub(super) async fn uniq(process: Process) -> ToolResult {
     let mut input = Input::new(&process, options.input_files());
     // Plain `uniq` prints a line at once; the options need to see the whole group first.
     let is_plain = !"cdDu".chars().any(|letter| options.has(letter));
-    let (mut first, mut first_key, mut count) = (Vec::new(), None, 0u64);
+    let mut first = Vec::new();
+    let mut first_key = None;
+    let mut count = 0u64;
     loop {
         let line = input.read_record(end).await?.map(|(line, _)| line);
         let line_key = line.as_deref().map(key);

@@ -14,7 +14,8 @@ pub(super) const WC: Options = Options::new(&[
 pub(super) async fn wc(process: Process) -> ToolResult {
     let options = process.parse_options(&WC).await?;
     let every = !"lwcmL".chars().any(|flag| options.has(flag));
-    let (mut rows, mut status) = (Vec::new(), 0);
+    let mut rows = Vec::new();
+    let mut status = 0;
     let mut total = [0u64; 5];
     for name in options.input_files() {
         let counts = match process.open(&name).await {

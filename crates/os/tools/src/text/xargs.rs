@@ -112,7 +112,9 @@ impl Settings {
 
 /// Splits at blanks, honouring quotes and backslashes.
 fn split_quoted_words(text: &str) -> Result<Vec<String>, &'static str> {
-    let (mut words, mut word, mut chars) = (Vec::new(), None::<String>, text.chars());
+    let mut words = Vec::new();
+    let mut word = None::<String>;
+    let mut chars = text.chars();
     while let Some(c) = chars.next() {
         match c {
             '\'' | '"' => {
@@ -154,7 +156,10 @@ pub(super) async fn xargs(process: Process) -> ToolResult {
             return process.fail(1, format!("Cannot open input file ‘{name}’: {error}")).await;
         }
     };
-    let (mut words, mut lines, mut bytes, mut status) = (Vec::new(), 0, 0, 0);
+    let mut words = Vec::new();
+    let mut lines = 0;
+    let mut bytes = 0;
+    let mut status = 0;
     let mut needs_run = !settings.skip_empty && settings.replace.is_none();
     'input: while let Some((record, _)) =
         reader.read_until(settings.delimiter.unwrap_or(b'\n')).await

@@ -20,7 +20,8 @@ pub(super) async fn xxd(process: Process) -> ToolResult {
     let canonical = process.name().ends_with("hexdump");
     let options = process.parse_options(if canonical { &HEXDUMP } else { &XXD }).await?;
     let number = |letter| options.value(letter).and_then(|text| posix::parse_byte_count(&text));
-    let (skip, bytes_max) = (number('s').unwrap_or(0), number('l').or(number('n')));
+    let skip = number('s').unwrap_or(0);
+    let bytes_max = number('l').or(number('n'));
     let mut input = super::input::Input::new(&process, options.input_files());
     let mut bytes = input.read_up_to(skip.saturating_add(bytes_max.unwrap_or(usize::MAX))).await?;
     let skipped = skip.min(bytes.len());
@@ -45,7 +46,8 @@ pub(super) async fn xxd(process: Process) -> ToolResult {
     }
     let columns = number('c').filter(|_| !canonical).unwrap_or(16).clamp(1, 256);
     let width = columns * 2 + columns.div_ceil(2);
-    let (mut before, mut starred) = (None, false);
+    let mut before = None;
+    let mut starred = false;
     for (at, line) in bytes.chunks(columns).enumerate() {
         if canonical && !options.has('v') && before == Some(line) {
             if !std::mem::replace(&mut starred, true) {
@@ -81,7 +83,9 @@ pub(super) async fn xxd(process: Process) -> ToolResult {
 
 /// hexdump's default format: two-byte little-endian words, with `*` for repeated lines.
 fn dump_words(bytes: &[u8], skipped: usize, shows_all: bool) -> String {
-    let (mut out, mut before, mut starred) = (String::new(), None, false);
+    let mut out = String::new();
+    let mut before = None;
+    let mut starred = false;
     for (at, line) in bytes.chunks(16).enumerate() {
         if before == Some(line) && !shows_all {
             if !std::mem::replace(&mut starred, true) {

@@ -67,7 +67,8 @@ pub(super) fn draw_row(
             format!("{} d", left_s / 86_400),
         ];
         let label = Style::for_class("note").first_fitting(axis.edge - axis.right() - 4.0, &forms);
-        let (x, y) = (axis.right() + 4.0, middle + 4.0);
+        let x = axis.right() + 4.0;
+        let y = middle + 4.0;
         items.extend(label.map(|label| text_item("note caution east", x, y, label)));
     }
     KeyRow { key: key.key.clone(), top, height, items, bars }
@@ -106,7 +107,8 @@ fn draw_version(version: &Version, cell: Rect, is_current: bool, starts_here: bo
         let mark = rounded_rect_path(Rect { width: 3.0, ..cell }, 1.5);
         items.push(path_item(format!("write {age}{lease}"), mark));
     }
-    let (mut x, y) = (cell.x + 6.0, cell.centre().y + 4.0);
+    let mut x = cell.x + 6.0;
+    let y = cell.centre().y + 4.0;
     let number = format!("v{}", version.version);
     let width = Style::for_class("address").width(&number);
     if x + width > cell.right() {

@@ -118,7 +118,8 @@ pub fn revisions_for_width(width: f64) -> u32 {
 }
 
 pub fn layout(report: &Report, view: &View) -> Diagram {
-    let (style, language) = (Style::for_class(NAME_CLASS), &view.language);
+    let style = Style::for_class(NAME_CLASS);
+    let language = &view.language;
     let names = text::key_names(report, names_width_max(view.width));
     let ranges: Vec<String> =
         report.watchers.iter().map(|watcher| range_text(watcher, language)).collect();

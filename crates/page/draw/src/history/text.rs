@@ -9,7 +9,8 @@ use crate::{Language, plural, texts, wording};
 
 /// The bytes of a typed prefix. `\xff` stands for one byte, as in the names of binary keys.
 pub fn parse_prefix(typed: &str) -> Vec<u8> {
-    let (mut bytes, mut rest) = (Vec::new(), typed.as_bytes());
+    let mut bytes = Vec::new();
+    let mut rest = typed.as_bytes();
     let digit = |byte: &u8| char::from(*byte).to_digit(16);
     while let [first, tail @ ..] = rest {
         let escape = match rest {
@@ -48,7 +49,8 @@ pub(super) fn elide_middle(name: &str, width: f64) -> String {
     }
     let chars: Vec<char> = name.chars().collect();
     let keeping = |kept: usize| -> String {
-        let (start, end) = (&chars[..kept / 3], &chars[chars.len() - (kept - kept / 3)..]);
+        let start = &chars[..kept / 3];
+        let end = &chars[chars.len() - (kept - kept / 3)..];
         start.iter().chain(&['\u{2026}']).chain(end).collect()
     };
     let chars_max = chars.len().min((width / style.width("0")) as usize);

@@ -51,8 +51,8 @@ pub(super) fn draw_row(
     let y = format_coordinate(middle);
     let shaft = match placed {
         Some((_, left, width, true)) => {
-            let (gap, after) =
-                (format_coordinate(left - 4.0), format_coordinate(left + width + 3.0));
+            let gap = format_coordinate(left - 4.0);
+            let after = format_coordinate(left + width + 3.0);
             format!(
                 "M{} {y}H{gap}M{after} {y}H{}",
                 format_coordinate(tail),

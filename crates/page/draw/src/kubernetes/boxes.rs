@@ -15,7 +15,9 @@ const PADDING: f64 = 10.0;
 impl Diagram {
     /// The outline and the header. `shows_pods` adds the machine's own pods to the header.
     pub(super) fn draw_machine_frame(&mut self, rect: Rect, machine: &Machine, shows_pods: bool) {
-        let (mut left, mut right, y) = (rect.x + 12.0, rect.right() - 12.0, rect.y + 19.0);
+        let mut left = rect.x + 12.0;
+        let mut right = rect.right() - 12.0;
+        let y = rect.y + 19.0;
         let mut shapes = vec![Shape::Outline(rect)];
         let mut tooltip = format!("{} {}", machine.name, machine.address);
         if let Some(name) =
@@ -72,7 +74,8 @@ impl Diagram {
     ) -> Rect {
         let (above, below) = if rect.height < 180.0 { (9.0, 7.0) } else { (13.0, PADDING) };
         let top = rect.y + BUS_OFFSET + above;
-        let (width, height) = (rect.width - 2.0 * PADDING, rect.bottom() - below - top);
+        let width = rect.width - 2.0 * PADDING;
+        let height = rect.bottom() - below - top;
         let inner = Rect::new(rect.x + PADDING, top, width, height);
         let is_wide =
             rect.width >= if machine.etcd.is_empty() { 290.0 } else { THREE_COLUMNS_WIDTH_MIN };
@@ -94,7 +97,8 @@ impl Diagram {
         [api, controllers @ ..]: &[Tile; 3],
     ) -> Rect {
         let height = ((inner.height - 26.0) / 2.0).min(50.0);
-        let (top, bottom) = (inner.y, inner.bottom() - height);
+        let top = inner.y;
+        let bottom = inner.bottom() - height;
         let share = if machine.etcd.is_empty() { 1.0 } else { 0.45 };
         let left = Rect::new(inner.x, bottom, inner.width * share, height);
         let server = Rect::new(inner.x, top, left.width, height)
@@ -142,7 +146,8 @@ impl Diagram {
             if machine.etcd.is_empty() { inner.width } else { (inner.width - between) / 2.0 };
         let row =
             |x: f64, index| Rect::new(x, inner.y, width, inner.height).grid_cell(index, 1, 3, gap);
-        let (server, spine) = (row(inner.x, 0), inner.x + 8.0);
+        let server = row(inner.x, 0);
+        let spine = inner.x + 8.0;
         // The controllers are indented for the line, and reach into the gap between the columns.
         let extra = if machine.etcd.is_empty() { 0.0 } else { (between - 6.0).min(16.0) };
         let mut y = server.bottom();
@@ -192,7 +197,8 @@ impl Diagram {
     /// Draws a machine that only runs etcd, and returns the point at which clients connect.
     pub(super) fn draw_etcd_machine(&mut self, rect: Rect, machine: &Machine) -> Point {
         self.draw_machine_frame(rect, machine, false);
-        let (width, height) = (rect.width - 2.0 * PADDING, rect.height - HEADER_HEIGHT - 8.0);
+        let width = rect.width - 2.0 * PADDING;
+        let height = rect.height - HEADER_HEIGHT - 8.0;
         let inner = Rect::new(rect.x + PADDING, rect.y + HEADER_HEIGHT, width, height);
         let fitting = ((inner.height + 4.0) / 36.0) as usize;
         let unused = &machine.unused_dirs[..machine.unused_dirs.len().min(1)];

@@ -85,14 +85,17 @@ impl Rect {
     pub(super) fn grid_cell(&self, index: usize, columns: usize, rows: usize, gap: f64) -> Rect {
         let width = (self.width + gap) / columns as f64;
         let height = (self.height + gap) / rows as f64;
-        let (column, row) = ((index % columns) as f64, (index / columns) as f64);
+        let column = (index % columns) as f64;
+        let row = (index / columns) as f64;
         Rect::new(self.x + column * width, self.y + row * height, width - gap, height - gap)
     }
 
     /// The same centre, with a size that is at most the given one.
     pub(super) fn clamp_size(&self, width: f64, height: f64) -> Rect {
-        let (width, height) = (self.width.min(width), self.height.min(height));
-        let (x, y) = (self.x + (self.width - width) / 2.0, self.y + (self.height - height) / 2.0);
+        let width = self.width.min(width);
+        let height = self.height.min(height);
+        let x = self.x + (self.width - width) / 2.0;
+        let y = self.y + (self.height - height) / 2.0;
         Rect::new(x, y, width, height)
     }
 }
@@ -100,22 +103,28 @@ impl Rect {
 impl Diagram {
     pub(super) fn draw_tile(&mut self, rect: Rect, tile: &Tile, machine: &str) {
         let padding = if rect.width >= 136.0 { 14.0 } else { 8.0 };
-        let (x, y, width) = (rect.centre_x(), rect.centre_y(), rect.width - padding);
+        let x = rect.centre_x();
+        let y = rect.centre_y();
+        let width = rect.width - padding;
         let name = Text::name_style(x, y - 3.0, Anchor::Middle).fit_or_truncate(width, &tile.names);
         let state =
             Text::note_style(x, y + 12.0, Anchor::Middle).fit_or_truncate(width, &tile.states);
         let mut shapes = vec![Shape::Outline(rect)];
         shapes.extend(name.map(|text| Shape::Text(text, false)));
         shapes.extend(state.map(|text| Shape::Text(text, true)));
-        let (kind, machine) = (GroupKind::Tile(tile.id), machine.into());
+        let kind = GroupKind::Tile(tile.id);
+        let machine = machine.into();
         self.groups.push(Group { kind, machine, tone: tile.tone, tooltip: tile.tooltip(), shapes });
     }
 
     /// A worker's box. A low one has no line for the kubelet, whose state then replaces the pod
     /// count if it is faulty.
     pub(super) fn draw_node(&mut self, rect: Rect, node: &Node) {
-        let (left, right, width) = (rect.x + 10.0, rect.right() - 10.0, rect.width - 20.0);
-        let (is_tall, kubelet) = (rect.height >= 64.0, &node.kubelet);
+        let left = rect.x + 10.0;
+        let right = rect.right() - 10.0;
+        let width = rect.width - 20.0;
+        let is_tall = rect.height >= 64.0;
+        let kubelet = &node.kubelet;
         let top = rect.y + if rect.height >= 48.0 { 19.0 } else { 16.0 };
         let name = Text::name_style(left, top, Anchor::Start).fit_or_truncate(width, &[&node.name]);
         let remaining_width = width - name.as_ref().map_or(0.0, Text::width) - 6.0;
@@ -163,8 +172,10 @@ impl Diagram {
     pub(super) fn draw_arrow(&mut self, points: &[Point], is_broken: bool) -> &mut Group {
         let group = self.draw_line(points, is_broken);
         if let [.., (from_x, from_y), (x, y)] = *points {
-            let (dx, dy) = ((x - from_x).clamp(-1.0, 1.0), (y - from_y).clamp(-1.0, 1.0));
-            let (base_x, base_y) = (x - 6.0 * dx, y - 6.0 * dy);
+            let dx = (x - from_x).clamp(-1.0, 1.0);
+            let dy = (y - from_y).clamp(-1.0, 1.0);
+            let base_x = x - 6.0 * dx;
+            let base_y = y - 6.0 * dy;
             let corner = |side: f64| (base_x + side * dy, base_y + side * dx);
             group.shapes.push(Shape::Arrowhead([(x, y), corner(4.0), corner(-4.0)]));
         }
@@ -184,7 +195,8 @@ pub(super) fn draw_pods(area: Rect, node: &Node) -> Vec<Shape> {
     let fitting = grids.find(|(_, _, columns, rows)| columns * rows >= node.pods.len());
     let (size, step, columns, rows) = fitting.unwrap_or(grid(POD_SIZES[POD_SIZES.len() - 1]));
     let square = |(index, (tone, tooltip)): (usize, &(Tone, String))| {
-        let (column, row) = ((index % columns) as f64, (index / columns) as f64);
+        let column = (index % columns) as f64;
+        let row = (index / columns) as f64;
         let rect = Rect::new(area.x + column * step, area.y + row * step, size, size);
         Shape::Pod(rect, *tone, tooltip.clone())
     };

@@ -66,7 +66,8 @@ fn check_control_plane(context: &Context, model: &Model) -> Option<Headline> {
 }
 
 fn check_etcd(context: &Context, _: &Model) -> Option<Headline> {
-    let (frame, language) = (context.frame, context.language);
+    let frame = context.frame;
+    let language = context.language;
     if etcd::leader(frame).is_some() {
         return None;
     }
@@ -98,7 +99,8 @@ fn check_etcd(context: &Context, _: &Model) -> Option<Headline> {
 }
 
 fn check_data_loss(context: &Context, _: &Model) -> Option<Headline> {
-    let (language, leader) = (context.language, etcd::leader(context.frame)?);
+    let language = context.language;
+    let leader = etcd::leader(context.frame)?;
     let keys = context.format_key_count(leader.keys);
     let text = match etcd::detect_data_loss(context.reports, leader)?.keys_before {
         Some(before) => language.fill("etcd restarted empty: {0} \u{2192} {1}", &[&before, &keys]),
@@ -115,8 +117,8 @@ fn check_data_loss(context: &Context, _: &Model) -> Option<Headline> {
 }
 
 fn check_api_server(context: &Context, _: &Model) -> Option<Headline> {
-    let (language, servers) =
-        (context.language, component_instances(context, Component::ApiServer));
+    let language = context.language;
+    let servers = component_instances(context, Component::ApiServer);
     if servers
         .iter()
         .any(|server| server.state == RunState::Running && !has_broken_connection(server))
@@ -183,8 +185,10 @@ fn check_controllers(context: &Context, _: &Model) -> Option<Headline> {
 
 /// Failures that the control plane survives.
 fn check_redundancy(context: &Context, model: &Model) -> Option<Headline> {
-    let (language, leader) = (context.language, etcd::leader(context.frame)?);
-    let (up, voters) = (etcd::reachable_voters(context.frame, leader), etcd::voter_count(leader));
+    let language = context.language;
+    let leader = etcd::leader(context.frame)?;
+    let up = etcd::reachable_voters(context.frame, leader);
+    let voters = etcd::voter_count(leader);
     if up < voters {
         let spare = up - etcd::quorum(leader);
         let detail = match spare {

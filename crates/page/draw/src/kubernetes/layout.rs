@@ -29,7 +29,8 @@ pub fn layout(model: &Model, width: f64, height: f64) -> Diagram {
     let tall = (width / tall_width).min(height / 320.0);
     let low = (width / (roomy + 320.0)).min(height / 196.0);
     let scale = tall.max(low).clamp(1.0, SCALE_MAX);
-    let (width, height) = ((width / scale).round(), (height / scale).round());
+    let width = (width / scale).round();
+    let height = (height / scale).round();
     let mut diagram = Diagram { width, height, groups: Vec::new() };
     let margin = if width < 600.0 { 8.0 } else { 14.0 };
     let area = Rect::new(margin, 2.0, width - 2.0 * margin, height - 9.0);
@@ -97,7 +98,8 @@ impl Diagram {
     ) -> Vec<(Rect, &'m Tile)> {
         let (width_min, width_max) = total_width(model);
         let share = (area.width - width_min) / (width_max - width_min);
-        let (mut x, mut servers) = (area.x, Vec::new());
+        let mut x = area.x;
+        let mut servers = Vec::new();
         for (index, (machine, (width_min, width_max))) in
             model.machines.iter().zip(machine_widths(model)).enumerate()
         {
@@ -110,7 +112,8 @@ impl Diagram {
                 let rect = Rect::new(x, area.y + etcd_top, width, area.height - etcd_top);
                 let (end_x, end_y) = self.draw_etcd_machine(rect, machine);
                 if let Some((server, tile)) = servers.last().filter(|_| index == servers.len()) {
-                    let (y, turn) = (server.centre_y(), rect.x - 14.0);
+                    let y = server.centre_y();
+                    let turn = rect.x - 14.0;
                     self.draw_etcd_connection(
                         &[(server.right(), y), (turn, y), (turn, end_y), (end_x, end_y)],
                         tile,
@@ -140,7 +143,8 @@ impl Diagram {
         rows: usize,
     ) -> Vec<(Rect, bool)> {
         let mut workers: Vec<&Node> = model.workers.iter().collect();
-        let (cells, mut places) = (columns * rows, Vec::new());
+        let cells = columns * rows;
+        let mut places = Vec::new();
         let cell = |index| area.grid_cell(index, columns, rows, 8.0);
         if workers.len() > cells {
             workers.sort_by_key(|node| node.kubelet.tone);
@@ -176,17 +180,19 @@ impl Diagram {
         }
         let area = area.clamp_size(kubectl_width + gap + width + side_width, BOX_HEIGHT.1);
         let boxes = Rect::new(area.x + kubectl_width + gap, area.y, width, area.height);
-        let (servers, bus) =
-            (self.draw_machines(model, boxes, BUS_OFFSET + 8.0), area.y + BUS_OFFSET);
+        let servers = self.draw_machines(model, boxes, BUS_OFFSET + 8.0);
+        let bus = area.y + BUS_OFFSET;
         let (Some((first, _)), Some((last, _))) = (servers.first(), servers.last()) else {
             return true;
         };
-        let (is_single, is_broken) = (servers.len() == 1, model.kubectl.is_broken);
+        let is_single = servers.len() == 1;
+        let is_broken = model.kubectl.is_broken;
         let tile = |y: f64| Rect::new(area.x, y - 22.0, kubectl_width, 44.0);
         let kubectl = match &model.endpoint {
             _ if is_single => tile(first.centre_y()),
             Some(endpoint) => {
-                let (shared, kubectl) = (tile(bus), tile(bus + 76.0));
+                let shared = tile(bus);
+                let kubectl = tile(bus + 76.0);
                 self.draw_tile(shared, endpoint, "");
                 self.draw_arrow(
                     &[(shared.centre_x(), kubectl.y), (shared.centre_x(), shared.bottom())],
@@ -239,7 +245,8 @@ impl Diagram {
         let area = area.clamp_size(width + SPINE, BOX_HEIGHT.1 + gap + clients_height);
         let boxes = Rect::new(area.x + SPINE, area.y, width, area.height - gap - clients_height);
         let servers = self.draw_machines(model, boxes, 0.0);
-        let (top, bus) = (boxes.bottom() + gap, (boxes.bottom() + gap * 0.55).round());
+        let top = boxes.bottom() + gap;
+        let bus = (boxes.bottom() + gap * 0.55).round();
         let kubectl_width = (width * 0.16).clamp(62.0, 96.0);
         let rest = width - kubectl_width - 8.0;
         let columns = model.workers.len().clamp(1, ((rest + 8.0) / 124.0).max(1.0) as usize);
@@ -255,7 +262,8 @@ impl Diagram {
             .map(|(rect, is_broken)| ((rect.centre_x(), rect.y), *is_broken))
             .collect();
         self.draw_branches(&[(area.x, bus)], &ends, |(x, _)| (x, bus));
-        let (start, is_broken) = ((area.x, bus), model.kubectl.is_broken);
+        let start = (area.x, bus);
+        let is_broken = model.kubectl.is_broken;
         match servers[..] {
             [] => {}
             [(rect, _)] => {
@@ -309,7 +317,8 @@ impl Diagram {
             return false;
         }
         let spare = (height - 52.0).max(0.0);
-        let (height, mut y) = (height - spare, area.y + spare * rows as f64 / 2.0);
+        let height = height - spare;
+        let mut y = area.y + spare * rows as f64 / 2.0;
         let tiles_height = (height + 4.0) * tile_rows as f64 - 4.0;
         for machine in &model.machines {
             let rect = Rect::new(area.x, y, area.width, tiles_height + padding);
@@ -343,7 +352,8 @@ impl Diagram {
 
     /// A machine's box with its name at the left, beside the tiles.
     fn draw_row_label(&mut self, rect: Rect, machine: &Machine) {
-        let (x, y) = (rect.x + 10.0, rect.centre_y());
+        let x = rect.x + 10.0;
+        let y = rect.centre_y();
         let name =
             Text::name_style(x, y - 3.0, Anchor::Start).fit_or_truncate(104.0, &[&machine.name]);
         let address = Text { is_data: true, ..Text::note_style(x, y + 12.0, Anchor::Start) };
@@ -394,8 +404,8 @@ impl Diagram {
         if rows == 1 && area.width < 480.0 {
             tiles.retain(|tile| !["data-dir", "nodes"].contains(&tile.id));
         }
-        let (columns, area) =
-            (tiles.len().div_ceil(rows), area.clamp_size(1100.0, 56.0 * rows as f64));
+        let columns = tiles.len().div_ceil(rows);
+        let area = area.clamp_size(1100.0, 56.0 * rows as f64);
         for (index, tile) in tiles.iter().enumerate() {
             self.draw_tile(area.grid_cell(index, columns, rows, 5.0), tile, "");
         }

@@ -215,7 +215,8 @@ impl Model {
         self.workers.append(&mut nodes);
         if is_only_host {
             let etcd = context.frame.members.iter().map(|member| context.lab_member_tile(member));
-            let (name, etcd) = (tiles::ETCD.into(), etcd.collect());
+            let name = tiles::ETCD.into();
+            let etcd = etcd.collect();
             self.machines.push(Machine { name, etcd, ..Machine::default() });
         }
     }

@@ -234,7 +234,8 @@ impl Context<'_> {
             Role::Learner => (Tone::Good, texts("learner")),
             _ => (Tone::Good, texts("follower")),
         };
-        let (role, keys) = (self.language.say(role), self.format_key_count(member.keys));
+        let role = self.language.say(role);
+        let keys = self.format_key_count(member.keys);
         let states = vec![format!("{role} \u{b7} {keys}"), role.into()];
         let has_lost_data = etcd::detect_data_loss(self.reports, member).is_some();
         Tile { states, tone: if has_lost_data { Tone::Bad } else { tone }, ..process }
@@ -248,7 +249,8 @@ impl Context<'_> {
             Status::Stopped | Status::Crashed => RunState::Down,
         };
         let (tone, states) = self.describe_run_state(&state, 0);
-        let (names, notes) = (vec![member.name.clone()], member.client_urls.clone());
+        let names = vec![member.name.clone()];
+        let notes = member.client_urls.clone();
         let is_up = etcd::is_running(member);
         let tile = Tile { names, states, tone, notes, is_up, ..unstarted_tile(Component::Etcd) };
         self.etcd_tile(tile, Some(member))

@@ -80,7 +80,8 @@ impl TimeAxis {
         let steps = [5, 10, 15, 30, 60, 120, 300, 600, 900, 1_800, 3_600];
         let step = steps.into_iter().find(is_wide).unwrap_or(7_200);
         for second in (self.start_s.next_multiple_of(step)..=self.end_s).step_by(step as usize) {
-            let (x, label) = (self.x(second), wording::format_minutes(second));
+            let x = self.x(second);
+            let label = wording::format_minutes(second);
             let half = Style::for_class(TEXT_CLASS).width(&label) / 2.0;
             items.push(path_item(
                 "grid",
@@ -178,7 +179,8 @@ fn plot_lines(
         ));
     }
     if highest.is_none() && chart == Chart::Fsync {
-        let (x, note) = ((axis.left + axis.right) / 2.0, language.say("No writes in this period"));
+        let x = (axis.left + axis.right) / 2.0;
+        let note = language.say("No writes in this period");
         let class = format!("{TEXT_CLASS} axis");
         items.extend(fitted_text(
             &class,
@@ -224,7 +226,8 @@ fn round_up(chart: Chart, value: u64) -> u64 {
 
 /// A path through the points, interrupted where one is missing. A lone point is a dot.
 fn polyline(points: impl Iterator<Item = Option<(f64, f64)>>) -> String {
-    let (mut path, mut is_drawing) = (String::new(), false);
+    let mut path = String::new();
+    let mut is_drawing = false;
     for point in points {
         match (point, is_drawing) {
             (Some((x, y)), true) => {
@@ -247,7 +250,8 @@ fn plot_leadership(metrics: &Metrics, width: f64, height: f64, language: &Langua
     let left = names.fold(14.0, f64::max).min(width / 3.0);
     let axis = TimeAxis::new(metrics, left + 6.0, width, height);
     let row = (axis.bottom - 2.0) / metrics.members.len().max(1) as f64;
-    let (band, has_text) = ((row - 1.5).min(30.0), row >= 12.0);
+    let band = (row - 1.5).min(30.0);
+    let has_text = row >= 12.0;
     let state = |sample: &Sample| match sample {
         Sample::Absent => None,
         Sample::Down => Some(("down", texts("down"))),

@@ -68,9 +68,11 @@ pub fn group_writes(
     let mut groups: Vec<WriteGroup> = Vec::new();
     // The earlier writes, with their command.
     let mut earlier: Vec<(&WriteView, ObjectKey, Option<&Command>)> = Vec::new();
-    let (mut newest_id, mut last_caused_us) = (0, None);
+    let mut newest_id = 0;
+    let mut last_caused_us = None;
     for write in writes {
-        let (writer, is_lease) = (Writer::from_program(&write.program), is_lease(&write.key));
+        let writer = Writer::from_program(&write.program);
+        let is_lease = is_lease(&write.key);
         if is_lease && !has_leases {
             continue;
         }

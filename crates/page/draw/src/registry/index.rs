@@ -112,7 +112,9 @@ impl KeyIndex {
     /// The keys and directories directly in a directory, in key order.
     pub fn children(&self, directory: &[u8]) -> Vec<Child> {
         let Range { mut start, end } = self.prefix_range(directory);
-        let (mut children, entries, from) = (Vec::new(), &self.entries[..end], directory.len());
+        let mut children = Vec::new();
+        let entries = &self.entries[..end];
+        let from = directory.len();
         while start < end {
             let Entry { key, name_start, .. } = &entries[start];
             let mut child = Child { start, keys: 1, path_length: key.len(), is_directory: false };

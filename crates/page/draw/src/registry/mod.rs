@@ -22,7 +22,8 @@ pub fn format_count(number: u64) -> String {
         0..10_000 => number.to_string(),
         10_000..1_000_000 => format!("{}\u{202f}{:03}", number / 1000, number % 1000),
         _ => {
-            let (millions, thousands) = (number / 1_000_000, number / 1000 % 1000);
+            let millions = number / 1_000_000;
+            let thousands = number / 1000 % 1000;
             format!("{millions}\u{202f}{thousands:03}\u{202f}{:03}", number % 1000)
         }
     }

@@ -11,7 +11,8 @@ pub(super) fn layout(weights: &[f64], mut free: Area) -> Vec<Area> {
         let sum: f64 = rest.iter().sum();
         let (x, y, width, height) = free;
         // The area per unit of weight, and the length of the side that the row runs along.
-        let (scale, side) = (width * height / sum, width.min(height));
+        let scale = width * height / sum;
+        let side = width.min(height);
         // The worst aspect ratio in a row.
         let worst = |row: &[f64]| {
             let deep = row.iter().sum::<f64>() * scale / side;

@@ -80,7 +80,9 @@ pub struct Tile {
 
 /// Aggregates the zoomed directory in one pass over its keys. Also returns its totals.
 pub fn aggregate_children(explorer: &Explorer) -> (TileCandidates, Totals) {
-    let (keys, zoom, metric) = (explorer.matching_keys(), explorer.zoomed_dir(), explorer.metric);
+    let keys = explorer.matching_keys();
+    let zoom = explorer.zoomed_dir();
+    let metric = explorer.metric;
     let is_root = zoom == ROOT.as_bytes();
     let text = |child: Child| String::from_utf8_lossy(&keys.path(child)[zoom.len()..]);
     let mut children = keys.children(zoom);
@@ -107,7 +109,8 @@ pub fn aggregate_children(explorer: &Explorer) -> (TileCandidates, Totals) {
     }
     // The most important children so far: priority, weight and child.
     let mut first: Vec<(u64, u64, Child)> = Vec::new();
-    let (mut largest_other, mut threshold) = (0, 0);
+    let mut largest_other = 0;
+    let mut threshold = 0;
     for child in &children {
         let weight = match metric {
             Metric::Keys => child.keys as u64,
@@ -130,7 +133,8 @@ pub fn aggregate_children(explorer: &Explorer) -> (TileCandidates, Totals) {
         }
     }
     let share = |(_, weight, child): (u64, u64, Child)| {
-        let (node, path) = (node(child), text(child));
+        let node = node(child);
+        let path = text(child);
         let name = node.name();
         let label = match kubectl_name(&name).filter(|_| is_root) {
             Some(alias) => format!("{name} ({alias})"),
@@ -153,7 +157,8 @@ pub fn aggregate_children(explorer: &Explorer) -> (TileCandidates, Totals) {
         _ => ChildKind::Keys,
     };
     let first = first.into_iter().map(share).collect();
-    let (children, weight) = (children.len(), metric.value_in(totals));
+    let children = children.len();
+    let weight = metric.value_in(totals);
     (TileCandidates { first, children, weight, largest_other, metric, child_kind }, totals)
 }
 
@@ -260,7 +265,8 @@ fn fit_labels(shares: &[TileContent], size: (f64, f64), enlargement_max: f64) ->
 /// Twice the weight gets at least 9% more area. Equal areas would not do, because the gaps take
 /// more from a narrow tile than from a square one.
 fn preserve_area_order(areas: &mut [f64], ascending: &[(usize, &TileContent)]) -> f64 {
-    let (mut largest, mut previous_weight) = (0.0_f64, 1.0);
+    let mut largest = 0.0_f64;
+    let mut previous_weight = 1.0;
     for equals in ascending.chunk_by(|a, b| a.1.weight == b.1.weight) {
         let weight = equals[0].1.weight as f64;
         // The cap keeps one huge tile from using up the allowed enlargement.
@@ -331,7 +337,8 @@ impl<'s> Label<'s> {
 
     /// The number of words on each line.
     fn wrap(&self, width: f64) -> Vec<usize> {
-        let (mut lines, mut used) = (Vec::new(), 0.0);
+        let mut lines = Vec::new();
+        let mut used = 0.0;
         for (_, own) in &self.words {
             match lines.last_mut() {
                 Some(words) if used + own <= width => (*words, used) = (*words + 1, used + own),
@@ -365,7 +372,8 @@ impl<'s> Label<'s> {
             .collect();
         let is_inline = lines.len() == 1 && !self.fits_stacked(inner_size(area));
         let (x, y, width, height) = area;
-        let (width, height) = ((width - GAP).max(0.0), (height - GAP).max(0.0));
+        let width = (width - GAP).max(0.0);
+        let height = (height - GAP).max(0.0);
         Tile { content: self.content.clone(), x, y, width, height, lines, is_inline }
     }
 }

@@ -70,7 +70,8 @@ fn protobuf_field_ranges(bytes: &[u8], message: Range<usize>, number: usize) -> 
         *at += length;
         Some(groups.fold(0, |sum, byte| sum << 7 | usize::from(byte & 0x7f)))
     };
-    let (mut found, mut at) = (Vec::new(), message.start);
+    let mut found = Vec::new();
+    let mut at = message.start;
     while let (Some(tag), Some(length)) = (varint(&mut at), varint(&mut at)) {
         // A Secret's only other wire type is the varint, which has just been read.
         if tag & 7 == 2 {
@@ -132,7 +133,8 @@ pub fn hex_dump(value: &[u8], decoded: &DecodedValue, folds: bool) -> Vec<DumpSe
         }
         DumpSection { is_folded, offsets, runs }
     };
-    let (head, end) = (HEAD_ROWS * ROW_BYTES, value.len().min(DUMP_MAX));
+    let head = HEAD_ROWS * ROW_BYTES;
+    let end = value.len().min(DUMP_MAX);
     // Resume one row above the value, which ends its own row if it fits in one.
     let resume = |it: &Range<usize>| {
         it.start.min(it.end.saturating_sub(ROW_BYTES)).saturating_sub(ROW_BYTES)

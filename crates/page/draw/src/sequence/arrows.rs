@@ -66,7 +66,8 @@ pub(super) fn draw(grid: &Grid, messages: &[(&Message, u32)], labels: &mut Label
 fn x_range(grid: &Grid, message: &Message, all: &[(&Message, u32)]) -> Option<(f64, f64)> {
     let stretch = grid.axis.interval_at(message.sent_us);
     if !stretch.is_idle {
-        let (left, right) = (grid.axis.x(message.sent_us), grid.axis.x(message.arrives_us));
+        let left = grid.axis.x(message.sent_us);
+        let right = grid.axis.x(message.arrives_us);
         // A heartbeat that only coincides with other events has no stretch of its own.
         return grid.axis.has_event(message).then_some((left, right));
     }
@@ -112,7 +113,8 @@ fn endpoints(grid: &Grid, message: &Message, left: f64, right: f64) -> (Point, P
 
 fn arrowhead_path(from: Point, to: Point, is_small: bool) -> String {
     let size = if is_small { 4.5 } else { 7.0 } / from.distance(to).max(1.0);
-    let (x, y) = ((to.x - from.x) * size, (to.y - from.y) * size);
+    let x = (to.x - from.x) * size;
+    let y = (to.y - from.y) * size;
     let corner = |side: f64| Point { x: to.x - x + side * y, y: to.y - y - side * x };
     polyline_path(&[to, corner(0.42), corner(-0.42)], true)
 }
@@ -122,7 +124,8 @@ fn add_labels(grid: &Grid, drawn: &[(&Message, Point, Point)], labels: &mut Labe
     let key = |it: &Message| (it.sent_us, message_name(it, grid.language));
     let mut has_heartbeat = false;
     for (at, (message, ..)) in drawn.iter().enumerate() {
-        let (own, Style { tone, rank }) = (key(message), style(message));
+        let own = key(message);
+        let Style { tone, rank } = style(message);
         let is_same =
             |other: &&(&Message, Point, Point)| other.0.sent_us == own.0 && key(other.0) == own;
         let is_repeated =
@@ -223,7 +226,8 @@ fn full_name(message: &Message, language: &Language) -> String {
 fn describe_message(grid: &Grid, message: &Message, count: u32) -> String {
     let Message { term, index, entries, .. } = message;
     let language = grid.language;
-    let (from, to) = (grid.lane_name(message.from), grid.lane_name(message.to));
+    let from = grid.lane_name(message.from);
+    let to = grid.lane_name(message.to);
     let mut facts = vec![format!("{from} \u{2192} {to}: {}", full_name(message, language))];
     match message.kind {
         K::Call if !message.key.is_empty() => facts.push(language.fill("key {0}", &[&message.key])),

@@ -170,7 +170,8 @@ fn event_messages<'a>(messages: &[(&'a Message, u32)]) -> Vec<&'a Message> {
 
 /// All stretches of a sequence, without their positions.
 fn build_intervals(sequence: &Sequence, events: &[&Message]) -> Vec<Interval> {
-    let (start_us, end_us) = (sequence.start_us, sequence.end_us);
+    let start_us = sequence.start_us;
+    let end_us = sequence.end_us;
     let mut times: Vec<Micros> = (events.iter().flat_map(|it| [it.sent_us, it.arrives_us]))
         .chain(sequence.changes.iter().map(|change| change.time_us))
         .chain(sequence.partitions.iter().map(|partition| partition.time_us))
@@ -181,7 +182,8 @@ fn build_intervals(sequence: &Sequence, events: &[&Message]) -> Vec<Interval> {
     times.insert(0, start_us);
     times.push(end_us);
     let stretch = |pair: &[Micros]| {
-        let (start_us, end_us) = (pair[0], pair[1]);
+        let start_us = pair[0];
+        let end_us = pair[1];
         let sent = &events[..events.partition_point(|it| it.sent_us <= start_us)];
         let in_flight = sent.iter().rev().take(64).filter(|it| it.arrives_us >= end_us);
         let weight = |message: &&Message| match message.kind {

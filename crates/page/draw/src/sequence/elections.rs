@@ -84,7 +84,8 @@ pub fn histogram(
     language: &Language,
 ) -> Histogram {
     let times = || runs.iter().flatten().map(|run| run.duration_us);
-    let (shortest_us, longest_us) = (times().min().unwrap_or(0), times().max().unwrap_or(0));
+    let shortest_us = times().min().unwrap_or(0);
+    let longest_us = times().max().unwrap_or(0);
     let start_us = shortest_us.min(1_000_000) / 500_000 * 500_000;
     let span_us = longest_us.max(2_400_000) - start_us;
     let mut sizes = (0..8).flat_map(|power| [1, 2, 5].map(|it| BIN_US_MIN * it * 10u64.pow(power)));
@@ -125,7 +126,8 @@ pub fn histogram(
     let size = (4..=36).rev().map(|halves| f64::from(halves) / 2.0).find(fits).unwrap_or(2.0);
     let mut dots = Vec::new();
     for (bin, runs) in bins.iter().enumerate() {
-        let ((left, width), columns) = (extent(bin), columns(bin, size).max(1));
+        let (left, width) = extent(bin);
+        let columns = columns(bin, size).max(1);
         let left = left + (width - columns as f64 * size) / 2.0;
         dots.extend(runs.iter().enumerate().map(|(at, run)| Dot {
             run: *run,
@@ -168,7 +170,8 @@ pub fn histogram(
             50 => language.fill("median {0}", &[&format_seconds(time_us)]),
             _ => language.fill("95th percentile {0}", &[&format_seconds(time_us)]),
         };
-        let (x, label_width) = (x(time_us), Style::for_class("note").width(&label));
+        let x = x(time_us);
+        let label_width = Style::for_class("note").width(&label);
         items.push(path_item("percentile", line_path((x, y - 10.0), (x, base))));
         items.push(if x + 5.0 + label_width <= width {
             text_item("note east", x + 5.0, y, label)

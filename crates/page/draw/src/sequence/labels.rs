@@ -113,7 +113,8 @@ impl Labels {
     }
 
     pub(super) fn place(mut self) -> Vec<Item> {
-        let (mut wanted, mut items) = (std::mem::take(&mut self.pending), Vec::new());
+        let mut wanted = std::mem::take(&mut self.pending);
+        let mut items = Vec::new();
         wanted.sort_by_key(|label| label.rank);
         for label in wanted {
             let best = label
@@ -123,7 +124,8 @@ impl Labels {
             let Some((words, at)) = best else { continue };
             self.occupied.push(at);
             if !label.class.contains("time") {
-                let (width, height) = (at.right - at.left, at.bottom - at.top);
+                let width = at.right - at.left;
+                let height = at.bottom - at.top;
                 let cell = Rect { x: at.left, y: at.top, width, height };
                 items.push(path_item("backing", rounded_rect_path(cell, 3.0)));
             }
@@ -172,7 +174,8 @@ fn text_box(Rect { x, y, width, height }: Rect) -> TextBox {
 }
 
 fn line_crosses_box(from: Point, to: Point, at: &TextBox) -> bool {
-    let (top, bottom) = (at.top.max(from.y.min(to.y)), at.bottom.min(from.y.max(to.y)));
+    let top = at.top.max(from.y.min(to.y));
+    let bottom = at.bottom.min(from.y.max(to.y));
     let x = |y: f64| from.x + (to.x - from.x) * (y - from.y) / (to.y - from.y);
     top < bottom && x(top).min(x(bottom)) < at.right && x(top).max(x(bottom)) > at.left
 }

@@ -43,7 +43,8 @@ fn split_into_periods<T: PartialEq>(
     grid: &Grid,
     value_at: impl Fn(Micros) -> T,
 ) -> Vec<(T, f64, f64)> {
-    let (sequence, axis) = (grid.sequence, &grid.axis);
+    let sequence = grid.sequence;
+    let axis = &grid.axis;
     let changes = sequence.changes.iter().map(|change| change.time_us);
     let mut times: Vec<Micros> = (changes.chain(sequence.partitions.iter().map(|it| it.time_us)))
         .filter(|time_us| *time_us > axis.start_us())
@@ -53,7 +54,8 @@ fn split_into_periods<T: PartialEq>(
     times.dedup();
     let mut periods: Vec<(T, f64, f64)> = Vec::new();
     for time_us in times {
-        let (value, x) = (value_at(time_us), axis.x(time_us));
+        let value = value_at(time_us);
+        let x = axis.x(time_us);
         match periods.last_mut() {
             Some(last) if last.0 == value => continue,
             Some(last) => last.2 = x,
@@ -128,7 +130,8 @@ fn is_stale_leader(grid: &Grid, leader: &StateChange, time_us: Micros) -> bool {
 }
 
 fn draw_bands(grid: &Grid, lane: u16, background: &mut Vec<Item>, labels: &mut Labels) {
-    let (y, language) = (grid.y(lane), grid.language);
+    let y = grid.y(lane);
+    let language = grid.language;
     let say = |english| language.say(english).to_string();
     for (kind, left, right) in split_into_periods(grid, |time_us| band_at(grid, lane, time_us)) {
         let (class, texts) = match kind {
@@ -257,7 +260,8 @@ fn partition_text(grid: &Grid, links: &[(u16, u16)]) -> String {
     let side: Vec<u16> = members.iter().copied().filter(|it| targets(*it) == others).collect();
     let names =
         |lanes: &[u16]| lanes.iter().map(|it| grid.lane_name(*it)).collect::<Vec<_>>().join(",");
-    let (one_way, sides) = (side.len() * others.len(), (names(&side), names(&others)));
+    let one_way = side.len() * others.len();
+    let sides = (names(&side), names(&others));
     let is_mutual = links.iter().all(|(from, to)| links.contains(&(*to, *from)));
     match links.len() {
         count if count == one_way => {

@@ -122,7 +122,8 @@ fn build_diagram(sequence: &Sequence, view: &View, has_clients: bool) -> Diagram
     let language = &view.language;
     let tall_enough = view.height / (sequence.lanes.len() as f64 * 60.0 + 60.0);
     let scale = (view.width / 800.0).min(tall_enough).clamp(1.0, 1.5);
-    let (width, height) = ((view.width / scale).max(240.0), view.height / scale);
+    let width = (view.width / scale).max(240.0);
+    let height = view.height / scale;
     let free = height - TERMS_HEIGHT - TIMES_HEIGHT - 6.0;
     let mut rows = lane_rows(sequence, free, language);
     rows.retain(|(_, lanes)| has_clients || sequence.lanes[lanes[0]].is_member);
@@ -137,8 +138,10 @@ fn build_diagram(sequence: &Sequence, view: &View, has_clients: bool) -> Diagram
     let style = Style::for_class("client-name");
     let name_width = rows.iter().map(|(name, _)| style.width(name)).fold(0.0, f64::max);
     let name_width = name_width.min(width * 0.27);
-    let (left, right) = (MARGIN + name_width + 8.0, width - MARGIN);
-    let (mut background, mut ys) = (Vec::new(), vec![0.0; sequence.lanes.len()]);
+    let left = MARGIN + name_width + 8.0;
+    let right = width - MARGIN;
+    let mut background = Vec::new();
+    let mut ys = vec![0.0; sequence.lanes.len()];
     let mut lines = String::new();
     for (row, (name, lanes)) in rows.iter().enumerate() {
         let y = first_y + row as f64 * pitch;
@@ -210,14 +213,16 @@ fn elide_middle(name: &str, width: f64) -> String {
 
 /// Shades the compressed stretches, and writes their durations and the times between them.
 fn draw_time_axis(grid: &Grid, background: &mut Vec<Item>, labels: &mut Labels) {
-    let (y, top) = (grid.bottom + TIMES_HEIGHT / 2.0, grid.top + TERMS_HEIGHT);
+    let y = grid.bottom + TIMES_HEIGHT / 2.0;
+    let top = grid.top + TERMS_HEIGHT;
     let axis = &grid.axis;
     let now = wording::format_time(axis.end_us());
     let x = axis.right() - Style::for_class("note").width(&now) / 2.0;
     labels.add(0, "note time", vec![now], vec![Point { x, y }]);
     let mut was_idle = true;
     for stretch in axis.intervals() {
-        let (left, right) = (stretch.left, stretch.right);
+        let left = stretch.left;
+        let right = stretch.right;
         if stretch.is_idle {
             let cell = Rect {
                 x: left + 3.0,

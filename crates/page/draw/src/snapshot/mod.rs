@@ -140,7 +140,8 @@ pub fn estimate_savings(summary: &Summary) -> Vec<SpaceSaving> {
 
 /// The most useful true sentence about the size of the file.
 pub fn headline(summary: &Summary, language: &Language) -> String {
-    let (space, size) = (&summary.space, format_bytes(summary.file_bytes));
+    let space = &summary.space;
+    let size = format_bytes(summary.file_bytes);
     let live = format_bytes(space.live_bytes);
     let keys =
         language.fill(plural(summary.keys, "{0} key", "{0} keys"), &[&format_count(summary.keys)]);

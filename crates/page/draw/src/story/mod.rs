@@ -235,7 +235,8 @@ impl Run {
         let opening = setup.and_then(frame::Scene::opening);
         let opening = opening
             .map(|script| RecordedInput { time_us: 0, what: SessionInput::Opening { script } });
-        let (members, profile) = (self.members, self.profile.into());
+        let members = self.members;
+        let profile = self.profile.into();
         let own = SessionOptions { seed: SEED, members, profile, ..SessionOptions::default() };
         let ends = SCENES.iter().filter(|scene| scene.run == self).map(|scene| scene.end_ms);
         SessionLog {

@@ -94,8 +94,11 @@ impl Layout {
         let trunk_top = bar_top((shown.len() - 1) as f64 / 2.0);
         if first_fork.is_some() {
             let known = shown.iter().map(|at| &branches[*at]).max_by_key(|it| it.known_us);
-            let (data, from) = (known.unwrap_or(&branches[current]), Moment::default());
-            let (until, top, right) = (first_fork, trunk_top, axis.trunk_right);
+            let data = known.unwrap_or(&branches[current]);
+            let from = Moment::default();
+            let until = first_fork;
+            let top = trunk_top;
+            let right = axis.trunk_right;
             layout.add_bar(
                 &Bar { branch: None, data, title: "", from, until, top, right },
                 0.0,
@@ -103,7 +106,8 @@ impl Layout {
             );
         }
         for (row, &branch) in shown.iter().enumerate() {
-            let (data, top) = (&branches[branch], bar_top(row as f64));
+            let data = &branches[branch];
+            let top = bar_top(row as f64);
             let from = fork(row).map(|(moment, _)| moment).or(first_fork).unwrap_or_default();
             let left = axis.x(from.time_us);
             let right = axis.x(data.end_us).max(left + 4.0);
@@ -194,20 +198,23 @@ impl Lane {
     /// Writes the title on the bar or, if the bar is too short, beside it. Returns the
     /// position from which the bar is free for other labels.
     fn place_title(&mut self, right: f64, top: f64, width: f64) -> f64 {
-        let (style, y) = (Style::for_class("role"), top + 12.5);
+        let style = Style::for_class("role");
+        let y = top + 12.5;
         let needed = style.width(&self.title) + 8.0;
         if right - self.left < needed && width - right >= needed {
             self.items.push(text_item("role branch-title east", right + 8.0, y, &self.title));
             return right;
         }
-        let (after, before) = (width - self.left - 6.0, self.left - 22.0);
+        let after = width - self.left - 6.0;
+        let before = self.left - 22.0;
         let is_before = style.width(&self.title) > after && before > after;
         let available_width = if is_before { before } else { after };
         let Some(title) = style.fit_or_truncate(available_width, std::slice::from_ref(&self.title))
         else {
             return self.left;
         };
-        let (left, title_width) = (self.left, style.width(&title));
+        let left = self.left;
+        let title_width = style.width(&title);
         if is_before {
             self.items.push(text_item("role branch-title west", left - 20.0, y, title));
             self.left -= 20.0 + title_width;
@@ -281,18 +288,18 @@ fn draw_span(
 /// A piece of a bar, with rounded corners.
 fn bar_path(left: f64, right: f64, top: f64) -> String {
     let radius = ((right - left) / 2.0).min(3.0);
-    let (r, w, h) = (
-        format_coordinate(radius),
-        format_coordinate(right - left - 2.0 * radius),
-        format_coordinate(BAR_HEIGHT - 2.0 * radius),
-    );
-    let (x, y) = (format_coordinate(left + radius), format_coordinate(top));
+    let r = format_coordinate(radius);
+    let w = format_coordinate(right - left - 2.0 * radius);
+    let h = format_coordinate(BAR_HEIGHT - 2.0 * radius);
+    let x = format_coordinate(left + radius);
+    let y = format_coordinate(top);
     format!("M{x} {y}h{w}q{r} 0 {r} {r}v{h}q0 {r}-{r} {r}h-{w}q-{r} 0-{r}-{r}v-{h}q0-{r} {r}-{r}z")
 }
 
 /// The line to the start of a lane, from the end of the trunk or from the underside of a lane.
 fn draw_fork_curve((x0, y0): (f64, f64), (x1, y1): (f64, f64), leaves_downwards: bool) -> Item {
-    let (middle, bend) = (format_coordinate((x0 + x1) / 2.0), format_coordinate(y1 - 10.0));
+    let middle = format_coordinate((x0 + x1) / 2.0);
+    let bend = format_coordinate(y1 - 10.0);
     let [x0, y0, x1, y1] = [x0, y0, x1, y1].map(format_coordinate);
     let path = if leaves_downwards {
         format!("M{x0} {y0}V{bend}Q{x0} {y1} {x1} {y1}")

@@ -111,7 +111,8 @@ impl Nano {
     }
 
     fn selection(&self) -> Option<(Pos, Pos)> {
-        let (mark, cursor) = (self.window.buffer.clamp(self.mark?), self.window.cursor);
+        let mark = self.window.buffer.clamp(self.mark?);
+        let cursor = self.window.cursor;
         Some((mark.min(cursor), mark.max(cursor)))
     }
 
@@ -160,7 +161,8 @@ impl Nano {
     }
 
     fn handle_edit_key(&mut self, key: Key) {
-        let (cursor, last) = (self.window.cursor, self.window.buffer.last_line_index());
+        let cursor = self.window.cursor;
+        let last = self.window.buffer.last_line_index();
         let page = self.window.height.saturating_sub(2).max(1) as isize;
         let lines = match key {
             Key::Up | Key::Ctrl('p') => -1,
@@ -312,7 +314,8 @@ impl Nano {
 
     /// The first match at or after `from`, without wrapping. Case is ignored, as in nano.
     fn find_match(&self, from: Pos) -> Option<Pos> {
-        let (regex, buffer) = (Regex::literal(&self.needle, true), &self.window.buffer);
+        let regex = Regex::literal(&self.needle, true);
+        let buffer = &self.window.buffer;
         (from.line..=buffer.last_line_index()).find_map(|line| {
             let found =
                 regex.find(buffer.line(line), if line == from.line { from.col } else { 0 })?;
@@ -351,7 +354,8 @@ impl Nano {
     /// Handles `y`, `n`, `a`, or `c` for cancel, at a match.
     fn answer_replace(&mut self, mut state: ReplaceState, answer: char) {
         while answer != 'c' && self.window.buffer.has_room_for(state.replacement.len() + 1) {
-            let (start, length) = (self.window.cursor, self.needle.chars().count());
+            let start = self.window.cursor;
+            let length = self.needle.chars().count();
             self.window.cursor.col += length;
             if answer != 'n' {
                 self.replace(start, self.window.cursor, vec![state.replacement.clone()]);
@@ -401,7 +405,8 @@ impl Nano {
                 self.open_prompt(Question::FileName { exits }, &name);
             }
             (Question::ReplaceWith, Key::Enter) => {
-                let (replacement, origin) = (self.field.chars.clone(), self.window.cursor);
+                let replacement = self.field.chars.clone();
+                let origin = self.window.cursor;
                 let mut state = ReplaceState { replacement, origin, has_wrapped: false, count: 0 };
                 if self.next_to_replace(&mut state) {
                     self.open_prompt(Question::ReplaceThis(state), "")

@@ -42,7 +42,8 @@ const HELP: [&str; 11] = [
 
 impl Nano {
     pub(super) fn draw(&self) -> Screen {
-        let (window, width) = (&self.window, self.window.width);
+        let window = &self.window;
+        let width = self.window.width;
         let selection = match self.question {
             Some(Question::ReplaceThis(_)) => {
                 let Pos { line, col } = window.cursor;

@@ -234,7 +234,8 @@ pub(super) fn parse(
     is_recording: bool,
 ) -> Result<Command, ParseError> {
     let mut keys = KeyParser { all, at: 0, count: None };
-    let (mut key, mut register) = (keys.next_after_count()?, None);
+    let mut key = keys.next_after_count()?;
+    let mut register = None;
     while key == Key::Char('"') {
         register = Some(keys.next_char()?);
         key = keys.next_after_count()?;

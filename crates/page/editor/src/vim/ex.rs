@@ -23,14 +23,16 @@ const UNSUPPORTED: &str = "a[ppend] ab[breviate] ar[gs] au[tocmd] b[uffer] bd[el
 /// The full name of a command in a table.
 fn full_name(table: &str, typed: &str) -> Option<String> {
     table.split_whitespace().find_map(|entry| {
-        let (short, full) = (entry.split('[').next()?, entry.replace(['[', ']'], ""));
+        let short = entry.split('[').next()?;
+        let full = entry.replace(['[', ']'], "");
         (typed.starts_with(short) && full.starts_with(typed)).then_some(full)
     })
 }
 
 /// The text up to an unescaped delimiter, and the text after it if there is one.
 pub(super) fn split_at_delimiter(text: &str, delimiter: char) -> (String, Option<String>) {
-    let (mut part, mut chars) = (String::new(), text.chars());
+    let mut part = String::new();
+    let mut chars = text.chars();
     while let Some(c) = chars.next() {
         match c {
             _ if c == delimiter => return (part, Some(chars.collect())),
@@ -232,7 +234,8 @@ impl Vim {
 
     /// Commands that take a register and a count.
     fn run_line_command(&mut self, ex: &ExCommand) -> Outcome {
-        let (mut text, (mut first, mut last)) = (ex.argument.clone(), self.line_range(ex, false));
+        let mut text = ex.argument.clone();
+        let (mut first, mut last) = self.line_range(ex, false);
         let mut times = 1;
         while ex.name.len() == 1 && take_char(&mut text, &ex.name).is_some() {
             times += 1;
@@ -282,7 +285,8 @@ impl Vim {
     /// Inserts lines before the line `at`, and moves to the last of them.
     pub(super) fn insert_lines(&mut self, at: usize, lines: Vec<Vec<char>>) -> Outcome {
         self.check_capacity(char_count(&lines))?;
-        let (count, last) = (lines.len(), self.window.buffer.last_line_index());
+        let count = lines.len();
+        let last = self.window.buffer.last_line_index();
         self.put_at(Pos::new(at, 0), Register { lines, shape: RegionShape::Lines }, 1)?;
         self.go_to_line((at + count).saturating_sub(1));
         self.report_line_change(last);
@@ -290,7 +294,8 @@ impl Vim {
     }
 
     fn move_or_copy(&mut self, ex: &ExCommand) -> Outcome {
-        let (mut text, (first, last)) = (ex.argument.clone(), self.line_range(ex, false));
+        let mut text = ex.argument.clone();
+        let (first, last) = self.line_range(ex, false);
         let to = self
             .parse_address(&mut text, self.window.cursor.line)?
             .and_then(|to| usize::try_from(to).ok());
@@ -378,8 +383,8 @@ impl Vim {
         let (pattern, command) = split_pattern(chars.as_str(), delimiter);
         let command = command.filter(|command| !command.trim().is_empty());
         let command = command.ok_or(unsupported_error(":global without a command"))?;
-        let (regex, (first, last)) =
-            (self.set_search_pattern(&pattern)?, self.line_range(ex, true));
+        let regex = self.set_search_pattern(&pattern)?;
+        let (first, last) = self.line_range(ex, true);
         let is_inverted = ex.is_forced || ex.name == "vglobal";
         let is_chosen =
             |line: &usize| regex.find(self.window.buffer.line(*line), 0).is_some() != is_inverted;

@@ -53,7 +53,8 @@ impl Vim {
     /// Applies `~/.vimrc` and the command line's options.
     pub(super) fn start(&mut self, launch: &Launch, text: &str) {
         self.set_defaults();
-        let (mut commands, mut vimrc) = (Vec::new(), launch.vimrc.as_str());
+        let mut commands = Vec::new();
+        let mut vimrc = launch.vimrc.as_str();
         let mut problem = Ok(());
         let mut options = launch.options.iter().map(String::as_str);
         while let Some(option) = options.next() {
@@ -108,12 +109,11 @@ impl Vim {
 
     /// Ctrl-G.
     pub(super) fn report_file(&mut self) {
-        let (buffer, line) = (&self.window.buffer, self.window.cursor.line);
+        let buffer = &self.window.buffer;
+        let line = self.window.cursor.line;
         let modified = if buffer.is_modified() { "[Modified] " } else { "" };
-        let (lines, percent) = (
-            format_count(buffer.last_line_index() + 1, "line"),
-            100 * (line + 1) / (buffer.last_line_index() + 1),
-        );
+        let lines = format_count(buffer.last_line_index() + 1, "line");
+        let percent = 100 * (line + 1) / (buffer.last_line_index() + 1);
         self.show_message(format!("\"{}\" {modified}{lines} --{percent}%--", self.file.name));
     }
 
@@ -166,7 +166,8 @@ impl Vim {
     }
 
     fn write(&mut self, ex: &ExCommand, name: String, quits: bool) -> Outcome {
-        let ((first, last), is_own) = (self.line_range(ex, true), name == self.file.name);
+        let (first, last) = self.line_range(ex, true);
+        let is_own = name == self.file.name;
         let buffer = &mut self.window.buffer;
         let is_whole = (first, last) == (0, buffer.last_line_index());
         let mode = match is_own {
@@ -181,8 +182,8 @@ impl Vim {
         buffer.end_undo_step();
         let text =
             if is_whole { buffer.text() } else { join_lines(&buffer.lines(first, last)) + "\n" };
-        let (saves, quits) =
-            ((is_own && is_whole).then(|| buffer.change_number()), quits.then_some(ex.is_forced));
+        let saves = (is_own && is_whole).then(|| buffer.change_number());
+        let quits = quits.then_some(ex.is_forced);
         let pending =
             PendingRequest::Write { name: name.clone(), size: format_size(&text), saves, quits };
         self.send_request(Request::Write { name, text, mode }, pending);

@@ -63,7 +63,8 @@ impl Vim {
     }
 
     pub(super) fn handle_insert_key(&mut self, key: Key) -> Outcome {
-        let (insert, cursor) = (self.insert.as_mut().ok_or(BEEP)?, self.window.cursor);
+        let insert = self.insert.as_mut().ok_or(BEEP)?;
+        let cursor = self.window.cursor;
         if std::mem::take(&mut insert.wants_register) {
             let Key::Char(name) = key else { return Err(BEEP) };
             let register = self.register(Some(name))?;
@@ -168,7 +169,8 @@ impl Vim {
     }
 
     fn drop_bare_indent(&mut self) {
-        let (line, length) = (self.window.cursor.line, self.window.cursor_line().len());
+        let line = self.window.cursor.line;
+        let length = self.window.cursor_line().len();
         let is_bare = self.insert.as_ref().is_some_and(|insert| insert.has_bare_indent);
         if is_bare && length > 0 && indent_len(self.window.cursor_line()) == length {
             self.window.buffer.set_line(line, Line::new());
@@ -178,11 +180,13 @@ impl Vim {
 
     pub(super) fn finish_insert(&mut self) -> Outcome {
         let Some(insert) = &self.insert else { return Ok(()) };
-        let (typed, count) = (insert.typed.clone(), insert.count);
+        let typed = insert.typed.clone();
+        let count = insert.count;
         let again = [&[Key::Enter][..usize::from(insert.opens_lines)], &typed].concat();
         let outcome = (1..count).try_for_each(|_| self.apply_edit_keys(&again));
         self.drop_bare_indent();
-        let (mut insert, end) = (self.insert.take().ok_or(BEEP)?, self.window.cursor);
+        let mut insert = self.insert.take().ok_or(BEEP)?;
+        let end = self.window.cursor;
         insert.typed = typed;
         self.remember_typed(&insert);
         self.window.buffer.set_mark('^', end);
@@ -199,7 +203,8 @@ impl Vim {
     pub(super) fn apply_edit_keys(&mut self, keys: &[Key]) -> Outcome {
         for key in keys {
             self.count_replayed_key()?;
-            let (insert, cursor) = (self.insert.as_mut().ok_or(BEEP)?, self.window.cursor);
+            let insert = self.insert.as_mut().ok_or(BEEP)?;
+            let cursor = self.window.cursor;
             if insert.typed.is_empty() && insert.was_interrupted {
                 insert.start = cursor;
             }
@@ -233,7 +238,8 @@ impl Vim {
                 self.window.buffer.replace(cursor, end, Vec::new())
             }
             Key::Ctrl(c @ ('t' | 'd')) => {
-                let (step, before) = (self.shiftwidth(), indent_len(self.window.cursor_line()));
+                let step = self.shiftwidth();
+                let before = indent_len(self.window.cursor_line());
                 let end = self.resize_blanks(Pos::new(cursor.line, 0), |width| match c {
                     't' => (width / step + 1) * step,
                     _ => width.saturating_sub(1) / step * step,
@@ -245,7 +251,8 @@ impl Vim {
     }
 
     fn type_char(&mut self, c: char) -> Pos {
-        let (cursor, mut end) = (self.window.cursor, self.window.cursor);
+        let cursor = self.window.cursor;
+        let mut end = self.window.cursor;
         if let Some(replaced) = self.insert.as_mut().and_then(|insert| insert.replaced.as_mut()) {
             replaced.push(self.window.buffer.char_at(cursor));
             end.col += 1;
@@ -254,8 +261,9 @@ impl Vim {
     }
 
     fn break_line(&mut self) -> Pos {
-        let (mut start, mut end, text) =
-            (self.window.cursor, self.window.cursor, self.window.cursor_line());
+        let mut start = self.window.cursor;
+        let mut end = self.window.cursor;
+        let text = self.window.cursor_line();
         let mut indent = Line::new();
         if self.should_auto_indent() {
             indent = self.blanks_for_columns(
@@ -312,7 +320,8 @@ impl Vim {
         if walker.back().is_none() {
             return cursor;
         }
-        let (mut start, is_after_blank) = (walker.pos, walker.char().is_some_and(is_blank));
+        let mut start = walker.pos;
+        let is_after_blank = walker.char().is_some_and(is_blank);
         if cursor.col > 0 && matches!(key, Key::Ctrl('w' | 'u')) {
             let indent =
                 if self.should_auto_indent() { indent_len(self.window.cursor_line()) } else { 0 };

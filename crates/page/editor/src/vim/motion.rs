@@ -23,7 +23,8 @@ impl Vim {
 
     /// Runs a motion without an operator.
     pub(super) fn move_by(&mut self, motion: &Motion, count: Option<usize>) -> Outcome {
-        let (from, goal) = (self.window.cursor, self.window.goal_column);
+        let from = self.window.cursor;
+        let goal = self.window.goal_column;
         let (pos, _) = self.resolve_motion(motion, count, None)?;
         self.set_cursor(pos);
         match motion {
@@ -41,7 +42,8 @@ impl Vim {
 
     /// The line that is `count` lines below the cursor, or the last. Fails on the last line.
     pub(super) fn line_below(&self, count: usize) -> Outcome<usize> {
-        let (line, last) = (self.window.cursor.line, self.window.buffer.last_line_index());
+        let line = self.window.cursor.line;
+        let last = self.window.buffer.last_line_index();
         if count > 0 && line == last { Err(BEEP) } else { Ok((line + count).min(last)) }
     }
 
@@ -56,8 +58,9 @@ impl Vim {
         given: Option<usize>,
         operator: Option<Operator>,
     ) -> Outcome<(Pos, MotionKind)> {
-        let (cursor, count, last) =
-            (self.window.cursor, given.unwrap_or(1), self.window.buffer.last_line_index());
+        let cursor = self.window.cursor;
+        let count = given.unwrap_or(1);
+        let last = self.window.buffer.last_line_index();
         let column = |col| Pos::new(cursor.line, col);
         let whole_line = |vim: &Vim, line| (vim.first_non_blank(line), Linewise);
         let at_goal = |vim: &Vim, line| vim.window.pos_at_column(line, vim.window.goal_column);
@@ -98,7 +101,8 @@ impl Vim {
             Motion::Key('G') => whole_line(self, given.map_or(last, |line| line - 1)),
             Motion::Pair('g', 'g') => whole_line(self, count - 1),
             Motion::Key(c @ ('H' | 'M' | 'L')) => {
-                let (top, bottom) = (self.window.top, self.window.bottom_line());
+                let top = self.window.top;
+                let bottom = self.window.bottom_line();
                 let (first, end) = match operator {
                     Some(_) => (top, bottom),
                     None => self.window.cursor_range(),
@@ -156,10 +160,12 @@ impl Vim {
 
     /// The position that many screen rows below the cursor.
     fn pos_rows_below(&self, rows: isize) -> Pos {
-        let (window, width) = (&self.window, self.window.text_columns());
+        let window = &self.window;
+        let width = self.window.text_columns();
         let last_row = |line| window.text_width(window.buffer.line(line)).saturating_sub(1) / width;
         let column = window.column_of(window.cursor);
-        let (mut line, mut row) = (window.cursor.line, column / width);
+        let mut line = window.cursor.line;
+        let mut row = column / width;
         for _ in 0..rows.unsigned_abs() {
             (line, row) = match rows > 0 {
                 true if row < last_row(line) => (line, row + 1),
@@ -191,7 +197,8 @@ impl Vim {
                 walker.next_word(operator.is_some() && index + 1 == count)
             }
         });
-        let (mut pos, mut reach) = (walker.pos, if is_e || is_cw { Inclusive } else { Exclusive });
+        let mut pos = walker.pos;
+        let mut reach = if is_e || is_cw { Inclusive } else { Exclusive };
         if pos > cursor && pos.col > 0 && walker.char().is_none() && self.selection.is_none() {
             (pos.col, reach) = (pos.col - 1, Inclusive);
         }
@@ -204,8 +211,8 @@ impl Vim {
 
     fn paragraph_motion(&self, is_forward: bool, count: usize) -> Outcome<(Pos, MotionKind)> {
         let buffer = &self.window.buffer;
-        let (mut line, edge) =
-            (self.window.cursor.line, if is_forward { buffer.last_line_index() } else { 0 });
+        let mut line = self.window.cursor.line;
+        let edge = if is_forward { buffer.last_line_index() } else { 0 };
         for remaining in (0..count).rev() {
             let mut has_text = false;
             while !(has_text && buffer.line(line).is_empty()) {
@@ -231,7 +238,8 @@ impl Vim {
         count: usize,
         is_repeat: bool,
     ) -> Outcome<(Pos, MotionKind)> {
-        let (Pos { line, col }, text) = (self.window.cursor, self.window.cursor_line());
+        let Pos { line, col } = self.window.cursor;
+        let text = self.window.cursor_line();
         let before = usize::from(kind.eq_ignore_ascii_case(&'t'));
         // A repeated `t` would otherwise never get past the match next to the cursor.
         let skipped = if is_repeat && count == 1 { before } else { 0 };
@@ -262,7 +270,9 @@ impl Vim {
         is_forward: bool,
     ) -> Option<Pos> {
         let (nested, wanted) = if is_forward { (open, close) } else { (close, open) };
-        let (mut walker, mut depth, mut is_quoted) = (self.word_walker(from, false), 0, false);
+        let mut walker = self.word_walker(from, false);
+        let mut depth = 0;
+        let mut is_quoted = false;
         let is_quote =
             |text: &[char], col: usize| text[col] == '"' && (col == 0 || text[col - 1] != '\\');
         let is_balanced =

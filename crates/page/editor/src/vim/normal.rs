@@ -50,7 +50,8 @@ impl Vim {
 
     /// The size of the selection, with which `.` selects as much at the cursor.
     fn selection_extent(&self) -> Option<(RegionShape, usize, usize)> {
-        let (Selection { anchor, shape }, cursor) = (self.selection?, self.window.cursor);
+        let Selection { anchor, shape } = self.selection?;
+        let cursor = self.window.cursor;
         let lines = anchor.line.abs_diff(cursor.line);
         let width = match shape {
             _ if self.window.goal_column == usize::MAX => usize::MAX,
@@ -95,7 +96,8 @@ impl Vim {
         given: Option<usize>,
         register: Option<char>,
     ) -> Outcome {
-        let (cursor, count) = (self.window.cursor, given.unwrap_or(1));
+        let cursor = self.window.cursor;
+        let count = given.unwrap_or(1);
         let column = |col| Pos::new(cursor.line, col);
         let length = self.window.cursor_line().len();
         match key {
@@ -146,8 +148,8 @@ impl Vim {
         count: Option<usize>,
         register: Option<char>,
     ) -> Outcome {
-        let (Selection { anchor, shape }, cursor) =
-            (self.selection.ok_or(BEEP)?, self.window.cursor);
+        let Selection { anchor, shape } = self.selection.ok_or(BEEP)?;
+        let cursor = self.window.cursor;
         match key {
             Key::Esc | Key::Ctrl('c') => {
                 self.end_selection();
@@ -157,7 +159,9 @@ impl Vim {
                 let swapped = |own: Pos, other| {
                     self.window.pos_at_column(own.line, self.window.column_of(other))
                 };
-                let (anchor, cursor) = (swapped(anchor, cursor), swapped(cursor, anchor));
+                let new_anchor = swapped(anchor, cursor);
+                let cursor = swapped(cursor, anchor);
+                let anchor = new_anchor;
                 self.selection = Some(Selection { anchor, shape });
                 self.set_cursor(cursor);
             }
@@ -184,7 +188,8 @@ impl Vim {
         given: Option<usize>,
         register: Option<char>,
     ) -> Outcome {
-        let (count, height) = (given.unwrap_or(1) as isize, self.window.height as isize);
+        let count = given.unwrap_or(1) as isize;
+        let height = self.window.height as isize;
         match key {
             Key::Char('v') => self.toggle_selection(RegionShape::Chars, given),
             Key::Char('V') => self.toggle_selection(RegionShape::Lines, given),
@@ -230,7 +235,8 @@ impl Vim {
     }
 
     fn scroll_half_page(&mut self, is_down: bool, lines: usize) -> Outcome {
-        let (line, window) = (self.window.cursor.line, &mut self.window);
+        let line = self.window.cursor.line;
+        let window = &mut self.window;
         let last = window.buffer.last_line_index();
         if line == if is_down { last } else { 0 } {
             return Err(BEEP);
@@ -258,7 +264,8 @@ impl Vim {
     }
 
     fn run_two_key_command(&mut self, first: char, second: char, given: Option<usize>) -> Outcome {
-        let (cursor, count) = (self.window.cursor, given.unwrap_or(1));
+        let cursor = self.window.cursor;
+        let count = given.unwrap_or(1);
         let is_visual = self.selection.is_some();
         match (first, second) {
             ('Z', 'Z') => self.run_ex_line("x")?,
@@ -356,8 +363,8 @@ impl Vim {
         if self.global.is_some() {
             return Err(unsupported_error("Undo inside :global"));
         }
-        let (last, number) =
-            (self.window.buffer.last_line_index(), self.window.buffer.change_number());
+        let last = self.window.buffer.last_line_index();
+        let number = self.window.buffer.change_number();
         let Some(cursor) =
             (0..count).map_while(|_| self.window.buffer.undo_or_redo(is_redo)).last()
         else {
@@ -385,7 +392,8 @@ impl Vim {
 
     /// Ctrl-A and Ctrl-X, for decimal numbers.
     fn add_to_number(&mut self, amount: i64) -> Outcome {
-        let (Pos { line, col }, text) = (self.window.cursor, self.window.cursor_line());
+        let Pos { line, col } = self.window.cursor;
+        let text = self.window.cursor_line();
         let digit = (col..text.len()).find(|at| text[*at].is_ascii_digit()).ok_or(BEEP)?;
         let first = digit - text[..digit].iter().rev().take_while(|c| c.is_ascii_digit()).count();
         let end = digit + text[digit..].iter().take_while(|c| c.is_ascii_digit()).count();

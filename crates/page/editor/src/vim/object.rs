@@ -28,7 +28,8 @@ impl Vim {
 
     /// Selects an object in Visual mode. If it is selected already, the selection grows.
     pub(super) fn select_object(&mut self, object: TextObject, count: usize) -> Outcome {
-        let (anchor, cursor) = (self.selection.ok_or(BEEP)?.anchor, self.window.cursor);
+        let anchor = self.selection.ok_or(BEEP)?.anchor;
+        let cursor = self.window.cursor;
         let extends = anchor < cursor && "wWp".contains(object.kind);
         if extends {
             let mut walker = self.word_walker(cursor, false);
@@ -63,7 +64,8 @@ impl Vim {
     fn current_word(&self, is_big: bool, is_around: bool, count: usize) -> Option<Span> {
         let mut walker = self.word_walker(self.window.cursor, is_big);
         walker.word_start();
-        let (mut start, mut reach) = (walker.pos, MotionKind::Inclusive);
+        let mut start = walker.pos;
+        let mut reach = MotionKind::Inclusive;
         let wants_blanks = is_around && walker.class() != CharClass::Blank;
         for index in 0..count {
             reach = MotionKind::Inclusive;
@@ -99,7 +101,8 @@ impl Vim {
     }
 
     fn current_quote(&self, quote: char, is_around: bool) -> Option<Span> {
-        let (Pos { line, col }, text) = (self.window.cursor, self.window.cursor_line());
+        let Pos { line, col } = self.window.cursor;
+        let text = self.window.cursor_line();
         let mut is_escaped = false;
         let is_quote = |at: &usize| {
             let found = text[*at] == quote && !is_escaped;
@@ -111,7 +114,8 @@ impl Vim {
         // On a quote, pairs are counted from the start of the line.
         let first =
             if quotes.contains(&col) { before - before % 2 } else { before.saturating_sub(1) };
-        let (mut start, mut end) = (quotes.get(first)? + 1, *quotes.get(first + 1)?);
+        let mut start = quotes.get(first)? + 1;
+        let mut end = *quotes.get(first + 1)?;
         if is_around {
             (start, end) = (start - 1, end + 1);
             match indent_len(&text[end..]) {
@@ -123,7 +127,8 @@ impl Vim {
     }
 
     fn current_block(&self, pair: (char, char), is_around: bool, count: usize) -> Option<Span> {
-        let (buffer, mut from) = (&self.window.buffer, self.window.cursor);
+        let buffer = &self.window.buffer;
+        let mut from = self.window.cursor;
         if pair.0 == '{' {
             from.col = from.col.max(indent_len(self.window.cursor_line()));
         }
@@ -155,7 +160,8 @@ impl Vim {
     }
 
     fn current_paragraph(&self, is_around: bool, count: usize) -> Option<Span> {
-        let (buffer, cursor) = (&self.window.buffer, self.window.cursor.line);
+        let buffer = &self.window.buffer;
+        let cursor = self.window.cursor.line;
         let is_white = |line| indent_len(buffer.line(line)) == buffer.line(line).len();
         let run_start =
             |from| (0..=from).rev().take_while(|line| is_white(*line) == is_white(from)).last();
@@ -164,7 +170,8 @@ impl Vim {
                 .take_while(|line| is_white(*line) == is_white(from))
                 .last()
         };
-        let (mut start, mut end) = (run_start(cursor)?, run_end(cursor)?);
+        let mut start = run_start(cursor)?;
+        let mut end = run_end(cursor)?;
         let runs = if is_around { 2 * count } else { count };
         for run in 1..runs {
             match run_end(end + 1) {

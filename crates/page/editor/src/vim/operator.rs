@@ -41,7 +41,8 @@ pub(super) fn change_case(c: char, kind: char) -> char {
 
 impl Vim {
     pub(super) fn selected_region(&self) -> Option<Region> {
-        let (Selection { anchor, shape }, window) = (self.selection?, &self.window);
+        let Selection { anchor, shape } = self.selection?;
+        let window = &self.window;
         let mut anchor = window.buffer.clamp(anchor);
         if shape == RegionShape::Lines {
             anchor.col = 0;
@@ -123,8 +124,8 @@ impl Vim {
                     RegionShape::Block if operator == Operator::Yank => {}
                     _ => {
                         let anchor = self.last_selection.map_or(cursor, |(last, _)| last.anchor);
-                        let (start, end) =
-                            (Pos::new(anchor.line, 0).min(cursor), anchor.max(cursor));
+                        let start = Pos::new(anchor.line, 0).min(cursor);
+                        let end = anchor.max(cursor);
                         region = Region::new(start, end, RegionShape::Lines);
                     }
                 }
@@ -341,7 +342,8 @@ impl Vim {
     /// Joins `first..=last`. With `adds_spaces`, indents become one space, or two after a sentence.
     pub(super) fn join(&mut self, first: usize, last: usize, adds_spaces: bool) {
         let buffer = &mut self.window.buffer;
-        let (mut joined, mut col) = (buffer.line(first).to_vec(), 0);
+        let mut joined = buffer.line(first).to_vec();
+        let mut col = 0;
         for line in first + 1..=last {
             let mut text = buffer.line(line);
             col = joined.len();

@@ -79,7 +79,8 @@ impl Vim {
     /// An option's full name and its value.
     fn find_option(&mut self, name: &str) -> Option<(&'static str, Value<'_>)> {
         use Value::{Flag, Number};
-        let (options, window) = (&mut self.options, &mut self.window);
+        let options = &mut self.options;
+        let window = &mut self.window;
         let all = [
             ("autoindent", "ai", Flag(&mut options.autoindent)),
             ("expandtab", "et", Flag(&mut options.expandtab)),

@@ -140,7 +140,8 @@ impl Vim {
         from: Pos,
         is_backward: bool,
     ) -> Option<(Pos, bool)> {
-        let (buffer, total) = (&self.window.buffer, self.window.buffer.last_line_index() + 1);
+        let buffer = &self.window.buffer;
+        let total = self.window.buffer.last_line_index() + 1;
         (0..=total).find_map(|distance| {
             let line = (from.line + if is_backward { total - distance } else { distance }) % total;
             let text = buffer.line(line);
@@ -178,8 +179,8 @@ impl Vim {
         reverses: bool,
         count: usize,
     ) -> Outcome<Pos> {
-        let (regex, is_backward) =
-            (self.set_search_pattern("")?, self.search.is_backward != reverses);
+        let regex = self.set_search_pattern("")?;
+        let is_backward = self.search.is_backward != reverses;
         self.show_message(format!(
             "{}{}",
             if is_backward { '?' } else { '/' },
@@ -201,7 +202,8 @@ impl Vim {
 
     /// `*` and `#`.
     pub(super) fn search_word(&mut self, is_backward: bool, count: usize) -> Outcome<Pos> {
-        let (Pos { line, col }, text) = (self.window.cursor, self.window.cursor_line());
+        let Pos { line, col } = self.window.cursor;
+        let text = self.window.cursor_line();
         let class = |col| self.word_walker(Pos::new(line, col), false).class();
         let first = |wanted| (col..text.len()).find(|col| class(*col) == wanted);
         let at = first(CharClass::Word)

@@ -53,7 +53,8 @@ impl Vim {
     pub(super) fn put(&mut self, name: Option<char>, is_after: bool, count: usize) -> Outcome {
         let mut text = self.register(name)?;
         self.check_capacity(char_count(&text.lines).saturating_mul(count))?;
-        let (last, mut at) = (self.window.buffer.last_line_index(), self.window.cursor);
+        let last = self.window.buffer.last_line_index();
+        let mut at = self.window.cursor;
         if self.selection.is_none() {
             match text.shape {
                 RegionShape::Lines => at.line += usize::from(is_after),

@@ -28,7 +28,8 @@ pub(super) struct PendingSubstitution {
 impl PendingSubstitution {
     /// The current place of the next match.
     pub(super) fn next_match(&self) -> Option<(Pos, Pos)> {
-        let (Edit { start, end, .. }, (old, new)) = (self.edits.last()?, self.moved);
+        let Edit { start, end, .. } = self.edits.last()?;
+        let (old, new) = self.moved;
         let line = start.line - old.line + new.line;
         let col = |col| if start.line == old.line { col - old.col + new.col } else { col };
         Some((Pos::new(line, col(start.col)), Pos::new(line, col(*end))))
@@ -37,8 +38,10 @@ impl PendingSubstitution {
 
 /// Expands `&`, `\1`, `\r`, `\u` and the like. A line break is `\n` in the result.
 fn expand_replacement(replacement: &str, found: &Match, line: &[char]) -> Line {
-    let (mut text, mut chars) = (Line::new(), replacement.chars());
-    let (mut next_case, mut case) = (None, None);
+    let mut text = Line::new();
+    let mut chars = replacement.chars();
+    let mut next_case = None;
+    let mut case = None;
     while let Some(c) = chars.next() {
         let part = match (c, if c == '\\' { chars.next() } else { None }) {
             ('&', _) => found.group(0, line),
@@ -65,7 +68,8 @@ fn expand_replacement(replacement: &str, found: &Match, line: &[char]) -> Line {
 
 /// Replaces each unescaped `~` by the previous replacement, and rejects missing features.
 fn expand_tilde(typed: &str, previous: &str) -> Outcome<String> {
-    let (mut text, mut chars) = (String::new(), typed.chars());
+    let mut text = String::new();
+    let mut chars = typed.chars();
     while let Some(c) = chars.next() {
         match (c, if c == '\\' { chars.next() } else { None }) {
             ('~', _) => text += previous,
@@ -123,7 +127,9 @@ impl Vim {
             regex = crate::regex::Regex::new(&self.search.pattern, flag == 'i')?;
         }
         self.last_replacement = Some((self.search.pattern.clone(), replacement.clone()));
-        let ((first, last), mut edits, mut growth) = (self.line_range(ex, false), Vec::new(), 0);
+        let (first, last) = self.line_range(ex, false);
+        let mut edits = Vec::new();
+        let mut growth = 0;
         let per_line = if flags.matches('g').count() % 2 == 1 { usize::MAX } else { 1 };
         for line in first..=last {
             let text = self.window.buffer.line(line);
@@ -162,10 +168,14 @@ impl Vim {
     }
 
     fn apply_edits(&mut self, edits: &[Edit]) {
-        let (mut added, mut changed, mut last) = (0, 0, 0);
+        let mut added = 0;
+        let mut changed = 0;
+        let mut last = 0;
         for in_line in edits.chunk_by(|a, b| a.start.line == b.start.line) {
             let line = in_line[0].start.line + added;
-            let (old, mut new, mut col) = (self.window.buffer.line(line), Line::new(), 0);
+            let old = self.window.buffer.line(line);
+            let mut new = Line::new();
+            let mut col = 0;
             for edit in in_line {
                 new.extend(old[col..edit.start.col].iter().chain(&edit.text));
                 col = edit.end;

@@ -91,7 +91,8 @@ impl Vim {
     }
 
     fn ruler(&self) -> String {
-        let (window, cursor) = (&self.window, self.window.cursor);
+        let window = &self.window;
+        let cursor = self.window.cursor;
         let column = window.column_of(cursor) + 1;
         let col = if window.cursor_line().is_empty() && self.insert.is_none() {
             0

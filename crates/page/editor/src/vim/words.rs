@@ -72,7 +72,8 @@ impl Walker<'_> {
 
     /// `w`. An operator `stops_at_line_end` on its last word.
     pub(super) fn next_word(&mut self, stops_at_line_end: bool) -> Option<()> {
-        let (class, is_last_line) = (self.class(), self.pos.line == self.buffer.last_line_index());
+        let class = self.class();
+        let is_last_line = self.pos.line == self.buffer.last_line_index();
         let mut has_left = self.forward().filter(|has_left| !(*has_left && is_last_line))?;
         let mut is_in_word = class != CharClass::Blank;
         while !(has_left && stops_at_line_end) {

@@ -53,7 +53,8 @@ impl Checkers {
             }
             Observation::Called { call, member, method, request } => {
                 if let Some(member) = member {
-                    let (method, request) = (method.as_str(), &request);
+                    let method = method.as_str();
+                    let request = &request;
                     self.losses.record_request(call, member, method, request);
                     let event = StepEvent::Called { host: call.0, call: call.1, method, request };
                     self.dispatch(member, event);

@@ -70,7 +70,8 @@ impl LossDetector {
     ) {
         let Some((method, request, member)) = self.open_writes.remove(&call) else { return };
         let Some(reply) = reply else { return };
-        let (keys, revision) = (changed_keys(&method, request, reply), proto::revision_of(reply));
+        let keys = changed_keys(&method, request, reply);
+        let revision = proto::revision_of(reply);
         let Some(revision) = revision.filter(|_| !keys.is_empty()) else { return };
         if self.acknowledged.len() == ACKNOWLEDGED_WRITES_MAX {
             self.acknowledged.pop_front();

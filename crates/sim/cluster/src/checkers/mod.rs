@@ -392,7 +392,8 @@ impl Checkers {
 
     fn report_violation(&mut self, name: &str, text: &str) {
         if self.violations.len() < VIOLATIONS_MAX {
-            let (ms, us) = (self.now / 1000, self.now % 1000);
+            let ms = self.now / 1000;
+            let us = self.now % 1000;
             self.violations.push(format!("{name} at {ms}.{us:03} ms: {text}"));
             self.unreported.push(self.now);
         }

@@ -208,7 +208,8 @@ fn an_acknowledgement_before_apply_is_caught() {
 /// Records a put or read as call `call`, answered with `revision`.
 fn record_call(checkers: &mut Checkers, call: u64, method: &str, revision: i64) {
     use proto::etcdserverpb::{PutResponse, ResponseHeader};
-    let (method, request) = (method.to_string(), Bytes::new());
+    let method = method.to_string();
+    let request = Bytes::new();
     checkers
         .enqueue(call, Observation::Called { call: (0, call), member: Some(0), method, request });
     let header = Some(ResponseHeader { revision, ..ResponseHeader::default() });
@@ -321,7 +322,8 @@ fn a_restored_cluster_is_checked_from_its_snapshot_index() {
 
 /// A start from a snapshot, with these entries after it.
 fn snapshot_start_trace(first_index: u64, log: &[LogDigest]) -> Trace {
-    let (commit, log) = (first_index - 1, log.to_vec());
+    let commit = first_index - 1;
+    let log = log.to_vec();
     Trace::Started { cluster_id: 7, term: 1, vote: 0, commit, first_index, log }
 }
 

@@ -29,7 +29,8 @@ pub(super) fn evaluate(targets: &[Target], leader_changes: u64, now_s: u64) -> V
                 }
             }
             AlertRule::InsufficientMembers => {
-                let (up, all) = (scraped().filter(|it| it.is_up()).count(), scraped().count());
+                let up = scraped().filter(|it| it.is_up()).count();
+                let all = scraped().count();
                 if all > 0 && 2 * up <= all {
                     raise(
                         target_names(scraped().filter(|it| !it.is_up())),
@@ -97,8 +98,11 @@ fn is_unreachable(member: &Target, targets: &[Target], now_s: u64) -> bool {
 
 /// The alert's value, if the member's gauges meet the rule's condition.
 fn check_gauges(rule: AlertRule, target: &Target, now_s: u64) -> Option<u64> {
-    let (definition, sample) = (rule.definition(), target.last_sample());
-    let (size, in_use, quota) = (sample.db_bytes, sample.db_in_use_bytes, sample.quota_bytes);
+    let definition = rule.definition();
+    let sample = target.last_sample();
+    let size = sample.db_bytes;
+    let in_use = sample.db_in_use_bytes;
+    let quota = sample.quota_bytes;
     match rule {
         // `last_over_time` keeps this alert active while the member restarts.
         AlertRule::QuotaLowSpace if quota > 0 && target.age_s(now_s) < definition.window_s => {
@@ -124,11 +128,13 @@ fn check_counter(rule: AlertRule, increase: &Increase<'_>) -> Option<u64> {
             AlertRule::FailedRequests | AlertRule::FailedRequestsCritical,
             CounterId::Handled { .. },
         ) => {
-            let (all, failed) = (increase.value(0), increase.value(1));
+            let all = increase.value(0);
+            let failed = increase.value(1);
             (failed * 100 > all * definition.threshold).then(|| failed * 100 / all)
         }
         (AlertRule::FailedProposals, CounterId::ProposalsFailed) => {
-            let (failed, window_s) = (increase.value(0), definition.window_s);
+            let failed = increase.value(0);
+            let window_s = definition.window_s;
             (failed > definition.threshold * window_s).then(|| failed / window_s)
         }
         (AlertRule::SlowRequests, CounterId::Handling { method }) if method == "Defragment" => None,

@@ -179,7 +179,8 @@ impl Target {
         }
         let [n, sum_x, sum_y, sum_xy, sum_xx] = [n, sum_x, sum_y, sum_xy, sum_xx].map(i128::from);
         // The slope is `rise / run`, and `run` is 0 with fewer than two samples.
-        let (rise, run) = (n * sum_xy - sum_x * sum_y, n * sum_xx - sum_x * sum_x);
+        let rise = n * sum_xy - sum_x * sum_y;
+        let run = n * sum_xx - sum_x * sum_x;
         let scaled: i128 = sum_y * run + rise * (n * i128::from(ahead_s) - sum_x);
         let change = scaled.checked_div(n * run)?;
         u64::try_from(i128::from(self.last_sample().db_bytes) + change).ok()
@@ -214,7 +215,8 @@ impl Increase<'_> {
             return None;
         }
         // The rank and the buckets are in hundredths of an observation.
-        let (mut rank, mut lower_us) = (count * 99, 0);
+        let mut rank = count * 99;
+        let mut lower_us = 0;
         for (at, upper_us) in self.id.edges_us().iter().enumerate() {
             let bucket = self.value(at) * 100;
             if rank <= bucket {

@@ -9,7 +9,9 @@ use crate::trace::{TurnResult, TurnTrace};
 const MIB: u64 = 1 << 20;
 
 fn healthy_sample() -> MetricsSample {
-    let (db_bytes, db_in_use_bytes, quota_bytes) = (MIB, MIB, 2048 * MIB);
+    let db_bytes = MIB;
+    let db_in_use_bytes = MIB;
+    let quota_bytes = 2048 * MIB;
     MetricsSample { has_leader: true, db_bytes, db_in_use_bytes, quota_bytes, ..Default::default() }
 }
 

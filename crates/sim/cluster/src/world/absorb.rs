@@ -216,7 +216,8 @@ impl World {
             match output {
                 HostOutput::Call { call, address, method, metadata, request } => {
                     let metadata = without_listener_metadata(metadata);
-                    let (method_name, sent) = (method.clone(), request.clone());
+                    let method_name = method.clone();
+                    let sent = request.clone();
                     let request = self.tamper_request((actor, call), &method, request);
                     let question = CallStart { method, metadata, request: Some(request) };
                     let member = self.route_call(time, actor, call, &address, question, None);

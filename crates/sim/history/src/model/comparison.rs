@@ -64,7 +64,8 @@ fn compare_op_answers(op: &Op, due: &Answer, seen: &Answer) -> Result<(), String
             }
             let ops = if *due { &txn.success } else { &txn.failure };
             if due_answers.len() != seen_answers.len() {
-                let (seen, due) = (seen_answers.len(), due_answers.len());
+                let seen = seen_answers.len();
+                let due = due_answers.len();
                 return Err(format!("answered {seen} operations where {due} ran"));
             }
             let both = ops.iter().zip(due_answers.iter().zip(seen_answers));

@@ -54,7 +54,8 @@ fn parse_compare(case: &Value) -> Compare {
 fn parse_op(case: &Value) -> Op {
     if let Some(put) = case.get("put") {
         let lease = put.get("lease").map_or(0, as_number);
-        let (key, value) = (to_bytes(&put["key"]), to_bytes(&put["value"]));
+        let key = to_bytes(&put["key"]);
+        let value = to_bytes(&put["value"]);
         return Op::Put(PutRequest { key, value, lease, ..PutRequest::default() });
     }
     let key = to_bytes(&case["delete"]["key"]);

@@ -82,7 +82,8 @@ pub(crate) fn random_history(
             next_op += 1;
             let request = random_request(&mut rng, next_op, store.revision(), plain);
             events.push(HistoryEvent::Invoke(next_op, client, request.clone()));
-            let (client, start_revision) = (Some(client), store.revision());
+            let client = Some(client);
+            let start_revision = store.revision();
             pending.push(PendingOp {
                 op: next_op,
                 client,
@@ -210,17 +211,20 @@ fn random_txn(rng: &mut SplitMix64, op: u64, revision: i64) -> Request {
     let branch = |rng: &mut SplitMix64| {
         let mut ops = Vec::new();
         if rng.below(3) > 0 {
-            let (key, value) = (key(rng.below(3)), random_value(rng, op));
+            let key = key(rng.below(3));
+            let value = random_value(rng, op);
             ops.push(Op::Put(PutRequest { key, value, prev_kv: true, ..Default::default() }));
         }
         if rng.below(3) == 0 {
             ops.push(Op::Delete(DeleteRequest { key: key(4), ..Default::default() }));
         }
-        let (key, range_end) = (key(rng.below(5)), key(9));
+        let range_end = key(9);
+        let key = key(rng.below(5));
         ops.push(Op::Range(RangeRequest { key, range_end, ..Default::default() }));
         ops
     };
-    let (success, failure) = (branch(rng), branch(rng));
+    let success = branch(rng);
+    let failure = branch(rng);
     Request::Kv(Op::Txn(Txn { compares: vec![compare], success, failure }))
 }
 

@@ -28,7 +28,8 @@ pub(super) struct Props {
 
 #[component]
 pub(super) fn ResultSheet(props: &Props) -> Html {
-    let (controller, practice) = (&props.controller, &props.learning.practice);
+    let controller = &props.controller;
+    let practice = &props.learning.practice;
     let Some(attempt) = &props.learning.exam.attempt else { return Html::default() };
     let Some(exam) = practice.catalogue().and_then(|it| it.exam(&attempt.exam)) else {
         return Html::default();

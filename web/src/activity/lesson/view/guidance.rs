@@ -18,8 +18,8 @@ pub(crate) fn render_conditions(
     shown: &[&Condition],
 ) -> Html {
     let view = |condition: &&Condition| {
-        let (key, text) =
-            (condition.name.clone(), render_blocks(controller, lang, &condition.text));
+        let key = condition.name.clone();
+        let text = render_blocks(controller, lang, &condition.text);
         if condition.is_dead_end {
             html! {
                 <div {key} class="dead-end" data-testid="lesson-dead-end">
@@ -50,10 +50,13 @@ pub(crate) struct Props {
 /// A text field that runs `lab answer`.
 #[component]
 pub(crate) fn AnswerField(props: &Props) -> Html {
-    let (input, is_refused) = (use_node_ref(), use_state(|| false));
+    let input = use_node_ref();
+    let is_refused = use_state(|| false);
     let onsubmit = {
-        let (controller, name) = (Rc::clone(&props.controller), props.name.clone());
-        let (input, is_refused) = (input.clone(), is_refused.clone());
+        let controller = Rc::clone(&props.controller);
+        let name = props.name.clone();
+        let input = input.clone();
+        let is_refused = is_refused.clone();
         move |event: SubmitEvent| {
             event.prevent_default();
             let Some(input) = input.cast::<HtmlInputElement>() else { return };

@@ -257,7 +257,8 @@ fn render_header(props: &Props, lesson: &Lesson, run: &Run) -> Html {
 }
 
 fn render_step(props: &Props, lesson: &Lesson, step: &LessonStep, run: &Run) -> Html {
-    let (controller, lang) = (&props.controller, &AttrValue::from(lesson.language.clone()));
+    let controller = &props.controller;
+    let lang = &AttrValue::from(lesson.language.clone());
     let is_passed = run.phase == Phase::Passed;
     let is_open = run.phase == Phase::Open && !run.is_skipped;
     let asks_prediction = step.prediction.is_some() && (is_open || is_passed);

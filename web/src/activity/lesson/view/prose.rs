@@ -86,7 +86,8 @@ fn render_table(
 fn render_command(controller: &ControllerHandle, at: usize, lines: &[String]) -> Html {
     let text = lines.join("\n");
     let run = {
-        let (controller, lines) = (Rc::clone(controller), lines.to_vec());
+        let controller = Rc::clone(controller);
+        let lines = lines.to_vec();
         Callback::from(move |_: MouseEvent| run_lesson_lines(&controller, &lines))
     };
     let copy = {

@@ -88,7 +88,8 @@ impl<'i, 'a> ProgressBar<'i, 'a> {
         let total = self.total.max(1);
         let hundredths = (self.current.saturating_mul(10_000) + total / 2) / total;
         let percent = format!("{}.{:02}", hundredths / 100, hundredths % 100);
-        let (current, total) = (self.current, self.total);
+        let current = self.current;
+        let total = self.total;
         self.invocation.print(format!("\r {current} / {total}{percent:>8}%{time}"));
     }
 
@@ -100,7 +101,9 @@ impl<'i, 'a> ProgressBar<'i, 'a> {
         let each_us = (self.changed_us - self.started_us) / self.current;
         let all_us = (self.total - self.current.min(self.total)).saturating_mul(each_us);
         let left_s = all_us.saturating_sub(now_us - self.changed_us) / SECOND_US;
-        let (h, m, s) = (left_s / 3_600, left_s / 60 % 60, left_s % 60);
+        let h = left_s / 3_600;
+        let m = left_s / 60 % 60;
+        let s = left_s % 60;
         match (h, left_s) {
             (_, 0) => String::new(),
             (0, _) => format!(" {m:02}m{s:02}s"),

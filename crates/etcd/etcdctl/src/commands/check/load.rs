@@ -151,7 +151,8 @@ impl<'l, 'a> LoadGenerator<'l, 'a> {
         bar: &mut ProgressBar<'_, '_>,
     ) -> bool {
         let before = self.active.len();
-        let (report, idle) = (&mut self.report, &mut self.idle);
+        let report = &mut self.report;
+        let idle = &mut self.idle;
         self.active.retain_mut(|request| match request.response.as_mut().poll(context) {
             Poll::Pending => true,
             Poll::Ready(answer) => {

@@ -77,7 +77,8 @@ pub(super) async fn datascale(mut invocation: Invocation<'_>) -> Result<(), Exit
     let test = LoadTest::new(&invocation, &config, CLIENTS[load]).await?;
     test.check_prefix_empty(Deadline::NEVER).await?;
     let before = test.memory_bytes("before").await?;
-    let (keys, clients) = (KEYS[load], CLIENTS[load]);
+    let keys = KEYS[load];
+    let clients = CLIENTS[load];
     invocation.print(format!(
         "Start data scale check for work load [{keys} key-value pairs, 1024 bytes per key-value, \
          {clients} concurrent clients].\n"
@@ -115,8 +116,10 @@ impl Verdict {
         } else {
             format!("FAIL: Throughput too low: {shown} writes/s\n")
         };
-        let (slowest_us, stddev_us) = (report.slowest_us(), report.stddev_us());
-        let (prompt, steady) = (slowest_us <= SLOWEST_US_MAX, stddev_us <= STDDEV_US_MAX);
+        let slowest_us = report.slowest_us();
+        let stddev_us = report.stddev_us();
+        let prompt = slowest_us <= SLOWEST_US_MAX;
+        let steady = stddev_us <= STDDEV_US_MAX;
         let seconds = |us: u64| format!("{}.{:06}s", us / 1_000_000, us % 1_000_000);
         let slowest = if prompt {
             format!("PASS: Slowest request took {}\n", seconds(slowest_us))
@@ -165,20 +168,23 @@ impl<'i, 'a> LoadTest<'i, 'a> {
     async fn check_prefix_empty(&self, deadline: Deadline) -> Result<(), Exit> {
         let (key, range_end) = self.key_range();
         let request = RangeRequest { key, range_end, limit: 1, ..RangeRequest::default() };
-        let (method, retry) = (method::kv::RANGE, Retry::Repeatable);
+        let method = method::kv::RANGE;
+        let retry = Retry::Repeatable;
         let found: RangeResponse =
             self.clients[0].call(deadline, method, &request, retry).await.map_err(Exit::error)?;
         if found.kvs.is_empty() {
             return Ok(());
         }
-        let (quoted, prefix) = (quote(self.prefix.as_bytes()), &self.prefix);
+        let quoted = quote(self.prefix.as_bytes());
+        let prefix = &self.prefix;
         let hint = format!("Delete with etcdctl del --prefix {prefix} first");
         Err(Exit::bad_input(format!("prefix {quoted} has keys. {hint}")))
     }
 
     /// Deletes the written keys, then compacts and defragments if requested.
     async fn clean_up(&self) -> Result<(), Exit> {
-        let (invocation, client) = (self.invocation, &self.clients[0]);
+        let invocation = self.invocation;
+        let client = &self.clients[0];
         let deadline = || Deadline::after_ns(invocation.system, CLEAN_UP_TIMEOUT_NS);
         let (key, range_end) = self.key_range();
         let request = DeleteRangeRequest { key, range_end, ..DeleteRangeRequest::default() };
@@ -231,7 +237,8 @@ impl<'i, 'a> LoadTest<'i, 'a> {
 
     /// Over HTTPS the real tool presents its certificate, but ignores `--cacert`.
     async fn fetch_metrics(&self) -> Result<String, String> {
-        let (system, flags) = (self.invocation.system, &self.invocation.flags);
+        let system = self.invocation.system;
+        let flags = &self.invocation.flags;
         let endpoint = self.clients[0].endpoint_names().first().cloned().unwrap_or_default();
         let (scheme, host) = match endpoint.split_once("://") {
             Some((scheme @ ("http" | "https"), host)) => (scheme, host),
@@ -242,7 +249,8 @@ impl<'i, 'a> LoadTest<'i, 'a> {
             TlsFiles { cert: flags.text("cert"), key: flags.text("key"), ca: "" }.load(system)?;
         tls.skip_verify(flags.bool("insecure-skip-tls-verify"));
         let url = Url { scheme: scheme.into(), host: host.into(), path: String::new() };
-        let (method, target) = ("GET".to_string(), "/metrics".to_string());
+        let method = "GET".to_string();
+        let target = "/metrics".to_string();
         let request = Request { method, target, ..Request::default() };
         match round_trip(system, &url, &request, &tls).await {
             Ok(page) => Ok(String::from_utf8_lossy(&page.body).into_owned()),

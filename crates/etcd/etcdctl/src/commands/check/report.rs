@@ -42,7 +42,8 @@ impl Report {
     pub(super) fn stddev_us(&self) -> u64 {
         let count = self.times_us.len() as u128;
         let times = || self.times_us.iter().map(|us| u128::from(*us));
-        let (sum, squares) = (times().sum::<u128>(), times().map(|us| us * us).sum::<u128>());
+        let sum = times().sum::<u128>();
+        let squares = times().map(|us| us * us).sum::<u128>();
         let twice = (4 * (count * squares).saturating_sub(sum * sum)).isqrt();
         let rounded = twice.checked_div(count).unwrap_or(0).div_ceil(2);
         u64::try_from(rounded).unwrap_or(u64::MAX)

@@ -71,7 +71,8 @@ impl QueueWaiter {
 
     fn new(goal: Goal, name: Bytes, lease: i64) -> Self {
         let prefix = requests::queue_prefix(&name);
-        let (key, header) = (Bytes::new(), None);
+        let key = Bytes::new();
+        let header = None;
         QueueWaiter { goal, name, prefix, lease, key, rev: 0, header, index: 0, step: Step::Grant }
     }
 
@@ -84,7 +85,8 @@ impl QueueWaiter {
             Goal::Leadership(value) => value.clone(),
         };
         let put = requests::put_op(&self.key, &value, self.lease);
-        let (mut success, mut failure) = (vec![put], vec![get]);
+        let mut success = vec![put];
+        let mut failure = vec![get];
         if matches!(self.goal, Goal::Lock) {
             // Read the owner in the same transaction: usually it is the caller.
             let owner = requests::range_op(requests::first_created(&self.prefix));

@@ -101,7 +101,8 @@ fn check_auth_request(
     }
     let rest = http_call.target.path.strip_prefix(PREFIX).unwrap_or("");
     let mut pieces = rest.split('/').filter(|piece| !piece.is_empty()).skip(1);
-    let (name, more) = (pieces.next().map(str::to_owned), pieces.next());
+    let name = pieces.next().map(str::to_owned);
+    let more = pieces.next();
     if more.is_some() {
         return Err(HttpResponse::json_error(400, "Invalid path"));
     }

@@ -65,7 +65,8 @@ pub(super) fn handle_version(ctx: &ServiceContext<'_>, http_call: &HttpCall<'_>)
     if http_call.request.method != "GET" {
         return HttpResponse::method_not_allowed("GET");
     }
-    let (server, cluster) = (ctx.flags.version(), ctx.state.membership().cluster_version());
+    let server = ctx.flags.version();
+    let cluster = ctx.state.membership().cluster_version();
     let cluster = cluster.unwrap_or("not_decided");
     let storage = if ctx.flags.profile >= Profile::V3_6 {
         format!(",\"storage\":\"{}\"", ctx.state.storage_version())

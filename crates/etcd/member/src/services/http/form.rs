@@ -88,7 +88,8 @@ mod tests {
 
     fn form(method: &str, body: &str, query: &str) -> Result<Form, String> {
         let headers = vec![Header::new("content-type", "application/x-www-form-urlencoded; a=b")];
-        let (method, body) = (method.to_owned(), body.to_owned().into());
+        let method = method.to_owned();
+        let body = body.to_owned().into();
         let request = Request { method, headers, body, ..Request::default() };
         Form::parse(&request, &Target { path: "/".into(), raw_query: query.into() })
     }

@@ -511,7 +511,8 @@ fn error_response(profile: Profile, status: &Status) -> HttpResponse {
         Code::Unavailable => 503,
         Code::Unauthenticated => 401,
     };
-    let (code, message) = (status.code as i32, v2store::json_string(&status.message));
+    let code = status.code as i32;
+    let message = v2store::json_string(&status.message);
     let body = match profile {
         Profile::V3_3 => format!("{{\"error\":{message},\"code\":{code}}}"),
         Profile::V3_4 => format!("{{\"error\":{message},\"message\":{message},\"code\":{code}}}"),

@@ -77,7 +77,8 @@ impl HttpService {
         call: CallId,
         request: &Request,
     ) -> ImmediateResponse {
-        let (path, recursive) = (&request.path, request.recursive);
+        let path = &request.path;
+        let recursive = request.recursive;
         let watch = ctx.state.watch_v2(path, recursive, request.stream, request.since);
         let watch = match watch {
             Ok(watch) => watch,
@@ -224,10 +225,14 @@ fn parse_key_request(
             form.flag(name).map(Some).ok_or_else(|| refuse(Code::InvalidField, &cause))
         }
     };
-    let (prev_index, since) =
-        (number("prevIndex", Code::IndexNan)?, number("waitIndex", Code::IndexNan)?);
-    let (recursive, sorted, wait) = (flag("recursive")?, flag("sorted")?, flag("wait")?);
-    let (dir, quorum, stream) = (flag("dir")?, flag("quorum")?, flag("stream")?);
+    let prev_index = number("prevIndex", Code::IndexNan)?;
+    let since = number("waitIndex", Code::IndexNan)?;
+    let recursive = flag("recursive")?;
+    let sorted = flag("sorted")?;
+    let wait = flag("wait")?;
+    let dir = flag("dir")?;
+    let quorum = flag("quorum")?;
+    let stream = flag("stream")?;
     let method = http_call.request.method.as_str();
     if wait && method != "GET" {
         let cause = "\"wait\" can only be used with GET requests";
@@ -242,7 +247,8 @@ fn parse_key_request(
         None | Some("") => None,
         Some(_) => Some(number("ttl", Code::TtlNan)?),
     };
-    let (prev_exist, refresh) = (option("prevExist")?, option("refresh")?);
+    let prev_exist = option("prevExist")?;
+    let refresh = option("refresh")?;
     if refresh == Some(true) {
         if form.get("value").is_some_and(|value| !value.is_empty()) {
             return Err(refuse(Code::RefreshValue, "A value was provided on a refresh"));

@@ -81,7 +81,8 @@ impl HttpService {
         ctx: &mut ServiceContext<'_>,
         http_call: &HttpCall<'_>,
     ) -> Result<ImmediateResponse, HttpResponse> {
-        let (id, peer_ur_ls) = (parse_member_id(http_call)?, parse_peer_urls(http_call)?);
+        let id = parse_member_id(http_call)?;
+        let peer_ur_ls = parse_peer_urls(http_call)?;
         let deadline_us = ctx.now + ctx.flags.request_timeout_us();
         let pending = PendingCall::MemberUpdate { id, deadline_us };
         let request = MemberUpdateRequest { id, peer_ur_ls };
@@ -198,7 +199,8 @@ fn conf_change_error(status: &Status) -> HttpResponse {
 }
 
 fn member_json(member: &MemberInfo) -> String {
-    let (name, peers) = (v2store::json_string(&member.name), json_strings(&member.peer_urls));
+    let name = v2store::json_string(&member.name);
+    let peers = json_strings(&member.peer_urls);
     let clients = json_strings(&member.client_urls);
     format!(
         "{{\"id\":\"{:x}\",\"name\":{name},\"peerURLs\":{peers},\"clientURLs\":{clients}}}",

@@ -163,7 +163,8 @@ fn collect_process(ctx: &ServiceContext<'_>, started_us: Micros, families: &mut 
 }
 
 fn collect_server(ctx: &ServiceContext<'_>, families: &mut Families) {
-    let (counters, leader) = (&ctx.counters, ctx.raft.leader());
+    let counters = &ctx.counters;
+    let leader = ctx.raft.leader();
     families.add_gauge(
         "etcd_server_has_leader",
         "Whether or not a leader exists. 1 is existence, 0 is not.",
@@ -299,7 +300,8 @@ fn collect_server(ctx: &ServiceContext<'_>, families: &mut Families) {
 }
 
 fn collect_store(ctx: &ServiceContext<'_>, families: &mut Families) {
-    let (store, counters) = (ctx.state.store(), &ctx.counters);
+    let store = ctx.state.store();
+    let counters = &ctx.counters;
     let help = "Total size of the underlying database physically allocated in bytes.";
     families.add_gauge("etcd_mvcc_db_total_size_in_bytes", help, store.size_bytes());
     if ctx.flags.profile <= Profile::V3_5 {
@@ -386,7 +388,8 @@ fn collect_traffic(ctx: &ServiceContext<'_>, families: &mut Families) {
         "The total number of bytes sent to grpc clients.",
         clients.sent,
     );
-    let (own, peers) = (ctx.member_id, &ctx.counters.peers);
+    let own = ctx.member_id;
+    let peers = &ctx.counters.peers;
     let pair = format!("Local=\"{own:x}\",Remote");
     let mut by_peer = |name, help, label: &str, count: fn(&PeerCounters) -> u64| {
         let counts =
@@ -453,7 +456,9 @@ fn collect_traffic(ctx: &ServiceContext<'_>, families: &mut Families) {
 }
 
 fn collect_calls(ctx: &ServiceContext<'_>, families: &mut Families) {
-    let (mut started, mut handled, mut handling) = (Vec::new(), Vec::new(), Vec::new());
+    let mut started = Vec::new();
+    let mut handled = Vec::new();
+    let mut handling = Vec::new();
     for (method, calls) in &ctx.counters.calls {
         let (service, name) =
             method.trim_start_matches('/').split_once('/').unwrap_or(("", method));

@@ -82,7 +82,8 @@ impl User {
             "" => String::new(),
             password => format!(",\"password\":{}", json_string(password)),
         };
-        let (user, roles) = (json_string(&self.user), list_json(&self.roles));
+        let user = json_string(&self.user);
+        let roles = list_json(&self.roles);
         format!("{{\"user\":{user}{password},\"roles\":{roles}}}")
     }
 
@@ -148,7 +149,8 @@ impl Role {
     }
 
     pub(super) fn to_json(&self) -> String {
-        let (read, write) = (list_json(&self.permissions.read), list_json(&self.permissions.write));
+        let read = list_json(&self.permissions.read);
+        let write = list_json(&self.permissions.write);
         let role = json_string(&self.role);
         format!(
             "{{\"role\":{role},\"permissions\":{{\"kv\":{{\"read\":{read},\"write\":{write}}}}}}}"

@@ -37,7 +37,8 @@ pub(super) async fn get_contexts(context: &Context) -> Outcome {
         )));
     }
     let config = load(context)?;
-    let (mut names, mut missing) = (Vec::new(), Vec::new());
+    let mut names = Vec::new();
+    let mut missing = Vec::new();
     for name in &context.args {
         if config.contexts.contains_key(name) {
             names.push(name)
@@ -101,7 +102,8 @@ pub(super) async fn delete_user(context: &Context) -> Outcome {
 
 async fn delete_entry(context: &Context, list: &str, item: &str) -> Outcome {
     let [name] = exact_args(context)?;
-    let (old, file) = (load(context)?, display_path(context));
+    let old = load(context)?;
+    let file = display_path(context);
     if !old.stanzas(list).contains_key(name) {
         return Err(Failure::Text(format!("cannot delete {item} {name}, not in {file}")));
     }
@@ -121,7 +123,8 @@ pub(super) async fn rename_context(context: &Context) -> Outcome {
     if to.is_empty() {
         return Err("You must specify a new non-empty context name".into());
     }
-    let (old, file) = (load(context)?, display_path(context));
+    let old = load(context)?;
+    let file = display_path(context);
     let mut new = old.clone();
     let Some(entry) = new.contexts.remove(from) else {
         return Err(Failure::Text(format!(

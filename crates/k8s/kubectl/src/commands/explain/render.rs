@@ -250,7 +250,8 @@ fn wrap(text: &str, width: usize) -> String {
 }
 
 fn wrap_line(line: &str, width: usize) -> String {
-    let (mut text, mut column) = (String::new(), 0);
+    let mut text = String::new();
+    let mut column = 0;
     let mut rest = line;
     while !rest.is_empty() {
         let word = rest.find(|c: char| !c.is_whitespace()).unwrap_or(rest.len());
@@ -258,7 +259,8 @@ fn wrap_line(line: &str, width: usize) -> String {
         let end = after.find(char::is_whitespace).unwrap_or(after.len());
         let (word, after) = after.split_at(end);
         rest = after;
-        let (gap, length) = (blanks.chars().count(), word.chars().count());
+        let gap = blanks.chars().count();
+        let length = word.chars().count();
         if word.is_empty() {
             if column + gap <= width {
                 text.push_str(blanks);

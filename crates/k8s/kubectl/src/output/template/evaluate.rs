@@ -369,7 +369,8 @@ fn compare(a: &MaybeValue, b: &MaybeValue) -> Option<Ordering> {
 
 /// `%s`, `%v`, `%d`, `%q` and `%%`, with widths.
 fn sprintf(format: &str, arguments: &[MaybeValue]) -> String {
-    let (mut text, mut given) = (String::new(), arguments.iter());
+    let mut text = String::new();
+    let mut given = arguments.iter();
     let mut rest = format;
     while let Some(at) = rest.find('%') {
         text.push_str(&rest[..at]);

@@ -105,7 +105,9 @@ impl Editors {
         let ways: Vec<&String> = plane.kubectl.iter().collect();
         for editor in self.all.iter_mut().filter(|editor| editor.pending.is_none()) {
             self.words += 1;
-            let (word, reads, writes) = (self.words, self.rng.pick(&ways), self.rng.pick(&ways));
+            let word = self.words;
+            let reads = self.rng.pick(&ways);
+            let writes = self.rng.pick(&ways);
             let line = format!(
                 "{reads} get configmap notes-{note} -o json | sed 's/\"words\": \"/&{word} /' | \
                  {writes} replace -f -"

@@ -223,7 +223,8 @@ impl Cluster {
     }
 
     fn report(self, options: SimOptions, swarm: &SwarmConfig, failures: Vec<String>) -> SimReport {
-        let (mut ops, refusals) = (self.users.op_counts(), self.users.refusal_counts());
+        let mut ops = self.users.op_counts();
+        let refusals = self.users.refusal_counts();
         ops.insert("edit together", self.editors.op_count());
         let report = self.driver.report(options, swarm, self.plane.faults, failures);
         SimReport { ops, refusals, ..report }

@@ -27,7 +27,8 @@ pub(super) fn generate_plan(options: SimOptions, scene: &Scene) -> ControlPlane 
         let some = all.iter().filter(move |machine| machine.has_etcd || !has_etcd);
         some.map(|machine| machine.name.clone()).collect::<Vec<_>>()
     };
-    let (nodes, machines) = (names(false), names(true));
+    let nodes = names(false);
+    let machines = names(true);
     let mut planned = Vec::new();
     let mut faults = 0;
     let calm_us = rng.pick(&[5_000_000, 10_000_000, 20_000_000]);

@@ -54,7 +54,8 @@ pub(super) fn generate_plan(options: SimOptions) -> ControlPlane {
     // With two managers, they compete for the leader election lease.
     let managers = rng.in_range(1, 2);
     for number in 0..managers {
-        let (elects, port) = (managers > 1, 10_257 + number * 1_000);
+        let elects = managers > 1;
+        let port = 10_257 + number * 1_000;
         let line = format!(
             "kube-controller-manager --leader-elect={elects} --secure-port={port} {CONFIG}"
         );

@@ -215,7 +215,8 @@ impl Parser {
 
 /// `init; condition; step` of an arithmetic `for`.
 fn split_arith_for(head: Word) -> ParseResult<[Word; 3]> {
-    let (mut words, mut at) = ([Word::new(), Word::new(), Word::new()], 0);
+    let mut words = [Word::new(), Word::new(), Word::new()];
+    let mut at = 0;
     for part in head {
         let WordPart::Literal(text) = part else {
             words[at].push(part);

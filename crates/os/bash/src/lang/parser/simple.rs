@@ -11,7 +11,9 @@ fn is_declaration_builtin(word: &Word) -> bool {
 
 impl Parser {
     pub(super) fn parse_simple_command(&mut self) -> ParseResult<Command> {
-        let (mut assigns, mut words, mut redirects) = (Vec::new(), Vec::new(), Vec::new());
+        let mut assigns = Vec::new();
+        let mut words = Vec::new();
+        let mut redirects = Vec::new();
         loop {
             self.skip_blanks();
             if let Some(redirect) = self.parse_redirect()? {

@@ -97,8 +97,11 @@ type Outcome<T> = Result<Result<T, Failure>, Exit>;
 impl Transfer<'_> {
     /// Runs the transfer as often as `--retry` allows, and returns the exit status.
     async fn run_with_retries(&self, url: &str) -> ToolResult {
-        let (Transfer { process, options, .. }, retry) = (self, &self.options.retry);
-        let (first_us, mut left, mut pause_us) = (process.kernel.now_us(), retry.count, 1_000_000);
+        let Transfer { process, options, .. } = self;
+        let retry = &self.options.retry;
+        let first_us = process.kernel.now_us();
+        let mut left = retry.count;
+        let mut pause_us = 1_000_000;
         loop {
             let started_us = process.kernel.now_us();
             self.has_written.set(false);
@@ -229,8 +232,8 @@ impl Transfer<'_> {
             Some(Ok(tls_session)) => Metadata { tls_session, ..Metadata::default() },
             Some(Err(failure)) => return Ok(Err(failure)),
             None => {
-                let (Url { host, port, .. }, ms) =
-                    (url, options.connect_timeout_us.unwrap_or(0) / 1_000);
+                let Url { host, port, .. } = url;
+                let ms = options.connect_timeout_us.unwrap_or(0) / 1_000;
                 let text = format!(
                     "Failed to connect to {host} port {port} after {ms} ms: Timeout was reached"
                 );
@@ -355,7 +358,8 @@ fn empty_reply_error() -> Failure {
 fn connection_error(url: &Url, end: &CallResult) -> Failure {
     match end {
         CallResult::Refused => {
-            let (host, port) = (&url.host, url.port);
+            let host = &url.host;
+            let port = url.port;
             let text = format!(
                 "Failed to connect to {host} port {port} after 0 ms: Couldn't connect to server"
             );

@@ -304,7 +304,8 @@ async fn urlencode_data(process: &Process, value: &str) -> Result<String, String
     let Some(at) = value.find(['=', '@']) else {
         return Ok(escape_component(&decode_lossless(value)));
     };
-    let (name, rest) = (&value[..at], &value[at + 1..]);
+    let name = &value[..at];
+    let rest = &value[at + 1..];
     let bytes = match value.as_bytes()[at] {
         b'@' => read_file(process, rest).await?,
         _ => decode_lossless(rest),

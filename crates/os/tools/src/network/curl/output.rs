@@ -82,7 +82,8 @@ impl Transfer<'_> {
     }
 
     async fn write_file(&self, name: &str, bytes: &[u8], appends: bool) -> Result<(), Exit> {
-        let (process, files) = (self.process, self.process.files());
+        let process = self.process;
+        let files = self.process.files();
         let path = process.locate(&decode_lossless(name)).await;
         if self.options.create_dirs {
             // A failure shows when the file is written.

@@ -94,8 +94,8 @@ impl Scp<'_> {
                 .send_request(host, |user| CopyRequest::Get { user, from: from.into(), recursive })
                 .await;
         }
-        let (all, path) =
-            (self.process.files(), self.process.absolute_path(decode_lossless(source)));
+        let all = self.process.files();
+        let path = self.process.absolute_path(decode_lossless(source));
         vec![match all.kind(&path) {
             Err(error) => Err((FATAL, format!("scp: stat local \"{source}\": {error}"))),
             Ok(Kind::Directory) if !recursive => {

@@ -35,7 +35,8 @@ pub(super) fn write_tree(
     target: &Target,
     tree: &FileTree,
 ) -> Result<(), (String, FsError)> {
-    let (files, user) = (kernel.files(), kernel.user());
+    let files = kernel.files();
+    let user = kernel.user();
     let mut root = target.path.clone();
     if files.is_dir(&path::normalise(cwd, decode_lossless(&root))) {
         let name = tree.name.trim_end_matches('/').rsplit('/').next().unwrap_or_default();
@@ -90,7 +91,8 @@ pub async fn serve_upload(
 ) -> Result<(), Failure> {
     let files = kernel.files();
     to.path = expand_tilde(files, &to.path);
-    let (shown, full) = (&to.path, path::normalise(home, decode_lossless(&to.path)));
+    let shown = &to.path;
+    let full = path::normalise(home, decode_lossless(&to.path));
     kernel.fetch_data_dirs(std::slice::from_ref(&full)).await;
     // SFTP has codes for only a few errors.
     let reason =

@@ -144,7 +144,9 @@ impl Destination {
 
     /// The message for a connection that failed or was lost.
     pub(crate) fn connection_error(&self, end: &CallResult) -> String {
-        let (user, host, port) = (&self.user, &self.host, self.port);
+        let user = &self.user;
+        let host = &self.host;
+        let port = self.port;
         match end {
             CallResult::Refused => {
                 format!("ssh: connect to host {host} port {port}: Connection refused")
@@ -157,7 +159,8 @@ impl Destination {
 
 pub(crate) async fn ssh(process: Process) -> ToolResult {
     // Options may also follow the destination, so parse again without it.
-    let (all, first) = (process.arguments(), process.parse_options(&SSH).await?);
+    let all = process.arguments();
+    let first = process.parse_options(&SSH).await?;
     if first.has('V') {
         return process.eprint(VERSION).await.map(|()| 0);
     }
@@ -273,7 +276,8 @@ async fn run_session(
 
 /// Runs both futures until the first completes, then drops the second.
 async fn with_background<T>(first: impl Future<Output = T>, second: impl Future<Output = ()>) -> T {
-    let (mut first, mut second) = (std::pin::pin!(first), std::pin::pin!(second));
+    let mut first = std::pin::pin!(first);
+    let mut second = std::pin::pin!(second);
     let mut is_done = false;
     std::future::poll_fn(|cx| {
         is_done = is_done || second.as_mut().poll(cx).is_ready();

@@ -297,7 +297,8 @@ impl Wget<'_> {
         url: &Url,
         number: u64,
     ) -> Result<Result<Response, AttemptError>, Exit> {
-        let (host, port) = (&url.host, url.port);
+        let host = &url.host;
+        let port = url.port;
         let again = if number > 1 { format!("(try:{number:2})  ") } else { String::new() };
         let outside = match internet::is_public_host(self.process, host)
             .then(|| internet::handle_get(host, &url.target))
@@ -359,7 +360,8 @@ impl Wget<'_> {
             None if self.options.has(SPIDER) => "HEAD",
             None => "GET",
         };
-        let (method, target) = (method.into(), url.target.clone());
+        let method = method.into();
+        let target = url.target.clone();
         let request = Request { method, target, headers, body: body.unwrap_or_default() };
         let message = request.encode_to_vec().into();
         let connected = if is_secure { "" } else { "connected.\n" };
@@ -383,7 +385,8 @@ impl Wget<'_> {
 
     async fn save(&self, mut shown: String, url: &Url, response: &Response) -> Result<i32, Exit> {
         let process = self.process;
-        let (size, body) = (response.body.len(), &response.body);
+        let size = response.body.len();
+        let body = &response.body;
         let kind = header(&response.headers, "Content-Type").unwrap_or("text/plain");
         let short = if size >= 1024 { format!(" ({})", format_size(size)) } else { String::new() };
         self.log(format!("Length: {size}{short} [{kind}]\n")).await?;

@@ -34,7 +34,8 @@ impl Wget<'_> {
             config.roots = roots;
         }
         // One file may hold both certificate and key. An invalid pair is silently ignored.
-        let (cert, key) = (read(super::CERTIFICATE).await, read(super::PRIVATE_KEY).await);
+        let cert = read(super::CERTIFICATE).await;
+        let key = read(super::PRIVATE_KEY).await;
         if let Some((cert, key)) =
             cert.as_ref().or(key.as_ref()).zip(key.as_ref().or(cert.as_ref()))
         {

@@ -62,7 +62,8 @@ struct Command {
 
 impl Command {
     fn parse(words: &[String]) -> Result<Command, Failure> {
-        let (mut command, mut words) = (Command::default(), words.iter().peekable());
+        let mut command = Command::default();
+        let mut words = words.iter().peekable();
         while let Some(word) = words.next() {
             let long = COMMANDS
                 .iter()
@@ -122,7 +123,8 @@ impl Table {
         let command = Command::parse(words)?;
         let rules = Rule::parse(kernel, &command.specification)?;
         let letter = command.letter.ok_or_else(|| Failure::Usage("no command specified".into()))?;
-        let (name, argument) = (command.operands.first(), command.operands.get(1));
+        let name = command.operands.first();
+        let argument = command.operands.get(1);
         let unused = command.operands.get(if "IDP".contains(letter) { 2 } else { 1 });
         if let Some(word) = unused {
             return Err(Failure::Usage(format!("Bad argument `{word}'")));
@@ -172,7 +174,8 @@ impl Table {
 
     /// The output of `iptables-save`.
     fn save(&self, wall_us: u64) -> String {
-        let (time, chains) = (format_date(wall_us, "%a %b %e %T %Y"), CHAINS.iter().zip(&self.0));
+        let time = format_date(wall_us, "%a %b %e %T %Y");
+        let chains = CHAINS.iter().zip(&self.0);
         let policy =
             |(name, chain): (_, &Chain)| format!(":{name} {} [0:0]\n", verdict_name(chain.policy));
         let policies: String = chains.clone().map(policy).collect();
@@ -296,7 +299,8 @@ pub(super) async fn iptables(process: Process) -> ToolResult {
             .await?;
         return Ok(4);
     }
-    let (kernel, words) = (&*process.kernel, process.text_arguments());
+    let kernel = &*process.kernel;
+    let words = process.text_arguments();
     let stored = kernel.extensions().get::<RefCell<Table>>().unwrap_or_else(|| {
         let table = Rc::new(RefCell::new(Table::default()));
         kernel.extensions().add(table.clone());

@@ -77,8 +77,10 @@ fn parse_port_ranges(list: &str) -> Option<Vec<(u16, u16)>> {
 impl Rule {
     /// Parses a rule specification. A list of addresses gives a rule for each.
     pub(super) fn parse(kernel: &dyn Kernel, words: &[String]) -> Result<Vec<Rule>, Failure> {
-        let (mut rule, mut modules) = (Rule::default(), Vec::new());
-        let (mut sources, mut destinations) = (vec![None], vec![None]);
+        let mut rule = Rule::default();
+        let mut modules = Vec::new();
+        let mut sources = vec![None];
+        let mut destinations = vec![None];
         let mut words = words.iter().map(String::as_str).peekable();
         while words.peek().is_some() {
             let is_negated = words.next_if_eq(&"!").is_some();
@@ -218,7 +220,8 @@ impl Rule {
             self.protocol.iter().map(|(name, not)| (Condition::Never, (name == "tcp") != *not)),
         );
         for Match { option, value, is_negated, .. } in &self.matches {
-            let (ranges, not) = (parse_port_ranges(value).unwrap_or_default(), *is_negated);
+            let ranges = parse_port_ranges(value).unwrap_or_default();
+            let not = *is_negated;
             conditions.push(
                 match (*option, value.contains("NEW"), value.contains("ESTABLISHED")) {
                     ("comment", ..) => continue,
@@ -299,8 +302,8 @@ impl Rule {
             text += &format!("{}{name:<20}", not(network.is_some_and(|(_, not)| not)));
         }
         for Match { module, option, value, is_negated } in &self.matches {
-            let (not, plural) =
-                (not(*is_negated).trim(), if value.contains(':') { "s" } else { "" });
+            let not = not(*is_negated).trim();
+            let plural = if value.contains(':') { "s" } else { "" };
             text += &match *option {
                 "comment" => format!(" /* {value} */"),
                 "dport" | "sport" => format!(" {module} {}pt{plural}:{not}{value}", &option[..1]),

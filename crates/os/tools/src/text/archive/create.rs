@@ -36,7 +36,8 @@ pub(super) async fn create(
     }
     let path = (*file != "-").then(|| process.absolute_path(file));
     let mut archive = Archive { process, options, path, entries: Vec::new(), bytes: 0, status: 0 };
-    let (mut tops, mut reported) = (Vec::new(), Vec::new());
+    let mut tops = Vec::new();
+    let mut reported = Vec::new();
     // `-C` applies to the operands after it, so parse the words up to each operand.
     for before in (1..=words.len()).filter_map(|end| TAR.parse(&words[..end]).ok()) {
         let Some(name) = before.operands.get(tops.len()) else { continue };
@@ -91,7 +92,8 @@ impl Archive<'_> {
         name: ByteString,
         removed: usize,
     ) -> Result<(), Exit> {
-        let (process, files) = (self.process, self.process.files());
+        let process = self.process;
+        let files = self.process.files();
         let mut open = vec![(top, name)];
         while let Some((path, name)) = open.pop() {
             if is_excluded(self.options, &name) {

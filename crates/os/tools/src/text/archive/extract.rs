@@ -40,7 +40,9 @@ pub(super) async fn extract(
         (!parts.is_empty()).then(|| path::normalise(top, parts.join(&b'/')))
     };
     process.kernel.fetch_data_dirs(std::slice::from_ref(dir)).await;
-    let (mut status, mut width, mut directories) = (0, 19, Vec::new());
+    let mut status = 0;
+    let mut width = 19;
+    let mut directories = Vec::new();
     for entry in entries.iter().filter(is_wanted) {
         let name = String::from_utf8_lossy(&entry.name);
         if options.has('t') {

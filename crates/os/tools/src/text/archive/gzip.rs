@@ -40,7 +40,8 @@ pub(crate) fn compress(bytes: &[u8]) -> Vec<u8> {
 
 /// Decompresses data that is in memory. The error is gzip's.
 pub(crate) fn decompress(bytes: &[u8]) -> Result<Vec<u8>, String> {
-    let (mut codec, mut all) = (Codec::new(true), Vec::new());
+    let mut codec = Codec::new(true);
+    let mut all = Vec::new();
     for piece in bytes.chunks(CHUNK_BYTES).chain([&[][..]]) {
         all.extend(codec.convert(piece)?);
         limits::INPUT.check(all.len())?;
@@ -162,7 +163,8 @@ async fn convert_file(
         return report_error(process, 2, format!("{target} already exists;\tnot overwritten"))
             .await;
     }
-    let (mut codec, mut all) = (Codec::new(unpacks), Vec::new());
+    let mut codec = Codec::new(unpacks);
+    let mut all = Vec::new();
     loop {
         let piece = reader.read_some().await;
         match (codec.convert(&piece), &target) {
@@ -184,7 +186,8 @@ async fn convert_file(
         }
     }
     let Some(target) = target else { return Ok(0) };
-    let (from, to) = (process.absolute_path(file), process.absolute_path(&target));
+    let from = process.absolute_path(file);
+    let to = process.absolute_path(&target);
     let replaced = files.node(&from).and_then(|old| {
         files.write(&to, &all, process.user)?;
         files.set_mode(&to, old.mode)?;

@@ -95,7 +95,8 @@ fn expand_old_options(words: &[ByteString]) -> Vec<ByteString> {
     else {
         return words.to_vec();
     };
-    let (mut all, mut rest) = (Vec::new(), rest.iter().cloned());
+    let mut all = Vec::new();
+    let mut rest = rest.iter().cloned();
     for letter in first.text().chars() {
         all.push(ByteString::from(format!("-{letter}").as_str()));
         if ['f', 'C'].contains(&letter) {
@@ -182,7 +183,8 @@ async fn report_exit_status(process: &Process, status: i32) -> ToolResult {
 /// Whether `wanted` names a member or a directory above it. Unless it is anchored, it may also
 /// match after any slash.
 fn matches_member(wanted: &str, name: &[u8], is_pattern: bool, is_anchored: bool) -> bool {
-    let (wanted, name) = (wanted.trim_end_matches('/'), String::from_utf8_lossy(name));
+    let wanted = wanted.trim_end_matches('/');
+    let name = String::from_utf8_lossy(name);
     let slashes = || name.match_indices('/').map(|(at, _)| at);
     let mut starts = [0].into_iter().chain(slashes().filter(|_| !is_anchored).map(|at| at + 1));
     starts.any(|start| {

@@ -373,8 +373,10 @@ impl Awk {
         let Some((format, values)) = values.split_first() else {
             return Err("no arguments in call to printf".into());
         };
-        let (format, mut values) = (format.to_text(), values.iter());
-        let (mut out, mut rest) = (Vec::new(), format.as_str());
+        let format = format.to_text();
+        let mut values = values.iter();
+        let mut out = Vec::new();
+        let mut rest = format.as_str();
         while let Some(at) = rest.find('%') {
             out.extend(rest[..at].bytes());
             rest = &rest[at + 1..];
@@ -482,7 +484,8 @@ impl Awk {
             let regex = self.compile_regex(&pattern)?;
             return Ok(bool_value(regex.is_match(&text) == (op == "~")));
         }
-        let (left, right) = (self.eval(left)?, self.eval(right)?);
+        let left = self.eval(left)?;
+        let right = self.eval(right)?;
         if op.is_empty() {
             limits::STRING.check(left.len() + right.len())?;
             return Ok(Value::Text(left.to_text() + &right.to_text()));
@@ -566,7 +569,8 @@ impl Awk {
             let target = rest.first().unwrap_or(&whole);
             let pattern = self.regex_source(pattern)?;
             let regex = self.compile_regex(&pattern)?;
-            let (text, with) = (self.eval(target)?.to_text(), self.eval(with)?.to_text());
+            let text = self.eval(target)?.to_text();
+            let with = self.eval(with)?.to_text();
             let count = if name == "gsub" {
                 regex.find_iter(&text).count()
             } else {

@@ -66,7 +66,8 @@ pub(super) async fn sed(process: Process) -> ToolResult {
         return process.fail(1, "no input files").await;
     }
     let mut sed = Sed::new(&process, commands, options.has('n'), options.has('z'));
-    let (mut status, mut inputs) = (0, Vec::new());
+    let mut status = 0;
+    let mut inputs = Vec::new();
     for name in options.input_files() {
         let is_folder = name != "-" && process.files().is_dir(&process.absolute_path(&name));
         match process.open(&name).await {

@@ -207,7 +207,9 @@ impl<'a> Sed<'a> {
     }
 
     async fn run_script(&mut self, lines: &mut Input) -> Result<Flow, String> {
-        let (mut at, mut steps, mut replaced) = (0, 0, false);
+        let mut at = 0;
+        let mut steps = 0;
+        let mut replaced = false;
         while at < self.commands.len() {
             steps += 1;
             limits::SED_STEPS.check(steps)?;
@@ -464,7 +466,8 @@ impl<'a> Sed<'a> {
             self.write_output(&line);
             return Ok(());
         }
-        let (files, path) = (self.process.files(), self.process.absolute_path(name));
+        let files = self.process.files();
+        let path = self.process.absolute_path(name);
         let mut bytes = if self.written.iter().any(|known| known == name) {
             files.read(&path).unwrap_or_default()
         } else {
@@ -482,7 +485,8 @@ impl<'a> Sed<'a> {
 
 /// `l`: escapes non-printing characters and wraps at 70 columns.
 fn escape_nonprinting(bytes: &[u8]) -> String {
-    let (mut out, mut width) = (String::new(), 0);
+    let mut out = String::new();
+    let mut width = 0;
     for byte in bytes {
         let text = match byte {
             b'\\' => "\\\\".into(),
@@ -522,14 +526,17 @@ pub(crate) fn substitute(
     all: bool,
     nth: usize,
 ) -> (String, bool) {
-    let (mut out, mut at, mut any) = (String::new(), 0, false);
+    let mut out = String::new();
+    let mut at = 0;
+    let mut any = false;
     for (count, captures) in regex.captures_iter(text).enumerate() {
         let Some(whole) = captures.get(0) else { continue };
         if count + 1 < nth {
             continue;
         }
         out.push_str(&text[at..whole.start()]);
-        let (mut case, mut once) = (Case::Same, None);
+        let mut case = Case::Same;
+        let mut once = None;
         let push = |out: &mut String, text: &str, case: Case, once: &mut Option<Case>| {
             for c in text.chars() {
                 match once.take().unwrap_or(case) {

@@ -114,7 +114,8 @@ impl Parser {
     }
 
     fn parse_commands(&mut self) -> ParseResult<Vec<Command>> {
-        let (mut commands, mut open) = (Vec::new(), Vec::new());
+        let mut commands = Vec::new();
+        let mut open = Vec::new();
         let mut labels: Vec<(String, usize)> = Vec::new();
         let mut jumps: Vec<(usize, String)> = Vec::new();
         loop {
@@ -274,7 +275,8 @@ impl Parser {
         is_regex: bool,
         error: &str,
     ) -> ParseResult<String> {
-        let (mut out, mut set) = (String::new(), false);
+        let mut out = String::new();
+        let mut set = false;
         while let Some(c) = self.next() {
             match c {
                 c if c == delimiter && !set => return Ok(out),

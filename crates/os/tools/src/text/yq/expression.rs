@@ -250,7 +250,8 @@ impl<'a> Translator<'a> {
         loop {
             let plain = quote_json(self.take_while(|c| !"\"\\".contains(c)));
             out.push_str(&plain[1..plain.len() - 1]);
-            let (first, second) = (self.rest.chars().next(), self.rest.chars().nth(1));
+            let first = self.rest.chars().next();
+            let second = self.rest.chars().nth(1);
             self.rest = self.rest.get(1..).unwrap_or_default();
             match (first, second) {
                 (None, _) => return Err("lexer: unterminated string".into()),

@@ -135,7 +135,8 @@ async fn read_documents(
     files: &[ByteString],
     is_null: bool,
 ) -> Result<Vec<Document>, String> {
-    let (stdin, mut documents) = (["-".into()], Vec::new());
+    let stdin = ["-".into()];
+    let mut documents = Vec::new();
     let has_terminal = process.io.get(0).is_some_and(|stdin| stdin.is_terminal());
     if is_null || files.is_empty() && has_terminal {
         return yaml::parse("null");

@@ -72,8 +72,8 @@ impl NodeExt for Node {
             (_, Some(old)) if old.has(value) => return old.clone(),
             (Value::Array(values), Some(Node::List(items, is_flow))) => {
                 // An item corresponds to an equal one, or else to the one that it replaced.
-                let (mut unused, mut equal): (Vec<_>, _) =
-                    (items.iter().map(Some).collect(), Vec::new());
+                let mut unused: Vec<_> = items.iter().map(Some).collect();
+                let mut equal = Vec::new();
                 for value in values {
                     let found = unused.iter_mut().find(|it| it.is_some_and(|item| item.has(value)));
                     equal.push(found.and_then(Option::take));
@@ -170,7 +170,8 @@ pub(super) fn parse(text: &str) -> Result<Vec<Document>, String> {
     let documents = load_with_comments(text, limits::YAML_NESTING.max, limits::LINES.max);
     documents.map_err(|error| match error {
         Error::Syntax(error) => {
-            let (line, column) = (error.marker().line(), error.marker().col() + 1);
+            let line = error.marker().line();
+            let column = error.marker().col() + 1;
             format!("yaml: line {line}, column {column}: {}", error.info())
         }
         Error::TooDeep => limits::YAML_NESTING.exceeded_error(),

@@ -30,7 +30,8 @@ fn header(revision: i64) -> Option<ResponseHeader> {
 
 fn key_value(value: &str, create_revision: i64, mod_revision: i64) -> KeyValue {
     let version = mod_revision - create_revision + 1;
-    let (key, value) = ("k".into(), value.to_owned().into());
+    let key = "k".into();
+    let value = value.to_owned().into();
     KeyValue { key, value, create_revision, mod_revision, version, lease: 0 }
 }
 
@@ -64,7 +65,8 @@ impl Fixture {
 
     /// A correct put: requested, applied, and answered with its revision.
     fn put(&mut self, call: u64, value: &str, revision: i64) {
-        let (key, value) = ("k".into(), value.to_owned().into());
+        let key = "k".into();
+        let value = value.to_owned().into();
         let put = PutRequest { key, value, ..PutRequest::default() };
         self.send_request(call, method::kv::PUT, &put);
         self.apply(InternalRaftRequest { put: Some(put), ..InternalRaftRequest::default() });

@@ -5,6 +5,7 @@
 
 use lab::{Action, InProcess, Lab, LabEvent, ProcessAction, SessionOptions};
 use serde_json::{Value, json};
+use test_support::XorShift64;
 
 use crate::browser;
 
@@ -99,12 +100,12 @@ pub fn run_native(seed: u64, members: u32, plan: &[Step], windows: WindowPolicy)
 /// Generates window widths and the stop times between windows.
 struct WindowGenerator {
     windows: WindowPolicy,
-    state: u64,
+    random: XorShift64,
 }
 
 impl WindowGenerator {
     fn new(windows: WindowPolicy) -> WindowGenerator {
-        WindowGenerator { windows, state: 0x9e37_79b9_7f4a_7c15 }
+        WindowGenerator { windows, random: XorShift64(0x9e37_79b9_7f4a_7c15) }
     }
 
     /// Returns the maximum width of the next window and the time to stop at.
@@ -113,18 +114,10 @@ impl WindowGenerator {
             WindowPolicy::Widest => (u64::MAX, until),
             WindowPolicy::AtMost(width_us) => (width_us, until),
             WindowPolicy::Random => {
-                let width_us = 1 + self.random_u64() % 7_000;
-                (width_us, until.min(now + 1 + self.random_u64() % 33_333))
+                let width_us = 1 + self.random.next_u64() % 7_000;
+                (width_us, until.min(now + 1 + self.random.next_u64() % 33_333))
             }
         }
-    }
-
-    /// xorshift64. The quality of the distribution does not matter here.
-    fn random_u64(&mut self) -> u64 {
-        self.state ^= self.state << 13;
-        self.state ^= self.state >> 7;
-        self.state ^= self.state << 17;
-        self.state
     }
 }
 

@@ -1,17 +1,16 @@
 //! A small seeded random number generator, so that a failing sequence can be reproduced.
 
-pub(crate) struct Rng(u64);
+use test_support::XorShift64;
+
+pub(crate) struct Rng(XorShift64);
 
 impl Rng {
     pub(crate) fn new(seed: u64) -> Rng {
-        Rng(seed.wrapping_mul(0x9e37_79b9_7f4a_7c15) | 1)
+        Rng(XorShift64(seed.wrapping_mul(0x9e37_79b9_7f4a_7c15) | 1))
     }
 
     fn next_u64(&mut self) -> u64 {
-        self.0 ^= self.0 << 13;
-        self.0 ^= self.0 >> 7;
-        self.0 ^= self.0 << 17;
-        self.0.wrapping_mul(0x2545_f491_4f6c_dd1d) >> 11
+        self.0.next_u64().wrapping_mul(0x2545_f491_4f6c_dd1d) >> 11
     }
 
     /// Returns a number in `0..end`.

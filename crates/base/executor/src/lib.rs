@@ -18,8 +18,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::task::{Context, Poll, Wake, Waker};
 
-/// Virtual time in microseconds since the session began.
-pub type Micros = u64;
+pub use primitives::Micros;
 
 type LocalFuture = Pin<Box<dyn Future<Output = ()>>>;
 

@@ -1,10 +1,14 @@
-//! The few plain types that every layer shares, and the encoding of messages between instances.
+//! The few plain types and hashes that every layer shares, and the encoding of messages between instances.
 //!
 //! A change here rebuilds almost everything, so a type belongs in the highest crate that its users
 //! share.
 
+mod fnv;
+mod splitmix;
 mod wire;
 
+pub use fnv::{FNV1A_32_BASIS, extend_fnv1a_32, fnv1a_32, fnv1a_64};
+pub use splitmix::SplitMix64;
 pub use wire::{decode, encode, encode_into};
 
 use serde::{Deserialize, Serialize};

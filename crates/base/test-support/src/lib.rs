@@ -5,12 +5,14 @@
 
 mod mutations;
 pub mod wandering;
+mod xorshift;
 
 use std::fmt::Display;
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
 pub use mutations::mutations;
+pub use xorshift::XorShift64;
 
 /// Names the directory with other projects' test tables, which are not part of this repository.
 /// The default is `../shared/external`, relative to the workspace root.

@@ -1,5 +1,7 @@
 //! Damaged versions of a valid file, for checking that a parser answers without a panic.
 
+use primitives::SplitMix64;
+
 /// Values of each type that JSON, YAML and INI files can hold, and some extreme ones.
 const VALUES: [&str; 16] = [
     "",
@@ -24,17 +26,17 @@ const VALUES: [&str; 16] = [
 /// re-encoded. The same arguments always give the same variants.
 pub fn mutations(valid: &[u8], count: usize) -> impl Iterator<Item = Vec<u8>> {
     (0..count as u64).map(|seed| {
-        let mut random = SplitMix(seed);
+        let mut random = SplitMix64(seed);
         let mut bytes = valid.to_vec();
-        for _ in 0..=random.below(3) {
+        for _ in 0..=random.index(3) {
             mutate(&mut bytes, &mut random);
         }
         bytes
     })
 }
 
-fn mutate(bytes: &mut Vec<u8>, random: &mut SplitMix) {
-    let at = random.below(bytes.len() + 1);
+fn mutate(bytes: &mut Vec<u8>, random: &mut SplitMix64) {
+    let at = random.index(bytes.len() + 1);
     let around = |ends: &[u8]| {
         let start = bytes[..at].iter().rposition(|byte| ends.contains(byte)).map_or(0, |it| it + 1);
         let length = bytes[at..].iter().position(|byte| ends.contains(byte));
@@ -43,8 +45,8 @@ fn mutate(bytes: &mut Vec<u8>, random: &mut SplitMix) {
     let word = around(b" \n:=,{}[]");
     let line = around(b"\n");
     let whole_line = line.start..bytes.len().min(line.end + 1);
-    let value = VALUES[random.below(VALUES.len())].as_bytes();
-    let (range, with) = match random.below(16) {
+    let value = VALUES[random.index(VALUES.len())].as_bytes();
+    let (range, with) = match random.index(16) {
         0..=2 => (whole_line, Vec::new()),
         3 => (word, Vec::new()),
         4 => (at..bytes.len(), Vec::new()),
@@ -61,9 +63,9 @@ fn mutate(bytes: &mut Vec<u8>, random: &mut SplitMix) {
             let end = whole_line.end + nested.map(<[u8]>::len).sum::<usize>();
             (key.map_or(line.start, |key| line.start + key + 1)..end, [b" ", value, b"\n"].concat())
         }
-        12 | 13 => (at..bytes.len().min(at + 1), vec![random.below(256) as u8]),
+        12 | 13 => (at..bytes.len().min(at + 1), vec![random.index(256) as u8]),
         14 => (at..bytes.len().min(at + 8), vec![0xff; 8]),
-        _ => (0..bytes.len(), re_encode(bytes, random.below(4))),
+        _ => (0..bytes.len(), re_encode(bytes, random.index(4))),
     };
     bytes.splice(range, with);
 }
@@ -76,18 +78,6 @@ fn re_encode(bytes: &[u8], way: usize) -> Vec<u8> {
         1 => lines.join(&b'\r'),
         2 => [b"\xef\xbb\xbf", bytes].concat(),
         _ => [0xff, 0xfe].into_iter().chain(bytes.iter().flat_map(|byte| [*byte, 0])).collect(),
-    }
-}
-
-/// The SplitMix64 generator.
-struct SplitMix(u64);
-
-impl SplitMix {
-    fn below(&mut self, bound: usize) -> usize {
-        self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
-        let mixed = (self.0 ^ (self.0 >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-        let mixed = (mixed ^ (mixed >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
-        ((mixed ^ (mixed >> 31)) % bound as u64) as usize
     }
 }
 

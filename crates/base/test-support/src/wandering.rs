@@ -29,14 +29,8 @@ pub enum Step {
 
 /// The first `count` steps of a seed.
 pub fn steps(seed: u64, count: usize) -> Vec<Step> {
-    let mut state = seed;
-    // SplitMix64.
-    let mut below = move |limit: u64| {
-        state = state.wrapping_add(0x9e37_79b9_7f4a_7c15);
-        let mixed = (state ^ state >> 30).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-        let mixed = (mixed ^ mixed >> 27).wrapping_mul(0x94d0_49bb_1331_11eb);
-        ((mixed ^ mixed >> 31) % limit) as usize
-    };
+    let mut random = primitives::SplitMix64(seed);
+    let mut below = move |limit| random.index(limit);
     let step = |_| match below(25) {
         0 | 1 => Step::OpenPlayground,
         2 => Step::OpenLesson,

@@ -144,9 +144,7 @@ impl Values {
 
 /// FNV-1a of the ID, so that a drill keeps its values when other drills are added.
 pub(crate) fn hash_id(id: &str) -> u64 {
-    id.bytes().fold(0xcbf2_9ce4_8422_2325, |hash, byte| {
-        (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3)
-    })
+    primitives::fnv1a_64(id.as_bytes())
 }
 
 #[cfg(test)]

@@ -67,7 +67,7 @@ impl InputsHash {
 /// Continues an FNV-1a hash with a line.
 fn extend_hash(hash: u32, text: &str) -> u32 {
     let bytes = text.bytes().chain([b'\n']);
-    bytes.fold(hash ^ 0x811c_9dc5, |hash, byte| (hash ^ u32::from(byte)).wrapping_mul(0x0100_0193))
+    primitives::extend_fnv1a_32(hash ^ primitives::FNV1A_32_BASIS, bytes)
 }
 
 /// A tab's cluster for a task, at one moment.

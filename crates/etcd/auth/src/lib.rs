@@ -47,8 +47,7 @@ pub use token::{
     SimpleTokens, TTL_US_DEFAULT, TokenProvider, token_index, token_prefix, token_text,
 };
 
-/// Virtual time in microseconds.
-pub type Micros = u64;
+pub use primitives::Micros;
 
 /// Name of the user and of the role that may do everything.
 pub const ROOT: &str = "root";

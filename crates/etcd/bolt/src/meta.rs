@@ -4,6 +4,7 @@
 //! after the 64 bytes of that structure and always rewrites a meta page in full. A magic number and
 //! checksum stored there therefore last exactly as long as the state that they describe.
 
+use primitives::fnv1a_64;
 use xxhash_rust::xxh3::xxh3_64;
 
 use crate::page::{META_FLAG, PAGE_HEADER_BYTES, put_header, u32_at, u64_at};
@@ -91,7 +92,7 @@ impl Meta {
         if u32_at(body, 4) != VERSION {
             return Err(Error::VersionMismatch);
         }
-        if u64_at(body, SUMMED_BYTES) != fnv64a(&body[..SUMMED_BYTES]) {
+        if u64_at(body, SUMMED_BYTES) != fnv1a_64(&body[..SUMMED_BYTES]) {
             return Err(Error::Checksum);
         }
         let ours = page[META_END..].strip_prefix(SUM_MAGIC).filter(|rest| rest.len() >= 8);
@@ -144,7 +145,7 @@ pub(crate) fn write_meta_pages(
         for (at, field) in [(16, root), (32, freelist), (40, high_water), (48, txid)] {
             body[at..at + 8].copy_from_slice(&field.to_le_bytes());
         }
-        let check = fnv64a(&body[..SUMMED_BYTES]);
+        let check = fnv1a_64(&body[..SUMMED_BYTES]);
         body[SUMMED_BYTES..][..8].copy_from_slice(&check.to_le_bytes());
         page[META_END..][..8].copy_from_slice(SUM_MAGIC);
         page[META_END + 8..][..8].copy_from_slice(&sum.to_le_bytes());
@@ -159,10 +160,4 @@ pub(crate) fn verify_checksum(pages: &[u8], sums: [Option<u64>; 2]) -> ChecksumS
         return ChecksumStatus::Absent;
     }
     if sums.contains(&Some(xxh3_64(pages))) { ChecksumStatus::Good } else { ChecksumStatus::Bad }
-}
-
-fn fnv64a(bytes: &[u8]) -> u64 {
-    bytes.iter().fold(0xcbf2_9ce4_8422_2325, |hash, byte| {
-        (hash ^ u64::from(*byte)).wrapping_mul(0x0100_0000_01b3)
-    })
 }

@@ -43,10 +43,7 @@ fn set_bytes(file: &mut [u8], at: usize, bytes: &[u8]) {
 fn set_meta(file: &mut [u8], at: usize, value: u64) {
     for meta in [0, PAGE] {
         set_bytes(file, meta + at, &value.to_le_bytes());
-        let sum =
-            file[meta + 16..meta + META_SUM].iter().fold(0xcbf2_9ce4_8422_2325, |hash, byte| {
-                (hash ^ u64::from(*byte)).wrapping_mul(0x0100_0000_01b3_u64)
-            });
+        let sum = primitives::fnv1a_64(&file[meta + 16..meta + META_SUM]);
         set_bytes(file, meta + META_SUM, &sum.to_le_bytes());
     }
 }

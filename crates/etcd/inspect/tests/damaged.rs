@@ -149,9 +149,7 @@ fn with_freelist(ids: &[u64]) -> Vec<u8> {
         build_database(&random_changes(REVISIONS as usize, 3000), PAGE as u32, least_bytes);
     for meta in [16, PAGE + 16] {
         file[meta + 32..][..8].copy_from_slice(&2_u64.to_le_bytes());
-        let fnv = file[meta..meta + 56].iter().fold(0xcbf2_9ce4_8422_2325_u64, |hash, byte| {
-            (hash ^ u64::from(*byte)).wrapping_mul(0x0100_0000_01b3)
-        });
+        let fnv = primitives::fnv1a_64(&file[meta..meta + 56]);
         file[meta + 56..][..8].copy_from_slice(&fnv.to_le_bytes());
     }
     file[2 * PAGE + 10] = ids.len() as u8;

@@ -3,21 +3,10 @@
 use inspect::Database;
 use inspect_report::Summary;
 use sha2::{Digest, Sha256};
+pub(crate) use test_support::XorShift64 as Random;
 
 /// A put, or with `None` a delete.
 pub(crate) type Change = (Vec<u8>, Option<Vec<u8>>);
-
-/// A seeded generator (xorshift).
-pub(crate) struct Random(pub(crate) u64);
-
-impl Random {
-    pub(crate) fn below(&mut self, end: usize) -> usize {
-        self.0 ^= self.0 << 13;
-        self.0 ^= self.0 >> 7;
-        self.0 ^= self.0 << 17;
-        (self.0 >> 8) as usize % end
-    }
-}
 
 /// Puts and deletes over 60 keys, with a few values that need overflow pages.
 pub(crate) fn random_changes(count: usize, largest_bytes: usize) -> Vec<Change> {

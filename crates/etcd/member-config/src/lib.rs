@@ -21,8 +21,7 @@ pub use log::{LogEvent, LogMessage};
 pub use member_info::MemberInfo;
 pub use options::ServerOptions;
 
-/// Virtual time in microseconds since the session began.
-pub type Micros = u64;
+pub use primitives::Micros;
 
 /// A file of a data directory. Paths are relative to it (`member/wal/...`).
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]

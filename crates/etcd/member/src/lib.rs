@@ -73,5 +73,4 @@ pub use state::files::defragmented;
 pub use status::{MemberStatus, StatusCell};
 pub use version::ClusterVersion;
 
-/// Virtual time in microseconds since the session began.
-pub type Micros = u64;
+pub use primitives::Micros;

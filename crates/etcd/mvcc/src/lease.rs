@@ -22,8 +22,7 @@ pub use error::LeaseError;
 use checkpoint::Checkpoints;
 use expiry::Expiries;
 
-/// An instant or a duration, in microseconds of virtual time.
-pub type Micros = u64;
+pub use primitives::Micros;
 
 /// The longest time to live, in seconds.
 pub const MAX_LEASE_TTL_S: i64 = 9_000_000_000;

@@ -101,11 +101,6 @@ impl Rule {
             }
         })
     }
-
-    /// Whether it protects the data. The others keep the cluster available.
-    pub fn is_safety_rule(self) -> bool {
-        !matches!(self, Rule::PreVote | Rule::CheckQuorum)
-    }
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

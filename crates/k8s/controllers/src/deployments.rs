@@ -44,8 +44,7 @@ pub(crate) fn template_hash(template: &Value) -> String {
     if let Some(labels) = template["metadata"]["labels"].as_object_mut() {
         labels.remove(HASH);
     }
-    let step = |hash: u32, byte: u8| (hash ^ u32::from(byte)).wrapping_mul(16_777_619);
-    let hash = marshal(&template).bytes().fold(2_166_136_261, step);
+    let hash = primitives::fnv1a_32(marshal(&template).bytes());
     hash.to_string()
         .bytes()
         .map(|digit| char::from(LETTERS[usize::from(digit) % LETTERS.len()]))

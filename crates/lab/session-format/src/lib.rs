@@ -113,7 +113,7 @@ pub fn decode(text: &str) -> DecodeOutcome {
 
 /// 32-bit FNV-1a. It detects damage, not forgery.
 fn checksum(bytes: &[u8]) -> u32 {
-    bytes.iter().fold(0x811c_9dc5, |hash, byte| (hash ^ u32::from(*byte)).wrapping_mul(0x0100_0193))
+    primitives::fnv1a_32(bytes.iter().copied())
 }
 
 /// Base64url without padding.

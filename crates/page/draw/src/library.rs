@@ -203,8 +203,7 @@ pub fn is_demonstration(card: &LessonCard) -> bool {
 pub fn option_order(question: &Question, lesson: &str, place: &str, number: usize) -> Vec<usize> {
     // FNV-1a seeds a linear congruential generator, which drives a Fisher-Yates shuffle.
     let bytes = lesson.bytes().chain(place.bytes()).chain([number as u8]);
-    let mut state = bytes
-        .fold(0x811c_9dc5_u32, |hash, byte| (hash ^ u32::from(byte)).wrapping_mul(0x0100_0193));
+    let mut state = primitives::fnv1a_32(bytes);
     let mut order: Vec<usize> = (0..question.options.len()).collect();
     for last in (1..order.len()).rev() {
         state = state.wrapping_mul(1_664_525).wrapping_add(1_013_904_223);

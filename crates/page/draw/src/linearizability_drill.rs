@@ -7,6 +7,7 @@
 use std::ops::RangeInclusive;
 
 use linearizability::{Model, Verdict};
+use primitives::SplitMix64;
 
 use crate::Language;
 
@@ -221,21 +222,9 @@ fn describe_conflict(conflict: &[Operation], language: &Language) -> String {
     })
 }
 
-/// SplitMix64.
-struct Random(u64);
-
-impl Random {
-    fn below(&mut self, bound: u64) -> u64 {
-        self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
-        let mixed = (self.0 ^ (self.0 >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-        let mixed = (mixed ^ (mixed >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
-        (mixed ^ (mixed >> 31)) % bound
-    }
-}
-
 /// The history for a seed. About half are linearizable, and none with the markers where they start.
 pub fn generate(seed: u64) -> Vec<Operation> {
-    let mut random = Random(seed);
+    let mut random = SplitMix64(seed);
     let is_valid = random.below(2) == 0;
     loop {
         let history = random_history(&mut random);
@@ -256,7 +245,7 @@ pub fn generate(seed: u64) -> Vec<Operation> {
 }
 
 /// One or two operations for each client. Puts have distinct values.
-fn random_history(random: &mut Random) -> Vec<Operation> {
+fn random_history(random: &mut SplitMix64) -> Vec<Operation> {
     let mut history = Vec::new();
     for client in 0..CLIENTS {
         let mut start_tick = random.below(4);

@@ -302,11 +302,6 @@ impl World {
         run_digest(members.chain(hosts))
     }
 
-    /// One member's part of the trace hash, to compare with what a replaying worker computed.
-    pub fn member_digest(&self, actor: u16) -> u64 {
-        self.members[usize::from(actor)].trace.digest()
-    }
-
     /// Enables checking of client responses against the applied log. Must be called before anything
     /// runs, and members must trace their entries ([`MemberConfig::tells_entries`]).
     pub fn judge_clients(&mut self) {

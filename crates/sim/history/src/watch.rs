@@ -148,11 +148,6 @@ impl Watcher {
         }
     }
 
-    /// The oldest revision whose events the watch may still need; `None`: it needs none.
-    pub fn oldest_needed_revision(&self) -> Option<i64> {
-        if self.closed { None } else { Some(self.from.unwrap_or(self.last.max(1))) }
-    }
-
     /// Checks the next response. Returns at most one violation per guarantee, in guarantee order.
     ///
     /// `replay` must contain everything applied before the response was sent.

@@ -24,6 +24,7 @@ mod send;
 use std::collections::{BTreeMap, VecDeque};
 
 use bytes::Bytes;
+use primitives::Micros;
 use proto::etcdserverpb::watch_create_request::FilterType;
 use proto::etcdserverpb::{ResponseHeader, WatchCreateRequest, WatchResponse};
 
@@ -35,9 +36,6 @@ pub use progress::WatchProgress;
 
 /// Identifies a watch stream on this member. The caller assigns IDs and never reuses one.
 pub type StreamId = u64;
-
-/// Virtual time in microseconds.
-type Micros = u64;
 
 /// The id in responses that are about no watcher, or about all of a stream.
 const NO_WATCH: i64 = -1;

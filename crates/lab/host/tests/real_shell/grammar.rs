@@ -1,20 +1,11 @@
 //! Scripts from a grammar: the same seed gives the same script.
 
 /// A seeded random number generator.
-struct Rng(u64);
+struct Rng(primitives::SplitMix64);
 
 impl Rng {
-    /// splitmix64.
-    fn next(&mut self) -> u64 {
-        self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
-        let mut z = self.0;
-        z = (z ^ (z >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-        z = (z ^ (z >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
-        z ^ (z >> 31)
-    }
-
     fn below(&mut self, end: usize) -> usize {
-        (self.next() % end as u64) as usize
+        self.0.index(end)
     }
 
     fn pick<'a>(&mut self, all: &[&'a str]) -> &'a str {
@@ -51,7 +42,8 @@ const FILES: &[&str] = &["f1", "f2", "b.txt", "new"];
 
 /// A short script.
 pub(super) fn random_script(seed: u64) -> String {
-    let rng = &mut Rng(seed.wrapping_mul(0x5851_f42d_4c95_7f2d).wrapping_add(1));
+    let rng =
+        &mut Rng(primitives::SplitMix64(seed.wrapping_mul(0x5851_f42d_4c95_7f2d).wrapping_add(1)));
     let mut text = String::new();
     text.push_str("printf 'pear 3\\napple 10\\nfig 2\\napple 7\\n\\nkiwi,x 1\\n' > f1; printf 'b\\na\\nc a b\\n' > f2\n");
     if rng.below(5) == 0 {

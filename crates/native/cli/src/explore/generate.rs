@@ -11,6 +11,7 @@ use frame::board::{
 };
 use lab::SessionOptions;
 use lab::manual::Game;
+use primitives::SplitMix64;
 
 use super::Schedule;
 
@@ -42,7 +43,7 @@ const TACTICS: [(Tactic, u64, u64); 18] = [
 const TACTICS_PER_SCHEDULE: [usize; 4] = [4, 4, 10, 24];
 
 struct Player {
-    random_state: u64,
+    random: SplitMix64,
     game: Game,
     board: Board,
     commands: Vec<Command>,
@@ -53,14 +54,14 @@ struct Player {
 
 /// Plays the schedule of this seed, up to its first violation.
 pub(super) fn play(seed: u64, rules_off: &[Rule]) -> (Schedule, Option<Property>) {
-    let mut random_state = seed;
-    let members = if next_random(&mut random_state).is_multiple_of(8) { 5 } else { 3 };
-    let profile = if next_random(&mut random_state).is_multiple_of(4) { "3.7" } else { "3.4" };
+    let mut random = SplitMix64(seed);
+    let members = if random.next_u64().is_multiple_of(8) { 5 } else { 3 };
+    let profile = if random.next_u64().is_multiple_of(4) { "3.7" } else { "3.4" };
     let options = SessionOptions { members, profile: profile.into(), ..SessionOptions::default() };
     let schedule = Schedule { options, rules_off: rules_off.into(), commands: Vec::new() };
     let game = schedule.start();
     let mut player = Player {
-        random_state,
+        random,
         board: game.board(),
         game,
         commands: Vec::new(),
@@ -88,21 +89,13 @@ pub(super) fn play(seed: u64, rules_off: &[Rule]) -> (Schedule, Option<Property>
     (Schedule { commands: player.commands, ..schedule }, violated)
 }
 
-/// SplitMix64.
-fn next_random(state: &mut u64) -> u64 {
-    *state = state.wrapping_add(0x9e37_79b9_7f4a_7c15);
-    let mixed = (*state ^ (*state >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-    let mixed = (mixed ^ (mixed >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
-    mixed ^ (mixed >> 31)
-}
-
 fn is_leader(member: &BoardMember) -> bool {
     member.role == Role::Leader
 }
 
 impl Player {
     fn below(&mut self, limit: u64) -> u64 {
-        next_random(&mut self.random_state) % limit
+        self.random.below(limit)
     }
 
     fn pick<T>(&mut self, items: Vec<T>) -> Option<T> {

@@ -103,11 +103,6 @@ impl Calls {
             None => {}
         }
     }
-
-    /// Whether a unary call is waiting for its answer.
-    pub fn has_unary(&self) -> bool {
-        self.open.values().any(|responder| matches!(responder, Responder::Unary(_)))
-    }
 }
 
 impl Drop for Calls {

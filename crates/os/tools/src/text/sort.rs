@@ -345,7 +345,6 @@ fn month_key(text: &[u8]) -> usize {
 
 /// `-R`: sorts by a fixed hash, so equal lines stay together and the order is deterministic.
 fn random_key(text: &[u8]) -> u64 {
-    let step = |hash: u64, byte: &u8| (hash ^ u64::from(*byte)).wrapping_mul(0x100_0000_01b3);
-    let hash = text.iter().fold(0xcbf2_9ce4_8422_2325, step);
+    let hash = primitives::fnv1a_64(text);
     (hash ^ hash >> 32).wrapping_mul(0x9e37_79b9_7f4a_7c15)
 }

@@ -30,8 +30,7 @@ use crate::model::{State, compare_responses};
 use crate::request::{Answer, Request, Response};
 use crate::revisions::Replay;
 
-/// Virtual time in microseconds.
-pub type Micros = u64;
+pub use primitives::Micros;
 
 /// A number that no other operation of the run has.
 pub type OpId = u64;

@@ -6,27 +6,9 @@ use history::request::{
     Answer, Compare, DeleteRequest, Op, PutRequest, RangeRequest, Relation, Request, Response,
     Target, Txn,
 };
+pub(crate) use primitives::SplitMix64;
 
 use super::naive::NaiveStore;
-
-/// SplitMix64: a generator of a few lines, the same everywhere.
-pub(crate) struct SplitMix64(pub(crate) u64);
-
-impl SplitMix64 {
-    /// Below `n`.
-    pub(crate) fn below(&mut self, n: u64) -> u64 {
-        self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
-        let mut z = self.0;
-        z = (z ^ (z >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-        z = (z ^ (z >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
-        (z ^ (z >> 31)) % n
-    }
-
-    pub(crate) fn pick<'a, T>(&mut self, list: &'a [T]) -> Option<&'a T> {
-        let place = self.below(list.len().max(1) as u64);
-        list.get(place as usize)
-    }
-}
 
 /// An event fed to a checker. Its time is its index in the history.
 #[derive(Clone, Debug)]

@@ -15,10 +15,14 @@ concurrency:
 
 jobs:
   test:
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [lints, native, page]
     runs-on: ubuntu-latest
     timeout-minutes: 90
     # The tests compare the lab with Debian 12's etcd, bash and coreutils. Running as root lets
-    # `cargo xtask test` install Chromium, chromedriver and etcd with apt.
+    # `.ci/run` install Chromium, chromedriver and etcd with apt.
     container:
       image: rust:1.95-bookworm
       options: --init --shm-size=2g
@@ -30,13 +34,18 @@ jobs:
       - uses: actions/setup-node@v4
         with:
           node-version: 22
-      - name: Keep the compiled third-party crates
-        uses: actions/cache@v4
+      - uses: Swatinem/rust-cache@v2
         with:
-          path: ~/.cache/etcd-lab
-          key: dependencies-${{ hashFiles('Cargo.lock', '**/Cargo.toml', '.github/workflows/ci.yml') }}
-          restore-keys: dependencies-
-      - run: .ci/run
+          key: ${{ matrix.part }}
+      - run: .ci/run --only ${{ matrix.part }}
+
+  # Licences, bans, sources and security advisories; see deny.toml.
+  dependencies:
+    runs-on: ubuntu-latest
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v4
+      - uses: EmbarkStudios/cargo-deny-action@v2
 
   other-systems:
     strategy:

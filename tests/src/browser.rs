@@ -12,8 +12,7 @@ use std::time::{Duration, Instant};
 
 use serde_json::{Value, json};
 use site::Server;
-use xtask::check::{DIST_VARIABLE, NO_BROWSER_VARIABLE};
-use xtask::suite::STOP_VARIABLE;
+use xtask::check::DIST_VARIABLE;
 
 use crate::driver::{BoundsChecks, Motion, is_chromium};
 use crate::tab::Tab;
@@ -40,8 +39,6 @@ struct BrowserLock {
 
 impl BrowserLock {
     fn acquire() -> BrowserLock {
-        let stop = std::env::var_os(STOP_VARIABLE).is_some_and(|path| Path::new(&path).exists());
-        assert!(!stop, "not begun: another part of this run has failed");
         let guard = BROWSER_MUTEX.lock().unwrap_or_else(PoisonError::into_inner);
         let path = std::env::temp_dir().join("etcd-lab-browser.lock");
         // Another user's run may have left the file, and a lock needs no write access.
@@ -52,29 +49,16 @@ impl BrowserLock {
     }
 }
 
-/// Returns the directory of the built page. If there is none, or no browser to open it in, returns
-/// `None` and reports the test as skipped.
-pub fn dist_dir() -> Option<PathBuf> {
-    if std::env::var_os(NO_BROWSER_VARIABLE).is_some() {
-        test_support::skip(format_args!("there is no browser ({NO_BROWSER_VARIABLE} is set)"));
-        return None;
-    }
-    dist_dir_without_browser()
-}
-
-/// Like [`dist_dir`], for a test that only reads the page's files.
-pub fn dist_dir_without_browser() -> Option<PathBuf> {
-    let dir = std::env::var_os(DIST_VARIABLE).map(PathBuf::from);
-    match dir {
-        Some(dir) if dir.join("index.html").is_file() => Some(dir),
-        Some(dir) => panic!("{DIST_VARIABLE} names {}, which holds no page", dir.display()),
-        None => {
-            test_support::skip(format_args!(
-                "{DIST_VARIABLE} does not name a built page (cargo xtask test does)"
-            ));
-            None
-        }
-    }
+/// The directory of the built page: the one that xtask names, or else that of `cargo xtask build`.
+pub fn dist_dir() -> PathBuf {
+    let named = std::env::var_os(DIST_VARIABLE).map(PathBuf::from);
+    let dir = named.unwrap_or_else(|| test_support::workspace_path("dist"));
+    assert!(
+        dir.join("index.html").is_file(),
+        "{} has no page: run `cargo xtask build`, or set {DIST_VARIABLE}",
+        dir.display()
+    );
+    dir
 }
 
 /// The server of the page.
@@ -112,33 +96,33 @@ pub struct LabPage {
 }
 
 impl LabPage {
-    /// Starts the server, driver and browser. Returns `None` if there is no built page.
+    /// Starts the server, driver and browser.
     ///
     /// The browser prefers reduced motion, because animating the diagram takes half of a small
     /// machine's CPU time.
-    pub fn start() -> Option<LabPage> {
-        Some(LabPage::from_dist(dist_dir()?))
+    pub fn start() -> LabPage {
+        LabPage::from_dist(dist_dir())
     }
 
     /// Like [`LabPage::start`], but with the diagram animated, as most visitors see it.
-    pub fn start_animated() -> Option<LabPage> {
-        let dist = dist_dir()?;
-        Some(LabPage::without_service_worker(
+    pub fn start_animated() -> LabPage {
+        let dist = dist_dir();
+        LabPage::without_service_worker(
             || PageServer::serve(dist),
             Motion::Full,
             BoundsChecks::Explicit,
-        ))
+        )
     }
 
     /// Like [`LabPage::start_animated`], but with a visitor's faster, signal-based wasm bounds
     /// checks. No module may trap.
-    pub fn start_as_visitor() -> Option<LabPage> {
-        let dist = dist_dir()?;
-        Some(LabPage::without_service_worker(
+    pub fn start_as_visitor() -> LabPage {
+        let dist = dist_dir();
+        LabPage::without_service_worker(
             || PageServer::serve(dist),
             Motion::Full,
             BoundsChecks::SignalHandler,
-        ))
+        )
     }
 
     /// Like [`LabPage::start`], for the page in this directory.

@@ -9,14 +9,9 @@ use serde_json::{Value, json};
 /// The impact levels that fail the test.
 const IMPACTS: [&str; 2] = ["serious", "critical"];
 
-/// Returns the axe-core script. Outside `cargo xtask test`, returns `None` and reports the test as
-/// skipped.
-fn axe_script() -> Option<String> {
-    let Some(path) = std::env::var_os(xtask::axe::VARIABLE) else {
-        test_support::skip(format_args!("{} does not name axe-core", xtask::axe::VARIABLE));
-        return None;
-    };
-    Some(std::fs::read_to_string(path).expect("axe-core can be read"))
+fn axe_script() -> String {
+    let path = std::env::var_os(xtask::axe::VARIABLE).expect("`cargo xtask test` names axe-core");
+    std::fs::read_to_string(path).expect("axe-core can be read")
 }
 
 /// The rules that depend on the colour scheme.
@@ -66,9 +61,10 @@ fn audit_both_schemes(lab: &LabPage, axe: &str, when: &str) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "needs axe-core"]
 fn the_page_has_no_serious_violation_in_any_of_its_states() {
-    let Some(axe) = axe_script() else { return };
-    let Some(lab) = LabPage::start() else { return };
+    let axe = axe_script();
+    let lab = LabPage::start();
     let mut found = Vec::new();
     for (width, height) in [(1366, 768), (390, 844)].into_iter().step_by(sampling_step(2)) {
         lab.resize(width, height);
@@ -147,9 +143,10 @@ fn the_page_has_no_serious_violation_in_any_of_its_states() {
 }
 
 #[test]
+#[ignore = "needs axe-core"]
 fn an_injected_violation_is_found() {
-    let Some(axe) = axe_script() else { return };
-    let Some(lab) = LabPage::start() else { return };
+    let axe = axe_script();
+    let lab = LabPage::start();
     lab.open("?seed=1");
     lab.eval(
         "const pale = document.createElement('p');

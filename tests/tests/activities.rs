@@ -97,7 +97,7 @@ fn location(lab: &LabPage) -> String {
 
 #[test]
 fn the_playground_and_the_drills_never_show_an_exams_cluster() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     start_exam_from_playground(&lab);
     click(&lab, "exam-task-10");
     lab.wait_until("the task", || location(&lab).ends_with("task=quota"));
@@ -135,7 +135,7 @@ fn the_playground_and_the_drills_never_show_an_exams_cluster() {
 
 #[test]
 fn a_resumed_playground_is_not_paused_by_an_immediate_reload() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     start_exam_from_playground(&lab);
     lab.exec_api("true");
     // No frame of the resumed playground arrives before it is stored.
@@ -151,7 +151,7 @@ fn a_resumed_playground_is_not_paused_by_an_immediate_reload() {
 
 #[test]
 fn a_task_that_was_left_before_its_last_command_ended_is_graded_at_the_end() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     start_exam(&lab, 2);
     lab.exec_api("true");
     let line = json!(format!("sleep 60; {}", solution(2, "quota").replace('\n', "; ")));
@@ -170,7 +170,7 @@ fn a_task_that_was_left_before_its_last_command_ended_is_graded_at_the_end() {
 
 #[test]
 fn a_command_typed_ahead_runs_in_the_task_that_was_chosen_last() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     start_exam(&lab, 2);
     lab.exec_api("touch /tmp/quota");
     let solution = json!(solution(2, "replace-member"));
@@ -196,7 +196,7 @@ fn a_command_typed_ahead_runs_in_the_task_that_was_chosen_last() {
 
 #[test]
 fn a_task_that_an_update_has_changed_keeps_its_points() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     start_exam(&lab, 2);
     lab.exec_api(&solution(2, "quota"));
     // A reset by mistake can be undone.
@@ -219,7 +219,7 @@ fn a_task_that_an_update_has_changed_keeps_its_points() {
 
 #[test]
 fn a_click_that_meets_other_roles_in_a_replay_is_reported_every_time() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("?seed=4");
     click(&lab, "kill-leader");
     lab.exec_api("true");
@@ -308,7 +308,7 @@ fn a_wandering_candidate_keeps_every_solved_task() {
         steps[..8].windows(2).any(is_solving) && steps[8..].contains(&Step::SwitchTab)
     };
     for seed in (1..).filter(solves).take(4).step_by(sampling_step(4)) {
-        let Some(lab) = LabPage::start() else { return };
+        let lab = LabPage::start();
         lab.goto("manifest.webmanifest");
         lab.eval(&format!("{TAB_SCRIPT}; window.base = {}", json!(lab.url())));
         run(

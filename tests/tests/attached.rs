@@ -46,7 +46,7 @@ fn assert_succeeds(mut stream: TcpStream) {
 
 #[test]
 fn the_attached_page_shows_real_clients_and_injects_faults() {
-    let Some(dist) = dist_dir() else { return };
+    let dist = dist_dir();
     let (address, url) = start_lab(dist);
     let ctl = |line: &str| {
         Target::from_url(&url).unwrap().run(&command_words(vec![line.into()])).unwrap().unwrap()

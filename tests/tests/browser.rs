@@ -1,4 +1,6 @@
 //! The test binary of all browser tests. Each test file is a module.
+//!
+//! Run it with `cargo test --test browser` after `cargo xtask build`.
 
 mod accessibility;
 mod activities;

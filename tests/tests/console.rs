@@ -29,7 +29,7 @@ fn press_keys(lab: &LabPage, keys: &str) {
 
 #[test]
 fn background_output_appears_below_the_last_finished_command() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("");
     wait_for_leader(&lab);
     enter_ok(&lab, "etcdctl watch name &");
@@ -43,7 +43,7 @@ fn background_output_appears_below_the_last_finished_command() {
 
 #[test]
 fn a_put_without_a_value_shows_that_it_waits_for_stdin() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("");
     wait_for_leader(&lab);
     lab.click(INPUT);
@@ -60,7 +60,7 @@ fn a_put_without_a_value_shows_that_it_waits_for_stdin() {
 
 #[test]
 fn the_line_is_edited_with_readlines_keys_and_found_again_with_ctrl_r() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("");
     wait_for_leader(&lab);
     enter_ok(&lab, "etcdctl put name 'Alice B'");
@@ -104,7 +104,7 @@ fn the_line_is_edited_with_readlines_keys_and_found_again_with_ctrl_r() {
 
 #[test]
 fn history_and_settings_survive_reload_and_the_url_disables_completion() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("");
     wait_for_leader(&lab);
     enter_ok(&lab, "echo kept");
@@ -141,7 +141,7 @@ fn history_and_settings_survive_reload_and_the_url_disables_completion() {
 
 #[test]
 fn the_console_works_without_local_storage() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     let script =
         "Object.defineProperty(window, 'localStorage', {get() { throw new Error('no'); }});";
     lab.call_cdp("Page.addScriptToEvaluateOnNewDocument", json!({"source": script}));
@@ -157,7 +157,7 @@ fn the_console_works_without_local_storage() {
 
 #[test]
 fn the_console_does_not_trap_keyboard_focus() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("");
     wait_for_leader(&lab);
     tab_to(&lab, INPUT);
@@ -173,7 +173,7 @@ fn the_console_does_not_trap_keyboard_focus() {
 
 #[test]
 fn the_status_line_appears_on_failure_or_request_and_is_not_part_of_the_output() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("");
     wait_for_leader(&lab);
     let strip = || lab.text("[data-testid=console-log] li:last-child [data-testid=strip]");
@@ -213,7 +213,7 @@ fn the_status_line_appears_on_failure_or_request_and_is_not_part_of_the_output()
 
 #[test]
 fn the_cheat_sheet_is_fetched_on_demand_and_puts_commands_into_the_line() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("");
     wait_for_leader(&lab);
     let fetched = || {
@@ -241,7 +241,7 @@ fn the_cheat_sheet_is_fetched_on_demand_and_puts_commands_into_the_line() {
 
 #[test]
 fn endless_output_can_be_interrupted() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("");
     let script = "(async () => {
         const done = etcdlab.exec('yes');
@@ -256,7 +256,7 @@ fn endless_output_can_be_interrupted() {
 
 #[test]
 fn long_output_is_complete_and_a_large_paste_runs() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("");
     wait_for_leader(&lab);
     let expected: String = (1..=10_000).map(|n| format!("{n}\n")).collect();
@@ -290,7 +290,7 @@ fn long_output_is_complete_and_a_large_paste_runs() {
 
 #[test]
 fn the_console_follows_output_until_the_user_scrolls_up() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("");
     wait_for_leader(&lab);
     let list = "const list = document.querySelector('[data-testid=terminal-screen]');";
@@ -313,7 +313,7 @@ fn the_console_follows_output_until_the_user_scrolls_up() {
 
 #[test]
 fn input_and_output_wrap_at_the_left_edge_and_only_tables_scroll_sideways() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("");
     wait_for_leader(&lab);
     lab.click("[data-testid=try-command]");
@@ -351,7 +351,7 @@ fn input_and_output_wrap_at_the_left_edge_and_only_tables_scroll_sideways() {
 
 #[test]
 fn beside_a_kubernetes_lesson_the_terminal_has_100_columns_and_20_lines() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.resize(1366, 768);
     lab.open("?lesson=d2");
     lab.wait_until("the lesson's goals or question", || {
@@ -384,7 +384,7 @@ fn beside_a_kubernetes_lesson_the_terminal_has_100_columns_and_20_lines() {
 /// Most tests insert the middle of a line at once, so they would miss a shortcut that takes a key.
 #[test]
 fn every_printable_key_reaches_the_line() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("?lesson=v1");
     lab.wait_until("the goals", || lab.count("[data-testid=lesson-goals] li") > 0);
     user::focus_console(&lab);

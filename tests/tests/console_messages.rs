@@ -74,7 +74,7 @@ fn input_text(lab: &LabPage) -> String {
 
 #[test]
 fn continuation_lines_and_stdin_appear_in_their_command_block() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     open_intercepted(&lab);
     let first = exec(&lab, "cat <<X");
     deliver_message(&lab, &FromLab::Unfinished { call: first });
@@ -111,7 +111,7 @@ fn continuation_lines_and_stdin_appear_in_their_command_block() {
 
 #[test]
 fn tab_completes_and_opens_a_keyboard_navigable_list() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     open_intercepted(&lab);
     lab.click(INPUT);
     lab.type_keys("lab st");
@@ -149,7 +149,7 @@ fn tab_completes_and_opens_a_keyboard_navigable_list() {
 
 #[test]
 fn ctrl_d_on_an_empty_line_is_the_end_of_input() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     open_intercepted(&lab);
     lab.click(INPUT);
     lab.press_chord(Key::Control, "d");

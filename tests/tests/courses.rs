@@ -38,7 +38,7 @@ fn archive(files: &[(&str, String)]) -> Vec<u8> {
 
 /// Another origin, with the course as `lessons/` and as `lessons.zip`.
 fn publish(files: &Files) -> MockHost {
-    let host = MockHost::start(&dist_dir().expect("a page").join("words"));
+    let host = MockHost::start(&dist_dir().join("words"));
     let loose = files
         .iter()
         .map(|(path, text)| (format!("lessons/{path}"), text.clone().into_bytes().into()));
@@ -83,7 +83,7 @@ fn line_of(text: &str, part: &str) -> usize {
 
 #[test]
 fn dropped_lessons_are_checked_by_file_and_line_and_can_be_tried() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("");
     assert!(!lab.requested_files().iter().any(|name| name.contains("course")));
     let files = course("[a](javascript:ran=1)\n\n![b](https://example.org/b.png)");
@@ -130,7 +130,7 @@ fn dropped_lessons_are_checked_by_file_and_line_and_can_be_tried() {
 
 #[test]
 fn a_linked_course_needs_consent_shows_its_origin_runs_no_script_and_has_its_own_storage() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     let host = publish(&course(MARKUP));
     lab.open("?lesson=v1");
     pass_first_step(&lab);
@@ -178,7 +178,7 @@ fn a_linked_course_needs_consent_shows_its_origin_runs_no_script_and_has_its_own
 
 #[test]
 fn a_zip_file_opens_as_a_library_and_bad_addresses_are_explained() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     let host = publish(&course("Linked."));
     let accept = |name: &str| {
         lab.goto(&format!("?course={}{name}", host.url()));

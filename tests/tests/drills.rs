@@ -26,7 +26,7 @@ fn code_texts(lab: &LabPage, css: &str) -> Vec<String> {
 
 #[test]
 fn a_drill_has_its_own_cluster_and_leaving_restores_the_session() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("?seed=4");
     enter_ok(&lab, "etcdctl put mine kept; export MINE=1");
     let before = console_blocks(&lab).len();
@@ -46,7 +46,7 @@ fn a_drill_has_its_own_cluster_and_leaving_restores_the_session() {
 
 #[test]
 fn a_named_drill_explains_unmet_goals_and_can_be_passed() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("?drill=put-value&seed=77");
     wait_for_goals(&lab);
     let task = code_texts(&lab, "[data-testid=drill-task]");
@@ -72,7 +72,7 @@ fn a_named_drill_explains_unmet_goals_and_can_be_passed() {
 
 #[test]
 fn hint_and_solution_work_by_keyboard_and_a_failed_drill_is_remembered() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("?drill=txn-both&seed=5");
     wait_for_goals(&lab);
     tab_to(&lab, "[data-testid=drill-hint]");
@@ -105,7 +105,7 @@ fn hint_and_solution_work_by_keyboard_and_a_failed_drill_is_remembered() {
 
 #[test]
 fn a_drill_fits_a_phone_screen() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.resize(390, 844);
     lab.open("?drill=format-table&seed=3");
     wait_for_goals(&lab);
@@ -118,7 +118,7 @@ fn a_drill_fits_a_phone_screen() {
 
 #[test]
 fn a_drill_survives_a_reload_and_reset_undoes_its_commands() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("?drill=put-value&seed=9");
     wait_for_goals(&lab);
     let task = code_texts(&lab, "[data-testid=drill-task]");

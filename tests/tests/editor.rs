@@ -49,7 +49,7 @@ fn wait_for_step(lab: &LabPage, step: &str) {
 
 #[test]
 fn vi_and_nano_take_their_keys_and_write_real_files() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("");
     wait_for_leader(&lab);
     enter_ok(&lab, "printf 'one\\ntwo\\n' > f; echo 'set nu' > .vimrc");
@@ -105,7 +105,7 @@ fn vi_and_nano_take_their_keys_and_write_real_files() {
 
 #[test]
 fn a_program_can_fill_the_text_and_press_save() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("");
     wait_for_leader(&lab);
     let set = |script: &str| drop(eval_on_field(&lab, script));
@@ -144,7 +144,7 @@ fn a_program_can_fill_the_text_and_press_save() {
 
 #[test]
 fn the_plain_editor_saves_and_asks_before_it_discards_changes() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("");
     wait_for_leader(&lab);
     enter_ok(&lab, "printf 'one\\ntwo\\n' > f");
@@ -173,7 +173,7 @@ fn the_plain_editor_saves_and_asks_before_it_discards_changes() {
 
 #[test]
 fn the_restore_lesson_is_solved_with_the_keys_of_vi() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("?lesson=d2&step=flag");
     wait_for_step(&lab, "flag");
     open_editor(&lab, "vi /etc/kubernetes/manifests/etcd.yaml");
@@ -197,7 +197,7 @@ fn the_restore_lesson_is_solved_with_the_keys_of_vi() {
 
 #[test]
 fn a_touch_screen_gets_the_plain_editor_at_the_top_of_the_file() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.resize(390, 844);
     lab.call_cdp("Emulation.setTouchEmulationEnabled", json!({"enabled": true}));
     lab.open("");
@@ -222,7 +222,7 @@ fn a_touch_screen_gets_the_plain_editor_at_the_top_of_the_file() {
 
 #[test]
 fn unsaved_text_survives_a_reload_but_not_a_discard() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("");
     open_editor(&lab, "vi notes");
     type_keys(&lab, "isaved⎋:w⏎");

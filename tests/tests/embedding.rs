@@ -14,15 +14,15 @@ struct Embedding {
 }
 
 /// `LAB/` in the body stands for the lab's address.
-fn open_document(attributes: &str, body: &str) -> Option<Embedding> {
-    let dist = dist_dir()?;
+fn open_document(attributes: &str, body: &str) -> Embedding {
+    let dist = dist_dir();
     let lab_host = MockHost::start(&dist);
     let host = MockHost::start(&dist);
     let html = document(attributes, body).replace("LAB/", &lab_host.url());
     host.site().files = [("index.html".into(), html.into_bytes().into())].into();
     let page = LabPage::from_url(&host.url());
     page.goto("");
-    Some(Embedding { page, lab_host, _document_host: host })
+    Embedding { page, lab_host, _document_host: host }
 }
 
 fn document(attributes: &str, body: &str) -> String {
@@ -62,9 +62,7 @@ fn run_block(page: &LabPage, index: usize) -> String {
 #[test]
 fn blocks_share_one_cluster_that_loads_on_the_first_click_and_opens_in_the_full_lab() {
     let attributes = "data-profile=3.7 data-env=KEY=k data-setup='etcdctl put seed 1'";
-    let Some(Embedding { page, lab_host, .. }) = &open_document(attributes, WATCH_AND_PUT) else {
-        return;
-    };
+    let Embedding { page, lab_host, .. } = &open_document(attributes, WATCH_AND_PUT);
     assert_eq!(page.count("etcd-lab-block"), 2);
     assert_eq!(lab_host.site().sent, ["embed.js"]);
     click(page, 0, "run");
@@ -93,11 +91,7 @@ fn blocks_share_one_cluster_that_loads_on_the_first_click_and_opens_in_the_full_
 
 #[test]
 fn blocks_that_appear_later_are_classified_like_those_of_a_runbook() {
-    let Some(Embedding { page, .. }) =
-        &open_document("", "<body><!-- etcd-lab: skip --> <pre>ls</pre>")
-    else {
-        return;
-    };
+    let Embedding { page, .. } = &open_document("", "<body><!-- etcd-lab: skip --> <pre>ls</pre>");
     let cases = include_str!("../../crates/course/runbook/src/classify_cases.txt");
     // Like Docusaurus, with an element per line and no newlines.
     page.eval(&format!(
@@ -119,10 +113,7 @@ fn blocks_that_appear_later_are_classified_like_those_of_a_runbook() {
 #[test]
 fn a_failed_load_is_reported_and_the_next_click_tries_again() {
     let body = "<pre>ssh 10.0.0.5 hostname</pre>";
-    let Some(Embedding { page, lab_host, .. }) = &open_document("data-machines=10.0.0.5", body)
-    else {
-        return;
-    };
+    let Embedding { page, lab_host, .. } = &open_document("data-machines=10.0.0.5", body);
     for (start, end) in
         [("index", ".html"), ("lab-", ".wasm"), ("runbook-", ".wasm"), ("console-", ".wasm")]
     {
@@ -136,7 +127,7 @@ fn a_failed_load_is_reported_and_the_next_click_tries_again() {
 
 #[test]
 fn a_page_of_the_site_runs_blocks_under_its_policy_offline_and_apart_from_the_playground() {
-    let Some(dist) = dist_dir() else { return };
+    let dist = dist_dir();
     let host = MockHost::start(&dist);
     let policy = format!("<meta http-equiv=Content-Security-Policy content=\"{}\">", site::CSP);
     let body = "<pre><code class=language-console>$ etcdctl del mine</code></pre>";
@@ -184,9 +175,7 @@ fn connect(page: &LabPage) {
 
 #[test]
 fn the_parent_drives_the_documented_frame_and_other_windows_cannot() {
-    let Some(Embedding { page, .. }) = &open_document("", &documented_frame("embed=full")) else {
-        return;
-    };
+    let Embedding { page, .. } = &open_document("", &documented_frame("embed=full"));
     let call = |expression: &str| page.try_await_promise(expression, vec![]);
     connect(page);
     page.eval("window.seen = ''; lab.onoutput = ({host, text}) => { if (host === 'client:1') seen += text };
@@ -227,7 +216,7 @@ fn each_single_view_shows_its_part_and_leaves_the_focus_with_the_parent() {
         ("embed=puzzle&puzzle=double-vote", "[data-testid=board]", ".page > header"),
     ] {
         let body = format!("<p style=height:90vh></p>{}", documented_frame(query));
-        let Some(Embedding { page, .. }) = &open_document("", &body) else { return };
+        let Embedding { page, .. } = &open_document("", &body);
         connect(page);
         page.enter_frame(0);
         let is_visible =

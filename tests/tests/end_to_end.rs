@@ -55,7 +55,7 @@ fn assert_healed(lab: &LabPage) {
 
 #[test]
 fn leader_failure_restart_and_partition_work_by_mouse() {
-    let Some(lab) = LabPage::start_animated() else { return };
+    let lab = LabPage::start_animated();
     lab.open("");
     let first = wait_for_leader(&lab);
     assert_eq!(enter_ok(&lab, "etcdctl put name Alice"), "OK\n");
@@ -107,7 +107,7 @@ fn member_shortcut(name: &str) -> String {
 
 #[test]
 fn leader_failure_restart_and_partition_work_by_keyboard() {
-    let Some(lab) = LabPage::start_animated() else { return };
+    let lab = LabPage::start_animated();
     lab.open("?seed=3");
     let first = wait_for_leader(&lab);
     assert_eq!(enter_by_keys(&lab, "lab speed max"), (0, String::new()));
@@ -154,7 +154,7 @@ fn leader_failure_restart_and_partition_work_by_keyboard() {
 
 #[test]
 fn keys_pause_step_and_play_and_arrows_recall_history() {
-    let Some(lab) = LabPage::start_animated() else { return };
+    let lab = LabPage::start_animated();
     lab.open("");
     wait_for_leader(&lab);
     let time = || lab.state()["time_ms"].as_u64().expect("a time");
@@ -182,7 +182,7 @@ fn keys_pause_step_and_play_and_arrows_recall_history() {
 
 #[test]
 fn animated_messages_do_not_steal_the_focus() {
-    let Some(lab) = LabPage::start_animated() else { return };
+    let lab = LabPage::start_animated();
     lab.open("");
     wait_for_leader(&lab);
     for css in ["[data-testid=link][data-from=m1][data-to=m2]", "[data-testid=member]"] {
@@ -198,7 +198,7 @@ fn animated_messages_do_not_steal_the_focus() {
 
 #[test]
 fn pressing_a_link_partitions_it_and_pressing_again_heals_it() {
-    let Some(lab) = LabPage::start_animated() else { return };
+    let lab = LabPage::start_animated();
     lab.open("");
     wait_for_leader(&lab);
     tab_to(&lab, "[data-testid=link][data-from=m1][data-to=m2]");
@@ -220,7 +220,7 @@ fn pressing_a_link_partitions_it_and_pressing_again_heals_it() {
 
 #[test]
 fn invalid_input_prints_the_tools_error_and_the_console_still_works() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("");
     wait_for_leader(&lab);
     enter_ok(&lab, "lab speed max");
@@ -259,7 +259,7 @@ fn invalid_input_prints_the_tools_error_and_the_console_still_works() {
 
 #[test]
 fn invalid_url_parameters_are_reported_and_the_lab_still_runs() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("?members=99&seed=x&profile=9&workers=many");
     wait_for_leader(&lab);
     let banner = lab.text(".banner");
@@ -281,7 +281,7 @@ fn invalid_url_parameters_are_reported_and_the_lab_still_runs() {
 
 #[test]
 fn state_lists_the_members_as_soon_as_ready_resolves() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.goto("?members=5");
     lab.wait_until("window.etcdlab", || lab.eval("return !!window.etcdlab") == json!(true));
     let names = "etcdlab.ready.then(() => etcdlab.state().members.map((member) => member.name))";
@@ -297,7 +297,7 @@ fn open_without_feature(lab: &LabPage, script: &str) {
 #[test]
 fn a_browser_without_webassembly_or_workers_gets_a_readable_page() {
     for missing in ["WebAssembly", "Worker"] {
-        let Some(lab) = LabPage::start() else { return };
+        let lab = LabPage::start();
         open_without_feature(&lab, &format!("delete globalThis.{missing};"));
         lab.wait_until("the message", || {
             lab.text("#failure").contains("The lab cannot start here")
@@ -311,7 +311,7 @@ fn a_browser_without_webassembly_or_workers_gets_a_readable_page() {
 
 #[test]
 fn a_browser_without_module_workers_gets_a_readable_page() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     // Imitate browsers that support only classic workers: they never read the `type` option.
     open_without_feature(
         &lab,
@@ -324,7 +324,7 @@ fn a_browser_without_module_workers_gets_a_readable_page() {
 
 #[test]
 fn on_a_phone_nothing_is_wider_than_the_screen_and_the_console_can_be_used() {
-    let Some(lab) = LabPage::start_animated() else { return };
+    let lab = LabPage::start_animated();
     lab.resize(390, 844);
     lab.open("");
     let first = wait_for_leader(&lab);
@@ -364,7 +364,7 @@ fn on_a_phone_nothing_is_wider_than_the_screen_and_the_console_can_be_used() {
 
 #[test]
 fn measuring_throughput_in_the_tab_does_not_affect_the_session() {
-    let Some(lab) = LabPage::start_animated() else { return };
+    let lab = LabPage::start_animated();
     lab.open("");
     lab.act(json!({"kind": "run", "until_ms": 3000}));
     let before = (lab.state()["events"].clone(), lab.trace_hash());

@@ -33,7 +33,7 @@ fn assert_valid_outcome(outcome: &Outcome, label: &str) {
 }
 
 fn assert_pages_match_native(members: u32) {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     let start = Instant::now();
     let seeds = SEEDS.step_by(sampling_step(SAMPLING_STEP));
     let pages = 2 * seeds.clone().count();
@@ -93,7 +93,7 @@ fn windows_of_any_width_make_the_same_run() {
 
 #[test]
 fn pauses_speeds_and_steps_on_the_page_do_not_change_the_run() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     for (members, workers) in [(3, ""), (5, ""), (3, "&workers=0")] {
         let native = run_native(7, members, &PLAN, WindowPolicy::Widest);
         let query = format!("?seed=7&members={members}{workers}");

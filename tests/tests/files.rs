@@ -25,7 +25,7 @@ fn wait_for_output(lab: &LabPage, text: &str) {
 
 #[test]
 fn files_are_dropped_chosen_downloaded_and_replayed() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     let dir = real_etcd::create_scratch_dir().unwrap();
     let file = dir.join("a b");
     let large = dir.join("large");

@@ -10,7 +10,7 @@ const DEAD_END: &str = "[data-testid=lesson-dead-end]";
 
 #[test]
 fn a_typed_answer_stays_text_and_can_show_a_hint_or_pass_the_step() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("?lesson=v2&step=count");
     lab.wait_until("the field", || lab.count(&format!("[data-step=count] {ANSWER}")) == 1);
     // The goals appear after a prediction or a command.
@@ -33,7 +33,7 @@ fn a_typed_answer_stays_text_and_can_show_a_hint_or_pass_the_step() {
 
 #[test]
 fn a_dead_end_is_announced_and_its_button_resets_the_step() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("?lesson=w1");
     lab.wait_until("the goals", || lab.count(&format!("{GOALS} li")) > 0);
     assert_eq!(lab.count(DEAD_END), 0);

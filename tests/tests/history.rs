@@ -15,7 +15,7 @@ fn wait_for_text(lab: &LabPage, testid: &str, text: &str) {
 
 #[test]
 fn it_shows_versions_and_watchers_and_follows_a_seek_into_a_new_branch() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.resize(1366, 768);
     lab.open("?seed=1");
     wait_for_leader(&lab);
@@ -52,7 +52,7 @@ fn it_shows_versions_and_watchers_and_follows_a_seek_into_a_new_branch() {
 
 #[test]
 fn a_lesson_opens_it_with_a_prefix_and_every_tab_stays_in_sight() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.resize(1366, 768);
     lab.open("?lesson=w5");
     lab.wait_until("the tombstone", || lab.count(&version_selector("/stock/kiwis", 5)) == 1);

@@ -20,13 +20,10 @@ struct Installation {
 }
 
 impl Installation {
-    /// Outside the soak test, reports the test as skipped.
-    fn find(name: &str, program: Option<&'static str>) -> Option<Installation> {
-        let Some(root) = std::env::var_os(VARIABLE) else {
-            test_support::skip("nothing is installed (cargo xtask soak install does that)");
-            return None;
-        };
-        Some(Installation { dir: PathBuf::from(root).join(name), program })
+    fn find(name: &str, program: Option<&'static str>) -> Installation {
+        let root =
+            std::env::var_os(VARIABLE).expect("`cargo xtask soak install` names the directory");
+        Installation { dir: PathBuf::from(root).join(name), program }
     }
 
     fn command(&self, words: &[&str]) -> Command {
@@ -121,7 +118,7 @@ fn assert_serves_page(installed: &Installation) {
 }
 
 fn check_sh_up_and_page(name: &str, program: Option<&'static str>) {
-    let Some(installed) = Installation::find(name, program) else { return };
+    let installed = Installation::find(name, program);
     assert_serves_page(&installed);
     assert_eq!(installed.run(&["sh", "-c", "etcdctl put a 'b c'; exit 7"]), (7, "OK\n".into()));
 
@@ -137,28 +134,33 @@ fn check_sh_up_and_page(name: &str, program: Option<&'static str>) {
 }
 
 #[test]
+#[ignore = "needs the packages of soak install"]
 fn the_program_that_cargo_installed_runs() {
     check_sh_up_and_page("cargo", Some("bin/etcd-lab"));
 }
 
 #[test]
+#[ignore = "needs the packages of soak install"]
 fn the_archive_runs() {
     check_sh_up_and_page("archive", Some("etcd-lab"));
 }
 
 #[test]
+#[ignore = "needs the packages of soak install"]
 fn the_wheel_runs() {
     check_sh_up_and_page("wheel", Some("bin/etcd-lab"));
 }
 
 #[test]
+#[ignore = "needs the packages of soak install"]
 fn the_npm_packages_run() {
     check_sh_up_and_page("npm", None);
 }
 
 #[test]
+#[ignore = "needs the packages of soak install"]
 fn the_npm_package_without_a_program_serves_the_page() {
-    let Some(installed) = Installation::find("npm-page", None) else { return };
+    let installed = Installation::find("npm-page", None);
     assert_serves_page(&installed);
     let (status, text) = installed.run(&["up"]);
     assert!(status == 2 && text.contains("need the package etcd-lab-"), "{text}");

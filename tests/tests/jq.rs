@@ -18,7 +18,7 @@ fn assert_outputs(lab: &LabPage, lines: &[(&str, i64, &str)]) {
 
 #[test]
 fn the_first_use_fetches_one_more_file_and_the_next_ones_none() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("");
     wait_for_leader(&lab);
     assert_eq!(enter_ok(&lab, "which jq"), "/usr/bin/jq\n");
@@ -68,7 +68,7 @@ fn the_first_use_fetches_one_more_file_and_the_next_ones_none() {
 
 #[test]
 fn a_jq_program_that_exceeds_its_limits_does_not_affect_the_lab() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("");
     wait_for_leader(&lab);
     let trapped = "jq: error: the program needs more memory than it can have\n";
@@ -97,7 +97,7 @@ fn a_jq_program_that_exceeds_its_limits_does_not_affect_the_lab() {
 
 #[test]
 fn a_failed_module_fetch_is_reported_and_retried() {
-    let Some(dist) = dist_dir() else { return };
+    let dist = dist_dir();
     let page = IncompleteCopy::without_prefix(&dist, "jq-");
     assert_eq!(page.missing_names.len(), 3, "{:?}", page.missing_names);
     let lab = LabPage::from_dist(page.dir.clone());

@@ -51,7 +51,7 @@ fn put_sample_keys(lab: &LabPage) {
 
 #[test]
 fn stored_keys_appear_as_a_tree_as_a_sorted_list_and_in_detail() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.resize(1366, 768);
     lab.open("?seed=1");
     put_sample_keys(&lab);
@@ -105,7 +105,7 @@ fn stored_keys_appear_as_a_tree_as_a_sorted_list_and_in_detail() {
 
 #[test]
 fn a_write_appears_automatically_and_flashes_once() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.resize(1366, 768);
     lab.open("?seed=1");
     lab.exec_api("etcdctl put a 1; etcdctl put b 2");
@@ -138,7 +138,7 @@ fn a_write_appears_automatically_and_flashes_once() {
 
 #[test]
 fn the_tree_is_navigable_by_keyboard() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.resize(390, 844);
     lab.open("?seed=1");
     put_sample_keys(&lab);
@@ -203,7 +203,7 @@ const SCROLL: &str = "async (steps) => {
 
 #[test]
 fn with_20_000_keys_it_scrolls_and_renders_only_visible_rows() {
-    let Some(lab) = LabPage::start_animated() else { return };
+    let lab = LabPage::start_animated();
     lab.resize(1366, 768);
     lab.open("?seed=1");
     lab.act(json!({"kind": "speed", "value": "max"}));

@@ -33,7 +33,7 @@ fn wait_for_tile_text(lab: &LabPage, component: &str, text: &str) {
 
 #[test]
 fn course_notes_api_server_repair_and_backup_restore_work() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.resize(1366, 768);
     lab.open("?scene=kubeadm");
     wait_for_headline(&lab, "The control plane is healthy");

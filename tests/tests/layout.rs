@@ -38,7 +38,7 @@ fn is_clickable(lab: &LabPage, testid: &str) -> bool {
 
 #[test]
 fn the_first_screen_says_what_this_is_and_keeps_its_old_controls_clickable() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.resize(1366, 768);
     lab.open("");
     wait_for_leader(&lab);
@@ -67,7 +67,7 @@ fn the_first_screen_says_what_this_is_and_keeps_its_old_controls_clickable() {
 
 #[test]
 fn panes_can_be_rearranged_and_a_detail_tab_never_hides_the_diagram() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.resize(1366, 768);
     lab.open("?seed=1");
     wait_for_leader(&lab);
@@ -111,7 +111,7 @@ fn panes_can_be_rearranged_and_a_detail_tab_never_hides_the_diagram() {
 
 #[test]
 fn a_menu_closes_after_a_choice_on_escape_and_on_a_click_elsewhere() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("?seed=1");
     let open = || lab.count("details.menu[open]");
     lab.click(&testid_selector("speed"));
@@ -133,7 +133,7 @@ fn a_menu_closes_after_a_choice_on_escape_and_on_a_click_elsewhere() {
 
 #[test]
 fn a_hidden_tab_keeps_time_and_answers_commands() {
-    let Some(lab) = LabPage::start_animated() else { return };
+    let lab = LabPage::start_animated();
     lab.open("?seed=1");
     wait_for_leader(&lab);
     // A hidden tab gets no animation frames, so the conductor runs in occasional batches.
@@ -147,7 +147,7 @@ fn a_hidden_tab_keeps_time_and_answers_commands() {
 
 #[test]
 fn a_pane_chosen_during_a_lessons_set_up_stays_shown_on_a_phone() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.resize(390, 844);
     lab.goto("?lesson=v1&step=end");
     lab.wait_until("the quiz", || lab.count("[data-testid=quiz-option]") > 0);

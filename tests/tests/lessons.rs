@@ -155,7 +155,7 @@ fn stored_progress(lab: &LabPage) -> String {
 
 #[test]
 fn a_lesson_is_solved_by_typing() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     for lesson in lessons().into_iter().step_by(sampling_step(SAMPLING_STEP)) {
         let started = std::time::Instant::now();
         lab.open(&format!("?lesson={}", lesson.id));
@@ -181,7 +181,7 @@ fn a_lesson_is_solved_by_typing() {
 
 #[test]
 fn the_first_visit_offers_a_lesson_and_a_later_visit_resumes_it() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("");
     lab.wait_until("an invitation", || lab.count("[data-testid=invite]") == 1);
     lab.click("[data-testid=invite]");
@@ -213,7 +213,7 @@ fn the_first_visit_offers_a_lesson_and_a_later_visit_resumes_it() {
 
 #[test]
 fn show_solution_runs_in_a_copy_and_skip_and_reset_work() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("?lesson=v1&step=again");
     wait_for_step(&lab, "again");
     enter_ok(&lab, "etcdctl put mine kept");
@@ -254,7 +254,7 @@ fn show_solution_runs_in_a_copy_and_skip_and_reset_work() {
 
 #[test]
 fn the_playground_survives_a_lesson_and_a_lesson_survives_a_drill() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("?seed=9");
     enter_ok(&lab, "etcdctl put toy here");
     lab.click("[data-testid=lessons-button]");
@@ -286,7 +286,7 @@ fn the_playground_survives_a_lesson_and_a_lesson_survives_a_drill() {
 
 #[test]
 fn a_lesson_by_keyboard_alone() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     let lesson = lesson("v1");
     lab.open("?seed=1");
     lab.type_keys(Key::Escape + "l");
@@ -326,7 +326,7 @@ fn a_lesson_by_keyboard_alone() {
 
 #[test]
 fn a_lesson_on_a_phone_and_one_with_reduced_motion() {
-    let Some(lab) = LabPage::start_animated() else { return };
+    let lab = LabPage::start_animated();
     lab.resize(390, 844);
     lab.open("?lesson=v1");
     let tab = |name: &str, pane: &str| {
@@ -369,7 +369,7 @@ fn a_lesson_on_a_phone_and_one_with_reduced_motion() {
 
 #[test]
 fn lessons_work_without_local_storage_and_show_a_warning() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     let forbid = "Object.defineProperty(window, 'localStorage', {
         get() { throw new DOMException('no', 'SecurityError'); },
     });";
@@ -388,7 +388,7 @@ fn lessons_work_without_local_storage_and_show_a_warning() {
 
 #[test]
 fn a_lesson_in_another_language() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("?seed=1");
     lab.wait_until("the languages", || lab.count("[data-testid=language] option") == 2);
     lab.eval(
@@ -412,7 +412,7 @@ fn a_lesson_in_another_language() {
 
 #[test]
 fn progress_is_transferred_as_a_file() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("?lesson=v1&step=end");
     wait_for_step(&lab, "end");
     lab.click("[data-testid=lesson-leave]");
@@ -430,7 +430,7 @@ fn progress_is_transferred_as_a_file() {
 
 #[test]
 fn a_prediction_precedes_the_goal_and_browser_back_returns_to_the_step() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("?lesson=v1&step=get");
     wait_for_step(&lab, "get");
     let example = lab.attribute("[data-testid=console-input]", "placeholder");
@@ -459,7 +459,7 @@ fn a_prediction_precedes_the_goal_and_browser_back_returns_to_the_step() {
 
 #[test]
 fn input_waits_for_the_set_up_and_reset_step_always_works() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     // Sent as soon as the page API exists. Run at once, `del` would undo the earlier steps.
     let early = "const poll = setInterval(() => {
         if (!window.etcdlab) return;
@@ -505,7 +505,7 @@ fn input_waits_for_the_set_up_and_reset_step_always_works() {
 
 #[test]
 fn the_explanation_waits_for_the_replay_and_the_next_step_starts_clean() {
-    let Some(lab) = LabPage::start_animated() else { return };
+    let lab = LabPage::start_animated();
     lab.open("?lesson=v1");
     wait_for_step(&lab, "put");
     wait_for_leader(&lab);
@@ -527,7 +527,7 @@ fn the_explanation_waits_for_the_replay_and_the_next_step_starts_clean() {
 
 #[test]
 fn a_reload_in_the_middle_of_d2_loses_nothing_and_the_step_follows_the_timeline() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     let steps = lesson("d2").steps;
     lab.open("?lesson=d2&step=mistake");
     wait_for_step(&lab, "mistake");

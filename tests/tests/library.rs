@@ -18,7 +18,7 @@ fn eval_text(lab: &LabPage, expression: &str) -> String {
 
 #[test]
 fn filters_and_search_find_lessons_drills_and_scenes() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("");
     click(&lab, "welcome-kubernetes");
     lab.wait_until("the CKA lessons", || {
@@ -55,7 +55,7 @@ fn filters_and_search_find_lessons_drills_and_scenes() {
 
 #[test]
 fn the_library_keeps_the_running_lesson_and_the_address_and_title_follow() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("?seed=1");
     click(&lab, "lessons-button");
     click(&lab, "library-path-basics");

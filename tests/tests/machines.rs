@@ -60,7 +60,7 @@ fn switch_console(lab: &LabPage, host: &str) {
 
 #[test]
 fn three_empty_machines_become_a_cluster_by_pasting() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("?scene=scratch");
     lab.wait_until("the machines", || lab.count("[data-testid=machine]") == 4);
     assert_eq!(lab.text("[data-testid=headline] .headline-text"), "etcd is not running yet");
@@ -89,7 +89,7 @@ fn three_empty_machines_become_a_cluster_by_pasting() {
 
 #[test]
 fn a_machine_has_more_than_one_console() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("?scene=scratch");
     lab.wait_until("the machines", || lab.count("[data-testid=machine]") == 4);
     lab.click("[data-testid=machine][data-name=controller-1]");
@@ -111,7 +111,7 @@ fn a_machine_has_more_than_one_console() {
 
 #[test]
 fn a_scenes_long_script_is_folded_and_can_be_read() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("?scene=certificates");
     let height = "return document.querySelector('.block .command').offsetHeight";
     assert!(lab.eval(height).as_u64() < Some(50), "{} pixels", lab.eval(height));
@@ -125,7 +125,7 @@ fn a_scenes_long_script_is_folded_and_can_be_read() {
 
 #[test]
 fn a_member_is_drawn_inside_its_machine_and_both_show_details() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("?scene=certificates");
     let leads = wait_for_leader(&lab);
     assert_eq!(lab.count("[data-testid=machine][data-name=controller-0]"), 1);
@@ -163,7 +163,7 @@ fn transcript_commands(transcript: &str, last: &str) -> Vec<String> {
 
 #[test]
 fn certificates_made_by_hand_secure_a_cluster_of_three() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("?scene=scratch");
     lab.wait_until("the machines", || lab.count("[data-testid=machine]") == 4);
     let notes = include_str!("../../crates/lab/lab/tests/course_notes/secure.trycmd");
@@ -185,7 +185,7 @@ fn certificates_made_by_hand_secure_a_cluster_of_three() {
 
 #[test]
 fn three_upgrades_under_load_lose_neither_writes_nor_quorum() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("?scene=scratch");
     lab.wait_until("the machines", || lab.count("[data-testid=machine]") == 4);
     lab.await_promise("etcdlab.act({kind: 'speed', value: 'max'})", Vec::new());
@@ -207,7 +207,7 @@ fn three_upgrades_under_load_lose_neither_writes_nor_quorum() {
 
 #[test]
 fn a_button_starts_a_member_as_its_machine_s_service() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("?scene=certificates");
     wait_for_leader(&lab);
     lab.click("[data-testid=kill-leader]");

@@ -44,7 +44,7 @@ fn run_examples(lab: &LabPage) -> String {
 
 #[test]
 fn help_and_tips_lead_into_the_manual_which_can_be_searched() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("");
     wait_for_leader(&lab);
     enter_line(&lab, "etcdctl get name --rev=100");
@@ -70,7 +70,7 @@ fn help_and_tips_lead_into_the_manual_which_can_be_searched() {
 
 #[test]
 fn every_example_with_a_run_button_works() {
-    let Some(dist) = dist_dir() else { return };
+    let dist = dist_dir();
     let json = std::fs::read(dist.join("manual/pages.json")).unwrap();
     let mut pages: BTreeMap<String, String> = serde_json::from_slice(&json).unwrap();
     pages.retain(|_, html| html.contains("<pre class=\"run\""));
@@ -86,7 +86,7 @@ fn every_example_with_a_run_button_works() {
 
 #[test]
 fn after_one_page_the_whole_manual_works_offline() {
-    let Some(dist) = dist_dir() else { return };
+    let dist = dist_dir();
     let host = MockHost::start(&dist);
     let lab = LabPage::with_service_worker(&host.url());
     lab.goto("manual/glossary.html");
@@ -99,7 +99,7 @@ fn after_one_page_the_whole_manual_works_offline() {
 
 #[test]
 fn each_link_on_the_page_of_errors_produces_its_message_and_its_fix_works() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.goto("manual/errors.html");
     let entries = lab.eval(
         "const all = (css) => [...document.querySelectorAll(css)];

@@ -19,7 +19,7 @@ fn seek_to_second(lab: &LabPage, second: u64) {
 
 #[test]
 fn the_tab_shows_the_members_own_metrics_and_alerts_and_is_rewound() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.resize(1366, 768);
     lab.open("?seed=1");
     wait_for_leader(&lab);

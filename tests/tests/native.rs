@@ -1,4 +1,4 @@
-//! The test binary of all tests that need no browser. Each test file is a module.
+//! The test binary of the fast tests. Each test file is a module.
 
 mod built_in_scenes;
 mod conformance;
@@ -11,7 +11,6 @@ mod program_6282570;
 mod program_aee4e1aa;
 mod real_etcd;
 mod real_files;
-mod simulation;
 mod story;
 mod transfers;
 mod v2_expectations;

@@ -38,7 +38,7 @@ fn restart_m2(lab: &LabPage) {
 
 #[test]
 fn after_one_visit_the_lab_works_offline_and_no_file_was_downloaded_twice() {
-    let Some(dist) = dist_dir() else { return };
+    let dist = dist_dir();
     let host = MockHost::start(&dist);
     host.site().cache_control = "max-age=600";
     let lab = LabPage::with_service_worker(&host.url());
@@ -69,7 +69,7 @@ fn after_one_visit_the_lab_works_offline_and_no_file_was_downloaded_twice() {
 
 #[test]
 fn everything_is_downloaded_on_request_and_stays_available_across_an_upgrade() {
-    let Some(dist) = dist_dir() else { return };
+    let dist = dist_dir();
     let host = MockHost::start(&dist);
     let lab = LabPage::with_service_worker(&host.url());
     lab.open("");
@@ -122,7 +122,7 @@ fn everything_is_downloaded_on_request_and_stays_available_across_an_upgrade() {
 
 #[test]
 fn without_a_service_worker_an_open_tab_survives_an_upgrade_and_says_so() {
-    let Some(dist) = dist_dir() else { return };
+    let dist = dist_dir();
     let host = MockHost::start(&dist);
     host.site().wasm_type = "application/wasm; charset=utf-8";
     let lab = LabPage::from_url(&host.url());
@@ -141,7 +141,7 @@ fn without_a_service_worker_an_open_tab_survives_an_upgrade_and_says_so() {
 
 #[test]
 fn a_missing_slash_and_a_stale_page_are_repaired_and_a_sandbox_is_explained() {
-    let Some(dist) = dist_dir() else { return };
+    let dist = dist_dir();
     let host = MockHost::start(&dist);
     let lab = LabPage::from_url(&host.origin);
     let until_failure = |id: &str| {

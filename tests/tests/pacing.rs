@@ -33,7 +33,7 @@ fn visible(lab: &LabPage, css: &str) -> Vec<String> {
 
 #[test]
 fn the_story_needs_only_next_and_leads_to_the_first_lesson() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.resize(390, 844);
     lab.open("");
     lab.click(&testid("welcome-story"));
@@ -56,7 +56,7 @@ fn the_story_needs_only_next_and_leads_to_the_first_lesson() {
 
 #[test]
 fn a_scene_plays_survives_a_reload_and_can_be_taken_over() {
-    let Some(lab) = LabPage::start_animated() else { return };
+    let lab = LabPage::start_animated();
     lab.open("?story=5");
     wait_for_scene(&lab, 5, "before");
     lab.click(&testid("story-option"));
@@ -88,7 +88,7 @@ fn a_scene_plays_survives_a_reload_and_can_be_taken_over() {
 
 #[test]
 fn a_replay_can_be_paused_and_stepped_through() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.resize(1366, 768);
     lab.open("?seed=1");
     lab.exec_api("sleep 1; etcdctl put name Alice");
@@ -115,7 +115,7 @@ fn a_replay_can_be_paused_and_stepped_through() {
 
 #[test]
 fn a_held_step_waits_for_a_slow_learner_and_marks_the_bet_afterwards() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.resize(1366, 768);
     lab.open("?lesson=r2&step=hang&view=simple");
     wait_for(&lab, "[data-testid=lesson-hold]:not([hidden])");
@@ -151,7 +151,7 @@ fn a_held_step_waits_for_a_slow_learner_and_marks_the_bet_afterwards() {
 
 #[test]
 fn a_forecast_puts_its_command_into_the_terminal_and_the_removed_member_leaves() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.resize(1366, 768);
     lab.open("?seed=1&members=5&view=simple");
     lab.exec_api("lab speed max; lab kill m4; lab kill m5; sleep 7; lab speed 1");
@@ -168,7 +168,7 @@ fn a_forecast_puts_its_command_into_the_terminal_and_the_removed_member_leaves()
 
 #[test]
 fn the_simple_view_shows_only_what_the_lesson_has_introduced() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.resize(1366, 768);
     lab.open("");
     lab.click(&testid("invite"));
@@ -184,7 +184,7 @@ fn the_simple_view_shows_only_what_the_lesson_has_introduced() {
 
 #[test]
 fn after_a_first_kill_the_election_is_plain_and_the_suggested_command_works() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("");
     user::enter_ok(&lab, "etcdctl put name Alice");
     lab.click(&testid("kill-leader"));

@@ -6,7 +6,7 @@ use std::io::{Read, Write};
 use std::net::{TcpListener, TcpStream};
 use std::path::Path;
 
-use etcd_lab_tests::browser::{Key, LabPage, TIMEOUT, dist_dir, dist_dir_without_browser};
+use etcd_lab_tests::browser::{Key, LabPage, TIMEOUT, dist_dir};
 use etcd_lab_tests::incomplete_copy::IncompleteCopy;
 use etcd_lab_tests::user::{enter_ok, wait_for_leader};
 use serde_json::json;
@@ -15,7 +15,7 @@ use xtask::workspace::files_below;
 
 #[test]
 fn every_file_of_the_build_is_served_with_type_policy_and_encoding() {
-    let Some(dist) = dist_dir_without_browser() else { return };
+    let dist = dist_dir();
     let server = Server::ephemeral(dist.clone()).unwrap();
     let mut checked = 0;
     for path in files_below(&dist).unwrap() {
@@ -63,7 +63,7 @@ fn every_file_of_the_build_is_served_with_type_policy_and_encoding() {
 
 #[test]
 fn the_wasm_modules_import_no_source_of_randomness() {
-    let Some(dist) = dist_dir_without_browser() else { return };
+    let dist = dist_dir();
     let names = std::fs::read_dir(&dist).unwrap().map(|e| e.unwrap().file_name());
     let names: Vec<String> = names.map(|name| name.into_string().unwrap()).collect();
     for (module, answers_by_calls) in [("lab-", true), ("console-", true), ("jq-", false)] {
@@ -79,7 +79,7 @@ fn the_wasm_modules_import_no_source_of_randomness() {
 
 #[test]
 fn only_the_kubernetes_module_contains_kubernetes() {
-    let Some(dist) = dist_dir_without_browser() else { return };
+    let dist = dist_dir();
     let has_controllers = |name| {
         let wasm = fs::read(dist.join(module_file_name(&dist, name))).unwrap();
         String::from_utf8_lossy(&wasm).contains("ScalingReplicaSet")
@@ -89,7 +89,7 @@ fn only_the_kubernetes_module_contains_kubernetes() {
 
 #[test]
 fn a_test_sees_nothing_of_the_previous_one_in_the_same_browser() {
-    let Some(dist) = dist_dir() else { return };
+    let dist = dist_dir();
     let server = Server::ephemeral(dist).unwrap();
     let browsers = [(); 2].map(|()| {
         let lab = LabPage::from_url(&server.url());
@@ -131,7 +131,7 @@ fn head_request(server: &Server, name: &str, accept: &str) -> String {
 
 #[test]
 fn the_page_loads_without_errors_or_third_party_requests() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.goto("");
     lab.wait_until("a complete document", || {
         lab.eval("return document.readyState") == json!("complete")
@@ -148,7 +148,7 @@ fn the_page_loads_without_errors_or_third_party_requests() {
 
 #[test]
 fn the_browser_enforces_the_csp_and_the_harness_detects_violations() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.goto("");
     assert!(lab.try_await_promise("fetch('https://example.org/')", vec![]).is_err());
     // Use a timer, because scripts that WebDriver runs directly are allowed to call `eval`.
@@ -163,7 +163,7 @@ fn the_browser_enforces_the_csp_and_the_harness_detects_violations() {
 
 #[test]
 fn an_idle_page_stops_animating_until_the_next_input() {
-    let Some(lab) = LabPage::start_animated() else { return };
+    let lab = LabPage::start_animated();
     lab.open("?seed=1");
     // When the page is idle, each link's heartbeats are drawn at one fixed position. Four links
     // carry heartbeats.
@@ -179,7 +179,7 @@ fn an_idle_page_stops_animating_until_the_next_input() {
 
 #[test]
 fn a_line_entered_while_paused_is_shown_as_waiting() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("?seed=1");
     lab.act(json!({"kind": "hold"}));
     lab.click("[data-testid=console-input]");
@@ -193,7 +193,7 @@ fn a_line_entered_while_paused_is_shown_as_waiting() {
 
 #[test]
 fn a_line_entered_before_the_console_loads_is_shown_as_waiting() {
-    let Some(dist) = dist_dir() else { return };
+    let dist = dist_dir();
     let module = module_file_name(&dist, "console");
     let (server, pages) = serve_withholding(&dist, &module);
     let lab = LabPage::from_url(&server.url());
@@ -214,7 +214,7 @@ fn a_line_entered_before_the_console_loads_is_shown_as_waiting() {
 
 #[test]
 fn a_scene_shows_a_setup_notice_until_its_commands_finish() {
-    let Some(dist) = dist_dir() else { return };
+    let dist = dist_dir();
     let module = module_file_name(&dist, "kube");
     let (server, pages) = serve_withholding(&dist, &module);
     let lab = LabPage::from_url(&server.url());
@@ -228,7 +228,7 @@ fn a_scene_shows_a_setup_notice_until_its_commands_finish() {
 
 #[test]
 fn the_page_runs_on_a_host_that_does_not_know_the_type_of_wasm() {
-    let Some(dist) = dist_dir() else { return };
+    let dist = dist_dir();
     let server = Server::ephemeral(dist).unwrap();
     let lab = LabPage::from_url(&proxy_wrong_wasm_type(server.addr()));
     lab.open("?seed=1");
@@ -246,7 +246,7 @@ fn the_page_runs_on_a_host_that_does_not_know_the_type_of_wasm() {
 
 #[test]
 fn the_second_module_loads_with_the_cluster_and_is_retried_on_failure() {
-    let Some(dist) = dist_dir() else { return };
+    let dist = dist_dir();
     let page = IncompleteCopy::without_prefix(&dist, "later-");
     assert!(
         page.missing_names.iter().any(|name| name.ends_with(".wasm")),
@@ -273,7 +273,7 @@ fn the_second_module_loads_with_the_cluster_and_is_retried_on_failure() {
 
 #[test]
 fn a_command_that_ends_before_the_second_module_has_loaded_survives_a_reload() {
-    let Some(dist) = dist_dir() else { return };
+    let dist = dist_dir();
     let module = module_file_name(&dist, "later");
     let (server, pages) = serve_withholding(&dist, &module);
     let lab = LabPage::from_url(&server.url());

@@ -162,7 +162,7 @@ fn compare_output(page_case: &PageCase, seen: &[ConsoleBlock]) -> Verdict {
 
 /// Asserts that the chosen cases of a profile produce the recorded output on the page.
 fn check_profile(profile: &str, offset: usize, commands_min: usize) {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     let start = Instant::now();
     let mut wrong = Vec::new();
     let mut compared = 0;
@@ -203,7 +203,7 @@ fn recorded_commands_answer_on_the_page_as_etcd_3_5_did() {
 
 #[test]
 fn an_altered_recording_fails_on_the_page() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     let mut all = recordings("3.4").into_iter();
     let (name, text) =
         all.find(|(name, _)| name == "v3-kv/put-get-basic").expect("the first steps");

@@ -28,7 +28,7 @@ fn read_fixture(version: &Path, name: &str) -> String {
 
 #[test]
 fn a_program_that_embeds_the_page_runs_to_its_end() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     for version in version_dirs() {
         lab.open("?seed=11");
         let program = format!("(async () => {{ {}\n }})()", read_fixture(&version, "page.js"));
@@ -39,7 +39,7 @@ fn a_program_that_embeds_the_page_runs_to_its_end() {
 
 #[test]
 fn old_links_open_the_same_views() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     for version in version_dirs() {
         for line in read_fixture(&version, "addresses.txt").lines() {
             let (address, selector) = line.split_once("  ").expect("an address and a selector");
@@ -53,7 +53,7 @@ fn old_links_open_the_same_views() {
 
 #[test]
 fn a_saved_progress_file_is_read_whole() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     for version in version_dirs() {
         let saved = read_fixture(&version, "progress.txt");
         lab.open("?lesson=v1&step=end");
@@ -74,7 +74,7 @@ fn a_saved_progress_file_is_read_whole() {
 
 #[test]
 fn old_local_storage_is_restored() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     for version in version_dirs() {
         let storage: serde_json::Value =
             serde_json::from_str(&read_fixture(&version, "storage.json")).expect("an object");
@@ -111,7 +111,7 @@ fn old_local_storage_is_restored() {
 
 #[test]
 fn old_links_session_files_and_stored_sessions_open() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     for version in versions_with("sessions.txt") {
         lab.open("?seed=99");
         for line in read_fixture(&version, "sessions.txt").lines() {

@@ -73,7 +73,7 @@ fn click_move(lab: &LabPage, line: &str) {
 
 #[test]
 fn each_puzzle_is_won_with_the_mouse_and_the_replay_stops_at_the_rule() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.resize(1366, 768);
     for (id, moves) in solutions().into_iter().step_by(sampling_step(5)) {
         open_puzzle(&lab, &id);
@@ -97,7 +97,7 @@ fn each_puzzle_is_won_with_the_mouse_and_the_replay_stops_at_the_rule() {
 
 #[test]
 fn moves_survive_undo_a_reload_and_a_visit_to_the_playground_and_fit_in_a_link() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.resize(390, 844);
     let moves = solution("figure-8");
     let (last, first) = moves.split_last().unwrap();
@@ -140,7 +140,7 @@ fn moves_survive_undo_a_reload_and_a_visit_to_the_playground_and_fit_in_a_link()
 
 #[test]
 fn an_unknown_puzzle_leads_to_the_list() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("?puzzle=nothing");
     wait_for(&lab, &testid("library-puzzle-figure-8"));
     assert!(lab.text(".banner").contains("There is no puzzle nothing."));
@@ -148,7 +148,7 @@ fn an_unknown_puzzle_leads_to_the_list() {
 
 #[test]
 fn the_playground_enters_manual_mode_and_always_shows_a_rule_that_is_off() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.resize(1366, 768);
     lab.open("?seed=1");
     let leader = user::wait_for_leader(&lab);
@@ -177,7 +177,7 @@ fn the_playground_enters_manual_mode_and_always_shows_a_rule_that_is_off() {
 
 #[test]
 fn a_history_is_decided_by_moving_its_markers_or_by_saying_that_none_fits() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     let seed_with = |is_valid| (1..).find(|it| find_moments(&generate(*it)).is_some() == is_valid);
     for is_valid in [true, false] {
         let seed = seed_with(is_valid).unwrap();

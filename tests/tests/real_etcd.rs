@@ -2,8 +2,7 @@
 //!
 //! A request sequence generated from a seed is sent to our member and to a single-member real etcd.
 //! The responses must match in every field except ids, terms and tokens, including error codes and
-//! messages and the HashKV at several revisions. If etcd is not installed, that test is reported as
-//! skipped. The comparison with the model always runs.
+//! messages and the HashKV at several revisions.
 
 mod answer;
 mod model;
@@ -72,12 +71,8 @@ struct RealEtcd {
 }
 
 impl RealEtcd {
-    /// Returns `None` and reports the test as skipped if no supported etcd is installed.
-    fn start() -> Option<RealEtcd> {
-        let Some(program) = find_etcd() else {
-            test_support::skip("no etcd is installed (Debian: etcd-server)");
-            return None;
-        };
+    fn start() -> RealEtcd {
+        let program = find_etcd().expect("etcd is installed");
         let runtime = tokio::runtime::Builder::new_current_thread()
             .enable_all()
             .build()
@@ -87,14 +82,11 @@ impl RealEtcd {
         let cluster =
             runtime.block_on(RealCluster::start(&program, 1, &flags)).expect("etcd starts");
         let minor = cluster.version().rsplit_once('.').map_or("", |(minor, _)| minor);
-        let Some(profile) = Profile::parse(minor) else {
-            test_support::skip(format_args!("there is no profile for etcd {}", cluster.version()));
-            return None;
-        };
+        let profile = Profile::parse(minor).expect("a release from 3.3 to 3.7");
         let connection = runtime
             .block_on(Connection::open(&cluster.endpoints()[0]))
             .expect("a member that answered a moment ago");
-        Some(RealEtcd { runtime, connection, profile, watch: None, _cluster: cluster })
+        RealEtcd { runtime, connection, profile, watch: None, _cluster: cluster }
     }
 }
 
@@ -213,11 +205,12 @@ impl<S: Server> Client<S> {
 }
 
 #[test]
+#[ignore = "needs etcd"]
 fn real_etcd_and_our_member_return_the_same_responses() {
     let mut requests = 0;
     let mut errors = 0;
     for seed in seeds() {
-        let Some(real) = RealEtcd::start() else { return };
+        let real = RealEtcd::start();
         let sorts = real.profile == Profile::V3_4;
         let (mut real, mut ours) = {
             let ours = LabMember::start(real.profile);

@@ -2,8 +2,7 @@
 //! directories after a clean shutdown and after `kill -9`, and snapshots. A server started from the
 //! other's files must have the same keys, history, leases, users, roles and HashKV.
 //!
-//! If etcd is not installed, the tests are reported as skipped. `ETCD_LAB_REAL_ETCD` overrides the
-//! etcd on `PATH`; its tools must be in the same directory.
+//! `ETCD_LAB_REAL_ETCD` overrides the etcd on `PATH`; its tools must be in the same directory.
 
 mod contents;
 mod through_the_lab;
@@ -81,23 +80,16 @@ impl Server for RealEtcd<'_> {
 }
 
 impl Fixture {
-    /// Returns `None` and reports the test as skipped if no supported etcd is installed.
-    fn new() -> Option<Fixture> {
-        let Some(program) = find_etcd() else {
-            test_support::skip("no etcd is installed (Debian: etcd-server)");
-            return None;
-        };
+    fn new() -> Fixture {
+        let program = find_etcd().expect("etcd is installed");
         let version = Command::new(&program).arg("--version").output().expect("a version");
         let version = String::from_utf8_lossy(&version.stdout).into_owned();
         let release = version.lines().next().and_then(|line| line.rsplit(' ').next());
         let minor = release.and_then(|text| text.rsplit_once('.')).map_or("", |(minor, _)| minor);
-        let Some(profile) = Profile::parse(minor) else {
-            test_support::skip(format_args!("there is no profile for this etcd: {version}"));
-            return None;
-        };
+        let profile = Profile::parse(minor).expect("a release from 3.3 to 3.7");
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
         let runtime = runtime.expect("a runtime without threads");
-        Some(Fixture { program, dir: create_scratch_dir().expect("a folder"), profile, runtime })
+        Fixture { program, dir: create_scratch_dir().expect("a folder"), profile, runtime }
     }
 
     fn start_etcd(&self, dir: &Path, flags: &[&str]) -> RealEtcd<'_> {
@@ -175,8 +167,9 @@ fn read_files(dir: &Path) -> Files {
 }
 
 #[test]
+#[ignore = "needs etcd"]
 fn real_etcd_starts_from_our_data_directory() {
-    let Some(bench) = Fixture::new() else { return };
+    let bench = Fixture::new();
     for (number, (snapshot_count, good_end)) in
         [(100_000, true), (100_000, false), (10, true), (10, false)].into_iter().enumerate()
     {
@@ -196,8 +189,9 @@ fn real_etcd_starts_from_our_data_directory() {
 }
 
 #[test]
+#[ignore = "needs etcd"]
 fn our_member_starts_from_a_real_data_directory() {
-    let Some(bench) = Fixture::new() else { return };
+    let bench = Fixture::new();
     for (number, (snapshot_count, good_end)) in
         [("100000", true), ("100000", false), ("10", true), ("10", false)].into_iter().enumerate()
     {
@@ -220,12 +214,9 @@ fn our_member_starts_from_a_real_data_directory() {
 }
 
 #[test]
+#[ignore = "needs etcd, etcdctl"]
 fn real_etcdctl_and_etcd_restore_our_snapshot() {
-    let Some(bench) = Fixture::new() else { return };
-    if !bench.program.with_file_name("etcdctl").is_file() {
-        test_support::skip("no etcdctl lies beside etcd (Debian: etcd-client)");
-        return;
-    }
+    let bench = Fixture::new();
     let mut ours = SingleMember::start(config(bench.profile), Files::new());
     let root = populate(&mut ours, true);
     let want = dump_contents(&mut ours, &root);
@@ -262,12 +253,9 @@ fn real_etcdctl_and_etcd_restore_our_snapshot() {
 }
 
 #[test]
+#[ignore = "needs etcd, etcdctl"]
 fn our_etcdctl_and_member_restore_a_real_snapshot() {
-    let Some(bench) = Fixture::new() else { return };
-    if !bench.program.with_file_name("etcdctl").is_file() {
-        test_support::skip("no etcdctl lies beside etcd (Debian: etcd-client)");
-        return;
-    }
+    let bench = Fixture::new();
     let mut real = bench.start_etcd(&bench.dir.join("real"), &[]);
     let root = populate(&mut real, true);
     let want = dump_contents(&mut real, &root);
@@ -296,8 +284,9 @@ fn our_etcdctl_and_member_restore_a_real_snapshot() {
 }
 
 #[test]
+#[ignore = "needs etcd"]
 fn free_pages_stay_in_the_file_until_it_is_defragmented() {
-    let Some(bench) = Fixture::new() else { return };
+    let bench = Fixture::new();
     let anonymous = Metadata::default();
     let mut ours = SingleMember::start(config(bench.profile), Files::new());
     churn(&mut ours);

@@ -24,7 +24,7 @@ fn open_write_log(lab: &LabPage, scene: &str) {
 
 #[test]
 fn a_full_write_log_follows_the_newest_command_on_a_slow_cpu_until_scrolled_up() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.resize(1366, 768);
     open_write_log(&lab, "kubeadm");
     let rows = |script: &str| {
@@ -58,7 +58,7 @@ fn a_full_write_log_follows_the_newest_command_on_a_slow_cpu_until_scrolled_up()
 
 #[test]
 fn a_deployment_appears_as_writes_by_several_components() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.resize(1366, 768);
     open_write_log(&lab, "kubeadm");
     let (code, output) = lab.exec_api("kubectl create deployment web --image=nginx --replicas=2");
@@ -134,7 +134,7 @@ fn a_deployment_appears_as_writes_by_several_components() {
 
 #[test]
 fn an_unencrypted_value_can_be_read_and_edited() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.resize(390, 844);
     open_write_log(&lab, "kubeadm");
     lab.exec_api("kubectl create secret generic db --from-literal=password=s3cr3t");
@@ -170,7 +170,7 @@ fn an_unencrypted_value_can_be_read_and_edited() {
 
 #[test]
 fn an_encrypted_value_is_unreadable_in_etcd() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     open_write_log(&lab, "api-server");
     lab.exec_api(
         "cat > encryption.yaml <<END

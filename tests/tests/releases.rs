@@ -8,7 +8,7 @@ use frame::{PROFILES, RECOMMENDED_PROFILE};
 #[test]
 fn the_newest_release_is_offered_until_the_visitor_chooses() {
     assert_eq!(PROFILES.last(), Some(&RECOMMENDED_PROFILE));
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     let offers = || lab.count("[data-testid=offer]");
     lab.open("?seed=1");
     assert_eq!(
@@ -43,7 +43,7 @@ fn the_newest_release_is_offered_until_the_visitor_chooses() {
 
 #[test]
 fn a_declined_release_offer_is_not_repeated() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("");
     wait_for_leader(&lab);
     lab.wait_until("an offer", || lab.count("[data-testid=offer]") == 1);

@@ -30,7 +30,7 @@ fn solve(lab: &LabPage, lesson: &Lesson) {
 
 #[test]
 fn an_incident_is_resolved_and_its_debrief_survives_a_reload() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     let course = course();
     assert!(course.catalogue.incidents.len() >= 10);
     let mut incidents: Vec<_> = course.catalogue.incidents.iter().collect();
@@ -72,7 +72,7 @@ fn open_task(lab: &LabPage, exam: &str, at: usize, id: &str) {
 
 #[test]
 fn an_exam_keeps_each_task_and_explains_the_missed_checks() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     let course = course();
     let solves_all = sampling_step(2) == 1;
     for exam in course.catalogue.exams.iter().step_by(sampling_step(100)) {
@@ -129,7 +129,7 @@ fn an_exam_keeps_each_task_and_explains_the_missed_checks() {
 /// The attempt has solved and flagged `quota`, and has begun `replace-member`.
 #[test]
 fn an_exam_attempt_stored_by_aee4e1aa_continues_and_keeps_its_points() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     let storage = include_str!("../promises/aee4e1aa/exam.json");
     let open_attempt_started_at = |time_ms: &str| {
         lab.open("?seed=1");
@@ -153,7 +153,7 @@ fn an_exam_attempt_stored_by_aee4e1aa_continues_and_keeps_its_points() {
 
 #[test]
 fn the_library_names_an_unknown_incident_and_keeps_drills_to_a_topic() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("?incident=nothing");
     until_shown(&lab, "[data-testid=library-incident-quota]");
     assert!(

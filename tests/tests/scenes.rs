@@ -20,7 +20,7 @@ fn native_hash(scene: &frame::Scene) -> String {
 
 #[test]
 fn a_scene_is_the_same_run_on_the_page_as_natively() {
-    let Some(page) = LabPage::start() else { return };
+    let page = LabPage::start();
     // A scene without a script has no run to compare.
     let mut all = scenes();
     all.retain(|scene| !scene.script.is_empty());
@@ -36,7 +36,7 @@ fn a_scene_is_the_same_run_on_the_page_as_natively() {
 
 #[test]
 fn the_scene_picker_opens_other_clusters_and_restarts_them() {
-    let Some(page) = LabPage::start() else { return };
+    let page = LabPage::start();
     let address = || page.eval("return location.search").as_str().unwrap_or_default().to_owned();
     let members = |count: usize| {
         page.wait_for("its members", |state| {

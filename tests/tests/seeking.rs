@@ -9,7 +9,7 @@ use etcd_lab_tests::user::{console_blocks, enter_ok};
 use serde_json::json;
 
 fn assert_seeks_match(workload: &Workload, usual_share: usize) {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     let share = sampling_step(usual_share);
     let samples = workload.run(&lab, 1800 / share as u64, (100 / share).max(5));
     let end = lab.state();
@@ -44,7 +44,7 @@ fn seeks_with_kubernetes_reach_the_straight_run() {
 
 #[test]
 fn a_seek_rewinds_files_variables_and_the_terminal() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("?seed=4");
     enter_ok(&lab, "word=early; echo early > file; etcdctl put key early");
     lab.act(json!({"kind": "hold"}));
@@ -66,7 +66,7 @@ fn a_seek_rewinds_files_variables_and_the_terminal() {
 
 #[test]
 fn a_trap_on_a_machine_goes_back_to_before_its_command() {
-    let Some(dist) = dist_dir() else { return };
+    let dist = dist_dir();
     // No known command traps, so this copy of the page gives a machine a turn that it cannot decode.
     let page = IncompleteCopy::without_prefix(&dist, "machines");
     // The other files with that name are compressed copies.

@@ -10,7 +10,7 @@ fn message_selector(name: &str) -> String {
 
 #[test]
 fn the_diagram_shows_a_put_exports_it_as_text_and_seeks_to_a_message() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.resize(1366, 768);
     lab.open("?seed=1");
     lab.click("[data-testid=side-sequence]");
@@ -39,7 +39,7 @@ fn the_diagram_shows_a_put_exports_it_as_text_and_seeks_to_a_message() {
 
 #[test]
 fn a_run_of_the_experiment_opens_as_a_branch_with_the_same_election() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.resize(1366, 768);
     lab.open("?seed=1");
     wait_for_leader(&lab);
@@ -72,7 +72,7 @@ fn a_run_of_the_experiment_opens_as_a_branch_with_the_same_election() {
 
 #[test]
 fn the_experiment_explains_why_it_cannot_run_without_a_spare_member() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.resize(1366, 768);
     lab.open("?seed=1");
     wait_for_leader(&lab);

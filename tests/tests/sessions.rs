@@ -30,23 +30,20 @@ fn download(lab: &LabPage, testid: &str) -> String {
     lab.await_promise("window.saved.text()", vec![]).as_str().expect("a text").to_owned()
 }
 
-/// The output of `etcd-lab trace --link`, if the program has been built beside the tests.
-fn trace_natively(link: &str) -> Option<String> {
+/// The output of `etcd-lab trace --link`. The program is built beside the tests.
+fn trace_natively(link: &str) -> String {
     let tests = std::env::current_exe().expect("the test has a path");
     let places = tests.ancestors().skip(1).take(2);
     let mut programs = places.flat_map(|dir| [dir.join("etcd-lab"), dir.join("debug/etcd-lab")]);
-    let Some(program) = programs.find(|path| path.is_file()) else {
-        test_support::skip(format_args!("etcd-lab has not been built"));
-        return None;
-    };
+    let program = programs.find(|path| path.is_file()).expect("`cargo build` has built etcd-lab");
     let output = Command::new(program).args(["trace", "--link", link]).output().expect("it starts");
     assert!(output.status.success() && output.stderr.is_empty(), "{output:?}");
-    Some(String::from_utf8_lossy(&output.stdout).into_owned())
+    String::from_utf8_lossy(&output.stdout).into_owned()
 }
 
 #[test]
 fn a_link_gives_the_same_hash_natively_with_workers_and_without() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("?seed=5&profile=3.6");
     lab.exec_api("etcdctl put name '<b>Alice</b>'; X=7");
     lab.act(json!({"kind": "kill", "member": "m2"}));
@@ -55,9 +52,8 @@ fn a_link_gives_the_same_hash_natively_with_workers_and_without() {
     lab.act(json!({"kind": "hold"}));
     let hash = lab.trace_hash();
     let link = share_link(&lab);
-    if let Some(output) = trace_natively(&link) {
-        assert!(output.ends_with(&format!("trace-hash: {hash}\n")), "{output}");
-    }
+    let output = trace_natively(&link);
+    assert!(output.ends_with(&format!("trace-hash: {hash}\n")), "{output}");
     for address in [format!("{link}&workers=0"), link.replace('?', "?language=en&")] {
         lab.open(&address);
         assert_eq!((lab.trace_hash(), &lab.state()["held"]), (hash.clone(), &json!(true)));
@@ -78,7 +74,7 @@ fn a_link_gives_the_same_hash_natively_with_workers_and_without() {
 
 #[test]
 fn a_reload_restores_branches_and_settings_and_a_new_visit_offers_them() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("?seed=3");
     lab.reload();
     assert_eq!(lab.count("[data-testid=resume]"), 0, "an unused session is not offered");
@@ -127,7 +123,7 @@ fn a_reload_restores_branches_and_settings_and_a_new_visit_offers_them() {
 
 #[test]
 fn bad_links_name_the_cause_and_a_long_replay_can_be_cancelled() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("?seed=4");
     for number in 0..12 {
         lab.exec_api(&format!("echo {}", number * 7_919));
@@ -168,7 +164,7 @@ fn bad_links_name_the_cause_and_a_long_replay_can_be_cancelled() {
 
 #[test]
 fn two_tabs_keep_their_own_sessions_and_full_storage_is_reported_once() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("?seed=6&workers=0");
     lab.exec_api("X=first");
     // A window that a page opens starts with a copy of its `sessionStorage`, like a duplicated tab.

@@ -53,7 +53,7 @@ fn open_snapshot(lab: &LabPage, file: &[u8], state: &str) {
 
 #[test]
 fn a_snapshot_opens_with_its_secrets_masked_and_leaves_the_session_alone() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("");
     assert!(!lab.requested_files().iter().any(|path| path.contains("inspect")));
     let link = lab.eval("return etcdlab.link()");
@@ -91,7 +91,7 @@ fn a_snapshot_opens_with_its_secrets_masked_and_leaves_the_session_alone() {
 
 #[test]
 fn a_compressed_snapshot_opens_and_the_filter_points_to_deleted_keys() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("");
     // The suffix `t` marks a tombstone.
     let changes = [(2_u64, "kept", ""), (3, "gone", ""), (4, "gone", "t")];
@@ -119,7 +119,7 @@ fn a_compressed_snapshot_opens_and_the_filter_points_to_deleted_keys() {
 
 #[test]
 fn a_downloaded_snapshot_starts_as_a_cluster() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("?profile=3.7");
     lab.eval(
         "window.confirm = () => true;

@@ -17,7 +17,7 @@ fn input_text(lab: &LabPage) -> Value {
 
 #[test]
 fn a_command_typed_after_any_press_goes_to_the_console() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("?seed=1");
     wait_for_leader(&lab);
     for (press, command) in [
@@ -44,7 +44,7 @@ fn a_command_typed_after_any_press_goes_to_the_console() {
 
 #[test]
 fn lesson_buttons_leave_keyboard_input_to_the_console() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("?lesson=v1&step=again");
     lab.wait_until("the question", || {
         lab.count(".predict:not([hidden]) [data-testid=predict-option]") > 0
@@ -59,7 +59,7 @@ fn lesson_buttons_leave_keyboard_input_to_the_console() {
 
 #[test]
 fn a_laptop_shows_a_member_in_full_and_eight_lines_of_the_log() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("?members=5&seed=1");
     wait_for_leader(&lab);
     lab.resize(1366, 768);
@@ -81,7 +81,7 @@ fn a_laptop_shows_a_member_in_full_and_eight_lines_of_the_log() {
 
 #[test]
 fn the_headline_shows_the_quorums_leader_during_a_partition() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("?members=5&seed=1");
     wait_for_leader(&lab);
     enter_ok(&lab, "lab cut 'm1,m2|m3,m4,m5'");
@@ -123,7 +123,7 @@ fn pane_sizes(lab: &LabPage) -> [u64; 3] {
 
 #[test]
 fn the_diagram_and_console_have_enough_space_at_any_size_and_zoom() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("?seed=1");
     wait_for_leader(&lab);
     lab.click("[data-testid=invite-close]");
@@ -177,7 +177,7 @@ fn the_diagram_and_console_have_enough_space_at_any_size_and_zoom() {
 
 #[test]
 fn a_phone_with_its_keyboard_open_still_shows_every_member() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.resize(390, 844);
     lab.open("?seed=1");
     wait_for_leader(&lab);
@@ -198,7 +198,7 @@ fn a_phone_with_its_keyboard_open_still_shows_every_member() {
 
 #[test]
 fn tapping_a_member_on_a_phone_shows_its_actions() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.resize(390, 844);
     lab.open("?lesson=r1");
     lab.wait_until("the lesson", || lab.count("[data-testid=lesson-goals] li") > 0);
@@ -217,7 +217,7 @@ fn tapping_a_member_on_a_phone_shows_its_actions() {
 
 #[test]
 fn a_lessons_key_filter_is_cleared_when_its_step_is_left() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("?seed=1");
     wait_for_leader(&lab);
     enter_ok(&lab, "for k in name a b c d e; do etcdctl put $k 1 >/dev/null; done");
@@ -240,7 +240,7 @@ fn a_lessons_key_filter_is_cleared_when_its_step_is_left() {
 
 #[test]
 fn the_log_stays_at_its_end_when_its_pane_changes() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.resize(1366, 768);
     lab.open("?seed=1");
     wait_for_leader(&lab);
@@ -269,7 +269,7 @@ fn the_log_stays_at_its_end_when_its_pane_changes() {
 
 #[test]
 fn a_write_is_replayed_in_order_without_blocking_the_console() {
-    let Some(lab) = LabPage::start_animated() else { return };
+    let lab = LabPage::start_animated();
     lab.open("?seed=1");
     wait_for_leader(&lab);
     // Let the bootstrap entries commit, so that the put is the only uncommitted entry.
@@ -322,7 +322,7 @@ fn a_write_is_replayed_in_order_without_blocking_the_console() {
 
 #[test]
 fn pane_sizes_can_be_changed_and_survive_a_reload() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.resize(1366, 768);
     lab.open("?seed=1");
     let width = || {
@@ -345,7 +345,7 @@ fn pane_sizes_can_be_changed_and_survive_a_reload() {
 /// A presenter uses only the two keys of a remote and types nothing.
 #[test]
 fn a_demonstration_is_shown_with_a_remote() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("?lesson=c1");
     let at = |step: &str| lab.count(&format!("[data-lesson=c1][data-step={step}]")) == 1;
     lab.wait_until("the question", || lab.count(".predict:not([hidden])") == 1);
@@ -381,7 +381,7 @@ fn a_demonstration_is_shown_with_a_remote() {
 
 #[test]
 fn the_layout_does_not_shift_and_no_message_is_drawn_twice() {
-    let Some(lab) = LabPage::start_animated() else { return };
+    let lab = LabPage::start_animated();
     // Record every position of the diagram, from the first frame on.
     let source = "window.tops = [];
         const look = () => {

@@ -54,7 +54,7 @@ fn assign_and_join(lab: &LabPage, item: &str) {
 
 #[test]
 fn an_assignment_counts_only_unaided_work_within_its_time() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     let open_step =
         |step: &str| wait_for_element(&lab, &format!("[data-step={step}] [data-met=false]"));
     lab.open("?lesson=v1&step=get");
@@ -105,7 +105,7 @@ fn an_assignment_counts_only_unaided_work_within_its_time() {
 
 #[test]
 fn an_assigned_exam_runs_with_the_assignments_limit() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("?seed=1");
     assign_and_join(&lab, "[data-testid^=assign-exam-]");
     click(&lab, "assignment-open-1");
@@ -122,7 +122,7 @@ fn an_assigned_exam_runs_with_the_assignments_limit() {
 
 #[test]
 fn a_second_learner_starts_afresh_and_the_first_finds_their_result_by_name() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("?seed=1");
     assign_and_join(&lab, &testid_selector("assign-v1"));
     let link = lab.eval("return location.search").as_str().expect("a query").to_string();
@@ -161,7 +161,7 @@ fn a_second_learner_starts_afresh_and_the_first_finds_their_result_by_name() {
 
 #[test]
 fn a_hundred_dropped_files_make_a_table_and_bad_ones_are_named() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("?seed=1");
     click(&lab, "teach-button");
     wait_for_element(&lab, &testid_selector("results-button"));
@@ -196,7 +196,7 @@ fn a_hundred_dropped_files_make_a_table_and_bad_ones_are_named() {
 
 #[test]
 fn results_are_read_from_a_zip_file_a_mail_and_html() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("?seed=1");
     click(&lab, "teach-button");
     wait_for_element(&lab, &testid_selector("results-button"));
@@ -224,7 +224,7 @@ fn results_are_read_from_a_zip_file_a_mail_and_html() {
 
 #[test]
 fn the_presenter_window_drives_the_lesson_and_a_blocked_one_is_reported() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("?lesson=v1");
     wait_for_element(&lab, "[data-step=put] [data-met=false]");
     click(&lab, "present");
@@ -258,7 +258,7 @@ fn the_presenter_window_drives_the_lesson_and_a_blocked_one_is_reported() {
 
 #[test]
 fn an_assigned_puzzle_offers_no_hint_and_counts_when_it_is_won() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("?seed=1");
     assign_and_join(&lab, &testid_selector("assign-puzzle-first-election"));
     click(&lab, "assignment-open-1");

@@ -92,7 +92,7 @@ fn check_outcomes(lab: &LabPage, first: &str, end_ms: u64, hash: &str) {
 }
 
 fn rewind_and_compare_with_a_pointer(is_touch: bool) {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     if is_touch {
         lab.resize(390, 844);
         lab.call_cdp("Emulation.setTouchEmulationEnabled", json!({"enabled": true}));
@@ -134,7 +134,7 @@ fn a_finger_rewinds_branches_and_compares() {
 
 #[test]
 fn the_keyboard_rewinds_branches_and_compares() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     let LeaderKillSession { first_leader, kill_ms, end_ms, hash } = kill_the_leader(&lab);
     tab_to(&lab, SLIDER);
     for (key, expected_ms) in
@@ -165,7 +165,7 @@ fn the_keyboard_rewinds_branches_and_compares() {
 
 #[test]
 fn a_step_back_and_a_step_forward_return_to_the_same_hash() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     let LeaderKillSession { end_ms, .. } = kill_the_leader(&lab);
     for unit in ["event", "message", "commit", "election"] {
         let step = |back: bool| {

@@ -72,10 +72,9 @@ fn run_case(case: &Value) -> (usize, Vec<String>) {
 }
 
 #[test]
+#[ignore = "needs external test tables"]
 fn etcdctl_v2_meets_the_expectations_of_upstream_tests() {
-    let Some(text) = test_support::read_external("etcdctl/ctl_v2_expectations.jsonl") else {
-        return;
-    };
+    let text = test_support::read_external("etcdctl/ctl_v2_expectations.jsonl");
     let rows = text.lines().map(|line| serde_json::from_str::<Value>(line).expect("JSON"));
     let mut cases = 0;
     let mut steps = 0;

@@ -254,10 +254,9 @@ impl CaseRunner {
 }
 
 #[test]
+#[ignore = "needs external test tables"]
 fn etcdctl_v3_meets_the_expectations_of_upstream_tests() {
-    let Some(text) = test_support::read_external("etcdctl/ctl_v3_expectations.jsonl") else {
-        return;
-    };
+    let text = test_support::read_external("etcdctl/ctl_v3_expectations.jsonl");
     let rows = text.lines().map(|line| serde_json::from_str::<Value>(line).expect("JSON"));
     let rows: Vec<Value> = rows.filter(|row| row.get("steps").is_some()).collect();
     let mut wrong = Vec::new();

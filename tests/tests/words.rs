@@ -271,7 +271,7 @@ fn audit_dialogs(audit: &mut PageAudit) {
 
 #[test]
 fn every_text_is_translated_and_fits_on_a_phone() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     let mut audit = PageAudit { lab: &lab, problems: BTreeSet::new(), is_phone: false };
     audit_all_states(&mut audit);
     lab.resize(390, 844);
@@ -283,7 +283,7 @@ fn every_text_is_translated_and_fits_on_a_phone() {
 
 #[test]
 fn an_injected_untranslated_text_is_found() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.resize(390, 844);
     lab.open("?seed=1&language=en-XA");
     let mut audit = PageAudit { lab: &lab, problems: BTreeSet::new(), is_phone: true };
@@ -322,7 +322,7 @@ fn page_language(lab: &LabPage) -> Value {
 
 #[test]
 fn the_chosen_language_applies_to_page_and_lessons_and_keeps_the_state() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("?seed=1");
     assert_eq!(page_language(&lab), json!("en"));
     assert!(

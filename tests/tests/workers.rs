@@ -91,7 +91,7 @@ fn trap_and_restart(lab: &LabPage) -> [BTreeMap<String, Instance>; 3] {
 
 #[test]
 fn a_trap_kills_only_its_worker_and_a_restart_creates_a_new_one() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("?seed=1");
     let workers_before = browser_workers(&lab);
     assert_eq!(workers_before.len(), 4, "a conductor and three members");
@@ -124,7 +124,7 @@ fn a_trap_kills_only_its_worker_and_a_restart_creates_a_new_one() {
 
 #[test]
 fn in_a_single_worker_a_trap_kills_only_its_instance() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("?seed=1&workers=0");
     assert_eq!(browser_workers(&lab).len(), 1);
     let [before, without, after] = trap_and_restart(&lab);
@@ -138,7 +138,7 @@ fn in_a_single_worker_a_trap_kills_only_its_instance() {
 
 #[test]
 fn five_members_are_five_workers_and_a_killed_one_is_gone() {
-    let Some(lab) = LabPage::start() else { return };
+    let lab = LabPage::start();
     lab.open("?seed=2&members=5");
     let workers_before = browser_workers(&lab);
     assert_eq!(workers_before.len(), 6, "a conductor and five members");

@@ -37,11 +37,9 @@ fn assert_same_answers(bench: &Fixture, endpoint: &str, terminal: &mut Terminal)
 }
 
 #[test]
+#[ignore = "needs etcd, etcdctl"]
 fn a_real_snapshot_is_uploaded_and_restored_and_the_labs_own_restores_in_real_etcd() {
-    let Some(bench) = Fixture::new() else { return };
-    if !bench.program.with_file_name("etcdctl").is_file() {
-        return test_support::skip("there is no etcdctl beside etcd (Debian: etcd-client)");
-    }
+    let bench = Fixture::new();
     let path = |name: &str| bench.dir.join(name).to_str().unwrap().to_string();
     let mut real = bench.start_etcd(&bench.dir.join("real"), &[]);
     let root = populate(&mut real, true);

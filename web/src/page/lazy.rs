@@ -1,7 +1,7 @@
 //! Components that the first screen does not need. They are in a second wasm module, loaded once
 //! the cluster runs or the user opens one of them.
 //!
-//! With the feature `split`, the bundler splits `ui.wasm` at [`made`]. The two modules share memory
+//! With the feature `split`, the bundler splits `ui.wasm` at the module `split`. The two modules share memory
 //! and functions, so no code is duplicated and components are unaware of the split. Without the
 //! feature there is one module, with the same loading sequence.
 

@@ -1,11 +1,8 @@
-//! Unifies the features of shared dependencies so that each is compiled only once.
+//! Unifies the features of shared dependencies, as cargo-hakari does, so that each is compiled once.
 //!
-//! A test run has several builds: `cargo xtask`, the bundler, each of the page's Wasm modules and the
-//! tests. Cargo resolves features separately for each. If two builds differ in even one feature of
-//! a package, that package and all its dependants are compiled again, which would account for a
-//! quarter of the compile time.
+//! Cargo resolves features for the packages that a command selects. If `cargo test -p tools` differed
+//! from `cargo test` in one feature of serde, nearly everything would be compiled again.
 //!
-//! Each of those builds depends on this crate, which lists the affected packages with the features
-//! they have in the largest build. It is an empty proc-macro crate because Cargo resolves the
-//! features of proc-macro dependencies separately. Other dependencies shared by `xtask` and the
-//! bundler are listed in `xtask`'s manifest. `cargo build --unit-graph` shows the units of a build.
+//! The manifest lists the affected packages with the features that they have in `cargo test`. The
+//! programs and the wasm modules depend on this crate. Libraries have it as a dev-dependency, so it
+//! does not reach their users. `cargo xtask deps` names a package that is missing from the list.

@@ -1,6 +1,6 @@
 //! Runs the command blocks of documentation, for `embed.js` and `etcd-lab runbook`.
 //!
-//! [`classify`] decides whether a block is runnable, and [`parse`] separates its commands from
+//! [`classify()`] decides whether a block is runnable, and [`parse()`] separates its commands from
 //! their input and sample output. A [`Runner`] then does what a reader would: it types the commands,
 //! answers prompts, opens another terminal for a watch and replaces sample ids. It has no I/O, so its
 //! caller connects it to a session's terminals.

@@ -59,7 +59,7 @@ pub enum Input {
     },
 }
 
-/// `step` is an index into the result of [`parse`].
+/// `step` is an index into the result of [`parse()`].
 #[derive(Debug, PartialEq, Eq, Serialize)]
 #[serde(tag = "kind", rename_all = "lowercase")]
 pub enum Effect {

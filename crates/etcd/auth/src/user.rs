@@ -62,7 +62,7 @@ impl AuthStore {
 
     /// Deletes a user; its tokens are to be dropped too ([`SimpleTokens::invalidate_for_request`]).
     ///
-    /// [`SimpleTokens::invalidate_for_request`]: crate::SimpleTokens::applied
+    /// [`SimpleTokens::invalidate_for_request`]: crate::SimpleTokens::invalidate_for_request
     ///
     /// # Errors
     /// `root` while auth is on; no such user.

@@ -3,8 +3,9 @@
 use auth::{Access, AuthStore, RangePermissions, is_valid_permission_range};
 use proto::authpb::Role;
 use serde_json::Value;
+use test_support::read_external;
 
-use crate::support::{StoreExt, load_table, read_permission};
+use crate::support::{StoreExt, read_permission};
 
 /// Converts a table's range end to wire form: null is open-ended.
 fn wire_end(end: &Value) -> &str {
@@ -38,8 +39,9 @@ fn is_allowed(case: &Value, end: &str) -> [bool; 2] {
 }
 
 #[test]
+#[ignore = "needs external test tables"]
 fn range_permissions_match_etcds_test_cases() {
-    let Some(text_of_table) = load_table("auth_range_perm.jsonl") else { return };
+    let text_of_table = read_external("etcd-server/auth_range_perm.jsonl");
     let mut ran = 0;
     let mut failed = Vec::new();
     for line in text_of_table.lines() {

@@ -21,8 +21,9 @@ use crate::support::{open, read_content, write_file, write_with_page_size};
 const STARTUP_TIMEOUT: Duration = Duration::from_secs(20);
 
 #[test]
+#[ignore = "needs etcd, etcdctl"]
 fn files_interoperate_with_a_real_etcd() {
-    let Some(lab) = TestDir::new("travel") else { return };
+    let lab = TestDir::new("travel");
     let member = lab.start_member("first");
     write_sample_data(&member);
     let saved = lab.path("saved.db");
@@ -61,8 +62,9 @@ fn files_interoperate_with_a_real_etcd() {
 }
 
 #[test]
+#[ignore = "needs etcd, etcdctl"]
 fn a_file_of_ours_is_as_small_as_a_defragmented_one() {
-    let Some(lab) = TestDir::new("small") else { return };
+    let lab = TestDir::new("small");
     let member = lab.start_member("first");
     for round in 0..40 {
         let puts: String = (0..100).fold(String::new(), |mut puts, key| {
@@ -84,8 +86,9 @@ fn a_file_of_ours_is_as_small_as_a_defragmented_one() {
 }
 
 #[test]
+#[ignore = "needs etcd, etcdctl"]
 fn real_etcd_rejects_the_same_invalid_files() {
-    let Some(lab) = TestDir::new("refuse") else { return };
+    let lab = TestDir::new("refuse");
     let path = lab.path("bad.db");
     let good = write_file(&crate::support::numbered_content(&[("key", 500)]));
     let mut both_rotten = good.clone();
@@ -186,19 +189,10 @@ struct TestDir {
 }
 
 impl TestDir {
-    /// Prints a notice and returns `None` if etcd is not installed.
-    fn new(name: &str) -> Option<TestDir> {
-        let path = std::env::var_os("PATH").unwrap_or_default();
-        let is_installed = |program: &str| {
-            std::env::split_paths(&path).any(|dir: PathBuf| dir.join(program).is_file())
-        };
-        if !is_installed("etcd") || !is_installed("etcdctl") {
-            test_support::skip("no etcd is installed (Debian: etcd-server, etcd-client)");
-            return None;
-        }
+    fn new(name: &str) -> TestDir {
         let dir = std::env::temp_dir().join(format!("etcd-lab-bolt-{}-{name}", std::process::id()));
         fs::create_dir_all(&dir).expect("a folder");
-        Some(TestDir { dir })
+        TestDir { dir }
     }
 
     fn path(&self, name: &str) -> String {

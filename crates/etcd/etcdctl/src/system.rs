@@ -131,7 +131,7 @@ pub trait System {
     /// Resolves at the next SIGINT or SIGTERM. From the first poll until the future is dropped such
     /// a signal no longer ends the process by itself (Go's signal.Notify).
     fn wait_for_signal(&self) -> LocalFuture<'_, Signal>;
-    /// Runs a program (argv[0] looked up in PATH) with this process's standard streams and `env`
+    /// Runs a program (`argv[0]` looked up in PATH) with this process's standard streams and `env`
     /// added to its environment, to its end. Output that etcdctl has printed before comes before the
     /// program's.
     fn run_program<'a>(

@@ -13,9 +13,7 @@ use serde_json::{Value, json};
 use crate::cluster::Member;
 
 fn load_table(name: &str) -> Vec<Value> {
-    let Some(text) = test_support::read_external(&format!("etcdctl/{name}")) else {
-        return Vec::new();
-    };
+    let text = test_support::read_external(&format!("etcdctl/{name}"));
     assert!(!text.is_empty(), "{name} has no cases");
     text.lines().map(|line| serde_json::from_str(line).unwrap()).collect()
 }
@@ -56,9 +54,10 @@ fn case_args(case: &Value) -> Option<Vec<String>> {
 }
 
 #[test]
+#[ignore = "needs external test tables"]
 fn get_matches_the_test_table() {
     let cases = load_table("kv_get.jsonl");
-    let Some((note, cases)) = cases.split_first() else { return };
+    let (note, cases) = cases.split_first().expect("a note");
     let member = member_with_puts(&note["setup_puts"]);
     let mut later = 0;
     for case in cases {
@@ -93,6 +92,7 @@ fn get_matches_the_test_table() {
 }
 
 #[test]
+#[ignore = "needs external test tables"]
 fn del_matches_the_test_table() {
     let cases = load_table("kv_delete.jsonl");
     for case in &cases {
@@ -117,6 +117,7 @@ fn json_strings(value: &Value) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "needs external test tables"]
 fn lines_split_into_the_words_of_the_table() {
     let cases = load_table("argify.jsonl");
     for case in &cases {
@@ -127,6 +128,7 @@ fn lines_split_into_the_words_of_the_table() {
 }
 
 #[test]
+#[ignore = "needs external test tables"]
 fn watch_arguments_match_the_test_table() {
     let cases = load_table("watch_args.jsonl");
     for case in &cases {

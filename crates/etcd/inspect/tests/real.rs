@@ -15,10 +15,9 @@ use serde_json::Value;
 use crate::support::{Random, checked_summary};
 
 #[test]
+#[ignore = "needs etcd, etcdctl"]
 fn the_status_and_the_estimates_agree_with_a_real_etcd() {
-    let Some(etcd) = Etcd::start() else {
-        return test_support::skip("no etcd is installed (Debian: etcd-server, etcd-client)");
-    };
+    let etcd = Etcd::start();
     let mut random = Random(7);
     for round in 0..12 {
         let put = |at| {
@@ -61,8 +60,7 @@ struct Etcd {
 }
 
 impl Etcd {
-    fn start() -> Option<Etcd> {
-        Command::new("etcdctl").arg("--help").output().ok()?;
+    fn start() -> Etcd {
         let listeners = [(); 2].map(|()| TcpListener::bind("127.0.0.1:0").expect("a port"));
         let [url, peer] = listeners.map(|it| format!("http://{}", it.local_addr().expect("bound")));
         let dir = std::env::temp_dir().join(format!("etcd-lab-inspect-{}", std::process::id()));
@@ -71,12 +69,18 @@ impl Etcd {
         command.args(["--listen-client-urls", &url, "--advertise-client-urls", &url]);
         command.args(["--listen-peer-urls", &peer, "--initial-advertise-peer-urls", &peer]);
         command.args(["--initial-cluster", &format!("r={peer}")]).stderr(Stdio::null());
-        let etcd = Etcd { process: command.spawn().ok()?, url, dir };
+        let etcd = Etcd { process: command.spawn().expect("etcd starts"), url, dir };
         let start = Instant::now();
-        while !etcd.command("etcdctl", "endpoint health").output().ok()?.status.success() {
+        while !etcd
+            .command("etcdctl", "endpoint health")
+            .output()
+            .expect("it starts")
+            .status
+            .success()
+        {
             assert!(start.elapsed() < Duration::from_secs(30), "etcd did not start");
         }
-        Some(etcd)
+        etcd
     }
 
     fn command(&self, program: &str, line: &str) -> Command {

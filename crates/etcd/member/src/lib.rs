@@ -14,6 +14,29 @@
 //! that work on a stopped member's files. The other modules hold types that all layers share.
 //!
 //! TLS between members is modelled outside this crate, in `cluster::peer_tls`.
+//!
+//! # Example
+//!
+//! A sole member elects itself. Its host completes every disk operation at the next tick.
+//!
+//! ```
+//! use member::{Effect, Input, Member, MemberConfig, Output, PeerConfig, TICK_US};
+//!
+//! let own = PeerConfig { name: "default".into(), peer_urls: vec!["http://localhost:2380".into()] };
+//! let config = Box::new(MemberConfig { initial_cluster: vec![own], ..MemberConfig::default() });
+//! let mut member = Member::new();
+//! let mut inputs = vec![Input::Start { config, disk: Vec::new() }];
+//! for tick in 0..30 {
+//!     let effects = member.step(tick * TICK_US, inputs);
+//!     inputs = vec![Input::Tick];
+//!     for effect in effects {
+//!         if let Effect::Output(Output::Disk { op: op @ 1.., .. }) = effect {
+//!             inputs.push(Input::DiskDone { op });
+//!         }
+//!     }
+//! }
+//! assert!(member.is_ready());
+//! ```
 
 mod body;
 mod bootstrap;

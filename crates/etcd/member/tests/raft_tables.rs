@@ -18,10 +18,11 @@ mod store;
 use report::{OutcomeChecker, assert_no_mismatches, load_tables};
 
 #[test]
+#[ignore = "needs external test tables"]
 fn majority_and_joint_quorums_match_etcd() {
     let mut wrong = Vec::new();
     for dir in ["quorum", "raft-rs-quorum"] {
-        let Some(tables) = load_tables(dir) else { continue };
+        let tables = load_tables(dir);
         for (file, cases) in &tables {
             let mut judge = OutcomeChecker::new(file, known::QUORUM);
             cases.iter().for_each(|case| judge.check_case(case, quorum::run(case)));
@@ -32,8 +33,9 @@ fn majority_and_joint_quorums_match_etcd() {
 }
 
 #[test]
+#[ignore = "needs external test tables"]
 fn configurations_change_like_etcds() {
-    let Some(tables) = load_tables("confchange") else { return };
+    let tables = load_tables("confchange");
     let mut wrong = Vec::new();
     for (file, cases) in &tables {
         let mut members = confchange::Members::new();
@@ -45,8 +47,9 @@ fn configurations_change_like_etcds() {
 }
 
 #[test]
+#[ignore = "needs external test tables"]
 fn node_interactions_match_etcd() {
-    let Some(tables) = load_tables("interaction") else { return };
+    let tables = load_tables("interaction");
     let mut wrong = Vec::new();
     for (file, cases) in &tables {
         if let Some(reason) = known::unsupported_reason(file) {

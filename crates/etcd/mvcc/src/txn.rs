@@ -1,6 +1,6 @@
 //! Transactions: the compares select a branch, which is applied atomically at one revision.
 //!
-//! Mirrors `txn.go` of etcd's applier; [`check`] is the API layer's validation before proposing.
+//! Mirrors `txn.go` of etcd's applier; [`check()`] is the API layer's validation before proposing.
 //! All compares, including nested ones, and all error conditions are evaluated before the first
 //! change, so a failed transaction changes nothing.
 

@@ -6,8 +6,9 @@ use proto::etcdserverpb::range_request::{SortOrder, SortTarget};
 use proto::etcdserverpb::{DeleteRangeRequest, PutRequest, RangeRequest};
 use proto::{Status, error};
 use serde_json::Value;
+use test_support::read_external;
 
-use crate::support::{load_table, parse_cases};
+use crate::support::parse_cases;
 
 fn put_request(key: &str, value: &str) -> PutRequest {
     let bytes = |text: &str| Bytes::copy_from_slice(text.as_bytes());
@@ -231,8 +232,9 @@ fn compaction_frees_pages_and_defragmentation_shrinks_the_file() {
 }
 
 #[test]
+#[ignore = "needs external test tables"]
 fn ranges_match_etcds_integration_tests() {
-    let Some(lines) = load_table("etcd-server/range_request.jsonl") else { return };
+    let lines = read_external("etcd-server/range_request.jsonl");
     let mut requests = 0;
     for case in parse_cases(&lines).iter().filter(|case| case.get("requests").is_some()) {
         let put = case["put_keys_in_order"].as_array().expect("keys");

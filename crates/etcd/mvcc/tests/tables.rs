@@ -9,8 +9,9 @@ use mvcc::{
 };
 use proto::mvccpb::KeyValue;
 use serde_json::{Value, json};
+use test_support::read_external;
 
-use crate::support::{load_table, parse_cases};
+use crate::support::parse_cases;
 
 fn number(value: &Value) -> i64 {
     value.as_i64().expect("a number")
@@ -118,8 +119,9 @@ fn call_key_index(index: &mut KeyIndex, call: &Value, expect: &Value) -> Value {
 }
 
 #[test]
+#[ignore = "needs external test tables"]
 fn the_key_index_matches_etcds_test_cases() {
-    let Some(lines) = load_table("etcd-mvcc/key_index.jsonl") else { return };
+    let lines = read_external("etcd-mvcc/key_index.jsonl");
     let cases = parse_cases(&lines);
     for (n, case) in cases.iter().enumerate() {
         let mut index = build_key_index(&case["setup"]);
@@ -169,8 +171,9 @@ fn call_tree_index(index: &mut TreeIndex, call: &Value) -> Value {
 }
 
 #[test]
+#[ignore = "needs external test tables"]
 fn the_tree_index_matches_etcds_test_cases() {
-    let Some(lines) = load_table("etcd-mvcc/tree_index.jsonl") else { return };
+    let lines = read_external("etcd-mvcc/tree_index.jsonl");
     let cases = parse_cases(&lines);
     for (n, case) in cases.iter().enumerate() {
         let mut index = TreeIndex::default();
@@ -215,8 +218,9 @@ fn put_kvs(store: &mut Store, rev: i64, count: i64) {
 }
 
 #[test]
+#[ignore = "needs external test tables"]
 fn hash_kv_matches_etcds_golden_hashes() {
-    let Some(text) = load_table("etcd-mvcc/hashkv_golden.json") else { return };
+    let text = read_external("etcd-mvcc/hashkv_golden.json");
     let golden: Value = serde_json::from_str(&text).expect("JSON");
     let mut compared = 0;
     for (name, half) in [("half_revision", true), ("last_revision", false)] {
@@ -448,8 +452,9 @@ fn check_result(answer: &Value, step: &Value) {
 }
 
 #[test]
+#[ignore = "needs external test tables"]
 fn the_store_matches_etcds_test_cases() {
-    let Some(lines) = load_table("etcd-mvcc/store_ops.jsonl") else { return };
+    let lines = read_external("etcd-mvcc/store_ops.jsonl");
     let cases = parse_cases(&lines);
     for case in &cases {
         let mut store = Store::new();

@@ -9,10 +9,11 @@ use proto::etcdserverpb::{
     Compare, DeleteRangeRequest, PutRequest, RangeRequest, RequestOp, TxnRequest,
 };
 use serde_json::Value;
+use test_support::read_external;
 
 use crate::support::build::{bytes, compare, compare_absent, nested_txn, op, put, txn};
 use crate::support::member::Member;
-use crate::support::{load_table, parse_cases};
+use crate::support::parse_cases;
 
 const MAX_TXN_OPS: usize = 128;
 
@@ -67,8 +68,9 @@ fn parse_txn(fields: &Value) -> TxnRequest {
 }
 
 #[test]
+#[ignore = "needs external test tables"]
 fn duplicate_keys_match_etcds_integration_tests() {
-    let Some(lines) = load_table("etcd-server/txn_duplicate_keys.jsonl") else { return };
+    let lines = read_external("etcd-server/txn_duplicate_keys.jsonl");
     let cases = parse_cases(&lines);
     for case in &cases {
         let got = check(&parse_txn(case)).err().map(|status| status.message);
@@ -79,8 +81,9 @@ fn duplicate_keys_match_etcds_integration_tests() {
 }
 
 #[test]
+#[ignore = "needs external test tables"]
 fn the_operation_limit_matches_etcds_integration_tests() {
-    let Some(lines) = load_table("etcd-server/txn_too_many_ops.jsonl") else { return };
+    let lines = read_external("etcd-server/txn_too_many_ops.jsonl");
     let cases = parse_cases(&lines);
     for case in &cases {
         let many = |n: usize| {
@@ -137,8 +140,9 @@ fn run_put_ignore_step(member: &mut Member, step: &Value) -> Option<String> {
 }
 
 #[test]
+#[ignore = "needs external test tables"]
 fn ignore_value_and_ignore_lease_match_etcds_integration_tests() {
-    let Some(lines) = load_table("etcd-server/put_ignore.jsonl") else { return };
+    let lines = read_external("etcd-server/put_ignore.jsonl");
     let mut steps = 0;
     for case in parse_cases(&lines) {
         let mut member = Member::new();
@@ -235,8 +239,9 @@ fn run_model_step(member: &mut Member, request: &Value) -> Option<Value> {
 /// Operations that the model accepts must give the same result here. Rejected ones exist to test
 /// checkers; rejected ranges are run too, and must give a different result.
 #[test]
+#[ignore = "needs external test tables"]
 fn the_store_matches_etcds_robustness_model() {
-    let Some(lines) = load_table("etcd-robustness/model_common.jsonl") else { return };
+    let lines = read_external("etcd-robustness/model_common.jsonl");
     let mut same = 0;
     let mut other = 0;
     let mut skipped = 0;

@@ -7,8 +7,9 @@ use mvcc::{Store, StreamId, WatchHub, WatchOptions};
 use proto::etcdserverpb::{WatchCreateRequest, WatchResponse};
 use proto::mvccpb::Event;
 use serde_json::{Value, json};
+use test_support::read_external;
 
-use crate::support::{load_table, parse_cases};
+use crate::support::parse_cases;
 
 fn number(value: &Value) -> i64 {
     value.as_i64().expect("a number")
@@ -262,8 +263,9 @@ fn event_json(event: &Event) -> Value {
 }
 
 #[test]
+#[ignore = "needs external test tables"]
 fn watches_match_etcds_test_cases() {
-    let Some(lines) = load_table("etcd-mvcc/watch_ops.jsonl") else { return };
+    let lines = read_external("etcd-mvcc/watch_ops.jsonl");
     let cases = parse_cases(&lines);
     for case in &cases {
         let steps = case["steps"].as_array().expect("steps");

@@ -15,7 +15,7 @@ use crate::key::PublicKey;
 use crate::name::Name;
 use crate::time::read_time;
 
-/// A parsed but unverified certificate: see [`verify`](crate::verify).
+/// A parsed but unverified certificate: see [`verify`](crate::verify()).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Certificate {
     /// The whole certificate, in DER.

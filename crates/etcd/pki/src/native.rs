@@ -66,7 +66,7 @@ pub fn parse_certificate(der: &[u8]) -> Result<Certificate, Error> {
     Ok(certificate)
 }
 
-/// Like [`crate::verify`]. `check_signature` gets a certificate and a candidate for its issuer.
+/// Like [`crate::verify()`]. `check_signature` gets a certificate and a candidate for its issuer.
 pub fn verify(
     chain: &[Certificate],
     options: &VerifyOptions<'_>,

@@ -166,15 +166,13 @@ fn a_server_without_the_private_key_is_rejected() {
 
 /// Real openssl parses the lab's certificates and agrees with its verification.
 #[test]
+#[ignore = "needs openssl"]
 #[allow(clippy::disallowed_methods)] // openssl reads real files
 fn openssl_parses_and_verifies_issued_certificates() {
     let dir = std::env::temp_dir().join(format!("etcd-lab-pki-{}", std::process::id()));
     std::fs::create_dir_all(&dir).unwrap();
     let openssl = |args: &[&str]| Command::new("openssl").args(args).current_dir(&dir).output();
-    if openssl(&["version"]).is_err() {
-        test_support::skip("there is no openssl here");
-        return;
-    }
+
     let (ca, _) = ca_and_alice();
     let hosts = ["localhost", "127.0.0.1"];
     let server =

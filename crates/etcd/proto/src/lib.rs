@@ -5,6 +5,17 @@
 //! writes, even when zero, are `required` here, so that the encoding is byte-identical.
 //!
 //! Left out: the gRPC transport. A call consists of a [`method`] path, messages and a [`Status`].
+//!
+//! # Example
+//!
+//! ```
+//! use prost::Message;
+//! use proto::etcdserverpb::PutRequest;
+//!
+//! let put = PutRequest { key: "name".into(), value: "Alice".into(), ..PutRequest::default() };
+//! assert_eq!(proto::method::kv::PUT, "/etcdserverpb.KV/Put");
+//! assert_eq!(put.encode_to_vec(), b"\x0a\x04name\x12\x05Alice");
+//! ```
 
 pub mod base64;
 pub mod date;

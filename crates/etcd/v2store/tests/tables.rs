@@ -176,6 +176,7 @@ impl Fixture {
 }
 
 #[test]
+#[ignore = "needs external test tables"]
 fn the_store_matches_etcds_test_cases() {
     let cases = crate::support::load_cases("etcd-v2store/v2store_ops.jsonl");
     let mut steps = 0;
@@ -198,10 +199,11 @@ fn the_store_matches_etcds_test_cases() {
     }
     let with_steps = cases.iter().filter(|case| case.get("steps").is_some()).count();
     println!("v2store_ops: {with_steps} cases, {steps} steps, {checks} checks");
-    assert!(cases.is_empty() || (with_steps >= 44 && checks >= 200), "a table has shrunk");
+    assert!(with_steps >= 44 && checks >= 200, "a table has shrunk");
 }
 
 #[test]
+#[ignore = "needs external test tables"]
 fn is_hidden_matches_etcds_test_cases() {
     let cases = crate::support::load_cases("etcd-v2store/v2store_ops.jsonl");
     let rows = cases.iter().filter_map(|case| case["is_hidden"].as_array()).flatten();
@@ -212,5 +214,5 @@ fn is_hidden_matches_etcds_test_cases() {
         count += 1;
     }
     println!("is_hidden: {count} rows");
-    assert!(cases.is_empty() || count >= 5, "a table has shrunk");
+    assert!(count >= 5, "a table has shrunk");
 }

@@ -33,7 +33,7 @@ pub fn encode(object: &Value) -> Result<Vec<u8>, String> {
     encode_as(object, false)
 }
 
-/// Like [`encode`], for a server run with `--storage-media-type=application/json`.
+/// Like [`encode()`], for a server run with `--storage-media-type=application/json`.
 pub fn encode_json(object: &Value) -> Result<Vec<u8>, String> {
     encode_as(object, true)
 }
@@ -70,7 +70,7 @@ pub fn decode(bytes: &[u8]) -> Result<Value, String> {
     }
 }
 
-/// Like [`decode`] for a custom resource, which is always JSON.
+/// Like [`decode()`] for a custom resource, which is always JSON.
 pub fn decode_custom(bytes: &[u8]) -> Result<Value, String> {
     let object = json::parse(bytes)?;
     match object["kind"].as_str() {

@@ -139,6 +139,7 @@ proptest! {
 
 /// `auger` (`github.com/etcd-io/auger`) decodes to the same YAML and encodes to the same bytes.
 #[test]
+#[ignore = "needs auger"]
 fn the_real_auger_reads_and_writes_the_same() {
     let auger = |command: &str, input: &[u8]| {
         let mut child = Command::new("auger")
@@ -151,9 +152,7 @@ fn the_real_auger_reads_and_writes_the_same() {
         child.stdin.take()?.write_all(input).ok()?;
         Some(child.wait_with_output().ok()?.stdout)
     };
-    if auger("version", b"").is_none() {
-        return test_support::skip("there is no auger in the path to compare with");
-    }
+
     let all = test_support::read_recording(RECORDED);
     let rows = parse_rows(include_str!("data/stored.jsonl")).into_iter().chain(parse_rows(&all));
     let mut compared = 0;

@@ -2,7 +2,7 @@
 //! `structured-merge-diff`).
 //!
 //! A field set is the tree shown in `fieldsV1`: nested `f:NAME` entries, with `.` marking a field
-//! that is itself in the set along with some of its children. [`owners`] defines the units that can
+//! that is itself in the set along with some of its children. [`ownable_fields`] defines the units that can
 //! be owned.
 
 use std::collections::BTreeMap;

@@ -34,7 +34,7 @@ impl Host {
     pub fn new(options: HostOptions) -> Host {
         let activity = Rc::new(ActivityLog::default());
         let machine = build_machine(&options, &activity);
-        crate::image::install(&machine);
+        tools::image::install(&machine, &bash::BUILTIN_PROGRAMS);
         let init = systemd::Init::new(&machine);
         let consoles = Rc::new(Consoles::new(machine.clone(), activity, &options));
         consoles.get_or_open_local(0, Some(&options.cwd));

@@ -1,6 +1,6 @@
 //! The console host `client`. Combines a machine (crate `machine`), its shell (`bash`) and its
 //! tools (`tools`) into one deterministic actor. Also contains the console features: sessions,
-//! completion, tips, goal checks and the transcript format.
+//! completion, tips and goal checks.
 //!
 //! [`Host`] takes console lines and cluster responses, and produces output, calls and exit
 //! statuses. Everything runs on the `executor` crate, so a host is a function of its inputs and its
@@ -20,17 +20,17 @@ mod control_plane;
 mod etcd_state;
 mod goal_checks;
 mod host;
-mod image;
+
 mod listeners;
 mod login;
 mod session;
 mod shell_snapshot;
 mod tips;
-pub mod transcript;
+
 mod upload;
 
 pub use actor::HostOptions;
-pub use bash::lang;
+pub use bash::{lang, transcript};
 pub use host::Host;
 pub use posix::Jq;
 pub use tools::etcd::{AutoCompaction, EtcdFlags, FlagError};

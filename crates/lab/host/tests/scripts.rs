@@ -1,5 +1,5 @@
-//! Console scripts on a host without a cluster. The expected output was checked with bash 5.2, GNU
-//! tools and mawk.
+//! Console scripts on a host without a cluster. The expected output was checked with bash 5.2.
+//! The tools' transcripts are in crate `tools`.
 
 use actor::{Actor, Console as _, HostInput, HostOutput};
 use host::{Host, HostOptions, transcript};
@@ -62,11 +62,8 @@ macro_rules! scripts {
 }
 
 scripts! {
-    language syntax expansion errors exec files text_tools more_tools bytes grep sed_and_grep awk jobs signals
+    language syntax expansion errors exec jobs signals
 }
-
-#[cfg(feature = "jq")]
-scripts! { jq }
 
 #[test]
 fn an_external_jq_is_called_and_a_missing_one_is_an_error() {

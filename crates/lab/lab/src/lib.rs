@@ -6,6 +6,21 @@
 //! which [`Lab::trace_hash`] verifies.
 //!
 //! Module `step` runs the steps of lessons. Not in this crate: memory images, branches and links.
+//!
+//! # Example
+//!
+//! With the feature `host`, a session has a console:
+//!
+//! ```
+//! use lab::{InProcess, Lab, SessionOptions};
+//!
+//! const SECOND_US: u64 = 1_000_000;
+//!
+//! let mut run = InProcess::new(Lab::try_new(SessionOptions::default())?);
+//! run.run_to_first_leader(10 * SECOND_US)?;
+//! assert_eq!(run.exec("etcdctl put name Alice", 20 * SECOND_US), Some((0, "OK\n".into())));
+//! # Ok::<(), Box<dyn std::error::Error>>(())
+//! ```
 
 pub mod answers;
 #[cfg(feature = "host")]
@@ -65,3 +80,8 @@ pub use session::{EPOCH_US, Lab, LabConfig, LabEvent, RawOutput};
 pub use sim::fault_schedule;
 #[cfg(feature = "host")]
 pub use sim::{SimBug, SimOptions, SimReport, simulate, simulate_scene, simulate_with_bug};
+
+/// Makes the examples of the manual doctests.
+#[cfg(doctest)]
+#[doc = include_str!("../../../../docs/rust-api.md")]
+struct Manual;

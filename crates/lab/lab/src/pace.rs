@@ -83,7 +83,7 @@ impl Pace {
     }
 
     /// The time to run to, or `None` while paused. For `flies`, see
-    /// [`initial_cluster::World::has_traffic`]. Idle waiting is never slowed down.
+    /// [`cluster::World::has_traffic`]. Idle waiting is never slowed down.
     pub fn target(&mut self, now: Micros, wall_us: u64, flies: bool) -> Option<Micros> {
         if self.held {
             return None;

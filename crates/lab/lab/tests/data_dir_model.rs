@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use lab::InProcess;
 use member::rng::{Purpose, random_range};
 
-use crate::machines::session;
+use crate::machine_session::session;
 
 const SEEDS: u64 = 12;
 const STEPS: u32 = 60;

@@ -47,6 +47,7 @@ pub(crate) fn run(lines: &[&str]) -> String {
 }
 
 #[test]
+#[ignore = "needs openssl"]
 #[allow(clippy::disallowed_methods)] // openssl reads real files
 fn the_real_openssl_takes_what_the_lab_makes_and_reads_the_same_in_it() {
     let dir = std::env::temp_dir().join(format!("etcd-lab-handmade-{}", std::process::id()));
@@ -55,10 +56,7 @@ fn the_real_openssl_takes_what_the_lab_makes_and_reads_the_same_in_it() {
         let mut command = Command::new("openssl");
         command.args(words).current_dir(&dir).stdin(Stdio::null()).output()
     };
-    if openssl(&["version"]).is_err() {
-        test_support::skip("there is no openssl here");
-        return;
-    }
+
     let names = ["ca.pem", "m1.pem", "m2.pem", "m3.pem", "m1-key.pem", "m2-key.pem", "m3-key.pem"];
     let show = format!("for f in {}; do echo \"== $f\"; cat $f; done", names.join(" "));
     let printed = run(&[CREATE_CERTIFICATES, &show]);

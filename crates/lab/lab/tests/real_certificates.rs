@@ -78,11 +78,8 @@ fn run_etcdctl(dir: &Path, words: &[&str]) -> Output {
 }
 
 #[test]
+#[ignore = "needs etcd, etcdctl"]
 fn real_members_take_certificates_that_were_made_in_the_lab() {
-    if Command::new(program_path("etcd")).arg("--version").output().is_err() {
-        test_support::skip("there is no etcd on this machine");
-        return;
-    }
     let dir = TempDir::new("real-tls");
     let clock = format!("date -s @{}", now_s() - 60);
     let show = format!("for f in {}; do echo \"== $f\"; cat $f; done", FILES.join(" "));
@@ -135,11 +132,8 @@ fn real_members_take_certificates_that_were_made_in_the_lab() {
 }
 
 #[test]
+#[ignore = "needs openssl"]
 fn members_of_the_lab_take_certificates_of_the_real_openssl_and_cfssl() {
-    if Command::new("openssl").arg("version").output().is_err() {
-        test_support::skip("there is no openssl here");
-        return;
-    }
     let dir = TempDir::new("real-openssl");
     let script = "set -e
         for ca in ca1 ca2; do

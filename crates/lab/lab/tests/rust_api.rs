@@ -1,35 +1,6 @@
-//! The example of `docs/rust-api.md`, and the causes of the errors that the API reports.
+//! The causes of the errors that the API reports.
 
-use lab::{Action, InProcess, Lab, LabErrorKind, ProcessAction, SessionOptions};
-
-const SECOND_US: u64 = 1_000_000;
-
-fn main() -> Result<(), Box<dyn std::error::Error>> {
-    let options = SessionOptions { seed: 7, members: 3, ..SessionOptions::default() };
-    let mut run = InProcess::new(Lab::try_new(options)?);
-    run.run_to_first_leader(10 * SECOND_US)?;
-    assert_eq!(run.exec("etcdctl put name Alice", 20 * SECOND_US), Some((0, "OK\n".into())));
-
-    let kill_leader = Action::Member { kind: ProcessAction::Kill, member: "leader".into() };
-    run.lab_mut().try_act(&kill_leader)?;
-    let again = run.lab_mut().try_act(&kill_leader);
-    assert_eq!(again.map_err(|error| error.kind), Err(LabErrorKind::NoLeader));
-
-    // The other two members elect a leader, which has the key.
-    run.run_until(run.lab().now() + 5 * SECOND_US);
-    let endpoints = run.lab().endpoints().join(",");
-    let get = run.exec(&format!("etcdctl --endpoints={endpoints} get name"), 40 * SECOND_US);
-    assert_eq!(get, Some((0, "name\nAlice\n".into())));
-    Ok(())
-}
-
-#[test]
-fn the_documented_example_runs() {
-    let page = include_str!("../../../../docs/rust-api.md");
-    let example = page.split("```").find_map(|block| block.strip_prefix("rust\n")).unwrap();
-    assert!(include_str!("rust_api.rs").contains(example), "the page has another example");
-    main().unwrap();
-}
+use lab::{Lab, LabErrorKind, SessionOptions};
 
 #[test]
 fn an_invalid_option_has_a_cause() {

@@ -1,7 +1,7 @@
 //! Servers stopped with SIGSTOP neither respond nor act until they are continued.
 
 use crate::kubeadm::Session;
-use crate::machines;
+use crate::machine_session;
 
 /// One etcd, started at the console of a machine.
 fn start_etcd() -> Session {
@@ -48,13 +48,13 @@ fn a_member_paused_in_the_page_has_a_stopped_process() {
 
 #[test]
 fn a_stopped_job_continues_in_the_background() {
-    let mut session = machines::session(1);
+    let mut session = machine_session::session(1);
     let lines = [
         "etcd > log 2>&1 &",
         "kill -STOP %1; jobs; etcdctl --command-timeout=1s get a",
         "bg; etcdctl put a b; jobs",
     ];
-    let log = machines::enter(&mut session, "controller-0", &lines);
+    let log = machine_session::enter(&mut session, "controller-0", &lines);
     let (stopped, goes_on) = log.split_once("2=1").unwrap_or_else(|| panic!("{log}"));
     assert!(stopped.contains("Stopped") && stopped.contains("context deadline exceeded"), "{log}");
     assert!(goes_on.contains("|OK|[1]+  Running"), "{log}");

@@ -1,4 +1,4 @@
-//! The stored formats of a session: [`link`]s, session [`file`]s and exported [`script`]s.
+//! The stored formats of a session: [`link`]s, session [`mod@file`]s and exported [`script`]s.
 //!
 //! Links and files hold the same lines of text, described in `docs/session-format.md`. Every later
 //! version must be able to read them, so nothing here depends on the serde layout of `frame`.

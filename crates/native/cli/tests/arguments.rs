@@ -73,6 +73,7 @@ fn completion_scripts_list_the_options() {
 
 #[cfg(target_os = "linux")]
 #[test]
+#[ignore = "needs bash"]
 fn bash_completes_the_options_of_a_subcommand() {
     let script = run_line("completions bash").1
         + "COMP_WORDS=(etcd-lab drills check --p); COMP_CWORD=3\n\

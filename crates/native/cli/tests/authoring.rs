@@ -103,7 +103,7 @@ fn added_lessons_join_the_built_in_ones_and_clashes_are_errors() {
     let export_with = |page: &str, flag: &str, lessons: &str, out: &str| {
         run(etcd_lab(&["export", out, "--page", page, flag, lessons]).current_dir(&dir.0))
     };
-    let built_in = crate::lessons::lessons_dir();
+    let built_in = crate::support::lessons_dir();
     let built_in = built_in.to_str().unwrap();
     assert_eq!(export_with("out", "--lessons", built_in, "full").0, 0);
 

@@ -1,53 +1,23 @@
-//! The project's lessons pass `etcd-lab lessons check`, and the check reports each injected mistake
-//! with its file and line and exits with status 1.
+//! `etcd-lab lessons check` reports each injected mistake with its file and line, and exits with
+//! status 1.
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
-use crate::support::{TempDir, etcd_lab, run};
+use crate::support::{TempDir, check_lessons, etcd_lab, lessons_dir, run};
 
-/// Exit status and standard output of checking a directory.
-fn check(dir: &Path, words: &[&str]) -> (i32, String) {
-    let (code, text, _) = run(etcd_lab(&["lessons", "check"]).args(words).arg(dir));
-    (code, text)
-}
-
-/// Like [`check`], and asserts that replaying each attempt, as on Windows, gives the same result.
+/// Like [`check_lessons`], and asserts that replaying each attempt, as on Windows, gives the same result.
 fn check_forked_and_replayed(dir: &Path, words: &[&str]) -> (i32, String) {
     let (code, text, _) =
         run(etcd_lab(&["lessons", "check"]).args(words).arg(dir).env("ETCD_LAB_NO_FORK", "1"));
-    let forked = check(dir, words);
+    let forked = check_lessons(dir, words);
     assert_eq!(forked, (code, text));
     forked
-}
-
-pub(crate) fn lessons_dir() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).ancestors().nth(3).expect("the root").join("lessons")
-}
-
-#[test]
-fn the_lessons_and_scenes_hold() {
-    let (code, text) = check(&lessons_dir(), &["--skip", "incidents,exams"]);
-    assert_eq!(code, 0, "{text}");
-    let dirs = std::fs::read_dir(lessons_dir()).unwrap().map(|entry| entry.unwrap().path());
-    let count = dirs.filter(|dir| dir.join("lesson.toml").is_file()).count();
-    assert_eq!(text.matches(" right and ").count(), count, "{text}");
-    assert!(text.contains("the puzzles were not played; run: etcd-lab puzzles check "), "{text}");
 }
 
 #[test]
 fn forking_and_replaying_give_the_same_report() {
     let (code, text) = check_forked_and_replayed(&lessons_dir(), &["--lesson", "v1"]);
     assert_eq!(code, 0, "{text}");
-}
-
-/// `cargo xtask soak lessons` runs all ways on all seeds.
-#[test]
-fn every_incident_and_exam_task_is_solved_by_its_solution() {
-    for (dir, count_min) in [("incidents", 10), ("exams", 15)] {
-        let (code, text) = check(&lessons_dir(), &["--lesson", dir, "--seeds", "3", "--quick"]);
-        assert_eq!(code, 0, "{text}");
-        assert!(text.matches(" seed 3 ").count() >= count_min, "{text}");
-    }
 }
 
 /// The files of a one-step lesson, which a test can modify.
@@ -351,11 +321,11 @@ fn a_failing_start_script_is_reported_with_its_command_and_output() {
 
 #[test]
 fn an_unknown_lesson_or_step_is_an_error() {
-    let (code, _) = check(&lessons_dir(), &["--lesson", "nothing"]);
+    let (code, _) = check_lessons(&lessons_dir(), &["--lesson", "nothing"]);
     assert_eq!(code, 2);
-    let (code, _) = check(&lessons_dir(), &["--lesson", "v1", "--step", "nothing"]);
+    let (code, _) = check_lessons(&lessons_dir(), &["--lesson", "v1", "--step", "nothing"]);
     assert_eq!(code, 2);
-    let (code, text) = check(&lessons_dir(), &["--lesson", "v1", "--step", "put"]);
+    let (code, text) = check_lessons(&lessons_dir(), &["--lesson", "v1", "--step", "put"]);
     assert_eq!(code, 0, "{text}");
     assert!(text.contains(" 1 steps"), "{text}");
 }
@@ -396,6 +366,6 @@ fn an_incident_is_resolved_while_a_command_runs() {
 #[test]
 fn the_summary_counts_a_scenario_once() {
     let words = ["--lesson", "exams/cks/tls-policy", "--seeds", "1-2", "--quick"];
-    let (_, text) = check(&lessons_dir(), &words);
+    let (_, text) = check_lessons(&lessons_dir(), &words);
     assert!(text.ends_with("\n1 lessons were run, 0 problems\n"), "{text}");
 }

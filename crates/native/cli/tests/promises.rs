@@ -2,22 +2,14 @@
 //! (`tests/promises/README.md`).
 
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::process::{Command, Output, Stdio};
+
+use crate::support::versions_with_file;
 
 /// The directories of the versions that have a script and a lesson.
 fn version_dirs() -> Vec<PathBuf> {
     versions_with_file("script.sh")
-}
-
-pub(crate) fn versions_with_file(file: &str) -> Vec<PathBuf> {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../tests/promises");
-    let entries = fs::read_dir(root).expect("the promises are there");
-    let mut dirs: Vec<PathBuf> = entries.map(|entry| entry.expect("an entry").path()).collect();
-    dirs.retain(|path| path.join(file).exists());
-    assert!(!dirs.is_empty());
-    dirs.sort();
-    dirs
 }
 
 fn etcd_lab(words: &[&str], input: Stdio) -> Output {

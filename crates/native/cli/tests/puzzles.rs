@@ -9,7 +9,7 @@ use lab::page_server::PageServer;
 use lab::{Applied, InProcess, Lab};
 use session_format::Session;
 
-use crate::lessons::lessons_dir;
+use crate::support::lessons_dir;
 use crate::support::{TempDir, etcd_lab, run, run_line};
 
 fn source(id: &str) -> String {

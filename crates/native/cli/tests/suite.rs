@@ -5,8 +5,6 @@ mod authoring;
 mod inspect;
 mod kubernetes;
 mod lessons;
-mod ports;
-mod procedures;
 mod promises;
 mod puzzles;
 mod real;

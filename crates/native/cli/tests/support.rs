@@ -1,6 +1,6 @@
 //! Helpers for tests that run the program.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 /// The program with these arguments and an empty standard input.
@@ -20,6 +20,27 @@ pub(crate) fn run(command: &mut Command) -> (i32, String, String) {
 /// Runs the program with arguments that are separated by spaces.
 pub(crate) fn run_line(line: &str) -> (i32, String, String) {
     run(&mut etcd_lab(&line.split_whitespace().collect::<Vec<_>>()))
+}
+
+/// Exit status and standard output of checking a directory.
+pub(crate) fn check_lessons(dir: &Path, words: &[&str]) -> (i32, String) {
+    let (code, text, _) = run(etcd_lab(&["lessons", "check"]).args(words).arg(dir));
+    (code, text)
+}
+
+pub(crate) fn lessons_dir() -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).ancestors().nth(3).expect("the root").join("lessons")
+}
+
+/// The directories of `tests/promises` that have this file.
+pub(crate) fn versions_with_file(file: &str) -> Vec<PathBuf> {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../tests/promises");
+    let entries = std::fs::read_dir(root).expect("the promises are there");
+    let mut dirs: Vec<PathBuf> = entries.map(|entry| entry.expect("an entry").path()).collect();
+    dirs.retain(|path| path.join(file).exists());
+    assert!(!dirs.is_empty());
+    dirs.sort();
+    dirs
 }
 
 /// An empty directory that is removed when this value is dropped.

@@ -6,19 +6,17 @@ use std::io::Write as _;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
-const SKIPPED: &str = "there is no systemd-analyze on this machine to compare with";
-
-/// The messages of `systemd-analyze verify` for a unit file, or None if it is not installed.
-fn verify(name: &str, text: &str) -> Option<Vec<String>> {
+/// The messages of `systemd-analyze verify` for a unit file.
+fn verify(name: &str, text: &str) -> Vec<String> {
     let dir = std::env::temp_dir().join(format!("etcd-lab-units-{}", std::process::id()));
     std::fs::create_dir_all(&dir).expect("a directory");
     let path = dir.join(name);
     std::fs::write(&path, text).expect("a file");
     let output = Command::new("systemd-analyze").arg("verify").arg(&path).output();
     std::fs::remove_file(&path).expect("the file can be removed");
-    let text = String::from_utf8_lossy(&output.ok()?.stderr).into_owned();
+    let text = String::from_utf8_lossy(&output.expect("it starts").stderr).into_owned();
     let prefix = format!("{}/", dir.display());
-    Some(text.lines().map(|line| line.replace(&prefix, "")).collect())
+    text.lines().map(|line| line.replace(&prefix, "")).collect()
 }
 
 /// The standard output of a script that runs in a scene.
@@ -52,11 +50,8 @@ fn lesson_solutions(manifest: &str) -> String {
 }
 
 #[test]
+#[ignore = "needs systemd-analyze"]
 fn the_projects_unit_files_pass_systemd_analyze() {
-    if verify("x.service", "[Service]\nExecStart=/bin/true\n").is_none() {
-        test_support::skip(SKIPPED);
-        return;
-    }
     let own = "\ncd /etc/systemd/system; echo '== here'; cat etcd.service 2>/dev/null\n\
                for m in 0 1 2; do echo '== there'; ssh controller-$m cat $PWD/etcd.service 2>/dev/null; done\n";
     let notes = "crates/lab/lab/tests/course_notes";
@@ -76,7 +71,7 @@ fn the_projects_unit_files_pass_systemd_analyze() {
             let text = text
                 .replace("/usr/local/bin/etcd", "/bin/true")
                 .replace("/usr/bin/etcd", "/bin/true");
-            assert_eq!(verify("etcd.service", &text), Some(Vec::new()), "{scene}: {text}");
+            assert_eq!(verify("etcd.service", &text), Vec::<String>::new(), "{scene}: {text}");
         }
     }
 }
@@ -117,6 +112,7 @@ const INVALID: &[&str] = &[
 ];
 
 #[test]
+#[ignore = "needs systemd-analyze"]
 fn invalid_unit_files_get_the_messages_of_systemd() {
     let mut script = String::new();
     for (at, text) in INVALID.iter().enumerate() {
@@ -126,10 +122,7 @@ fn invalid_unit_files_get_the_messages_of_systemd() {
     let journal = run_in_scene("scratch", &(script + "journalctl -o cat\n"));
     for (at, text) in INVALID.iter().enumerate() {
         let name = format!("odd-{at}.service");
-        let Some(mut real) = verify(&name, text) else {
-            test_support::skip(SKIPPED);
-            return;
-        };
+        let mut real = verify(&name, text);
         // These lines come from systemctl and are not in the journal.
         real.retain(|line| !line.starts_with("Unit "));
         let ours: Vec<String> = journal
@@ -148,12 +141,13 @@ const CALENDARS: &str = "minutely|hourly|daily|weekly|monthly|quarterly|semiannu
     *-*-* 00,12,06:00|8..18/2:30|*:*:0/10|daily UTC|*/5|*:*/5|0 2 * * *|24:00|*-13-01|Fri..Mon|2am";
 
 #[test]
+#[ignore = "needs systemd-analyze"]
 fn calendar_expressions_are_normalised_as_by_systemd() {
     let normalised = |text: &str| -> Vec<String> {
         text.lines().filter(|line| line.starts_with("Normalized")).map(String::from).collect()
     };
     let real = Command::new("systemd-analyze").arg("calendar").args(CALENDARS.split('|')).output();
-    let Ok(real) = real else { return test_support::skip(SKIPPED) };
+    let real = real.expect("systemd-analyze starts");
     let script = format!("systemd-analyze calendar '{}'\n", CALENDARS.replace('|', "' '"));
     let real = normalised(&String::from_utf8_lossy(&real.stdout));
     assert_eq!(normalised(&run_in_scene("one-machine", &script)), real);
@@ -186,15 +180,10 @@ fn every_obeyed_setting_is_used_by_a_procedure() {
 }
 
 #[test]
+#[ignore = "needs systemd 252"]
 fn every_setting_of_systemd_252_is_documented_or_reported_on_the_console() {
-    let output = |flag| {
-        let output = Command::new("/lib/systemd/systemd").arg(flag).output().ok()?;
-        String::from_utf8(output.stdout).ok()
-    };
-    let is_252 = output("--version").is_some_and(|text| text.starts_with("systemd 252 "));
-    let Some(items) = output("--dump-configuration-items").filter(|_| is_252) else {
-        return test_support::skip("there is no systemd 252 on this machine to list its settings");
-    };
+    let dump = Command::new("/lib/systemd/systemd").arg("--dump-configuration-items").output();
+    let items = String::from_utf8(dump.expect("systemd starts").stdout).expect("UTF-8");
     let supported = [documented_settings("Obeyed"), documented_settings("Without effect")].concat();
     let mut section = "";
     let mut keys = Vec::new();

@@ -411,7 +411,7 @@ fn tokens_repeat_only_with_a_seed_and_the_clock_is_real() {
 
 #[test]
 fn the_ctl_commands_of_earlier_versions_succeed() {
-    for version in crate::promises::versions_with_file("ctl.txt") {
+    for version in crate::support::versions_with_file("ctl.txt") {
         let dir = TempDir::new("up-promises");
         let up = UpProcess::start(&dir, &[]);
         for line in std::fs::read_to_string(version.join("ctl.txt")).unwrap().lines() {

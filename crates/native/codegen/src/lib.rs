@@ -1,14 +1,13 @@
 //! Generates the Rust code of crate `proto` from its `.proto` files.
 //!
 //! protox parses and prost-build generates, so `protoc` is not needed. The output is committed, so
-//! only this crate and its test compile the parser. `cargo run -p codegen` writes the files and the
-//! checksums of all inputs and outputs. A test compares the output with the committed files.
+//! only this crate and its test compile the parser. `cargo run -p codegen` writes the files.
+//! A test compares the output with the committed files.
 
 use std::fmt::Write;
 use std::path::{Path, PathBuf};
 
 use prost_build::{Config, Module};
-use xtask::tidy::generated::{CHECKSUM_FILE, compute_checksums};
 
 type Result<T> = std::result::Result<T, Box<dyn std::error::Error>>;
 
@@ -81,7 +80,7 @@ pub fn generate() -> Result<Vec<(String, String)>> {
     Ok(files)
 }
 
-/// Writes the output of [`generate`] and the checksums. Obsolete files must be deleted by hand.
+/// Writes the output of [`generate`]. Obsolete files must be deleted by hand.
 ///
 /// # Errors
 /// As [`generate`], or when a file cannot be written.
@@ -89,7 +88,6 @@ pub fn write() -> Result<()> {
     for (name, content) in generate()? {
         std::fs::write(gen_dir().join(name), content)?;
     }
-    std::fs::write(workspace_root().join(CHECKSUM_FILE), compute_checksums(&workspace_root())?)?;
     Ok(())
 }
 

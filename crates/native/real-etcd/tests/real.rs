@@ -10,11 +10,9 @@ use proto::{Code, Metadata, method};
 use real_etcd::{Connection, RealCluster, find_etcd};
 
 #[tokio::test(flavor = "current_thread")]
+#[ignore = "needs etcd"]
 async fn calls_streams_and_errors_of_a_real_member_are_understood() {
-    let Some(program) = find_etcd() else {
-        test_support::skip("no etcd is installed (Debian: etcd-server)");
-        return;
-    };
+    let program = find_etcd().expect("etcd is installed");
     let cluster = RealCluster::start(&program, 1, &[]).await.expect("it starts");
     let connection = Connection::open(&cluster.endpoints()[0]).await.expect("it listens");
     let plain = Metadata::default();

@@ -14,7 +14,7 @@ use anyhow::{Context, Result, bail};
 
 use crate::page::{BuildMode, SIZES, build};
 use crate::process::{cargo, run};
-use crate::suite::{self, ALL_PACKAGES};
+
 use crate::workspace::Workspace;
 
 /// One row of the results: the quantity, its value with unit, and the mode.
@@ -204,9 +204,7 @@ fn collect_browser_rows(
 
 /// Runs `browser-bench` of crate `etcd-lab-tests` and returns its output.
 fn run_browser_bench(workspace: &Workspace, dist: &Path, arguments: &[&str]) -> Result<String> {
-    // Selecting a test too gives the features of `cargo xtask test`, whose artefacts are then reused.
-    let build = [&["build", "--bin=browser-bench", "--test=browser"][..], &ALL_PACKAGES].concat();
-    suite::compile(workspace, &build, false)?;
+    run(cargo(&workspace.root).args(["build", "--locked", "--bin=browser-bench"]))?;
     let mut command = Command::new(workspace.target.join("debug/browser-bench"));
     command.args(arguments);
     let output = command.env(crate::check::DIST_VARIABLE, dist).output()?;

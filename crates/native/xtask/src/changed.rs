@@ -10,14 +10,15 @@ use crate::process::capture_stdout;
 use crate::workspace::{Crate, crates, files_below};
 
 /// Files that affect every crate.
-pub(crate) const GLOBAL_FILES: [&str; 5] =
+const GLOBAL_FILES: [&str; 5] =
     ["Cargo.toml", "Cargo.lock", "clippy.toml", "rustfmt.toml", ".cargo/"];
 
 /// Files that a crate reads from outside its directory without naming them one by one.
-const READERS: [(&str, &str); 7] = [
+const READERS: [(&str, &str); 8] = [
     ("docs/", "bundle"),
     ("index.html", "ui"),
     ("lessons/", "publish"),
+    ("lessons/", "etcd-lab"),
     ("tests/conformance/", "test-support"),
     ("tests/data/", "test-support"),
     ("tests/procedures/", "etcd-lab"),
@@ -40,15 +41,23 @@ pub(crate) fn files(root: &Path, since: Option<&str>) -> Result<Vec<String>> {
     Ok(names)
 }
 
-/// The packages that contain or read these files, and their dependants.
-pub(crate) fn affected_packages(root: &Path, files: &[String]) -> Result<BTreeSet<String>> {
-    let crates = crates(root)?;
+/// The packages that contain or read these files.
+pub(crate) fn packages_using(root: &Path, files: &[String]) -> Result<BTreeSet<String>> {
     let mut found = BTreeSet::new();
-    for krate in &crates {
-        if uses_any_file(root, krate, files)? {
-            found.insert(krate.name.clone());
+    for krate in crates(root)? {
+        if uses_any_file(root, &krate, files)? {
+            found.insert(krate.name);
         }
     }
+    Ok(found)
+}
+
+pub(crate) fn with_dependants(
+    root: &Path,
+    packages: &BTreeSet<String>,
+) -> Result<BTreeSet<String>> {
+    let crates = crates(root)?;
+    let mut found = packages.clone();
     while let Some(next) =
         crates.iter().find(|it| !found.contains(&it.name) && depends_on_any(it, &found, false))
     {
@@ -105,7 +114,8 @@ mod tests {
             ("Cargo.lock", "wal xtask", ""),
             ("README.md", "", "xtask etcd-lab"),
         ] {
-            let found = affected_packages(&root, &[file.to_owned()]).unwrap();
+            let named = packages_using(&root, &[file.to_owned()]).unwrap();
+            let found = with_dependants(&root, &named).unwrap();
             assert!(selected.split_whitespace().all(|it| found.contains(it)), "{file}: {found:?}");
             assert!(
                 !unaffected.split_whitespace().any(|it| found.contains(it)),

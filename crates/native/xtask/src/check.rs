@@ -1,171 +1,75 @@
-//! `cargo xtask test`: all checks for a change, cheapest first.
+//! `cargo xtask test`: the complete run, as a sequence of standard commands.
 //!
 //! The browser tests run on the release build of the page, so the shipped feature sets and the size
-//! budgets are checked too. Clippy checks each crate while its tests are compiled (see
-//! [`crate::rustc_wrapper`]).
-//!
-//! The page's modules are compiled one after another, and then the browser tests run one at a time.
-//! That chain rarely uses more than one core and decides how long the run takes, so all native code
-//! is compiled and tested beside it at a lower priority.
+//! budgets are checked too. Neither compiling the page nor testing it uses much more than one core,
+//! so other steps run beside them.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Instant;
 
 use anyhow::{Context, Result, bail, ensure};
 
-use crate::dependency_cache::with_cache;
 use crate::page::{self, BuildMode, MODULES};
-use crate::process::{
-    apt_install, can_use_apt, capture_stdout, cargo, format_step_times, is_on_path, run, run_step,
-};
-use crate::suite::{ALL_PACKAGES, BROWSER, Binary, CROSS_CRATE, STOP_VARIABLE};
-use crate::test_report::{Outcome, print_summary};
+use crate::process::{capture_stdout, cargo, format_step_times, is_on_path, nice, run, run_step};
 use crate::toolchain::{TARGET, ensure_target};
 use crate::workspace::{Workspace, crates};
-use crate::{axe, browser, changed, deps, scripts, suite, tidy};
+use crate::{axe, browser, changed, deps, libtest, needs, scripts, tidy};
 
-/// The directory of the built page. Without it, the browser tests are reported as skipped.
+/// The directory of the built page, for the browser tests.
 pub const DIST_VARIABLE: &str = "ETCD_LAB_DIST";
-
-/// Set if no browser could be started. The tests that need one are then reported as skipped.
-pub const NO_BROWSER_VARIABLE: &str = "ETCD_LAB_NO_BROWSER";
 
 /// Overrides the step with which browser tests sample long lists. 1 runs every item.
 pub const SAMPLE_STEP_VARIABLE: &str = "ETCD_LAB_PAGE_ONE_OF";
 
-/// A fixed seed for all property tests, so that a change does not fail on an unrelated random case.
-/// `cargo xtask soak` explores new cases.
-const PROPERTY_SEED: (&str, &str) = ("PROPTEST_RNG_SEED", "3");
+/// The test targets that plain `cargo test` leaves out, because they have `test = false`.
+const SLOW: &str = "--test=slow";
+const BROWSER: &str = "--test=browser";
 
-/// The server of Debian's package, which the tests compare with.
-const REAL_ETCD: &str = "etcd";
-const REAL_ETCD_PACKAGES: [&str; 2] = ["etcd-server", "etcd-client"];
+/// A partial run includes the page if one of these packages is named, or has changed itself.
+const PAGE_PACKAGES: [&str; 2] = ["etcd-lab-tests", "bundle"];
 
-/// Long tests of the whole product. They depend on nearly every crate, so `--changed` runs them only
-/// for a change to their subject or to themselves.
-struct EndToEndTests {
-    binary: &'static str,
-    /// Parts of test names. The empty one matches all.
-    filters: &'static [&'static str],
-    /// Prefixes of the changed files.
-    paths: &'static [&'static str],
-}
-
-const END_TO_END: [EndToEndTests; 7] = [
-    EndToEndTests {
-        binary: BROWSER,
-        filters: &[""],
-        paths: &["tests/src/", "tests/tests/", "crates/native/bundle/"],
-    },
-    EndToEndTests {
-        binary: "etcd-lab-tests native",
-        filters: &["simulation::", "real_etcd::", "real_files::"],
-        paths: &["crates/etcd/", "crates/base/", "crates/sim/", "crates/lab/lab/", "tests/tests/"],
-    },
-    EndToEndTests {
-        binary: "etcd-lab suite",
-        filters: &["lessons::the_lessons_and", "lessons::every_incident"],
-        paths: &["lessons/", "crates/course/", "crates/native/cli/"],
-    },
-    EndToEndTests {
-        binary: "etcd-lab suite",
-        filters: &["procedures::kubernetes"],
-        paths: &["crates/k8s/", "lessons/scenes/", "tests/procedures/", "crates/native/cli/"],
-    },
-    EndToEndTests {
-        binary: "etcd-lab suite",
-        filters: &["ports::"],
-        paths: &["crates/etcd/", "crates/native/", "crates/os/etcdmain/"],
-    },
-    EndToEndTests {
-        binary: "lab suite",
-        filters: &["control_planes::", "controllers::", "cut_off::", "kubernetes_faults::"],
-        paths: &[
-            "crates/k8s/",
-            "lessons/scenes/",
-            "crates/base/",
-            "crates/sim/",
-            "crates/lab/lab/",
-        ],
-    },
-    EndToEndTests {
-        binary: "lab suite",
-        filters: &["drills::every_drill"],
-        paths: &[
-            "crates/course/",
-            "crates/etcd/",
-            "crates/base/",
-            "crates/sim/",
-            "crates/lab/lab/",
-        ],
-    },
-];
-
-/// The crates to check.
+/// The checks to run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Scope<'a> {
     All,
+    Only(Part),
     Crate(&'a str),
-    /// Those that have changed since a commit, and their dependants.
+    /// The crates that have changed since a commit, and their dependants.
     Changed(Option<&'a str>),
 }
 
-/// The tests to run.
+/// A part of the complete run that needs no other part.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Part {
+    Lints,
+    Native,
+    Page,
+}
+
+/// One run: its selection and its results so far.
+struct Run<'w> {
+    workspace: &'w Workspace,
+    parts: Vec<Part>,
+    /// Cargo's `--package` options. Without any, cargo selects the whole workspace.
+    packages: Vec<String>,
+    /// The same for the slow tests, unless none is selected.
+    slow_packages: Option<Vec<String>>,
+    /// Variables for the tests.
+    env: Vec<(&'static str, PathBuf)>,
+    totals: Mutex<Totals>,
+}
+
 #[derive(Default)]
-struct Selection {
-    /// `None` for all.
-    packages: Option<BTreeSet<String>>,
-    /// Binaries and filters from [`END_TO_END`].
-    excluded: Vec<(&'static str, &'static str)>,
-}
-
-impl Selection {
-    fn new(root: &Path, scope: Scope<'_>) -> Result<Selection> {
-        let mut selection = Selection::default();
-        match scope {
-            Scope::All => {}
-            Scope::Crate(name) => selection.packages = Some([find_package(root, name)?].into()),
-            Scope::Changed(since) => {
-                let files = changed::files(root, since)?;
-                let packages = changed::affected_packages(root, &files)?;
-                for EndToEndTests { binary, filters, paths } in END_TO_END {
-                    let mut paths = paths.iter().chain(&changed::GLOBAL_FILES);
-                    if !paths.any(|path| files.iter().any(|file| file.starts_with(path))) {
-                        selection.excluded.extend(filters.iter().map(|filter| (binary, *filter)));
-                    }
-                }
-                println!("   affected crates: {}", Vec::from_iter(packages.clone()).join(" "));
-                selection.packages = Some(packages);
-            }
-        }
-        Ok(selection)
-    }
-
-    fn is_partial(&self) -> bool {
-        self.packages.is_some()
-    }
-
-    fn has_binary(&self, binary: &str) -> bool {
-        self.packages.as_ref().is_none_or(|names| names.contains(package_of(binary)))
-            && !self.excluded.contains(&(binary, ""))
-    }
-
-    /// The selected binaries in cargo's messages, other than that of the browser tests.
-    fn native_binaries(&self, messages: &str) -> Vec<Binary> {
-        let mut binaries = suite::parse_binaries(messages);
-        binaries.retain(|binary| binary.name != BROWSER && self.has_binary(&binary.name));
-        for binary in &mut binaries {
-            let left_out = self.excluded.iter().filter(|(name, _)| *name == binary.name);
-            binary.arguments.extend(left_out.flat_map(|(_, filter)| ["--skip", filter]));
-        }
-        binaries
-    }
-}
-
-fn package_of(binary: &str) -> &str {
-    binary.split(' ').next().unwrap_or_default()
+struct Totals {
+    passed: usize,
+    /// The tests and checks that could not run, by reason.
+    skipped: BTreeMap<String, Vec<String>>,
+    /// A required tool that is missing fails the run, but only after everything else has run.
+    missing: Vec<String>,
 }
 
 /// Runs the checks and prints their costs.
@@ -174,125 +78,247 @@ fn package_of(binary: &str) -> &str {
 /// The first step that fails, or an unknown crate or commit.
 pub fn test(workspace: &Workspace, scope: Scope<'_>) -> Result<()> {
     let start = Instant::now();
-    let root = &workspace.root;
-    let selection = Selection::new(root, scope)?;
-    let named = selection.packages.iter().flatten().flat_map(|name| ["--package", name]);
-    let named: Vec<&str> = named.collect();
-    run_step("tidy", || tidy::check(root))?;
-    if scope != Scope::All && named.is_empty() {
+    let Some(mut run) = Run::new(workspace, scope)? else {
+        run_step("tidy", || tidy::check(&workspace.root))?;
         println!("cargo xtask test: no crate is affected");
         return Ok(());
-    }
-    // Each required tool that is missing fails the run, but only after everything else has run.
-    let [rustfmt, clippy] = [("fmt", "rustfmt"), ("clippy", "clippy")]
-        .map(|(subcommand, name)| run_step(name, || ensure_component(root, subcommand, name)));
-    let formatted = if scope == Scope::All { &["--all"] } else { &named[..] };
-    if rustfmt.is_ok() {
-        run_step("formatting", || run(cargo(root).args(["fmt", "--check"]).args(formatted)))?;
-    }
-    let is_one_crate = matches!(scope, Scope::Crate(_)) && !named.contains(&CROSS_CRATE);
-    let mut checked = scripts::Checked::default();
-    if !is_one_crate {
-        checked = run_step("JavaScript and Python", || scripts::check(workspace))?;
-        run_step("dependencies: licences, sources, bans", || deps::check(root))?;
-    }
-    with_cache(|cache| cache.restore(&workspace.target));
-    let mut env = vec![(PROPERTY_SEED.0, PROPERTY_SEED.1.into())];
-    env.extend(checked.python.map(|python| (scripts::PYTHON_VARIABLE, python)));
-    let mut browser = Ok(());
-    let mut wasm_target = Ok(());
-    if selection.has_binary(BROWSER) {
-        run_step("etcd, to compare with", ensure_real_etcd)?;
-        browser = run_step("browser", browser::ensure_installed);
-        wasm_target = ensure_target(root, TARGET);
-    }
-    if let Err(error) = &browser {
-        println!("\n{error:#}\nThe tests that need no browser still run.");
-        env.push((NO_BROWSER_VARIABLE, "1".into()));
-    }
-    let mut outcomes = if selection.has_binary(BROWSER) && wasm_target.is_ok() {
-        run_with_page(workspace, &selection, env)?
-    } else {
-        let packages = if is_one_crate { &named[..] } else { &ALL_PACKAGES };
-        let messages = compile_tests(workspace, &selection, packages)?;
-        // Without a page, the tests that need one report themselves as skipped.
-        let mut binaries = suite::parse_binaries(&messages);
-        binaries.retain(|binary| binary.name == BROWSER && wasm_target.is_err());
-        binaries.extend(selection.native_binaries(&messages));
-        suite::run(binaries, &env)
     };
+    let result = run.prepare(scope).and_then(|()| run.check());
     println!("\n{}", format_step_times(start));
-    if !selection.excluded.is_empty() {
-        println!("\nLeft to the full `cargo xtask test`:");
-        selection.excluded.iter().for_each(|(binary, filter)| println!("   {binary} {filter}"));
+    let totals = run.totals();
+    for (reason, tests) in &totals.skipped {
+        println!("\nSkipped: {reason}\n   {}", tests.join("\n   "));
     }
-    outcomes.extend(checked.left_out.into_iter().map(|(tools, why)| Outcome::left_out(tools, why)));
-    let skipped =
-        |variable| outcomes.iter().map(|it| it.skipped_count_for(variable)).sum::<usize>();
-    let count = skipped(DIST_VARIABLE) + skipped(NO_BROWSER_VARIABLE);
-    let page = wasm_target.and(browser);
-    let page = page.with_context(|| format!("{count} tests of the page were left out"));
-    let results = [print_summary(&outcomes), rustfmt, clippy, page];
-    let errors =
-        Vec::from_iter(results.into_iter().filter_map(Result::err).map(|it| format!("{it:#}")));
-    ensure!(errors.is_empty(), errors.join("\n"));
+    result?;
+    let skipped: usize = totals.skipped.values().map(Vec::len).sum();
+    println!("\n{} passed, 0 failed, {skipped} skipped", totals.passed);
+    ensure!(totals.missing.is_empty(), totals.missing.join("\n"));
     println!("cargo xtask test: passed in {:.0} s", start.elapsed().as_secs_f64());
     Ok(())
 }
 
-fn compile_tests(
-    workspace: &Workspace,
-    selection: &Selection,
-    packages: &[&str],
-) -> Result<String> {
-    // Without `--tests`, cargo would also build every library for its doctests.
-    let arguments = [&["test", "--no-run", "--tests"], packages].concat();
-    run_step("compile and lint the tests", || {
-        suite::compile(workspace, &arguments, selection.is_partial())
-    })
+impl<'w> Run<'w> {
+    /// Returns `None` if the scope has no crate.
+    fn new(workspace: &'w Workspace, scope: Scope<'_>) -> Result<Option<Run<'w>>> {
+        let root = &workspace.root;
+        let mut run = Run {
+            workspace,
+            parts: vec![Part::Lints, Part::Native, Part::Page],
+            packages: Vec::new(),
+            slow_packages: Some(Vec::new()),
+            env: Vec::new(),
+            totals: Mutex::default(),
+        };
+        let named = match scope {
+            Scope::All => return Ok(Some(run)),
+            Scope::Only(part) => return Ok(Some(Run { parts: vec![part], ..run })),
+            Scope::Crate(name) => BTreeSet::from([find_package(root, name)?]),
+            Scope::Changed(since) => changed::packages_using(root, &changed::files(root, since)?)?,
+        };
+        let option = |name: &String| format!("--package={name}");
+        run.packages = named.iter().map(option).collect();
+        if let Scope::Changed(_) = scope {
+            run.packages = changed::with_dependants(root, &named)?.iter().map(option).collect();
+            println!("   The slow and browser tests of dependants are left to the complete run.");
+        }
+        let mut slow = crates(root)?;
+        slow.retain(|it| named.contains(&it.name) && it.manifest.contains("name = \"slow\""));
+        run.slow_packages =
+            (!slow.is_empty()).then(|| slow.iter().map(|it| option(&it.name)).collect());
+        if !PAGE_PACKAGES.iter().any(|name| named.contains(*name)) {
+            run.parts.retain(|part| *part != Part::Page);
+        }
+        Ok((!named.is_empty()).then_some(run))
+    }
+
+    fn totals(&self) -> MutexGuard<'_, Totals> {
+        self.totals.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn skip(&self, reason: String, name: &str) {
+        self.totals().skipped.entry(reason).or_default().push(name.to_owned());
+    }
+
+    /// Whether a tool is there. If not, notes the checks that are left out without it.
+    fn has_tool(&self, checks: &str, installed: Result<()>) -> bool {
+        let note = |error| self.totals().missing.push(format!("left out {checks}: {error:#}"));
+        installed.map_err(note).is_ok()
+    }
+
+    fn cargo(&self, arguments: &[&str], packages: &[String]) -> Command {
+        let mut command = cargo(&self.workspace.root);
+        command.args(arguments).arg("--locked").args(packages);
+        command.envs(self.env.iter().cloned());
+        command
+    }
+
+    /// The checks that compile nothing, and the tools of the tests.
+    fn prepare(&mut self, scope: Scope<'_>) -> Result<()> {
+        let workspace = self.workspace;
+        let root = &workspace.root;
+        let is_one_crate = matches!(scope, Scope::Crate(_));
+        if self.parts.contains(&Part::Lints) {
+            run_step("tidy", || tidy::check(root))?;
+            if self.has_tool("formatting", ensure_component(root, "fmt", "rustfmt")) {
+                let format = || run(cargo(root).args(["fmt", "--check"]).args(&self.packages));
+                run_step("formatting", format)?;
+            }
+        }
+        if self.parts.contains(&Part::Lints) && !is_one_crate {
+            let mut left_out = run_step("JavaScript and Python", || scripts::check(workspace))?;
+            left_out.extend(run_step("dependencies", || deps::check(root))?);
+            for (checks, reason) in left_out {
+                self.skip(reason, checks);
+            }
+        }
+        let has_fixtures = !is_one_crate || self.packages == ["--package=etcd-lab"];
+        if self.parts.contains(&Part::Native) && has_fixtures {
+            self.env
+                .extend(scripts::python(workspace).ok().map(|it| (scripts::PYTHON_VARIABLE, it)));
+        }
+        if self.parts.contains(&Part::Page) {
+            let axe = axe::find_or_fetch(&workspace.scratch_path("axe"))?;
+            self.env.extend(axe.map(|script| (axe::VARIABLE, script)));
+            self.env.push((DIST_VARIABLE, workspace.scratch_path("test")));
+        }
+        Ok(())
+    }
+
+    fn check(&self) -> Result<()> {
+        let root = &self.workspace.root;
+        let has_page = self.parts.contains(&Part::Page)
+            && self.has_tool("the page and its tests", ensure_target(root, TARGET));
+        let has_browser = has_page
+            && self.has_tool("the browser tests", run_step("browser", browser::ensure_installed));
+        let has_failed = AtomicBool::new(false);
+        let compile_page = || {
+            let mut modules =
+                MODULES.iter().take_while(|_| has_page && !has_failed.load(Ordering::Relaxed));
+            modules.try_for_each(|module| page::compile(self.workspace, module, BuildMode::Test))
+        };
+        let check_native = || self.clippy().and_then(|()| self.fast_tests());
+        side_by_side(compile_page, || {
+            check_native().inspect_err(|error| {
+                has_failed.store(true, Ordering::Relaxed);
+                println!("\n{error:#}");
+            })
+        })?;
+        if has_page {
+            // Cargo builds one thing at a time in a directory, so these come before the slow tests.
+            page::build_bundler(self.workspace, BuildMode::Test)?;
+            run_step("compile the browser tests", || {
+                run(&mut self.cargo(&["build", "--bin=etcd-lab", BROWSER], &[]))
+            })?;
+        }
+        side_by_side(
+            || self.slow_tests().and_then(|()| self.doc()),
+            || {
+                if has_page {
+                    page::bundle(
+                        self.workspace,
+                        BuildMode::Test,
+                        &self.workspace.scratch_path("test"),
+                    )?;
+                }
+                if has_browser {
+                    run_step("browser tests", || self.run_tests(Some(BROWSER), &[]))?;
+                }
+                Ok(())
+            },
+        )
+    }
+
+    fn clippy(&self) -> Result<()> {
+        let installed = || ensure_component(&self.workspace.root, "clippy", "clippy");
+        if !(self.parts.contains(&Part::Lints) && self.has_tool("clippy", installed())) {
+            return Ok(());
+        }
+        let lint = |targets, packages| {
+            run(self.cargo(&["clippy", targets], packages).args(["--", "-D", "warnings"]))
+        };
+        run_step("clippy", || {
+            lint("--all-targets", &self.packages)?;
+            // `--all-targets` leaves out the targets with `test = false`.
+            self.slow_packages.as_ref().map_or(Ok(()), |packages| lint("--test=*", packages))
+        })
+    }
+
+    fn doc(&self) -> Result<()> {
+        if !self.parts.contains(&Part::Lints) {
+            return Ok(());
+        }
+        let mut command =
+            self.cargo(&["doc", "--no-deps", "--document-private-items"], &self.packages);
+        run_step("cargo doc", || run(&mut nice(command.env("RUSTDOCFLAGS", "-D warnings"))))
+    }
+
+    fn fast_tests(&self) -> Result<()> {
+        if !self.parts.contains(&Part::Native) {
+            return Ok(());
+        }
+        run_step("compile the tests", || {
+            run(&mut self.cargo(&["test", "--no-run", "--quiet"], &self.packages))
+        })?;
+        run_step("cargo test", || self.run_tests(None, &self.packages))
+    }
+
+    fn slow_tests(&self) -> Result<()> {
+        let Some(packages) =
+            self.slow_packages.as_ref().filter(|_| self.parts.contains(&Part::Native))
+        else {
+            return Ok(());
+        };
+        run_step("slow tests", || {
+            run(&mut self.cargo(&["test", "--no-run", SLOW], packages))?;
+            self.run_tests(Some(SLOW), packages)
+        })
+    }
+
+    /// Runs the tests, and then the ignored ones whose needs this machine meets.
+    fn run_tests(&self, target: Option<&str>, packages: &[String]) -> Result<()> {
+        let test = |target: Option<&str>, options: &[&str]| -> Result<libtest::Report> {
+            let mut command = self.cargo(&["test", "--no-fail-fast"], packages);
+            command.args(target).arg("--").args(options);
+            match target {
+                Some(BROWSER) => drop(command.arg("--test-threads=1")),
+                // The browser tests beside them have deadlines in real time.
+                Some(SLOW) => command = nice(&command),
+                _ => {}
+            }
+            let report = libtest::run(command, libtest::SILENCE_MAX)?;
+            self.totals().passed += report.passed;
+            Ok(report)
+        };
+        let variables = Vec::from_iter(self.env.iter().map(|(name, _)| *name));
+        let ignored = test(target, &[])?.ignored;
+        let mut names = Vec::new();
+        for (reason, tests) in &ignored {
+            match needs::are_met(reason, &variables) {
+                Some(true) => names.extend(tests.iter().map(String::as_str)),
+                Some(false) => tests.iter().for_each(|test| self.skip(reason.clone(), test)),
+                None => bail!("{tests:?}: the reason of `ignore` must start with \"needs \""),
+            }
+        }
+        if !names.is_empty() {
+            let options = [&["--ignored", "--exact"], &names[..]].concat();
+            let passed = test(target.or(Some("--tests")), &options)?.passed;
+            ensure!(passed == names.len(), "only {passed} of these tests ran: {names:?}");
+        }
+        Ok(())
+    }
 }
 
-/// Builds the page, and runs the browser tests beside the native ones.
-fn run_with_page(
-    workspace: &Workspace,
-    selection: &Selection,
-    mut env: Vec<(&str, PathBuf)>,
-) -> Result<Vec<Outcome>> {
-    let axe =
-        run_step("accessibility checker", || axe::find_or_fetch(&workspace.scratch_path("axe")))?;
-    let [dist, stop] = ["test", "stop"].map(|name| workspace.scratch_path(name));
-    let _ = std::fs::remove_file(&stop);
-    env.extend([(DIST_VARIABLE, dist.clone()), (STOP_VARIABLE, stop.clone())]);
-    env.extend(axe.map(|script| (axe::VARIABLE, script)));
-    // A failed build ends the run soon, and not after all the work beside it.
-    let stop_others = |_: &anyhow::Error| drop(std::fs::write(&stop, ""));
-    let compile_module = |module| {
-        ensure!(!stop.exists(), "the tests do not compile");
-        page::compile(workspace, module, BuildMode::Test).inspect_err(stop_others)
-    };
+/// Runs both to their end, and returns the errors of both.
+fn side_by_side(
+    first: impl FnOnce() -> Result<()> + Send,
+    second: impl FnOnce() -> Result<()>,
+) -> Result<()> {
     std::thread::scope(|scope| {
-        let modules =
-            scope.spawn(|| MODULES.iter().map(compile_module).collect::<Result<String>>());
-        let first =
-            [&["build", "--bin=bundle", "--bin=etcd-lab", "--test=browser"][..], &ALL_PACKAGES];
-        let (first, bundler) = page::build_and_copy_bundler(workspace, BuildMode::Test, || {
-            run_step("compile the native libraries and programs", || {
-                suite::compile(workspace, &first.concat(), selection.is_partial())
-            })
-        })
-        .inspect_err(stop_others)?;
-        let native = scope.spawn(|| {
-            let messages =
-                compile_tests(workspace, selection, &ALL_PACKAGES).inspect_err(stop_others)?;
-            anyhow::Ok((suite::run(selection.native_binaries(&messages), &env), messages))
-        });
-        let modules = modules.join().expect("compiling does not panic")?;
-        page::bundle(workspace, &bundler, BuildMode::Test, &dist).inspect_err(stop_others)?;
-        let mut outcomes = suite::run(suite::parse_binaries(&first), &env);
-        let (native, messages) = native.join().expect("running tests does not panic")?;
-        with_cache(|cache| cache.save(&workspace.target, &(modules + &messages)));
-        outcomes.extend(native);
-        Ok(outcomes)
+        let first = scope.spawn(first);
+        match (second(), first.join().ok().context("a step has panicked")?) {
+            (Err(second), Err(first)) => bail!("{first:#}\n{second:#}"),
+            (second, first) => first.and(second),
+        }
     })
 }
 
@@ -308,19 +334,6 @@ fn find_package(root: &Path, name: &str) -> Result<String> {
     }
 }
 
-/// Installs etcd with apt if possible. Without it, the tests against real etcd are reported as
-/// skipped.
-fn ensure_real_etcd() -> Result<()> {
-    if is_on_path(REAL_ETCD) && is_on_path("etcdctl") {
-        println!("   {REAL_ETCD} is there");
-    } else if can_use_apt()
-        && let Err(error) = apt_install(&REAL_ETCD_PACKAGES)
-    {
-        println!("   not installed, so not compared with: {error:#}");
-    }
-    Ok(())
-}
-
 /// A minimal installation of Rust has neither rustfmt nor clippy.
 fn ensure_component(root: &Path, subcommand: &str, name: &str) -> Result<()> {
     let version =
@@ -328,10 +341,9 @@ fn ensure_component(root: &Path, subcommand: &str, name: &str) -> Result<()> {
     if version().is_err() && is_on_path("rustup") {
         let _ = run(Command::new("rustup").args(["component", "add", name]).current_dir(root));
     }
-    let Ok(version) = version() else {
-        bail!("it is missing, so its checks were left out\nTo fix it: rustup component add {name}");
-    };
-    println!("   {}", version.trim());
+    if version().is_err() {
+        bail!("{name} is missing\nTo fix it: rustup component add {name}");
+    }
     Ok(())
 }
 

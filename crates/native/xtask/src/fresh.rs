@@ -65,6 +65,7 @@ pub(crate) fn test_fresh_system(workspace: &Workspace) -> Result<()> {
     let system = System { root: workspace.scratch_path("fresh") };
     run_step("a minimal Debian with Rust", || system.create(&workspace.root))?;
     system.measure("cargo xtask serve", "developer", SERVE)?;
+    system.measure("cargo test", "developer", "cd etcd-lab; time cargo test --quiet")?;
     system.measure("cargo xtask test", "developer", "cd etcd-lab; cargo xtask test")?;
     let platform = package::package(workspace, &[])?.context("this system has no packages")?;
     let archive = package::output_dir(workspace).join(platform.archive_stem() + ".tar.gz");

@@ -5,11 +5,11 @@ use std::process::ExitCode;
 
 use anyhow::{Context, Result, bail};
 use site::listen::DEFAULT_PORT;
-use xtask::check::Scope;
+use xtask::check::{Part, Scope};
 use xtask::page::{BuildMode, build};
 use xtask::serve::{Options, serve};
 use xtask::workspace::Workspace;
-use xtask::{bench, check, deps, package, rustc_wrapper, soak, tidy, upstream};
+use xtask::{bench, check, deps, package, soak, tidy, upstream};
 
 const USAGE: &str = "\
 usage: cargo xtask COMMAND
@@ -20,6 +20,8 @@ usage: cargo xtask COMMAND
   package [--target TRIPLE] [--page DIR]
                  the site, and the program as an archive, a wheel and npm packages
   test [CRATE]   all checks and tests, including those in a browser; or those of one crate
+  test --only lints|native|page
+                 one part of the complete run
   test --changed [COMMIT]
                  the checks and tests of the changed crates and their dependants
   soak [PART]    the long checks: simulation, lessons, generator, properties, page, firefox,
@@ -29,29 +31,19 @@ usage: cargo xtask COMMAND
   bench [NAME]   run one benchmark, or all of them
   tidy           check the source rules only
   scripts        lint and type-check the JavaScript and Python only
-  deps           check the licences, sources and bans of the dependencies only";
+  deps           check the dependencies only; their licences, sources and bans need cargo-deny";
 
 fn main() -> ExitCode {
-    let words: Vec<_> = std::env::args_os().skip(1).collect();
-    if let Some(dir) = rustc_wrapper::clippy_dir_if_wrapper(&words) {
-        return match rustc_wrapper::compile(&words, &dir) {
-            Ok(status) if status.success() => ExitCode::SUCCESS,
-            Ok(_) => ExitCode::FAILURE,
-            Err(error) => report_failure(&error),
-        };
-    }
     let words: Vec<String> =
-        words.into_iter().map(|word| word.to_string_lossy().into_owned()).collect();
+        std::env::args_os().skip(1).map(|word| word.to_string_lossy().into_owned()).collect();
     let words: Vec<&str> = words.iter().map(String::as_str).collect();
     match run_command(&words) {
         Ok(()) => ExitCode::SUCCESS,
-        Err(error) => report_failure(&error),
+        Err(error) => {
+            eprintln!("\nerror: {error:#}");
+            ExitCode::FAILURE
+        }
     }
-}
-
-fn report_failure(error: &anyhow::Error) -> ExitCode {
-    eprintln!("\nerror: {error:#}");
-    ExitCode::FAILURE
 }
 
 fn run_command(words: &[&str]) -> Result<()> {
@@ -68,7 +60,18 @@ fn run_command(words: &[&str]) -> Result<()> {
         ["test", "--changed", since] => {
             check::test(&Workspace::find()?, Scope::Changed(Some(since)))
         }
-        ["test", name] => check::test(&Workspace::find()?, Scope::Crate(name)),
+        ["test", "--only", part] => {
+            let part = match *part {
+                "lints" => Part::Lints,
+                "native" => Part::Native,
+                "page" => Part::Page,
+                _ => bail!("--only takes lints, native or page, not `{part}`"),
+            };
+            check::test(&Workspace::find()?, Scope::Only(part))
+        }
+        ["test", name] if !name.starts_with('-') => {
+            check::test(&Workspace::find()?, Scope::Crate(name))
+        }
         ["soak", "upstream", option, ..] if option.starts_with('-') => {
             upstream::run_suites(&Workspace::find()?, &words[2..])
         }
@@ -76,7 +79,7 @@ fn run_command(words: &[&str]) -> Result<()> {
         ["bench", names @ ..] => bench::bench(&Workspace::find()?, names),
         ["tidy"] => tidy::check(&Workspace::find()?.root),
         ["scripts"] => xtask::scripts::check(&Workspace::find()?).map(drop),
-        ["deps"] => deps::check(&Workspace::find()?.root),
+        ["deps"] => deps::check(&Workspace::find()?.root).map(drop),
         [] | ["help" | "--help" | "-h"] => {
             println!("{USAGE}");
             Ok(())

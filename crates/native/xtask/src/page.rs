@@ -16,7 +16,7 @@ use std::time::Duration;
 
 use anyhow::{Result, ensure};
 
-use crate::process::{JSON_MESSAGES, capture_stdout, cargo, run, run_step, run_to_end};
+use crate::process::{cargo, run, run_step, run_to_end};
 use crate::toolchain::{TARGET, ensure_target};
 use crate::workspace::Workspace;
 
@@ -165,15 +165,11 @@ impl Module {
     }
 }
 
-/// Compiles a module and returns cargo's JSON messages.
-pub(crate) fn compile(
-    workspace: &Workspace,
-    module: &Module,
-    purpose: BuildMode,
-) -> Result<String> {
-    let command = |format: &str| {
+/// Compiles a module.
+pub(crate) fn compile(workspace: &Workspace, module: &Module, purpose: BuildMode) -> Result<()> {
+    let command = |options: &[&str]| {
         let mut command = cargo(&workspace.root);
-        command.args(["rustc", format, "--locked", "--lib", "--crate-type=cdylib"]);
+        command.args(["rustc", "--locked", "--lib", "--crate-type=cdylib"]).args(options);
         command.args(["--package", module.package, "--target", TARGET]);
         command.args(["--profile", purpose.cargo_profile().0]);
         if !purpose.is_optimised() {
@@ -185,23 +181,19 @@ pub(crate) fn compile(
         command
     };
     run_step(&format!("compile {}", module.file), || {
-        let messages = capture_stdout(&mut command(JSON_MESSAGES))?;
+        run(&mut command(&[]))?;
         if purpose == BuildMode::Test {
             // `-D warnings` would need artefacts of its own. Cargo repeats the warnings of these.
-            let repeated = run_to_end(command("--quiet").stderr(Stdio::piped()))?;
+            let repeated = run_to_end(command(&["--quiet"]).stderr(Stdio::piped()))?;
             ensure!(repeated.stderr.is_empty(), "the compiler has printed warnings");
         }
-        Ok(messages)
+        Ok(())
     })
 }
 
 /// Assembles the compiled modules into `dir`, replacing its contents.
-pub(crate) fn bundle(
-    workspace: &Workspace,
-    bundler: &Path,
-    purpose: BuildMode,
-    dir: &Path,
-) -> Result<()> {
+pub(crate) fn bundle(workspace: &Workspace, purpose: BuildMode, dir: &Path) -> Result<()> {
+    let bundler = bundler_path(workspace, purpose);
     run_step("bundle the page", || {
         run(Command::new(bundler).arg(purpose.name()).arg(dir).current_dir(&workspace.root))
     })
@@ -213,11 +205,11 @@ pub(crate) fn bundle(
 /// The first step that fails. Compiled artefacts are kept.
 pub fn build(workspace: &Workspace, purpose: BuildMode, dir: &Path) -> Result<()> {
     ensure_target(&workspace.root, TARGET)?;
-    let bundler = build_bundler(workspace, purpose)?;
+    build_bundler(workspace, purpose)?;
     for module in MODULES.iter().filter(|module| !module.is_deferred(purpose)) {
         compile(workspace, module, purpose)?;
     }
-    bundle(workspace, &bundler, purpose, dir)
+    bundle(workspace, purpose, dir)
 }
 
 /// Builds a deferred module and adds it to a page that is already being served.
@@ -241,29 +233,16 @@ pub fn build_bundler(workspace: &Workspace, purpose: BuildMode) -> Result<PathBu
         BuildMode::Install => "optimised",
         BuildMode::Test | BuildMode::Release => "release",
     });
-    Ok(build_and_copy_bundler(workspace, purpose, || {
-        run_step("compile the bundler", || run(&mut command))
-    })?
-    .1)
-}
-
-/// Runs a build that includes the bundler, and also returns the path of a copy of it.
-///
-/// Cargo writes the bundler to the same path whatever its features are. Each purpose keeps a copy,
-/// made under a lock, so that `serve` and `test` can run side by side.
-pub(crate) fn build_and_copy_bundler<T>(
-    workspace: &Workspace,
-    purpose: BuildMode,
-    build: impl FnOnce() -> Result<T>,
-) -> Result<(T, PathBuf)> {
+    // Cargo writes the bundler to the same path whatever its features are. Each purpose keeps a copy,
+    // made under a lock, so that `serve` and `test` can run side by side.
     let copy = bundler_path(workspace, purpose);
     fs::create_dir_all(workspace.scratch_path(""))?;
     let lock = fs::File::create(workspace.scratch_path("bundler.lock"))?;
     lock.lock()?;
-    let built = build()?;
+    run_step("compile the bundler", || run(&mut command))?;
     let _ = fs::remove_file(&copy);
     fs::copy(workspace.target.join("debug").join(format!("bundle{EXE_SUFFIX}")), &copy)?;
-    Ok((built, copy))
+    Ok(copy)
 }
 
 fn bundler_path(workspace: &Workspace, purpose: BuildMode) -> PathBuf {

@@ -3,16 +3,13 @@
 use std::cell::Cell;
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
-use std::process::{Command, Output, Stdio};
+use std::process::{Child, Command, ExitStatus, Output, Stdio};
 use std::sync::{Mutex, PoisonError};
 use std::time::Instant;
 
 use anyhow::{Context, Result, bail};
 
 use crate::cpu;
-
-/// Makes cargo list its artefacts on standard output, and print diagnostics as usual.
-pub const JSON_MESSAGES: &str = "--message-format=json-render-diagnostics";
 
 /// The time that a piece of work took.
 #[derive(Clone, Copy, Debug, Default)]
@@ -82,9 +79,52 @@ pub fn run_to_end(command: &mut Command) -> Result<Output> {
     let stderr = child.stderr.take();
     let stderr = std::thread::spawn(|| read(stderr));
     let stdout = read(child.stdout.take())?;
+    let status = wait(child)?;
+    Ok(Output { status, stdout, stderr: stderr.join().expect("reading does not panic")? })
+}
+
+/// Waits for a program, and adds its CPU time to the current step.
+pub(crate) fn wait(child: Child) -> io::Result<ExitStatus> {
     let (status, cpu_s) = cpu::wait(child)?;
     STEP_CPU_S.set(STEP_CPU_S.get() + cpu_s);
-    Ok(Output { status, stdout, stderr: stderr.join().expect("reading does not panic")? })
+    Ok(status)
+}
+
+/// Kills a program and, on Linux, its descendants. They have no process group of their own, because
+/// Ctrl-C would then miss them.
+pub(crate) fn kill_tree(mut child: Child) {
+    let parent_of = |pid: u32| -> Option<u32> {
+        let stat = std::fs::read_to_string(format!("/proc/{pid}/stat")).ok()?;
+        stat.rsplit_once(") ")?.1.split(' ').nth(1)?.parse().ok()
+    };
+    let entries = std::fs::read_dir("/proc").into_iter().flatten().flatten();
+    let pids = entries.filter_map(|entry| entry.file_name().to_str()?.parse().ok());
+    let is_descendant = |pid: &u32| {
+        std::iter::successors(parent_of(*pid), |pid| parent_of(*pid)).any(|it| it == child.id())
+    };
+    let descendants = Vec::from_iter(pids.filter(is_descendant).map(|pid| pid.to_string()));
+    if !descendants.is_empty() {
+        let _ = Command::new("sh").args(["-c", "kill -9 \"$@\"", "sh"]).args(descendants).status();
+    }
+    let _ = child.kill();
+    let _ = child.wait();
+}
+
+/// The same command at a low priority, where `nice` exists.
+pub(crate) fn nice(command: &Command) -> Command {
+    let mut nice = Command::new(command.get_program());
+    if is_on_path("nice") {
+        nice = Command::new("nice");
+        nice.args(["-n", "15"]).arg(command.get_program());
+    }
+    nice.args(command.get_args()).current_dir(command.get_current_dir().unwrap_or(".".as_ref()));
+    for (name, value) in command.get_envs() {
+        match value {
+            Some(value) => nice.env(name, value),
+            None => nice.env_remove(name),
+        };
+    }
+    nice
 }
 
 /// The cargo that runs this xtask, to be started in the workspace root.
@@ -104,8 +144,8 @@ pub fn npm() -> Command {
 }
 
 /// Removes the variables in which `cargo run` describes xtask. Some build scripts watch them, so they
-/// would run again in each checkout and after each direct call of cargo.
-pub fn remove_package_variables(command: &mut Command) {
+/// would run again after each direct call of cargo.
+fn remove_package_variables(command: &mut Command) {
     for (name, _) in std::env::vars_os() {
         if ["CARGO_PKG_", "CARGO_MANIFEST_"].iter().any(|it| name.to_string_lossy().starts_with(it))
         {

@@ -32,30 +32,30 @@ export default [js.configs.recommended, { languageOptions: { globals: known } }]
 ";
 const TSC_FLAGS: &str = "--noEmit --allowJs --strict --skipLibCheck --target es2023 --module preserve --moduleDetection force";
 
-/// The outcome of checks that found no fault.
-#[derive(Default)]
-pub struct Checked {
-    pub python: Option<PathBuf>,
-    /// The tools that could not be installed, each with the reason.
-    pub left_out: Vec<(&'static str, String)>,
-}
+/// Checks whose tools are missing, each with the reason.
+pub type LeftOut = Vec<(&'static str, String)>;
 
 /// # Errors
 /// If a linter or a type checker finds a fault.
-pub fn check(workspace: &Workspace) -> Result<Checked> {
-    let mut checked = Checked::default();
+pub fn check(workspace: &Workspace) -> Result<LeftOut> {
+    let mut left_out = Vec::new();
     let node_dir = workspace.scratch_path("node-tools");
     match install(&node_dir, "npm", &NPM_PACKAGES, install_with_npm) {
         Ok(()) => check_javascript(&workspace.root, &node_dir)?,
-        Err(error) => checked.left_out.push(("eslint and tsc", format!("{error:#}"))),
+        Err(error) => left_out.push(("eslint and tsc", format!("{error:#}"))),
     }
+    match python(workspace) {
+        Ok(python) => check_python(workspace, &python)?,
+        Err(error) => left_out.push(("ruff and mypy", format!("{error:#}"))),
+    }
+    left_out.iter().for_each(|(tools, reason)| println!("   left out {tools}: {reason}"));
+    Ok(left_out)
+}
+
+/// A Python that has ruff, mypy and pytest.
+pub(crate) fn python(workspace: &Workspace) -> Result<PathBuf> {
     let venv = workspace.scratch_path("python-tools");
-    match install(&venv, "python3", &PYTHON_PACKAGES, install_with_pip) {
-        Ok(()) => checked.python = Some(check_python(&workspace.root, &venv)?),
-        Err(error) => checked.left_out.push(("ruff and mypy", format!("{error:#}"))),
-    }
-    checked.left_out.iter().for_each(|(tools, reason)| println!("   left out {tools}: {reason}"));
-    Ok(checked)
+    install(&venv, "python3", &PYTHON_PACKAGES, install_with_pip).map(|()| python_in(&venv))
 }
 
 /// The list of packages is written last, so an interrupted installation starts again.
@@ -123,19 +123,18 @@ fn check_javascript(root: &Path, tools: &Path) -> Result<()> {
         .args(files))
 }
 
-/// Returns the Python that has the tools.
-fn check_python(root: &Path, venv: &Path) -> Result<PathBuf> {
+fn check_python(workspace: &Workspace, python: &Path) -> Result<()> {
     for arguments in [
         &["ruff", "check", "--target-version=py39", PYTHON_SOURCE, PYTHON_TESTS][..],
         &["mypy", "--strict", PYTHON_SOURCE],
     ] {
-        let mut command = Command::new(python_in(venv));
+        let mut command = Command::new(python);
         run(command
             .arg("-m")
             .args(arguments)
             .arg("--cache-dir")
-            .arg(venv.join("cache"))
-            .current_dir(root))?;
+            .arg(workspace.scratch_path("python-tools/cache"))
+            .current_dir(&workspace.root))?;
     }
-    Ok(python_in(venv))
+    Ok(())
 }

@@ -11,8 +11,7 @@ use crate::check::{DIST_VARIABLE, SAMPLE_STEP_VARIABLE};
 use crate::package::VERSION;
 use crate::page::{BuildMode, MODULES, build};
 use crate::process::{capture_stdout, cargo, format_step_times, is_on_path, run, run_step, which};
-use crate::rustc_wrapper::wrapper_env;
-use crate::suite::{ALL_PACKAGES, GENERATOR};
+
 use crate::toolchain::{TARGET, ensure_target};
 use crate::upstream::programs::{REAL_ETCD_VARIABLE, build_etcd, lab_program};
 use crate::workspace::{Crate, Workspace, crates};
@@ -31,7 +30,7 @@ const KUBERNETES_SEEDS: &str = "1..40";
 const KUBEADM_SEEDS: &str = "1..12";
 const SCENES: [&str; 2] = ["kubeadm", "kubeadm-ha"];
 const PROPERTY_LIBRARY: &str = "proptest";
-/// Cases per property test; `cargo xtask test` runs a few hundred. The seed is random, so each run
+/// Cases per property test; `cargo test` runs a few hundred. The seed is random, so each run
 /// covers new cases.
 const PROPERTY_CASES: &str = "5000";
 
@@ -166,18 +165,14 @@ fn check_lessons(workspace: &Workspace) -> Result<()> {
 /// `cargo xtask test` runs the same tests with a few rounds.
 fn run_kill_tests(workspace: &Workspace) -> Result<()> {
     let mut command = cargo(&workspace.root);
-    command.args(["test", "--locked", "--package", "etcd-lab", "--test", "suite", "--"]);
+    command.args(["test", "--locked", "--package", "etcd-lab", "--test", "slow", "--"]);
     command.args(["--nocapture", "ports::crashes::kill_9"]).env("ETCD_LAB_KILL_ROUNDS", "100");
-    run(command.envs(wrapper_env(workspace)?))
+    run(&mut command)
 }
 
-/// Lints and tests the code generator, which `cargo xtask test` does not compile.
+/// `cargo test` runs the same test.
 fn check_codegen(workspace: &Workspace) -> Result<()> {
-    let mut clippy = cargo(&workspace.root);
-    clippy.args(["clippy", "--locked", "--package", GENERATOR, "--all-targets"]);
-    run(clippy.args(["--", "-D", "warnings"]))?;
-    let mut tests = cargo(&workspace.root);
-    run(tests.args(["test", "--locked", "--package", GENERATOR]))
+    run(cargo(&workspace.root).args(["test", "--locked", "--package=codegen"]))
 }
 
 /// `cargo xtask test` lints the same crates natively.
@@ -206,11 +201,12 @@ fn semver(workspace: &Workspace) -> Result<()> {
     run(check.current_dir(&workspace.root))
 }
 
-/// The command that runs a test binary of `tests/`, with the artefacts of `cargo xtask test`.
-fn cross_crate_test_command(workspace: &Workspace, binary: &str) -> Result<Command> {
+/// The command that runs the test targets of this name, one test at a time.
+fn test_command(workspace: &Workspace, target: &str) -> Result<Command> {
+    // A browser test runs the program.
+    run(cargo(&workspace.root).args(["build", "--locked", "--bin=etcd-lab"]))?;
     let mut command = cargo(&workspace.root);
-    command.args(["test", "--locked", "--test", binary]).args(ALL_PACKAGES);
-    command.args(["--", "--test-threads=1", "--nocapture"]).envs(wrapper_env(workspace)?);
+    command.args(["test", "--locked", "--test", target, "--", "--test-threads=1", "--nocapture"]);
     Ok(command)
 }
 
@@ -222,7 +218,9 @@ fn run_property_tests(workspace: &Workspace) -> Result<()> {
     for krate in crates_with_proptest(&workspace.root)? {
         command.args(["--package", &krate.name]);
     }
-    run(command.env("PROPTEST_CASES", PROPERTY_CASES))
+    let seed = std::time::UNIX_EPOCH.elapsed()?.as_secs().to_string();
+    println!("   PROPTEST_RNG_SEED={seed}");
+    run(command.env("PROPTEST_CASES", PROPERTY_CASES).env("PROPTEST_RNG_SEED", seed))
 }
 
 /// The crates that depend on `proptest`.
@@ -239,8 +237,15 @@ fn run_browser_tests(workspace: &Workspace) -> Result<()> {
     build(workspace, BuildMode::Release, &page)?;
     let mut env = vec![(DIST_VARIABLE, page.into_os_string()), (SAMPLE_STEP_VARIABLE, "1".into())];
     let axe = axe::find_or_fetch(&workspace.scratch_path("axe"))?;
-    env.extend(axe.map(|script| (axe::VARIABLE, script.into_os_string())));
-    run(cross_crate_test_command(workspace, "browser")?.envs(env))
+    let mut command = test_command(workspace, "browser")?;
+    match axe {
+        Some(script) => {
+            env.push((axe::VARIABLE, script.into_os_string()));
+            command.args(["--include-ignored", "--skip=installed::"]);
+        }
+        None => println!("   skipped: the tests that need axe-core"),
+    }
+    run(command.envs(env))
 }
 
 /// The browser tests that also run in Firefox and WebKitGTK. The others need Chromium's DevTools protocol, or add
@@ -289,7 +294,7 @@ fn smoke_tests(workspace: &Workspace, driver: &str, variable: &str) -> Result<Op
     };
     let page = workspace.scratch_path("test");
     build(workspace, BuildMode::Test, &page)?;
-    let mut command = cross_crate_test_command(workspace, "browser")?;
+    let mut command = test_command(workspace, "browser")?;
     command.args(SMOKE_TESTS).env(DIST_VARIABLE, page).env(variable, path);
     Ok(Some(command))
 }
@@ -306,12 +311,10 @@ fn compare_etcd_releases(workspace: &Workspace) -> Result<()> {
     }
     for release in BUILT_RELEASES {
         let etcd = build_etcd(workspace, release)?;
-        run(cross_crate_test_command(workspace, "native")?
-            .arg("real_")
-            .env(REAL_ETCD_VARIABLE, &etcd))?;
-        run(cross_crate_test_command(workspace, "suite")?
-            .arg("ports::real_")
-            .env(REAL_ETCD_VARIABLE, etcd))?;
+        for (target, filter) in [("native", "real_"), ("slow", "ports::real_")] {
+            let mut command = test_command(workspace, target)?;
+            run(command.args(["--include-ignored", filter]).env(REAL_ETCD_VARIABLE, &etcd))?;
+        }
     }
     Ok(())
 }
@@ -330,7 +333,8 @@ fn test_installation(workspace: &Workspace) -> Result<()> {
     fs::create_dir(&dir)?;
     println!("   installing into {}, which is kept if a check fails", dir.display());
     let test = |filters: &[&str]| {
-        run(cross_crate_test_command(workspace, "browser")?
+        run(test_command(workspace, "browser")?
+            .arg("--ignored")
             .args(filters)
             .env("ETCD_LAB_INSTALLED", &dir))
     };

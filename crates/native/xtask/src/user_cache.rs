@@ -1,4 +1,4 @@
-//! The directory in which checkouts share downloads and compiled third-party crates.
+//! The directory in which checkouts share downloaded browsers.
 
 use std::fs::{self, File};
 use std::io;
@@ -17,7 +17,7 @@ pub(crate) fn dir() -> Option<PathBuf> {
 }
 
 /// Waits for an exclusive lock on a file, and holds it until the result is dropped.
-pub(crate) fn lock(dir: &Path, name: &str) -> io::Result<File> {
+fn lock(dir: &Path, name: &str) -> io::Result<File> {
     fs::create_dir_all(dir)?;
     let file = File::create(dir.join(name))?;
     file.lock().map(|()| file)

@@ -27,6 +27,7 @@ mod redirect;
 pub mod scan;
 mod sh;
 mod shell;
+pub mod transcript;
 mod traps;
 mod variables;
 

@@ -14,6 +14,7 @@ mod etcdctl;
 mod files;
 mod go_files;
 mod human;
+pub mod image;
 mod lab;
 mod network;
 mod operands;

@@ -2,7 +2,7 @@
 //! description.
 //!
 //! Nothing here depends on a browser. [`draw`] is a function of the frame and the [`View`] (pane
-//! size, selection, language), and the page renders each [`Group`] as one SVG group. [`legend`]
+//! size, selection, language), and the page renders each [`Group`] as one SVG group. [`legend()`]
 //! lists every symbol. [`wording`] is the diagram's text alternative, for screen readers and users
 //! who prefer text.
 //!

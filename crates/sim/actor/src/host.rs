@@ -1,4 +1,4 @@
-//! The inputs and outputs of a console host (`client`), which is an [`Actor`](crate::Actor).
+//! The inputs and outputs of a console host (`client`), which is an [`Actor`].
 
 use core::net::Ipv4Addr;
 use std::collections::BTreeMap;

@@ -3,16 +3,17 @@
 use history::linearizable::{Model, successors};
 use history::model::{DeterministicModel, NonDeterministicModel, State};
 use history::request::{Request, Response};
+use test_support::read_external;
 
-use crate::support::{json, load_table, parse_cases};
+use crate::support::{json, parse_cases};
 
 /// Runs a table through one model. Every operation must be accepted or rejected as the table
 /// specifies.
-fn run_table<M>(name: &str, model: &M, label: &str) -> Option<(usize, usize)>
+fn run_table<M>(name: &str, model: &M, label: &str) -> (usize, usize)
 where
     M: Model<State = State, Input = Request, Output = Response>,
 {
-    let text = load_table(&format!("etcd-robustness/{name}"))?;
+    let text = read_external(&format!("etcd-robustness/{name}"));
     let mut rows = 0;
     let mut ops = 0;
     for case in parse_cases(&text) {
@@ -32,22 +33,24 @@ where
         rows += 1;
     }
     println!("{name}, {label}: {rows} rows ran, {rows} passed ({ops} ops), 0 known differences");
-    Some((rows, ops))
+    (rows, ops)
 }
 
 #[test]
+#[ignore = "needs external test tables"]
 fn both_models_agree_with_every_row_of_the_common_table() {
     for counts in [
         run_table("model_common.jsonl", &DeterministicModel, "deterministic"),
         run_table("model_common.jsonl", &NonDeterministicModel, "nondeterministic"),
     ] {
-        assert!(counts.is_none_or(|counts| counts == (28, 180)), "{counts:?}");
+        assert_eq!(counts, (28, 180));
     }
 }
 
 #[test]
+#[ignore = "needs external test tables"]
 fn the_nondeterministic_model_agrees_with_every_row_of_its_table() {
     let counts =
         run_table("model_nondeterministic.jsonl", &NonDeterministicModel, "nondeterministic");
-    assert!(counts.is_none_or(|counts| counts == (24, 150)), "{counts:?}");
+    assert_eq!(counts, (24, 150));
 }

@@ -8,9 +8,10 @@ use history::revisions::Replay;
 use history::serializable::{self, ReadVerdict};
 use history::watch::{Strictness, WatchEvent, WatchRequest, WatchResponse, validate};
 use serde_json::Value;
+use test_support::read_external;
 
 use crate::support::json::{as_list, as_number, parse_range_answer, parse_request, to_bytes};
-use crate::support::{load_table, parse_cases};
+use crate::support::parse_cases;
 
 fn build_replay(case: &Value) -> Replay {
     let requests: Vec<Request> =
@@ -69,8 +70,9 @@ fn parse_watch_response(case: &Value) -> WatchResponse {
 }
 
 #[test]
+#[ignore = "needs external test tables"]
 fn exactly_the_broken_watch_guarantees_are_flagged() {
-    let Some(text) = load_table("etcd-robustness/watch_guarantees.jsonl") else { return };
+    let text = read_external("etcd-robustness/watch_guarantees.jsonl");
     let mut flagged: BTreeMap<String, u32> = BTreeMap::new();
     let mut rows = 0;
     let mut with_others = 0;
@@ -111,8 +113,9 @@ fn exactly_the_broken_watch_guarantees_are_flagged() {
 }
 
 #[test]
+#[ignore = "needs external test tables"]
 fn exactly_the_wrong_serializable_reads_are_flagged() {
-    let Some(text) = load_table("etcd-robustness/serializable_reads.jsonl") else { return };
+    let text = read_external("etcd-robustness/serializable_reads.jsonl");
     let mut rows = 0;
     let mut reads = 0;
     for case in parse_cases(&text) {

@@ -4,8 +4,7 @@ use std::collections::BTreeMap;
 
 use history::linearizable::{Model, Operation, Verdict, check};
 use serde_json::Value;
-
-use crate::support::load_table;
+use test_support::read_external;
 
 /// Steps of the model that no history here comes near.
 const STEPS_MAX: u64 = 20_000_000;
@@ -177,15 +176,16 @@ fn parse_kv_log(text: &str) -> Vec<Operation<StringInput, String>> {
 }
 
 #[test]
+#[ignore = "needs external test tables"]
 fn the_verdicts_on_all_porcupine_histories_are_the_same() {
-    let Some(verdicts) = load_table("porcupine/verdicts.json") else { return };
+    let verdicts = read_external("porcupine/verdicts.json");
     let verdicts: Vec<Value> = serde_json::from_str(&verdicts).expect("JSON");
     // For each model: histories, linearizable, operations.
     let mut counts: BTreeMap<String, (u32, u32, usize)> = BTreeMap::new();
     for case in &verdicts {
         let file = case["file"].as_str().expect("a file");
         let model = case["model"].as_str().expect("a model");
-        let text = load_table(&format!("porcupine/{file}")).expect("the file of a verdict");
+        let text = read_external(&format!("porcupine/{file}"));
         let (verdict, operations) = match model {
             "cas-register" => {
                 let history = parse_jepsen_log(&text);

@@ -4,8 +4,8 @@ use std::time::{Duration, Instant};
 
 use etcd_lab_tests::browser::LabPage;
 
+use crate::print_row;
 use crate::usage::Usage;
-use crate::{print_row, start_browser};
 
 /// The time between the last input and the start of a measurement.
 const SETTLE_TIME: Duration = Duration::from_secs(20);
@@ -17,7 +17,7 @@ const HIDE_TAB_SCRIPT: &str = "window.requestAnimationFrame = () => 0";
 
 pub(crate) fn measure() {
     for (query, mode) in [("", "3 members"), ("?scene=kubeadm", "scene kubeadm")] {
-        let lab = start_browser(LabPage::start_as_visitor);
+        let lab = LabPage::start_as_visitor();
         lab.open(query);
         std::thread::sleep(SETTLE_TIME);
         print_row("untouched page", measure_cpu_share(&lab), mode);

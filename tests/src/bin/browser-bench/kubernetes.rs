@@ -7,7 +7,7 @@ use etcd_lab_tests::browser::LabPage;
 use serde_json::Value;
 
 use crate::usage::Usage;
-use crate::{number_field, print_row, start_browser};
+use crate::{number_field, print_row};
 
 const MODE: &str = "scene kubeadm";
 /// Number of browsers to start. Each has an empty cache and no compiled code, as on a first visit.
@@ -29,9 +29,8 @@ const START_SCENE_SCRIPT: &str = "(async () => {
 })()";
 
 pub(crate) fn measure() {
-    let mut times_ms: Vec<f64> = (0..BROWSERS)
-        .map(|_| time_scene_start_ms(&start_browser(LabPage::start_as_visitor)))
-        .collect();
+    let mut times_ms: Vec<f64> =
+        (0..BROWSERS).map(|_| time_scene_start_ms(&LabPage::start_as_visitor())).collect();
     times_ms.sort_by(f64::total_cmp);
     for (which, at) in [("least", 0), ("median", BROWSERS / 2), ("most", BROWSERS - 1)] {
         print_row(
@@ -40,7 +39,7 @@ pub(crate) fn measure() {
             MODE,
         );
     }
-    let lab = start_browser(LabPage::start_as_visitor);
+    let lab = LabPage::start_as_visitor();
     time_scene_start_ms(&lab);
     measure_idle(&lab, "chattering");
     print_row("keys under /registry", read_registry(&lab)["count"].to_string(), MODE);

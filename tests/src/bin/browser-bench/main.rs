@@ -40,7 +40,7 @@ fn main() {
     if arguments == ["idle"] {
         return idle::measure();
     }
-    let lab = start_browser(LabPage::start_as_visitor);
+    let lab = LabPage::start_as_visitor();
     match arguments.as_slice() {
         [] => {
             measure_console(&lab);
@@ -59,12 +59,6 @@ fn main() {
             Err(why) => fail(&why),
         },
     }
-}
-
-fn start_browser(start: fn() -> Option<LabPage>) -> LabPage {
-    start().unwrap_or_else(|| {
-        fail("browser-bench needs a built page; `cargo xtask bench browser` names it")
-    })
 }
 
 fn fail(text: &str) -> ! {

@@ -6,7 +6,7 @@ use etcd_lab_tests::browser::LabPage;
 use etcd_lab_tests::long_session::{KUBERNETES, MACHINES, PLAIN, Workload};
 use serde_json::json;
 
-use crate::{number_field, print_row, start_browser};
+use crate::{number_field, print_row};
 
 const SEEKS: usize = 100;
 /// Time for a checkpoint to reach the browser's storage.
@@ -26,7 +26,7 @@ pub(crate) fn measure() {
         measure_link(&workload);
     }
     for (lesson, step) in [("v1", "value"), ("d2", "flag")] {
-        let lab = start_browser(LabPage::start_as_visitor);
+        let lab = LabPage::start_as_visitor();
         lab.open(&format!("?lesson={lesson}&step={step}"));
         lab.exec_api("rm -r ~/*");
         let times_ms = (0..5).map(|_| lab.await_promise(RESET, vec![]).as_f64().unwrap_or(0.0));
@@ -35,7 +35,7 @@ pub(crate) fn measure() {
 }
 
 fn measure_long_session(workload: &Workload) {
-    let lab = start_browser(LabPage::start_as_visitor);
+    let lab = LabPage::start_as_visitor();
     let samples = workload.run(&lab, 1800, SEEKS);
     let end_ms = lab.state()["time_ms"].clone();
     let hash = lab.trace_hash();
@@ -57,7 +57,7 @@ fn measure_long_session(workload: &Workload) {
 /// Opens the link in another browser, which has no stored checkpoint.
 fn measure_link(workload: &Workload) {
     let (link, hash) = {
-        let lab = start_browser(LabPage::start_as_visitor);
+        let lab = LabPage::start_as_visitor();
         workload.run(&lab, 600, 0);
         let link = lab.eval("return etcdlab.link({moment: true})");
         (link.as_str().unwrap_or_default().replace(&lab.url(), ""), lab.trace_hash())
@@ -67,7 +67,7 @@ fn measure_link(workload: &Workload) {
         link.len().to_string(),
         workload.name,
     );
-    let lab = start_browser(LabPage::start_as_visitor);
+    let lab = LabPage::start_as_visitor();
     lab.goto(&link);
     print_row(
         "opening that link",

@@ -44,7 +44,7 @@ pub(crate) struct Props {
     /// See [`crate::session::controller::Controller::epoch`]. A new one resets the state.
     pub(crate) session: u64,
     pub(crate) view: View,
-    /// See [`revision`]. It is `None` while these views are hidden.
+    /// See [`newest_revision`]. It is `None` while these views are hidden.
     pub(crate) revision: Option<i64>,
     pub(crate) is_presenting: bool,
 }

@@ -9,11 +9,6 @@ use proto::etcdserverpb::*;
 
 pub(crate) const SALT: [u8; 16] = *b"0123456789abcdef";
 
-/// Reads a table. If it is absent, prints a notice and returns `None`.
-pub(crate) fn load_table(name: &str) -> Option<String> {
-    test_support::read_external(&format!("etcd-server/{name}"))
-}
-
 /// Shorthands for requests to a store.
 pub(crate) trait StoreExt {
     fn add_user(&mut self, name: &str, password: &str) -> Result<(), Error>;

@@ -393,9 +393,10 @@ fn in_3_4_the_member_list_is_served_locally() {
 
 /// Member ids against `member_id.jsonl`.
 #[test]
+#[ignore = "needs external test tables"]
 fn ids_are_those_of_the_table() {
     let file = "etcd-membership/member_id.jsonl";
-    let Some(cases) = tables::load_cases(file) else { return };
+    let cases = tables::load_cases(file);
     let mut wrong = Vec::new();
     for case in &cases {
         let urls: Vec<String> = serde_json::from_value(case["peer_urls"].clone()).unwrap();
@@ -411,9 +412,10 @@ fn ids_are_those_of_the_table() {
 
 /// `strict_reconfig.jsonl`, which covers only the started-quorum checks.
 #[test]
+#[ignore = "needs external test tables"]
 fn strict_reconfig_checks_match_the_table() {
     let file = "etcd-membership/strict_reconfig.jsonl";
-    let Some(cases) = tables::load_cases(file) else { return };
+    let cases = tables::load_cases(file);
     let mut wrong = Vec::new();
     for case in &cases {
         let member = |value: &Value| MemberInfo {

@@ -94,9 +94,10 @@ fn matches_expected<T>(result: &Result<T, Status>, case: &Value) -> bool {
 }
 
 #[test]
+#[ignore = "needs external test tables"]
 fn ranges_answer_as_in_the_table() {
     let file = "etcd-server/range_request.jsonl";
-    let Some(cases) = tables::load_cases(file) else { return };
+    let cases = tables::load_cases(file);
     let mut ran = 0;
     let mut wrong = Vec::new();
     for case in &cases {
@@ -125,9 +126,10 @@ fn ranges_answer_as_in_the_table() {
 }
 
 #[test]
+#[ignore = "needs external test tables"]
 fn ignore_value_and_ignore_lease_match_the_table() {
     let file = "etcd-server/put_ignore.jsonl";
-    let Some(cases) = tables::load_cases(file) else { return };
+    let cases = tables::load_cases(file);
     let mut ran = 0;
     let mut wrong = Vec::new();
     for case in &cases {
@@ -162,9 +164,10 @@ fn ignore_value_and_ignore_lease_match_the_table() {
 }
 
 #[test]
+#[ignore = "needs external test tables"]
 fn transaction_validation_matches_the_tables() {
     let file = "etcd-server/txn_duplicate_keys.jsonl";
-    let Some(cases) = tables::load_cases(file) else { return };
+    let cases = tables::load_cases(file);
     let mut lab = TestCluster::new(1);
     let mut wrong = Vec::new();
     for case in &cases {
@@ -174,7 +177,7 @@ fn transaction_validation_matches_the_tables() {
     }
     tables::assert_all_passed(file, cases.len(), &wrong);
     let file = "etcd-server/txn_too_many_ops.jsonl";
-    let Some(cases) = tables::load_cases(file) else { return };
+    let cases = tables::load_cases(file);
     let mut wrong = Vec::new();
     for case in &cases {
         let keys = || (0..case["n"].as_u64().unwrap()).map(|n| format!("k{n}"));

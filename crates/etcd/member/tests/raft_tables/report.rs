@@ -3,9 +3,9 @@
 use super::datadriven::{self, Case};
 use super::known::KnownDifference;
 
-/// The tables of one directory, by name. Prints a notice and returns `None` if they are absent.
-pub(crate) fn load_tables(folder: &str) -> Option<Vec<(String, Vec<Case>)>> {
-    let dir = test_support::external_path(&format!("raft-datadriven/{folder}"))?;
+/// The tables of one directory, by name.
+pub(crate) fn load_tables(folder: &str) -> Vec<(String, Vec<Case>)> {
+    let dir = test_support::external_dir().join("raft-datadriven").join(folder);
     let folder_entries = std::fs::read_dir(&dir).expect("a readable directory");
     let mut names: Vec<String> = folder_entries
         .map(|entry| entry.expect("a folder entry").file_name().into_string().expect("UTF-8"))
@@ -20,7 +20,7 @@ pub(crate) fn load_tables(folder: &str) -> Option<Vec<(String, Vec<Case>)>> {
         assert!(!cases.is_empty(), "{folder}/{name} has no cases");
         (format!("{folder}/{name}"), cases)
     };
-    Some(names.into_iter().map(read).collect())
+    names.into_iter().map(read).collect()
 }
 
 /// The outcome of one case.

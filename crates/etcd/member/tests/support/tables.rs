@@ -2,12 +2,11 @@
 
 use serde_json::Value;
 
-/// The cases of a JSON Lines table, without its notes. Prints a notice and returns `None` if the
-/// table is absent.
-pub(crate) fn load_cases(name: &str) -> Option<Vec<Value>> {
-    let text = test_support::read_external(name)?;
+/// The cases of a JSON Lines table, without its notes.
+pub(crate) fn load_cases(name: &str) -> Vec<Value> {
+    let text = test_support::read_external(name);
     let lines = text.lines().map(|line| serde_json::from_str::<Value>(line).expect("JSON"));
-    Some(lines.filter(|case| case.get("note").is_none() && case.get("_note").is_none()).collect())
+    lines.filter(|case| case.get("note").is_none() && case.get("_note").is_none()).collect()
 }
 
 /// Prints a table's summary and fails if any case failed.

@@ -8,11 +8,6 @@ pub(crate) mod naive;
 
 use serde_json::Value;
 
-/// Reads a table. If it is absent, prints a notice and returns `None`.
-pub(crate) fn load_table(name: &str) -> Option<String> {
-    test_support::read_external(name)
-}
-
 /// The cases of a JSON Lines table, without its notes.
 pub(crate) fn parse_cases(text: &str) -> Vec<Value> {
     let lines = text.lines().map(|line| serde_json::from_str::<Value>(line).expect("JSON"));

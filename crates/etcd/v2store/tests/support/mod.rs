@@ -4,10 +4,9 @@
 
 use serde_json::Value;
 
-/// The cases of a JSON Lines table, without its notes. If it is absent, prints a notice and returns
-/// none.
+/// The cases of a JSON Lines table, without its notes.
 pub(crate) fn load_cases(name: &str) -> Vec<Value> {
-    let Some(text) = test_support::read_external(name) else { return Vec::new() };
+    let text = test_support::read_external(name);
     let lines = text.lines().map(|line| serde_json::from_str::<Value>(line).expect("JSON"));
     let cases: Vec<Value> = lines.filter(|case| case.get("name").is_some()).collect();
     assert!(!cases.is_empty(), "{name} has no cases");

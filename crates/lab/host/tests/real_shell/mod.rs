@@ -71,8 +71,8 @@ fn run_in_lab(script: &str) -> (String, i32) {
     }
 }
 
-/// Runs several scripts in the system's bash. `None` if bash is not installed.
-fn run_in_real_bash(scripts: &[String], dir: &Path) -> Option<Vec<(String, i32)>> {
+/// Runs several scripts in the system's bash.
+fn run_in_real_bash(scripts: &[String], dir: &Path) -> Vec<(String, i32)> {
     let mut all = String::new();
     for (at, script) in scripts.iter().enumerate() {
         let own = dir.join(format!("{at}"));
@@ -93,7 +93,7 @@ fn run_in_real_bash(scripts: &[String], dir: &Path) -> Option<Vec<(String, i32)>
         .stdin(Stdio::null())
         .stderr(Stdio::null())
         .output()
-        .ok()?;
+        .expect("bash starts");
     let text = String::from_utf8_lossy(&output.stdout);
     let mut rest = text.as_ref();
     let mut results = Vec::new();
@@ -103,7 +103,7 @@ fn run_in_real_bash(scripts: &[String], dir: &Path) -> Option<Vec<(String, i32)>
         results.push((out.to_string(), status.parse().expect("a status")));
         rest = after;
     }
-    Some(results)
+    results
 }
 
 /// A tool of the lab that bash did not find when it ran the script with this index.
@@ -118,8 +118,8 @@ fn missing_tool(dir: &Path, at: usize) -> Option<String> {
     names.find(|name| !is_installed(name) && is_tool(name)).map(String::from)
 }
 
-fn scratch_dir() -> PathBuf {
-    let dir = std::env::temp_dir().join(format!("etcd-lab-shell-{}", std::process::id()));
+fn scratch_dir(name: &str) -> PathBuf {
+    let dir = std::env::temp_dir().join(format!("etcd-lab-shell-{name}-{}", std::process::id()));
     fs::create_dir_all(&dir).expect("a folder for scripts");
     dir
 }
@@ -141,34 +141,45 @@ fn error_scripts() -> impl Iterator<Item = String> {
     lines.flat_map(move |line| modes.map(|mode| script(line, mode)))
 }
 
+/// Whether the script uses the one tool of the corpus that a minimal Debian lacks.
+fn uses_column(script: &str) -> bool {
+    script.contains("| column ")
+}
+
 #[test]
+#[ignore = "needs /usr/bin/column"]
+fn scripts_with_column_behave_as_in_bash() {
+    let scripts = Vec::from_iter(corpus().into_iter().filter(|script| uses_column(script)));
+    assert_same_as_bash(&scripts, &scratch_dir("column"));
+}
+
+#[test]
+#[ignore = "needs bash"]
 fn scripts_behave_as_in_bash() {
     let count = std::env::var("ETCD_LAB_SHELL_SCRIPTS").ok().and_then(|text| text.parse().ok());
     let first =
         std::env::var("ETCD_LAB_SHELL_SEED").ok().and_then(|text| text.parse().ok()).unwrap_or(0);
     let mut scripts = corpus();
+    scripts.retain(|script| !uses_column(script));
     scripts.extend(error_scripts());
-    let written = scripts.len();
     scripts.extend((first..first + count.unwrap_or(SCRIPTS)).map(grammar::random_script));
-    let dir = scratch_dir();
+    assert_same_as_bash(&scripts, &scratch_dir("all"));
+}
+
+fn assert_same_as_bash(scripts: &[String], dir: &Path) {
+    assert!(!scripts.is_empty());
     let mut differ = 0;
     let mut report = String::new();
     let mut compared = 0;
     for (batch, scripts) in scripts.chunks(BATCH).enumerate() {
         let own = dir.join(format!("batch{batch}"));
-        let Some(results) = run_in_real_bash(scripts, &own) else {
-            test_support::skip("there is no bash on this machine to compare with");
-            return;
-        };
+        let results = run_in_real_bash(scripts, &own);
         for (at, (script, (out, status))) in scripts.iter().zip(results).enumerate() {
             // Skip infinite recursion, which this shell ends with an error message.
             if [SEGMENTATION_FAULT, TIMED_OUT].contains(&status) {
                 continue;
             }
-            if let Some(tool) = missing_tool(&own, at) {
-                test_support::skip(format_args!("there is no {tool} to compare with"));
-                continue;
-            }
+            assert_eq!(missing_tool(&own, at), None, "a tool is not installed:\n{script}");
             compared += 1;
             let (ours, code) = run_in_lab(script);
             if (&ours, code) != (&out, status) {
@@ -183,8 +194,8 @@ fn scripts_behave_as_in_bash() {
             }
         }
     }
-    fs::remove_dir_all(&dir).expect("the folder goes");
-    println!("{} scripts, {written} of them written by hand; {differ} differ", scripts.len());
+    fs::remove_dir_all(dir).expect("the folder goes");
+    println!("{} scripts, {differ} differ", scripts.len());
     assert!(compared * 10 >= scripts.len() * 9, "bash finished only {compared} scripts");
     assert!(differ == 0, "{differ} of {} scripts differ:\n{report}", scripts.len());
 }

@@ -1,7 +1,7 @@
 //! Runs each step of a lesson with its solution and with the `right` and `wrong` ways (alternative
 //! answers) of its manifest.
 //!
-//! One session plays the lesson's solutions. Every other attempt runs on a [fork](super::fork) of it.
+//! One session plays the lesson's solutions. Every other attempt runs on a [fork] of it.
 //! Without `fork`, replaying the earlier solutions in a new session recreates the same state.
 
 use std::cell::Cell;

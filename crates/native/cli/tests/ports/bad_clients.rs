@@ -14,11 +14,11 @@ const MIB: u64 = 1 << 20;
 /// HTTP/2's connection preface and an empty SETTINGS frame.
 pub(super) const PREFACE: &[u8] = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\0\0";
 
+/// Only Linux reports the memory of a process.
 fn assert_growth_below(etcd: &Etcd, before: Option<u64>, bytes_max: u64) {
-    match before.zip(real_etcd::resident_bytes(etcd.pid())) {
-        Some((before, now)) => assert!(now < before + bytes_max, "from {before} to {now} bytes"),
-        None => test_support::skip("this system does not report the memory of a process"),
-    }
+    let before = before.expect("the memory of a process");
+    let now = real_etcd::resident_bytes(etcd.pid()).expect("the memory of a process");
+    assert!(now < before + bytes_max, "from {before} to {now} bytes");
 }
 
 /// The status of a call with this body.
@@ -70,13 +70,13 @@ async fn malformed_and_oversized_input_fails_alone() {
 }
 
 #[tokio::test]
+#[cfg_attr(not(target_os = "linux"), ignore = "needs /proc/self/status")]
 async fn a_thousand_idle_connections_cost_little_and_exceed_the_soft_limit_of_open_files() {
     const CONNECTIONS: usize = 1000;
     const OWN_FILES: u64 = 2048;
     let (soft, hard) = getrlimit(Resource::RLIMIT_NOFILE).unwrap();
-    if setrlimit(Resource::RLIMIT_NOFILE, soft.max(OWN_FILES), hard).is_err() {
-        return test_support::skip("the hard limit of open files is too low");
-    }
+    setrlimit(Resource::RLIMIT_NOFILE, soft.max(OWN_FILES), hard)
+        .expect("a hard limit of 2,048 files");
     let mut etcd = Etcd::new();
     let script = r#"ulimit -Sn 256 && exec "$0" etcd "$@""#;
     etcd.program = ["/bin/sh", "-c", script, PROGRAM].map(String::from).into();
@@ -97,6 +97,7 @@ async fn a_thousand_idle_connections_cost_little_and_exceed_the_soft_limit_of_op
 }
 
 #[tokio::test]
+#[cfg_attr(not(target_os = "linux"), ignore = "needs /proc/self/status")]
 async fn a_client_that_does_not_read_costs_bounded_memory_and_misses_no_event() {
     const WATCHERS: usize = 100;
     let mut etcd = Etcd::new();

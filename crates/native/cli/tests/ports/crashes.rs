@@ -123,10 +123,9 @@ async fn a_crash_between_the_steps_of_a_commit_or_snapshot_loses_no_acknowledged
 }
 
 #[tokio::test]
+#[ignore = "needs etcd"]
 async fn real_etcd_starts_from_our_data_directory() {
-    let Some(program) = find_etcd() else {
-        return test_support::skip("no etcd is installed (Debian: etcd-server)");
-    };
+    let program = find_etcd().expect("etcd is installed");
     let version = std::process::Command::new(&program).arg("--version").output().unwrap().stdout;
     let version = String::from_utf8(version).unwrap();
     let release = version.split_whitespace().nth(2).and_then(|it| it.rsplit_once('.')).unwrap().0;

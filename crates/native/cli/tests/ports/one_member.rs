@@ -140,7 +140,7 @@ async fn failpoints_are_listed_set_and_deleted_over_http() {
 
 #[tokio::test]
 async fn a_data_directory_of_an_earlier_version_opens_whole() {
-    for version in crate::promises::versions_with_file("data.txt") {
+    for version in crate::support::versions_with_file("data.txt") {
         let mut etcd = Etcd::new();
         let mut copy = std::process::Command::new("cp");
         assert!(

@@ -195,10 +195,9 @@ async fn run_script(etcd: &mut Etcd, peers: &[Port; 2]) -> (String, Vec<(&'stati
 }
 
 #[tokio::test]
+#[ignore = "needs etcd"]
 async fn every_route_answers_as_in_etcd() {
-    let Some(real) = real_etcd::find_etcd() else {
-        return test_support::skip("etcd is not installed");
-    };
+    let real = real_etcd::find_etcd().expect("etcd is installed");
     // Both use the same ports, from which the ids follow.
     let mut etcd = Etcd::new();
     etcd.set_flags("bcrypt-cost=4 strict-reconfig-check=false");

@@ -89,28 +89,37 @@ async fn assert_verdicts(etcd: &mut Etcd) {
     std::fs::remove_dir_all(etcd.path("data")).expect("a data directory");
 }
 
-#[tokio::test]
-async fn certificates_are_accepted_and_refused_as_by_go() {
-    if !Command::new("openssl")
-        .arg("version")
-        .output()
-        .is_ok_and(|it| it.stdout.starts_with(b"OpenSSL"))
-    {
-        return test_support::skip("OpenSSL is not installed");
-    }
+/// A member, not yet started, with the certificates of [`SCRIPT`].
+fn member_with_certificates() -> Etcd {
     let mut etcd = Etcd::new();
-    let made = Command::new("sh").args(["-ec", SCRIPT]).current_dir(&etcd.dir.0).output().unwrap();
+    let made = Command::new("sh")
+        .args(["-ec", SCRIPT])
+        .current_dir(&etcd.dir.0)
+        .output()
+        .expect("sh starts");
     assert!(made.status.success(), "{}", String::from_utf8_lossy(&made.stderr));
     etcd.set_client_url(&format!("https://{}", etcd.client.address));
     etcd.set_flags("cert-file=server.crt key-file=server.key");
     etcd.set_flags("trusted-ca-file=pool.crt client-cert-auth=true");
+    etcd
+}
+
+#[tokio::test]
+#[ignore = "needs openssl"]
+async fn certificates_are_accepted_and_refused_as_by_go() {
+    let mut etcd = member_with_certificates();
     for version in ["TLS1.2", "TLS1.3"] {
         etcd.env.insert("ETCD_TLS_MAX_VERSION", version.into());
         assert_verdicts(&mut etcd).await;
     }
-    let Some(real) = real_etcd::find_etcd() else {
-        return test_support::skip("etcd is not installed");
-    };
+}
+
+#[tokio::test]
+#[ignore = "needs openssl, etcd"]
+async fn real_etcd_accepts_and_refuses_the_same_certificates() {
+    let mut etcd = member_with_certificates();
+    etcd.env.insert("ETCD_TLS_MAX_VERSION", "TLS1.3".into());
+    let real = real_etcd::find_etcd().expect("etcd is installed");
     etcd.program = vec![real.display().to_string()];
     assert_verdicts(&mut etcd).await;
 }

@@ -2,7 +2,7 @@
 
 use std::process::Command;
 
-use test_support::{skip, workspace_path};
+use test_support::workspace_path;
 
 use crate::support::{TempDir, run};
 
@@ -15,10 +15,9 @@ fn assert_passes(command: &mut Command, dir: &TempDir, summary: &str) {
 }
 
 #[test]
+#[ignore = "needs pytest"]
 fn the_pytest_fixture_starts_a_cluster() {
-    let Some(python) = std::env::var_os("ETCD_LAB_PYTHON") else {
-        return skip("ETCD_LAB_PYTHON does not name a Python with pytest");
-    };
+    let python = std::env::var_os("ETCD_LAB_PYTHON").unwrap_or("python3".into());
     let mut pytest = Command::new(python);
     pytest.args(["-B", "-m", "pytest", "-p", "etcd_lab.plugin", "-p", "no:cacheprovider"]);
     pytest.arg(workspace_path("docs/examples/python/test_fixture.py"));
@@ -31,10 +30,8 @@ fn the_pytest_fixture_starts_a_cluster() {
 
 #[cfg(unix)]
 #[test]
+#[ignore = "needs node"]
 fn the_npm_package_starts_a_cluster() {
-    if Command::new("node").arg("--version").output().is_err() {
-        return skip("Node.js is not installed");
-    }
     let dir = TempDir::new("up-node");
     std::fs::create_dir(dir.0.join("node_modules")).unwrap();
     std::os::unix::fs::symlink(workspace_path("web/package"), dir.0.join("node_modules/etcd-lab"))

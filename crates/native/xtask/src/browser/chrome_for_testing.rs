@@ -106,10 +106,8 @@ mod tests {
         chmod +x $0 && git add $0 && git archive --prefix=$0-$1/ -o ../$0.zip $(git write-tree)"#;
 
     #[test]
+    #[ignore = "needs curl, git, unzip"]
     fn a_broken_download_leaves_nothing_and_the_next_one_works() {
-        if !(is_on_path("curl") && is_on_path("unzip")) {
-            return test_support::skip("curl or unzip is not installed");
-        }
         let dir = std::env::temp_dir().join(format!("etcd-lab-chrome-{}", std::process::id()));
         let cache = dir.join("cache");
         // The remains of an interrupted download.

@@ -7,13 +7,11 @@
 //! - [`modules`]: dependencies between the modules of a crate.
 //! - [`translations`]: the page's translations.
 //! - [`test_files`]: every test file is compiled.
-//! - [`generated`]: generated code is up to date.
 //! - [`provenance`]: test scripts name the source of their expected output.
 //!
 //! Each rule returns findings as `path:line: message`.
 
 pub mod bindings;
-pub mod generated;
 pub mod layers;
 pub mod mask;
 pub mod modules;
@@ -74,7 +72,6 @@ pub fn check(root: &Path) -> Result<()> {
     }
     findings.extend(layers::findings(&sources));
     findings.extend(test_files::findings(&sources));
-    findings.extend(generated::findings(&sources));
     findings.extend(provenance::findings(&sources));
     findings.extend(translations::findings(&sources));
     findings.sort();

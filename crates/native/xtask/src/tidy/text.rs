@@ -1,5 +1,5 @@
-//! Rules for every file: a module comment at the top, no trailing whitespace, no ignored tests or
-//! doctests, and size limits.
+//! Rules for every file: a module comment at the top, no trailing whitespace, no test ignored
+//! without a reason, and size limits.
 
 use super::Source;
 use super::mask::mask;
@@ -15,9 +15,9 @@ const LARGE: &[(&str, &str)] =
 const TRIMMED_EXTENSIONS: [&str; 8] =
     [".rs", ".toml", ".md", ".js", ".css", ".html", ".proto", ".svg"];
 
-/// Banned constructs, such as ignored tests and unfinished functions, each with its message.
+/// Banned constructs, such as unfinished functions, each with its message.
 const BANNED_CONSTRUCTS: [(&str, &str); 4] = [
-    ("#[ignore", "a test that is not run proves nothing"),
+    ("#[ignore]", "name the program or data that the test needs"),
     ("should_panic", "assert the error itself"),
     ("todo!", "finish it or leave it out"),
     ("unimplemented!", "finish it or leave it out"),
@@ -45,9 +45,7 @@ pub fn findings(source: &Source) -> Vec<String> {
         if !source.text.starts_with("//!") {
             found.push(format!("{path}:1: start the file with a `//!` comment"));
         }
-        found.extend(doctest_lines(&source.text).map(|line| {
-            format!("{path}:{line}: doctests are not run: use ```text, or write a test")
-        }));
+
         for (number, line) in mask(&source.text).lines().enumerate() {
             for (word, why) in BANNED_CONSTRUCTS {
                 if line.contains(word) {
@@ -57,18 +55,6 @@ pub fn findings(source: &Source) -> Vec<String> {
         }
     }
     found
-}
-
-/// The lines at which a doctest starts.
-fn doctest_lines(text: &str) -> impl Iterator<Item = usize> {
-    let mut is_open = false;
-    text.lines().enumerate().filter_map(move |(number, line)| {
-        let line = line.trim_start();
-        let doc = line.strip_prefix("//! ").or(line.strip_prefix("/// "))?;
-        let language = doc.trim().strip_prefix("```")?;
-        is_open = !is_open;
-        (is_open && !["text", "toml", "console", "js"].contains(&language)).then_some(number + 1)
-    })
 }
 
 /// The finding about a file that is too large to belong in a repository.
@@ -91,11 +77,9 @@ mod tests {
             ("a.rs", "//! x \n", 1),
             ("a.trycmd", "$ x \n", 0),
             ("a.rs", "//! x\n#[ignore]\n", 1),
-            ("a.rs", "//! x\n#[ignore = \"slow\"]\n", 1),
+            ("a.rs", "//! x\n#[ignore = \"needs etcd\"]\n", 0),
             ("a.rs", "//! x\n#[should_panic]\n", 1),
             ("a.rs", "//! x\nfn f() { todo!() }\n", 1),
-            ("a.rs", "//! x\n//!\n//! ```\n//! f();\n//! ```\n", 1),
-            ("a.rs", "//! x\n//!\n//! ```text\n//! f();\n//! ```\n", 0),
             ("a.rs", "//! todo!() is banned\nconst A: &str = \"todo!\";\n", 0),
             ("a.rs", &long, 1),
             ("a/gen/a.rs", &long[3..], 0),

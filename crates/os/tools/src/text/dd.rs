@@ -195,7 +195,8 @@ pub(super) async fn dd(process: Process) -> ToolResult {
         data.modified_us = process.kernel.wall_us();
     }
     if settings.status != "none" {
-        let out = (copied / settings.out_bytes, usize::from(copied % settings.out_bytes > 0));
+        let out =
+            (copied / settings.out_bytes, usize::from(!copied.is_multiple_of(settings.out_bytes)));
         let mut text = format!("{whole}+{part} records in\n{}+{} records out\n", out.0, out.1);
         if settings.status != "noxfer" {
             let took_us = (process.kernel.now_us() - began_us).max(1);

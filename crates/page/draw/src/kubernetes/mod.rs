@@ -1,7 +1,7 @@
 //! The Kubernetes diagram and headline.
 //!
 //! [`Reports`] are the machines' replies to the page's query. [`Model::new`] combines them with a
-//! frame into words and colours, which do not depend on the pane's size, and [`layout`] arranges a
+//! frame into words and colours, which do not depend on the pane's size, and [`layout()`] arranges a
 //! model in a pane. Nothing here remembers an earlier moment, so the result is the same whether or
 //! not the page saw a failure happen.
 

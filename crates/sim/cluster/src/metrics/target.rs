@@ -22,7 +22,7 @@ pub(super) struct Target {
     /// The second of that scrape; `None` until that second is finished.
     scraped_s: Option<u64>,
     latest: Sample,
-    /// By [`Range`].
+    /// By `Range`.
     samples: [VecDeque<Sample>; 3],
     /// Each counter's place in `totals`. New ones are appended, so older copies stay valid.
     counter_offsets: Vec<(CounterId, ops::Range<usize>)>,

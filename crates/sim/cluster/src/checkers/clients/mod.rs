@@ -1,7 +1,7 @@
 //! Checks client responses against the applied log, one property per file.
 //!
 //! Members report the entries they apply ([`member::Trace::Entries`]), and the world reports each
-//! host's requests and responses with their times. [`Linearizable`](linearizable::Linearizable)
+//! host's requests and responses with their times. [`Linearizable`]
 //! replays the log on the model in crate `history`. The other properties are checked against that
 //! replay.
 //!

@@ -22,7 +22,7 @@ const FILES: [(&str, &str); 4] = [
     ("/etc/debian_version", "12.12\n"),
 ];
 
-/// The names of the programs that are not in crate `tools`.
+/// The names of the programs that are in neither this crate nor the shell.
 const OTHER_PROGRAMS: &str = "apt apt-get apt-mark auger bash cfssl cfssl-certinfo cfssljson \
     containerd crictl crontab journalctl kubeadm kubectl kubelet logger openssl reboot run-parts \
     service sh shutdown systemctl systemd-analyze";
@@ -31,21 +31,21 @@ const OTHER_PROGRAMS: &str = "apt apt-get apt-mark auger bash cfssl cfssl-certin
 const SYSTEM_PROGRAMS: &str = "addgroup adduser groupadd groupdel iptables iptables-restore \
     iptables-save reboot runuser service shutdown useradd userdel usermod";
 
-/// The name of every program that a machine may have.
-pub(crate) fn program_names() -> impl Iterator<Item = &'static str> {
-    let tools = tools::all_tools().flat_map(|tool| tool.names).chain(&bash::BUILTIN_PROGRAMS);
+/// The name of every program that a machine may have, given those that the shell provides.
+pub fn program_names(of_shell: &'static [&'static str]) -> impl Iterator<Item = &'static str> {
+    let tools = crate::all_tools().flat_map(|tool| tool.names).chain(of_shell);
     tools.copied().chain(OTHER_PROGRAMS.split_whitespace())
 }
 
 /// Writes the files to an empty machine.
-pub(crate) fn install(kernel: &dyn Kernel) {
+pub fn install(kernel: &dyn Kernel, shell_programs: &'static [&'static str]) {
     // Nothing can be in the way on an empty machine, so the writes cannot fail.
     for (path, text) in FILES {
         let _ = kernel.write(path.as_bytes(), text.as_bytes(), User::ROOT);
     }
     let _ = kernel.make_dirs(b"/etc/ssl/certs", User::ROOT);
     let _ = kernel.write(b"/etc/ssl/openssl.cnf", certs::DEFAULT_CONFIG.as_bytes(), User::ROOT);
-    let names = program_names().chain(tools::ON_EVERY_MACHINE.iter().copied());
+    let names = program_names(shell_programs).chain(crate::ON_EVERY_MACHINE.iter().copied());
     let installed: Vec<&str> =
         names.filter(|name| kernel.programs().locate(kernel, "", name).is_some()).collect();
     for name in &installed {

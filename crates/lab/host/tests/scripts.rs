@@ -62,7 +62,7 @@ macro_rules! scripts {
 }
 
 scripts! {
-    language syntax expansion errors exec jobs signals
+    language syntax expansion errors exec jobs signals curl_without_a_server
 }
 
 #[test]

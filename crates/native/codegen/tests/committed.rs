@@ -9,5 +9,5 @@ fn committed_code_matches_the_proto_files() {
         assert!(*content == committed, "{name} is stale: run `cargo run -p codegen`");
     }
     let committed = std::fs::read_dir(codegen::gen_dir()).expect("the folder is there").count();
-    assert_eq!(committed, files.len() + 1, "beside the sums, a file in src/gen is no longer made");
+    assert_eq!(committed, files.len(), "a file in src/gen is no longer made");
 }

@@ -4,5 +4,8 @@ const MEMORY_BYTES_MAX: u32 = 512 << 20;
 
 fn main() {
     println!("cargo::rerun-if-changed=build.rs");
-    println!("cargo::rustc-link-arg-cdylib=--max-memory={MEMORY_BYTES_MAX}");
+    // `cargo build` also links the crate natively, with a linker that lacks the option.
+    if std::env::var("CARGO_CFG_TARGET_ARCH").is_ok_and(|arch| arch == "wasm32") {
+        println!("cargo::rustc-link-arg-cdylib=--max-memory={MEMORY_BYTES_MAX}");
+    }
 }

@@ -5,16 +5,15 @@
 //! entry into a hard state or the reverse, and both decode as the other. etcd accepts that and
 //! loses entries. Here a record whose data does not fit its type is rejected.
 //!
-//! etcd treats a corrupted length as a torn write and truncates the log there. Here the log is
-//! rejected instead if the record is complete or others follow it, since the write was then not
-//! torn.
+//! etcd takes some corruption for a torn write and truncates the log there. See `damage` for the
+//! stricter rule here.
 
 use bytes::Bytes;
 use prost::Message;
 use proto::raftpb::{Entry, EntryType, HardState};
 use proto::walpb;
 
-use crate::{FRAME_ALIGN_BYTES, MAX_RECORD_SIZE_BYTES, MIN_SECTOR_SIZE_BYTES, RecordType};
+use crate::{FRAME_ALIGN_BYTES, LENGTH_MASK, MAX_RECORD_SIZE_BYTES, RecordType, damage};
 
 /// Why a log cannot be read; the texts are etcd's.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -152,22 +151,19 @@ impl Reader<'_> {
         self.contents.valid_bytes = 0;
         loop {
             let at = self.contents.valid_bytes;
+            let crc = self.contents.crc;
+            let is_torn = || damage::is_torn(file, at, crc);
             let (data, frame_len) = match parse_frame(&file[at..])? {
                 Frame::Record { data, frame_len } => (data, frame_len),
-                Frame::End if sector_rest(file, at).iter().all(|byte| *byte == 0) => {
-                    return Ok(false);
+                Frame::End if damage::is_sector_rest_zero(file, at) => {
+                    let Some(len) = damage::length_of_intact_record(file, at, crc) else {
+                        return Ok(false);
+                    };
+                    (&file[at + 8..][..len], 8 + len.next_multiple_of(FRAME_ALIGN_BYTES))
                 }
-                Frame::Truncated
-                    if !valid_records_follow(&file[at..])
-                        && !self.has_complete_record(&file[at..]) =>
-                {
-                    return Ok(true);
-                }
-                // A torn write cannot look like this.
+                Frame::Truncated if is_torn() => return Ok(true),
                 Frame::End | Frame::Truncated => return Err(Error::RecordCrcMismatch),
             };
-            let is_torn =
-                || has_zero_sector(data, at + 8) && !overlaps_records(&file[at..], frame_len);
             let record = match walpb::Record::decode(data) {
                 Ok(record) => record,
                 Err(_) if is_torn() => return Ok(true),
@@ -179,22 +175,6 @@ impl Reader<'_> {
             }
             self.contents.valid_bytes = at + frame_len;
         }
-    }
-
-    /// Whether a frame that claims to reach beyond the file holds all of its record.
-    fn has_complete_record(&self, rest: &[u8]) -> bool {
-        let Some((head, body)) = rest.split_first_chunk::<8>() else { return false };
-        if u64::from_le_bytes(*head) & LENGTH_MASK <= body.len() as u64 {
-            // Only padding is missing, which a torn write can leave out.
-            return false;
-        }
-        let whole = |pad: usize| {
-            let data = &body[..body.len() - pad];
-            let Ok(record) = walpb::Record::decode(data) else { return false };
-            let data = record.data.unwrap_or_default();
-            !data.is_empty() && crc32c::crc32c_append(self.contents.crc, &data) == record.crc
-        };
-        (0..FRAME_ALIGN_BYTES.min(body.len())).any(whole)
     }
 
     fn handle_record(&mut self, record: walpb::Record) -> Result<(), Error> {
@@ -216,7 +196,7 @@ impl Reader<'_> {
         match kind {
             RecordType::Metadata => self.handle_metadata(data)?,
             RecordType::Entry => self.handle_entry(data)?,
-            RecordType::State => self.contents.hard_state = decode_hard_state(&data)?,
+            RecordType::State => self.handle_hard_state(&data)?,
             RecordType::Snapshot => self.handle_snapshot(decode_message(kind, &data)?)?,
             RecordType::Crc => {}
         }
@@ -258,6 +238,21 @@ impl Reader<'_> {
         Ok(())
     }
 
+    fn handle_hard_state(&mut self, data: &[u8]) -> Result<(), Error> {
+        let state: HardState = decode_message(RecordType::State, data)?;
+        // An entry has a fourth field. If it has no data, it reads as a vote in term 0.
+        let is_entry = data.len() > state.encoded_len() || state.term == 0 && state.vote != 0;
+        // A snapshot has no third number.
+        let is_snapshot = state.commit == 0
+            && data.len() < state.encoded_len()
+            && self.contents.hard_state.commit > 0;
+        if is_entry || is_snapshot {
+            return Err(Error::Malformed(RecordType::State));
+        }
+        self.contents.hard_state = state;
+        Ok(())
+    }
+
     fn handle_snapshot(&mut self, snapshot: walpb::Snapshot) -> Result<(), Error> {
         if snapshot.index == self.start.index {
             if snapshot.term != self.start.term {
@@ -276,13 +271,6 @@ impl Reader<'_> {
     }
 }
 
-fn decode_hard_state(data: &[u8]) -> Result<HardState, Error> {
-    let state: HardState = decode_message(RecordType::State, data)?;
-    // An entry has a fourth field. If it has no data, it reads as a vote in term 0.
-    let is_entry = data.len() > state.encoded_len() || state.term == 0 && state.vote != 0;
-    if is_entry { Err(Error::Malformed(RecordType::State)) } else { Ok(state) }
-}
-
 fn decode_message<M: Message + Default>(kind: RecordType, data: &[u8]) -> Result<M, Error> {
     M::decode(data).map_err(|_| Error::Malformed(kind))
 }
@@ -297,9 +285,6 @@ enum Frame<'a> {
     /// The bytes end inside the frame.
     Truncated,
 }
-
-/// The length bits of a frame's first field; the other bits encode the padding.
-const LENGTH_MASK: u64 = !(0xff << 56);
 
 fn parse_frame(rest: &[u8]) -> Result<Frame<'_>, Error> {
     let Some((head, body)) = rest.split_first_chunk::<8>() else {
@@ -325,54 +310,4 @@ fn parse_frame(rest: &[u8]) -> Result<Frame<'_>, Error> {
         return Ok(Frame::Truncated);
     }
     Ok(Frame::Record { data: &body[..len], frame_len: 8 + len + pad })
-}
-
-/// The bytes from `at` to the end of its sector.
-fn sector_rest(file: &[u8], at: usize) -> &[u8] {
-    let end = (at / MIN_SECTOR_SIZE_BYTES + 1) * MIN_SECTOR_SIZE_BYTES;
-    &file[at..end.min(file.len())]
-}
-
-/// Whether valid records follow a frame that claims to extend past the file, which means that its
-/// length is corrupt. Looks for two consecutive records whose checksums chain. Returns false if a
-/// sector is all zero: a torn write can leave intact records after an unwritten sector.
-fn valid_records_follow(rest: &[u8]) -> bool {
-    // Bound the work. Real records do not overlap, so only crafted input makes the scan read
-    // several times the file's size.
-    let left = std::cell::Cell::new(rest.len().saturating_mul(4));
-    if rest.chunks(MIN_SECTOR_SIZE_BYTES).any(|sector| sector.iter().all(|byte| *byte == 0)) {
-        return false;
-    }
-    let record = |at: usize| {
-        let Ok(Frame::Record { data, frame_len }) = parse_frame(rest.get(at..)?) else {
-            return None;
-        };
-        left.set(left.get().checked_sub(data.len())?);
-        let record = walpb::Record::decode(data).ok()?;
-        RecordType::from_number(record.r#type)?;
-        Some((record, at + frame_len))
-    };
-    (FRAME_ALIGN_BYTES..rest.len()).step_by(FRAME_ALIGN_BYTES).any(|at| {
-        let Some((first, next)) = record(at) else { return false };
-        let Some((second, _)) = record(next) else { return false };
-        let data = second.data.unwrap_or_default();
-        !data.is_empty() && crc32c::crc32c_append(first.crc, &data) == second.crc
-    })
-}
-
-/// Whether a frame claims to extend over valid records into the preallocated zeroes, which means
-/// that its length is corrupt.
-fn overlaps_records(rest: &[u8], frame_len: usize) -> bool {
-    let written = rest.iter().rposition(|byte| *byte != 0).map_or(0, |last| last + 1);
-    let written = written.next_multiple_of(FRAME_ALIGN_BYTES);
-    written < frame_len && valid_records_follow(&rest[..written])
-}
-
-/// Whether the part of `data` in any one sector is all zero, which indicates a torn write. `offset`
-/// is the position of `data` in its file.
-fn has_zero_sector(data: &[u8], offset: usize) -> bool {
-    let first = (MIN_SECTOR_SIZE_BYTES - offset % MIN_SECTOR_SIZE_BYTES).min(data.len());
-    let (head, tail) = data.split_at(first);
-    let zero = |chunk: &[u8]| chunk.iter().all(|byte| *byte == 0);
-    (!head.is_empty() && zero(head)) || tail.chunks(MIN_SECTOR_SIZE_BYTES).any(zero)
 }

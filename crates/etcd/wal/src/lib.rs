@@ -13,6 +13,7 @@
 //! Left out: file I/O (this crate makes the names; the member reads, cuts and syncs),
 //! locks, and decoding of entry data beyond index, term and type.
 
+mod damage;
 mod decode;
 mod encode;
 mod name;
@@ -33,6 +34,9 @@ pub const MAX_RECORD_SIZE_BYTES: usize = 10 * 1024 * 1024;
 
 /// Records start at multiples of this, in bytes.
 const FRAME_ALIGN_BYTES: usize = 8;
+
+/// The length bits of a frame's first field; the other bits encode the padding.
+const LENGTH_MASK: u64 = !(0xff << 56);
 
 /// The unit a disk writes at once: a torn record shows as a sector that is all zero.
 const MIN_SECTOR_SIZE_BYTES: usize = 512;

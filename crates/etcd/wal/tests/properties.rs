@@ -129,21 +129,9 @@ fn the_checksum_rolls_from_file_to_file() {
     assert_eq!(read_files(&files, &from_zero), Err(Error::MetadataConflict));
 }
 
-/// After a truncated frame the reader scans the file for records. Here every eighth byte starts a
-/// frame of a quarter of the file, which turns out to be invalid only at its end.
-#[test]
-fn frames_within_frames_take_no_longer_than_others() {
-    // As a frame: 2 MB and 6 bytes of padding. As a record: an unknown field of 6 bytes.
-    let file = [0x7a, 6, 0x1f, 0, 0, 0, 0, 0x86].repeat(1 << 20);
-    let mut cut = (file.len() as u64 + 8).to_le_bytes().to_vec();
-    cut.extend(file);
-    assert!(read_all(&cut).expect("a torn log").torn);
-}
-
-/// Any bytes, or any but zeroes.
+/// Any bytes, or enough zeroes to fill a sector.
 fn any_payload() -> impl Strategy<Value = Vec<u8>> {
-    let nonzero = prop::collection::vec(1..=255u8, 0..700);
-    prop_oneof![prop::collection::vec(any::<u8>(), 0..700), nonzero]
+    prop_oneof![prop::collection::vec(any::<u8>(), 0..700), prop::collection::vec(Just(0), 0..1200)]
 }
 
 prop_compose! {
@@ -226,13 +214,8 @@ proptest! {
             for entry in &found.entries {
                 prop_assert!(written.iter().any(|raw| *raw == entry.raw));
             }
-            // Nor is an entry dropped as torn, unless its record is all zero within a sector, which
-            // etcd takes as the sign of a torn write.
-            let zero = |raw: &Vec<u8>| raw.contains(&0);
-            if !written.iter().any(zero) {
-                prop_assert!(!found.torn);
-                prop_assert_eq!(found.entries.len(), expected_entries(&batches).len());
-            }
+            prop_assert!(!found.torn);
+prop_assert_eq!(found.entries.len(), expected_entries(&batches).len());
         }
     }
 
@@ -278,4 +261,96 @@ fn type_offsets(bytes: &[u8]) -> Vec<usize> {
         at += 8 + len.next_multiple_of(8);
     }
     found
+}
+
+/// A log with a snapshot record, a new term, and entries that end in zeroes. Its first value has
+/// `shift` bytes, which moves the later records against the sectors.
+fn sample_log(shift: usize, zero_bytes: usize) -> Vec<u8> {
+    let mut encoder = Encoder::new(0);
+    let mut out = vec![];
+    encoder.encode_first_header(b"meta", &mut out);
+    encoder.save(&hard_state(1, 1, 1), &[entry(1, 1, &vec![7; 300 + shift])], &mut out);
+    encoder.encode_snapshot(&walpb::Snapshot { index: 1, term: 1, conf_state: None }, &mut out);
+    for index in 2..6 {
+        let value = [&[index as u8; 7][..], &vec![0; index as usize * 2]].concat();
+        encoder.save(&hard_state(1, 1, index - 1), &[entry(index, 1, &value)], &mut out);
+    }
+    encoder.save(&hard_state(2, 2, 4), &[Entry { data: None, ..entry(5, 2, b"") }], &mut out);
+    encoder.save(&hard_state(0, 0, 0), &[entry(6, 2, &vec![0; zero_bytes])], &mut out);
+    out
+}
+
+/// With and without preallocated zeroes, the damaged log is refused or has all its records.
+fn assert_refused_or_whole(bytes: &[u8], bits: &[usize]) {
+    let intact = read_all(bytes).expect("a log");
+    let mut damaged = bytes.to_vec();
+    for bit in bits {
+        damaged[bit / 8] ^= 1 << (bit % 8);
+    }
+    for file_bytes in [bytes.len(), 8192] {
+        damaged.resize(file_bytes, 0);
+        // A member refuses a log without metadata.
+        if let Some(found) = read_all(&damaged).ok().filter(|found| found.metadata.is_some()) {
+            assert_eq!(
+                (&found.entries, found.hard_state),
+                (&intact.entries, intact.hard_state),
+                "bits {bits:?} of {} in {file_bytes} bytes",
+                bytes.len()
+            );
+        }
+    }
+}
+
+#[test]
+fn no_single_flipped_bit_shortens_the_log() {
+    for (shift, zero_bytes) in (0..48).step_by(3).map(|shift| (shift, 9)).chain([(0, 1100)]) {
+        let bytes = sample_log(shift, zero_bytes);
+        (0..bytes.len() * 8).for_each(|bit| assert_refused_or_whole(&bytes, &[bit]));
+    }
+}
+
+#[test]
+fn no_pair_of_flipped_bits_in_the_head_of_the_last_record_shortens_the_log() {
+    let bytes = sample_log(0, 9);
+    let start = type_offsets(&bytes).into_iter().rev().nth(1).expect("records") - 8;
+    let bits = start * 8..(start + 20) * 8;
+    for first in bits.clone() {
+        (first + 1..bits.end).for_each(|second| assert_refused_or_whole(&bytes, &[first, second]));
+    }
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig::with_cases(10_000))]
+
+    #[test]
+    fn no_pair_of_flipped_bits_shortens_the_log(
+        shift in 0..200usize, bits in any::<[prop::sample::Index; 2]>()
+    ) {
+        let bytes = sample_log(shift, 9);
+        assert_refused_or_whole(&bytes, &bits.map(|bit| bit.index(bytes.len() * 8)));
+    }
+}
+
+proptest! {
+    #[test]
+    fn any_sectors_of_the_last_writes_can_be_lost(
+        batches in batches(), synced in any::<prop::sample::Index>(), written in any::<u64>()
+    ) {
+        let synced_bytes = encode_log(&batches[..synced.index(batches.len())]).len();
+        let mut bytes = encode_log(&batches);
+        for (at, byte) in bytes.iter_mut().enumerate().skip(synced_bytes) {
+            *byte *= (written >> (at / 512) & 1) as u8;
+        }
+        prop_assert!(read_all(&bytes).expect("a torn log is no error").valid_bytes >= synced_bytes);
+    }
+}
+
+#[test]
+fn a_lost_sector_that_held_a_single_bit_is_torn() {
+    let logs = (300..512)
+        .map(|bytes| encode_log(&[(hard_state(0, 0, 0), vec![entry(1, 1, &vec![1; bytes])])]));
+    let mut bytes =
+        logs.into_iter().find(|log| log.get(512) == Some(&1)).expect("one reaches the sector");
+    bytes[512] = 0;
+    assert!(read_all(&bytes).expect("a torn log").torn);
 }

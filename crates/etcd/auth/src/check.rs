@@ -223,6 +223,10 @@ impl AuthStore {
     /// # Errors
     /// As [`AuthStore::check_range`].
     pub fn check_lease_revoke(&self, info: &AuthInfo, keys: &[Bytes]) -> Result<(), Error> {
+        // Root passes even with a token from before the latest change of users and roles.
+        if self.is_admin_permitted(info).is_ok() {
+            return Ok(());
+        }
         keys.iter().try_for_each(|key| self.is_put_permitted(info, key))
     }
 
@@ -261,9 +265,8 @@ impl AuthStore {
         request: &InternalRaftRequest,
         lease_keys: LeaseKeys<'_>,
     ) -> Result<(), Error> {
-        let compaction = request.compaction.is_some() && self.patch_level >= PatchLevel::Late;
         let is_free = request.auth_status.is_some() && self.patch_level >= PatchLevel::V3_7;
-        if (needs_admin(request) && !is_free) || compaction {
+        if needs_admin(request) && !is_free {
             self.is_admin_permitted(info)?;
         }
         if let Some(range) = &request.range {

@@ -21,12 +21,11 @@ use crate::{Error, Micros, ROOT, RangePermissions, SimpleTokens, token, verify};
 /// always closed, as in the fixed releases.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub enum PatchLevel {
-    /// 3.4.23 and 3.5.1, as recorded: permissions on empty ranges are accepted, any user may
-    /// compact, and RoleGet reports only root's explicit grants.
+    /// 3.4.23 and 3.5.1, as recorded: permissions on empty ranges are accepted, and RoleGet
+    /// reports only root's explicit grants.
     #[default]
     Early,
-    /// The latest of each line: a permission on an empty range is refused, and compacting
-    /// needs root.
+    /// The latest of each line: a permission on an empty range is refused.
     Late,
     /// 3.7: like `Late`, and AuthStatus no longer needs root.
     V3_7,

@@ -40,6 +40,7 @@
 
 mod body;
 mod bootstrap;
+mod bug;
 mod compat;
 mod conf_change;
 mod consensus;
@@ -67,6 +68,7 @@ mod version;
 
 pub use auth::{AuthInfo, TokenProvider};
 pub use bootstrap::Bootstrap;
+pub use bug::EtcdBug;
 pub use compat::*;
 pub use conf_change::{Change, Kind as ChangeKind};
 pub use data_dir::{id_on_disk, is_log_file};

@@ -75,3 +75,5 @@ pub(crate) const LOG_SAMPLE: u32 = 100;
 /// A WAL sync that takes longer stalls raft's loop. In etcd every sync does, but a short one has no
 /// visible effect there.
 pub(crate) const WAL_STALL_US: Micros = 100_000;
+/// A leader whose raft has missed this many ticks doubts that it still leads (`isActive`).
+pub(crate) const MISSED_TICKS_MAX: u64 = 3;

@@ -6,12 +6,14 @@
 )]
 
 mod auth;
+mod changelog;
 mod election;
 mod files;
 mod gateway;
 mod health;
 mod http_notes;
 mod kv;
+mod lagging;
 mod lease;
 mod lock;
 mod maintenance;

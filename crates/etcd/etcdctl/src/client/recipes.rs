@@ -141,7 +141,8 @@ impl<'s, 'c, 'a> Mutex<'s, 'c, 'a> {
             get(client, &place.key).await
         };
         match interrupt.run_until_cancelled(waiting).await {
-            Ok(reply) if reply.kvs.is_empty() => {
+            // Older releases take the lock even so (etcd issue 9921).
+            Ok(reply) if reply.kvs.is_empty() && client.profile >= proto::Profile::V3_5 => {
                 Err(ClientError::Local("mutex: session is expired"))
             }
             Ok(reply) => {

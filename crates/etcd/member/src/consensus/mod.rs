@@ -23,6 +23,7 @@ mod recovery;
 mod report;
 mod rules;
 mod snapshot;
+mod tick_clock;
 mod validate;
 mod wal_file;
 
@@ -41,6 +42,7 @@ use crate::{LogMessage, MemberBug, MemberConfig, Micros};
 use node::Node;
 use ready::{Batch, UnsyncedBatch};
 use snapshot::Snapshots;
+use tick_clock::TickClock;
 use wal_file::Wal;
 
 pub(crate) use raft::eraftpb::Entry;
@@ -66,6 +68,7 @@ pub(crate) struct Consensus {
     /// Counts of append messages sent (by peer) and received.
     appends_sent: BTreeMap<u64, u64>,
     appends_received: u64,
+    ticks: TickClock,
     injected_bug: Option<MemberBug>,
 }
 
@@ -80,7 +83,11 @@ pub(crate) enum EntryPayload<'a> {
 impl Consensus {
     /// # Errors
     /// The snapshot's configuration is not one that etcd can produce.
-    pub(crate) fn new(config: &MemberConfig, found: RecoveredLog) -> Result<Consensus, String> {
+    pub(crate) fn new(
+        config: &MemberConfig,
+        found: RecoveredLog,
+        now: Micros,
+    ) -> Result<Consensus, String> {
         let applied = found.snapshot().0;
         let RecoveredLog { owner, wal, log, hard_state, snapshots, .. } = found;
         Ok(Consensus {
@@ -93,6 +100,7 @@ impl Consensus {
             traced_commit: hard_state.commit,
             appends_sent: BTreeMap::new(),
             appends_received: 0,
+            ticks: TickClock::new(config, now),
             injected_bug: config.planted,
         })
     }
@@ -104,6 +112,7 @@ impl Consensus {
 
     pub(crate) fn tick(&mut self, now: Micros) {
         if !self.is_stalled(now) {
+            self.ticks.tick(now);
             self.node.tick();
         }
     }
@@ -113,16 +122,21 @@ impl Consensus {
     }
 
     /// Handles a peer's message without copying entry data. Undecodable bytes are ignored; rafthttp
-    /// would drop the connection and the peer would reconnect.
+    /// would drop the connection and the peer would reconnect. If `recipient` is given, messages
+    /// for any other id are ignored too.
     ///
     /// # Errors
     /// The message contradicts this log; etcd panics with the same text.
     pub(crate) fn receive(
         &mut self,
         bytes: &Bytes,
+        recipient: Option<u64>,
         is_request: impl Fn(&Bytes) -> bool,
     ) -> Result<(), String> {
         let Ok(message) = Message::parse_from_carllerche_bytes(bytes) else { return Ok(()) };
+        if recipient.is_some_and(|id| id != message.to) {
+            return Ok(());
+        }
         if message.get_msg_type() == MessageType::MsgAppend {
             self.appends_received += 1;
         }

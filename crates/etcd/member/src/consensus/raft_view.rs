@@ -42,6 +42,11 @@ impl<'a> RaftView<'a> {
         self.consensus.node.commit_index()
     }
 
+    /// The ticks that raft has missed since the start.
+    pub(crate) fn missed_ticks(self, now: crate::Micros) -> u64 {
+        self.consensus.ticks.missed(now)
+    }
+
     pub(crate) fn last_index(self) -> u64 {
         self.consensus.node.last_index()
     }

@@ -19,7 +19,7 @@ use crate::data_dir::{DataDir, WalMetadata};
 use crate::initial_cluster::InitialCluster;
 use crate::io::{DiskOp, Trace};
 use crate::limits::NUMBER_MAX;
-use crate::{MemberBug, MemberConfig, MemberInfo};
+use crate::{EtcdBug, MemberBug, MemberConfig, MemberInfo};
 
 /// A member's identity and log, as recovered or created at startup.
 pub(crate) struct RecoveredLog {
@@ -53,6 +53,48 @@ impl RecoveredLog {
         let initial = InitialCluster::new(config)?;
         let owner = WalMetadata { member_id: initial.own_id, cluster_id: initial.cluster_id };
         Ok(create_log(config, owner, &bootstrap_entries(&initial)))
+    }
+
+    /// Compares a recovered log with the last entry in the database, and carries out
+    /// `--force-new-cluster`.
+    ///
+    /// # Errors
+    /// The database is ahead of the log. An entry is synced before it is applied, so the log has lost
+    /// entries that this member acknowledged. etcd checks this only for `--force-new-cluster`.
+    pub(crate) fn reconcile(
+        &mut self,
+        config: &MemberConfig,
+        bug: Option<EtcdBug>,
+        backend_index: u64,
+    ) -> Result<(), String> {
+        let last = self.log.last_entry_index();
+        if backend_index > last {
+            let name = if config.force_new_cluster { "adjusted commit" } else { "consistent" };
+            return Err(format!(
+                "{name} index {backend_index} exceeds the last WAL entry index {last}"
+            ));
+        }
+        if !config.force_new_cluster {
+            return Ok(());
+        }
+        // A new commit index alone is not synced, so after a power cut the database can be ahead of it.
+        if bug != Some(EtcdBug::ForceNewClusterAtWalCommit) {
+            self.hard_state.commit = self.hard_state.commit.max(backend_index);
+        }
+        let place = self.snapshot.as_ref().map(Snapshot::get_metadata);
+        let (index, term) = place.map_or((0, 0), |metadata| (metadata.index, metadata.term));
+        let conf_state = self.log.conf_state().clone();
+        let mut entries = self.log.tail(usize::MAX).to_vec();
+        let own = self.owner.member_id;
+        let removals =
+            force_new_cluster_entries(own, &conf_state, index, &mut entries, &mut self.hard_state)?;
+        let mut bytes = Vec::new();
+        self.wal.encode(&removals, Some(&self.hard_state), &mut bytes);
+        self.disk_ops.extend(self.wal.write(bytes, true));
+        entries.extend(removals);
+        self.log =
+            LogStore::from_recovered(self.hard_state.clone(), conf_state, index, term, entries);
+        Ok(())
     }
 
     /// The index and data (the state outside the backend) of the snapshot that the log continues
@@ -118,9 +160,9 @@ fn recover_log(config: &MemberConfig, dir: &DataDir<'_>) -> Result<RecoveredLog,
     let Log { recovered, snapshot } = read_log(dir).map_err(|error| fatal_text(&error))?;
     let owner = WalMetadata::decode(recovered.metadata.clone().unwrap_or_default())
         .ok_or_else(|| UNMARSHAL_FAILED.to_string())?;
-    let mut entries =
+    let entries =
         recovered.entries.iter().map(to_raft_entry).collect::<Result<Vec<Entry>, String>>()?;
-    let mut hard_state = HardState {
+    let hard_state = HardState {
         term: recovered.hard_state.term,
         vote: recovered.hard_state.vote,
         commit: recovered.hard_state.commit,
@@ -145,24 +187,12 @@ fn recover_log(config: &MemberConfig, dir: &DataDir<'_>) -> Result<RecoveredLog,
             hard_state.commit,
         ));
     }
-    let (mut wal, cut) = Wal::reopen(dir, &recovered, last, config.wal_segment_bytes)
+    let (wal, cut) = Wal::reopen(dir, &recovered, last, config.wal_segment_bytes)
         .expect("a log that was read has a file");
     let kept = config.has_planted(MemberBug::TornTailKept);
-    let mut disk_ops: Vec<DiskOp> = cut.filter(|_| !kept).into_iter().collect();
+    let disk_ops: Vec<DiskOp> = cut.filter(|_| !kept).into_iter().collect();
     let conf_state = place.map_or_else(ConfState::default, |m| m.get_conf_state().clone());
-    if config.force_new_cluster {
-        let removal_entries = force_new_cluster_entries(
-            owner.member_id,
-            &conf_state,
-            start.0,
-            &mut entries,
-            &mut hard_state,
-        )?;
-        let mut bytes = Vec::new();
-        wal.encode(&removal_entries, Some(&hard_state), &mut bytes);
-        entries.extend(removal_entries);
-        disk_ops.extend(wal.write(bytes, true));
-    }
+
     let log = LogStore::from_recovered(hard_state.clone(), conf_state, start.0, start.1, entries);
     let snapshots = dir.snapshot_paths().into_iter().map(String::from).collect();
     let recorded = recovered.snapshots.iter().map(|record| record.index);

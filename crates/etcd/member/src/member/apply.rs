@@ -48,9 +48,9 @@ impl MemberProcess {
         if (role, term, leader) != self.traced {
             let is_elected = leader != 0 && leader != self.traced.2;
             self.traced = (role, term, leader);
-            if is_elected {
+            self.counters.leader_changes += u64::from(is_elected);
+            if is_elected && leader == self.owner.member_id {
                 self.leader_elected_us = now;
-                self.counters.leader_changes += 1;
             }
             let (services, mut ctx) = self.services(now);
             if is_elected {
@@ -75,6 +75,11 @@ impl MemberProcess {
         let first_index = self.state.applied_index().max(self.state.backend_index()) + 1;
         let mut applied_entries = Vec::new();
         for entry in entries {
+            let raft = self.consensus.raft_view();
+            if !self.services.is_primary_lessor() && raft.is_leader() && entry.term == raft.term() {
+                let (services, mut ctx) = self.services(now);
+                services.promote_lessor(&mut ctx);
+            }
             self.state.advance_to(entry.index);
             let applied = match self.apply_entry(now, &entry) {
                 Ok(applied) => applied,

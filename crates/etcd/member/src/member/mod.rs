@@ -34,7 +34,7 @@ use crate::peers::Peers;
 use crate::services::{Clients, Requests, ServiceContext, Services};
 use crate::state::{self, State};
 use crate::version::ClusterVersion;
-use crate::{LogMessage, MemberConfig, MemberStatus, Micros, limits};
+use crate::{EtcdBug, LogMessage, MemberConfig, MemberStatus, Micros, limits};
 use backlog::Backlog;
 
 /// One etcd member. Made empty; it begins with [`Input::Start`].
@@ -44,7 +44,7 @@ pub struct Member {
     last_status: MemberStatus,
     fatal_error: Option<FatalError>,
     token_provider: Option<Arc<dyn TokenProvider>>,
-    retries_reads_with_same_context: bool,
+    bug: Option<EtcdBug>,
 }
 
 impl Member {
@@ -55,7 +55,12 @@ impl Member {
     /// A member with an injected bug: it retries a ReadIndex request with the same context, as etcd
     /// did before 3.4.42, 3.5.28 and 3.6.9.
     pub fn retrying_reads_with_same_context() -> Self {
-        Member { retries_reads_with_same_context: true, ..Member::default() }
+        Member::with_bug(EtcdBug::ReadRetrySameContext)
+    }
+
+    /// A member with an injected bug.
+    pub fn with_bug(bug: EtcdBug) -> Self {
+        Member { bug: Some(bug), ..Member::default() }
     }
 
     /// Replaces simple tokens from the next start on.
@@ -70,10 +75,10 @@ impl Member {
         for input in inputs {
             match (input, &mut self.running) {
                 (Input::Start { config, disk }, _) => {
-                    match MemberProcess::start(*config, &disk, now) {
+                    match MemberProcess::start(*config, self.bug, &disk, now) {
                         Ok((mut running, outputs)) => {
                             running.clients.token_provider = self.token_provider.clone();
-                            if self.retries_reads_with_same_context {
+                            if self.bug == Some(EtcdBug::ReadRetrySameContext) {
                                 running.requests.retry_reads_with_same_context(true);
                             }
                             self.running = Some(Box::new(running));
@@ -144,6 +149,7 @@ impl Member {
 
 struct MemberProcess {
     config: MemberConfig,
+    bug: Option<EtcdBug>,
     owner: WalMetadata,
     consensus: Consensus,
     state: State,
@@ -157,9 +163,7 @@ struct MemberProcess {
     /// Entries up to this index are replayed after a restart, so their one-time effects (tokens and
     /// alarms) are not repeated.
     replayed_to: u64,
-    /// Calls whose token comes from an Authenticate entry that is not applied here yet, with that
-    /// entry's index.
-    parked: Vec<(u64, Input)>,
+
     /// `None` once clients are served.
     backlog: Option<Backlog>,
     /// (role, term, leader) and vote as last traced.
@@ -167,7 +171,7 @@ struct MemberProcess {
     traced_vote: (u64, u64),
     /// The cluster version that last passed the compatibility check.
     cluster_version: ClusterVersion,
-    /// When a leader other than the one before was first seen.
+    /// When this member last became the leader.
     leader_elected_us: Micros,
     /// The initial advance of the election clock is done.
     election_ticks_advanced: bool,
@@ -189,6 +193,7 @@ struct MemberProcess {
 impl MemberProcess {
     fn start(
         config: MemberConfig,
+        bug: Option<EtcdBug>,
         disk: &[DiskFile],
         now: Micros,
     ) -> Result<(MemberProcess, Vec<Output>), FatalError> {
@@ -202,6 +207,9 @@ impl MemberProcess {
         let (snapshot_index, snapshot_data) = found.snapshot();
         let (mut state, db) =
             State::recover(&config, &dir, snapshot_index, snapshot_data).map_err(recovery_error)?;
+        if dir.has_log() {
+            found.reconcile(&config, bug, state.backend_index()).map_err(recovery_error)?;
+        }
         let services = Services::new(&config, now).map_err(config_error)?;
         let mut outputs = vec![Output::Trace(found.startup_trace())];
         let ops: Vec<_> = db.into_iter().chain(std::mem::take(&mut found.disk_ops)).collect();
@@ -210,7 +218,7 @@ impl MemberProcess {
         }
         let owner = found.owner;
         let replayed_to = found.commit_index();
-        let mut consensus = Consensus::new(&config, found).map_err(config_error)?;
+        let mut consensus = Consensus::new(&config, found, now).map_err(config_error)?;
         // 3.7 also takes Raft's configuration from the backend.
         if config.profile >= Profile::V3_7 {
             for change in state.take_overridden_members() {
@@ -230,7 +238,7 @@ impl MemberProcess {
             counters: Counters::new(&config),
             out: Outbox::new(config.options.logs),
             replayed_to,
-            parked: Vec::new(),
+            bug,
             backlog: Backlog::for_start(&config, now),
             cluster_version: ClusterVersion::default(),
             leader_elected_us: 0,
@@ -268,6 +276,7 @@ impl MemberProcess {
             raft: self.consensus.raft_view(),
             peers: &self.peers,
             counters: &mut self.counters,
+            bug: self.bug,
             leader_elected_us: self.leader_elected_us,
             requests: &mut self.requests,
             clients: &mut self.clients,
@@ -300,16 +309,10 @@ impl MemberProcess {
                 let metadata =
                     services.tls.authenticate_connection(&mut ctx, call, &method, metadata);
                 let Some(metadata) = metadata else { return };
-                if let Some(index) = ctx.pending_login_index(&metadata) {
-                    let input = Input::Call { call, method, metadata, request };
-                    return self.parked.push((index, input));
-                }
+
                 ctx.counters.call_started(now, call, &method);
                 ctx.counters.client_bytes.received += request.len() as u64;
                 services.handle_call(&mut ctx, call, &method, &metadata, request);
-                if let Some(successor) = self.requests.take_successor() {
-                    self.transfer_leader(now, successor);
-                }
             }
             Input::Open { call, method, metadata } => {
                 let (services, mut ctx) = self.services(now);
@@ -321,29 +324,19 @@ impl MemberProcess {
             }
             Input::Message { call, message } => {
                 let (services, mut ctx) = self.services(now);
-                if let Some(index) = ctx.pending_stream_login_index(call) {
-                    return self.parked.push((index, Input::Message { call, message }));
-                }
+
                 ctx.counters.client_bytes.received += message.len() as u64;
                 services.handle_stream_message(&mut ctx, call, message);
             }
             Input::CloseSend { call } => {
                 let (services, mut ctx) = self.services(now);
-                if let Some(index) = ctx.pending_stream_login_index(call) {
-                    return self.parked.push((index, Input::CloseSend { call }));
-                }
+
                 services.close_send(&mut ctx, call);
             }
             Input::CancelCall { call } => {
                 let (services, mut ctx) = self.services(now);
                 services.cancel(&mut ctx, call);
                 ctx.counters.call_canceled(now, call);
-                self.parked.retain(|(_, input)| match input {
-                    Input::Call { call: parked, .. }
-                    | Input::Message { call: parked, .. }
-                    | Input::CloseSend { call: parked } => *parked != call,
-                    _ => true,
-                });
             }
             Input::DiskDone { op } => {
                 let took_us = self.counters.record_sync(now, op);
@@ -449,9 +442,12 @@ impl MemberProcess {
         if peer_message::is_peer_message(bytes) {
             return self.handle_peer_message(now, from, bytes);
         }
+        // A member that listens on another's peer URL gets its messages. Older releases handle them.
+        let recipient = self.config.is_since(32, 14).then_some(self.owner.member_id);
         if !bytes.is_empty()
             && !self.services.corruption.is_blocking_raft()
-            && let Err(reason) = self.consensus.receive(bytes, |data| state::decode(data).is_ok())
+            && let Err(reason) =
+                self.consensus.receive(bytes, recipient, |data| state::decode(data).is_ok())
         {
             self.out.fail(FatalKind::PeerMessage, reason);
         }
@@ -523,6 +519,9 @@ impl MemberProcess {
         }
         services.abandon_proposals_of_deposed_lessor(&mut ctx);
         loop {
+            if let Some(successor) = self.requests.take_successor() {
+                self.transfer_leader(now, successor);
+            }
             self.propose_pending();
             if let Some(request) = self.requests.next_read_round(now) {
                 if let Some(context) = request.unanswered {
@@ -532,11 +531,13 @@ impl MemberProcess {
                 self.consensus.read_index(request.context);
             }
             self.process_ready(now);
-            let unparked = self.resume_parked_calls(now);
+            let mut has_new_requests = self.resume_backlog(now);
             let (services, mut ctx) = self.services(now);
-            // Lock and election recipes issue further requests when answered; handle those in this
-            // turn too.
-            if !services.send_watch_responses(&mut ctx) && !unparked {
+            has_new_requests |= services.resume_parked(&mut ctx);
+            has_new_requests |= services.serve_forwards(&mut ctx);
+            // Lock and election recipes issue further requests when answered.
+            has_new_requests |= services.send_watch_responses(&mut ctx);
+            if !has_new_requests {
                 break;
             }
         }
@@ -585,15 +586,11 @@ impl MemberProcess {
         }
     }
 
-    /// Resumes the calls that waited for the publication or for their Authenticate entry. Returns
-    /// whether there were any.
-    fn resume_parked_calls(&mut self, now: Micros) -> bool {
+    /// Resumes the calls that waited for the publication. Returns whether there were any.
+    fn resume_backlog(&mut self, now: Micros) -> bool {
         let backlog =
             self.backlog.take_if(|_| self.services.is_published() || self.manual.is_some());
-        let mut ready = backlog.map(Backlog::into_inputs).unwrap_or_default();
-        let applied = self.state.applied_index();
-        let logged_in = self.parked.extract_if(.., |(index, _)| *index <= applied);
-        ready.extend(logged_in.map(|(_, input)| input));
+        let ready = backlog.map(Backlog::into_inputs).unwrap_or_default();
         let any = !ready.is_empty();
         for input in ready {
             self.handle_input(now, input);

@@ -53,6 +53,8 @@ pub(super) enum StreamKind {
     KeepAlive {
         /// Leases still to renew, in order; the first is being renewed.
         queue: VecDeque<i64>,
+        /// The store's revision before that renewal.
+        revision: i64,
         /// The client will send no more.
         closing: bool,
     },
@@ -73,6 +75,10 @@ impl Clients {
 impl Streams {
     pub(super) fn insert(&mut self, call: CallId, metadata: Metadata, kind: StreamKind) {
         self.open.insert(call, Stream { metadata, kind, leaderless_checks: 0 });
+    }
+
+    pub(super) fn get(&self, call: CallId) -> Option<&Stream> {
+        self.open.get(&call)
     }
 
     pub(super) fn get_mut(&mut self, call: CallId) -> Option<&mut Stream> {

@@ -26,7 +26,7 @@ use crate::counters::Counters;
 use crate::outbox::ServiceOutbox;
 use crate::peers::Peers;
 use crate::state::LocalState;
-use crate::{CallId, MemberConfig, Micros, limits};
+use crate::{CallId, EtcdBug, MemberConfig, Micros, limits};
 
 pub(crate) struct ServiceContext<'a> {
     pub(crate) now: Micros,
@@ -38,7 +38,8 @@ pub(crate) struct ServiceContext<'a> {
     pub(crate) raft: RaftView<'a>,
     pub(crate) peers: &'a Peers,
     pub(crate) counters: &'a mut Counters,
-    /// When a leader other than the one before was first seen.
+    pub(crate) bug: Option<EtcdBug>,
+    /// When this member last became the leader.
     pub(crate) leader_elected_us: Micros,
     pub(crate) requests: &'a mut Requests,
     pub(crate) clients: &'a mut Clients,
@@ -214,17 +215,6 @@ impl ServiceContext<'_> {
         let info = self.auth_info(metadata).map_err(auth::Error::into_unmapped_status)?;
         let info = info.unwrap_or_default();
         self.state.auth().is_admin_permitted(&info).map_err(auth::Error::into_unmapped_status)
-    }
-
-    /// The log index of the token's login, if that is not applied here yet and the call must wait.
-    pub(crate) fn pending_login_index(&self, metadata: &Metadata) -> Option<u64> {
-        let token = metadata.token.as_deref().filter(|_| self.clients.token_provider.is_none())?;
-        auth::token_index(token).filter(|index| *index > self.state.applied_index())
-    }
-
-    /// The same for a message on a stream.
-    pub(crate) fn pending_stream_login_index(&self, call: CallId) -> Option<u64> {
-        self.pending_login_index(self.clients.stream_metadata(call)?)
     }
 
     pub(super) fn is_learner(&self) -> bool {

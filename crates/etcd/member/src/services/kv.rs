@@ -1,12 +1,11 @@
 //! KV: Range, Put, DeleteRange, Txn, Compact (`v3rpc/key.go`).
 
-use auth::AuthInfo;
 use bytes::Bytes;
 use proto::etcdserverpb::{
     CompactionRequest, DeleteRangeRequest, InternalRaftRequest, PutRequest, RangeRequest,
     TxnRequest,
 };
-use proto::{Status, method};
+use proto::{Metadata, Profile, Status, method};
 
 use super::context::ServiceContext;
 use super::quota::is_over_quota;
@@ -37,11 +36,11 @@ pub(super) fn range(
     request: RangeRequest,
 ) -> ServiceResult {
     mvcc::request::check_range(&request, ctx.state.store().rules())?;
-    let info = ctx.auth_info(caller.metadata)?.unwrap_or_default();
+
     if request.serializable {
-        return read_range(ctx, &request, &info).map(Disposition::Reply);
+        return read_range(ctx, &request, caller.metadata).map(Disposition::Reply);
     }
-    ctx.queue_linearizable_read(caller.to, ReadOperation::Range(request, info));
+    ctx.queue_linearizable_read(caller.to, ReadOperation::Range(request, caller.metadata.clone()));
     Ok(Disposition::Wait)
 }
 
@@ -80,11 +79,11 @@ pub(super) fn txn(
         return Ok(Disposition::Wait);
     }
     let Some(txn) = full.txn else { return Ok(Disposition::Wait) };
-    let info = ctx.auth_info(caller.metadata)?.unwrap_or_default();
+
     if mvcc::txn::is_serializable(&txn) {
-        return read_txn(ctx, &txn, &info).map(Disposition::Reply);
+        return read_txn(ctx, &txn, caller.metadata).map(Disposition::Reply);
     }
-    ctx.queue_linearizable_read(caller.to, ReadOperation::Txn(txn, info));
+    ctx.queue_linearizable_read(caller.to, ReadOperation::Txn(txn, caller.metadata.clone()));
     Ok(Disposition::Wait)
 }
 
@@ -93,18 +92,23 @@ fn compact(
     caller: Caller<'_>,
     compaction: CompactionRequest,
 ) -> ServiceResult {
+    // Not checked when it is applied, where members of different releases would disagree.
+    if ctx.flags.profile >= Profile::V3_6 {
+        ctx.check_admin(caller.metadata)?;
+    }
     let request =
         InternalRaftRequest { compaction: Some(compaction), ..InternalRaftRequest::default() };
     ctx.propose(caller, request)
 }
 
-/// Checks permissions at read time, with the auth revision of the request. The CORRUPT alarm is not
+/// Checks permissions at read time. The CORRUPT alarm is not
 /// checked: it blocks only requests that go through the log, and reads do not.
 pub(super) fn read_range(
     ctx: &mut ServiceContext<'_>,
     request: &RangeRequest,
-    info: &AuthInfo,
+    metadata: &Metadata,
 ) -> Result<Body, Status> {
+    let info = &ctx.auth_info(metadata)?.unwrap_or_default();
     ctx.counters.ranges += 1;
     let state = &ctx.state;
     state.auth().check_range(info, request)?;
@@ -115,8 +119,9 @@ pub(super) fn read_range(
 pub(super) fn read_txn(
     ctx: &mut ServiceContext<'_>,
     request: &TxnRequest,
-    info: &AuthInfo,
+    metadata: &Metadata,
 ) -> Result<Body, Status> {
+    let info = &ctx.auth_info(metadata)?.unwrap_or_default();
     ctx.counters.ranges += 1;
     let state = &ctx.state;
     state.auth().check_txn(info, request, &|id| state.lease_keys(id))?;

@@ -5,17 +5,18 @@
 use auth::AuthStore;
 use bytes::Bytes;
 use mvcc::lease::Renewal;
+use prost::Message as _;
 use proto::etcdserverpb::{
     InternalRaftRequest, LeaseCheckpoint, LeaseCheckpointRequest, LeaseGrantRequest,
-    LeaseKeepAliveResponse, LeaseLeasesResponse, LeaseRevokeRequest, LeaseStatus,
-    LeaseTimeToLiveRequest,
+    LeaseKeepAliveRequest, LeaseKeepAliveResponse, LeaseLeasesResponse, LeaseRevokeRequest,
+    LeaseStatus, LeaseTimeToLiveRequest,
 };
-use proto::method;
+use proto::{Metadata, Status, error, method};
 
 use super::context::ServiceContext;
 use super::proposals::{Recipient, Waiter};
 use super::{Caller, Disposition, ServiceResult, decode, unknown_method_error};
-use crate::body::Body;
+use crate::body::{Body, HeaderKind};
 use crate::{CallId, MemberBug};
 
 pub(super) fn handle_call(
@@ -44,6 +45,10 @@ pub(super) fn handle_call(
             let leases = if request.keys { &lease_ids[..] } else { &[] };
             ctx.check_lease_keys(caller.metadata, leases, AuthStore::check_lease_time_to_live)?;
             Ok(Disposition::ForwardToLeader(method::lease::LEASE_TIME_TO_LIVE, body))
+        }
+        // Only the gateway makes a unary call of it.
+        method::lease::LEASE_KEEP_ALIVE if matches!(caller.to, Recipient::Http(_)) => {
+            keep_alive(ctx, caller.metadata, decode::<LeaseKeepAliveRequest>(body)?.id)
         }
         method::lease::LEASE_LEASES => {
             let all = ctx.state.lessor().lease_ids();
@@ -81,6 +86,37 @@ pub(super) fn time_to_live(ctx: &ServiceContext<'_>, request: &LeaseTimeToLiveRe
     let mut response = mvcc::request::lease_time_to_live(store, lessor, request, ctx.now);
     response.header = None;
     Body::new(&response)
+}
+
+/// Checks that the caller may renew the lease, and sends the keep-alive to the leader.
+pub(super) fn keep_alive(
+    ctx: &mut ServiceContext<'_>,
+    metadata: &Metadata,
+    id: i64,
+) -> ServiceResult {
+    ctx.check_lease_keys(metadata, &[id], AuthStore::check_lease_revoke)?;
+    Ok(forward_keep_alive(id))
+}
+
+pub(super) fn forward_keep_alive(id: i64) -> Disposition {
+    let body = LeaseKeepAliveRequest { id }.encode_to_vec().into();
+    Disposition::ForwardToLeader(method::lease::LEASE_KEEP_ALIVE, body)
+}
+
+/// An unknown lease is reported with a TTL of 0. The header has the revision from before the
+/// renewal, so that a success never carries a revision at which the lease is already revoked.
+pub(super) fn keep_alive_response(
+    id: i64,
+    revision: i64,
+    result: Result<Body, Status>,
+) -> Result<Body, Status> {
+    let bytes = match result {
+        Err(status) if status == error::lease_not_found() => {
+            LeaseKeepAliveResponse { header: None, id, ttl: 0 }.encode_to_vec()
+        }
+        result => result?.bytes,
+    };
+    Ok(Body { header: HeaderKind::Revision(revision), bytes })
 }
 
 /// Keep-alives for expired leases, which wait until the lease is revoked.

@@ -26,6 +26,7 @@ mod ids;
 mod kv;
 mod lease;
 mod maintenance;
+mod parked;
 mod proposals;
 mod publish;
 mod quota;

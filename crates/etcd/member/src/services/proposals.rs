@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 
 use proto::etcdserverpb::AuthenticateRequest;
 
+use super::forward::ForwardId;
 use crate::conf_change::Change;
 use crate::{CallId, Micros};
 
@@ -28,10 +29,12 @@ pub(super) enum Recipient {
         peer: u64,
         number: u64,
     },
+    /// A request for the leader that waits for a read index.
+    Forwarder(ForwardId),
 }
 
 impl Recipient {
-    /// The client call that it belongs to; `None` for a peer.
+    /// The client call that it belongs to; `None` for a peer and for the forwarder.
     pub(super) fn call_id(self) -> Option<CallId> {
         match self {
             Recipient::Call(call)
@@ -39,7 +42,7 @@ impl Recipient {
             | Recipient::RangeStream(call)
             | Recipient::Recipe(call)
             | Recipient::Http(call) => Some(call),
-            Recipient::Peer { .. } => None,
+            Recipient::Peer { .. } | Recipient::Forwarder(_) => None,
         }
     }
 }

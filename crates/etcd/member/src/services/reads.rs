@@ -10,8 +10,8 @@
 
 use std::collections::VecDeque;
 
-use auth::AuthInfo;
 use prost::Message as _;
+use proto::Metadata;
 use proto::etcdserverpb::{AuthenticateRequest, RangeRequest, RangeResponse, TxnRequest};
 
 use super::context::ServiceContext;
@@ -27,14 +27,17 @@ pub(super) struct PendingRead {
     pub(super) deadline_us: Micros,
 }
 
-/// The read to perform once the read index is applied.
+/// The read to perform once the read index is applied. Only then is the caller identified, since a
+/// change of its user or roles may be among the entries that are still to be applied.
 pub(super) enum ReadOperation {
-    Range(RangeRequest, AuthInfo),
+    Range(RangeRequest, Metadata),
     /// A read-only transaction.
-    Txn(TxnRequest, AuthInfo),
+    Txn(TxnRequest, Metadata),
     MemberList,
     /// A password check, before the login is proposed.
     Password(AuthenticateRequest),
+    /// Nothing is read; the read index itself shows that this member still leads.
+    Leadership,
 }
 
 impl PendingRead {
@@ -60,7 +63,9 @@ impl PendingRead {
             ReadOperation::Txn(txn, _) => {
                 ("read-only txn ", LoggableRequest(txn).to_string(), size)
             }
-            ReadOperation::MemberList | ReadOperation::Password(_) => return,
+            ReadOperation::MemberList | ReadOperation::Password(_) | ReadOperation::Leadership => {
+                return;
+            }
         };
         ctx.counters.slow_applies += 1;
         let took = Duration(took_us);

@@ -13,10 +13,11 @@ use super::compactor::{self, Compactor};
 use super::concurrency::Recipes;
 use super::context::ServiceContext;
 use super::corruption::CorruptionChecker;
-use super::forward::Forwarder;
+use super::forward::{self, ForwardedRequest, Forwarder};
 use super::http::HttpService;
 use super::lease::PendingRenewals;
 use super::maintenance::LeaderTransfers;
+use super::parked::{self, Parked, ParkedRequest};
 use super::proposals::{Recipient, Waiter};
 use super::publish::Publication;
 use super::reads::ReadOperation;
@@ -32,7 +33,7 @@ use crate::conf_change::Change;
 use crate::log::Duration;
 use crate::peer_message::PeerMessage;
 use crate::state::{self, Outcome};
-use crate::{CallId, LogMessage, MemberConfig, Micros, limits};
+use crate::{CallId, EtcdBug, LogMessage, MemberConfig, Micros, limits};
 
 /// All services of a running member, with their state.
 pub(crate) struct Services {
@@ -41,6 +42,7 @@ pub(crate) struct Services {
     pub(super) watch: WatchService,
     pub(super) recipes: Recipes,
     pub(super) http: HttpService,
+    pub(super) parked: Parked,
     forwarder: Forwarder,
     renewals: PendingRenewals,
     transfers: LeaderTransfers,
@@ -49,8 +51,8 @@ pub(crate) struct Services {
     publication: Publication,
     /// When the current attempt to publish counts as failed.
     publish_deadline_us: Micros,
-    /// This member is the primary lessor.
-    is_primary: bool,
+    /// The term in which this member is the primary lessor.
+    primary_term: Option<u64>,
 }
 
 /// The result of an applied v3 entry.
@@ -77,6 +79,7 @@ impl Services {
             watch: WatchService::new(flags),
             recipes: Recipes::default(),
             http: HttpService::new(now),
+            parked: Parked::default(),
             forwarder: Forwarder::default(),
             renewals: PendingRenewals::default(),
             transfers: LeaderTransfers::default(),
@@ -84,7 +87,7 @@ impl Services {
             versions: Versions::default(),
             publication: Publication::default(),
             publish_deadline_us: now + flags.request_timeout_us(),
-            is_primary: false,
+            primary_term: None,
         })
     }
 
@@ -125,6 +128,15 @@ impl Services {
         request: Bytes,
     ) -> ServiceResult {
         admit_call(ctx, method, caller.metadata, &request)?;
+        if let Some(index) = parked::login_index(ctx, method, caller.metadata)
+            && let Some(call) = caller.to.call_id()
+        {
+            let metadata = caller.metadata.clone();
+            let parked =
+                ParkedRequest::Call { to: caller.to, method: method.into(), metadata, request };
+            self.parked.add(call, index, parked);
+            return Ok(Disposition::Wait);
+        }
         let service = method.rsplit_once('/').map_or("", |(service, _)| service);
         match service {
             "/etcdserverpb.KV" => kv::handle_call(ctx, caller, method, request),
@@ -149,6 +161,7 @@ impl Services {
         }
         // etcd counts a proposal as failed when its context ends, whether by timeout or cancellation.
         ctx.counters.proposals_failed += ctx.requests.cancel(call) as u64;
+        self.parked.cancel(call);
         self.forwarder.cancel(call);
         self.renewals.cancel(call);
         self.transfers.cancel(call);
@@ -189,7 +202,10 @@ impl Services {
     /// Advances all services by one tick.
     pub(crate) fn tick(&mut self, ctx: &mut ServiceContext<'_>, ticks: u64) {
         self.expire_requests(ctx);
-        self.retry_forwards(ctx);
+        for (to, status) in self.forwarder.tick(ctx) {
+            self.send_result(ctx, to, 0, Err(status));
+        }
+        self.serve_forwards(ctx);
         self.http.tick(ctx);
         self.expire_gateway_calls(ctx);
         self.tls.tick(ctx);
@@ -276,9 +292,13 @@ impl Services {
     /// Must precede proposing. A deposed leader would otherwise forward revocations to its successor,
     /// for leases that clients have renewed there (etcd issue 15247).
     pub(crate) fn abandon_proposals_of_deposed_lessor(&self, ctx: &mut ServiceContext<'_>) {
-        if self.is_primary && !ctx.raft.is_leader() {
+        if self.is_deposed_lessor(ctx) {
             ctx.requests.proposals.abandon(|waiter| *waiter == Waiter::Lessor);
         }
+    }
+
+    fn is_deposed_lessor(&self, ctx: &ServiceContext<'_>) -> bool {
+        self.primary_term.is_some_and(|term| !ctx.raft.is_leader() || term != ctx.raft.term())
     }
 
     /// A new leader was elected: fails the reads that were sent to the previous one.
@@ -291,24 +311,30 @@ impl Services {
         }
     }
 
-    /// The role may have changed: promotes or demotes the lessor, whose primary is the leader.
+    /// The role, the term or the leader has changed.
     pub(crate) fn on_role_changed(&mut self, ctx: &mut ServiceContext<'_>) {
-        let leads = ctx.raft.is_leader();
-        if leads == self.is_primary {
-            return;
-        }
-        self.is_primary = leads;
-        if leads {
-            return ctx.state.promote_lessor(ctx.now, ctx.flags.election_timeout_us());
-        }
-        ctx.state.demote_lessor();
-        // Waiting renewals go to the next leader.
-        for (id, to) in self.renewals.take_all() {
-            match to {
-                Recipient::Peer { .. } => self.send_result(ctx, to, 0, Err(error::not_leader())),
-                to => self.renew_lease(ctx, to, id),
+        self.forwarder.on_role_changed(ctx);
+        if self.is_deposed_lessor(ctx) {
+            self.primary_term = None;
+            ctx.state.demote_lessor();
+            // Waiting renewals go to the next leader.
+            for (id, to) in self.renewals.take_all() {
+                self.handle_service_result(ctx, to, Ok(lease::forward_keep_alive(id)));
             }
         }
+        if ctx.raft.is_leader() && ctx.bug == Some(EtcdBug::LessorPromotedEarly) {
+            self.promote_lessor(ctx);
+        }
+    }
+
+    pub(crate) fn is_primary_lessor(&self) -> bool {
+        self.primary_term.is_some()
+    }
+
+    /// This leader has applied all entries of earlier terms, so it knows every lease.
+    pub(crate) fn promote_lessor(&mut self, ctx: &mut ServiceContext<'_>) {
+        self.primary_term = Some(ctx.raft.term());
+        ctx.state.promote_lessor(ctx.now, ctx.flags.election_timeout_us());
     }
 
     /// The first entry of this leader's term is applied (`forceVersionC`).
@@ -322,14 +348,15 @@ impl Services {
     pub(crate) fn answer_reads(&mut self, ctx: &mut ServiceContext<'_>) {
         for read in ctx.requests.reads.take_ready(ctx.state.applied_index()) {
             let answer = match &read.operation {
-                ReadOperation::Range(request, info) => {
-                    kv::read_range(ctx, request, info).map(Disposition::Reply)
+                ReadOperation::Range(request, metadata) => {
+                    kv::read_range(ctx, request, metadata).map(Disposition::Reply)
                 }
-                ReadOperation::Txn(request, info) => {
-                    kv::read_txn(ctx, request, info).map(Disposition::Reply)
+                ReadOperation::Txn(request, metadata) => {
+                    kv::read_txn(ctx, request, metadata).map(Disposition::Reply)
                 }
                 ReadOperation::MemberList => Ok(Disposition::Reply(cluster::member_list_body(ctx))),
                 ReadOperation::Password(request) => auth::log_in(ctx, read.to, request.clone()),
+                ReadOperation::Leadership => Ok(Disposition::Reply(Body::default())),
             };
             if let Ok(Disposition::Reply(body)) = &answer {
                 read.log_if_slow(ctx, Ok(body));
@@ -464,11 +491,11 @@ impl Services {
         body: &[u8],
     ) {
         let to = Recipient::Peer { peer, number };
-        if ctx.raft.is_leader() {
-            return self.serve_as_leader(ctx, to, method, body);
-        }
-        // This member is no longer the leader; the peer will retry with the next one.
-        self.send_result(ctx, to, 0, Err(error::not_leader()));
+        let answer = match forward::METHODS.into_iter().find(|known| *known == method) {
+            Some(method) => Ok(Disposition::ForwardToLeader(method, Bytes::copy_from_slice(body))),
+            None => Err(unknown_method_error(method)),
+        };
+        self.handle_service_result(ctx, to, answer);
     }
 
     /// The leader has answered.
@@ -483,31 +510,22 @@ impl Services {
         }
     }
 
-    /// Resends forwarded requests after a leader change, and fails those that have timed out.
-    fn retry_forwards(&mut self, ctx: &mut ServiceContext<'_>) {
-        for forwarded in self.forwarder.take_expired(ctx.now) {
-            self.send_result(ctx, forwarded.to, 0, Err(error::timeout()));
+    /// Moves the requests for the leader on. Returns whether this member has served any.
+    pub(crate) fn serve_forwards(&mut self, ctx: &mut ServiceContext<'_>) -> bool {
+        let servable = self.forwarder.take_servable(ctx);
+        let any = !servable.is_empty();
+        for request in servable {
+            self.serve_as_leader(ctx, request);
         }
-        for number in self.forwarder.pending_numbers() {
-            self.forward_to_leader(ctx, number);
-        }
-    }
-
-    fn forward_to_leader(&mut self, ctx: &mut ServiceContext<'_>, number: u64) {
-        if let Some(forwarded) = self.forwarder.send(ctx, number) {
-            self.serve_as_leader(ctx, forwarded.to, forwarded.method, &forwarded.body);
-        }
+        any
     }
 
     /// Serves a request that only the leader can handle.
-    fn serve_as_leader(
-        &mut self,
-        ctx: &mut ServiceContext<'_>,
-        to: Recipient,
-        method: &str,
-        body: &[u8],
-    ) {
+    fn serve_as_leader(&mut self, ctx: &mut ServiceContext<'_>, request: ForwardedRequest) {
+        let ForwardedRequest { to, method, body, .. } = request;
         let answer = match method {
+            // The peer will retry with the next leader.
+            _ if !ctx.raft.is_leader() => Err(error::not_leader()),
             method::lease::LEASE_KEEP_ALIVE => LeaseKeepAliveRequest::decode(body)
                 .map_err(|e| decode_error(&e))
                 .and_then(|request| self.renewals.renew(ctx, to, request.id)),
@@ -535,8 +553,9 @@ impl Services {
             Ok(Disposition::Reply(body)) => self.send_result(ctx, to, 0, Ok(body)),
             Ok(Disposition::Wait) => {}
             Ok(Disposition::ForwardToLeader(method, body)) => {
-                let number = self.forwarder.add(ctx, to, method, body);
-                self.forward_to_leader(ctx, number);
+                if let Some(request) = self.forwarder.add(ctx, to, method, body) {
+                    self.serve_as_leader(ctx, request);
+                }
             }
             Err(status) => self.send_result(ctx, to, 0, Err(status)),
         }
@@ -562,21 +581,14 @@ impl Services {
                 self.recipes.on_response(ctx, &mut self.watch, call, index, result)
             }
             Recipient::Http(call) => self.http.on_result(ctx, call, result),
+            // After a failure the request times out, or the change of leader starts it again.
+            Recipient::Forwarder(id) if result.is_ok() => self.forwarder.on_confirmed(id),
+            Recipient::Forwarder(_) => {}
             Recipient::Peer { peer, number } => {
                 let result = result.map(|body| body.bytes);
                 ctx.out.send_peer_message(peer, &PeerMessage::Response { number, result });
             }
         }
-    }
-
-    /// Asks the leader to renew a lease.
-    pub(super) fn renew_lease(&mut self, ctx: &mut ServiceContext<'_>, to: Recipient, id: i64) {
-        let body = LeaseKeepAliveRequest { id }.encode_to_vec().into();
-        self.handle_service_result(
-            ctx,
-            to,
-            Ok(Disposition::ForwardToLeader(method::lease::LEASE_KEEP_ALIVE, body)),
-        );
     }
 }
 

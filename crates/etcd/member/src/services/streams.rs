@@ -5,20 +5,20 @@
 
 use std::collections::VecDeque;
 
-use auth::AuthStore;
 use bytes::Bytes;
-use prost::Message as _;
-use proto::etcdserverpb::{LeaseKeepAliveRequest, LeaseKeepAliveResponse};
+
+use proto::etcdserverpb::LeaseKeepAliveRequest;
 use proto::{Code, Metadata, Profile, Status, error, method};
 
 use super::clients::StreamKind;
 use super::context::ServiceContext;
 use super::maintenance::snapshot;
+use super::parked::ParkedRequest;
 use super::proposals::Recipient;
 use super::routes::Services;
-use super::{Caller, decode, health, range_stream, unknown_method_error};
+use super::{Caller, decode, health, lease, range_stream, unknown_method_error};
 use crate::CallId;
-use crate::body::{Body, HeaderKind};
+use crate::body::Body;
 
 impl Services {
     pub(crate) fn open_stream(
@@ -31,7 +31,7 @@ impl Services {
         let kind = match method {
             method::watch::WATCH => StreamKind::Watch,
             method::lease::LEASE_KEEP_ALIVE => {
-                StreamKind::KeepAlive { queue: VecDeque::new(), closing: false }
+                StreamKind::KeepAlive { queue: VecDeque::new(), revision: 0, closing: false }
             }
             method::maintenance::SNAPSHOT => StreamKind::Snapshot,
             method::kv::RANGE_STREAM if ctx.flags.profile >= Profile::V3_7 => StreamKind::Range,
@@ -72,6 +72,9 @@ impl Services {
         call: CallId,
         message: Bytes,
     ) {
+        if let Some(index) = self.parked.stream_login_index(ctx, call) {
+            return self.parked.add(call, index, ParkedRequest::Message(message));
+        }
         let Some(stream) = ctx.clients.streams.get_mut(call) else { return };
         let result = match &mut stream.kind {
             StreamKind::Watch => self.watch.handle_request(ctx, call, message),
@@ -133,22 +136,20 @@ impl Services {
 
     fn renew_next(&mut self, ctx: &mut ServiceContext<'_>, call: CallId) {
         let Some(stream) = ctx.clients.streams.get_mut(call) else { return };
-        let StreamKind::KeepAlive { queue, closing } = &stream.kind else { return };
+        let StreamKind::KeepAlive { queue, revision, closing } = &mut stream.kind else { return };
         match queue.front().copied() {
             Some(id) => {
                 let metadata = stream.metadata.clone();
-                match ctx.check_lease_keys(&metadata, &[id], AuthStore::check_lease_revoke) {
-                    Ok(()) => self.renew_lease(ctx, Recipient::KeepAlive(call), id),
-                    Err(status) => self.on_keep_alive_result(ctx, call, Err(status)),
-                }
+                *revision = ctx.state.store().rev();
+                let answer = lease::keep_alive(ctx, &metadata, id);
+                self.handle_service_result(ctx, Recipient::KeepAlive(call), answer);
             }
             None if *closing => self.end_stream(ctx, call, Ok(Bytes::new())),
             None => {}
         }
     }
 
-    /// Handles the result of a renewal. An unknown lease is reported with a TTL of 0; any other
-    /// error ends the stream.
+    /// Handles the result of a renewal. An error ends the stream.
     pub(super) fn on_keep_alive_result(
         &mut self,
         ctx: &mut ServiceContext<'_>,
@@ -156,16 +157,12 @@ impl Services {
         result: Result<Body, Status>,
     ) {
         let Some(stream) = ctx.clients.streams.get_mut(call) else { return };
-        let StreamKind::KeepAlive { queue, .. } = &mut stream.kind else { return };
+        let StreamKind::KeepAlive { queue, revision, .. } = &mut stream.kind else { return };
         let Some(id) = queue.pop_front() else { return };
-        let bytes = match result {
-            Ok(body) => body.bytes,
-            Err(status) if status == error::lease_not_found() => {
-                LeaseKeepAliveResponse { header: None, id, ttl: 0 }.encode_to_vec()
-            }
+        let message = match lease::keep_alive_response(id, *revision, result) {
+            Ok(body) => ctx.with_header(body),
             Err(status) => return self.end_stream(ctx, call, Err(status)),
         };
-        let message = ctx.with_header(Body { header: HeaderKind::Current, bytes });
         self.http.send_stream_message(ctx, call, message);
         self.renew_next(ctx, call);
     }
@@ -173,10 +170,13 @@ impl Services {
     /// The client closed its side of the stream. A gRPC watch ends; pending keep-alives are
     /// answered first.
     pub(crate) fn close_send(&mut self, ctx: &mut ServiceContext<'_>, call: CallId) {
+        if let Some(index) = self.parked.stream_login_index(ctx, call) {
+            return self.parked.add(call, index, ParkedRequest::CloseSend);
+        }
         let Some(stream) = ctx.clients.streams.get_mut(call) else { return };
         let result = match &mut stream.kind {
             StreamKind::Watch if self.http.is_gateway_stream(call) => return,
-            StreamKind::KeepAlive { queue, closing } if !queue.is_empty() => {
+            StreamKind::KeepAlive { queue, closing, .. } if !queue.is_empty() => {
                 *closing = true;
                 return;
             }

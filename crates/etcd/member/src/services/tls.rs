@@ -73,19 +73,21 @@ impl TlsListener {
         }))
     }
 
-    /// Checks the listener's own certificate as if a client had presented it.
-    fn check_own_certificate(
+    /// Checks the gateway's certificate, by default the listener's own, like that of any client.
+    fn check_gateway_certificate(
         &self,
         ctx: &ServiceContext<'_>,
         version: u32,
     ) -> Result<(), Rejection> {
         let ServerConfig { key_pair, client_roots } = &self.sessions.config;
-        let Some((roots, leaf)) = client_roots.as_ref().zip(key_pair.chain.first()) else {
+        let separate = tls_policy::gateway_certificates(&self.info);
+        let chain = separate.as_ref().unwrap_or(&key_pair.chain);
+        let Some((roots, leaf)) = client_roots.as_ref().zip(chain.first()) else {
             return Ok(());
         };
         let now_s = ctx.unix_ns() / 1_000_000_000;
         let options = VerifyOptions { roots, host: None, now_s, usage: ExtKeyUsage::ClientAuth };
-        verify(&key_pair.chain, &options).map_err(|error| {
+        verify(chain, &options).map_err(|error| {
             tls_policy::reject(ctx.flags, version, &ClientAuthError::Refused(error))
         })?;
         tls_policy::check_allowed(&self.info, leaf)
@@ -205,8 +207,8 @@ impl Listeners {
         ctx.reply(call, result);
     }
 
-    /// Connects the HTTP gateway, unless it is connected. It dials the client listener with the
-    /// server's own certificate (`embed/serve.go`), which the listener may reject.
+    /// Connects the HTTP gateway, unless it is connected. It dials the client listener
+    /// (`embed/serve.go`), which may reject its certificate.
     pub(super) fn connect_gateway(
         &mut self,
         ctx: &mut ServiceContext<'_>,
@@ -218,7 +220,7 @@ impl Listeners {
             return Ok(());
         };
         let version = tls_policy::offer(ctx.flags, &tls.info).max_version;
-        let checked = tls.check_own_certificate(ctx, version);
+        let checked = tls.check_gateway_certificate(ctx, version);
         tls.is_gateway_connected = Some(checked.is_ok());
         checked.map_err(|Rejection { error, alert }| {
             let own = Connection { remote: Some(Ipv4Addr::LOCALHOST), ..connection };

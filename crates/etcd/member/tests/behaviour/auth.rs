@@ -11,8 +11,9 @@ use proto::etcdserverpb::{
     AuthRoleRevokePermissionResponse, AuthUserAddRequest, AuthUserAddResponse,
     AuthUserChangePasswordRequest, AuthUserChangePasswordResponse, AuthUserGrantRoleRequest,
     AuthUserGrantRoleResponse, AuthUserListRequest, AuthUserListResponse, HashKvRequest,
-    HashKvResponse, LeaseTimeToLiveRequest, LeaseTimeToLiveResponse, MemberAddRequest,
-    MemberAddResponse, PutResponse, RangeResponse, StatusRequest, StatusResponse, WatchResponse,
+    HashKvResponse, LeaseGrantRequest, LeaseGrantResponse, LeaseRevokeRequest, LeaseRevokeResponse,
+    LeaseTimeToLiveRequest, LeaseTimeToLiveResponse, MemberAddRequest, MemberAddResponse,
+    PutResponse, RangeResponse, StatusRequest, StatusResponse, WatchResponse,
 };
 use proto::http::Response;
 use proto::v3lockpb::{LockRequest, LockResponse};
@@ -42,8 +43,7 @@ fn add_user(
 }
 
 fn add_role(lab: &mut TestCluster, name: &str) {
-    let request = AuthRoleAddRequest { name: name.into() };
-    let _: AuthRoleAddResponse = lab.call(0, method::auth::ROLE_ADD, &request).unwrap();
+    add_role_as(lab, &Metadata::default(), 0, name);
 }
 
 fn grant_role(lab: &mut TestCluster, user: &str, role: &str) {
@@ -61,20 +61,28 @@ fn grant_request(name: &str, key: &str, range_end: &str) -> AuthRoleGrantPermiss
     AuthRoleGrantPermissionRequest { name: name.into(), perm: Some(perm) }
 }
 
-/// Root may do everything, alice reads and writes a to b.
-pub(super) fn cluster_with_auth(members: usize) -> (TestCluster, Metadata, Metadata) {
-    let mut lab = TestCluster::with_config(members, |config| config.client_cert_auth = true);
-    add_user(&mut lab, "root", "r").unwrap();
-    add_role(&mut lab, "root");
-    grant_role(&mut lab, "root", "root");
-    add_user(&mut lab, "alice", "a").unwrap();
-    add_role(&mut lab, "ab");
+pub(super) fn add_role_as(lab: &mut TestCluster, caller: &Metadata, at: usize, name: &str) {
+    let request = AuthRoleAddRequest { name: name.into() };
+    let _: AuthRoleAddResponse = lab.call_as(caller, at, method::auth::ROLE_ADD, &request).unwrap();
+}
+
+/// Returns the tokens of root, who may do everything, and of alice, who reads and writes a to b.
+pub(super) fn enable_auth(lab: &mut TestCluster) -> (Metadata, Metadata) {
+    add_user(lab, "root", "r").unwrap();
+    add_role(lab, "root");
+    grant_role(lab, "root", "root");
+    add_user(lab, "alice", "a").unwrap();
+    add_role(lab, "ab");
     let _: AuthRoleGrantPermissionResponse =
         lab.call(0, method::auth::ROLE_GRANT_PERMISSION, &grant_request("ab", "a", "c")).unwrap();
-    grant_role(&mut lab, "alice", "ab");
-    enable(&mut lab).unwrap();
-    let root = lab.log_in(0, "root", "r").unwrap();
-    let alice = lab.log_in(0, "alice", "a").unwrap();
+    grant_role(lab, "alice", "ab");
+    enable(lab).unwrap();
+    (lab.log_in(0, "root", "r").unwrap(), lab.log_in(0, "alice", "a").unwrap())
+}
+
+pub(super) fn cluster_with_auth(members: usize) -> (TestCluster, Metadata, Metadata) {
+    let mut lab = TestCluster::with_config(members, |config| config.client_cert_auth = true);
+    let (root, alice) = enable_auth(&mut lab);
     (lab, root, alice)
 }
 
@@ -287,9 +295,15 @@ fn a_provided_token_survives_a_restart_but_not_a_change_of_users() {
     restart(&mut lab);
     put_as(&mut lab, &alice, 0, "a").unwrap();
     assert_eq!(put_as(&mut lab, &alice, 0, "x"), Err(error::permission_denied()));
-    let role = AuthRoleAddRequest { name: "new".into() };
-    let _: AuthRoleAddResponse = lab.call_as(&root, 0, method::auth::ROLE_ADD, &role).unwrap();
+    let grant = LeaseGrantRequest { id: 7, ttl: 60 };
+    let _: LeaseGrantResponse = lab.call_as(&root, 0, method::lease::LEASE_GRANT, &grant).unwrap();
+    let _: PutResponse = lab.call_as(&root, 0, method::kv::PUT, &put_leased("a", "v", 7)).unwrap();
+    add_role_as(&mut lab, &root, 0, "new");
     assert_eq!(put_as(&mut lab, &alice, 0, "a"), Err(error::auth_old_revision()));
+    // Root's old token still revokes a lease with keys.
+    let revoke = LeaseRevokeRequest { id: 7 };
+    let _: LeaseRevokeResponse =
+        lab.call_as(&root, 0, method::lease::LEASE_REVOKE, &revoke).unwrap();
 }
 
 #[test]

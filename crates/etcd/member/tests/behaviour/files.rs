@@ -225,7 +225,8 @@ fn a_wal_without_a_member_id_fails_startup_as_in_etcd() {
             Some("read wal error (wal: snapshot mismatch) and cannot be repaired"),
         ),
     ] {
-        let (_, ended) = restart_with_edits(|files| drop(files.insert(WAL.into(), log)));
+        // Beside a database, a log without entries is refused for that reason.
+        let (_, ended) = restart_with_edits(|files| *files = [(WAL.into(), log)].into());
         assert_eq!(ended.as_deref(), text, "{case}");
     }
     let (_, ended) = restart_with_edits(|files| {

@@ -12,7 +12,11 @@ use crate::support::{S, TestCluster};
 
 /// Posts JSON to a path below `/v3/`, with a streamed response.
 fn post(lab: &mut TestCluster, path: &str, body: &Value) -> CallId {
-    let call = lab.open_stream(0, METHOD);
+    post_at(lab, 0, path, body)
+}
+
+pub(super) fn post_at(lab: &mut TestCluster, at: usize, path: &str, body: &Value) -> CallId {
+    let call = lab.open_stream(at, METHOD);
     lab.send_message(call, &parse_curl_args(&format!("-XPOST /v3/{path} -d {body}")));
     call
 }
@@ -22,7 +26,7 @@ fn parse(line: &[u8]) -> Value {
 }
 
 /// The status and the JSON values that have arrived, if the response has begun.
-fn response(lab: &mut TestCluster, call: CallId) -> Option<(u32, Vec<Value>)> {
+pub(super) fn response(lab: &mut TestCluster, call: CallId) -> Option<(u32, Vec<Value>)> {
     lab.run_for(S);
     let mut pieces = lab.receive_bytes(call).into_iter();
     let head: Response = prost::Message::decode(pieces.next()?).unwrap();
@@ -31,7 +35,11 @@ fn response(lab: &mut TestCluster, call: CallId) -> Option<(u32, Vec<Value>)> {
 }
 
 fn call(lab: &mut TestCluster, path: &str, body: &Value) -> (u32, Value) {
-    let call = post(lab, path, body);
+    call_at(lab, 0, path, body)
+}
+
+pub(super) fn call_at(lab: &mut TestCluster, at: usize, path: &str, body: &Value) -> (u32, Value) {
+    let call = post_at(lab, at, path, body);
     let (status, mut values) = response(lab, call).unwrap();
     assert!(values.len() == 1 && has_ended(lab, call), "{path}: {values:?}");
     (status, values.remove(0))

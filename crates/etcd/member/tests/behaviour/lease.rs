@@ -14,7 +14,7 @@ fn put_with_lease(lab: &mut TestCluster, key: &str, lease: i64) {
 }
 
 /// Renews once on a new stream and returns the TTL in the response.
-fn renew(lab: &mut TestCluster, at: usize, lease: i64) -> i64 {
+pub(super) fn renew(lab: &mut TestCluster, at: usize, lease: i64) -> i64 {
     let call = lab.open_stream(at, method::lease::LEASE_KEEP_ALIVE);
     lab.send_message(call, &keep_alive(lease));
     lab.close_send(call);

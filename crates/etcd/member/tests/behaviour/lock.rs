@@ -1,6 +1,6 @@
 //! The Lock service.
 
-use member::CallId;
+use member::{CallId, Profile};
 use proto::v3lockpb::{LockRequest, LockResponse, UnlockRequest, UnlockResponse};
 use proto::{Code, Status, method};
 
@@ -85,18 +85,20 @@ fn the_lock_passes_on_when_its_holders_lease_ends() {
 }
 
 #[test]
-fn a_waiter_whose_lease_expired_fails_when_its_turn_comes() {
-    let mut lab = TestCluster::new(1);
-    lab.grant(0, 1, 60);
-    lab.grant(0, 2, 3);
-    let first = lock(&mut lab, 0, 1);
-    let held: LockResponse = lab.await_response(first).unwrap();
-    let second = lock(&mut lab, 0, 2);
-    lab.run_for(6 * S);
-    assert!(is_waiting(&mut lab, second));
-    unlock(&mut lab, 0, &held.key).unwrap();
+fn issue_9921_a_waiter_whose_lease_expired_fails_when_its_turn_comes_since_3_5() {
     let expired = status(Code::Unknown, "mutex: session is expired");
-    assert_eq!(lab.await_response::<LockResponse>(second), Err(expired));
+    for (profile, expected) in [(Profile::V3_4, Ok(())), (Profile::V3_5, Err(expired))] {
+        let mut lab = TestCluster::with_config(1, |config| config.profile = profile);
+        lab.grant(0, 1, 60);
+        lab.grant(0, 2, 3);
+        let first = lock(&mut lab, 0, 1);
+        let held: LockResponse = lab.await_response(first).unwrap();
+        let second = lock(&mut lab, 0, 2);
+        lab.run_for(6 * S);
+        assert!(is_waiting(&mut lab, second));
+        unlock(&mut lab, 0, &held.key).unwrap();
+        assert_eq!(lab.await_response::<LockResponse>(second).map(drop), expected);
+    }
 }
 
 #[test]

@@ -13,7 +13,7 @@ use serde_json::Value;
 use crate::support::build::{get, put, status};
 use crate::support::{S, TestCluster, member_name, tables};
 
-fn add(
+pub(super) fn add(
     lab: &mut TestCluster,
     at: usize,
     url: &str,
@@ -27,16 +27,24 @@ fn remove(lab: &mut TestCluster, at: usize, id: u64) -> Result<MemberRemoveRespo
     lab.call(at, method::cluster::MEMBER_REMOVE, &MemberRemoveRequest { id })
 }
 
-fn update(lab: &mut TestCluster, id: u64, urls: &[&str]) -> Result<MemberUpdateResponse, Status> {
+pub(super) fn update(
+    lab: &mut TestCluster,
+    id: u64,
+    urls: &[&str],
+) -> Result<MemberUpdateResponse, Status> {
     let peer_ur_ls = urls.iter().map(|url| (*url).to_owned()).collect();
     lab.call(0, method::cluster::MEMBER_UPDATE, &MemberUpdateRequest { id, peer_ur_ls })
 }
 
-fn promote(lab: &mut TestCluster, at: usize, id: u64) -> Result<MemberPromoteResponse, Status> {
+pub(super) fn promote(
+    lab: &mut TestCluster,
+    at: usize,
+    id: u64,
+) -> Result<MemberPromoteResponse, Status> {
     lab.call(at, method::cluster::MEMBER_PROMOTE, &MemberPromoteRequest { id })
 }
 
-fn list(lab: &mut TestCluster, at: usize) -> MemberListResponse {
+pub(super) fn list(lab: &mut TestCluster, at: usize) -> MemberListResponse {
     let request = MemberListRequest { linearizable: true };
     lab.call(at, method::cluster::MEMBER_LIST, &request).unwrap()
 }

@@ -20,12 +20,12 @@ const MS: u64 = 1_000;
 const PROGRESS_REQUEST: WatchRequest =
     WatchRequest { request_union: Some(RequestUnion::ProgressRequest(WatchProgressRequest {})) };
 
-fn cluster(members: usize, profile: Profile) -> TestCluster {
+pub(super) fn cluster(members: usize, profile: Profile) -> TestCluster {
     TestCluster::with_config(members, |config| config.profile = profile)
 }
 
 /// A member that misses more than a few entries needs a snapshot.
-fn snapshot_often(config: &mut MemberConfig) {
+pub(super) fn snapshot_often(config: &mut MemberConfig) {
     config.profile = Profile::V3_7;
     config.snapshot_count = 10;
     config.snapshot_catchup_entries = 5;
@@ -54,7 +54,7 @@ fn compact_at_deletion(lab: &mut TestCluster) {
 }
 
 /// Every member's revision, once the cluster has settled.
-fn revisions(lab: &mut TestCluster) -> Vec<i64> {
+pub(super) fn revisions(lab: &mut TestCluster) -> Vec<i64> {
     lab.settle();
     (0..lab.members.len()).map(|at| lab.status(at).revision).collect()
 }

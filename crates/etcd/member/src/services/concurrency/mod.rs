@@ -123,7 +123,9 @@ impl Recipes {
         body: Bytes,
     ) -> ServiceResult {
         let recipe: Box<dyn Recipe + Send> = match method {
-            method::lock::LOCK => Box::new(queue::QueueWaiter::lock(decode(body)?)),
+            method::lock::LOCK => {
+                Box::new(queue::QueueWaiter::lock(decode(body)?, ctx.flags.profile))
+            }
             method::lock::UNLOCK => Box::new(one_shot::OneShot::unlock(decode(body)?)),
             method::election::CAMPAIGN => Box::new(queue::QueueWaiter::campaign(decode(body)?)),
             method::election::PROCLAIM => Box::new(one_shot::OneShot::proclaim(decode(body)?)?),

@@ -7,6 +7,7 @@
 //! its caller disconnected.
 
 use bytes::Bytes;
+use proto::Profile;
 use proto::Status;
 use proto::etcdserverpb::response_op::Response;
 use proto::etcdserverpb::{
@@ -57,12 +58,15 @@ pub(super) struct QueueWaiter {
     header: Option<ResponseHeader>,
     /// The log index of that write.
     index: u64,
+    /// Since 3.5 a lock is not given to a waiter whose lease has expired (etcd issue 9921).
+    checks_own_key: bool,
     step: Step,
 }
 
 impl QueueWaiter {
-    pub(super) fn lock(request: LockRequest) -> Self {
-        QueueWaiter::new(Goal::Lock, request.name, request.lease)
+    pub(super) fn lock(request: LockRequest, profile: Profile) -> Self {
+        let checks_own_key = profile >= Profile::V3_5;
+        QueueWaiter { checks_own_key, ..QueueWaiter::new(Goal::Lock, request.name, request.lease) }
     }
 
     pub(super) fn campaign(request: CampaignRequest) -> Self {
@@ -73,7 +77,18 @@ impl QueueWaiter {
         let prefix = requests::queue_prefix(&name);
         let key = Bytes::new();
         let header = None;
-        QueueWaiter { goal, name, prefix, lease, key, rev: 0, header, index: 0, step: Step::Grant }
+        QueueWaiter {
+            goal,
+            name,
+            prefix,
+            lease,
+            key,
+            rev: 0,
+            header,
+            index: 0,
+            checks_own_key: false,
+            step: Step::Grant,
+        }
     }
 
     /// Puts the caller's key, unless this lease already has one in the queue.
@@ -140,7 +155,7 @@ impl QueueWaiter {
             self.step = Step::WatchPredecessor;
             return vec![RecipeAction::Watch(requests::watch(&before.key, revision))];
         }
-        if matches!(self.goal, Goal::Lock) {
+        if self.checks_own_key {
             self.step = Step::CheckOwnKey;
             return vec![RecipeAction::Request(RecipeRequest::Range(requests::get(&self.key)))];
         }

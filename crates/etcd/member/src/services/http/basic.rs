@@ -1,6 +1,5 @@
 //! `/version`, `/health` and `/debug/vars` (`etcdhttp/base.go`, `etcdhttp/metrics.go`).
 
-use auth::AuthInfo;
 use primitives::Role;
 use proto::Profile;
 use proto::etcdserverpb::{AlarmType, RangeRequest, Request};
@@ -56,7 +55,7 @@ impl HttpService {
         }
         let range = RangeRequest { keys_only: true, limit: 1, ..RangeRequest::default() };
         // The read has no credentials.
-        ctx.queue_linearizable_read(to, ReadOperation::Range(range, AuthInfo::default()));
+        ctx.queue_linearizable_read(to, ReadOperation::Range(range, proto::Metadata::default()));
         None
     }
 }

@@ -6,20 +6,22 @@
 
 use bytes::Bytes;
 use prost::Message as _;
+use proto::etcdserverpb::LeaseKeepAliveRequest;
 use proto::http::{OPEN_BODY, Request, WEBSOCKET, header, parse_grpc_timeout_us};
 use proto::json;
 use proto::{Code, Metadata, Profile, Status, method};
 
 use super::gateway_json::take_message;
 use super::{HttpResponse, HttpService, PendingCall};
+use crate::services::Caller;
 use crate::services::clients::StreamKind;
 use crate::services::concurrency::GatewayOutput;
 use crate::services::context::ServiceContext;
 use crate::services::maintenance::snapshot;
+use crate::services::parked::{ParkedRequest, login_index};
 use crate::services::proposals::Recipient;
 use crate::services::routes::Services;
 use crate::services::streams::admit_stream;
-use crate::services::{Caller, Disposition};
 use crate::{CallId, Micros};
 
 /// Paths below `/v3/`, each with its gRPC method and the release that introduced it.
@@ -210,28 +212,34 @@ impl Services {
         {
             let stream = PendingCall::GatewayStream { input: None, output, has_head: false };
             self.http.pending.insert(call, stream);
-            return self.start_gateway_stream(ctx, call, method, &metadata, request);
+            return self.start_gateway_stream(ctx, call, method, metadata, request);
         }
-        let is_stream = method == method::lease::LEASE_KEEP_ALIVE;
-        self.http.pending.insert(call, PendingCall::Gateway { output, is_stream });
         let to = Recipient::Http(call);
-        let answer = if is_stream {
-            Ok(Disposition::ForwardToLeader(method, request))
+        let pending = if method == method::lease::LEASE_KEEP_ALIVE {
+            let id = LeaseKeepAliveRequest::decode(request.clone()).unwrap_or_default().id;
+            PendingCall::GatewayKeepAlive { id, revision: ctx.state.store().rev() }
         } else {
-            self.dispatch(ctx, Caller { to, metadata: &metadata }, method, request)
+            PendingCall::Gateway { output }
         };
+        self.http.pending.insert(call, pending);
+        let answer = self.dispatch(ctx, Caller { to, metadata: &metadata }, method, request);
         self.handle_service_result(ctx, to, answer);
     }
 
     /// Starts a snapshot or an election's observer.
-    fn start_gateway_stream(
+    pub(in crate::services) fn start_gateway_stream(
         &mut self,
         ctx: &mut ServiceContext<'_>,
         call: CallId,
-        method: &str,
-        metadata: &Metadata,
+        method: &'static str,
+        metadata: Metadata,
         request: Bytes,
     ) {
+        if let Some(index) = login_index(ctx, method, &metadata) {
+            let request = ParkedRequest::GatewayStream { method, metadata, request };
+            return self.parked.add(call, index, request);
+        }
+        let metadata = &metadata;
         let is_snapshot = method == method::maintenance::SNAPSHOT;
         let admitted = if ctx.clients.streams.is_http(call) {
             admit_stream(ctx, is_snapshot, metadata)
@@ -354,8 +362,11 @@ impl HttpService {
     ) {
         let profile = ctx.flags.profile;
         let page = match (self.pending.get(&call), result) {
-            (Some(PendingCall::Gateway { output, .. }), result) => {
-                to_http_response(profile, output, false, result)
+            (Some(PendingCall::Gateway { output }), result) => {
+                to_http_response(profile, output, result)
+            }
+            (Some(PendingCall::GatewayKeepAlive { .. }), result) => {
+                keep_alive_response(profile, result)
             }
             (Some(PendingCall::GatewayStream { has_head: true, .. }), result) => {
                 if let Err(status) = result {
@@ -429,15 +440,24 @@ fn status_text(http: u32) -> &'static str {
 pub(super) fn to_http_response(
     profile: Profile,
     output: &str,
-    wraps: bool,
+
     result: Result<Bytes, Status>,
 ) -> HttpResponse {
     match result.map(|bytes| json::from_bytes(output, &bytes)) {
-        Ok(Some(json)) if wraps => HttpResponse::json(200, format!("{{\"result\":{json}}}\n"))
-            .chunked()
-            .with_grpc_headers(),
         Ok(json) => HttpResponse::json(200, json.unwrap_or_default()).with_grpc_headers(),
         Err(status) => error_response(profile, &status),
+    }
+}
+
+/// A keep-alive stream with one result, as a single response.
+pub(super) fn keep_alive_response(profile: Profile, result: Result<Bytes, Status>) -> HttpResponse {
+    let (_, output) = json::method(method::lease::LEASE_KEEP_ALIVE).unwrap_or_default();
+    match result {
+        Ok(message) => {
+            let line = result_line(output, &message);
+            HttpResponse::json(200, String::from_utf8_lossy(&line)).chunked().with_grpc_headers()
+        }
+        Err(status) => stream_error(profile, &status),
     }
 }
 

@@ -92,8 +92,11 @@ enum PendingCall {
     /// A gateway call to gRPC; `output` is the type of the response message.
     Gateway {
         output: &'static str,
-        /// The response is the single message of a stream.
-        is_stream: bool,
+    },
+    /// A gateway call with one keep-alive, and the store's revision before the renewal.
+    GatewayKeepAlive {
+        id: i64,
+        revision: i64,
     },
     /// A gateway call to a stream of `output` messages.
     GatewayStream {
@@ -339,16 +342,16 @@ impl HttpService {
             ),
             Some(PendingCall::Probe { findings, .. }) => findings
                 .into_response(ignore_auth_errors(result).map_err(|status| status.to_string())),
-            Some(PendingCall::Gateway { output, is_stream }) => {
-                let result = match result {
-                    // A keep-alive for an unknown lease reports a TTL of 0.
-                    Err(status) if is_stream && status == proto::error::lease_not_found() => {
-                        Ok(Body::default())
-                    }
-                    result => result,
-                };
+            Some(PendingCall::Gateway { output }) => {
                 let result = result.map(|body| ctx.with_header(body));
-                gateway::to_http_response(ctx.flags.profile, output, is_stream, result)
+                gateway::to_http_response(ctx.flags.profile, output, result)
+            }
+            Some(PendingCall::GatewayKeepAlive { id, revision }) => {
+                let result = super::lease::keep_alive_response(id, revision, result);
+                gateway::keep_alive_response(
+                    ctx.flags.profile,
+                    result.map(|it| ctx.with_header(it)),
+                )
             }
             Some(PendingCall::Auth(job)) => match result {
                 Ok(_) => return,
@@ -375,6 +378,7 @@ impl HttpService {
                 PendingCall::Key { .. }
                 | PendingCall::Auth(_)
                 | PendingCall::Gateway { .. }
+                | PendingCall::GatewayKeepAlive { .. }
                 | PendingCall::GatewayStream { .. } => false,
             })
             .map(|(call, _)| *call)

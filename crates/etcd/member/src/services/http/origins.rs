@@ -11,6 +11,16 @@ fn allows_all(list: &[String]) -> bool {
     list.is_empty() || list.iter().any(|entry| entry == "*")
 }
 
+/// A `Host` without its port (`GetHostname`). One that has no port stays as it is, brackets included.
+fn hostname(host: &str) -> &str {
+    let Some((name, port)) = host.rsplit_once(':') else { return host };
+    match name.strip_prefix('[').and_then(|name| name.strip_suffix(']')) {
+        Some(address) => address,
+        None if name.contains(':') || port.contains(']') => host,
+        None => name,
+    }
+}
+
 impl HttpService {
     /// Checks the host of a request without TLS, and records the origin that its response allows.
     pub(super) fn check_host_and_origin(
@@ -26,7 +36,7 @@ impl HttpService {
         }
         let options = &ctx.flags.options;
         let host = header(&request.headers, "Host").unwrap_or_default();
-        let host = host.rsplit_once(':').map_or(host, |(name, _)| name);
+        let host = hostname(host);
         let is_listed = |list: &[String], name: &str| list.iter().any(|entry| entry == name);
         let is_secure = metadata.tls_session.is_some() || metadata.common_name.is_some();
         if !is_secure

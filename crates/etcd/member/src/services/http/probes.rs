@@ -3,7 +3,6 @@
 //! Checks are reported in the order of etcd's source; etcd's own order is random. Left out: the
 //! metrics for these checks.
 
-use auth::AuthInfo;
 use proto::etcdserverpb::{AlarmType, RangeRequest};
 
 use super::form::Form;
@@ -92,7 +91,7 @@ impl HttpService {
         // etcd does this read as root.
         ctx.queue_linearizable_read(
             Recipient::Http(http_call.call),
-            ReadOperation::Range(range, AuthInfo::default()),
+            ReadOperation::Range(range, proto::Metadata::default()),
         );
         None
     }

@@ -8,8 +8,8 @@ use std::sync::mpsc;
 use std::time::Instant;
 
 use lab::{
-    Action, Frame, InProcess, InjectedBug, Lab, LabEvent, MemberBug, ProcessAction, SessionOptions,
-    SimBug, SimOptions, SimReport, WorldOptions, simulate, simulate_with_bug,
+    Action, EtcdBug, Frame, InProcess, InjectedBug, Lab, LabEvent, MemberBug, ProcessAction,
+    SessionOptions, SimBug, SimOptions, SimReport, WorldOptions, simulate, simulate_with_bug,
 };
 
 const SECOND_US: u64 = 1_000_000;
@@ -81,6 +81,9 @@ fn eighty_seeds_of_clients_faults_and_membership_changes_break_nothing() {
     }
     let profiles = BTreeSet::from_iter(reports.iter().map(|report| report.profile.as_str()));
     assert_eq!(Vec::from_iter(profiles), ["3.3", "3.4", "3.5", "3.6", "3.7"]);
+    // The watch checker only counts etcd's issue 18089, which 3.6 has fixed.
+    let fixed = reports.iter().filter(|report| report.profile.as_str() >= "3.6");
+    assert_eq!(fixed.map(|report| report.tally.judged.tombstones_lost).sum::<u64>(), 0);
     // Every kind of client operation succeeds in at least one run.
     let names: BTreeSet<&str> = reports.iter().flat_map(|r| r.ops.keys().copied()).collect();
     for name in names {
@@ -193,11 +196,26 @@ fn injected_member_bugs_are_found() {
 
 #[test]
 fn delays_expose_a_read_retry_with_the_same_context() {
-    let options = SimOptions::new(419, 30 * SECOND_US);
+    let options = SimOptions::new(758, 30 * SECOND_US);
     let fired =
         failures_by_checker(&[simulate_with_bug(options, Some(SimBug::ReadRetrySameContext))]);
     assert!(fired.contains_key("linearizable history"), "{fired:?}");
     assert_eq!(simulate(options).failures, Vec::<String>::new());
+}
+
+#[test]
+fn stress_exposes_etcds_old_bugs_in_leases_and_recovery() {
+    for (bug, seed, checker) in [
+        (EtcdBug::LeaseBeforeApply, 9, "lease rules"),
+        (EtcdBug::LessorPromotedEarly, 365, "lease rules"),
+        (EtcdBug::StalledLeaderRenews, 137, "lease rules"),
+        (EtcdBug::ForceNewClusterAtWalCommit, 515, "equal states"),
+    ] {
+        let options = SimOptions::new(seed, 30 * SECOND_US);
+        let fired = failures_by_checker(&[simulate_with_bug(options, Some(SimBug::Etcd(bug)))]);
+        assert!(fired.contains_key(checker), "{bug:?}: {fired:?}");
+        assert_eq!(simulate(options).failures, Vec::<String>::new());
+    }
 }
 
 #[test]
@@ -215,6 +233,10 @@ fn rare_but_correct_runs_are_not_reported() {
         (3_102_737, true),
         // Split votes without pre-vote delay the replacement of two members.
         (3_007_825, false),
+        // A leader with a hung disk is the only one that can lead, so leases expire late.
+        (214, false),
+        // The survivor of a power cut is missing from the clients' latest endpoints.
+        (636, false),
     ];
     let runs = runs
         .map(|(seed, machines)| SimOptions { machines, ..SimOptions::new(seed, 30 * SECOND_US) });
@@ -249,7 +271,7 @@ const EXPOSING_SEEDS: [(&str, u64); 27] = [
     ("dropped-event", 1),
     ("doubled-event", 1),
     ("short-leases", 1),
-    ("long-leases", 1),
+    ("long-leases", 3),
     ("no-compares", 1),
     ("no-healing", 2),
     ("ack-before-sync", 4),

@@ -71,7 +71,7 @@ pub use load::{
     KEYS as LOAD_KEYS, Load, PutLoad, VALUE_BYTES as LOAD_VALUE_BYTES, WATCHERS as LOAD_WATCHERS,
     load_request, load_watch,
 };
-pub use member::{Input, Member, MemberBug, MemberStatus, Output};
+pub use member::{EtcdBug, Input, Member, MemberBug, MemberStatus, Output};
 pub use pace::Pace;
 pub use script::{Script, ScriptLine, parse_time_us};
 pub use session::{EPOCH_US, Lab, LabConfig, LabEvent, RawOutput};

@@ -297,7 +297,7 @@ fn the_explorer_prints_a_minimal_violation_with_a_link() {
 
 #[test]
 fn a_simulation_with_a_rule_off_fails_and_links_to_its_faults() {
-    let (status, output, _) = run_line("sim --seeds 9 --for 10s --rule-off compare-logs");
+    let (status, output, _) = run_line("sim --seeds 12 --for 10s --rule-off compare-logs");
     assert!(status == 1 && output.contains("--for 10s --rule-off compare-logs\n"), "{output}");
     let link = output.split_whitespace().find(|word| word.contains("#s=")).expect("a link");
     let opened = open_link(link);

@@ -256,6 +256,15 @@ impl Disk {
         self.externally_modified
     }
 
+    /// The size of a file once the pending replacements are done.
+    pub(crate) fn file_bytes(&self, wanted: &str) -> u64 {
+        let replaced = self.pending.iter().rev().find_map(|(_, op)| match op {
+            DiskOp::Replace { path, bytes } if path == wanted => Some(bytes.len()),
+            _ => None,
+        });
+        replaced.or_else(|| self.files.get(wanted).map(File::len)).unwrap_or(0) as u64
+    }
+
     /// The contents of one file.
     pub(crate) fn read_file(&self, path: &str) -> Option<bytes::Bytes> {
         self.files.get(path).map(|file| file.blocks.concat().into())

@@ -57,6 +57,22 @@ impl World {
         self.disk_tally
     }
 
+    /// The size of a member's database file.
+    pub fn database_bytes(&self, actor: u16) -> u64 {
+        self.members[usize::from(actor)].disk.file_bytes(crate::data_dir_report::DATABASE)
+    }
+
+    /// The disk faults that are in effect, each as the command that would cause it.
+    pub fn disk_faults(&self) -> Vec<String> {
+        let mut found = Vec::new();
+        for MemberSlot { name, disk, disk_latency_us, .. } in &self.members {
+            found.extend(disk_latency_us.map(|us| format!("disk {name} slow {}ms", us / 1000)));
+            found.extend(disk.free_bytes().map(|bytes| format!("disk {name} full {bytes}")));
+            found.extend(disk.is_corrupt().then(|| format!("disk {name} rot")));
+        }
+        found
+    }
+
     pub(crate) fn inject_disk_fault(
         &mut self,
         time: Micros,
@@ -188,6 +204,24 @@ impl World {
         let name = slot.name.clone();
         self.log.record_action(time, &name, "its disk is lost");
         self.disk_tally.lost += 1;
+    }
+
+    /// Makes a running member write its database, as etcd does every 100 ms.
+    pub fn commit_backend(&mut self, actor: u16) {
+        self.signal_process(self.now(), actor, Input::Commit, "told to write its database");
+    }
+
+    /// Cuts a member's power, and starts it once with `--force-new-cluster`. If no other member runs,
+    /// the checkers take this for the beginning of a new history.
+    pub fn restart_as_new_cluster(&mut self, actor: u16) {
+        let time = self.now();
+        // A write of the database has had time to finish, which makes no WAL record durable.
+        self.members[usize::from(actor)].disk.complete_unawaited();
+        self.end_process(time, actor, MemberEnd::Killed);
+        self.checkers.record_external_change(actor);
+        self.members[usize::from(actor)].config.force_new_cluster = true;
+        self.start_process(time, actor);
+        self.members[usize::from(actor)].config.force_new_cluster = false;
     }
 
     /// Stops injecting random crashes.

@@ -291,11 +291,15 @@ fn check_cert_san(
             Err(_) => {}
         }
     }
-    let is_there = |name: &String| machines.get(name).is_some_and(|known| known == address);
+    let own_names = || machines.iter().filter(|(_, known)| *known == address).map(|(name, _)| name);
+    let is_there = |name: &String| match name.strip_prefix('*').filter(|it| it.starts_with('.')) {
+        Some(domain) => own_names().any(|own| own.ends_with(domain)),
+        None => own_names().any(|own| own == name),
+    };
     if names.is_empty() || names.iter().any(is_there) {
         return Ok(());
     }
-    let lost = names.iter().filter(|name| !machines.contains_key(*name));
+    let lost = names.iter().filter(|name| !name.starts_with("*.") && !machines.contains_key(*name));
     let lost: Vec<String> = lost.map(|name| format!("lookup {name}: no such host")).collect();
     let why = if lost.is_empty() { String::new() } else { format!(" ({})", lost.join(", ")) };
     let names: Vec<String> = names.iter().map(|name| format!("{name:?}")).collect();

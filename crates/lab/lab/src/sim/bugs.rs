@@ -2,7 +2,7 @@
 
 use cluster::InjectedBug;
 use frame::board::Rule;
-use member::Member;
+use member::{EtcdBug, Member};
 
 /// Every injected bug. [`InjectedBug`] is part of the stable API and cannot grow.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -13,6 +13,8 @@ pub enum SimBug {
     ReadRetrySameContext,
     /// A rule of Raft or etcd is switched off in all members.
     RuleOff(Rule),
+    /// All members have this bug.
+    Etcd(EtcdBug),
 }
 
 impl From<InjectedBug> for SimBug {
@@ -25,14 +27,30 @@ impl SimBug {
     /// One bug of each kind, with its command-line name.
     pub fn all() -> Vec<(String, SimBug)> {
         let injected = InjectedBug::all().into_iter().map(|(name, bug)| (name, bug.into()));
-        injected.chain([("read-retry-same-context".into(), SimBug::ReadRetrySameContext)]).collect()
+        let fixed = [
+            ("read-retry-same-context", SimBug::ReadRetrySameContext),
+            ("lease-before-apply", SimBug::Etcd(EtcdBug::LeaseBeforeApply)),
+            ("lessor-promoted-early", SimBug::Etcd(EtcdBug::LessorPromotedEarly)),
+            ("stalled-leader-renews", SimBug::Etcd(EtcdBug::StalledLeaderRenews)),
+            ("force-new-cluster-at-wal-commit", SimBug::Etcd(EtcdBug::ForceNewClusterAtWalCommit)),
+        ];
+        injected.chain(fixed.map(|(name, bug)| (name.into(), bug))).collect()
     }
 }
 
 /// The constructor of the members of a run with this bug.
 pub(super) fn member_constructor(bug: Option<SimBug>) -> fn() -> Member {
+    use EtcdBug::*;
     match bug {
-        Some(SimBug::ReadRetrySameContext) => Member::retrying_reads_with_same_context,
+        Some(SimBug::ReadRetrySameContext | SimBug::Etcd(ReadRetrySameContext)) => {
+            Member::retrying_reads_with_same_context
+        }
+        Some(SimBug::Etcd(LeaseBeforeApply)) => || Member::with_bug(LeaseBeforeApply),
+        Some(SimBug::Etcd(LessorPromotedEarly)) => || Member::with_bug(LessorPromotedEarly),
+        Some(SimBug::Etcd(StalledLeaderRenews)) => || Member::with_bug(StalledLeaderRenews),
+        Some(SimBug::Etcd(ForceNewClusterAtWalCommit)) => {
+            || Member::with_bug(ForceNewClusterAtWalCommit)
+        }
         _ => Member::new,
     }
 }

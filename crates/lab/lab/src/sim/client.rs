@@ -13,7 +13,7 @@ use crate::Micros;
 
 /// Pause after something went wrong.
 const BACK_OFF_US: Micros = 100_000;
-const READER_PAUSE_US: Micros = 200_000;
+const SPECIALIST_PAUSE_US: Micros = 200_000;
 const TIMEOUTS_US: &[Micros] = &[500_000, 2_000_000, 9_000_000];
 /// Some clients give up early. Otherwise all of them would wait at a stalled member, and none would
 /// send a request during the fault.
@@ -52,10 +52,10 @@ impl Client {
         }
     }
 
-    /// A client that sends only linearizable reads.
-    pub(crate) fn reader(rng: Rng, mix: &Workload) -> Self {
-        let weights = Kind::ALL.map(|kind| u64::from(kind == Kind::Range)).into();
-        Client { weights, pause_us: READER_PAUSE_US, ..Client::new(rng, mix) }
+    /// A client that sends only one kind of request.
+    pub(crate) fn only(rng: Rng, mix: &Workload, only: Kind) -> Self {
+        let weights = Kind::ALL.map(|kind| u64::from(kind == only)).into();
+        Client { weights, pause_us: SPECIALIST_PAUSE_US, ..Client::new(rng, mix) }
     }
 
     fn send_request(&mut self, now: Micros, ctx: &mut AgentContext<'_>) {

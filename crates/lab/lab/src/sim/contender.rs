@@ -1,14 +1,19 @@
 //! A client that contends for a lock or an election through the server's Lock and Election
 //! services. It gets a lease, waits to acquire, holds for a while, and then releases or lets the
-//! lease expire.
+//! lease expire. In some runs it renews the lease meanwhile.
 //!
+
 //! Each hold is recorded as the interval in which the holder may rely on it: from the response
 //! until it requests the release or its lease may have expired. Two holds of one name must never
 //! overlap, and a holder that queries the leader during its hold must get itself.
 
+use std::collections::VecDeque;
+
 use bytes::Bytes;
 use prost::Message;
-use proto::etcdserverpb::{LeaseGrantRequest, LeaseGrantResponse};
+use proto::etcdserverpb::{
+    LeaseGrantRequest, LeaseGrantResponse, LeaseKeepAliveRequest, LeaseKeepAliveResponse,
+};
 use proto::method;
 use proto::v3electionpb::{
     CampaignRequest, CampaignResponse, LeaderKey, LeaderRequest, LeaderResponse, ProclaimRequest,
@@ -27,6 +32,11 @@ const LOCK: &[u8] = b"a/lock";
 const ELECTION: &[u8] = b"a/election";
 const TIMEOUT_US: Micros = 8_000_000;
 const BACK_OFF_US: Micros = 200_000;
+
+const RENEWAL_INTERVAL_US: Micros = 700_000;
+/// A leader that is cut off renews leases until its quorum check fails, up to two election timeouts
+/// later. A renewal therefore guarantees this much less than its TTL.
+const RENEWAL_MARGIN_US: Micros = 2_000_000;
 
 /// The interval in which a client relied on a lock or leadership.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -75,6 +85,15 @@ enum State {
     Releasing,
 }
 
+/// The keep-alives of one lease.
+#[derive(Default)]
+struct Renewals {
+    next_us: Option<Micros>,
+    stream: Option<u64>,
+    /// When each unanswered one was sent.
+    sent_us: VecDeque<Micros>,
+}
+
 pub(crate) struct Contender {
     rng: Rng,
     name: &'static [u8],
@@ -88,10 +107,12 @@ pub(crate) struct Contender {
     leader: LeaderKey,
     /// The index of its entry in the list of holds.
     hold: usize,
+    /// `None` if it never renews.
+    renewals: Option<Renewals>,
 }
 
 impl Contender {
-    pub(crate) fn new(mut rng: Rng) -> Self {
+    pub(crate) fn new(mut rng: Rng, renews: bool) -> Self {
         let wake_us = Some(rng.in_range(500_000, 4_000_000));
         let name = rng.pick(&[LOCK, ELECTION]);
         Contender {
@@ -104,6 +125,7 @@ impl Contender {
             lease_until_us: 0,
             leader: LeaderKey::default(),
             hold: 0,
+            renewals: renews.then(Renewals::default),
         }
     }
 
@@ -126,10 +148,48 @@ impl Contender {
     }
 
     fn grant_lease(&mut self, now: Micros, ctx: &mut AgentContext<'_>) {
-        let ttl_s = self.rng.in_range(2, 6);
+        let ttl_s = self.rng.in_range(2, 6) + u64::from(self.renewals.is_some());
         self.lease_until_us = now + ttl_s * 1_000_000;
         let request = encode_message(&LeaseGrantRequest { ttl: ttl_s as i64, id: 0 });
         self.send_request(now, State::Granting, method::lease::LEASE_GRANT, request, ctx);
+    }
+
+    /// Whether it has acquired and not begun to release.
+    fn is_holding(&self) -> bool {
+        matches!(self.state, State::Holding | State::QueryingLeader | State::Proclaiming)
+    }
+
+    /// Sends the next keep-alive, or ends them if the lease is no longer in use.
+    fn renew(&mut self, now: Micros, ctx: &mut AgentContext<'_>) {
+        let is_in_use = self.is_holding() || self.state == State::Acquiring;
+        let Some(renewals) = &mut self.renewals else { return };
+        if !is_in_use {
+            return std::mem::take(renewals).stream.into_iter().for_each(|it| ctx.cancel(it));
+        }
+        let stream = *renewals.stream.get_or_insert_with(|| {
+            let address = ctx.shared.random_endpoint(&mut self.rng);
+            ctx.open_stream(address, User::Root, method::lease::LEASE_KEEP_ALIVE)
+        });
+        ctx.send(stream, &LeaseKeepAliveRequest { id: self.lease });
+        renewals.sent_us.push_back(now);
+        renewals.next_us = Some(now + RENEWAL_INTERVAL_US);
+    }
+
+    fn handle_renewal(&mut self, event: CallEvent, ctx: &mut AgentContext<'_>) {
+        let Some(renewals) = &mut self.renewals else { return };
+        let CallEvent::Message(message) = event else {
+            *renewals = Renewals { next_us: renewals.next_us, ..Renewals::default() };
+            return;
+        };
+        let sent_us = renewals.sent_us.pop_front().unwrap_or(0);
+        let response = LeaseKeepAliveResponse::decode(message).unwrap_or_default();
+        if response.id == self.lease && response.ttl > 0 {
+            let until_us = sent_us + response.ttl as u64 * 1_000_000 - RENEWAL_MARGIN_US;
+            self.lease_until_us = self.lease_until_us.max(until_us);
+            if self.is_holding() {
+                ctx.shared.holds[self.hold].until_us = self.lease_until_us;
+            }
+        }
     }
 
     fn acquire(&mut self, now: Micros, ctx: &mut AgentContext<'_>) {
@@ -244,10 +304,13 @@ impl Contender {
 
 impl Agent for Contender {
     fn next_wake(&self) -> Option<Micros> {
-        self.wake_us
+        self.wake_us.into_iter().chain(self.renewals.as_ref().and_then(|it| it.next_us)).min()
     }
 
     fn wake(&mut self, now: Micros, ctx: &mut AgentContext<'_>) {
+        if self.wake_us.is_none_or(|wake_us| wake_us > now) {
+            return self.renew(now, ctx);
+        }
         match (self.state, self.call.take()) {
             (_, Some(call)) => {
                 ctx.cancel(call);
@@ -267,6 +330,9 @@ impl Agent for Contender {
         event: CallEvent,
         ctx: &mut AgentContext<'_>,
     ) {
+        if self.renewals.as_ref().is_some_and(|it| it.stream == Some(call)) {
+            return self.handle_renewal(event, ctx);
+        }
         if self.call.take_if(|open| *open == call).is_none() {
             return;
         }
@@ -289,6 +355,7 @@ impl Agent for Contender {
             State::Granting => {
                 self.lease = LeaseGrantResponse::decode(reply).unwrap_or_default().id;
                 self.acquire(now, ctx);
+                self.renew(now, ctx);
             }
             State::Acquiring => self.handle_acquired(now, reply, ctx),
             State::QueryingLeader => {

@@ -66,7 +66,7 @@ pub(crate) fn generate(options: SimOptions, swarm: &SwarmConfig) -> (u32, Vec<Fa
     // Membership changes require all members to have been connected for five seconds.
     let calm_us = match swarm.workload.operator {
         Task::Change | Task::Replace => rng.pick(&[3_000_000, 10_000_000, 20_000_000]),
-        Task::List => rng.pick(&[1_000_000, 3_000_000, 8_000_000]),
+        Task::List | Task::Regrow => rng.pick(&[1_000_000, 3_000_000, 8_000_000]),
     };
     let mut time = 500_000 + rng.below(calm_us);
     while time < options.duration_us {

@@ -6,6 +6,7 @@ use bytes::Bytes;
 use cluster::{Actor, HostInput, HostOutput};
 use proto::Status;
 
+use super::ops::Kind;
 use super::rng::Rng;
 use super::shared::{AgentContext, Phase, SharedState};
 use super::swarm::Workload;
@@ -66,7 +67,7 @@ impl Clients {
             agents.push(Box::new(client::Client::new(rng(), mix)));
         }
         for number in 0..mix.lease_holders {
-            agents.push(Box::new(lease_holder::LeaseHolder::new(rng(), number)));
+            agents.push(Box::new(lease_holder::LeaseHolder::new(rng(), number, mix.renews_locks)));
         }
         agents.push(Box::new(watcher::Watcher::for_all_keys(rng())));
         for _ in 0..mix.watchers {
@@ -82,13 +83,16 @@ impl Clients {
         }
         agents.push(Box::new(liveness::LivenessProbe::new(rng())));
         for _ in 0..mix.contenders {
-            agents.push(Box::new(contender::Contender::new(rng())));
+            agents.push(Box::new(contender::Contender::new(rng(), mix.renews_locks)));
         }
         for _ in 0..mix.v2_clients {
             agents.push(Box::new(v2::V2Client::new(rng(), mix.pause_us)));
         }
         for _ in 0..mix.readers {
-            agents.push(Box::new(client::Client::reader(rng(), mix)));
+            agents.push(Box::new(client::Client::only(rng(), mix, Kind::Range)));
+        }
+        if mix.transfers_leadership {
+            agents.push(Box::new(client::Client::only(rng(), mix, Kind::MoveLeader)));
         }
         Clients {
             shared: SharedState::new(endpoints, mix),

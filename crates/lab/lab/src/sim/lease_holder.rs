@@ -31,6 +31,7 @@ enum State {
 pub(crate) struct LeaseHolder {
     rng: Rng,
     number: u64,
+    has_sessions: bool,
     state: State,
     wake_us: Option<Micros>,
     lease: i64,
@@ -39,11 +40,12 @@ pub(crate) struct LeaseHolder {
 }
 
 impl LeaseHolder {
-    pub(crate) fn new(mut rng: Rng, number: u64) -> Self {
+    pub(crate) fn new(mut rng: Rng, number: u64, has_sessions: bool) -> Self {
         let wake_us = Some(rng.in_range(500_000, 4_000_000));
         LeaseHolder {
             rng,
             number,
+            has_sessions,
             state: State::Idle,
             wake_us,
             lease: 0,
@@ -119,6 +121,10 @@ impl LeaseHolder {
         self.lease = response.id;
         self.renewals_left = self.rng.below(12);
         ctx.shared.record_lease(response.id);
+        // Like a session of the client library, some renew at once.
+        if self.has_sessions && self.rng.roll_percent(50) {
+            return self.renew(now, None, ctx);
+        }
         self.put(now, ctx);
     }
 

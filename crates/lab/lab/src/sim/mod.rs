@@ -20,6 +20,7 @@ mod ops;
 mod processes;
 mod rng;
 mod shared;
+mod stress;
 mod swarm;
 mod v2;
 mod watcher;
@@ -38,6 +39,7 @@ use machines::Machines;
 use operator::Task;
 use processes::Processes;
 use rng::Rng;
+use stress::{Stress, StressKind};
 use swarm::SwarmConfig;
 
 /// How long the load continues after all faults are repaired.
@@ -157,14 +159,9 @@ fn simulate_swarm(options: SimOptions, mut swarm: SwarmConfig) -> SimReport {
             // A joining member would run the first release.
             swarm.workload.operator = Task::List;
         }
-        // As in real etcd, releases differ in two decisions at apply time and would diverge: who
-        // may compact with auth enabled, and whether nested transactions count against an exhausted
-        // quota.
-        (swarm.workload.auth, swarm.workload.quota) = (false, false);
-        swarm.flags.quota_backend_bytes = 0;
-        // 3.6 keeps tombstones that older ones drop, so states differ until the next compaction.
-        swarm.flags.digest_every_entries = 0;
+        swarm.allow_mixed_releases();
     }
+    let stress = Stress::generate(options, &mut swarm);
     let mut site: Box<dyn Hosting> = if options.machines {
         let has_tls = Rng::for_faults(options.seed, 6).roll_percent(30);
         swarm.workload.machines = machines::build(&mut swarm.session, has_tls);
@@ -174,13 +171,20 @@ fn simulate_swarm(options: SimOptions, mut swarm: SwarmConfig) -> SimReport {
         Box::new(Processes::new(options.seed, &swarm))
     };
     let mut run = swarm.start_session();
-    run.lab_mut().world_mut().judge_clients();
+    // A forced new cluster may lack acknowledged writes, so its clients see no single history.
+    if stress.as_ref().is_none_or(|stress| stress.kind != StressKind::ForceNewCluster) {
+        run.lab_mut().world_mut().judge_clients();
+    }
     let endpoints = site.endpoints(run.lab());
     let clients = host::Clients::new(options.seed, &swarm.workload, endpoints);
     run.lab_mut().add_clients(Box::new(clients));
-    let (faults, planned) = faults::generate(options, &swarm);
+    let duration_us = stress.as_ref().map_or(options.duration_us, Stress::faults_until_us);
+    let (faults, planned) = faults::generate(SimOptions { duration_us, ..options }, &swarm);
+    let faults = faults + u32::from(stress.is_some());
     site.schedule_faults(&mut run, planned);
-    let mut driver = Driver { run, site, delays: Delays::generate(options) };
+    // Delays can hide a new leader from the old one for longer than the margin of renewed locks.
+    let delays = Delays::generate(options).filter(|_| stress.is_none());
+    let mut driver = Driver { run, site, delays, stress };
     driver.run_until(options.duration_us);
     driver.heal_all();
     // A member that was stopping may have exited only now.
@@ -192,7 +196,8 @@ fn simulate_swarm(options: SimOptions, mut swarm: SwarmConfig) -> SimReport {
     }
     driver.run_until(options.duration_us + AFTER_HEALING_US + LAST_PHASE_US);
     // The cluster itself may have written something just now.
-    let has_operators = options.machines || swarm.workload.operator == Task::Replace;
+    let has_operators =
+        options.machines || matches!(swarm.workload.operator, Task::Replace | Task::Regrow);
     let timeout_us = if has_operators { OPERATORS_US } else { TIMEOUT_US };
     let timeout_us = driver.run.lab().now() + timeout_us;
     let lags = |it: &mut Driver| !it.liveness_failures().is_empty() || it.is_awaiting_results();
@@ -215,6 +220,7 @@ struct Driver {
     run: InProcess,
     site: Box<dyn Hosting>,
     delays: Option<Delays>,
+    stress: Option<Stress>,
 }
 
 /// The world's index of the member with this id.
@@ -228,13 +234,18 @@ impl Driver {
         while self.run.lab().now() < until {
             let now = self.run.lab().now();
             let mut next = (now + POLL_US).min(until);
-            if let Some(due_us) = self.site.next_action_us().filter(|due_us| *due_us < next) {
+            let stress_us = self.stress.as_ref().and_then(Stress::next_step_us);
+            let due_us = self.site.next_action_us().into_iter().chain(stress_us).min();
+            if let Some(due_us) = due_us.filter(|due_us| *due_us < next) {
                 next = due_us.max(now + 1);
             }
             self.run.run_until(next);
             self.site.run_due_actions(&mut self.run);
             if let Some(delays) = &mut self.delays {
                 delays.begin_episode_if_due(self.run.lab_mut().world_mut());
+            }
+            if let Some(stress) = &mut self.stress {
+                stress.step_if_due(self.run.lab_mut().world_mut());
             }
             let lost = self.run.lab_mut().clients_mut().map(|clients| clients.take_losses());
             self.site.destroy_members(&mut self.run, lost.unwrap_or_default());

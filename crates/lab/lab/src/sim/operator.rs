@@ -31,6 +31,8 @@ pub(crate) enum Task {
     Change,
     /// Disks get lost, and it replaces their members.
     Replace,
+    /// Adds members whenever there are fewer than at the beginning.
+    Regrow,
 }
 
 pub(crate) struct Operator {
@@ -194,7 +196,9 @@ impl Operator {
         }
         let all_run = members.iter().all(|member| !member.name.is_empty());
         let losses_max = (members.len() as u64 - 1) / 2;
-        let may_lose = all_run && self.additions + losses_max as u32 <= ADDITIONS_MAX;
+        let may_lose = self.task == Task::Replace
+            && all_run
+            && self.additions + losses_max as u32 <= ADDITIONS_MAX;
         if may_lose && ctx.shared.phase == Phase::Load && self.rng.roll_percent(40) {
             for _ in 0..losses_max {
                 let id = members[self.rng.below(members.len() as u64) as usize].id;
@@ -265,7 +269,7 @@ impl Agent for Operator {
                         Task::Change if ctx.shared.phase == Phase::Load => {
                             self.change_membership(now, ctx)
                         }
-                        Task::Replace => self.replace_lost_members(now, ctx),
+                        Task::Replace | Task::Regrow => self.replace_lost_members(now, ctx),
                         _ => {}
                     }
                 }

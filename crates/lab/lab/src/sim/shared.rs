@@ -10,6 +10,7 @@ use proto::{Metadata, Status, error};
 
 use super::contender::{HoldInterval, find_overlaps};
 use super::machines::MemberMachine;
+use super::operator::Task;
 use super::rng::Rng;
 use super::swarm::Workload;
 use crate::clients::{ClientReport, OpCount};
@@ -57,6 +58,8 @@ pub(crate) struct SharedState {
     pub(crate) leases: Vec<i64>,
     pub(crate) members: Vec<Member>,
     pub(crate) endpoints: Vec<String>,
+    /// No endpoint is forgotten, because any member may become the only one.
+    keeps_endpoints: bool,
     /// Ids of the members whose disks are lost, and of those whose loss has not been applied yet.
     pub(crate) lost: BTreeSet<u64>,
     pub(crate) losses: Vec<u64>,
@@ -96,6 +99,7 @@ impl SharedState {
             leases: Vec::new(),
             members: Vec::new(),
             endpoints,
+            keeps_endpoints: mix.operator == Task::Regrow,
             lost: BTreeSet::new(),
             losses: Vec::new(),
             tokens: BTreeMap::new(),
@@ -162,7 +166,11 @@ impl SharedState {
         let endpoints: Vec<String> = response.members.iter().filter_map(endpoint).collect();
         // Keep the old endpoints unless most members have published theirs, which early on they
         // have not. Clients with only a few endpoints could lose them all.
-        if endpoints.len() * 2 > response.members.len() {
+        if self.keeps_endpoints {
+            let new: Vec<_> =
+                endpoints.into_iter().filter(|it| !self.endpoints.contains(it)).collect();
+            self.endpoints.extend(new);
+        } else if endpoints.len() * 2 > response.members.len() {
             self.endpoints = endpoints;
         }
         self.members = response.members;

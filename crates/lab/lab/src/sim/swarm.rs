@@ -36,6 +36,10 @@ pub(crate) struct Workload {
     pub(crate) lease_holders: u64,
     /// Clients that want the same lock or leadership.
     pub(crate) contenders: u64,
+    /// They renew their leases while they wait and hold.
+    pub(crate) renews_locks: bool,
+    /// A further client only transfers the leadership.
+    pub(crate) transfers_leadership: bool,
     pub(crate) watchers: u64,
     /// The operator's job.
     pub(crate) operator: Task,
@@ -114,6 +118,14 @@ impl SwarmConfig {
         SwarmConfig { session, world, flags, workload, bug }
     }
 
+    /// Leaves out what differs between releases in real etcd too.
+    pub(crate) fn allow_mixed_releases(&mut self) {
+        // They disagree on whether nested transactions count against an exhausted quota.
+        (self.workload.quota, self.flags.quota_backend_bytes) = (false, 0);
+        // 3.6 keeps tombstones that older ones drop, so states differ until the next compaction.
+        self.flags.digest_every_entries = 0;
+    }
+
     pub(crate) fn start_session(&self) -> InProcess {
         let lab = Lab::with_flags(self.session.clone(), self.world.clone(), self.flags.clone());
         let mut lab = lab.expect("simulated sessions have good options");
@@ -146,6 +158,8 @@ impl Workload {
             value_bytes: rng.pick(&[8, 100, 1000]),
             contenders: rng.pick(&[0, 2, 3, 5]),
             readers: rng.pick(&[0, 6, 10]),
+            renews_locks: false,
+            transfers_leadership: false,
             v2_clients: 0,
             machines: Vec::new(),
         }

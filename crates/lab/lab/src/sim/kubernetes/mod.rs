@@ -76,7 +76,7 @@ fn run(
 ) -> SimReport {
     plane.faults += count;
     let mut cluster = Cluster {
-        driver: Driver { run: swarm.start_session(), site, delays: None },
+        driver: Driver { run: swarm.start_session(), site, delays: None, stress: None },
         users: Users::new(options.seed, &plane),
         editors: Editors::new(options.seed, &plane),
         plane,

@@ -1,16 +1,17 @@
-//! Lease expiry. Unless a client revokes it, a lease lives for at least its TTL after the grant or
-//! the last successful renewal. It expires soon after that, provided there is a leader.
+//! Leases as clients see them. Unless a client revokes it, a lease lives for at least its TTL after
+//! the grant or the last successful renewal. It expires soon after that, provided the cluster works.
+//! A keep-alive or a TTL query never reports a living lease as gone, nor a revoked one as living.
 //!
-//! Only externally visible times are used: a grant counts from when the first member applied it, a
-//! renewal from when the client sent it. Two kinds of renewal are ignored because etcd 3.4 and
-//! 3.5.1 grant them unchecked: those by a deposed leader that has not noticed yet, and those by a
-//! new leader that has not yet applied its predecessor's entries, which may revoke the lease.
+//! Only externally visible times are used: a grant or revocation counts from when the first member
+//! applied it, a renewal from when the client sent it. As in etcd, a deposed leader answers from its
+//! own state until its quorum check fails, so the answers of that short time are not checked.
 //!
 //! A leader proposes a revocation again if the first is slow to commit. If a client grants the same
 //! id in between, the second revocation ends the new lease, in etcd as here, because the log
 //! identifies leases only by id. A lease that reuses an expired id is therefore checked only after
 //! any such revocation must have been applied.
 
+use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use bytes::Bytes;
@@ -19,6 +20,7 @@ use primitives::Role;
 use prost::Message;
 use proto::etcdserverpb::{
     LeaseGrantResponse, LeaseKeepAliveRequest, LeaseKeepAliveResponse, LeaseRevokeRequest,
+    LeaseTimeToLiveRequest, LeaseTimeToLiveResponse,
 };
 use proto::method;
 
@@ -32,6 +34,10 @@ const EXTENSION_US: Micros = 1_000_000;
 /// Allows for the 500 ms expiry scan, two retries of a lost revocation (3 s each) and a process
 /// pause.
 const SLACK_US: Micros = 10_000_000;
+/// How long a deposed leader may fail to notice: two election timeouts, after late acknowledgements.
+const DEPOSED_US_MAX: Micros = 6_000_000;
+/// If nothing was applied for this long, a leader may have been unable to revoke anything.
+const STALL_US: Micros = 4_000_000;
 /// Interval between checks for overdue leases.
 const CHECK_INTERVAL_US: Micros = 500_000;
 
@@ -48,6 +54,14 @@ struct Lease {
     overdue: bool,
 }
 
+/// A keep-alive or TTL query that has no answer yet.
+struct Question {
+    id: i64,
+    asked_us: Micros,
+    /// The grants and revocations of the lease until then.
+    changes: u64,
+}
+
 #[derive(Default)]
 pub(super) struct LeaseRules {
     leases: BTreeMap<i64, Lease>,
@@ -55,13 +69,18 @@ pub(super) struct LeaseRules {
     revoked: BTreeSet<i64>,
     /// Leases that expired.
     expired_ids: BTreeSet<i64>,
-    /// Pending renewals per stream: the lease id and the time of the request.
-    renewals: BTreeMap<(u16, u64), VecDeque<(i64, Micros)>>,
-    /// Members that consider themselves leader, and the time this set last changed.
+    /// The number of grants and revocations that took effect, by lease.
+    changes: BTreeMap<i64, u64>,
+    /// Pending renewals per stream, and TTL queries per operation.
+    renewals: BTreeMap<(u16, u64), VecDeque<Question>>,
+    queries: BTreeMap<u64, Question>,
+    /// Members that consider themselves leader.
     leaders: BTreeSet<u16>,
-    leaders_since_us: Micros,
-    /// When a new leader's first entry was last applied.
-    term_applied_us: Micros,
+    /// When that set last changed, or the cluster last recovered from a stall.
+    steady_since_us: Micros,
+    applied_us: Micros,
+    /// Until this time, a deposed leader may have answered.
+    deposed_until_us: Micros,
     checked_us: Micros,
     expired: u64,
 }
@@ -87,6 +106,16 @@ impl Property for LeaseRules {
                     lease.ttl_s = response.ttl;
                 }
             }
+            PropertyEvent::Called(call) if call.method == method::lease::LEASE_TIME_TO_LIVE => {
+                if let Ok(request) = LeaseTimeToLiveRequest::decode(call.bytes.clone()) {
+                    self.queries.insert(call.op, self.question(now, request.id));
+                }
+            }
+            PropertyEvent::Answered(call, result) => {
+                if let (Some(question), Ok(reply)) = (self.queries.remove(&call.op), result) {
+                    return self.check_time_to_live(&question, reply).into_iter().collect();
+                }
+            }
             PropertyEvent::Opened { call, method: method::lease::LEASE_KEEP_ALIVE } => {
                 self.renewals.insert(call, VecDeque::new());
             }
@@ -94,12 +123,15 @@ impl Property for LeaseRules {
                 self.record_keep_alive_request(now, call, message)
             }
             PropertyEvent::Received { call, message } => {
-                self.record_keep_alive_response(now, call, message)
+                return self.check_keep_alive_response(now, call, message).into_iter().collect();
             }
             PropertyEvent::StreamEnded { call } => {
                 self.renewals.remove(&call);
             }
             PropertyEvent::Applied(request) => {
+                if now > std::mem::replace(&mut self.applied_us, now) + STALL_US {
+                    self.steady_since_us = now;
+                }
                 if let Some(grant) = &request.lease_grant {
                     let again = self.expired_ids.contains(&grant.id);
                     let lease = Lease {
@@ -109,7 +141,10 @@ impl Property for LeaseRules {
                         shadowed_until_us: if again { now + SLACK_US } else { 0 },
                         overdue: false,
                     };
-                    self.leases.entry(grant.id).or_insert(lease);
+                    if let Entry::Vacant(entry) = self.leases.entry(grant.id) {
+                        entry.insert(lease);
+                        *self.changes.entry(grant.id).or_default() += 1;
+                    }
                 }
                 let mut found = Vec::new();
                 if let Some(revoke) = &request.lease_revoke {
@@ -118,21 +153,10 @@ impl Property for LeaseRules {
                 found.extend(self.check_overdue(now));
                 return found;
             }
-            PropertyEvent::AppliedEmpty => self.term_applied_us = now,
             PropertyEvent::Role { member, role } => {
-                let changed = if role == Role::Leader {
-                    self.leaders.insert(member)
-                } else {
-                    self.leaders.remove(&member)
-                };
-                if changed || role == Role::Leader {
-                    self.leaders_since_us = now;
-                }
+                self.record_role(now, member, role == Role::Leader);
             }
-            PropertyEvent::Ended { member } => {
-                let was_leader = self.leaders.remove(&member);
-                self.leaders_since_us = if was_leader { now } else { self.leaders_since_us };
-            }
+            PropertyEvent::Ended { member } => self.record_role(now, member, false),
             PropertyEvent::Finish => {
                 self.checked_us = 0;
                 return self.check_overdue(now);
@@ -148,32 +172,80 @@ impl Property for LeaseRules {
 }
 
 impl LeaseRules {
+    fn record_role(&mut self, now: Micros, member: u16, is_leader: bool) {
+        if is_leader {
+            self.leaders.insert(member);
+        } else if !self.leaders.remove(&member) {
+            return;
+        }
+        self.steady_since_us = now;
+        if self.leaders.len() <= 1 {
+            self.deposed_until_us = self.deposed_until_us.min(now);
+        } else if is_leader {
+            self.deposed_until_us = now + DEPOSED_US_MAX;
+        }
+    }
+
+    fn question(&self, now: Micros, id: i64) -> Question {
+        Question { id, asked_us: now, changes: self.changes.get(&id).copied().unwrap_or(0) }
+    }
+
+    /// Checks an answer, unless the lease was granted or revoked since the question.
+    fn check_existence(&self, question: &Question, exists: bool, request: &str) -> Option<String> {
+        let Question { id, asked_us, changes } = *question;
+        let is_certain =
+            self.question(asked_us, id).changes == changes && asked_us > self.deposed_until_us;
+        (is_certain && exists != self.leases.contains_key(&id)).then(|| {
+            let claim = if exists { "living, but it was gone" } else { "gone, but it was living" };
+            format!("a {request} sent at {} ms reports lease {id:x} as {claim}", asked_us / 1000)
+        })
+    }
+
+    fn check_time_to_live(&self, question: &Question, reply: &Bytes) -> Option<String> {
+        let response = LeaseTimeToLiveResponse::decode(reply.clone()).unwrap_or_default();
+        let LeaseTimeToLiveResponse { id, ttl, granted_ttl, .. } = response;
+        if ttl_to_micros(ttl) > ttl_to_micros(granted_ttl) + EXTENSION_US {
+            return Some(format!("lease {id:x} of {granted_ttl} s has {ttl} s left"));
+        }
+        self.check_existence(question, granted_ttl > 0, "TTL query")
+    }
+
     fn record_keep_alive_request(&mut self, now: Micros, call: (u16, u64), message: &Bytes) {
-        let Some(renewals) = self.renewals.get_mut(&call) else { return };
         let Ok(request) = LeaseKeepAliveRequest::decode(message.clone()) else { return };
-        renewals.push_back((request.id, now));
+        let question = self.question(now, request.id);
+        let Some(renewals) = self.renewals.get_mut(&call) else { return };
+        renewals.push_back(question);
         if let Some(lease) = self.leases.get_mut(&request.id) {
             lease.touched_us = now;
         }
     }
 
-    fn record_keep_alive_response(&mut self, now: Micros, call: (u16, u64), message: &Bytes) {
-        let Some(renewals) = self.renewals.get_mut(&call) else { return };
-        let Ok(response) = LeaseKeepAliveResponse::decode(message.clone()) else { return };
-        let Some(place) = renewals.iter().position(|(id, _)| *id == response.id) else { return };
-        let Some((id, requested_us)) = renewals.remove(place) else { return };
-        let Some(lease) = self.leases.get_mut(&id) else { return };
-        lease.touched_us = now;
-        let one_leader = self.leaders.len() == 1
-            && self.leaders_since_us < self.term_applied_us
-            && self.term_applied_us < requested_us;
-        if response.ttl > 0 && one_leader {
-            lease.counts_from_us = lease.counts_from_us.max(requested_us);
+    fn check_keep_alive_response(
+        &mut self,
+        now: Micros,
+        call: (u16, u64),
+        message: &Bytes,
+    ) -> Option<String> {
+        let question = self.renewals.get_mut(&call)?.pop_front();
+        let response = LeaseKeepAliveResponse::decode(message.clone()).unwrap_or_default();
+        let Some(question) = question.filter(|question| question.id == response.id) else {
+            return Some(format!(
+                "a keep-alive for lease {:x} is answered out of turn",
+                response.id
+            ));
+        };
+        if let Some(lease) = self.leases.get_mut(&question.id) {
+            lease.touched_us = now;
+            if response.ttl > 0 && question.asked_us > self.deposed_until_us {
+                lease.counts_from_us = lease.counts_from_us.max(question.asked_us);
+            }
         }
+        self.check_existence(&question, response.ttl > 0, "keep-alive")
     }
 
     fn check_early_expiry(&mut self, now: Micros, id: i64) -> Option<String> {
         let lease = self.leases.remove(&id)?;
+        *self.changes.entry(id).or_default() += 1;
         if self.revoked.contains(&id) {
             return None;
         }
@@ -199,7 +271,7 @@ impl LeaseRules {
         self.checked_us = now;
         let mut found = Vec::new();
         for (id, lease) in &mut self.leases {
-            let from_us = lease.touched_us.max(self.leaders_since_us);
+            let from_us = lease.touched_us.max(self.steady_since_us);
             let due_us = from_us + ttl_to_micros(lease.ttl_s) + EXTENSION_US + SLACK_US;
             if now > due_us && !lease.overdue {
                 lease.overdue = true;

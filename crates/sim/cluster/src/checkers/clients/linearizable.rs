@@ -18,11 +18,16 @@ const WINDOW_REVISIONS: u32 = 1 << 24;
 pub(super) struct Linearizable {
     checker: kv::Checker,
     reported: usize,
+    undecodable: Vec<String>,
 }
 
 impl Default for Linearizable {
     fn default() -> Self {
-        Linearizable { checker: kv::Checker::new(WINDOW_REVISIONS), reported: 0 }
+        Linearizable {
+            checker: kv::Checker::new(WINDOW_REVISIONS),
+            reported: 0,
+            undecodable: Vec::new(),
+        }
     }
 }
 
@@ -57,7 +62,10 @@ impl Linearizable {
         match result {
             Ok(bytes) => match wire::decode_response(request, bytes) {
                 Some(response) => self.checker.record_response(call.op, now, response),
-                None => self.checker.record_lost(call.op),
+                None => {
+                    self.checker.record_lost(call.op);
+                    self.undecodable.push(format!("a response of {} does not decode", call.method));
+                }
             },
             Err(status) => match classify_failure(status) {
                 FailureKind::Modelled(error) => {
@@ -84,7 +92,7 @@ impl Linearizable {
     pub(super) fn take_new_violations(&mut self) -> Vec<(&'static str, String)> {
         let new = &self.checker.violations()[self.reported..];
         self.reported += new.len();
-        new.iter().map(|text| (NAME, text.clone())).collect()
+        new.iter().cloned().chain(self.undecodable.drain(..)).map(|text| (NAME, text)).collect()
     }
 
     pub(super) fn add_counts(&self, totals: &mut CheckedCounts) {

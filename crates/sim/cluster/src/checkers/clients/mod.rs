@@ -12,7 +12,12 @@
 //! of this code. Only the simulation enables them, because tracing every entry in full reduces put
 //! throughput. In the page, clients are checked by revision order.
 //!
-//! Not checked: auth responses and a member's reports about itself (Status, MemberList).
+//! These answers are not checked:
+//!
+//! - Status, MemberList and LeaseLeases report one member's own state, which may lag by any amount.
+//! - The answers of the Auth service, for which the model has no users. `equal_states` compares the
+//!   users and roles themselves.
+//! - Errors that leave open whether a write took effect, such as timeouts.
 
 mod lease_rules;
 mod linearizable;
@@ -139,8 +144,7 @@ pub(crate) enum PropertyEvent<'a> {
     },
     /// A request entry, when the first member applies it.
     Applied(&'a InternalRaftRequest),
-    /// Likewise for an entry without a request: a new leader's first entry or a membership change.
-    AppliedEmpty,
+
     Role {
         member: u16,
         role: Role,
@@ -218,9 +222,7 @@ impl ClientProperties {
             }
             self.applied = index;
             self.entries += 1;
-            if entry.data.is_empty() {
-                self.dispatch(now, &PropertyEvent::AppliedEmpty, found);
-            }
+
             if entry.data.is_empty() || entry.refused {
                 continue;
             }

@@ -1,9 +1,10 @@
 //! Each client property detects its violation and reports nothing for a correct run.
 
 use proto::etcdserverpb::{
-    CompactionRequest, LeaseGrantRequest, LeaseGrantResponse, LeaseRevokeRequest, PutRequest,
-    PutResponse, RangeRequest, RangeResponse, ResponseHeader, WatchCreateRequest, WatchRequest,
-    WatchResponse, watch_request::RequestUnion,
+    CompactionRequest, LeaseGrantRequest, LeaseGrantResponse, LeaseKeepAliveRequest,
+    LeaseKeepAliveResponse, LeaseRevokeRequest, PutRequest, PutResponse, RangeRequest,
+    RangeResponse, ResponseHeader, WatchCreateRequest, WatchRequest, WatchResponse,
+    watch_request::RequestUnion,
 };
 use proto::mvccpb::{Event, KeyValue};
 use proto::{error, method};
@@ -261,4 +262,25 @@ fn a_gap_in_the_applied_entries_is_found() {
     scene.index = 1;
     scene.put(1, "one", 2);
     assert_eq!(scene.violated_properties(), ["linearizable history"]);
+}
+
+#[test]
+fn a_keep_alive_must_agree_with_the_grants_and_revocations_before_it() {
+    for (is_revoked, ttl, is_right) in
+        [(false, 3, true), (false, 0, false), (true, 0, true), (true, 3, false)]
+    {
+        let mut scene = Fixture::new();
+        scene.grant_lease(1, 7, 3);
+        if is_revoked {
+            scene.now += 4 * SECOND_US;
+            scene.revoke_lease(7);
+        }
+        let call = (0, 2);
+        scene.observe(&BoundaryEvent::Opened { call, method: method::lease::LEASE_KEEP_ALIVE });
+        let message = &encode_message(&LeaseKeepAliveRequest { id: 7 });
+        scene.observe(&BoundaryEvent::Sent { call, message });
+        let message = &encode_message(&LeaseKeepAliveResponse { header: None, id: 7, ttl });
+        scene.observe(&BoundaryEvent::Received { call, message });
+        assert_eq!(scene.violated_properties().is_empty(), is_right, "{is_revoked} {ttl}");
+    }
 }

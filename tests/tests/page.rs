@@ -121,7 +121,7 @@ fn serve_withholding(dist: &Path, file: &str) -> (Server, DirPages) {
 fn head_request(server: &Server, name: &str, accept: &str) -> String {
     let mut stream = TcpStream::connect(server.addr()).expect("the server runs");
     let request = format!(
-        "HEAD /{name} HTTP/1.1\r\nHost: lab\r\nAccept-Encoding: {accept}\r\nConnection: close\r\n\r\n"
+        "HEAD /{name} HTTP/1.1\r\nHost: localhost\r\nAccept-Encoding: {accept}\r\nConnection: close\r\n\r\n"
     );
     stream.write_all(request.as_bytes()).expect("sent");
     let mut text = String::new();

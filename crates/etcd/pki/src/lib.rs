@@ -32,6 +32,7 @@ pub mod name;
 mod name_constraints;
 pub mod native;
 pub mod pem;
+mod policies;
 mod request;
 mod rsa;
 pub mod sessions;

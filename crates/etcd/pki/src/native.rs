@@ -1,15 +1,15 @@
 //! Verification for real connections, whose certificates come from any tool.
 //!
 //! The chain is built as in the simulation, but the caller checks the signatures, and name
-//! constraints are enforced. No wasm module calls this code.
+//! and policy constraints are enforced. No wasm module calls this code.
 
 use crate::der::{self, InvalidDer, Reader};
-use crate::extension::{Content, Extension};
+use crate::extension::{AlternativeName, Content, Extension};
 use crate::verify::{Checks, verify_with};
-use crate::{Certificate, Error, VerifyOptions, name_constraints};
+use crate::{Certificate, Error, VerifyOptions, name_constraints, policies};
 
-/// CRL distribution points and certificate policies, which Go parses but etcd does not act on.
-const IGNORED_EXTENSIONS: [&[u8]; 2] = [&[0x55, 0x1d, 31], &[0x55, 0x1d, 32]];
+/// Go parses them, but etcd does not act on them.
+const CRL_DISTRIBUTION_POINTS: &[u8] = &[0x55, 0x1d, 31];
 
 /// The encoded parts of a certificate. An algorithm is the contents of its AlgorithmIdentifier.
 #[derive(Clone, Copy, Debug)]
@@ -54,10 +54,16 @@ fn split(certificate: &[u8]) -> Result<RawParts<'_>, InvalidDer> {
 pub fn parse_certificate(der: &[u8]) -> Result<Certificate, Error> {
     let is_handled = |extension: &Extension| match extension.content() {
         Some(Content::Other) => {
-            IGNORED_EXTENSIONS.contains(&&extension.oid[..])
+            extension.oid == CRL_DISTRIBUTION_POINTS
+                || policies::OIDS.contains(&&extension.oid[..])
                 || name_constraints::is_handled(extension)
         }
         Some(Content::NetscapeCertType(_) | Content::NetscapeComment(_)) | None => false,
+        Some(Content::AlternativeNames(names)) => {
+            names.iter().any(|name| !matches!(name, AlternativeName::Other(_)))
+        }
+        // Go does not even parse a certificate in which these are critical.
+        Some(Content::SubjectKeyId(_) | Content::AuthorityKeyId(_)) => false,
         Some(_) => true,
     };
     let mut certificate = Certificate::parse(der)?;
@@ -72,9 +78,9 @@ pub fn verify(
     options: &VerifyOptions<'_>,
     check_signature: &dyn Fn(&Certificate, &Certificate) -> Result<(), Error>,
 ) -> Result<(), Error> {
-    verify_with(
-        chain,
-        options,
-        &Checks { signature: check_signature, names: name_constraints::check },
-    )
+    let constraints = |chain: &[&Certificate]| {
+        policies::check(chain)?;
+        (1..chain.len()).try_for_each(|at| name_constraints::check(chain[at], &chain[..at]))
+    };
+    verify_with(chain, options, &Checks { signature: check_signature, constraints })
 }

@@ -41,7 +41,7 @@ pub fn verify(chain: &[Certificate], options: &VerifyOptions<'_>) -> Result<(), 
     verify_with(
         chain,
         options,
-        &Checks { signature: &Certificate::check_signed_by, names: |_, _| Ok(()) },
+        &Checks { signature: &Certificate::check_signed_by, constraints: |_| Ok(()) },
     )
 }
 
@@ -49,8 +49,8 @@ pub fn verify(chain: &[Certificate], options: &VerifyOptions<'_>) -> Result<(), 
 pub(crate) struct Checks<'a> {
     /// Whether the first certificate is signed by the second.
     pub(crate) signature: &'a dyn Fn(&Certificate, &Certificate) -> Result<(), Error>,
-    /// Whether a CA may vouch for the names in the certificates below it.
-    pub(crate) names: fn(&Certificate, &[&Certificate]) -> Result<(), Error>,
+    /// Whether a chain, from its leaf to its root, meets the constraints of its CAs.
+    pub(crate) constraints: fn(&[&Certificate]) -> Result<(), Error>,
 }
 
 pub(crate) fn verify_with(
@@ -118,9 +118,9 @@ impl<'a> ChainBuilder<'a> {
             chain.push(candidate);
             let end = match place {
                 // Names are compared only in a trusted chain, because that takes quadratic time.
-                ChainPosition::Root => (1..chain.len())
-                    .try_for_each(|at| (self.checks.names)(chain[at], &chain[..at]))
-                    .map(|()| self.record_chain(chain)),
+                ChainPosition::Root => {
+                    (self.checks.constraints)(chain).map(|()| self.record_chain(chain))
+                }
                 _ => self.build_chains(chain),
             };
             chain.pop();

@@ -209,6 +209,7 @@ struct Request {
     accept_encoding: String,
     if_none_match: String,
     close: bool,
+    is_for_other_host: bool,
 }
 
 fn read_request(reader: &mut impl BufRead) -> io::Result<ParsedHead> {
@@ -233,20 +234,26 @@ fn parse_request(bytes: &[u8], lines: usize) -> Option<Request> {
     let mut headers = vec![httparse::EMPTY_HEADER; lines];
     let mut head = httparse::Request::new(&mut headers);
     head.parse(bytes).ok().filter(httparse::Status::is_complete)?;
-    let target = match head.path?.strip_prefix("http://") {
-        Some(rest) => rest.find('/').map_or("/", |at| &rest[at..]),
-        None => head.path?,
+    let (authority, target) = match head.path?.strip_prefix("http://") {
+        Some(rest) => {
+            rest.find('/').map_or((Some(rest), "/"), |at| (Some(&rest[..at]), &rest[at..]))
+        }
+        None => (None, head.path?),
     };
     let path = target.split(['?', '#']).next().filter(|path| path.starts_with('/'))?.into();
     let method = head.method?.into();
     let is_http_1_0 = head.version? == 0;
     let mut request = Request { method, path, close: is_http_1_0, ..Request::default() };
+    request.is_for_other_host = authority.is_some_and(|host| !is_loopback(host));
     let mut hosts = 0;
     for header in head.headers.iter() {
         // Values may hold any byte above 127, as in the cookie of another program on this host.
         let value = &*String::from_utf8_lossy(header.value);
         match header.name.to_ascii_lowercase().as_str() {
-            "host" => hosts += 1,
+            "host" => {
+                hosts += 1;
+                request.is_for_other_host |= !is_loopback(value);
+            }
             "accept-encoding" => request.accept_encoding = value.to_owned(),
             "if-none-match" => request.if_none_match = value.to_owned(),
             "connection" if has_token(value, "close") => request.close = true,
@@ -258,6 +265,13 @@ fn parse_request(bytes: &[u8], lines: usize) -> Option<Request> {
         }
     }
     (hosts == 1 || is_http_1_0).then_some(request)
+}
+
+/// Any port will do, because a tunnel may forward another one.
+fn is_loopback(host: &str) -> bool {
+    let name =
+        host.trim_end_matches(|c: char| c.is_ascii_digit()).strip_suffix(':').unwrap_or(host);
+    ["127.0.0.1", "localhost", "[::1]"].iter().any(|known| name.eq_ignore_ascii_case(known))
 }
 
 fn has_token(list: &str, token: &str) -> bool {
@@ -276,10 +290,17 @@ pub fn respond(
     let if_none_match = header("if-none-match");
     let method = method.into();
     let path = path.into();
-    handle_request(pages, &Request { method, path, accept_encoding, if_none_match, close: false })
+    handle_request(
+        pages,
+        &Request { method, path, accept_encoding, if_none_match, ..Request::default() },
+    )
 }
 
 fn handle_request(pages: &dyn Pages, request: &Request) -> FileResponse {
+    // Otherwise a page whose name resolves to this computer could read the files (DNS rebinding).
+    if request.is_for_other_host {
+        return FileResponse::from_status(403);
+    }
     if request.method != "GET" && request.method != "HEAD" {
         let mut answer = FileResponse::from_status(405);
         answer.headers.push(("Allow", "GET, HEAD".into()));
@@ -415,6 +436,7 @@ fn reason_phrase(status: u16) -> &'static str {
         302 => "Found",
         304 => "Not Modified",
         400 => "Bad Request",
+        403 => "Forbidden",
         404 => "Not Found",
         405 => "Method Not Allowed",
         431 => "Request Header Fields Too Large",

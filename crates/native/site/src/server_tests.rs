@@ -45,7 +45,10 @@ fn send(site: &TestSite, raw: &str) -> String {
 }
 
 fn get(site: &TestSite, path: &str, more: &str) -> String {
-    send(site, &format!("GET {path} HTTP/1.1\r\nHost: x\r\nConnection: close\r\n{more}\r\n"))
+    send(
+        site,
+        &format!("GET {path} HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n{more}\r\n"),
+    )
 }
 
 #[test]
@@ -116,17 +119,19 @@ fn an_etag_saves_the_body_and_differs_between_encodings() {
 #[test]
 fn bad_requests_are_refused_with_their_status() {
     let site = start_site("bad");
-    let long = format!("GET / HTTP/1.1\r\nHost: x\r\nX: {}\r\n\r\n", "a".repeat(20_000));
+    let long = format!("GET / HTTP/1.1\r\nHost: localhost\r\nX: {}\r\n\r\n", "a".repeat(20_000));
     for (raw, status) in [
-        ("GET /missing HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n", 404),
-        ("GET /sub HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n", 302),
-        ("POST / HTTP/1.1\r\nHost: x\r\nContent-Length: 3\r\n\r\nabc", 405),
-        ("DELETE / HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n", 405),
-        ("GET /../Cargo.toml HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n", 400),
-        ("GET /%2e%2e/x HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n", 400),
-        ("GET /sub%2f..%2f..%2fx HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n", 400),
-        ("GET /a%00b HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n", 400),
-        ("GET /%zz HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n", 400),
+        ("GET /missing HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n", 404),
+        ("GET / HTTP/1.1\r\nHost: other.test:80\r\nConnection: close\r\n\r\n", 403),
+        ("GET http://other.test/ HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n", 403),
+        ("GET /sub HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n", 302),
+        ("POST / HTTP/1.1\r\nHost: localhost\r\nContent-Length: 3\r\n\r\nabc", 405),
+        ("DELETE / HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n", 405),
+        ("GET /../Cargo.toml HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n", 400),
+        ("GET /%2e%2e/x HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n", 400),
+        ("GET /sub%2f..%2f..%2fx HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n", 400),
+        ("GET /a%00b HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n", 400),
+        ("GET /%zz HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n", 400),
         ("GET / HTTP/1.1\r\n\r\n", 400),
         ("GET / HTTP/3\r\n\r\n", 400),
         ("hello\r\n\r\n", 400),
@@ -141,15 +146,18 @@ fn bad_requests_are_refused_with_their_status() {
 #[test]
 fn a_header_value_may_hold_bytes_that_are_not_utf_8() {
     let read = |mut raw: &[u8]| read_request(&mut raw).unwrap();
-    let cookie = read(b"GET / HTTP/1.1\r\nHost: x\r\nCookie: name=Ren\xe9\r\n\r\n");
+    let cookie = read(b"GET / HTTP/1.1\r\nHost: localhost\r\nCookie: name=Ren\xe9\r\n\r\n");
     assert!(matches!(cookie, ParsedHead::Request(_)), "{cookie:?}");
-    assert_eq!(read(b"GET / HTTP/1.1\r\nHost: x\r\nN\xe9: x\r\n\r\n"), ParsedHead::Bad(400));
+    assert_eq!(
+        read(b"GET / HTTP/1.1\r\nHost: localhost\r\nN\xe9: x\r\n\r\n"),
+        ParsedHead::Bad(400)
+    );
 }
 
 #[test]
 fn head_has_the_length_but_no_body() {
     let site = start_site("head");
-    let text = send(&site, "HEAD / HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n");
+    let text = send(&site, "HEAD / HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n");
     assert!(text.contains("Content-Length: 15\r\n"), "{text}");
     assert!(text.ends_with("\r\n\r\n"), "{text}");
 }
@@ -157,8 +165,8 @@ fn head_has_the_length_but_no_body() {
 #[test]
 fn a_connection_carries_many_requests() {
     let site = start_site("alive");
-    let one = "GET /boot.js HTTP/1.1\r\nHost: x\r\n\r\n";
-    let last = "GET /boot.js HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n";
+    let one = "GET /boot.js HTTP/1.1\r\nHost: localhost\r\n\r\n";
+    let last = "GET /boot.js HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n";
     let text = send(&site, &format!("{one}{one}{last}"));
     assert_eq!(text.matches("HTTP/1.1 200 OK\r\n").count(), 3);
     assert_eq!(text.matches("Connection: keep-alive\r\n").count(), 2);

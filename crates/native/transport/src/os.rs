@@ -192,3 +192,11 @@ impl Files for OsFiles {
         }
     }
 }
+
+/// Ignores SIGHUP, and returns whether it was ignored already.
+#[cfg(unix)]
+pub fn ignore_hangup() -> bool {
+    use nix::sys::signal::{SigHandler, Signal, signal};
+    // SAFETY: no handler is installed, and the previous one is not called.
+    matches!(unsafe { signal(Signal::SIGHUP, SigHandler::SigIgn) }, Ok(SigHandler::SigIgn))
+}

@@ -100,6 +100,14 @@ const PEER_URL: &str = "http://localhost:2380";
 const ELECTION_MS_MAX: u64 = 50_000;
 
 impl EtcdFlags {
+    /// The given flags that the lab starts without, if there are any.
+    pub fn unsupported(&self) -> Option<&[String]> {
+        self.notes.iter().find_map(|note| match note {
+            StartupNote::Unsupported(names) => Some(&names[..]),
+            _ => None,
+        })
+    }
+
     /// Parses `etcd`'s arguments, falling back to environment variables. `read` returns a file's
     /// contents or Go's error.
     pub fn parse(

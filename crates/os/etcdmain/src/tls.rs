@@ -41,7 +41,8 @@ pub struct TlsFlags {
     pub trusted_ca_file: String,
     pub client_cert_auth: bool,
     pub auto_tls: bool,
-    /// The certificate for outgoing connections, if it differs. Only for peers.
+    /// The certificate for outgoing connections, if it differs: those to peers, or the HTTP
+    /// gateway's to the client listener.
     pub client_cert_file: String,
     pub client_key_file: String,
     /// Separated by commas.
@@ -104,8 +105,6 @@ impl TlsFlags {
         let skips =
             given.stable_or_experimental("peer-skip-client-san-verification").and_then(parse_bool);
         TlsFlags {
-            client_cert_file: text("peer-client-cert-file"),
-            client_key_file: text("peer-client-key-file"),
             allowed_hostname: text("peer-cert-allowed-hostname"),
             allowed_cn: text("peer-cert-allowed-cn"),
             skip_client_san_verification: skips.unwrap_or(false),
@@ -121,6 +120,8 @@ impl TlsFlags {
         TlsFlags {
             cert_file: flag("cert-file"),
             key_file: flag("key-file"),
+            client_cert_file: flag("client-cert-file"),
+            client_key_file: flag("client-key-file"),
             // `--ca-file` is the older name, which 3.3 still has.
             trusted_ca_file: Some(flag("trusted-ca-file"))
                 .filter(|path| !path.is_empty())
@@ -178,6 +179,15 @@ impl TlsFlags {
         parse_cert_pool(trusted_ca.as_deref().unwrap_or_default())
             .map_err(|error| error.to_string())?;
         Ok(TlsInfo { cert, key, trusted_ca, ..self.info_without_files() })
+    }
+
+    /// Like `load`, with the gateway's own certificate if it has one.
+    fn load_with_gateway(&self, files: &dyn Files) -> Result<TlsInfo, String> {
+        let mut info = self.load(files)?;
+        if let Some((cert, _)) = self.load_client_pair(files)? {
+            member::tls_policy::set_gateway_certificates(&mut info, &cert);
+        }
+        Ok(info)
     }
 
     /// Reads the separate certificate and key for outgoing connections, if there are any.
@@ -328,7 +338,9 @@ pub(crate) fn load_client_listener(
     };
     let scheme = if system.release().profile == Profile::V3_3 { "HTTPs" } else { "HTTPS" };
     match (tls.is_empty(), tls.auto_tls) {
-        (false, _) => tls.load(files).map_or_else(ListenerTls::ServeError, ListenerTls::Secure),
+        (false, _) => {
+            tls.load_with_gateway(files).map_or_else(ListenerTls::ServeError, ListenerTls::Secure)
+        }
         (true, true) => {
             ListenerTls::Secure(generate_self_signed(system, flags, tls, &flags.listen_client_urls))
         }

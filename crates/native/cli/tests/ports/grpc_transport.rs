@@ -106,3 +106,18 @@ async fn sigterm_closes_the_port_finishes_accepted_calls_and_then_breaks_streams
     assert!(end.code == Code::Unavailable && !end.message.contains("etcdserver"), "{end}");
     etcd.wait_for_exit().await;
 }
+
+#[tokio::test]
+async fn a_unary_call_need_not_be_closed_but_its_headers_must_be_valid() {
+    let (etcd, _) = start().await;
+    for (name, value, is_served) in [
+        ("grpc-encoding", "", true),
+        ("grpc-timeout", "99999999S", true),
+        ("grpc-timeout", "100000000S", false),
+    ] {
+        let client = Client(Client::for_member(&etcd).await.0.with_header(name, value));
+        let (mut sender, mut receiver) = client.open_stream(method::maintenance::STATUS).await;
+        let _ = sender.send(&[]);
+        assert_eq!(with_deadline(name, receiver.next()).await.is_ok(), is_served, "{value}");
+    }
+}

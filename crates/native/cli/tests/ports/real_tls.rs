@@ -50,6 +50,15 @@ cert other-name limited subjectAltName=DNS:ba.test
 cert other-address limited subjectAltName=IP:::1
 cert excluded limited subjectAltName=DNS:m.x.a.test
 cert deep limited $CA; cert too-deep deep $CLIENT
+cert strict ca "$CA\npolicyConstraints=critical,requireExplicitPolicy:0\ncertificatePolicies=1.2.3"
+cert same-policy strict certificatePolicies=1.2.3
+cert other-policy strict certificatePolicies=1.2.4
+cert no-policy strict $CLIENT
+cert critical-key-id ca authorityKeyIdentifier=critical,keyid
+cert unknown-name ca 'subjectAltName=critical,otherName:1.2.3.4;UTF8:x'
+cert revoked ca $CA; cert below-revoked revoked $CLIENT
+openssl ca -config ca.cnf -cert ca.crt -keyfile ca.key -revoke revoked.crt
+openssl ca -config ca.cnf -cert ca.crt -keyfile ca.key -gencrl -crldays 30 -out list.crl
 key=rsa:2048
 cert rsa ca $CA
 key=ed25519
@@ -60,8 +69,16 @@ cat ca.crt old.crt pinned.crt pinned-server.crt limited.crt > pool.crt
 "#;
 
 const ACCEPTED: &str = "version-1 sha-512 is-ca below-intermediate critical-policy pinned permitted rsa ed25519 server";
+/// These need a newer Go than that of Debian's etcd.
+const SINCE_GO_1_24: [(&str, bool); 4] = [
+    ("same-policy", true),
+    ("other-policy", false),
+    ("no-policy", false),
+    ("critical-key-id", false),
+];
 const REFUSED: &str = "sha-1 below-version-1 expired server-only critical-unknown below-forged \
-    below-expired below-leaf pinned-server other-name other-address excluded too-deep";
+    below-expired below-leaf pinned-server other-name other-address excluded too-deep unknown-name \
+    revoked below-revoked";
 
 async fn is_accepted(etcd: &Etcd, name: &str) -> bool {
     let read = |file: &str| std::fs::read(etcd.path(file)).expect("a file");
@@ -77,9 +94,9 @@ async fn is_accepted(etcd: &Etcd, name: &str) -> bool {
     Client(connection).status().await.is_ok()
 }
 
-async fn assert_verdicts(etcd: &mut Etcd) {
+async fn assert_verdicts(etcd: &mut Etcd, more: &[(&str, bool)]) {
     etcd.start().await;
-    for (names, expected) in [(ACCEPTED, true), (REFUSED, false)] {
+    for (names, expected) in [(ACCEPTED, true), (REFUSED, false)].iter().chain(more).copied() {
         for name in names.split(' ') {
             assert_eq!(is_accepted(etcd, name).await, expected, "{name} at {:?}", etcd.program);
         }
@@ -100,7 +117,7 @@ fn member_with_certificates() -> Etcd {
     assert!(made.status.success(), "{}", String::from_utf8_lossy(&made.stderr));
     etcd.set_client_url(&format!("https://{}", etcd.client.address));
     etcd.set_flags("cert-file=server.crt key-file=server.key");
-    etcd.set_flags("trusted-ca-file=pool.crt client-cert-auth=true");
+    etcd.set_flags("trusted-ca-file=pool.crt client-cert-auth=true client-crl-file=list.crl");
     etcd
 }
 
@@ -110,7 +127,7 @@ async fn certificates_are_accepted_and_refused_as_by_go() {
     let mut etcd = member_with_certificates();
     for version in ["TLS1.2", "TLS1.3"] {
         etcd.env.insert("ETCD_TLS_MAX_VERSION", version.into());
-        assert_verdicts(&mut etcd).await;
+        assert_verdicts(&mut etcd, &SINCE_GO_1_24).await;
     }
 }
 
@@ -121,5 +138,5 @@ async fn real_etcd_accepts_and_refuses_the_same_certificates() {
     etcd.env.insert("ETCD_TLS_MAX_VERSION", "TLS1.3".into());
     let real = real_etcd::find_etcd().expect("etcd is installed");
     etcd.program = vec![real.display().to_string()];
-    assert_verdicts(&mut etcd).await;
+    assert_verdicts(&mut etcd, &[]).await;
 }

@@ -1,10 +1,11 @@
 //! Response bodies: a whole one, or a stream that the member feeds.
 
+use std::collections::VecDeque;
 use std::convert::Infallible;
 use std::pin::Pin;
 use std::task::{Context, Poll, ready};
 
-use bytes::{Bytes, BytesMut};
+use bytes::Bytes;
 use http::{HeaderMap, HeaderValue, Response, StatusCode, header};
 use hyper::body::{Frame, SizeHint};
 use proto::Status;
@@ -27,8 +28,9 @@ enum BodyTail {
     /// The trailers of a successful unary call.
     Ok,
     Grpc(Stream),
-    /// The messages are the chunks of an HTTP response.
-    Chunks(Stream),
+    /// The messages are the chunks of an HTTP response. Clients such as etcd3gw parse each chunk as
+    /// one JSON value, so those that arrive together wait here and are never joined.
+    Chunks(VecDeque<Bytes>, Stream),
 }
 
 impl Body {
@@ -53,8 +55,8 @@ impl Body {
         Body { data: None, rest: BodyTail::Grpc(stream) }
     }
 
-    pub(super) fn chunks(first: Bytes, stream: Stream) -> Body {
-        Body { data: Some(first).filter(|data| !data.is_empty()), rest: BodyTail::Chunks(stream) }
+    pub(super) fn chunks(first: VecDeque<Bytes>, stream: Stream) -> Body {
+        Body { data: None, rest: BodyTail::Chunks(first, stream) }
     }
 }
 
@@ -83,11 +85,15 @@ impl hyper::body::Body for Body {
                 Ok(frames) => return data(frames),
                 Err(result) => Some(trailers(result.as_ref().copied())),
             },
-            BodyTail::Chunks(stream) => match ready!(stream.poll_next(cx)) {
-                Ok(frames) => {
-                    return data(split_messages(&frames).flatten().collect::<BytesMut>().into());
+            BodyTail::Chunks(waiting, stream) => loop {
+                match waiting.pop_front() {
+                    Some(chunk) if chunk.is_empty() => {}
+                    Some(chunk) => return data(chunk),
+                    None => match ready!(stream.poll_next(cx)) {
+                        Ok(frames) => waiting.extend(split_messages(&frames)),
+                        Err(_) => break None,
+                    },
                 }
-                Err(_) => None,
             },
         };
         self.rest = BodyTail::Nothing;

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use bytes::Bytes;
-use http::{HeaderMap, Request, Response, header};
+use http::{HeaderMap, Method, Request, Response, StatusCode, header};
 use http_body_util::BodyExt as _;
 use hyper::body::Incoming;
 use proto::{Code, Metadata, Status, method};
@@ -42,11 +42,34 @@ const ETCD_SERVICES: [&str; 8] = [
 pub(super) async fn handle(connection: &Connection, request: Request<Incoming>) -> Response<Body> {
     let mut response = Response::new(Body::default());
     response.headers_mut().insert(header::CONTENT_TYPE, grpc::CONTENT_TYPE);
+    if let Some((http_status, status)) = find_malformed_head(&request) {
+        *response.status_mut() = http_status;
+        grpc::put_status(response.headers_mut(), Err(&status));
+        return response;
+    }
     match dispatch_call(connection, request).await {
         Ok(body) => *response.body_mut() = body,
         Err(status) => grpc::put_status(response.headers_mut(), Err(&status)),
     }
     response
+}
+
+/// The requests that grpc-go refuses with an HTTP status of their own.
+fn find_malformed_head(request: &Request<Incoming>) -> Option<(StatusCode, Status)> {
+    let content_type = request.headers().get(header::CONTENT_TYPE)?;
+    // It begins with gRPC's type, which a subtype or a parameter may follow.
+    if !matches!(content_type.as_bytes().get(grpc::CONTENT_TYPE.len()), None | Some(b'+' | b';')) {
+        let text = format!("invalid gRPC request content-type {content_type:?}");
+        return Some((
+            StatusCode::UNSUPPORTED_MEDIA_TYPE,
+            Status::new(Code::InvalidArgument, text),
+        ));
+    }
+    (request.method() != Method::POST).then(|| {
+        let method = request.method().as_str();
+        let text = format!("Received a HEADERS frame with :method {method:?} which should be POST");
+        (StatusCode::METHOD_NOT_ALLOWED, Status::new(Code::Internal, text))
+    })
 }
 
 async fn dispatch_call(
@@ -56,15 +79,18 @@ async fn dispatch_call(
     let (mut parts, body) = request.into_parts();
     let deadline = parse_deadline(&parts.headers)?;
     check_method(parts.uri.path())?;
-    let is_gzip = match parts.headers.get("grpc-encoding").filter(|it| *it != "identity") {
-        None => false,
-        Some(encoding) if encoding == "gzip" && connection.front.shared.limits.accepts_gzip => true,
-        Some(encoding) => {
-            let text =
-                format!("grpc: Decompressor is not installed for grpc-encoding {encoding:?}");
-            return Err(Status::new(Code::Unimplemented, text));
-        }
-    };
+    let is_gzip =
+        match parts.headers.get("grpc-encoding").filter(|it| *it != "identity" && !it.is_empty()) {
+            None => false,
+            Some(encoding) if encoding == "gzip" && connection.front.shared.limits.accepts_gzip => {
+                true
+            }
+            Some(encoding) => {
+                let text =
+                    format!("grpc: Decompressor is not installed for grpc-encoding {encoding:?}");
+                return Err(Status::new(Code::Unimplemented, text));
+            }
+        };
     let head = Box::new(CallHead {
         method: parts.uri.path().into(),
         metadata: parse_metadata(&connection.client.metadata, &parts.headers),
@@ -98,7 +124,13 @@ fn check_method(path: &str) -> Result<(), Status> {
 
 fn parse_deadline(headers: &HeaderMap) -> Result<Option<Instant>, Status> {
     let Some(value) = headers.get("grpc-timeout") else { return Ok(None) };
-    match value.to_str().ok().and_then(proto::http::parse_grpc_timeout_us) {
+    // Eight digits and a unit.
+    match value
+        .to_str()
+        .ok()
+        .filter(|text| text.len() <= 9)
+        .and_then(proto::http::parse_grpc_timeout_us)
+    {
         Some(0) => Err(deadline_error()),
         Some(timeout_us) => Ok(Instant::now().checked_add(Duration::from_micros(timeout_us))),
         None => Err(Status::new(Code::Internal, format!("malformed grpc-timeout: {value:?}"))),
@@ -172,14 +204,9 @@ async fn handle_unary(
     head: Box<CallHead>,
     mut messages: MessageReader,
 ) -> Result<Body, Status> {
-    let violation = |detail: &str| {
-        let text = format!("cardinality violation: received {detail} for non-client-streaming RPC");
-        Status::new(Code::Internal, text)
-    };
-    let request = messages.next().await?.ok_or_else(|| violation("no request message"))?;
-    if messages.next().await?.is_some() {
-        return Err(violation("multiple request messages"));
-    }
+    let text = "cardinality violation: received no request message for non-client-streaming RPC";
+    // As in grpc-go, the call begins without waiting for the client to close its side.
+    let request = messages.next().await?.ok_or_else(|| Status::new(Code::Internal, text))?;
     drop(messages);
     let limit = match head.method.as_str() {
         method::kv::RANGE => Some(&connection.reads),

@@ -1,10 +1,11 @@
 //! HTTP requests, which the member takes as streams of the pseudo method [`proto::http::METHOD`].
 
+use std::collections::VecDeque;
 use std::future::poll_fn;
 use std::sync::Arc;
 use std::task::{Context, Poll, Waker};
 
-use bytes::{Bytes, BytesMut};
+use bytes::Bytes;
 use http::request::Parts;
 use http::{HeaderName, HeaderValue, Request, Response, StatusCode, header};
 use http_body_util::{BodyExt as _, LengthLimitError, Limited};
@@ -50,9 +51,10 @@ fn gateway_route(path: &str) -> Option<&str> {
 /// The request as the member takes it, without its body.
 pub(super) fn convert_request(parts: &Parts) -> model::Request {
     let text = |value: &HeaderValue| String::from_utf8_lossy(value.as_bytes()).into_owned();
-    let mut headers: Vec<Header> =
-        parts.headers.iter().map(|(name, value)| Header::new(name.as_str(), text(value))).collect();
-    headers.extend(parts.uri.authority().map(|host| Header::new("Host", host.as_str())));
+    // The host of an absolute target overrides the header.
+    let host = parts.uri.authority().map(|host| Header::new("Host", host.as_str()));
+    let given = parts.headers.iter().map(|(name, value)| Header::new(name.as_str(), text(value)));
+    let headers = host.into_iter().chain(given).collect();
     let target = parts.uri.path_and_query().map_or("/", |target| target.as_str()).into();
     model::Request { method: parts.method.to_string(), target, headers, body: Bytes::new() }
 }
@@ -144,17 +146,18 @@ pub(super) async fn receive_response(mut stream: Stream) -> Response<Body> {
 fn build_response(frames: &Bytes, mut stream: Stream) -> Response<Body> {
     let mut all = split_messages(frames);
     let head = all.next().and_then(|head| model::Response::decode(head).ok()).unwrap_or_default();
-    let mut first = BytesMut::from(head.body);
-    all.for_each(|chunk| first.extend_from_slice(&chunk));
+    let mut first: VecDeque<Bytes> = std::iter::once(head.body).chain(all).collect();
     // A response that has already ended is sent with its length, unless it is a stream.
     let is_chunked = model::header(&head.headers, "Transfer-Encoding").is_some();
     let body = match stream.poll_next(&Context::from_waker(Waker::noop())) {
-        Poll::Ready(Err(_)) if !is_chunked => Body::from_bytes(first.into()),
-        Poll::Ready(Ok(more)) => {
-            split_messages(&more).for_each(|chunk| first.extend_from_slice(&chunk));
-            Body::chunks(first.into(), stream)
+        Poll::Ready(Err(_)) if !is_chunked => {
+            Body::from_bytes(first.make_contiguous().concat().into())
         }
-        _ => Body::chunks(first.into(), stream),
+        Poll::Ready(Ok(more)) => {
+            first.extend(split_messages(&more));
+            Body::chunks(first, stream)
+        }
+        _ => Body::chunks(first, stream),
     };
     let mut response = Response::new(body);
     let status = u16::try_from(head.status).ok().and_then(|it| StatusCode::from_u16(it).ok());

@@ -52,6 +52,8 @@ const OPEN_WRITES_MAX: usize = 1024;
 /// Go's `http.DefaultMaxHeaderBytes`. Go does not limit the number of headers, but hyper must.
 const HEADER_BYTES_MAX: u32 = 1 << 20;
 const HTTP1_HEADERS_MAX: usize = 1000;
+/// etcd's `ReadHeaderTimeout`. hyper counts it from the end of the previous request.
+const HTTP1_HEAD_TIMEOUT: Duration = Duration::from_secs(300);
 
 /// Serves connections. Clones share one channel of requests.
 #[derive(Clone)]
@@ -150,6 +152,8 @@ impl FrontEnd {
         let mut builder = auto::Builder::new(TokioExecutor::new());
         builder
             .http1()
+            .timer(TokioTimer::new())
+            .header_read_timeout(HTTP1_HEAD_TIMEOUT)
             .title_case_headers(true)
             .max_buf_size(HEADER_BYTES_MAX as usize)
             .max_headers(HTTP1_HEADERS_MAX);

@@ -2,14 +2,17 @@
 
 use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicI64, Ordering};
 use std::time::Duration;
 
 use etcdctl::Files as _;
 use member::TlsInfo;
 use pki::Certificate;
 use proto::tls::{TLS_1_2, TLS_1_3};
+use rustls::pki_types::UnixTime;
 use rustls::server::{ClientHello, NoServerSessionStorage, ResolvesServerCert};
 use rustls::sign::CertifiedKey;
+use rustls::time_provider::TimeProvider;
 use rustls::{ServerConfig, SupportedCipherSuite, version};
 use tokio_rustls::TlsAcceptor;
 
@@ -40,6 +43,18 @@ pub struct ServerTls {
     acceptor: TlsAcceptor,
     identity: Arc<Identity>,
     settings: ServerSettings,
+    clock: Arc<ShiftedClock>,
+}
+
+/// The computer's clock, moved by this many seconds.
+#[derive(Debug, Default)]
+struct ShiftedClock(AtomicI64);
+
+impl TimeProvider for ShiftedClock {
+    fn current_time(&self) -> Option<UnixTime> {
+        let now_s = UnixTime::now().as_secs().saturating_add_signed(self.0.load(Ordering::Relaxed));
+        Some(UnixTime::since_unix_epoch(Duration::from_secs(now_s)))
+    }
 }
 
 /// A connection after its handshake.
@@ -88,7 +103,14 @@ impl ServerTls {
         // A resumed session would skip the checks of a certificate that has since expired.
         config.session_storage = Arc::new(NoServerSessionStorage {});
         config.send_tls13_tickets = 0;
-        Ok(ServerTls { acceptor: Arc::new(config).into(), identity, settings })
+        let clock = Arc::new(ShiftedClock::default());
+        config.time_provider = clock.clone();
+        Ok(ServerTls { acceptor: Arc::new(config).into(), identity, settings, clock })
+    }
+
+    /// Moves the clock by which the clients' certificates are checked.
+    pub fn set_clock_offset_s(&self, offset_s: i64) {
+        self.clock.0.store(offset_s, Ordering::Relaxed);
     }
 
     /// Runs the handshake and checks the client's certificate.
@@ -114,11 +136,13 @@ impl ServerTls {
             }
             Err(_) => return Err(rejected("i/o timeout".into())),
         };
-        let Some(leaf) = stream.get_ref().1.peer_certificates().and_then(<[_]>::first) else {
+        let chain = stream.get_ref().1.peer_certificates().unwrap_or_default().iter();
+        let chain: Result<Vec<_>, _> = chain.map(|der| Certificate::parse(der)).collect();
+        let chain = chain.map_err(|error| rejected(error.to_string()))?;
+        let Some(leaf) = chain.first().cloned() else {
             return Ok(AcceptedConnection { socket: Box::new(stream), common_name: String::new() });
         };
-        let leaf = Certificate::parse(leaf).map_err(|error| rejected(error.to_string()))?;
-        match self.check_client_certificate(&leaf, remote).await {
+        match self.check_client_certificates(&leaf, &chain, remote).await {
             Ok(()) => {
                 Ok(AcceptedConnection { socket: Box::new(stream), common_name: leaf.common_name })
             }
@@ -130,13 +154,14 @@ impl ServerTls {
         }
     }
 
-    async fn check_client_certificate(
+    async fn check_client_certificates(
         &self,
         leaf: &Certificate,
+        chain: &[Certificate],
         remote: Option<SocketAddr>,
     ) -> Result<(), String> {
         if !self.settings.crl_file.is_empty() {
-            check_revocation(&OsFiles.read_file(&self.settings.crl_file)?, leaf)?;
+            check_revocation(&OsFiles.read_file(&self.settings.crl_file)?, chain)?;
         }
         match remote.filter(|_| self.settings.checks_address) {
             Some(remote) => check_address(leaf, remote.ip().to_canonical()).await,
@@ -158,16 +183,16 @@ fn is_suite_enabled(suite: &SupportedCipherSuite, names: &[String]) -> bool {
 }
 
 /// `checkCRL`: as in etcd, only the serial numbers count, and the list's signature is not checked.
-fn check_revocation(file: &[u8], leaf: &Certificate) -> Result<(), String> {
-    if !pki::revoked_serials(file).map_err(|error| error.to_string())?.contains(&leaf.serial) {
-        return Ok(());
-    }
-    let digits = leaf.serial.iter().skip_while(|byte| **byte == 0);
+fn check_revocation(file: &[u8], chain: &[Certificate]) -> Result<(), String> {
+    let serials = pki::revoked_serials(file).map_err(|error| error.to_string())?;
+    let Some(revoked) = chain.iter().find(|it| serials.contains(&it.serial)) else { return Ok(()) };
+    let digits = revoked.serial.iter().skip_while(|byte| **byte == 0);
     let serial: String = digits.map(|byte| format!("{byte:02x}")).collect();
     Err(format!("transport: certificate serial {serial} revoked"))
 }
 
-/// `checkCertSAN`: the client's address is in its certificate, or one of its names resolves to it.
+/// `checkCertSAN`: the client's address is in its certificate, or one of its names resolves to it, or it
+/// resolves to one of the names, which may be a wildcard.
 async fn check_address(leaf: &Certificate, ip: IpAddr) -> Result<(), String> {
     if leaf.ip_addresses.contains(&ip) {
         return Ok(());
@@ -179,9 +204,18 @@ async fn check_address(leaf: &Certificate, ip: IpAddr) -> Result<(), String> {
             leaf.verify_host(&ip.to_string()).map_err(|error| error.to_string())
         };
     }
-    for name in &leaf.dns_names {
+    for name in leaf.dns_names.iter().filter(|name| !name.starts_with("*.")) {
         let found = Address::Tcp(format!("{name}:0")).resolve().await.unwrap_or_default();
         if found.iter().any(|address| address.ip() == ip) {
+            return Ok(());
+        }
+    }
+    if let Ok(Ok(host)) = tokio::task::spawn_blocking(move || dns_lookup::lookup_addr(&ip)).await {
+        let is_match = |name: &String| match name.strip_prefix('*') {
+            Some(domain) => domain.starts_with('.') && host.ends_with(domain),
+            None => *name == host,
+        };
+        if leaf.dns_names.iter().any(is_match) {
             return Ok(());
         }
     }

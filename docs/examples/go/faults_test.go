@@ -24,7 +24,9 @@ type lab struct {
 // startLab runs `etcd-lab up` on free ports. The context limits the whole test.
 func startLab(t *testing.T) (*lab, context.Context) {
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
-	up := exec.CommandContext(ctx, "etcd-lab", "up", "--json", "--client-port=0", "--port=0")
+	up := exec.CommandContext(ctx, "etcd-lab", "up", "--json", "--exit-with-parent", "--client-port=0", "--port=0")
+	_, err := up.StdinPipe() // On Windows, the end of this pipe tells the lab that the test is gone.
+	must(t, err)
 	output, err := up.StdoutPipe()
 	must(t, err)
 	must(t, up.Start())

@@ -39,3 +39,10 @@ def test_mistakes_raise_their_reason(etcd_lab: Lab) -> None:
     etcd_lab.stop()
     with pytest.raises(LabError, match="has stopped"):
         etcd_lab.ctl("status")
+
+
+@pytest.mark.etcd_lab("--members=1", profile="3.5")
+class TestOldRelease:
+    @pytest.mark.etcd_lab(members=5)
+    def test_markers_add_up(self, etcd_lab: Lab) -> None:
+        assert (len(etcd_lab.endpoints), etcd_lab.version[:3]) == (5, "3.5")

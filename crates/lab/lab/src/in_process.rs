@@ -1,9 +1,11 @@
 //! A session with all members in the caller's process, for native tests and `etcd-lab`.
 
+use std::sync::Arc;
+
 use cluster::{Batch, HostReply, Turn, run_member};
 use frame::session::SessionLog;
 use frame::{Completion, KeyQuery, KeyReply};
-use member::{Input, Member, MemberStatus};
+use member::{Input, Member, MemberStatus, TokenProvider};
 
 use crate::{Lab, LabEvent, Micros, stepping};
 
@@ -11,6 +13,7 @@ pub struct InProcess {
     lab: Lab,
     members: Vec<Option<Member>>,
     new_member: fn() -> Member,
+    token_provider: Option<Arc<dyn TokenProvider>>,
     /// Each member's last status, shown after its process has ended.
     last_statuses: Vec<MemberStatus>,
     /// Inputs of each running member since its start, when they are wanted.
@@ -35,6 +38,7 @@ impl InProcess {
             lab,
             members: (0..count).map(|_| None).collect(),
             new_member,
+            token_provider: None,
             last_statuses: vec![MemberStatus::default(); count],
             recorded: None,
             width_us: Micros::MAX,
@@ -49,6 +53,12 @@ impl InProcess {
     /// Keeps every member's inputs from here on. To be called before anything runs.
     pub fn record_inputs(&mut self) {
         self.recorded = Some(vec![Vec::new(); self.members.len()]);
+    }
+
+    /// Replaces simple tokens in all members. To be called before anything runs.
+    pub fn set_token_provider(&mut self, provider: Arc<dyn TokenProvider>) {
+        self.members.iter_mut().flatten().for_each(|it| it.set_token_provider(provider.clone()));
+        self.token_provider = Some(provider);
     }
 
     /// Narrows the windows: 1 runs event by event. The run is the same.
@@ -126,7 +136,8 @@ impl InProcess {
             match event {
                 LabEvent::MemberStarted { actor } => {
                     self.ensure_actor_slot(actor);
-                    self.members[usize::from(actor)] = Some((self.new_member)());
+                    let member = self.members[usize::from(actor)].insert((self.new_member)());
+                    self.token_provider.iter().for_each(|it| member.set_token_provider(it.clone()));
                     if let Some(recorded) = &mut self.recorded {
                         recorded[usize::from(actor)].clear();
                     }

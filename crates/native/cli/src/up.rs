@@ -40,6 +40,7 @@ pub(crate) fn up_command() -> Command {
     let page =
         args::option("page", "DIR", "Use the built page in DIR in place of the embedded one");
     args::command("up", "Run a cluster on real ports, with the page attached")
+        .args_override_self(true)
         .args([members, profile.default_value(frame::RECOMMENDED_PROFILE)])
         .arg(port_option(
             "client-port",
@@ -165,22 +166,36 @@ pub(crate) fn ctl_command() -> Command {
 }
 
 pub(crate) fn run_ctl(matches: &ArgMatches) -> Result<u8> {
-    let words = ctl::command_words(args::values(matches, "words"));
+    let mut words = ctl::command_words(args::values(matches, "words"));
     if words.first().is_none_or(|word| word == "help") {
         return out!("{}", ctl::USAGE).map(|()| 0);
     }
-    let port = matches.get_one("port").copied();
+    let late_port = take_option(&mut words, "--port");
+    let parse = |text: String| text.parse().map_err(|_| format!("'{text}' is not a port"));
+    let port = late_port.map(parse).transpose()?.or(matches.get_one("port").copied());
+    let late_url = take_option(&mut words, "--url");
     let variable =
         std::env::var(ctl::URL_VARIABLE).ok().filter(|url| !url.is_empty() && port.is_none());
-    let target = match args::optional_text(matches, "url").or(variable.as_deref()) {
-        Some(url) => Target::from_url(url)?,
-        None => Target::find(port)?,
-    };
+    let target =
+        match late_url.as_deref().or(args::optional_text(matches, "url")).or(variable.as_deref()) {
+            Some(url) => Target::from_url(url)?,
+            None => Target::find(port)?,
+        };
     match target.run(&words)? {
         Ok(output) => out!("{output}").map(|()| 0),
         Err(error) => {
-            errln!("lab: {error}");
+            let error = error.replace("see 'lab faults'", "see 'lab help'");
+            errln!("lab: {}", error.replace("see 'lab ", "see 'etcd-lab ctl "));
             Ok(1)
         }
+    }
+}
+
+/// Removes an option of `ctl` itself that follows the command, and returns its value.
+fn take_option(words: &mut Vec<String>, name: &str) -> Option<String> {
+    let at = words.iter().position(|word| word.split('=').next() == Some(name))?;
+    match words.remove(at).split_once('=') {
+        Some((_, value)) => Some(value.into()),
+        None => Some(if at < words.len() { words.remove(at) } else { String::new() }),
     }
 }

@@ -2,6 +2,7 @@
 
 mod faults;
 mod fixtures;
+mod observed;
 mod options;
 
 use std::io::{BufRead, BufReader, ErrorKind, Read, Write};
@@ -344,7 +345,7 @@ fn ctl_finds_the_lab_through_a_private_file_and_reports_as_lab_does() {
     drop(second);
     for (line, error) in [
         ("kill m9", "no member named 'm9'"),
-        ("fly", "unknown command 'fly'; see 'lab help'"),
+        ("fly", "unknown command 'fly'; see 'etcd-lab ctl help'"),
         ("hold", "this lab runs in real time, because real clients keep wall time"),
         (
             "manual on",
@@ -357,14 +358,14 @@ fn ctl_finds_the_lab_through_a_private_file_and_reports_as_lab_does() {
         ),
         ("fail on fire", "no etcd error contains 'on fire'; 'fail --list' lists them"),
         ("drop-reply --count", "--count needs a value"),
-        ("reset --key a", "reset does not take '--key' here; see 'lab faults'"),
+        ("reset --key a", "reset does not take '--key' here; see 'etcd-lab ctl help'"),
         ("latency -1s", "'-1s' is not a time such as 200ms or 10s"),
         ("expire lease 7", "no lease matches"),
         ("compact 99", "etcdserver: mvcc: required revision is a future revision"),
         ("restore", "there is no snapshot; run 'snapshot' first"),
         ("member promote m1", "etcdserver: can only promote a learner member"),
         ("start m4", "no member named 'm4'"),
-        ("cut shop|m1", "no member or client named 'shop'; see 'lab status'"),
+        ("cut shop|m1", "no member or client named 'shop'; see 'etcd-lab ctl status'"),
     ] {
         assert_eq!(first.try_ctl(&[line]), (1, String::new(), format!("lab: {error}\n")));
     }

@@ -8,7 +8,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use cluster::{HostInput, World};
 use frame::KeyQuery;
-use member::{CallId, Input};
+use member::{AuthInfo, CallId, Input};
 use prost::Message;
 use proto::{Metadata, Status, error, method};
 use raft_rules::Control;
@@ -66,9 +66,15 @@ pub(crate) async fn call(
             ..Metadata::default()
         };
         if state.is_some_and(|state| state.auth.enabled) {
-            let token = *driver.admin.root_token.get_or_insert_with(transport::os::random_u64);
-            world.tell_member(member, Control::AssignRootToken(token).into());
-            metadata.token = Some(token.to_string());
+            metadata.token = if let Some(provider) = &driver.tokens {
+                // No change of users or roles makes this revision old.
+                let root = AuthInfo { username: "root".into(), revision: 1 << 52 };
+                provider.assign(&root, world.member_config(member).unix_ns(world.now())).ok()
+            } else {
+                let token = *driver.admin.root_token.get_or_insert_with(transport::os::random_u64);
+                world.tell_member(member, Control::AssignRootToken(token).into());
+                Some(token.to_string())
+            };
         }
         driver.admin.last_call += 1;
         let call = driver.admin.last_call;

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, HashMap, VecDeque};
 
 use bytes::Bytes;
 use cluster::{ActorId, HostInput, World};
-use member::{CallId, Input, history};
+use member::{CallId, Input, Micros, history};
 use prost::Message as _;
 use proto::etcdserverpb::{LeaseKeepAliveResponse, MemberListResponse};
 use proto::method::{cluster::MEMBER_LIST, election, kv, lease, maintenance, watch};
@@ -24,6 +24,8 @@ const CONNECTION_LOST: &str = "connection lost";
 const REPLY_DROPPED: &str = "reply dropped";
 /// The errors after which a client cannot know whether its request took effect.
 pub(crate) const UNKNOWN_OUTCOMES: [&str; 3] = [GAVE_UP, CONNECTION_LOST, REPLY_DROPPED];
+/// 100 MB a second.
+const DEFRAGMENTED_BYTES_PER_US: u64 = 100;
 const STREAMS: [&str; 5] = [
     watch::WATCH,
     lease::LEASE_KEEP_ALIVE,
@@ -48,6 +50,8 @@ struct OpenCall {
     /// The opening of an HTTP call, held back until its method is known.
     opening: Option<Input>,
     lists_members: bool,
+    /// The client gets nothing more. On a watch or keep-alive stream, this holds only for the end of
+    /// the stream, and until a response is delivered again.
     drops_replies: bool,
     /// The requests that have no response yet, oldest first, and the watchers by their ids.
     pending: VecDeque<OpenRequest>,
@@ -57,12 +61,16 @@ struct OpenCall {
 struct OpenRequest {
     id: u64,
     range: (Bytes, Bytes),
+    drops_replies: bool,
 }
 
 #[derive(Default)]
 pub(crate) struct Calls {
     open: BTreeMap<CallId, OpenCall>,
     front: front::Calls,
+    /// The members that are defragmenting: until when, and the responses that wait for that. The
+    /// simulated member itself takes no time for it.
+    defragmenting: BTreeMap<u16, (Micros, Vec<Response>)>,
     pub(crate) log: RequestLog,
     pub(crate) rules: Vec<FaultRule>,
     /// The client that last granted or renewed each lease.
@@ -216,13 +224,14 @@ impl Calls {
                     Err(status)
                 }
                 fault => {
-                    open.drops_replies |= fault.is_some();
-                    request.error.extend(open.drops_replies.then_some(REPLY_DROPPED));
+                    open.drops_replies |= fault.is_some() && !open.has_many_requests();
+                    request.error.extend(fault.map(|_| REPLY_DROPPED));
                     Ok(())
                 }
             };
         request.is_injected = !request.error.is_empty();
-        open.pending.push_back(OpenRequest { id: self.log.add(request), range });
+        let drops_replies = request.error == REPLY_DROPPED;
+        open.pending.push_back(OpenRequest { id: self.log.add(request), range, drops_replies });
         result
     }
 
@@ -250,16 +259,54 @@ impl Calls {
         ports: &Ports,
         response: HostInput,
     ) {
-        let Some((call, result, is_last)) = split_response(response) else { return };
+        let Some(response) = split_response(response) else { return };
+        let Some(open) = self.open.get(&response.0) else { return };
+        let member = open.route.member;
+        if open.method == maintenance::DEFRAGMENT && open.is_success(&response) {
+            let until_us = world.now() + world.database_bytes(member) / DEFRAGMENTED_BYTES_PER_US;
+            self.defragmenting.entry(member).or_insert((until_us, Vec::new()));
+        }
+        match self.defragmenting.get_mut(&member) {
+            Some((_, held)) => held.push(response),
+            None => self.deliver(world, ports, response),
+        }
+    }
+
+    /// When the next defragmentation ends.
+    pub(crate) fn next_release_us(&self) -> Option<Micros> {
+        self.defragmenting.values().map(|(until_us, _)| *until_us).min()
+    }
+
+    /// Delivers the responses of the members whose defragmentation has ended.
+    pub(crate) fn release_responses(&mut self, world: &mut World, ports: &Ports) {
+        let now = world.now();
+        let ended: Vec<_> =
+            self.defragmenting.extract_if(.., |_, (until_us, _)| *until_us <= now).collect();
+        for response in ended.into_iter().flat_map(|(_, (_, held))| held) {
+            self.deliver(world, ports, response);
+        }
+    }
+
+    /// Whether a member still owes the response to a call that is not a stream.
+    pub(crate) fn has_unary_calls(&self, member: u16) -> bool {
+        let is_unary = |it: &OpenCall| !STREAMS.contains(&it.method.as_str()) && !it.drops_replies;
+        self.open.values().any(|it| it.route.member == member && is_unary(it))
+    }
+
+    fn deliver(&mut self, world: &mut World, ports: &Ports, (call, result, is_last): Response) {
         let Some(mut open) = self.open.remove(&call) else { return };
         let Route { host, member } = open.route;
         let result = result.map(|message| open.with_own_endpoints(world, ports, message));
         match result {
             // The call stays open until the client gives up.
-            _ if open.drops_replies => {}
+            _ if open.drops_replies && (!open.has_many_requests() || is_last && result.is_ok()) => {
+            }
             Ok(message) if !is_last => {
+                open.drops_replies = false;
                 self.observe_message(world, &mut open, &message);
-                if let Some(blocked) = self.front.send_message(call, &message) {
+                if !open.drops_replies
+                    && let Some(blocked) = self.front.send_message(call, &message)
+                {
                     world.send_from_outside(host, member, blocked);
                 }
             }
@@ -310,6 +357,8 @@ impl Calls {
                 if status.created {
                     open.watchers.extend(open.pending.pop_front().map(|it| (status.watch_id, it)));
                 }
+                open.drops_replies =
+                    open.watchers.get(&status.watch_id).is_some_and(|it| it.drops_replies);
                 if status.canceled
                     && let Some(watcher) = open.watchers.remove(&status.watch_id)
                 {
@@ -325,6 +374,7 @@ impl Calls {
             lease::LEASE_KEEP_ALIVE | lease::LEASE_GRANT => {
                 let LeaseKeepAliveResponse { id, ttl, .. } = decode(response);
                 let Some(request) = open.pending.pop_front() else { return };
+                open.drops_replies = request.drops_replies;
                 self.log.get_mut(request.id).into_iter().for_each(|it| it.lease = id);
                 self.log.finish(
                     request.id,
@@ -366,6 +416,17 @@ impl Calls {
 }
 
 impl OpenCall {
+    fn has_many_requests(&self) -> bool {
+        [watch::WATCH, lease::LEASE_KEEP_ALIVE].contains(&self.method.as_str())
+    }
+
+    fn is_success(&self, (_, result, is_last): &Response) -> bool {
+        result.as_ref().is_ok_and(|message| match self.http {
+            None => true,
+            Some(_) => !is_last && decode::<http::Response>(message).status == 200,
+        })
+    }
+
     /// Makes a member list name the ports of a named client. A client that discovers its endpoints
     /// would otherwise move to the members' ports, and lose its name.
     fn with_own_endpoints(&self, world: &World, ports: &Ports, message: Bytes) -> Bytes {
@@ -391,7 +452,9 @@ impl OpenCall {
 }
 
 /// A response's call, its content, and whether it ends the call.
-pub(crate) fn split_response(response: HostInput) -> Option<(CallId, Result<Bytes, Status>, bool)> {
+type Response = (CallId, Result<Bytes, Status>, bool);
+
+pub(crate) fn split_response(response: HostInput) -> Option<Response> {
     match response {
         HostInput::Message { call, message } => Some((call, Ok(message), false)),
         HostInput::Reply { call, result } => Some((call, result, true)),

@@ -189,6 +189,13 @@ impl Link {
             }
         }
         let connection = server.front.connection(client);
+        let front = server.front.with_own_shutdown();
+        let link = self.clone();
+        let drain = async {
+            link.wait_for(|state, _| state.is_draining).await;
+            front.close().await;
+            std::future::pending().await
+        };
         let handle = move |request: http::Request<_>| {
             let link = self.clone();
             let connection = connection.clone();
@@ -199,7 +206,11 @@ impl Link {
                 connection.handle(request).await
             }
         };
-        server.front.serve_with(socket, handle).await;
+        tokio::select! {
+            biased;
+            () = front.serve_with(socket, handle) => {}
+            () = drain => {}
+        }
     }
 
     async fn register(&self, client: &Arc<Client>, agent: Option<http::HeaderValue>) {

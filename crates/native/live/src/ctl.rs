@@ -21,8 +21,8 @@ const OUTPUT_BYTES_MAX: usize = 128 << 20;
 /// The commands that work on a running lab.
 pub const USAGE: &str = "\
 Members:
-  kill|stop|start|pause|resume|wipe|trap MEMBER
-                         MEMBER is a name such as m1, or leader
+  kill|stop|start|restart|pause|resume|wipe|trap MEMBER
+                         MEMBER is a name such as m1, leader or follower
   member add [--learner] add and start a member
   member promote|remove MEMBER
   disk MEMBER slow 200ms|full [BYTES]|rot|heal
@@ -33,6 +33,7 @@ Members:
 
 Network:
   cut 'm1|m2,m3'         partition the network (also: partition)
+  cut 'leader|followers' isolate the leader
   cut 'clients|m1'       silently drop the traffic between all clients and m1
   cut 'shop|m1,m2,m3'    the same for one client
   cut 'm1>shop'          cut one direction only

@@ -1,6 +1,7 @@
 //! The loop around the simulation: runs it up to the present, takes in what has arrived, and sleeps
 //! until the next event is due.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -8,6 +9,7 @@ use cluster::{ActorId, LATENCY_US_MIN, OwnerCommand, World};
 use frame::{Action, KeyQuery, ToLab};
 use host::{Host, HostOptions};
 use lab::{InProcess, Lab, LabConfig, Micros};
+use member::TokenProvider;
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::Instant;
 use transport::front::Request;
@@ -71,6 +73,8 @@ pub(crate) struct Driver {
     pub(crate) clients: Clients,
     pub(crate) calls: Calls,
     pub(crate) admin: AdminCalls,
+    /// Replaces simple tokens, as with `--auth-token=jwt`.
+    pub(crate) tokens: Option<Arc<dyn TokenProvider>>,
     /// The database that `snapshot` has saved.
     pub(crate) snapshot: Option<Bytes>,
     page: Option<Page>,
@@ -79,7 +83,11 @@ pub(crate) struct Driver {
 
 impl Driver {
     /// Starts a cluster with a member for each bound port, and runs it until all are healthy.
-    pub(crate) fn boot(mut config: LabConfig, mut ports: Ports) -> Result<Driver, String> {
+    pub(crate) fn boot(
+        mut config: LabConfig,
+        mut ports: Ports,
+        tokens: Option<Arc<dyn TokenProvider>>,
+    ) -> Result<Driver, String> {
         let boot_us = BOOT_US.max(5_000 * Micros::from(config.flags.election_timeout_ms));
         let clock = Clock::starting_at(boot_us);
         config.world.network.latency_us = LATENCY_US_MIN;
@@ -95,6 +103,7 @@ impl Driver {
         .map_err(|error| error.message)?;
         lab.world_mut().serve_outside();
         let mut cluster = InProcess::new(lab);
+        tokens.iter().for_each(|provider| cluster.set_token_provider(provider.clone()));
         cluster.run_until(boot_us);
         while !cluster.lab().world().is_settled(None) {
             if !cluster.run_window(10 * boot_us) {
@@ -109,6 +118,7 @@ impl Driver {
             clients: Clients::default(),
             calls: Calls::default(),
             admin: AdminCalls::default(),
+            tokens,
             snapshot: None,
             page: None,
             next_housekeeping: Instant::now(),
@@ -159,6 +169,11 @@ impl Driver {
         let latencies =
             self.ports.latencies.iter().map(|(filter, time)| format!("latency {time:?}{filter}"));
         latencies.chain(self.calls.rules.iter().map(ToString::to_string)).collect()
+    }
+
+    /// How far `clock` has moved the members' wall clock.
+    pub(crate) fn clock_offset_s(&self) -> i64 {
+        (self.world().member_config(0).epoch_us as i64 - self.clock.epoch_us() as i64) / 1_000_000
     }
 
     pub(crate) fn clear_faults(&mut self) {
@@ -217,7 +232,8 @@ impl Driver {
     }
 
     fn next_wake(&self) -> Instant {
-        let event = self.cluster.lab().world().next_time().map(|time| self.clock.instant_of(time));
+        let due_us = self.world().next_time().into_iter().chain(self.calls.next_release_us()).min();
+        let event = due_us.map(|time| self.clock.instant_of(time));
         let frame = self.page.as_ref().and_then(Page::next_frame_at);
         event.into_iter().chain(frame).fold(self.next_housekeeping, Instant::min)
     }
@@ -238,6 +254,10 @@ impl Driver {
             }
         }
         self.cluster.lab_mut().idle_until(target);
+        self.calls.release_responses(self.cluster.lab_mut().world_mut(), &self.ports);
+        if let Some(tls) = &self.ports.server.tls {
+            tls.set_clock_offset_s(self.clock_offset_s());
+        }
         if Instant::now() >= self.next_housekeeping {
             self.next_housekeeping = Instant::now() + HOUSEKEEPING_INTERVAL;
             self.run_housekeeping();

@@ -58,7 +58,7 @@ impl fmt::Display for Filter {
 pub(crate) enum Fault {
     /// The member never sees the request.
     Fail(Status),
-    /// The member handles the request, and the client hears nothing more of its call.
+    /// The member handles the request, and the client gets no response to it.
     DropReply,
 }
 

@@ -91,7 +91,7 @@ pub fn random_seed() -> u64 {
     transport::os::random_u64()
 }
 
-/// Runs the lab until SIGINT or SIGTERM. Calls `on_ready` once the cluster has a leader.
+/// Runs the lab until SIGINT, SIGTERM or SIGHUP. Calls `on_ready` once the cluster has a leader.
 ///
 /// # Errors
 /// One sentence, if an option is invalid or a port cannot be bound.
@@ -130,7 +130,7 @@ async fn serve(
     let create = || Certificates::create(options.tls_dir.as_deref(), host.trim_matches(['[', ']']));
     let certificates = options.has_tls.then(create).transpose()?;
     let tls_dir = certificates.as_ref().map(|it| it.dir.clone());
-    let Settings { member, limits, tls } = Settings::new(&options, tls_dir.as_deref())?;
+    let Settings { member, tokens, limits, tls } = Settings::new(&options, tls_dir.as_deref())?;
 
     let first_port = options.client_port;
     let listen = |member| ports::listen_for_member(ip, first_port, member, "--client-port");
@@ -150,11 +150,20 @@ async fn serve(
     );
     let (front, requests) = FrontEnd::new(limits);
     let origin = format!("{}://{host}", if tls.is_some() { "https" } else { "http" });
-    let server =
-        Server { ip, origin, first_port, front, tls, driver, resets: broadcast::Sender::new(256) };
+    let resets = broadcast::Sender::new(256);
+    let server = Server {
+        ip,
+        origin,
+        first_port,
+        front,
+        tls,
+        driver,
+        resets,
+        lost_ports: Default::default(),
+    };
     let mut config = LabConfig::new(options.session);
     config.flags = member;
-    let mut driver = Driver::boot(config, Ports::new(server, listeners))?;
+    let mut driver = Driver::boot(config, Ports::new(server, listeners), tokens)?;
     let ready = ReadyInfo {
         version: driver.world().release(0),
         endpoints: driver.endpoints(cluster::ALL_CLIENTS),
@@ -234,8 +243,12 @@ fn stop_signal() -> io::Result<impl Future<Output = ()>> {
     use tokio::signal::unix::{SignalKind, signal};
     let mut interrupt = signal(SignalKind::interrupt())?;
     let mut terminate = signal(SignalKind::terminate())?;
+    // Under nohup it stays ignored.
+    let mut hangup =
+        (!transport::os::ignore_hangup()).then(|| signal(SignalKind::hangup())).transpose()?;
     Ok(async move {
         tokio::select! {
+            Some(()) = async { hangup.as_mut()?.recv().await } => {}
             _ = interrupt.recv() => {}
             _ = terminate.recv() => {}
         }

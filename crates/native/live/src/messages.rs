@@ -17,7 +17,7 @@ pub(crate) struct Subject {
     /// Each key with its range end. Only a transaction has several.
     pub(crate) ranges: Vec<(Bytes, Bytes)>,
     pub(crate) lease: i64,
-    /// It can change keys.
+    /// It can change keys, leases, users, members or the history.
     pub(crate) is_write: bool,
 }
 
@@ -26,11 +26,22 @@ pub(crate) fn decode<M: Message + Default>(bytes: &Bytes) -> M {
     M::decode(bytes.clone()).unwrap_or_default()
 }
 
+/// Whether a method without keys changes the replicated state.
+fn is_administrative_write(method: &str) -> bool {
+    let name = method.rsplit('/').next().unwrap_or_default();
+    let verbs = [
+        "Grant", "Revoke", "Add", "Delete", "Remove", "Update", "Promote", "Change", "Enable",
+        "Disable",
+    ];
+    name == "Compact" || verbs.iter().any(|verb| name.contains(verb))
+}
+
 impl Subject {
     /// `None` for a message on a watch stream that creates no watcher.
     pub(crate) fn of_request(method: &str, request: &Bytes) -> Option<Subject> {
         use request_op::Request as Op;
-        let mut subject = Subject::default();
+        let mut subject =
+            Subject { is_write: is_administrative_write(method), ..Subject::default() };
         match method {
             kv::RANGE | kv::RANGE_STREAM => subject.add(Op::RequestRange(decode(request))),
             kv::PUT => subject.add(Op::RequestPut(decode(request))),

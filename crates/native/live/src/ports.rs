@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 use std::io::{self, ErrorKind};
 use std::net::{IpAddr, SocketAddr};
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use cluster::{ALL_CLIENTS, ActorId, Blackhole, Direction, Process, World};
@@ -82,6 +82,8 @@ pub(crate) struct PortState {
     port: Option<u16>,
     /// Identifies its process; `None` while it has none.
     pub(crate) process: Option<u32>,
+    /// It is about to stop: it accepts no connections, and the open ones take no new calls.
+    pub(crate) is_draining: bool,
     is_paused: bool,
     cuts: Vec<Blackhole>,
     latencies: Vec<(Filter, Duration)>,
@@ -115,6 +117,20 @@ pub(crate) struct Server {
     pub(crate) tls: Option<Arc<ServerTls>>,
     pub(crate) driver: Handle,
     pub(crate) resets: broadcast::Sender<Filter>,
+    /// The ports that another program took while their member was down, with the member and the error.
+    pub(crate) lost_ports: Mutex<BTreeMap<u16, (u16, String)>>,
+}
+
+impl Server {
+    fn lost_ports(&self) -> MutexGuard<'_, BTreeMap<u16, (u16, String)>> {
+        self.lost_ports.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Fails if a running member cannot listen on one of its ports.
+    pub(crate) fn check_ports(&self, member: u16) -> Result<(), String> {
+        let lost = self.lost_ports().values().find(|(owner, _)| *owner == member).cloned();
+        lost.map_or(Ok(()), |(_, error)| Err(error))
+    }
 }
 
 struct NamedClient {
@@ -129,6 +145,8 @@ pub(crate) struct Ports {
     pub(crate) latencies: Vec<(Filter, Duration)>,
     /// Listeners that were bound in advance, until their members take them.
     pub(crate) bound: Vec<TcpListener>,
+    /// The processes that are draining, by member.
+    pub(crate) draining: BTreeMap<u16, u32>,
     states: Vec<watch::Sender<PortState>>,
     named: Vec<NamedClient>,
 }
@@ -139,6 +157,7 @@ impl Ports {
             server: Arc::new(server),
             latencies: Vec::new(),
             bound,
+            draining: BTreeMap::new(),
             states: Vec::new(),
             named: Vec::new(),
         }
@@ -151,6 +170,7 @@ impl Ports {
                 name: world.name(ActorId::Member(member)).into(),
                 port: world.plain_client_port(member),
                 process: world.process(member).is_alive().then(|| world.incarnation(member)),
+                is_draining: self.draining.get(&member) == Some(&world.incarnation(member)),
                 is_paused: world.process(member) == Process::Paused,
                 cuts: world
                     .client_cuts()
@@ -270,19 +290,18 @@ impl Port {
         let is_hidden = [Direction::ToMember, Direction::ToClient]
             .iter()
             .any(|it| state.is_silent(client, *it));
-        (state.process.is_some() || is_hidden).then_some(port)
+        (state.process.is_some() && !state.is_draining || is_hidden).then_some(port)
     }
 
     /// Listens whenever the member runs.
     async fn run(self, mut bound: Option<TcpListener>) {
         let ip = self.server.ip;
         let mut state = self.state.clone();
-        let mut _reserved = None;
-        let mut has_warned = false;
+        let mut reserved = None;
         loop {
             if let Some(listener) = bound.take() {
                 let port = port_of(&listener);
-                (_reserved, has_warned) = (None, false);
+                self.server.lost_ports().remove(&port);
                 loop {
                     tokio::select! {
                         biased;
@@ -295,19 +314,24 @@ impl Port {
                 drop(listener);
                 // On Linux, a bound socket that does not listen refuses connections, and keeps the
                 // port from being handed to another program. Other systems would let connections hang.
-                _reserved = cfg!(target_os = "linux").then(|| bind(ip, port));
+                reserved = cfg!(target_os = "linux")
+                    .then(|| bind(ip, port).inspect(|it| drop(it.set_reuseaddr(false))));
             }
             if state.has_changed().is_err() {
                 return;
             }
             let opened = state.wait_for(|it| self.open_port(it).is_some()).await;
             let Some(port) = opened.ok().and_then(|it| self.open_port(&it)) else { return };
+            drop(reserved.take());
             match bind(ip, port).and_then(|socket| socket.listen(ACCEPT_BACKLOG)) {
                 Ok(listener) => bound = Some(listener),
                 Err(error) => {
-                    if !std::mem::replace(&mut has_warned, true) {
-                        let why = transport::os::go_error(&error);
-                        crate::warn(&format!("cannot listen on {ip}:{port}: {why}; retrying"));
+                    let why = format!(
+                        "cannot listen on {ip}:{port}: {}",
+                        transport::os::go_error(&error)
+                    );
+                    if self.server.lost_ports().insert(port, (self.member, why.clone())).is_none() {
+                        crate::warn(&format!("{why}; retrying"));
                     }
                     tokio::time::sleep(BIND_RETRY).await;
                 }

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use etcdmain::{EtcdFlags, Exit, FlagError, Host, LocalFuture, LogOutput, System};
-use member::{MemberConfig, Profile};
+use member::{MemberConfig, Profile, TokenProvider};
 use pki::{Certificate, Issuer, PrivateKey, Subject, Usage};
 use proto::Release;
 use transport::front::Limits;
@@ -32,6 +32,7 @@ const DAY_S: i64 = 86_400;
 
 pub(crate) struct Settings {
     pub(crate) member: MemberConfig,
+    pub(crate) tokens: Option<Arc<dyn TokenProvider>>,
     pub(crate) limits: Limits,
     pub(crate) tls: Option<Arc<ServerTls>>,
 }
@@ -47,8 +48,10 @@ impl Settings {
         let mut words = options.etcd_flags.clone();
         words.iter().try_for_each(|word| check_flag(word, certificates.is_some()))?;
         let mut flags = parse_flags(profile, &words)?;
-        if !["", "simple"].contains(&flags.auth_token.as_str()) {
-            return Err("--auth-token: not in this lab; 'etcd-lab etcd' has JWT tokens".into());
+        let tokens = server::new_token_provider(&flags.auth_token)
+            .map_err(|why| format!("--auth-token: {why}"))?;
+        if let Some(names) = flags.unsupported() {
+            crate::warn(&format!("etcd: {}: not in this lab", names.join(" ")));
         }
         if let Some(dir) = certificates {
             let file =
@@ -74,6 +77,7 @@ impl Settings {
         });
         Ok(Settings {
             member,
+            tokens,
             limits: Limits::from_flags(&flags, profile),
             tls: tls.transpose()?.map(Arc::new),
         })

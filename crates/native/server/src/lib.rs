@@ -20,6 +20,8 @@ mod signals;
 mod system;
 mod tokens;
 
+pub use tokens::new_provider as new_token_provider;
+
 /// Runs `etcd` with the arguments after the program's name, and returns its exit status. After
 /// SIGTERM or SIGINT the process dies of that signal instead, as etcd does.
 pub fn run_etcd(args: &[std::ffi::OsString]) -> u8 {

@@ -3,7 +3,7 @@
 use super::*;
 
 /// Sends a request about the key `a` through the gateway.
-fn post(address: &str, route: &str) -> TcpStream {
+pub(super) fn post(address: &str, route: &str) -> TcpStream {
     let body = r#"{"key":"YQ==","value":"Yg==","create_request":{"key":"YQ=="}}"#;
     send(address, &format!("POST /v3/{route}"), "", body)
 }

@@ -47,17 +47,47 @@ fn a_lab_with_tls_on_another_address_ends_with_its_parent_and_removes_its_keys()
         ])
         .args(flags))
     };
-    let listed = list(&[
-        "--cert",
-        text("/tls/cert"),
-        "--key",
-        text("/tls/key"),
-        "--command-timeout=60s",
-        "--dial-timeout=60s",
-    ]);
+    let with_certificate = |timeout: &str| {
+        let [command, dial] = ["command", "dial"].map(|it| format!("--{it}-timeout={timeout}"));
+        list(&["--cert", text("/tls/cert"), "--key", text("/tls/key"), &command, &dial])
+    };
+    let listed = with_certificate("60s");
     assert_contains(&listed.1, text("/endpoints/0"));
     assert_ne!(list(&["--command-timeout=1s", "--dial-timeout=1s"]).0, 0);
+    run(&mut etcd_lab(&["ctl", "--url", text("/url"), "clock client +400d"]));
+    wait_until(|| with_certificate("1s").0 != 0);
     parent.kill().and_then(|()| parent.wait()).unwrap();
     assert!(lines.next().is_none());
     assert!(!std::path::Path::new(text("/tls/key")).exists());
+}
+
+#[cfg(unix)]
+#[test]
+fn a_hangup_removes_the_keys_and_an_unsupported_flag_is_reported() {
+    let dir = TempDir::new("up-hangup");
+    let mut command = etcd_lab(&[
+        "up",
+        "--json",
+        "--members=1",
+        "--client-port=0",
+        "--port=0",
+        "--tls",
+        "--",
+        "--enable-pprof",
+    ]);
+    command.env("ETCD_LAB_STATE_DIR", &dir.0).stdout(Stdio::piped()).stderr(Stdio::piped());
+    // SAFETY: setting a disposition is async-signal-safe. The tests themselves may run under nohup.
+    unsafe {
+        use nix::sys::signal::{SigHandler, Signal, signal};
+        let reset = || Ok(signal(Signal::SIGHUP, SigHandler::SigDfl).map(drop)?);
+        std::os::unix::process::CommandExt::pre_exec(&mut command, reset);
+    }
+    let mut child = command.spawn().unwrap();
+    let line = BufReader::new(child.stdout.take().unwrap()).lines().next().unwrap().unwrap();
+    let ready: Value = serde_json::from_str(&line).unwrap();
+    nix::sys::signal::kill(nix::unistd::Pid::from_raw(child.id() as i32), nix::sys::signal::SIGHUP)
+        .unwrap();
+    let output = child.wait_with_output().unwrap();
+    assert_contains(&String::from_utf8_lossy(&output.stderr), "--enable-pprof: not in this lab");
+    assert!(!std::path::Path::new(ready["tls"]["key"].as_str().unwrap()).exists());
 }

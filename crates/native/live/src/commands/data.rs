@@ -53,6 +53,11 @@ pub(super) async fn expire(driver: &Handle, mut arguments: Arguments) -> Output 
     let id = match arguments.required(OPERANDS)?.as_str() {
         "tokens" => {
             arguments.finish()?;
+            if driver.run(|it| it.tokens.is_some()).await {
+                return Err(
+                    "a JWT ends only with its TTL; move the clock, as in 'clock client +5m'".into(),
+                );
+            }
             // A follower may not have assigned the newest token yet.
             wait_for_followers(driver).await;
             driver.run(expire_tokens).await;

@@ -102,6 +102,7 @@ fn find_readers(driver: &Driver, target: Option<&str>) -> Result<Readers, String
             .client_cuts()
             .iter()
             .any(|cut| cut.member == member && [client, ALL_CLIENTS].contains(&&*cut.client));
+        driver.ports.server.check_ports(member).map_err(|why| format!("{name} {why}"))?;
         match world.process(member) {
             Process::Running if is_cut => Err(format!("{name} is cut off from {client}")),
             Process::Running if world.facts(member).leader == 0 => {
@@ -119,7 +120,7 @@ fn find_readers(driver: &Driver, target: Option<&str>) -> Result<Readers, String
     Ok(members.into_iter().map(reader).collect())
 }
 
-fn is_learner(driver: &Driver, member: u16) -> bool {
+pub(super) fn is_learner(driver: &Driver, member: u16) -> bool {
     let world = driver.world();
     world.membership(member).iter().any(|it| it.is_learner && it.id == world.member_id(member))
 }
@@ -127,7 +128,10 @@ fn is_learner(driver: &Driver, member: u16) -> bool {
 pub(super) fn status(driver: &mut Driver, mut arguments: Arguments) -> Output {
     let is_json = arguments.switch("--json");
     arguments.finish()?;
-    let faults = driver.faults();
+    let mut faults = driver.faults();
+    faults.extend(driver.world().disk_faults());
+    let offset_s = driver.clock_offset_s();
+    faults.extend((offset_s != 0).then(|| format!("clock client {offset_s:+}s")));
     if !is_json {
         let faults: String = faults.iter().map(|fault| format!("fault: {fault}\n")).collect();
         return Ok(driver.world_mut().act(&Action::Status)? + &faults);

@@ -19,6 +19,10 @@ use crate::ports::{listen_for_member, port_of};
 /// A stopping leader tries to transfer its leadership for up to a request timeout.
 const EXIT_TIMEOUT: Duration = Duration::from_secs(10);
 
+/// Time for the calls that clients sent before they learned of the stop, and etcd's limit for them.
+const DRAIN_MIN: Duration = Duration::from_millis(100);
+const DRAIN_MAX: Duration = Duration::from_secs(7);
+
 pub(super) async fn change(driver: &Handle, mut arguments: Arguments) -> Output {
     const OPERANDS: &str = "add, promote or remove";
     let change = arguments.required(OPERANDS)?;
@@ -120,6 +124,44 @@ pub(super) fn start(driver: &mut Driver, name: &str) -> Output {
 pub(super) fn signal(driver: &mut Driver, member: u16, kind: ProcessAction) -> Output {
     let member = driver.member_name(member);
     driver.world_mut().act(&Action::Member { kind, member })
+}
+
+/// Starts a member, and fails if clients cannot reach it.
+pub(super) async fn start_and_check_ports(driver: &Handle, name: String) -> Output {
+    let wanted = name.clone();
+    let output = driver.run(move |it| start(it, &wanted)).await?;
+    // The ports have reacted to the start by now.
+    let check = move |it: &mut Driver| {
+        let checked = it.ports.server.check_ports(it.world().member_named(&name)?);
+        checked.map_err(|why| format!("{name} runs, but {why}"))
+    };
+    driver.run(check).await.map(|()| output)
+}
+
+/// Stops a member as etcd does: it first lets the calls finish that it has accepted, and tells its
+/// clients to send no more. Returns its name.
+pub(super) async fn stop(driver: &Handle, name: String) -> Output {
+    let begin = move |it: &mut Driver| {
+        let member = it.world().member_named(&name)?;
+        let is_running = it.world().process(member) == Process::Running;
+        if is_running {
+            it.ports.draining.insert(member, it.world().incarnation(member));
+        }
+        Ok::<_, String>((member, is_running))
+    };
+    let (member, is_running) = driver.run(begin).await?;
+    let drained = async {
+        sleep(DRAIN_MIN).await;
+        while driver.run(move |it| it.calls.has_unary_calls(member)).await {
+            sleep(POLL_INTERVAL).await;
+        }
+    };
+    if is_running {
+        let _ = timeout(DRAIN_MAX, drained).await;
+    }
+    driver.run(move |it| signal(it, member, ProcessAction::Stop)).await?;
+    wait_for_exit(driver, member).await;
+    Ok(driver.run(move |it| it.member_name(member)).await)
 }
 
 /// A member that is paused or cut off may exit only later.

@@ -7,6 +7,7 @@ mod arguments;
 mod data;
 mod health;
 mod members;
+mod roles;
 mod traffic;
 
 use cluster::OwnerCommand;
@@ -24,10 +25,24 @@ pub(crate) const TIME_CONTROL_ERROR: &str =
     "this lab runs in real time, because real clients keep wall time";
 
 pub(crate) async fn run(driver: &Handle, command: OwnerCommand) -> Output {
-    let words = match command {
-        OwnerCommand::Action(action) => return run_action(driver, action).await,
+    let mut words = match command {
         OwnerCommand::Words(words) => words,
+        OwnerCommand::Action(action) => {
+            match crate::ctl::command_words(vec![action.as_command()]) {
+                words if roles::find(&words).is_empty() => return run_action(driver, action).await,
+                words => words,
+            }
+        }
     };
+    if roles::find(&words).is_empty() {
+        return run_words(driver, words).await;
+    }
+    let resolve = move |it: &mut Driver| roles::resolve(it, &mut words).map(|names| (names, words));
+    let (names, words) = driver.run(resolve).await?;
+    Ok(names + &run_words(driver, words).await?)
+}
+
+async fn run_words(driver: &Handle, words: Vec<String>) -> Output {
     let mut arguments = Arguments::new(&words);
     let now = |command: fn(&mut Driver, Arguments) -> Output, arguments| {
         driver.run(move |it| command(it, arguments))
@@ -46,6 +61,12 @@ pub(crate) async fn run(driver: &Handle, command: OwnerCommand) -> Output {
                 .transpose()?;
             arguments.finish()?;
             return health::wait(driver, target, limit).await;
+        }
+        "restart" => {
+            let member = arguments.required("a member")?;
+            arguments.finish()?;
+            return members::start_and_check_ports(driver, members::stop(driver, member).await?)
+                .await;
         }
         "status" => return now(health::status, arguments).await,
         "requests" => return now(traffic::list_requests, arguments).await,
@@ -74,9 +95,12 @@ async fn run_action(driver: &Handle, action: Action) -> Output {
         Action::Settle => health::wait(driver, None, None).await,
         Action::Status => driver.run(|it| health::status(it, Arguments::new(&[]))).await,
         Action::Member { kind: ProcessAction::Start, member } => {
-            driver.run(move |it| members::start(it, &member)).await
+            members::start_and_check_ports(driver, member).await
         }
-        Action::Member { kind: kind @ (ProcessAction::Stop | ProcessAction::Trap), member } => {
+        Action::Member { kind: ProcessAction::Stop, member } => {
+            members::stop(driver, member).await.map(|_| String::new())
+        }
+        Action::Member { kind: kind @ ProcessAction::Trap, member } => {
             let signal = move |driver: &mut Driver| {
                 let member = driver.world().member_named(&member)?;
                 members::signal(driver, member, kind).map(|_| member)

@@ -20,7 +20,10 @@ const BASE64_URL: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuv
 
 /// The provider that the flag's value describes; `None` for simple tokens, which the member has
 /// built in.
-pub(crate) fn new_provider(flag: &str) -> Result<Option<Arc<dyn TokenProvider>>, String> {
+///
+/// # Errors
+/// etcd's message for invalid options or keys.
+pub fn new_provider(flag: &str) -> Result<Option<Arc<dyn TokenProvider>>, String> {
     let mut words = flag.split(',');
     let kind = words.next().unwrap_or_default();
     let mut options = BTreeMap::new();

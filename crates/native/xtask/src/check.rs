@@ -196,7 +196,9 @@ impl<'w> Run<'w> {
                 MODULES.iter().take_while(|_| has_page && !has_failed.load(Ordering::Relaxed));
             modules.try_for_each(|module| page::compile(self.workspace, module, BuildMode::Test))
         };
-        let check_native = || self.clippy().and_then(|()| self.fast_tests());
+        // The browser tests leave a core free, which clippy then uses.
+        let clippy_if = |is_due: bool| if is_due { self.clippy() } else { Ok(()) };
+        let check_native = || clippy_if(!has_browser).and_then(|()| self.fast_tests());
         side_by_side(compile_page, || {
             check_native().inspect_err(|error| {
                 has_failed.store(true, Ordering::Relaxed);
@@ -211,7 +213,7 @@ impl<'w> Run<'w> {
             })?;
         }
         side_by_side(
-            || self.slow_tests().and_then(|()| self.doc()),
+            || clippy_if(has_browser).and_then(|()| self.slow_tests()).and_then(|()| self.doc()),
             || {
                 if has_page {
                     page::bundle(

@@ -2,6 +2,7 @@
 
 const MEMORY_BYTES_MAX: u32 = 512 << 20;
 
+#[expect(clippy::disallowed_methods, reason = "a build script learns its target from cargo")]
 fn main() {
     println!("cargo::rerun-if-changed=build.rs");
     // `cargo build` also links the crate natively, with a linker that lacks the option.

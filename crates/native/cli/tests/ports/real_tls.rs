@@ -96,7 +96,7 @@ async fn is_accepted(etcd: &Etcd, name: &str) -> bool {
 
 async fn assert_verdicts(etcd: &mut Etcd, more: &[(&str, bool)]) {
     etcd.start().await;
-    for (names, expected) in [(ACCEPTED, true), (REFUSED, false)].iter().chain(more).copied() {
+    for &(names, expected) in [(ACCEPTED, true), (REFUSED, false)].iter().chain(more) {
         for name in names.split(' ') {
             assert_eq!(is_accepted(etcd, name).await, expected, "{name} at {:?}", etcd.program);
         }

@@ -24,7 +24,7 @@ fn the_pytest_fixture_starts_a_cluster() {
     assert_passes(
         pytest.env("PYTHONPATH", workspace_path("web/package")),
         &TempDir::new("up-pytest"),
-        "3 passed",
+        "4 passed",
     );
 }
 

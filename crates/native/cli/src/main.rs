@@ -14,8 +14,7 @@ mod error;
 mod explore;
 mod inspect;
 mod lessons;
-#[cfg(all(target_arch = "x86_64", target_os = "linux", any(test, target_env = "musl")))]
-mod memcpy;
+
 mod output;
 mod page;
 mod puzzles;

@@ -31,14 +31,27 @@ struct Suite {
     counts_subtests: bool,
 }
 
-const BOTH: &[Pairing] = &[Pairing::Server, Pairing::Tools];
+/// The tests of etcdctl and the gateway, and those on leases, watches, transactions,
+/// authentication, membership and recovery. Left out: tests that need an older release, or a
+/// failpoint that the lab lacks. A released etcd skips those too.
+const E2E_TESTS: &str = "^Test((Ctl|Curl)V3\
+    |LeaseRevoke_\
+    |Watch|CurlWatch|DeleteEventDrop|StartWatcher|ResumeCompaction\
+    |TxnRange\
+    |Auth\
+    |MemberReplace|RemoveNonExistingMember|RuntimeReconfig|V3Learner|Reproduce20340|ClusterVersion\
+    |GracefulShutdown|ForceNewCluster|InPlaceRecovery|RecoverSnapshotBackend|Issue6361|Issue20271\
+    |Reproduce17780|RestoreCompaction|BreakConsistentIndex|EtcdHealthyWithTinySnapshot\
+    |EtcdCorruptHash|PeriodicCheck|CompactHashCheck)";
+
+const ALL: &[Pairing] = &[Pairing::Server, Pairing::Tools, Pairing::Real];
 const SUITES: [Suite; 3] = [
-    Suite { name: "common", pattern: "^Test", pairings: BOTH, counts_subtests: false },
-    Suite { name: "e2e", pattern: "^Test(Ctl|Curl)V3", pairings: BOTH, counts_subtests: false },
+    Suite { name: "common", pattern: "^Test", pairings: ALL, counts_subtests: false },
+    Suite { name: "e2e", pattern: E2E_TESTS, pairings: ALL, counts_subtests: false },
     Suite {
         name: "robustness",
         pattern: "^TestRobustness",
-        pairings: &[Pairing::Server],
+        pairings: &[Pairing::Server, Pairing::Real],
         counts_subtests: true,
     },
 ];
@@ -67,6 +80,8 @@ enum Pairing {
     Server,
     /// The real `etcd` with our `etcdctl` and `etcdutl`.
     Tools,
+    /// Only the real programs, for comparison. It runs only if `--pairing` names it.
+    Real,
 }
 
 impl Pairing {
@@ -74,12 +89,13 @@ impl Pairing {
         match self {
             Pairing::Server => "server",
             Pairing::Tools => "tools",
+            Pairing::Real => "real",
         }
     }
 
     fn from_name(name: &str) -> Result<Pairing> {
-        let found = BOTH.iter().copied().find(|pairing| pairing.name() == name);
-        found.with_context(|| format!("unknown pairing `{name}`; there are server and tools"))
+        let found = ALL.iter().copied().find(|pairing| pairing.name() == name);
+        found.with_context(|| format!("unknown pairing `{name}`; there are server, tools, real"))
     }
 }
 
@@ -127,7 +143,9 @@ impl Options {
     fn selected_runs(&self) -> Vec<(&'static Suite, Pairing)> {
         let all = SUITES.iter().flat_map(|suite| suite.pairings.iter().map(move |it| (suite, *it)));
         all.filter(|(suite, _)| self.suite.is_none_or(|name| name == suite.name))
-            .filter(|(_, pairing)| self.pairing.is_none_or(|chosen| chosen == *pairing))
+            .filter(|(_, pairing)| {
+                self.pairing.map_or(*pairing != Pairing::Real, |chosen| chosen == *pairing)
+            })
             .collect()
     }
 }
@@ -161,7 +179,10 @@ pub fn run_suites(workspace: &Workspace, words: &[&str]) -> Result<()> {
             workspace.scratch_path("upstream").join(format!("{}-{}", suite.name, pairing.name()));
         let _ = fs::remove_dir_all(&dir);
         programs.create_links(pairing, &dir.join("bin"))?;
-        let title = format!("{} with our {}", suite.name, pairing.name());
+        let title = match pairing {
+            Pairing::Real => format!("{} with real etcd", suite.name),
+            _ => format!("{} with our {}", suite.name, pairing.name()),
+        };
         let results = run_step(&title, || runner.run(&package, &tests, subtests, &dir))?;
         println!("   The logs are in {}", dir.display());
         let excluded = exclusions::excluded_tests(&exclusions, suite.name, pairing);
@@ -199,6 +220,7 @@ mod tests {
         };
         assert_eq!(runs(&[]).len(), 5);
         assert_eq!(runs(&["--pairing", "tools"]), [("common", "tools"), ("e2e", "tools")]);
+        assert_eq!(runs(&["--pairing", "real"]).len(), 3);
         assert_eq!(runs(&["--suite=robustness", "--test", "a=b"]), [("robustness", "server")]);
         for (words, message) in [
             (&["--suite"][..], "--suite needs a value"),

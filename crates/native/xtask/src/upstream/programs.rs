@@ -64,9 +64,9 @@ impl Programs {
         fs::create_dir_all(dir).with_context(|| format!("cannot create {}", dir.display()))?;
         for (name, _) in PROGRAMS {
             let target = match (pairing, name) {
-                (Pairing::Tools, "etcd") => self.real_etcd.clone(),
+                (Pairing::Tools | Pairing::Real, "etcd") => self.real_etcd.clone(),
                 (Pairing::Tools, _) | (Pairing::Server, "etcd") => self.ours.clone(),
-                (Pairing::Server, _) => self.real_etcd.with_file_name(name),
+                (Pairing::Server | Pairing::Real, _) => self.real_etcd.with_file_name(name),
             };
             if !target.is_file() {
                 bail!("{} does not exist", target.display());

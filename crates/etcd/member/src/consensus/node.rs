@@ -354,6 +354,10 @@ impl Node {
         self.raw.raft.raft_log.committed
     }
 
+    pub(super) fn commit_to(&mut self, index: u64) {
+        self.raw.raft.raft_log.commit_to(index);
+    }
+
     pub(super) fn last_index(&self) -> u64 {
         self.raw.raft.raft_log.last_index()
     }

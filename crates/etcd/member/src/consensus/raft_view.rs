@@ -56,10 +56,14 @@ impl<'a> RaftView<'a> {
         self.consensus.node.match_indexes()
     }
 
+    /// The term of an entry, or the current term if the log no longer has it.
+    pub(crate) fn term_at(self, index: u64) -> u64 {
+        self.consensus.node.log().term_of(index).unwrap_or(self.term())
+    }
+
     /// The term and the configuration at an entry.
     pub(crate) fn term_and_conf_at(self, index: u64) -> (u64, ConfState) {
-        let log = self.consensus.node.log();
-        (log.term_of(index).unwrap_or(self.term()), conf_state_record(log.conf_state()))
+        (self.term_at(index), conf_state_record(self.consensus.node.log().conf_state()))
     }
 
     /// The total data size of the entries in memory, in bytes.

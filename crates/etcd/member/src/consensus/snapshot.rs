@@ -188,6 +188,11 @@ impl Consensus {
         self.node.applied_to(index);
     }
 
+    /// Commits entries that an earlier process of this member has applied, without a quorum.
+    pub(crate) fn commit_to(&mut self, index: u64) {
+        self.node.commit_to(index);
+    }
+
     /// Whether a follower needs a snapshot that has not been built yet.
     pub(crate) fn wants_snapshot(&self) -> bool {
         self.node.log().needs_snapshot()

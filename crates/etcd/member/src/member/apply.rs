@@ -272,7 +272,14 @@ impl MemberProcess {
 
     /// Builds the snapshot that raft has requested, and checks the transfers in progress.
     pub(super) fn check_snapshot_transfers(&mut self, now: Micros) {
-        if self.consensus.wants_snapshot() {
+        // After a power cut, the database can be ahead of the commit index. A snapshot would then
+        // put its receiver's database ahead of its log, which is the sign of a damaged WAL.
+        let backend_index = self.state.backend_index();
+        let is_ahead = self.state.applied_index() < backend_index
+            && backend_index <= self.consensus.raft_view().last_index();
+        if self.consensus.wants_snapshot() && is_ahead {
+            self.consensus.commit_to(backend_index);
+        } else if self.consensus.wants_snapshot() {
             let raft = self.consensus.raft_view();
             let offered = self.state.db_file(|index| raft.term_and_conf_at(index)).and_then(|db| {
                 let applied = self.state.applied_index();

@@ -43,8 +43,7 @@ impl MemberProcess {
         if took_us > limits::SLOW_SYNC_US {
             self.out.log(LogMessage::SlowSync, &[&Duration(took_us)]);
         }
-        self.slow_disk_us =
-            if took_us > self.config.options.warning_apply_us { took_us } else { 0 };
+        self.last_sync_us = took_us;
         self.report_late_heartbeats(took_us);
     }
 
@@ -83,8 +82,9 @@ impl MemberProcess {
 
     /// Reports a request that was applied without an error.
     pub(super) fn log_applied(&mut self, request: &InternalRaftRequest, response: &Body) {
-        let took_us = std::mem::take(&mut self.slow_disk_us);
-        if took_us > 0 {
+        // Applying takes no virtual time, but must exceed a threshold of a nanosecond.
+        let took_us = std::mem::take(&mut self.last_sync_us).max(1);
+        if took_us > self.config.options.warning_apply_us {
             self.counters.slow_applies += 1;
             let took = Duration(took_us);
             let expected = Duration(self.config.options.warning_apply_us);

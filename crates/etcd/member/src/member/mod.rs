@@ -183,8 +183,8 @@ struct MemberProcess {
     removed_stop_us: Option<Micros>,
     /// The time of the latest tick.
     tick_us: Micros,
-    /// The duration of a slow disk operation that has not yet been charged to an applied request.
-    slow_disk_us: Micros,
+    /// The duration of the last WAL sync, until it is charged to an applied request.
+    last_sync_us: Micros,
     /// The target and start time of a leadership transfer in progress.
     transfer: Option<(u64, Micros)>,
     manual: Option<manual::ManualMode>,
@@ -209,6 +209,14 @@ impl MemberProcess {
             State::recover(&config, &dir, snapshot_index, snapshot_data).map_err(recovery_error)?;
         if dir.has_log() {
             found.reconcile(&config, bug, state.backend_index()).map_err(recovery_error)?;
+        } else if config.profile >= Profile::V3_7
+            && config.join.is_none()
+            && state.backend_index() > 0
+        {
+            // etcd skips the entries that add the first members, and then usually never becomes ready.
+            return Err(recovery_error(
+                "not in this lab: a new cluster on a database without its WAL".into(),
+            ));
         }
         let services = Services::new(&config, now).map_err(config_error)?;
         let mut outputs = vec![Output::Trace(found.startup_trace())];
@@ -247,7 +255,7 @@ impl MemberProcess {
             stopping_until_us: None,
             removed_stop_us: None,
             tick_us: now,
-            slow_disk_us: 0,
+            last_sync_us: 0,
             transfer: None,
             manual: None,
             owner,

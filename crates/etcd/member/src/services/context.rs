@@ -241,12 +241,18 @@ impl ServiceContext<'_> {
         self.out.reply(call, result, 0);
     }
 
+    /// The term that etcd reports to clients (`EtcdServer.Term`): that of the last applied entry. A
+    /// member that campaigns in vain does not show its rising term.
+    pub(super) fn applied_term(&self) -> u64 {
+        self.raft.term_at(self.state.applied_index())
+    }
+
     pub(super) fn header(&self, revision: i64) -> ResponseHeader {
         ResponseHeader {
             cluster_id: self.cluster_id,
             member_id: self.member_id,
             revision,
-            raft_term: self.raft.term(),
+            raft_term: self.applied_term(),
         }
     }
 

@@ -121,7 +121,7 @@ fn status(ctx: &ServiceContext<'_>) -> Body {
         db_size_in_use: ctx.state.store().size_in_use_bytes() as i64,
         leader,
         raft_index: ctx.raft.commit_index(),
-        raft_term: ctx.raft.term(),
+        raft_term: ctx.applied_term(),
         raft_applied_index: ctx.state.applied_index(),
         errors,
         is_learner: ctx.is_learner(),
@@ -142,7 +142,7 @@ fn status_v3_3(ctx: &ServiceContext<'_>, leader: u64) -> StatusResponse {
         db_size: ctx.state.store().size_bytes() as i64,
         leader,
         raft_index: ctx.raft.commit_index(),
-        raft_term: ctx.raft.term(),
+        raft_term: ctx.applied_term(),
         ..StatusResponse::default()
     }
 }

@@ -9,7 +9,9 @@ use super::proposals::ExpiredProposal;
 /// A proposal that raft never took ends with the context's own error.
 pub(super) fn timeout_error(ctx: &ServiceContext<'_>, expired: &ExpiredProposal) -> Status {
     if expired.unsent {
-        return Status::new(Code::DeadlineExceeded, "context deadline exceeded");
+        // Older releases of gRPC have no code for it, so their clients do not retry.
+        let code = if ctx.flags.is_since(28, 10) { Code::DeadlineExceeded } else { Code::Unknown };
+        return Status::new(code, "context deadline exceeded");
     }
     let elected_us = ctx.leader_elected_us;
     let lost_us = elected_us.saturating_sub(2 * ctx.flags.election_timeout_us());

@@ -279,6 +279,8 @@ impl Listeners {
         let is_served = match connection.listener {
             Listener::Clients => true,
             Listener::Grpc => method != proto::http::METHOD,
+            // Up to 3.5, `servePeers` also runs a gRPC server.
+            Listener::Peers if ctx.flags.profile <= proto::Profile::V3_5 => true,
             Listener::Http | Listener::Peers => method == proto::http::METHOD,
         };
         let Some(common_name) = name.filter(|_| is_served) else {

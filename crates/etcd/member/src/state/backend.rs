@@ -176,6 +176,7 @@ impl State {
         let storage_version = version.map(|text| String::from_utf8_lossy(&text).into_owned());
         Ok(State {
             overridden_members: Vec::new(),
+            stored_members: Vec::new(),
             storage_version,
             ..State::from_parts(parts, read_consistent_index(&db)?, config)
         })

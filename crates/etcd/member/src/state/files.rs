@@ -145,7 +145,7 @@ pub(crate) fn with_membership(
     let db = open_as_tool(file)?;
     db.check().map_err(|_| "invalid database".to_string())?;
     let mut buckets = all_buckets(&db)?;
-    for (name, pairs) in membership.into_iter().flat_map(Membership::buckets) {
+    for (name, pairs) in membership.into_iter().flat_map(|it| it.buckets(&[])) {
         if name != "cluster" {
             buckets.insert(Bytes::from_static(name.as_bytes()), pairs);
         }

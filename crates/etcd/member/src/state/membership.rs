@@ -193,11 +193,15 @@ impl Membership {
 
     /// Members and removed ids as etcd's buckets `members` and `members_removed` hold them, and the
     /// bucket `cluster`.
-    pub(super) fn buckets(&self) -> Vec<(&'static str, Pairs)> {
+    /// Those of `stored` that this cluster has never had are kept too.
+    pub(super) fn buckets(&self, stored: &[MemberInfo]) -> Vec<(&'static str, Pairs)> {
         let hex = |id: u64| format!("{id:x}").into_bytes();
         let json =
             |member: &MemberInfo| serde_json::to_vec(member).expect("a member is plain data");
-        let mut members: Vec<_> = self.members.values().map(|m| (hex(m.id), json(m))).collect();
+        let is_foreign =
+            |it: &&MemberInfo| !self.members.contains_key(&it.id) && !self.removed.contains(&it.id);
+        let all = self.members.values().chain(stored.iter().filter(is_foreign));
+        let mut members: Vec<_> = all.map(|m| (hex(m.id), json(m))).collect();
         let mut removed: Vec<_> =
             self.removed.iter().map(|id| (hex(*id), b"removed".to_vec())).collect();
         order::sort(&mut members);
@@ -298,7 +302,7 @@ mod tests {
         membership.removed.insert(0x9);
         membership.set_cluster_version("3.4.0".into());
         membership.set_downgrade(Some("3.3.0".into()));
-        let buckets = membership.buckets();
+        let buckets = membership.buckets(&[]);
         let find = |name: &str| {
             buckets.iter().find(|(known, _)| *known == name).map_or(&[][..], |(_, kvs)| kvs)
         };

@@ -41,7 +41,7 @@ use crate::conf_change::Change;
 use crate::data_dir::{DB, DataDir};
 use crate::io::DiskOp;
 use crate::version::DEFAULT_STORAGE_VERSION;
-use crate::{MemberBug, MemberConfig, limits};
+use crate::{MemberBug, MemberConfig, MemberInfo, limits};
 
 use alarms::Alarms;
 use commit::CommitState;
@@ -89,6 +89,8 @@ pub(crate) struct State {
     injected_bug: Option<MemberBug>,
     /// The changes from the snapshot's members to the backend's, if recovery preferred the latter.
     overridden_members: Vec<Change>,
+    /// The backend's members at the start, up to 3.4. A restore leaves the old cluster's there for good.
+    stored_members: Vec<MemberInfo>,
 }
 
 /// The directories of the v2 store's root.
@@ -174,6 +176,7 @@ impl State {
             storage_version: None,
             injected_bug: config.planted,
             overridden_members: Vec::new(),
+            stored_members: Vec::new(),
         }
     }
 
@@ -200,6 +203,9 @@ impl State {
         let stored = state.membership.clone();
         state.recover_v2(v2_image)?;
         state.check_v2_content(config)?;
+        if config.profile <= Profile::V3_4 {
+            state.stored_members = stored.members().cloned().collect();
+        }
         // Since 3.6 the backend is authoritative. It differs from the snapshot at the same index
         // after a restore by etcdctl 3.4.
         if config.profile >= Profile::V3_6
@@ -344,7 +350,7 @@ impl State {
             ("meta", meta_bucket(self.store.compact_rev())),
         ];
         buckets.extend(self.auth.buckets());
-        buckets.extend(self.membership.buckets());
+        buckets.extend(self.membership.buckets(&self.stored_members));
         buckets
     }
 

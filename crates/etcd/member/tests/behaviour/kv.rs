@@ -208,14 +208,19 @@ fn unknown_methods_are_answered_as_grpc_does() {
 #[test]
 fn a_timed_out_write_reports_the_cause() {
     // There is no leader, so the write is never sent.
-    let mut lab = TestCluster::new(3);
-    let at = lab.follower();
-    lab.isolate(at);
-    lab.run_for(5 * S);
     let put_at = |lab: &mut TestCluster, at| {
         lab.call::<PutResponse>(at, method::kv::PUT, &put("a", "1")).unwrap_err()
     };
-    assert_eq!(put_at(&mut lab, at), error::deadline_exceeded());
+    for (profile, code) in [
+        (proto::Profile::V3_4, proto::Code::Unknown),
+        (proto::Profile::V3_7, proto::Code::DeadlineExceeded),
+    ] {
+        let mut lab = TestCluster::with_config(3, |config| config.profile = profile);
+        let at = lab.follower();
+        lab.isolate(at);
+        lab.run_for(5 * S);
+        assert_eq!(put_at(&mut lab, at), proto::Status { code, ..error::deadline_exceeded() });
+    }
     // The leader has lost its followers.
     let mut lab = TestCluster::new(3);
     let at = lab.leader();

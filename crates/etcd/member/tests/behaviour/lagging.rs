@@ -156,6 +156,35 @@ fn a_forced_new_cluster_keeps_the_entries_that_are_in_the_database() {
 }
 
 #[test]
+fn a_snapshot_has_no_database_that_is_ahead_of_it() {
+    let mut lab = TestCluster::with_config(3, |config| {
+        (config.snapshot_count, config.snapshot_catchup_entries) = (20, 2);
+    });
+    let leader = lab.leader();
+    let behind = lab.follower();
+    lab.kill(behind);
+    for _ in 0..25 {
+        lab.put(leader, "a", "1");
+    }
+    let applied = lab.status(leader).applied;
+    lab.kill(3 - leader - behind);
+    lab.stop(leader);
+    let mut bytes = lab.members[leader].disk.files[WAL].clone();
+    let mut log = wal::read_all(&bytes).unwrap();
+    log.hard_state.commit = applied - 2;
+    wal::Encoder::new(log.crc).encode_state(&log.hard_state, &mut bytes);
+    lab.members[leader].disk.files.insert(WAL.into(), bytes);
+    lab.disable_digest_checks();
+    lab.start(leader);
+    lab.start(behind);
+    lab.run_until(30 * S, |lab| lab.status(behind).applied > 20);
+    let files = &lab.members[behind].disk.files;
+    let snapshots =
+        files.keys().filter_map(|name| wal::parse_snap_file_name(name.rsplit('/').next()?));
+    assert_eq!(snapshots.map(|(_, index)| index).max(), Some(applied));
+}
+
+#[test]
 fn a_log_that_ends_before_the_database_is_refused() {
     let mut lab = cluster(1, Profile::V3_7);
     let short = lab.members[0].disk.files[WAL].clone();

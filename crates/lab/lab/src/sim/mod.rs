@@ -191,10 +191,18 @@ fn simulate_swarm(options: SimOptions, mut swarm: SwarmConfig) -> SimReport {
     driver.run_until(options.duration_us + STOPPING_US);
     driver.heal_all();
     driver.run_until(options.duration_us + AFTER_HEALING_US);
+
     if let Some(clients) = driver.run.lab_mut().clients_mut() {
         clients.finish();
     }
-    driver.run_until(options.duration_us + AFTER_HEALING_US + LAST_PHASE_US);
+    let end_us = options.duration_us + AFTER_HEALING_US + LAST_PHASE_US;
+    while driver.run.lab().now() < end_us {
+        // A disk that was both hung and full reports its error long after it was healed.
+        if driver.has_exited_on_full_disk() {
+            driver.heal_all();
+        }
+        driver.run_until(end_us.min(driver.run.lab().now() + 10 * POLL_US));
+    }
     // The cluster itself may have written something just now.
     let has_operators =
         options.machines || matches!(swarm.workload.operator, Task::Replace | Task::Regrow);
@@ -271,6 +279,13 @@ impl Driver {
     fn is_awaiting_results(&mut self) -> bool {
         let clients = self.run.lab_mut().clients_mut();
         clients.is_some_and(|clients| !clients.report().missing.is_empty())
+    }
+
+    fn has_exited_on_full_disk(&self) -> bool {
+        let world = self.run.lab().world();
+        let mut ended =
+            (0..world.member_count() as u16).filter(|at| !world.process(*at).is_alive());
+        ended.any(|at| world.end_reason(at).ends_with("no space left on device"))
     }
 
     fn heal_all(&mut self) {

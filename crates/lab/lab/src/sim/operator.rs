@@ -61,6 +61,14 @@ fn is_safe_to_remove(id: u64, members: &[Member]) -> bool {
     voters.len() > 2 || !voters.contains(&id)
 }
 
+/// Whether a new voter could start even if its addition costs the quorum.
+///
+/// It checks its configuration against the first peer that answers. Beside a single voter, that may
+/// be a learner which lags, and which cannot catch up until the new voter has started.
+fn is_safe_to_add(members: &[Member]) -> bool {
+    members.len() == 1 || members.iter().filter(|it| !it.is_learner).count() > 1
+}
+
 impl Operator {
     pub(crate) fn new(mut rng: Rng, members: usize, task: Task) -> Self {
         let wake_us = Some(rng.in_range(1_000_000, 4_000_000));
@@ -181,7 +189,7 @@ impl Operator {
         if let Some(dead) = members.iter().find(|member| ctx.shared.lost.contains(&member.id)) {
             return self.remove_member(now, dead.id, ctx);
         }
-        if members.len() < self.members {
+        if members.len() < self.members && is_safe_to_add(&members) {
             return self.add_member(now, ctx);
         }
         if let Some(learner) = members.iter().find(|member| member.is_learner) {

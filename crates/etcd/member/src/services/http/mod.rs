@@ -257,7 +257,7 @@ impl HttpService {
             "/debug/vars" if !http_call.metadata.at_metrics => Some(handle_vars(ctx, &http_call)),
             "/health" => self.handle_health(ctx, &http_call),
             "/metrics" => Some(metrics::handle_metrics(ctx, &watch.hub, self.started_us)),
-            _ if ctx.flags.profile >= Profile::V3_6 && (below("/livez") || below("/readyz")) => {
+            _ if ctx.flags.is_since(29, 11) && (below("/livez") || below("/readyz")) => {
                 self.handle_probe(ctx, &http_call)
             }
             _ if !ctx.flags.enable_v2 || http_call.metadata.at_metrics => {

@@ -1,4 +1,4 @@
-//! `/livez` and `/readyz` of 3.6, which the kubelet probes (`etcdhttp/health.go`).
+//! `/livez` and `/readyz` (since 3.4.29 and 3.5.11), which the kubelet probes (`etcdhttp/health.go`).
 //!
 //! Checks are reported in the order of etcd's source; etcd's own order is random. Left out: the
 //! metrics for these checks.
@@ -55,7 +55,12 @@ impl HttpService {
     ) -> ImmediateResponse {
         let path = &http_call.target.path;
         let (kind, one) = path[1..].split_once('/').unwrap_or((&path[1..], ""));
-        let all: &[&str] = if kind == "livez" { &LIVEZ } else { &READYZ };
+        let all: &[&str] = match kind {
+            "livez" => &LIVEZ,
+            _ if ctx.flags.profile >= proto::Profile::V3_6 => &READYZ,
+            // `non_learner` came with 3.6.
+            _ => &READYZ[..3],
+        };
         if !one.is_empty() && !all.contains(&one) {
             return Some(HttpResponse::not_found());
         }

@@ -10,8 +10,8 @@ use jaq_core::native::{Fun, bome, run, v};
 use jaq_core::{Ctx, Cv, DataT, Error, Exn, Lut, Native, RunPtr, ValX};
 use jaq_json::{Num, Rc, Val};
 
-use crate::steps::STEP;
-use crate::{OUT_BYTES_MAX, STEPS_MAX, read};
+use crate::steps::{CHECK_SIZE, MULTIPLY, STEP};
+use crate::{OUT_BYTES_MAX, STEPS_MAX, VALUE_BYTES_MAX, read};
 
 /// The data available to a running program.
 pub(crate) struct Jq;
@@ -38,6 +38,7 @@ impl<'a> HasLut<'a, Jq> for Data<'a> {
 pub(crate) enum LimitExceeded {
     Steps,
     Depth,
+    Size,
 }
 
 /// One run of a program.
@@ -74,15 +75,26 @@ impl RunState {
     /// Counts a step with this value. The exception is one that no program can catch.
     fn count_step<'a>(&self, value: &Val) -> Result<(), Exn<'a, Val>> {
         self.steps.set(self.steps.get().saturating_add(1).saturating_add(step_cost(value)));
-        let spent = if self.steps.get() >= STEPS_MAX {
+        let spent = if own_bytes(value) > VALUE_BYTES_MAX {
+            LimitExceeded::Size
+        } else if self.steps.get() >= STEPS_MAX {
             LimitExceeded::Steps
         } else if self.stack.abs_diff(stack_pointer()) > STACK_BYTES_MAX {
             LimitExceeded::Depth
         } else {
             return Ok(());
         };
-        self.exceeded_limit.set(Some(spent));
-        Err(Exn::halt(5))
+        Err(self.exceed(spent))
+    }
+
+    fn exceed<'a>(&self, limit: LimitExceeded) -> Exn<'a, Val> {
+        self.exceeded_limit.set(Some(limit));
+        Exn::halt(5)
+    }
+
+    /// Lets a value pass if it can be turned into text.
+    fn check_size<'a>(&self, value: Val) -> ValX<'a, Val> {
+        if is_too_large(&value) { Err(self.exceed(LimitExceeded::Size)) } else { Ok(value) }
     }
 
     /// Appends to standard error, up to the output limit.
@@ -97,14 +109,55 @@ impl RunState {
 /// Extra steps charged for a value's size, since a filter may copy all of it.
 fn step_cost(value: &Val) -> u32 {
     let size = match value {
-        Val::Arr(items) => items.len() >> 6,
-        Val::Obj(pairs) => pairs.len() >> 5,
+        Val::Arr(items) => items.len() >> 5,
+        Val::Obj(pairs) => pairs.len() >> 4,
         Val::TStr(text) | Val::BStr(text) => text.len() >> 8,
         // Products take more than linear time.
         Val::Num(Num::BigInt(number)) => (number.bits() >> 2) as usize,
         _ => 0,
     };
     u32::try_from(size).unwrap_or(u32::MAX)
+}
+
+/// A lower bound for the length of a value's text, without that of its elements.
+fn own_bytes(value: &Val) -> usize {
+    match value {
+        Val::Arr(items) => 2 * items.len(),
+        Val::Obj(pairs) => 4 * pairs.len(),
+        Val::TStr(text) | Val::BStr(text) => text.len(),
+        _ => 0,
+    }
+}
+
+/// Whether a value's text would exceed the limit. Values share their elements, so a few steps can
+/// make one of any size.
+pub(crate) fn is_too_large(value: &Val) -> bool {
+    let mut bytes = 0;
+    let mut left = vec![value];
+    while let Some(value) = left.pop().filter(|_| bytes <= VALUE_BYTES_MAX) {
+        bytes += own_bytes(value);
+        match value {
+            Val::Arr(items) => left.extend(items.iter()),
+            Val::Obj(pairs) => left.extend(pairs.iter().flat_map(|(key, value)| [key, value])),
+            _ => {}
+        }
+    }
+    bytes > VALUE_BYTES_MAX
+}
+
+/// `*`, which repeats a string only after checking the result's size.
+fn multiply(mut cv: Cv<'_, Jq>) -> BoxIter<'_, ValX<'_, Val>> {
+    let right = cv.0.pop_var();
+    let left = cv.0.pop_var();
+    let is_huge = |text: &Val, count: &Val| {
+        let repeats_max = VALUE_BYTES_MAX / own_bytes(text).max(1);
+        matches!((text, count), (Val::TStr(_) | Val::BStr(_), Val::Num(_)))
+            && *count > Val::from(repeats_max)
+    };
+    if is_huge(&left, &right) || is_huge(&right, &left) {
+        return box_once(Err(cv.0.data().run.exceed(LimitExceeded::Size)));
+    }
+    bome(left * right)
 }
 
 /// The approximate stack pointer. Used only to stop unbounded recursion.
@@ -116,7 +169,8 @@ fn stack_pointer() -> usize {
 
 /// jaq's filters that are replaced because they use the host's clock, environment, time zone or
 /// log, or are unbounded.
-const REPLACED: [&str; 10] = [
+const REPLACED: [&str; 11] = [
+    "tojson",
     "input",
     "inputs",
     "now",
@@ -132,7 +186,12 @@ const REPLACED: [&str; 10] = [
 /// All native filters.
 pub(crate) fn native_filters() -> impl Iterator<Item = Fun<Jq>> {
     let theirs = jaq_core::funs().chain(jaq_std::funs()).chain(jaq_json::funs());
-    let ours: [(&'static str, usize, RunPtr<Jq>); 8] = [
+    let ours: [(&'static str, usize, RunPtr<Jq>); 11] = [
+        (MULTIPLY, 2, multiply),
+        (CHECK_SIZE, 0, |cv| box_once(cv.0.data().run.check_size(cv.1))),
+        ("tojson", 0, |cv| {
+            box_once(cv.0.data().run.check_size(cv.1).map(|value| Val::utf8_str(value.to_string())))
+        }),
         ("input", 0, |cv| {
             let next = cv.0.data().run.inputs.borrow_mut().pop_front();
             bome(next.unwrap_or(Err("No more inputs".into())).map_err(Error::str))
@@ -140,10 +199,16 @@ pub(crate) fn native_filters() -> impl Iterator<Item = Fun<Jq>> {
         ("now", 0, |cv| bome(Ok(Val::from(cv.0.data().run.now_s)))),
         ("env", 0, |cv| bome(Ok(cv.0.data().run.env.clone()))),
         ("debug_empty", 0, |cv| {
+            if is_too_large(&cv.1) {
+                return box_once(cv.0.data().run.check_size(cv.1));
+            }
             cv.0.data().run.write_stderr(&format!("[\"DEBUG:\",{}]\n", cv.1));
             Box::new(std::iter::empty())
         }),
         ("stderr_empty", 0, |cv| {
+            if is_too_large(&cv.1) {
+                return box_once(cv.0.data().run.check_size(cv.1));
+            }
             cv.0.data().run.write_stderr(&cv.1.to_string());
             Box::new(std::iter::empty())
         }),

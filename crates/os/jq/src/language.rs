@@ -9,10 +9,10 @@ use jaq_core::load::{Arena, File, Lexer, Loader, parse};
 use jaq_core::{Compiler, Ctx, Filter, Vars};
 use jaq_json::Val;
 
-use crate::funs::{Data, Jq, LimitExceeded, RunState, native_filters};
+use crate::funs::{Data, Jq, LimitExceeded, RunState, is_too_large, native_filters};
 use crate::print::print;
 use crate::steps::Instrumenter;
-use crate::{OUT_BYTES_MAX, Options, PROGRAM_BYTES_MAX, Request, Response, read};
+use crate::{OUT_BYTES_MAX, Options, PROGRAM_BYTES_MAX, Request, Response, VALUE_BYTES_MAX, read};
 
 /// Definitions that jaq lacks, written in jq. Times are in UTC, the only zone on the lab's
 /// machines. Deletion is redefined because jaq's is faster but reorders the remaining keys.
@@ -233,13 +233,16 @@ impl RunOutput {
             let Some(input) = first.take().or_else(next) else { return };
             let end = match input {
                 Ok(input) => self.process_value(filter, run, input, &request.options),
-                Err(text) => Err(EarlyExit::Error(2, format!(": {text}"))),
+                Err(text) => {
+                    run.write_stderr(&format!("parse error: {text}\n"));
+                    Err(EarlyExit::Halt(4))
+                }
             };
             match end {
                 Ok(()) => {}
-                Err(EarlyExit::Error(status, text)) => {
+                Err(EarlyExit::Error(text)) => {
                     run.write_stderr(&format!("jq: error (at {place}){text}\n"));
-                    self.status = Some(status);
+                    self.status = Some(5);
                 }
                 Err(EarlyExit::Halt(status)) => return self.status = Some(status),
             }
@@ -259,14 +262,17 @@ impl RunOutput {
         for value in filter.id.run((ctx, input)) {
             let value = match value.map_err(|end| end.get_err()) {
                 Ok(value) => value,
-                Err(Ok(error)) => return Err(EarlyExit::Error(5, format_error(&error.into_val()))),
+                Err(Ok(error)) => return Err(EarlyExit::Error(format_error(&error.into_val()))),
                 Err(Err(end)) => {
                     return Err(EarlyExit::Halt(halt_status(run, end.get_halt().unwrap_or(5))));
                 }
             };
             self.last_is_truthy = Some(!matches!(value, Val::Null | Val::Bool(false)));
-            print(&mut self.out, &value, options);
-            if self.out.len() > OUT_BYTES_MAX {
+            let is_too_large = is_too_large(&value);
+            if !is_too_large {
+                print(&mut self.out, &value, options);
+            }
+            if is_too_large || self.out.len() > OUT_BYTES_MAX {
                 self.out.truncate(OUT_BYTES_MAX);
                 run.write_stderr(&format!(
                     "jq: error: it prints more than {} MiB\n",
@@ -282,7 +288,7 @@ impl RunOutput {
 /// Why a run over one value ended early.
 enum EarlyExit {
     /// An error, reported with the input position. Later inputs are still processed.
-    Error(i32, String),
+    Error(String),
     /// Stop the whole run with this status.
     Halt(i32),
 }
@@ -294,6 +300,10 @@ fn halt_status(run: &RunState, status: i32) -> i32 {
         Some(LimitExceeded::Steps) => {
             run.write_stderr("jq: error: the program takes too many steps\n")
         }
+        Some(LimitExceeded::Size) => run.write_stderr(&format!(
+            "jq: error: the program makes a value of more than {} MiB\n",
+            VALUE_BYTES_MAX >> 20
+        )),
         Some(LimitExceeded::Depth) => run.write_stderr("jq: error: the program nests too deeply\n"),
     }
     5
@@ -303,6 +313,7 @@ fn halt_status(run: &RunState, status: i32) -> i32 {
 fn format_error(error: &Val) -> String {
     match error {
         Val::TStr(text) => format!(": {}", translate_error(&String::from_utf8_lossy(text))),
+        value if is_too_large(value) => " (not a string)".into(),
         value => format!(" (not a string): {value}"),
     }
 }

@@ -20,6 +20,8 @@ mod print;
 mod read;
 #[cfg(feature = "language")]
 mod steps;
+#[cfg(feature = "language")]
+mod syntax;
 
 #[cfg(feature = "language")]
 pub use language::run;
@@ -28,6 +30,8 @@ use serde::{Deserialize, Serialize};
 
 /// Most bytes that a program may print.
 pub const OUT_BYTES_MAX: usize = 16 << 20;
+/// Largest value that a program may make or turn into text, in bytes.
+pub const VALUE_BYTES_MAX: usize = 16 << 20;
 /// Longest program, in bytes.
 pub const PROGRAM_BYTES_MAX: usize = 8 << 10;
 /// Steps that a program may take: calls, values that pass a pipe, results of operators; large values
@@ -85,6 +89,6 @@ pub struct Response {
     pub out: Vec<u8>,
     /// Standard error.
     pub err: String,
-    /// 0; 2 for input that is not JSON, 3 for a bad program, 5 for an error while it ran.
+    /// 0; 3 for a bad program, 4 for input that is not JSON, 5 for an error while it ran.
     pub status: i32,
 }

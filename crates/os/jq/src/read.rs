@@ -2,17 +2,26 @@
 
 use jaq_json::{Val, read};
 
-/// Deepest nesting of values in a text, as in jq 1.6: the reader recurses.
-const DEPTH_MAX: u32 = 256;
+use crate::syntax::find_error;
+
 /// All input values are parsed before the program runs, and each costs more than its text.
 const VALUES_MAX: usize = 1_000_000;
+const NESTED_VALUES_MAX: usize = 5_000_000;
 
 /// The values of a text, up to and including the first error.
 pub(crate) fn parse_values(bytes: &[u8]) -> Vec<Result<Val, String>> {
-    let text = round_numbers(&String::from_utf8_lossy(bytes));
-    let whole = find_excess_nesting(text.as_bytes()).unwrap_or(text.len());
+    let bytes = bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(bytes);
+    let error = find_error(bytes);
+    let valid = error.as_ref().map_or(bytes, |error| &bytes[..error.valid_bytes]);
+    let text = round_numbers(&String::from_utf8_lossy(valid));
+    // Each separator stands for a value, which costs far more memory than its text.
+    if text.bytes().filter(|byte| *byte == b',').count() > NESTED_VALUES_MAX {
+        return vec![Err(format!(
+            "the lab's limit of {NESTED_VALUES_MAX} nested values was reached"
+        ))];
+    }
     let mut values = Vec::new();
-    for value in read::parse_many(&text.as_bytes()[..whole]) {
+    for value in read::parse_many(text.as_bytes()) {
         if values.len() == VALUES_MAX {
             return vec![Err(format!("the lab's limit of {VALUES_MAX} input values was reached"))];
         }
@@ -20,46 +29,23 @@ pub(crate) fn parse_values(bytes: &[u8]) -> Vec<Result<Val, String>> {
         values.push(value.map_err(|error| error.to_string()));
         // The parser would repeat the same error for ever.
         if bad {
-            break;
+            return values;
         }
     }
-    if whole < text.len() {
-        if values.last().is_some_and(Result::is_err) {
-            values.pop();
-        }
-        values.push(Err("Exceeds depth limit for parsing".into()));
-    }
+    values.extend(error.map(|error| Err(error.message)));
     values
 }
 
 /// The one value of a text that a program made.
 pub(crate) fn parse_value(bytes: &[u8]) -> Result<Val, String> {
-    if find_excess_nesting(bytes).is_some() {
-        return Err("Exceeds depth limit for parsing".into());
+    if let Some(error) = find_error(bytes) {
+        return Err(format!(
+            "{} (while parsing '{}')",
+            error.message,
+            String::from_utf8_lossy(bytes)
+        ));
     }
     read::parse_single(bytes).map_err(|error| error.to_string())
-}
-
-/// Where a text is nested too deeply to be read.
-fn find_excess_nesting(bytes: &[u8]) -> Option<usize> {
-    let mut depth = 0u32;
-    let mut quoted = false;
-    let mut escaped = false;
-    for (at, byte) in bytes.iter().enumerate() {
-        if quoted {
-            quoted = *byte != b'"' || escaped;
-            escaped = *byte == b'\\' && !escaped;
-            continue;
-        }
-        match byte {
-            b'"' => quoted = true,
-            b'[' | b'{' if depth == DEPTH_MAX => return Some(at),
-            b'[' | b'{' => depth += 1,
-            b']' | b'}' => depth = depth.saturating_sub(1),
-            _ => {}
-        }
-    }
-    None
 }
 
 /// Whole numbers beyond 2^53 become the 17 digits of their double and zeros.

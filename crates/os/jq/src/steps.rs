@@ -9,10 +9,18 @@ use std::collections::BTreeSet;
 
 use jaq_core::load::lex::StrPart;
 use jaq_core::load::parse::{BinaryOp, Def, Pattern, Term};
+use jaq_core::ops::Math;
 use jaq_core::path::Part;
 
 /// The filter that counts and passes its input on. No program can name it.
 pub(crate) const STEP: &str = "!step";
+
+/// Takes the place of `*`.
+pub(crate) const MULTIPLY: &str = "!multiply";
+/// Passes its input on unless its text would be too large.
+pub(crate) const CHECK_SIZE: &str = "!size";
+
+const FACTOR: &str = "$!factor";
 
 type Ast<'s> = Term<&'s str>;
 
@@ -36,7 +44,8 @@ impl Instrumenter {
 
     fn instrument_term<'s>(&self, term: Ast<'s>) -> Ast<'s> {
         match term {
-            Term::Id | Term::Recurse | Term::Num(_) | Term::Break(_) | Term::Var(_) => term,
+            Term::Recurse => append_step(term),
+            Term::Id | Term::Num(_) | Term::Break(_) | Term::Var(_) => term,
             Term::Str(format, parts) => self.instrument_string(format, parts),
             Term::Arr(inner) => Term::Arr(inner.map(|inner| self.instrument_boxed(*inner))),
             Term::Obj(pairs) => {
@@ -91,7 +100,10 @@ impl Instrumenter {
     ) -> Ast<'s> {
         let fixed = parts.iter().all(|part| !matches!(part, StrPart::Term(_)));
         let part = |part| match part {
-            StrPart::Term(term) => StrPart::Term(self.instrument_term(term)),
+            StrPart::Term(term) => {
+                let check = Box::new(Term::Call(CHECK_SIZE, Vec::new()));
+                StrPart::Term(Term::BinOp(self.instrument_boxed(term), BinaryOp::Pipe(None), check))
+            }
             part => part,
         };
         let text = Term::Str(format, parts.into_iter().map(part).collect());
@@ -113,6 +125,12 @@ impl Instrumenter {
                 join(left, BinaryOp::Pipe(pattern), prepend_step(right))
             }
             BinaryOp::Comma | BinaryOp::Alt => join(left, op, right),
+            BinaryOp::Math(Math::Mul) => append_step(Term::Call(MULTIPLY, vec![left, right])),
+            BinaryOp::UpdateMath(Math::Mul) => {
+                let product = Term::Call(MULTIPLY, vec![Term::Id, Term::Var(FACTOR)]);
+                let update = join(append_step(left), BinaryOp::Update, product);
+                join(right, BinaryOp::Pipe(Some(Pattern::Var(FACTOR))), update)
+            }
             BinaryOp::Math(_) | BinaryOp::Cmp(_) | BinaryOp::Or | BinaryOp::And => {
                 append_step(join(left, op, right))
             }

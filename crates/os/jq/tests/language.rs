@@ -158,6 +158,7 @@ fn error_messages_match_jq() {
 fn runaway_programs_are_stopped() {
     let steps = "jq: error: the program takes too many steps\n? 5";
     let deep = "jq: error: the program nests too deeply\n? 5";
+    let size = "jq: error: the program makes a value of more than 16 MiB\n? 5";
     for (program, expected) in [
         ("def f: f; f", steps),
         ("def f: try f catch f; f", deep),
@@ -181,9 +182,15 @@ fn runaway_programs_are_stopped() {
         ("[range(1700)] | reduce (.[] += .[]) as $x (0; 1)", steps),
         ("[range(1700)] | last(.[.[]:.[]])", steps),
         ("[range(100000)] as $a | last(repeat($a + [1]))", steps),
-        ("\"x\" | until(false; . + .)", steps),
+        ("\"x\" | until(false; . + .)", size),
+        ("\"a\" * 3000000000", size),
+        ("3000000000 * \"a\"", size),
+        ("{a: \"a\"} | .a *= 3000000000", size),
+        ("reduce range(60) as $i (0; [., .]) | tojson", size),
+        ("reduce range(60) as $i (0; [., .]) | tostring", size),
+        ("reduce range(60) as $i (0; [., .]) | [..]", steps),
         ("2 | until(false; . * .)", steps),
-        ("[1] | until(false; . + .)", steps),
+        ("[1] | until(false; . + .)", size),
         ("def d: ., .; def e: d | d | d | d; reduce (e | e | e | e | e | e) as $x (0; 1)", steps),
     ] {
         assert_eq!(combined_output("n", program, ""), expected, "{program}");
@@ -197,11 +204,19 @@ fn runaway_programs_are_stopped() {
 fn nesting_limits_apply_to_programs_and_input() {
     let nested = |depth| format!("{}{}", "[".repeat(depth), "]".repeat(depth));
     assert_eq!(combined_output("c", "[..] | length", &nested(256)), "256\n");
-    let deep = "jq: error (at <stdin>:0): Exceeds depth limit for parsing\n? 2";
-    assert_eq!(combined_output("c", ".", &nested(257)), deep);
-    assert_eq!(combined_output("c", ".", &format!("1 {}", nested(100_000))), format!("1\n{deep}"));
+    let deep = |column| {
+        format!("parse error: Exceeds depth limit for parsing at line 1, column {column}\n? 4")
+    };
+    assert_eq!(combined_output("c", ".", &nested(257)), deep(257));
+    assert_eq!(
+        combined_output("c", ".", &format!("1 {}", nested(100_000))),
+        format!("1\n{}", deep(259))
+    );
     let input = format!("\"{}\"", nested(100_000));
-    let deep = "jq: error (at <stdin>:0): Exceeds depth limit for parsing\n? 5";
+    let deep = format!(
+        "jq: error (at <stdin>:0): Exceeds depth limit for parsing at line 1, column 257 (while parsing '{}')\n? 5",
+        nested(100_000)
+    );
     assert_eq!(combined_output("c", "fromjson", &input), deep);
     for part in [
         "(",

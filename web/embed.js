@@ -465,18 +465,29 @@
       this.clear();
     }
 
-    // Puts the controls directly below the block, with its width and text size.
-    place() {
+    // Puts the controls directly below the block.
+    attach() {
+      if (!this.widget.host.isConnected) findWrapper(this.source).after(this.widget.host);
+    }
+
+    /**
+     * Finds the block's width and text size. It only reads, so that many blocks cause one reflow.
+     * @returns {() => void} Applies the result.
+     */
+    measure() {
       const { host, root } = this.widget;
       const wrapper = findWrapper(this.source);
-      if (!host.isConnected) wrapper.after(host);
       const { marginLeft, marginRight, marginBottom, width } = getComputedStyle(wrapper);
       const inner = getComputedStyle(this.source);
       const below = Math.max(parseFloat(marginBottom), wrapper === this.source || wrapper.clientHeight > this.source.clientHeight + 4 ? 0 : parseFloat(inner.marginBottom));
-      host.style.margin = `${6 - below}px ${marginRight} ${Math.max(below, 16)}px ${marginLeft}`;
-      host.style.width = width.endsWith('%') ? width : '';
-      root.style.setProperty('--size', `${Math.max(13, parseFloat(inner.fontSize) * 0.8)}px`);
-      root.classList.toggle('dark', isDark(host));
+      const size = Math.max(13, parseFloat(inner.fontSize) * 0.8);
+      const dark = isDark(host);
+      return () => {
+        host.style.margin = `${6 - below}px ${marginRight} ${Math.max(below, 16)}px ${marginLeft}`;
+        host.style.width = width.endsWith('%') ? width : '';
+        root.style.setProperty('--size', `${size}px`);
+        root.classList.toggle('dark', dark);
+      };
     }
 
     /**
@@ -623,7 +634,8 @@
     for (const [source, text] of found) {
       if (!blocks.has(source)) blocks.set(source, new Block(source, text));
     }
-    blocks.forEach((block) => block.place());
+    blocks.forEach((block) => block.attach());
+    [...blocks.values()].map((block) => block.measure()).forEach((apply) => apply());
     const [first] = blocks.values();
     if (first) cluster?.widget.root.classList.toggle('dark', isDark(first.widget.host));
   }

@@ -87,6 +87,20 @@ fn parse_scheme(url: &str) -> Option<&str> {
     (starts && fits).then_some(scheme)
 }
 
+/// Since Go 1.26, the host of an HTTP URL has at most one colon outside brackets.
+pub fn check_strict_port(url: &str) -> Result<(), String> {
+    let rest = url.strip_prefix("http://").or(url.strip_prefix("https://")).unwrap_or_default();
+    let host = rest.split(['/', '?', '#']).next().unwrap_or(rest);
+    let host = host.rsplit('@').next().unwrap_or(host);
+    match host.find(':').filter(|_| !host.starts_with('[') && host.matches(':').count() > 1) {
+        Some(at) => {
+            let [url, port] = [url, &host[at..]].map(|text| quote(text.as_bytes()));
+            Err(format!("parse {url}: invalid port {port} after host"))
+        }
+        None => Ok(()),
+    }
+}
+
 /// Validates peer URLs and returns the first error, with net/url's or etcd's message.
 pub fn check_urls(urls: &[String]) -> Result<(), String> {
     urls.iter().try_for_each(|url| check_url(url.trim()))

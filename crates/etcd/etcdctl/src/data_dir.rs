@@ -4,7 +4,7 @@ use bytes::Bytes;
 use member::DiskFile;
 
 use crate::exit::Exit;
-use crate::files::Files;
+use crate::files::{FileKind, Files};
 use crate::process::Invocation;
 use crate::system::System;
 use crate::task;
@@ -107,16 +107,17 @@ pub(crate) async fn lock(invocation: &Invocation<'_>, path: &str, hint: &str) ->
     true
 }
 
-/// Opens the database like etcd, creating an empty one if only its directory exists.
+/// Opens the database like etcd, creating an empty one if the file is missing or has no bytes.
 ///
 /// # Errors
 /// Go's message.
 pub(crate) fn open_or_create(files: &dyn Files, path: &str) -> Result<Bytes, String> {
-    if files.stat(path).is_err() {
+    if matches!(files.stat(path), Err(_) | Ok(FileKind::File { size_bytes: 0 })) {
         let empty: [(&str, [(&str, &str); 0]); 0] = [];
         let empty = bolt::write(empty, 0).map_err(|e| e.to_string())?;
         files.write_private_file(path, &empty)?;
     }
+    files.check_writable(path)?;
     files.read_file(path).map(Bytes::from)
 }
 

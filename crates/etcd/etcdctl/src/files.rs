@@ -25,6 +25,10 @@ pub trait Files {
     fn write_private_file(&self, path: &str, bytes: &[u8]) -> Result<(), String> {
         self.write_file(path, bytes)
     }
+    /// Whether an existing file can be opened for writing: `open PATH: ...`.
+    fn check_writable(&self, _path: &str) -> Result<(), String> {
+        Ok(())
+    }
     /// Makes a directory and its parents, if they are missing: `mkdir PATH: ...`.
     fn make_dirs(&self, path: &str) -> Result<(), String>;
     /// Names in a directory, in byte order: `open PATH: ...`.

@@ -118,6 +118,7 @@ async fn run(process: Process, serves_built_in_kinds: bool) -> ToolResult {
         server.spawn(async move {
             bootstrap::ensure_objects(&writer, port, trusted).await;
             writer.health.is_bootstrapped.set(true);
+            writer.spawn(bootstrap::keep_system_namespaces(writer.clone()));
             bootstrap::stay(&writer, port).await;
         });
     } else {

@@ -61,7 +61,7 @@ pub(crate) async fn confirm(context: &Context, action: &str) -> Outcome {
 /// Empties a directory.
 fn clean_dir(context: &Context, folder: &str) -> Outcome {
     let path = context.process.absolute_path(folder);
-    for name in context.process.files().list(&path) {
+    for name in context.process.files().list(&path).unwrap_or_default() {
         context.remove(&format!("{folder}/{name}"))?;
     }
     Ok(())

@@ -30,6 +30,14 @@ impl FileReader for ProcessFiles<'_> {
         let is_file = |name: &posix::ByteString| {
             matches!(files.kind(&posix::path::join(&dir, name)), Ok(Kind::File(_)))
         };
-        Some(files.list(&dir).into_iter().filter(is_file).map(|name| name.into_text()).collect())
+        Some(
+            files
+                .list(&dir)
+                .ok()?
+                .into_iter()
+                .filter(is_file)
+                .map(|name| name.into_text())
+                .collect(),
+        )
     }
 }

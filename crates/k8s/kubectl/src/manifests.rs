@@ -136,7 +136,8 @@ fn expand_path(context: &Context, name: &str) -> Outcome<Vec<String>> {
     let mut found = Vec::new();
     let mut dirs = vec![name.trim_end_matches('/').to_string()];
     while let Some(dir) = dirs.pop() {
-        for entry in files.list(&context.process.absolute_path(&dir)) {
+        let names = files.list(&context.process.absolute_path(&dir));
+        for entry in names.map_err(|error| format!("open {dir}: {}", error.to_lowercase()))? {
             let child = format!("{dir}/{entry}");
             let is_dir = files.is_dir(&path::join(context.process.absolute_path(&dir), &entry));
             if is_dir && context.flags.bool("recursive") {

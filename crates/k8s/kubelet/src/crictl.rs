@@ -469,7 +469,7 @@ impl Crictl {
                 Ok(0)
             }
             "info" => {
-                let names = self.process.files().list(b"/etc/cni/net.d");
+                let names = self.process.files().list(b"/etc/cni/net.d").unwrap_or_default();
                 let has_network = !names.is_empty();
                 let condition = |kind: &str, is_so: bool, reason: &str| json!({ "type": kind, "status": is_so, "reason": reason });
                 let reason = if has_network { "" } else { "NetworkPluginNotReady" };

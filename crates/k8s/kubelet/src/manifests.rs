@@ -64,7 +64,7 @@ impl Manifests {
         }
         self.has_logged_missing = is_missing;
         let mut existing = BTreeMap::new();
-        for name in files.list(&dir).into_iter().filter(|name| !name.starts_with(b".")) {
+        for name in files.list(&dir).into_iter().flatten().filter(|name| !name.starts_with(b".")) {
             let path = path::join(&dir, &name);
             let Ok(Kind::File(file)) = files.kind(&path) else { continue };
             existing.insert(path.text().into_owned(), file.borrow().bytes.clone());
@@ -137,7 +137,7 @@ impl Manifests {
 pub(crate) fn pod_on_disk(process: &Process, dir: &str, node: &str, name: &str) -> Option<Value> {
     let dir = process.absolute_path(dir);
     let full_name = format!("{name}-{node}");
-    let file_names = process.files().list(&dir);
+    let file_names = process.files().list(&dir).ok()?;
     file_names.iter().rev().filter(|file| !file.starts_with(b".")).find_map(|file| {
         let path = path::join(&dir, file);
         let bytes = process.files().read(&path).ok()?;

@@ -125,7 +125,7 @@ impl Node {
 
     /// Why pods have no network, if they have none.
     pub(crate) fn check_network(&self) -> Result<(), String> {
-        let names = self.process.files().list(NETWORKS.as_bytes());
+        let names = self.process.files().list(NETWORKS.as_bytes()).unwrap_or_default();
         let is_plan =
             |name: &posix::ByteString| name.ends_with(b".conf") || name.ends_with(b".conflist");
         if names.iter().any(is_plan) {
@@ -295,7 +295,7 @@ impl Node {
                 && is_own(&container.config.pod)
                 && !workers.contains(&container.config.pod.uid)
             {
-                self.kernel().signal(container.pid, posix::SIGTERM);
+                let _ = self.kernel().signal(container.pid, posix::SIGTERM);
             }
         }
         let pods = self.runtime.pods.borrow().clone();

@@ -146,7 +146,8 @@ fn find_databases(kernel: &dyn Kernel) -> Vec<(String, Option<u64>)> {
     let known = cache.0.take();
     let suffix = format!("/{DATABASE}");
     let mut found = Vec::new();
-    for (path, node) in SEARCH_DIRS.iter().flat_map(|top| kernel.descendants(top.as_bytes())) {
+    let walks = SEARCH_DIRS.iter().map(|top| posix::Walk::new(kernel, top.as_bytes(), true));
+    for (path, node) in walks.flat_map(|walk| walk.nodes().flatten()) {
         let (Some(dir), Kind::File(file)) = (path.strip_suffix(suffix.as_bytes()), node.kind)
         else {
             continue;

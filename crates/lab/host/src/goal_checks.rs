@@ -120,12 +120,12 @@ impl HostState for HostFiles<'_> {
     fn owners(&self, path: &str) -> Vec<String> {
         let files = self.kernel.files();
         let path = path::normalise(b"/root", path);
-        let below = files.descendants(&path).into_iter().map(|(_, node)| node);
+        let nodes = posix::Walk::new(files, &path, true).nodes().flatten().map(|(_, node)| node);
         let format = |node: Node| {
             let user = posix::user_name(files, node.owner);
             format!("{user}:{}", posix::group_name(files, node.owner.group))
         };
-        let owners: BTreeSet<String> = below.chain(files.node(&path)).map(format).collect();
+        let owners: BTreeSet<String> = nodes.map(format).collect();
         owners.into_iter().collect()
     }
 

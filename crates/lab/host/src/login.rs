@@ -120,7 +120,7 @@ async fn run_command(
         }
     });
     let gone = visit.clone();
-    let watched = kernel.clone();
+    let watched = kernel.as_user(posix::User::ROOT);
     machine.spawn(async move {
         gone.until_disconnected().await;
         watched.signal_tree(pid, SIGHUP);

@@ -98,10 +98,11 @@ impl Console {
     /// as that program decides; otherwise the line is over.
     pub(crate) fn interrupt(&self) {
         let group = ProcessGroup::Line(self.exec.get());
-        let kernel = self.machine.kernel();
+        // The terminal signals in no user's name.
+        let kernel = self.machine.as_user(posix::User::ROOT);
         let in_group = |proc: &Rc<Proc>| proc.group == group && proc.handles_interrupt();
         let handled = kernel.live_processes().iter().any(in_group);
-        kernel.signal_group(group, SIGINT);
+        let _ = kernel.signal_group(group, SIGINT);
         if !handled {
             self.interrupted.set(true);
             self.wake();
@@ -110,7 +111,10 @@ impl Console {
 
     /// Hangs up: sends SIGHUP to the foreground group.
     pub(crate) fn hang_up(&self) {
-        self.machine.kernel().signal_group(ProcessGroup::Line(self.exec.get()), SIGHUP);
+        let _ = self
+            .machine
+            .as_user(posix::User::ROOT)
+            .signal_group(ProcessGroup::Line(self.exec.get()), SIGHUP);
     }
 
     async fn next_line(&self) -> (u64, String) {

@@ -12,7 +12,7 @@ const DATA_ROOT: &str = "/var/lib/etcd";
 
 /// The lab's own members by name: those that have a data directory on this host.
 pub(crate) fn lab_members(files: &dyn Files) -> Vec<String> {
-    let names = to_strings(&files.list(DATA_ROOT.as_bytes()));
+    let names = to_strings(&files.list(DATA_ROOT.as_bytes()).unwrap_or_default());
     names.iter().filter_map(|name| name.strip_suffix(".data")).map(String::from).collect()
 }
 

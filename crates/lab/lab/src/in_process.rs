@@ -1,5 +1,6 @@
 //! A session with all members in the caller's process, for native tests and `etcd-lab`.
 
+use crate::session::KEPT_OUTPUT_BYTES;
 use std::sync::Arc;
 
 use cluster::{Batch, HostReply, Turn, run_member};
@@ -21,6 +22,8 @@ pub struct InProcess {
     /// Width of a window; the lookahead bounds it.
     width_us: Micros,
     events: Vec<LabEvent>,
+    /// The size of the console output in `events`.
+    output_bytes: usize,
     /// The last window brought a member a message.
     pub(crate) delivered_message: bool,
     /// A console paused the simulation. See [`InProcess::enter`].
@@ -43,6 +46,7 @@ impl InProcess {
             recorded: None,
             width_us: Micros::MAX,
             events: Vec::new(),
+            output_bytes: 0,
             delivered_message: false,
             is_paused: false,
         };
@@ -147,7 +151,19 @@ impl InProcess {
                         self.last_statuses[usize::from(actor)] = member.status();
                     }
                 }
-                event => self.events.push(event),
+                mut event => {
+                    if let LabEvent::Output { text, .. } | LabEvent::Done { output: text, .. } =
+                        &mut event
+                    {
+                        self.output_bytes = self.output_bytes.saturating_add(text.len());
+                        if self.output_bytes > 2 * KEPT_OUTPUT_BYTES {
+                            *text = String::new();
+                        }
+                    }
+                    if !matches!(&event, LabEvent::Output { text, .. } if text.is_empty()) {
+                        self.events.push(event);
+                    }
+                }
             }
         }
     }
@@ -163,9 +179,10 @@ impl InProcess {
     }
 
     /// Takes the events since the last call, except members' starts and exits, which are handled
-    /// here.
+    /// here. Console output beyond 256 MiB since that call is left out.
     pub fn take_events(&mut self) -> Vec<LabEvent> {
         self.process_lab_events();
+        self.output_bytes = 0;
         std::mem::take(&mut self.events)
     }
 

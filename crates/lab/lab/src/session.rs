@@ -86,6 +86,10 @@ pub enum LabEvent {
     },
 }
 
+/// The most output that is kept for a line's [`LabEvent::Done`], or in events that nobody takes. It
+/// is as much as one command may print.
+pub(crate) const KEPT_OUTPUT_BYTES: usize = 128 << 20;
+
 /// Console output exactly as a program wrote it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RawOutput {
@@ -368,7 +372,8 @@ impl Lab {
             HostOutput::Print { exec, stderr, text } => {
                 let exec = self.consoles.output_owner(exec);
                 if let Some(output) = self.outputs.get_mut(&exec) {
-                    output.extend_from_slice(&text);
+                    let room = KEPT_OUTPUT_BYTES.saturating_sub(output.len());
+                    output.extend_from_slice(&text[..text.len().min(room)]);
                 }
                 if let Some(raw) = &mut self.raw_output {
                     raw.push(RawOutput { stderr, bytes: text.clone() });

@@ -160,3 +160,33 @@ fn a_write_through_an_open_descriptor_reaches_the_members_disk() {
     assert_prints(&mut session, "echo late >&3; lab start m2; lab wait m2", "");
     assert_prints(&mut session, "cat $LAB/m2.data/member/note", "late\n");
 }
+
+#[test]
+fn the_labs_own_members_follow_links_or_refuse_to_start() {
+    let mut session = session();
+    assert_prints(&mut session, "etcdctl put a 1; cd $LAB/m2.data", "OK\n");
+    // The link is made while the member runs, and the lab restarts it without the machine.
+    assert_prints(
+        &mut session,
+        "mv member /mnt/big; ln -s /mnt/big member; etcdctl put b 2",
+        "OK\n",
+    );
+    let keys = "lab wait m2; etcdctl --endpoints=:22379 get a c --consistency=s --print-value-only";
+    assert_prints(&mut session, &format!("sleep 1; lab kill m2; lab start m2; {keys}"), "1\n2\n");
+    assert_prints(&mut session, "lab kill m2; mv /mnt/big /mnt/unmounted", "");
+    let error = "lab: m2 cannot use its data directory: open /var/lib/etcd/m2.data/member/snap: No such file or directory\n";
+    assert_eq!(run(&mut session, "lab start m2"), (1, error.into()));
+    assert_prints(
+        &mut session,
+        &format!("mv /mnt/unmounted /mnt/big; lab start m2; {keys}"),
+        "1\n2\n",
+    );
+}
+
+#[test]
+fn endless_output_ends_its_command_and_not_the_session() {
+    let mut session = session();
+    let (status, output) = run(&mut session, "cat /dev/zero");
+    assert!(status == 141 && output.len() <= 128 << 20, "{status}");
+    assert_prints(&mut session, "etcdctl put a 1", "OK\n");
+}

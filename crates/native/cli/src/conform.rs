@@ -45,7 +45,7 @@ pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
     let progress = Progress::bar(cases.len() as u64, "cases");
     for path in cases {
         let name = case_name(&path);
-        let text = std::fs::read_to_string(&path).map_err(|e| format!("{name}: {e}"))?;
+        let text = crate::input::read_text(Some(&path))?;
         let reason = known_difference(KNOWN_DIFFERENCES, profile, &name);
         let outcome = run_case(&text, profile);
         progress.advance();

@@ -12,6 +12,7 @@ mod conform;
 mod drills;
 mod error;
 mod explore;
+mod input;
 mod inspect;
 mod lessons;
 

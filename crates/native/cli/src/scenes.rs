@@ -38,7 +38,7 @@ pub(crate) fn load(name: &str) -> Result<Scene, String> {
         let unknown = format!("unknown scene '{name}'; available scenes: {}", names.join(", "));
         return scenes.into_iter().find(|scene| scene.scene.name == name).ok_or(unknown);
     }
-    let text = std::fs::read_to_string(name).map_err(|error| format!("{name}: {error}"))?;
+    let text = crate::input::read_text(Some(name.as_ref()))?;
     // Only a scene in a lessons directory needs a name that links can use.
     let stem = Path::new(name).file_stem().unwrap_or_default().to_string_lossy();
     let mut scenes = parse(&[(ANONYMOUS.into(), text)].into(), |_| name.into())?;

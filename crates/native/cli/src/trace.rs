@@ -46,7 +46,7 @@ pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
     let script = match args::optional_text(matches, "script") {
         None => Script::default(),
         Some(path) => {
-            let text = std::fs::read_to_string(path).map_err(|e| format!("{path}: {e}"))?;
+            let text = crate::input::read_text(Some(path.as_ref()))?;
             Script::parse(&text).map_err(|e| format!("{path}: {e}"))?
         }
     };
@@ -83,14 +83,23 @@ pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
     Ok(0)
 }
 
+/// How much is read of a file that is not text.
+const DAMAGED_BYTES_MAX: usize = 16 << 20;
+
 /// Reads a link, its fragment, or a file that holds a session or a link.
 fn read_link(argument: &str) -> Result<SessionLog, String> {
     let (decoded, kind) = match session_format::decode(argument) {
         DecodeOutcome { problem: Some(DecodeProblem::Unrecognised), .. }
             if !argument.contains("://") =>
         {
-            let bytes = std::fs::read(argument).map_err(|error| format!("{argument}: {error}"))?;
-            let text = String::from_utf8_lossy(&bytes);
+            let bytes = crate::input::read_file(argument, file::BYTES_MAX)?;
+            // Replacing invalid bytes triples their size, and no session is mostly made of them.
+            let length = if std::str::from_utf8(&bytes).is_ok() {
+                bytes.len()
+            } else {
+                bytes.len().min(DAMAGED_BYTES_MAX)
+            };
+            let text = String::from_utf8_lossy(&bytes[..length]);
             let kind = if file::is_session_file(&text) { "session file" } else { "link" };
             (session_format::decode(&text), kind)
         }

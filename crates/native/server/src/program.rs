@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use actor::MemberStart;
 use etcdctl::Files as _;
-use etcdmain::{DataDirError, EtcdFlags, Exit, FatalSource, Log};
+use etcdmain::{EtcdFlags, Exit, FatalSource, Log};
 use member::{DiskFile, Member, MemberConfig};
 use transport::os::{self, OsFiles};
 
@@ -34,7 +34,7 @@ enum StartFailure {
         is_new: bool,
     },
     Serving(String),
-    Directory(DataDirError),
+
     Exit(Exit),
 }
 
@@ -81,7 +81,7 @@ pub(crate) async fn run(process: &Process, args: &[OsString]) -> Result<i32, Exi
         Err(StartFailure::Serving(reason)) => {
             log.fatal(FatalSource::Listener, &reason).await.map(|()| 1)
         }
-        Err(StartFailure::Directory(error)) => log.dir_not_writable(&error).await.map(|()| 1),
+
         Err(StartFailure::Exit(exit)) => Err(exit),
     }
 }
@@ -108,7 +108,7 @@ async fn serve(
         .filter(|_| !had_log)
         .map(StartFailure::Start)
         .map_or(Ok(()), Err)?;
-    let is_new = dir.create().map_err(StartFailure::Directory)?;
+    let is_new = dir.create().map_err(StartFailure::Start)?;
     let mut locks = lock_data_dir(&dir, log).await?;
     let syncs = !flags.native.unsafe_no_fsync;
     dir.lock_wal(&mut locks, syncs).map_err(StartFailure::Start)?;
@@ -142,7 +142,7 @@ fn native_config(mut config: MemberConfig) -> MemberConfig {
 async fn lock_data_dir(dir: &DataDir, log: &Log<'_>) -> Result<Locks, StartFailure> {
     let mut warning = Some(tokio::time::Instant::now() + LOCK_WARNING);
     loop {
-        if let Some(locks) = dir.try_lock().map_err(StartFailure::Directory)? {
+        if let Some(locks) = dir.try_lock().map_err(StartFailure::Start)? {
             return Ok(locks);
         }
         if warning.take_if(|due| *due <= tokio::time::Instant::now()).is_some() {

@@ -155,6 +155,11 @@ impl Files for OsFiles {
         OsFiles::write(private_file_options(), path, bytes)
     }
 
+    fn check_writable(&self, path: &str) -> Result<(), String> {
+        let opened = OpenOptions::new().write(true).open(decode_path(path));
+        opened.map(drop).map_err(|error| path_error("open", path, &error))
+    }
+
     fn make_dirs(&self, path: &str) -> Result<(), String> {
         make_private_dirs(&decode_path(path)).map_err(|error| match error.kind() {
             io::ErrorKind::AlreadyExists => format!("mkdir {path}: not a directory"),

@@ -4,9 +4,9 @@
 use std::rc::Rc;
 
 use posix::{
-    DEFAULT_PATH, DENIED, EXECUTE, Exit, FsError, IS_DIRECTORY, Kernel, Kind, LocalFuture,
-    PreinstalledPrograms, Proc, Process, Program, ProgramFile, Programs, SpawnError,
-    encode_lossless, is_foreign_program, path,
+    BAD_FORMAT, DEFAULT_PATH, DENIED, EXECUTE, Exit, FileRef, FsError, IS_DIRECTORY, Kernel, Kind,
+    LocalFuture, NOT_FOUND, PreinstalledPrograms, Proc, Process, Program, ProgramFile, Programs,
+    SpawnError, decode_lossless, encode_lossless, is_foreign_program, path,
 };
 use primitives::Micros;
 use proto::{Profile, Release};
@@ -53,7 +53,8 @@ pub const BUILTIN_PROGRAMS: [&str; 8] =
 
 /// The result of resolving a command name.
 enum ResolvedCommand {
-    Tool(Program, Release),
+    /// With its file, if it has one.
+    Tool(Program, Release, Option<FileRef>),
     /// A path to a file, which may not exist.
     File(String),
     Builtin,
@@ -89,13 +90,18 @@ impl Commands {
     }
 
     /// The program with this name, for a release of etcd.
-    fn resolve_program(&self, name: &str, release: Release) -> ResolvedCommand {
+    fn resolve_program(
+        &self,
+        name: &str,
+        release: Release,
+        file: Option<FileRef>,
+    ) -> ResolvedCommand {
         let tool = match name {
             "sh" | "bash" => self.find(name),
             _ => (self.tools)(name, release.profile),
         };
         match tool {
-            Some(program) => ResolvedCommand::Tool(program, release),
+            Some(program) => ResolvedCommand::Tool(program, release, file),
             None if self.is_unsupported(name) => ResolvedCommand::Unsupported,
             // As in `env echo x` or `/bin/true`.
             None if builtins::find(name).is_some() => ResolvedCommand::Builtin,
@@ -126,17 +132,17 @@ impl Commands {
             {
                 ResolvedCommand::NotFound
             } else {
-                self.resolve_program(name, self.profile.release())
+                self.resolve_program(name, self.profile.release(), None)
             };
         };
         let path = process.absolute_path(&file);
         let stub = match kernel.kind(&path) {
             Ok(Kind::File(data)) if can_run(kernel, &path) => {
-                ProgramFile::from_bytes(&data.borrow().bytes)
+                ProgramFile::from_bytes(&data.borrow().bytes).map(|stub| (stub, data.clone()))
             }
             _ => None,
         };
-        match stub.map(|stub| self.resolve_program(&stub.name, stub.release)) {
+        match stub.map(|(stub, data)| self.resolve_program(&stub.name, stub.release, Some(data))) {
             None | Some(ResolvedCommand::NotFound) => ResolvedCommand::File(file),
             Some(resolved) => resolved,
         }
@@ -187,10 +193,29 @@ impl Programs for Commands {
             }
             ResolvedCommand::NotFound => Err(SpawnError::NotInPath),
             ResolvedCommand::File(name) => {
-                match process.files().node(&process.absolute_path(&name)) {
-                    Ok(_) if can_run(&*process.kernel, &process.absolute_path(&name)) => Ok(()),
-                    Ok(_) => Err(SpawnError::Path(DENIED)),
-                    Err(error) => Err(SpawnError::Path(error)),
+                let path = process.absolute_path(&name);
+                let file = match process.files().kind(&path).map_err(SpawnError::Path)? {
+                    Kind::File(file) if can_run(&*process.kernel, &path) => file,
+                    _ => return Err(SpawnError::Path(DENIED)),
+                };
+                let bytes = &file.borrow().bytes;
+                let line = bytes
+                    .split(|byte| *byte == b'\n')
+                    .next()
+                    .map(encode_lossless)
+                    .unwrap_or_default();
+                let interpreter = sh::interpreter_words(&line).map(|words| words[0]);
+                let Some(interpreter) = interpreter.filter(|word| !word.is_empty()) else {
+                    return Err(SpawnError::Exec(BAD_FORMAT));
+                };
+                // `PATH` is not searched for an interpreter.
+                let args = vec![process.absolute_path(decode_lossless(interpreter))];
+                match self.resolve_command(&Process { args: args.clone(), ..process.clone() }) {
+                    ResolvedCommand::NotFound => Err(SpawnError::Exec(NOT_FOUND)),
+                    ResolvedCommand::File(_) if !can_run(&*process.kernel, &args[0]) => Err(
+                        SpawnError::Exec(process.files().node(&args[0]).err().unwrap_or(DENIED)),
+                    ),
+                    _ => Ok(()),
                 }
             }
         }
@@ -199,13 +224,15 @@ impl Programs for Commands {
     fn run(&self, process: Process) -> LocalFuture<'static, i32> {
         let name = process.name().into_owned();
         match self.resolve_command(&process) {
-            ResolvedCommand::Tool(program, release) => {
+            ResolvedCommand::Tool(program, release, file) => {
                 let kernel = if process.kernel.release() == release {
                     process.kernel.clone()
                 } else {
                     process.kernel.as_release(release)
                 };
-                Box::pin(run_tool(Process { kernel, ..process }, program, self.on_exit.clone()))
+                let process = Process { kernel, ..process };
+                process.proc.exec(&process, file);
+                Box::pin(run_tool(process, program, self.on_exit.clone()))
             }
             ResolvedCommand::Unsupported => Box::pin(fail_to_start(
                 process,
@@ -226,7 +253,6 @@ impl Programs for Commands {
 async fn run_tool(process: Process, program: Program, ended: ExitHook) -> i32 {
     let kernel = process.kernel.clone();
     let proc = process.proc.clone();
-    proc.exec(&process);
     kernel.sleep_us(START_US).await;
     kernel.fetch_data_dirs(&process.referenced_paths()).await;
     let (Ok(status) | Err(Exit(status))) = program(process).await;
@@ -253,6 +279,12 @@ async fn run_file(process: Process, name: String) -> i32 {
         Ok(Kind::File(file)) if is_foreign_program(&file.borrow().bytes) => {
             ("cannot execute binary file: Exec format error", 126)
         }
+        // An interpreter must read its script.
+        Ok(Kind::File(_))
+            if process.files().access(&process.absolute_path(&name), posix::READ).is_err() =>
+        {
+            (DENIED, 126)
+        }
         Ok(Kind::File(file)) => {
             let text = encode_lossless(&file.borrow().bytes);
             let args: Vec<String> =
@@ -260,7 +292,8 @@ async fn run_file(process: Process, name: String) -> i32 {
             return sh::run_script_file(&process, &name, &args, &text).await;
         }
         Ok(_) => (IS_DIRECTORY, 126),
-        Err(error) => (error, STATUS_NOT_FOUND),
+        Err(NOT_FOUND) => (NOT_FOUND, STATUS_NOT_FOUND),
+        Err(error) => (error, 126),
     };
     fail_to_start(process, format!("bash: {name}: {error}\n"), status).await
 }

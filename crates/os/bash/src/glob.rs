@@ -47,7 +47,7 @@ pub(crate) fn expand(
                 }
                 continue;
             }
-            for name in files.list(&dir) {
+            for name in files.list(&dir).unwrap_or_default() {
                 let name = encode_lossless(&name);
                 let hidden =
                     name.starts_with('.') && !settings.include_hidden && !part.starts_with('.');

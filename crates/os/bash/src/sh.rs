@@ -110,6 +110,13 @@ pub(crate) async fn sh(process: Process) -> ToolResult {
     }
 }
 
+/// The interpreter in a script's first line, and its argument. As on Linux, all text after the
+/// interpreter is one argument, and a carriage return is a part of the last word.
+pub(crate) fn interpreter_words(line: &str) -> Option<Vec<&str>> {
+    let words = line.strip_prefix("#!")?.trim_matches([' ', '\t']).splitn(2, [' ', '\t']);
+    Some(words.map(|word| word.trim_start_matches([' ', '\t'])).collect())
+}
+
 /// Runs an executable text file with the interpreter that its `#!` line names, or else with bash.
 pub(crate) async fn run_script_file(
     process: &Process,
@@ -117,15 +124,12 @@ pub(crate) async fn run_script_file(
     args: &[String],
     text: &str,
 ) -> i32 {
-    let Some(line) = text.split('\n').next().and_then(|line| line.strip_prefix("#!")) else {
+    let Some(mut words) = text.split('\n').next().and_then(interpreter_words) else {
+        process.proc.exec(process, None);
         let mut shell = Shell::for_process(process);
         shell.set_list("BASH_SOURCE", [name]);
         return run(shell, process, name, args, text).await;
     };
-    // As on Linux, all text after the interpreter is one argument, and a carriage return is a part
-    // of the last word.
-    let words = line.trim_matches([' ', '\t']).splitn(2, [' ', '\t']);
-    let mut words: Vec<&str> = words.map(|word| word.trim_start_matches([' ', '\t'])).collect();
     if matches!(words[..], ["/usr/bin/env" | "/bin/env", "bash" | "sh"]) {
         words.remove(0);
     }
@@ -138,6 +142,7 @@ pub(crate) async fn run_script_file(
     let args = words.map(|word| decode_lossless(word).into()).collect();
     let mut interpreter = Process { args, ..process.clone() };
     if is_shell {
+        process.proc.exec(&interpreter, None);
         let (Ok(status) | Err(Exit(status))) = Box::pin(sh(interpreter)).await;
         return status;
     }

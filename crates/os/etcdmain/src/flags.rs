@@ -155,7 +155,7 @@ fn build_flags(profile: Profile, given: RawFlags, log: LogFlags) -> EtcdFlags {
         advertise_client_urls: url_list(&given, "advertise-client-urls", CLIENT_URL),
         listen_peer_urls: url_list(&given, "listen-peer-urls", PEER_URL),
         listen_metrics_urls: url_list(&given, "listen-metrics-urls", ""),
-        initial_cluster: parse_initial_cluster(&given, &name, &advertised),
+        initial_cluster: parse_initial_cluster(profile, &given, &name, &advertised),
         initial_advertise_peer_urls: advertised,
         joins_existing: given.text("initial-cluster-state") == Some("existing"),
         initial_cluster_token: text("initial-cluster-token", "etcd-cluster"),
@@ -168,7 +168,7 @@ fn build_flags(profile: Profile, given: RawFlags, log: LogFlags) -> EtcdFlags {
         election_timeout_ms: unsigned("election-timeout").unwrap_or(1_000),
         initial_election_tick_advance: given.bool("initial-election-tick-advance", true),
         max_learners: unsigned("max-learners").unwrap_or(1),
-        auto_compaction: parse_auto_compaction(&given),
+        auto_compaction: parse_auto_compaction(profile, &given),
         max_txn_ops: unsigned("max-txn-ops").unwrap_or(128),
         max_request_bytes: unsigned("max-request-bytes").unwrap_or(1_572_864),
         auth_token: text("auth-token", "simple"),
@@ -311,14 +311,18 @@ fn is_valid_listen_url(url: &str) -> bool {
 
 /// `parseCompactionRetention`: a number means hours or revisions, depending on the mode. Anything
 /// else is a duration, whose nanoseconds the `revision` mode uses as a revision count.
-fn parse_auto_compaction(given: &RawFlags) -> Result<AutoCompaction, String> {
-    let by_revision = given.text("auto-compaction-mode") == Some("revision");
+fn parse_auto_compaction(profile: Profile, given: &RawFlags) -> Result<AutoCompaction, String> {
+    // Up to 3.5 the default mode is the flag's, so a configuration file has none.
+    let default_mode = if given.is_from_file && profile <= Profile::V3_5 { "" } else { "periodic" };
+    let mode = given.text("auto-compaction-mode").unwrap_or(default_mode);
+    let by_revision = mode == "revision";
     let text = match given.text("auto-compaction-retention").unwrap_or_default() {
         "" => "0",
         text => text,
     };
     let number = text.parse::<i64>().ok().and_then(|number| u64::try_from(number).ok());
     let retention = match (number, by_revision) {
+        (Some(_), _) if mode.is_empty() => 0,
         (Some(revisions), true) => revisions,
         (Some(hours), false) => hours.saturating_mul(3_600_000_000_000),
         (None, _) => {
@@ -329,6 +333,7 @@ fn parse_auto_compaction(given: &RawFlags) -> Result<AutoCompaction, String> {
     };
     Ok(match (retention, by_revision) {
         (0, _) => AutoCompaction::Off,
+        _ if mode.is_empty() => return Err("unsupported compaction mode ".into()),
         (retention, true) => AutoCompaction::Revision { retention },
         (ns, false) => AutoCompaction::Periodic { retention_us: ns / 1_000 },
     })
@@ -337,19 +342,29 @@ fn parse_auto_compaction(given: &RawFlags) -> Result<AutoCompaction, String> {
 /// Parses `m1=http://a:1,m2=http://b:2`. The default is a single-member cluster, which uses the
 /// advertised peer URLs only if the member has a non-default name.
 fn parse_initial_cluster(
+    profile: Profile,
     given: &RawFlags,
     name: &str,
     advertised: &[String],
 ) -> Result<Vec<(String, String)>, String> {
     let default_cluster = format!("{DEFAULT_NAME}={PEER_URL}");
-    let text = given.text("initial-cluster").unwrap_or(&default_cluster);
-    if text == default_cluster && name != DEFAULT_NAME {
-        return Ok(advertised.iter().map(|url| (name.to_string(), url.clone())).collect());
-    }
+    let text = match given.text("initial-cluster").unwrap_or(&default_cluster) {
+        text if text == default_cluster && name != DEFAULT_NAME => {
+            advertised.iter().map(|url| format!("{name}={url}")).collect::<Vec<_>>().join(",")
+        }
+        text => text.into(),
+    };
     let mut members = Vec::new();
     for pair in text.split(',').filter(|pair| !pair.is_empty()) {
         let (name, url) = pair.split_once('=').unwrap_or((pair, ""));
-        parse_urls(url).map_err(|why| format!("error setting up initial cluster: {why}"))?;
+        // The Go of 3.6 takes everything after the first colon for the port.
+        let port = if profile >= Profile::V3_6 {
+            golang::url::check_strict_port(url.trim())
+        } else {
+            Ok(())
+        };
+        port.and_then(|()| parse_urls(url))
+            .map_err(|why| format!("error setting up initial cluster: {why}"))?;
         members.push((name.to_string(), url.trim().to_string()));
     }
     Ok(members)

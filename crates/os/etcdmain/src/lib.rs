@@ -25,7 +25,7 @@ mod tls;
 mod values;
 
 pub use flags::{AutoCompaction, EtcdFlags, FlagError, flag_names};
-pub use log::{DataDirError, FatalSource, Log, PurgeFailure};
+pub use log::{FatalSource, Log, PurgeFailure};
 pub use native::NativeFlags;
 pub use posix::Exit;
 pub use program::{configure, log_start};

@@ -23,7 +23,7 @@ use proto::Profile;
 use super::EtcdFlags;
 use crate::system::{LogOutput, System};
 
-pub use directory::{DataDirError, PurgeFailure};
+pub use directory::PurgeFailure;
 pub(crate) use flags::LogFlags;
 
 /// A message to log before the member starts.
@@ -321,8 +321,25 @@ impl<'p> Log<'p> {
             return self.version_too_old(text, version.trim_end_matches([')', '.'])).await;
         }
         self.exit_on_bad_data(text).await?;
+        let text = match text.starts_with("consistent index ") {
+            true => {
+                &format!("{text}; not in this lab: skipping entries to catch up with the database")
+            }
+            false => text,
+        };
         if self.is_capnslog() {
             return self.write_capnslog('C', "etcdmain", text).await;
+        }
+        let indexes = text.strip_prefix("adjusted commit index ");
+        if let Some((commit, last)) =
+            indexes.and_then(|it| it.split_once(" exceeds the last WAL entry index "))
+        {
+            let fields = [
+                ("adjusted-commit-index", commit.to_string()),
+                ("last-wal-entry-index", last.into()),
+            ];
+            let message = "adjusted commit index is ahead of the last WAL entry";
+            self.write_zap("error", false, "etcdserver/bootstrap.go:607", message, &fields).await?;
         }
         if text.ends_with("found data inconsistency with peers") {
             let place = format!("embed/etcd.go:{}", self.source_line([258, 276, 274]));

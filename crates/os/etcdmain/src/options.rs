@@ -86,11 +86,10 @@ pub(crate) fn check_conflicts(profile: Profile, given: &RawFlags) -> Result<(), 
 pub(crate) fn build_server_options(profile: Profile, given: &RawFlags) -> ServerOptions {
     let defaults = ServerOptions::default();
     let duration = |name: &str, default_us: u64| {
-        let us = given
+        let ns = given
             .stable_or_experimental(name)
-            .and_then(parse_duration_us)
-            .and_then(|us| u64::try_from(us).ok());
-        us.filter(|us| *us > 0).unwrap_or(default_us)
+            .and_then(|text| golang::duration::parse_ns(text).ok());
+        ns.filter(|ns| *ns > 0).map_or(default_us, |ns| ns.unsigned_abs() / 1_000)
     };
     let number = |name: &str, default: u32| {
         let number = given.stable_or_experimental(name).and_then(parse_integer);

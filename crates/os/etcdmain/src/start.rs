@@ -83,8 +83,7 @@ pub fn build_member_start(system: &dyn System, flags: EtcdFlags) -> MemberStart 
         flaws,
         data_dir: dir(&flags.data_dir),
         wal_dir: (!flags.wal_dir.is_empty()).then(|| dir(&flags.wal_dir)),
-        files: None,
-        wal_files: None,
+
         names: Default::default(),
         config: MemberConfig {
             client_tls,

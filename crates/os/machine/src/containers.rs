@@ -3,7 +3,7 @@
 use std::cell::RefCell;
 use std::rc::{Rc, Weak};
 
-use posix::ContainerRoot;
+use posix::{ByteString, ContainerRoot};
 
 /// Where the mounts of deleted directories point. Nothing can be created there.
 const DELETED: &[u8] = b"/dev/deleted/directory";
@@ -19,14 +19,22 @@ pub(crate) struct Container {
 pub(crate) struct Containers(RefCell<Vec<Weak<Container>>>);
 
 impl Containers {
-    /// Joins the running container with this root, or creates it.
-    pub(crate) fn enter(&self, root: Rc<ContainerRoot>) -> Rc<Container> {
+    /// Joins the running container with this root, or creates it. `resolve` follows the machine's
+    /// links in the sources of its mounts.
+    pub(crate) fn enter(
+        &self,
+        root: Rc<ContainerRoot>,
+        resolve: impl Fn(&[u8]) -> ByteString,
+    ) -> Rc<Container> {
         let mut all = self.0.borrow_mut();
         all.retain(|container| container.strong_count() > 0);
         let running =
             all.iter().filter_map(Weak::upgrade).find(|it| Rc::ptr_eq(&it.created, &root));
         running.unwrap_or_else(|| {
-            let current = RefCell::new((*root).clone());
+            let mut current = (*root).clone();
+            current.dir = resolve(&current.dir);
+            current.mounts.iter_mut().for_each(|mount| mount.host_path = resolve(&mount.host_path));
+            let current = RefCell::new(current);
             let container = Rc::new(Container { created: root, current });
             all.push(Rc::downgrade(&container));
             container

@@ -3,12 +3,14 @@
 //! Modes apply to all users except root, and [`posix::Attributes::restrictions`] to everyone.
 //! Links are followed in every path component. Containers see a subtree ([`posix::ContainerRoot`]).
 
+use std::rc::Rc;
+
 use actor::Volume;
-use posix::path::{ancestors, file_name, is_within, parent};
+use posix::path::{ancestors, file_name, is_within, normalise, parent};
 use posix::{
-    Access, ByteString, DENIED, EXECUTE, EXISTS, FileData, FileRef, Files, FsError, IS_DIRECTORY,
+    Access, BUSY, ByteString, DENIED, EXECUTE, EXISTS, FileRef, Files, FsError, IS_DIRECTORY,
     Kernel, Kind, NO_SPACE, NOT_DIRECTORY, NOT_EMPTY, NOT_FOUND, NOT_PERMITTED, Node, READ,
-    READ_ONLY, STALE, User, WRITE,
+    READ_ONLY, STALE, TEXT_BUSY, TOO_MANY_LINKS, User, WRITE,
 };
 
 use crate::Machine;
@@ -19,6 +21,8 @@ const CAPACITY_BYTES: usize = posix::limits::FILES.max;
 /// Modes of new nodes, before the umask is applied.
 const DIRECTORY_MODE: u32 = 0o777;
 const FILE_MODE: u32 = 0o666;
+/// Maximum number of links followed in one path.
+const LINKS_MAX: u32 = 40;
 const STICKY: u32 = 0o1000;
 const SET_GROUP: u32 = 0o2000;
 
@@ -27,6 +31,7 @@ struct ResolvedPath {
     /// The path in the machine's tree.
     path: ByteString,
     access: Access,
+    is_mount_point: bool,
 }
 
 fn node_bytes(node: &Node) -> usize {
@@ -34,32 +39,60 @@ fn node_bytes(node: &Node) -> usize {
 }
 
 impl Machine {
-    /// Resolves a path. A link in its last component is followed only if `follows` is set.
-    fn resolve_path(&self, path: &[u8], follows: bool) -> Result<ResolvedPath, FsError> {
-        let mut outside = self.to_host_path(path);
-        if is_within(&outside, PROC) {
-            outside = self.refresh_procfs(&outside);
-        }
+    /// Follows the links in a path of this view, in its last component only if `follows` is set.
+    /// `may_search` is asked about every directory on the way.
+    fn follow_links(
+        &self,
+        path: &[u8],
+        follows: bool,
+        may_search: Option<&dyn Fn(&Node) -> bool>,
+    ) -> Result<ByteString, FsError> {
         let tree = self.shared.tree.borrow();
-        let real = tree.real_path(&outside, follows)?;
-        if !self.user().is_root()
-            && ancestors(&real)
-                .any(|up| tree.nodes.get(up).is_some_and(|it| !self.can_access(it, EXECUTE)))
-        {
-            return Err(DENIED);
+        let node = |path: &[u8]| match &self.root {
+            Some(_) => tree.nodes.get(&self.to_host_path(path)),
+            None => tree.nodes.get(path),
+        };
+        let target = |path: &[u8]| match node(path).map(|node| &node.kind) {
+            Some(Kind::Link(target)) => Some(target),
+            _ => None,
+        };
+        let mut path = ByteString::from(path);
+        for _ in 0..LINKS_MAX {
+            // The ancestors of a node are all directories, and only one of a path's can be a link.
+            let link = match node(&path) {
+                Some(_) => target(&path).filter(|_| follows).map(|target| (&path[..], target)),
+                None => ancestors(&path).find_map(|above| Some((above, target(above)?))),
+            };
+            if let Some(may_search) = may_search {
+                let mut above = ancestors(link.map_or(&path, |(link, _)| link)).filter_map(node);
+                if above.any(|dir| matches!(dir.kind, Kind::Directory) && !may_search(dir)) {
+                    return Err(DENIED);
+                }
+            }
+            let Some((link, target)) = link else { return Ok(path) };
+            path = normalise(parent(link), [&target[..], &path[link.len()..]].concat());
         }
+        Err(TOO_MANY_LINKS)
+    }
+
+    /// Resolves a path with this user's permissions.
+    fn resolve_path(&self, path: &[u8], follows: bool) -> Result<ResolvedPath, FsError> {
+        let is_procfs = self.root.is_none() && is_within(path, PROC);
+        let path = if is_procfs { &self.refresh_procfs(path) } else { path };
+        let may_search: &dyn Fn(&Node) -> bool = &|dir| self.can_access(dir, EXECUTE);
+        let path =
+            self.follow_links(path, follows, Some(may_search).filter(|_| !self.user().is_root()))?;
+        let access = self.attributes().access(&path);
+        let is_mount_point = self.root.as_ref().is_some_and(|root| {
+            root.created.mounts.iter().any(|mount| mount.container_path == path)
+        });
+        let real = if self.root.is_some() { self.to_host_path(&path) } else { path };
         if self.is_stale_file(&real) {
             return Err(STALE);
         }
-        // One directory can be mounted twice, so prefer the name that the caller used.
-        let access = if real == outside {
-            self.attributes().access(path)
-        } else {
-            self.attributes().access(&self.to_container_path(&real))
-        };
         match access {
             Access::Inaccessible => Err(DENIED),
-            access => Ok(ResolvedPath { path: real, access }),
+            access => Ok(ResolvedPath { path: real, access, is_mount_point }),
         }
     }
 
@@ -78,7 +111,11 @@ impl Machine {
     /// Resolves a path that is removed or renamed with everything below it.
     fn resolve_subtree(&self, path: &[u8]) -> Result<ResolvedPath, FsError> {
         let place = self.resolve_path(path, false)?;
-        if self.overlaps_stale_dir(&place.path) { Err(STALE) } else { Ok(place) }
+        match place {
+            ResolvedPath { is_mount_point: true, .. } => Err(BUSY),
+            _ if self.overlaps_stale_dir(&place.path) => Err(STALE),
+            _ => Ok(place),
+        }
     }
 
     /// Translates a container path to the machine's path.
@@ -88,16 +125,16 @@ impl Machine {
             .map_or_else(|| path.into(), |root| root.current.borrow().to_host_path(path))
     }
 
-    fn to_container_path(&self, path: &[u8]) -> ByteString {
-        self.root
-            .as_ref()
-            .map_or_else(|| path.into(), |root| root.current.borrow().to_container_path(path))
-    }
-
     /// The machine's path for a path in this view, with all links resolved.
     pub(crate) fn physical_path(&self, path: &[u8]) -> ByteString {
-        let outside = self.to_host_path(path);
-        self.shared.tree.borrow().real_path(&outside, true).unwrap_or(outside)
+        self.to_host_path(self.real_path(path).as_deref().unwrap_or(path))
+    }
+
+    /// The path of an inode in the machine's tree, unless it was deleted.
+    pub(crate) fn path_of(&self, inode: &FileRef) -> Option<ByteString> {
+        let is_it = |node: &Node| matches!(&node.kind, Kind::File(file) if Rc::ptr_eq(file, inode));
+        let tree = self.shared.tree.borrow();
+        tree.nodes.iter().find(|(_, node)| is_it(node)).map(|(path, _)| path.clone())
     }
 
     fn used_bytes(&self) -> usize {
@@ -144,6 +181,12 @@ impl Machine {
         let mut tree = self.shared.tree.borrow_mut();
         match tree.node(&place.path) {
             Ok(_) => return Err(EXISTS),
+            // `Files::absolute` leaves these names only below a directory that was missing.
+            _ if matches!(file_name(&place.path), b"." | b"..")
+                && tree.is_dir(parent(&place.path)) =>
+            {
+                return Err(EXISTS);
+            }
             Err(NOT_FOUND) if tree.is_dir(parent(&place.path)) => {}
             Err(error) => return Err(error),
         }
@@ -156,7 +199,7 @@ impl Machine {
             mode |= if matches!(kind, Kind::Directory) { SET_GROUP } else { 0 };
         }
         let changed_us = self.wall_now_us();
-        tree.has_links |= matches!(kind, Kind::Link(_));
+
         tree.touch_parent(&path, changed_us);
         tree.nodes.insert(path, Node { kind, owner, mode, changed_us });
         Ok(())
@@ -175,7 +218,7 @@ impl Machine {
         change(node.ok_or(NOT_PERMITTED)?)
     }
 
-    /// Removes a node and its descendants, if `check` accepts its kind and whether it has any.
+    /// Removes a node, if `check` accepts its kind and whether it has entries.
     fn remove_node(
         &self,
         path: &[u8],
@@ -183,45 +226,25 @@ impl Machine {
     ) -> Result<(), FsError> {
         let place = self.resolve_subtree(path)?;
         let mut tree = self.shared.tree.borrow_mut();
-        check(&tree.node(&place.path)?.kind, tree.descendants(&place.path).next().is_some())?;
+        tree.node(&place.path)?;
         let path = self.writable_path(place)?;
         if *path == *b"/" || is_within(&path, b"/dev") {
             return Err(DENIED);
         }
         self.check_entry_writable(&tree, &path)?;
-        tree.descendants(&path)
-            .try_for_each(|(inner, _)| self.check_entry_writable(&tree, inner))?;
+        check(&tree.node(&path)?.kind, tree.descendants(&path).next().is_some())?;
         if tree.is_dir(&path) {
             self.shared.containers.directory_removed(&path);
-            tree.take_descendants(&path);
         }
         tree.nodes.remove(&path);
         tree.touch_parent(&path, self.wall_now_us());
         Ok(())
     }
-
-    /// Writes a file without any checks. Its directory must exist. A new file gets this owner and
-    /// mode.
-    pub(crate) fn write_unchecked(&self, path: &[u8], bytes: &[u8], owner: User, mode: u32) {
-        let changed_us = self.wall_now_us();
-        let mut tree = self.shared.tree.borrow_mut();
-        match tree.nodes.get(path).map(|node| &node.kind) {
-            Some(Kind::File(file)) if file.borrow().bytes == bytes => {}
-            Some(Kind::File(file)) => {
-                file.replace(FileData { bytes: bytes.to_vec(), modified_us: changed_us });
-            }
-            _ => {
-                let kind = new_file(bytes, changed_us);
-                tree.nodes.insert(path.into(), Node { kind, owner, mode, changed_us });
-            }
-        }
-    }
 }
 
 impl Files for Machine {
     fn real_path(&self, path: &[u8]) -> Result<ByteString, FsError> {
-        let real = self.shared.tree.borrow().real_path(&self.to_host_path(path), true)?;
-        Ok(self.to_container_path(&real))
+        self.follow_links(path, true, None)
     }
 
     fn node(&self, path: &[u8]) -> Result<Node, FsError> {
@@ -239,31 +262,21 @@ impl Files for Machine {
         if self.can_access(node, access) { Ok(()) } else { Err(DENIED) }
     }
 
-    fn descendants(&self, path: &[u8]) -> Vec<(ByteString, Node)> {
-        let Ok(ResolvedPath { path: real, .. }) = self.resolve_path(path, true) else {
-            return Vec::new();
-        };
-        let tree = self.shared.tree.borrow();
-        let is_searchable =
-            |up: &[u8]| tree.nodes.get(up).is_none_or(|node| self.can_access(node, EXECUTE));
-        let is_visible =
-            |inner: &[u8]| self.user().is_root() || ancestors(inner).all(is_searchable);
-        let below = tree.descendants(&real).filter(|(inner, _)| is_visible(inner));
-        // Report paths under the name that the caller used for the directory.
-        let named = |inner: &ByteString| ByteString::from([path, &inner[real.len()..]].concat());
-        below.map(|(inner, node)| (named(inner), node.clone())).collect()
+    fn own_node(&self, path: &[u8]) -> Result<Node, FsError> {
+        let place = self.resolve_path(path, false)?;
+        self.shared.tree.borrow().node(&place.path).cloned()
     }
 
-    fn list(&self, path: &[u8]) -> Vec<ByteString> {
-        let Ok(ResolvedPath { path, .. }) = self.resolve_path(path, true) else {
-            return Vec::new();
-        };
+    fn list(&self, path: &[u8]) -> Result<Vec<ByteString>, FsError> {
+        let path = self.resolve_path(path, true)?.path;
         let tree = self.shared.tree.borrow();
-        if !tree.nodes.get(&path).is_some_and(|node| self.can_access(node, READ)) {
-            return Vec::new();
+        match tree.node(&path)? {
+            node @ Node { kind: Kind::Directory, .. } if self.can_access(node, READ) => {}
+            Node { kind: Kind::Directory, .. } => return Err(DENIED),
+            _ => return Err(NOT_DIRECTORY),
         }
         let children = tree.descendants(&path).filter(|(inner, _)| *parent(inner) == *path);
-        children.map(|(inner, _)| file_name(inner).into()).collect()
+        Ok(children.map(|(inner, _)| file_name(inner).into()).collect())
     }
 
     fn check_space(&self, more: usize) -> Result<(), FsError> {
@@ -282,7 +295,10 @@ impl Files for Machine {
     fn create(&self, path: &[u8], creator: User) -> Result<Kind, FsError> {
         match self.node(path) {
             Ok(Node { kind: Kind::Directory, .. }) => Err(IS_DIRECTORY),
-            Ok(node) => self.access(path, WRITE).map(|()| node.kind),
+            Ok(node) => self.access(path, WRITE).and_then(|()| match node.kind {
+                Kind::File(file) if self.shared.process_table.runs_file(&file) => Err(TEXT_BUSY),
+                kind => Ok(kind),
+            }),
             Err(NOT_FOUND) => {
                 let kind = new_file(&[], self.wall_now_us());
                 let mode = FILE_MODE & !self.attributes().umask;
@@ -328,12 +344,6 @@ impl Files for Machine {
         })
     }
 
-    fn symlink_node(&self, path: &[u8]) -> Option<Node> {
-        let place = self.resolve_path(path, false).ok()?;
-        let node = self.shared.tree.borrow().node(&place.path).ok()?.clone();
-        matches!(node.kind, Kind::Link(_)).then_some(node)
-    }
-
     fn make_symlink(&self, path: &[u8], target: &[u8], creator: User) -> Result<(), FsError> {
         self.add_node(
             self.resolve_path(path, false)?,
@@ -372,17 +382,13 @@ impl Files for Machine {
         })
     }
 
-    fn remove_all(&self, path: &[u8]) -> Result<(), FsError> {
-        self.remove_node(path, |_, _| Ok(()))
-    }
-
     fn rename(&self, from: &[u8], to: &[u8]) -> Result<(), FsError> {
         let from = self.resolve_subtree(from)?;
         let to = self.resolve_subtree(to)?;
         let mut tree = self.shared.tree.borrow_mut();
         let node = tree.node(&from.path)?.clone();
-        if !tree.is_dir(parent(&to.path)) {
-            return Err(NOT_FOUND);
+        if !matches!(tree.node(parent(&to.path))?.kind, Kind::Directory) {
+            return Err(NOT_DIRECTORY);
         }
         if from.path == to.path {
             return Ok(());
@@ -392,6 +398,10 @@ impl Files for Machine {
         self.check_entry_writable(&tree, &from)?;
         self.check_entry_writable(&tree, &to)?;
         match (tree.is_dir(&from), tree.is_dir(&to)) {
+            // Moving a directory to another parent rewrites its entry `..`.
+            (true, _) if parent(&from) != parent(&to) && !self.can_access(&node, WRITE) => {
+                return Err(DENIED);
+            }
             _ if is_within(&to, &from) => return Err("Invalid argument"),
             (false, true) => return Err(IS_DIRECTORY),
             (true, false) if tree.nodes.contains_key(&to) => return Err(NOT_DIRECTORY),
@@ -405,7 +415,7 @@ impl Files for Machine {
             tree.nodes.insert([&to[..], &path[from.len()..]].concat().into(), node);
         }
         tree.nodes.remove(&from);
-        tree.has_links |= matches!(node.kind, Kind::Link(_));
+
         tree.touch_parent(&from, self.wall_now_us());
         tree.touch_parent(&to, self.wall_now_us());
         tree.nodes.insert(to, node);
@@ -415,10 +425,9 @@ impl Files for Machine {
 
 #[cfg(test)]
 mod tests {
-    use std::rc::Rc;
 
     use actor::HostOptions;
-    use posix::{Attributes, LocalFuture, Process, Programs, SpawnError, TOO_MANY_LINKS};
+    use posix::{Attributes, LocalFuture, Process, Programs, SpawnError};
 
     use super::*;
 
@@ -449,7 +458,7 @@ mod tests {
         assert_eq!(first.make_dirs(parent(path), User::ROOT), Ok(()));
         assert_eq!(first.write(path, b"x", creator), Ok(()));
         assert_eq!(first.write(path, b"xy", User::ROOT), Ok(()));
-        assert_eq!(first.list(b"/home"), [ByteString::from(b"\xff".as_slice())]);
+        assert_eq!(first.list(b"/home"), Ok(vec![ByteString::from(b"\xff".as_slice())]));
         let node = first.node(path).expect("it was written");
         assert_eq!((node.owner, node.mode), (creator, 0o644));
         let dir = first.node(parent(path)).expect("it was made");
@@ -467,7 +476,20 @@ mod tests {
         assert_eq!(machine.read(b"/opt/etcd-3.4/bin/x"), Ok(b"1".to_vec()));
         assert_eq!(machine.make_symlink(b"/usr/local/bin/x", b"/opt/etcd/bin/x", root), Ok(()));
         assert_eq!(machine.read(b"/usr/local/bin/x"), Ok(b"1".to_vec()));
-        assert_eq!(machine.descendants(b"/opt/etcd")[1].0, ByteString::from("/opt/etcd/bin/x"));
+        let last = posix::Walk::new(&machine, b"/opt/etcd", true).nodes().flatten().last();
+        assert_eq!(last.map(|(path, _)| path), Some("/opt/etcd/bin/x".into()));
+        assert_eq!(machine.absolute(b"/opt", b"etcd/bin/../y"), "/opt/etcd-3.4/y");
+        for (name, error) in [
+            ("etcd/bin/x/..", NOT_DIRECTORY),
+            ("etcd/bin/x/", NOT_DIRECTORY),
+            ("none/..", NOT_FOUND),
+        ] {
+            assert_eq!(
+                machine.node(&machine.absolute(b"/opt", name.as_bytes())).err(),
+                Some(error),
+                "{name}"
+            );
+        }
         assert_eq!(machine.remove_file(b"/usr/local/bin/x"), Ok(()));
         assert!(machine.exists(b"/opt/etcd/bin/x") && machine.symlink_node(b"/opt/etcd").is_some());
         assert_eq!(machine.make_symlink(b"/tmp/a", b"b", root), Ok(()));

@@ -15,6 +15,7 @@ mod data_dirs;
 mod files;
 mod incoming;
 mod machine;
+mod member_dir;
 mod members;
 mod observer;
 mod process_table;

@@ -8,8 +8,8 @@ use actor::{HostInput, HostOptions, HostOutput};
 use bytes::Bytes;
 use executor::{Clock, Executor};
 use posix::{
-    Attributes, CallResult, ContainerRoot, DataDirs, Extensions, Jq, Kernel, LabServices,
-    LocalFuture, Programs, Time, User,
+    Attributes, CallResult, ContainerRoot, Extensions, Jq, Kernel, LabServices, LocalFuture,
+    Programs, Time, User,
 };
 use primitives::Micros;
 use proto::{Profile, Release};
@@ -20,7 +20,7 @@ use session_input::editor::{Launch, Reply, Request};
 
 use crate::calls::PendingCalls;
 use crate::containers::{Container, Containers};
-use crate::data_dirs::DirCopies;
+use crate::data_dirs::MemberDirs;
 use crate::incoming::IncomingCalls;
 use crate::observer::Observer;
 use crate::process_table::ProcessTable;
@@ -47,6 +47,8 @@ pub(crate) struct ConsoleState {
     pub(crate) is_terminal: bool,
     /// The exec whose output it shows.
     pub(crate) exec: Cell<u64>,
+    /// An exec, and the number of bytes printed during it.
+    pub(crate) printed: Cell<(u64, usize)>,
     pub(crate) keyboard: Keyboard,
     pub(crate) observer: Rc<dyn Observer>,
 }
@@ -54,7 +56,13 @@ pub(crate) struct ConsoleState {
 impl ConsoleState {
     fn new(is_terminal: bool, observer: Rc<dyn Observer>) -> Rc<ConsoleState> {
         let keyboard = Keyboard::default();
-        Rc::new(ConsoleState { is_terminal, exec: Cell::new(0), keyboard, observer })
+        Rc::new(ConsoleState {
+            is_terminal,
+            exec: Cell::new(0),
+            printed: Cell::default(),
+            keyboard,
+            observer,
+        })
     }
 }
 
@@ -68,6 +76,8 @@ pub(crate) struct MachineState {
     clock: Clock,
     rng: RefCell<ChaCha8Rng>,
     steps: Cell<u32>,
+    /// Since when, and until when, steps have been charged without a break.
+    busy_us: Cell<(Micros, Micros)>,
     /// Outputs of the current turn.
     outputs: RefCell<Vec<HostOutput>>,
     pub(crate) printed_bytes: Cell<usize>,
@@ -76,7 +86,7 @@ pub(crate) struct MachineState {
     pub(crate) calls: PendingCalls,
     pub(crate) incoming: IncomingCalls,
     pub(crate) containers: Containers,
-    pub(crate) data_dirs: DirCopies,
+    pub(crate) data_dirs: MemberDirs,
     extensions: Extensions,
     programs: Box<dyn Programs>,
     jq: OnceCell<Jq>,
@@ -91,6 +101,10 @@ impl MachineState {
 /// Interpreter steps per millisecond of virtual time. This makes an endless loop a slow process
 /// instead of freezing the page.
 const STEPS_PER_MS: u32 = 200;
+/// A machine that has done nothing but such steps for this long is in an endless loop. It is slowed
+/// down, so that the loop reaches a timeout in seconds of real time.
+const SPINNING_US: Micros = 5_000_000;
+const SPINNING_SLOWDOWN: Micros = 100;
 
 impl Machine {
     /// Creates a machine with no processes. Its random number stream is derived from the seed and
@@ -115,6 +129,7 @@ impl Machine {
             clock: Clock::default(),
             rng: RefCell::new(ChaCha8Rng::from_seed(key)),
             steps: Cell::new(0),
+            busy_us: Cell::default(),
             outputs: RefCell::default(),
             printed_bytes: Cell::new(0),
             tree: RefCell::new(FileTree::new(options.epoch_us)),
@@ -122,7 +137,7 @@ impl Machine {
             calls: PendingCalls::default(),
             incoming: IncomingCalls::default(),
             containers: Containers::default(),
-            data_dirs: DirCopies::default(),
+            data_dirs: MemberDirs::default(),
             extensions: Extensions::default(),
             programs,
             jq: OnceCell::new(),
@@ -139,7 +154,7 @@ impl Machine {
         for dir in &options.data_dirs {
             // Skip the directory if a device is in the way.
             let _ = machine.kernel().make_dirs(dir.as_bytes(), User::ROOT);
-            machine.add_data_dir(dir.as_bytes());
+            machine.add_data_dir(dir);
         }
         machine
     }
@@ -306,7 +321,8 @@ impl Kernel for Machine {
     }
 
     fn as_container(&self, root: Rc<ContainerRoot>) -> Rc<dyn Kernel> {
-        Rc::new(Machine { root: Some(self.shared.containers.enter(root)), ..self.clone() })
+        let root = self.shared.containers.enter(root, |path| self.physical_path(path));
+        Rc::new(Machine { root: Some(root), ..self.clone() })
     }
 
     fn as_process(&self, pid: u32) -> Rc<dyn Kernel> {
@@ -340,7 +356,16 @@ impl Time for Machine {
     fn charge_step_us(&self) -> Micros {
         let steps = self.shared.steps.get() + 1;
         self.shared.steps.set(steps % STEPS_PER_MS);
-        if steps == STEPS_PER_MS { 1_000 } else { 0 }
+        if steps < STEPS_PER_MS {
+            return 0;
+        }
+        let now_us = self.clock().now_us();
+        let (since_us, until_us) = self.shared.busy_us.get();
+        let since_us = if now_us > until_us { now_us } else { since_us };
+        let took_us =
+            if now_us - since_us > SPINNING_US { 1_000 * SPINNING_SLOWDOWN } else { 1_000 };
+        self.shared.busy_us.set((since_us, now_us + took_us));
+        took_us
     }
 }
 

@@ -31,8 +31,10 @@ impl Members for Machine {
         if self.attributes().has_private_network {
             listen_privately(&mut start);
         }
-        start.data_dir = self.host_path_string(&start.data_dir);
-        start.wal_dir = start.wal_dir.map(|dir| self.host_path_string(&dir));
+        if let Err(error) = self.attach_data_dir(&mut start) {
+            start.flaws.serving = Some(error);
+        }
+        let disk = start.data_dir.clone();
         let addresses = [&start.peer_addresses, &start.client_addresses, &start.metrics_addresses];
         let sockets = addresses.into_iter().flatten().filter_map(|it| Socket::parse(it));
         let watch = |paths: &KeyPaths| {
@@ -50,7 +52,7 @@ impl Members for Machine {
         self.shared.calls.members.borrow_mut().insert(process, (completer, events.clone()));
         self.shared.calls.owners.borrow_mut().insert(process, self.pid);
         self.push_output(HostOutput::StartMember { process, start: Box::new(start) });
-        Box::new(MemberHandle { machine: self.clone(), process, events, ended })
+        Box::new(MemberHandle { machine: self.clone(), process, disk, events, ended })
     }
 }
 
@@ -69,11 +71,6 @@ fn listen_privately(start: &mut MemberStart) {
 }
 
 impl Machine {
-    /// The machine's path for a path in this view.
-    fn host_path_string(&self, path: &str) -> String {
-        self.physical_path(path.as_bytes()).text().into_owned()
-    }
-
     fn read_key_files(&self, paths: &KeyPaths) -> KeyFiles {
         let machine = self.root_view();
         let read = |path: &str| machine.read(path.as_bytes()).unwrap_or_default();
@@ -216,6 +213,8 @@ pub(crate) struct MemberEvents {
 struct MemberHandle {
     machine: Machine,
     process: u64,
+    /// The name of its disk.
+    disk: String,
     events: Rc<MemberEvents>,
     ended: Completion<MemberEnd>,
 }
@@ -231,6 +230,10 @@ impl RunningMember for MemberHandle {
 
     fn stop(&self) {
         self.machine.push_output(HostOutput::SignalMember { process: self.process, kill: false });
+    }
+
+    fn replace_database(&self) {
+        self.machine.replace_database(&self.disk);
     }
 }
 

@@ -4,7 +4,7 @@ use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use posix::{Kernel, Proc, ProcessGroup, Processes, StateChange};
+use posix::{Kernel, Proc, ProcessGroup, Processes, StateChange, User};
 
 use crate::Machine;
 
@@ -44,6 +44,10 @@ impl Processes for Machine {
         proc
     }
 
+    fn sender(&self) -> User {
+        self.user()
+    }
+
     fn live_processes(&self) -> Vec<Rc<Proc>> {
         self.shared.process_table.alive.borrow().values().cloned().collect()
     }
@@ -57,6 +61,11 @@ impl ProcessTable {
     /// A pid above those of all processes so far.
     pub(crate) fn next_pid(&self) -> u32 {
         self.next_pid.get().max(FIRST_PID)
+    }
+
+    /// Whether a process is executing this file.
+    pub(crate) fn runs_file(&self, file: &posix::FileRef) -> bool {
+        self.alive.borrow().values().any(|proc| proc.runs_file(file))
     }
 
     pub(crate) fn get(&self, pid: u32) -> Option<Rc<Proc>> {

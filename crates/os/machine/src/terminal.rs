@@ -145,15 +145,23 @@ impl Terminal for Machine {
         self.console_state.is_terminal
     }
 
-    fn print(&self, stderr: bool, bytes: &[u8]) -> Micros {
+    fn print(&self, stderr: bool, bytes: &[u8]) -> Option<Micros> {
         if bytes.is_empty() {
-            return 0;
+            return Some(0);
         }
+        let exec = self.console_state.exec.get();
+        let (counted_exec, counted) = self.console_state.printed.take();
+        let total = bytes.len() + if counted_exec == exec { counted } else { 0 };
+        if let Err(error) = posix::limits::CONSOLE_OUTPUT.check(total) {
+            self.write_console(true, format!("\nlab: {error}\n").as_bytes());
+            return None;
+        }
+        self.console_state.printed.set((exec, total));
         self.console_state.observer.on_output(self.clock().now_us(), bytes);
         self.write_console(stderr, bytes);
         let printed = self.shared.printed_bytes.get() + bytes.len();
         self.shared.printed_bytes.set(printed);
-        if printed > CONSOLE_BYTES_PER_MS { 1_000 } else { 0 }
+        Some(if printed > CONSOLE_BYTES_PER_MS { 1_000 } else { 0 })
     }
 
     fn read_line(&self, max_bytes: usize) -> LocalFuture<'_, Vec<u8>> {

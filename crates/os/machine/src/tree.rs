@@ -8,11 +8,8 @@ use std::collections::BTreeMap;
 use std::ops::Bound;
 use std::rc::Rc;
 
-use posix::path::{self, ancestors, is_within, parent};
-use posix::{
-    ByteString, Device, FileData, FsError, Kind, NOT_DIRECTORY, NOT_FOUND, Node, TOO_MANY_LINKS,
-    User,
-};
+use posix::path::{ancestors, parent};
+use posix::{ByteString, Device, FileData, FsError, Kind, NOT_DIRECTORY, NOT_FOUND, Node, User};
 
 /// Directories that every machine has.
 const DIRECTORIES: &str = "/ /dev /etc /etc/default /etc/systemd /etc/systemd/system /home /mnt /opt /proc /root \
@@ -20,17 +17,13 @@ const DIRECTORIES: &str = "/ /dev /etc /etc/default /etc/systemd /etc/systemd/sy
     /var/backups /var/lib /var/log /var/tmp";
 /// As on Debian 12, these are links to the directories of the same name in `/usr`.
 const USR_MERGED_DIRS: [&str; 3] = ["/bin", "/lib", "/sbin"];
-/// Maximum number of links followed in one path.
-const LINKS_MAX: u32 = 40;
+
 pub(crate) const LINK_MODE: u32 = 0o777;
 
 /// All nodes by absolute, normal path; parents always exist.
 #[derive(Debug)]
 pub(crate) struct FileTree {
     pub(crate) nodes: BTreeMap<ByteString, Node>,
-    /// Whether there may be links other than [`USR_MERGED_DIRS`]. If not, most paths need no
-    /// resolution.
-    pub(crate) has_links: bool,
 }
 
 /// A regular file with this content.
@@ -67,7 +60,7 @@ impl FileTree {
         for (path, device) in devices {
             add(path, Kind::Device(device), 0o666);
         }
-        FileTree { nodes, has_links: false }
+        FileTree { nodes }
     }
 
     /// Updates the modification time of the parent directory.
@@ -75,31 +68,6 @@ impl FileTree {
         if let Some(node) = self.nodes.get_mut(parent(path)) {
             node.changed_us = now_us;
         }
-    }
-
-    /// Resolves links in a path. The last component is resolved only if `follows` is set.
-    pub(crate) fn real_path(&self, path: &[u8], follows: bool) -> Result<ByteString, FsError> {
-        let mut path = ByteString::from(path);
-        for _ in 0..LINKS_MAX {
-            let may_have_links = self.has_links
-                || USR_MERGED_DIRS.iter().any(|link| is_within(&path, link.as_bytes()));
-            // A node's ancestors are all directories.
-            let is_resolved = |node: &Node| !follows || !matches!(node.kind, Kind::Link(_));
-            if !may_have_links || self.nodes.get(&path).is_some_and(is_resolved) {
-                return Ok(path);
-            }
-            let link = |part: &[u8]| match self.nodes.get(part).map(|node| &node.kind) {
-                Some(Kind::Link(target)) => Some((part.to_vec(), target)),
-                _ => None,
-            };
-            // Resolve the outermost link first.
-            let parts = ancestors(&path).chain(follows.then_some(&path[..]));
-            let first = parts.filter_map(link).min_by_key(|(part, _)| part.len());
-            let Some((link, target)) = first else { return Ok(path) };
-            let target = path::normalise(parent(&link), target);
-            path = path::normalise(b"/", [&target[..], b"/", &path[link.len()..]].concat());
-        }
-        Err(TOO_MANY_LINKS)
     }
 
     pub(crate) fn is_dir(&self, path: &[u8]) -> bool {

@@ -4,8 +4,9 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use crate::bytes::ByteString;
-use crate::path::ancestors;
+use crate::path::{ancestors, join, normalise};
 use crate::user::User;
+use crate::walk::{Visit, Walk};
 
 /// Contents of a regular file. Open handles share them with the tree, so a removed file stays
 /// readable until its last handle is closed.
@@ -71,7 +72,7 @@ pub enum Kind {
     Directory,
     File(FileRef),
     Device(Device),
-    /// A symbolic link with its unresolved target. Only [`Files::descendants`] and
+    /// A symbolic link with its unresolved target. Only [`Files::own_node`] and
     /// [`Files::symlink_node`] return links; the other methods follow them.
     Link(ByteString),
 }
@@ -99,9 +100,15 @@ pub const READ_ONLY: FsError = "Read-only file system";
 /// The operation is reserved for the owner.
 pub const NOT_PERMITTED: FsError = "Operation not permitted";
 pub const TOO_MANY_LINKS: FsError = "Too many levels of symbolic links";
-/// `/dev/tty` where there is no terminal.
+/// A mount point cannot be removed or renamed.
+pub const BUSY: FsError = "Device or resource busy";
+/// The file of a running program cannot be written.
+pub const TEXT_BUSY: FsError = "Text file busy";
+pub const BAD_FORMAT: FsError = "Exec format error";
+pub const NO_SUCH_PROCESS: FsError = "No such process";
 /// A member's file in a data directory that the process has not waited for ([`crate::DataDirs`]).
 pub const STALE: FsError = "Stale file handle";
+/// `/dev/tty` where there is no terminal.
 pub const NO_DEVICE: FsError = "No such device or address";
 
 /// The files of a machine, as far as its user may see and change them. All paths are absolute and normal
@@ -112,11 +119,11 @@ pub trait Files {
     /// Checks for all of [`READ`], [`WRITE`] and [`EXECUTE`] in `access`, like `access(2)`.
     fn access(&self, path: &[u8], access: u32) -> Result<(), FsError>;
 
-    /// Everything below a directory, in order of paths.
-    fn descendants(&self, path: &[u8]) -> Vec<(ByteString, Node)>;
+    /// Like [`Files::node`], but a link in the last component is not followed.
+    fn own_node(&self, path: &[u8]) -> Result<Node, FsError>;
 
-    /// Names in a directory, in byte order.
-    fn list(&self, path: &[u8]) -> Vec<ByteString>;
+    /// Names in a directory, in byte order. [`Walk`] descends.
+    fn list(&self, path: &[u8]) -> Result<Vec<ByteString>, FsError>;
 
     /// Checks that there is space for `more` bytes.
     fn check_space(&self, more: usize) -> Result<(), FsError>;
@@ -141,7 +148,9 @@ pub trait Files {
     fn real_path(&self, path: &[u8]) -> Result<ByteString, FsError>;
 
     /// The symbolic link at `path`, if there is one, without following it.
-    fn symlink_node(&self, path: &[u8]) -> Option<Node>;
+    fn symlink_node(&self, path: &[u8]) -> Option<Node> {
+        self.own_node(path).ok().filter(|node| matches!(node.kind, Kind::Link(_)))
+    }
 
     /// Makes a symbolic link.
     fn make_symlink(&self, path: &[u8], target: &[u8], creator: User) -> Result<(), FsError>;
@@ -154,9 +163,6 @@ pub trait Files {
 
     /// Removes an empty directory.
     fn remove_dir(&self, path: &[u8]) -> Result<(), FsError>;
-
-    /// Removes a path and everything below.
-    fn remove_all(&self, path: &[u8]) -> Result<(), FsError>;
 
     /// Moves a path and everything below. A file or an empty directory in the way is replaced.
     fn rename(&self, from: &[u8], to: &[u8]) -> Result<(), FsError>;
@@ -171,6 +177,37 @@ pub trait Files {
 
     fn exists(&self, path: &[u8]) -> bool {
         self.node(path).is_ok()
+    }
+
+    /// Checks that a directory can become the working directory, like `chdir(2)`.
+    fn enter(&self, path: &[u8]) -> Result<(), FsError> {
+        match self.kind(path)? {
+            Kind::Directory => self.access(path, EXECUTE),
+            _ => Err(NOT_DIRECTORY),
+        }
+    }
+
+    /// Makes a path absolute as the kernel does. `..` after a link leads to the target's parent.
+    /// Where `..`, a final `.` or a final slash lacks its directory, the result is a path below that
+    /// place, so that every use of it fails with the kernel's error.
+    fn absolute(&self, cwd: &[u8], name: &[u8]) -> ByteString {
+        let parts = || name.split(|byte| *byte == b'/');
+        let is_closed = |dir: &[u8]| self.enter(dir).is_err_and(|error| error != STALE);
+        let mut at = ByteString::from(if name.starts_with(b"/") { b"/" } else { cwd });
+        if parts().all(|part| part != b"..") {
+            at = normalise(cwd, name);
+        } else {
+            for part in parts() {
+                at = match part {
+                    b".." if is_closed(&at) => return join(at, part),
+                    b".." => normalise(&self.real_path(&at).unwrap_or(at), part),
+                    _ => normalise(&at, part),
+                };
+            }
+        }
+        let lacks_dir = name.ends_with(b"/.") && is_closed(&at)
+            || name.ends_with(b"/") && self.exists(&at) && !self.is_dir(&at);
+        if lacks_dir { join(at, ".") } else { at }
     }
 
     /// Opens a path for reading.
@@ -196,5 +233,19 @@ pub trait Files {
             Ok(_) => Err(EXISTS),
             Err(_) => self.make_dir(path, creator),
         }
+    }
+}
+
+impl dyn Files + '_ {
+    /// Removes a path and as much as possible below it. Returns the first error.
+    pub fn remove_all(&self, path: &[u8]) -> Result<(), FsError> {
+        let removed = Walk::new(self, path, false).map(|entry| match entry.visit {
+            Visit::Node(Node { kind: Kind::Directory, .. }) => Ok(()),
+            Visit::Node(_) => self.remove_file(&entry.path),
+            Visit::DirEnd(_) => self.remove_dir(&entry.path),
+            Visit::Unreadable(error) => self.remove_dir(&entry.path).map_err(|_| error),
+            Visit::Inaccessible(error) => Err(error),
+        });
+        removed.collect::<Vec<_>>().into_iter().collect()
     }
 }

@@ -116,32 +116,28 @@ impl Fd {
             Fd::Null | Fd::Zero | Fd::Random(_) => Ok(()),
             Fd::Full => Err(WriteError::NoSpace),
             Fd::Reader(_) | Fd::TerminalPipe(_) => Err(WriteError::BadDescriptor),
-            Fd::Console { kernel, stderr } => {
-                print(&**kernel, *stderr, bytes).await;
-                Ok(())
-            }
+            Fd::Console { kernel, stderr } => print(&**kernel, *stderr, bytes).await,
             // A terminal's descriptors all lead to the same device.
-            Fd::Keyboard(kernel) => {
-                print(&**kernel, false, bytes).await;
-                Ok(())
-            }
+            Fd::Keyboard(kernel) => print(&**kernel, false, bytes).await,
             Fd::Writer(pipe) => pipe.write(bytes).await.map_err(|_| WriteError::BrokenPipe),
             Fd::File(open) => open.write(bytes),
             // Port checks send an empty line, which no server answers.
             Fd::Socket(_) if bytes.trim_ascii().is_empty() => Ok(()),
             Fd::Socket(kernel) => {
-                print(&**kernel, true, b"bash: sending data to /dev/tcp: not in this lab\n").await;
+                print(&**kernel, true, b"bash: sending data to /dev/tcp: not in this lab\n")
+                    .await?;
                 Err(WriteError::BadDescriptor)
             }
         }
     }
 }
 
-async fn print(kernel: &dyn Kernel, stderr: bool, bytes: &[u8]) {
-    let held_us = kernel.print(stderr, bytes);
+async fn print(kernel: &dyn Kernel, stderr: bool, bytes: &[u8]) -> Result<(), WriteError> {
+    let held_us = kernel.print(stderr, bytes).ok_or(WriteError::BrokenPipe)?;
     if held_us > 0 {
         kernel.sleep_us(held_us).await;
     }
+    Ok(())
 }
 
 impl OpenFile {

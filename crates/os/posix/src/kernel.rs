@@ -11,7 +11,7 @@ use actor::firewall::Firewall;
 use actor::{MemberEnd, MemberEvent, MemberStart, Volume};
 use bytes::Bytes;
 use executor::{Clock, Executor, TaskId};
-use member_config::DiskFile;
+
 use primitives::Micros;
 use proto::{Metadata, Profile, Release, Status};
 use session_input::Action;
@@ -92,8 +92,9 @@ pub trait Terminal {
     /// Whether the console is interactive.
     fn is_terminal(&self) -> bool;
 
-    /// Prints bytes and returns how long the writer must block.
-    fn print(&self, stderr: bool, bytes: &[u8]) -> Micros;
+    /// Prints bytes and returns how long the writer must block, or `None` if it has reached
+    /// [`crate::limits::CONSOLE_OUTPUT`].
+    fn print(&self, stderr: bool, bytes: &[u8]) -> Option<Micros>;
 
     /// Bytes of one line; none at end of file.
     fn read_line(&self, max_bytes: usize) -> LocalFuture<'_, Vec<u8>>;
@@ -211,9 +212,6 @@ pub trait Stream {
 /// [`Files`] does not block, so a process first waits for the directory, usually through
 /// [`Process::open`] or [`Process::locate`]. Until then, the member's files give [`crate::STALE`].
 pub trait DataDirs {
-    /// Registers `path` as a data directory. Returns its files if they differ from the last fetch.
-    fn add_data_dir(&self, path: &[u8]) -> Option<Vec<DiskFile>>;
-
     /// Fetches every data directory that contains, or is below, one of these paths.
     fn fetch_data_dirs<'a>(&'a self, paths: &'a [ByteString]) -> LocalFuture<'a, ()>;
 
@@ -223,13 +221,13 @@ pub trait DataDirs {
     /// The root file system, followed by the data directories that have limited space.
     fn volumes(&self) -> LocalFuture<'_, Vec<Volume>>;
 
-    /// Resolves once no running member has locked the database at or below `path`.
-    fn until_data_dir_unlocked<'a>(&'a self, path: &'a [u8]) -> LocalFuture<'a, ()>;
+    /// Resolves once no running member has locked this file.
+    fn until_unlocked<'a>(&'a self, path: &'a [u8]) -> LocalFuture<'a, ()>;
 }
 
 /// Members of etcd that run as processes of this machine.
 pub trait Members {
-    /// Starts a member. Dropping the handle kills it, as SIGKILL would.
+    /// Starts a member on the files that this process finds in its data directory. Dropping the handle kills it, as SIGKILL would.
     fn start_member(&self, start: MemberStart) -> Box<dyn RunningMember>;
 }
 
@@ -240,6 +238,9 @@ pub trait RunningMember: Future<Output = MemberEnd> + Unpin {
 
     /// SIGTERM.
     fn stop(&self);
+
+    /// Notes that the member has renamed a new file over its database.
+    fn replace_database(&self);
 }
 
 /// The jq interpreter in an external module. An error explains why the module is unavailable.
@@ -287,6 +288,9 @@ pub enum SpawnError {
     NotInPath,
     /// The path does not exist or is not a file. Holds the C library's message.
     Path(crate::FsError),
+    /// `execve` refuses the file's format, or the interpreter that it names. A shell, and any program
+    /// that calls `execvp`, runs a file of unknown format as a script.
+    Exec(crate::FsError),
 }
 
 /// The programs a machine can run, by name or path. Supplied when the machine is created.
@@ -294,10 +298,10 @@ pub trait Programs {
     /// Resolves a command name, which may itself be a path, to the program's path.
     fn locate(&self, kernel: &dyn Kernel, path: &str, name: &str) -> Option<String>;
 
-    /// Checks that the process's arguments name a program that can be started.
+    /// Checks that the process's arguments name a program that `execve` accepts.
     fn check_startable(&self, process: &Process) -> Result<(), SpawnError>;
 
-    /// Runs the program and returns its exit status, or reports why it cannot be started.
+    /// Runs the program as a shell does and returns its exit status, or reports why it cannot be started.
     fn run(&self, process: Process) -> LocalFuture<'static, i32>;
 }
 

@@ -37,6 +37,7 @@ mod signals;
 mod units;
 mod user;
 pub mod ustar;
+mod walk;
 
 pub use accounts::{
     Account, DEFAULT_PATH, GROUP, GroupAccount, PASSWD, accounts, find_account, find_group,
@@ -66,3 +67,4 @@ pub use root::{ContainerRoot, Mount};
 pub use signals::*;
 pub use units::{format_date, format_time, parse_byte_count, parse_duration_us};
 pub use user::User;
+pub use walk::{Visit, Walk, WalkEntry};

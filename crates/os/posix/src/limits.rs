@@ -97,10 +97,13 @@ limits! {
     /// For `grep -P`, which backtracks.
     REGEX_STEPS = count_limit("Perl regex steps for one match", 1_000_000);
     YAML_NESTING = count_limit("nested YAML in yq", 100);
-    /// The jq crate defines these three, because it is also built alone as a wasm module.
+    /// The jq crate defines these four, because it is also built alone as a wasm module.
     JQ_PROGRAM = byte_limit("the size of a jq program", jq::PROGRAM_BYTES_MAX);
     JQ_STEPS = count_limit("jq steps", jq::STEPS_MAX as usize);
     JQ_OUTPUT = byte_limit("jq output", jq::OUT_BYTES_MAX);
+    JQ_VALUE = byte_limit("the size of a jq value", jq::VALUE_BYTES_MAX);
+    /// The writer that reaches it ends as on a closed pipe, and the count starts again.
+    CONSOLE_OUTPUT = byte_limit("console output of one command", 128 << 20);
     /// Keeps an endless command from blocking `etcd-lab sh` for ever.
     SCRIPT_HOURS = count_limit("hours of virtual time for one script", 25);
 }

@@ -151,7 +151,7 @@ impl Process {
     }
 
     pub fn absolute_path(&self, name: impl AsRef<[u8]>) -> ByteString {
-        path::normalise(&self.cwd, name)
+        self.kernel.absolute(&self.cwd, name.as_ref())
     }
 
     /// The paths that the arguments may refer to. Includes the working directory if there are no

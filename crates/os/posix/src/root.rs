@@ -50,21 +50,6 @@ impl ContainerRoot {
             None => [&self.dir, path].concat().into(),
         }
     }
-
-    /// Translates a machine path to the container's. A path outside the container is returned
-    /// unchanged.
-    pub fn to_container_path(&self, path: &[u8]) -> ByteString {
-        let found =
-            self.mounts.iter().filter_map(|it| Some((it, strip_dir_prefix(path, &it.host_path)?)));
-        match found.max_by_key(|(it, _)| it.host_path.len()) {
-            Some((mount, rest)) => [&mount.container_path, rest].concat().into(),
-            None => match strip_dir_prefix(path, &self.dir) {
-                Some(b"") => "/".into(),
-                Some(rest) => rest.into(),
-                None => path.into(),
-            },
-        }
-    }
 }
 
 #[cfg(test)]
@@ -72,7 +57,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_innermost_mount_wins_and_paths_round_trip() {
+    fn the_innermost_mount_wins() {
         let mount = |inside: &str, outside: &str| Mount {
             container_path: inside.into(),
             host_path: outside.into(),
@@ -88,7 +73,6 @@ mod tests {
             ("/", "/run/c1/rootfs"),
         ] {
             assert_eq!(root.to_host_path(inside.as_bytes()).text(), outside, "{inside}");
-            assert_eq!(root.to_container_path(outside.as_bytes()).text(), inside, "{outside}");
         }
     }
 }

@@ -20,6 +20,7 @@ use std::rc::Rc;
 use std::task::{Context, Poll, Waker};
 
 use crate::bytes::{ByteString, join_words};
+use crate::files::{FileRef, FsError, NO_SUCH_PROCESS, NOT_PERMITTED};
 use crate::future::LocalFuture;
 use crate::path::file_name;
 use crate::process::{Env, Process};
@@ -138,21 +139,33 @@ pub trait Processes {
     /// The process whose view of the machine this is; None for a view that is no process's.
     fn current_process(&self) -> Option<Rc<Proc>>;
 
-    /// Sends a signal to a process; false if there is none.
-    fn signal(&self, pid: u32, number: i32) -> bool {
+    /// The user in whose name this view sends signals.
+    fn sender(&self) -> User;
+
+    /// Sends a signal to a process.
+    fn signal(&self, pid: u32, number: i32) -> Result<(), FsError> {
         self.signal_matching(&|proc| proc.pid == pid, number)
     }
 
-    /// Sends a signal to all processes of a group; false if it has none.
-    fn signal_group(&self, group: ProcessGroup, number: i32) -> bool {
+    /// Sends a signal to all processes of a group.
+    fn signal_group(&self, group: ProcessGroup, number: i32) -> Result<(), FsError> {
         self.signal_matching(&|proc| proc.group == group, number)
     }
 
-    fn signal_matching(&self, wanted: &dyn Fn(&Proc) -> bool, number: i32) -> bool {
-        let found =
-            self.live_processes().into_iter().filter(|proc| wanted(proc)).collect::<Vec<_>>();
-        found.iter().for_each(|proc| proc.signal(number));
-        !found.is_empty()
+    /// Like `kill(2)`: only root may signal another user's process, and the call succeeds if any
+    /// process got the signal.
+    fn signal_matching(&self, wanted: &dyn Fn(&Proc) -> bool, number: i32) -> Result<(), FsError> {
+        let sender = self.sender();
+        let mut result = Err(NO_SUCH_PROCESS);
+        for proc in self.live_processes().into_iter().filter(|proc| wanted(proc)) {
+            if sender.is_root() || proc.user().id == sender.id {
+                proc.signal(number);
+                result = Ok(());
+            } else {
+                result = result.or(Err(NOT_PERMITTED));
+            }
+        }
+        result
     }
 
     /// Sends a signal to a process and all that it started, directly or not.
@@ -164,9 +177,7 @@ pub trait Processes {
                 tree.push(proc.pid);
             }
         }
-        for pid in tree {
-            self.signal(pid, number);
-        }
+        let _ = self.signal_matching(&|proc| tree.contains(&proc.pid), number);
     }
 }
 
@@ -182,6 +193,8 @@ pub struct Proc {
     argv: RefCell<Vec<ByteString>>,
     /// The environment that its program was started with.
     env: RefCell<Env>,
+    /// The file of that program, which cannot be written while it runs.
+    program: RefCell<Option<FileRef>>,
     /// Notifies the machine of state changes.
     on_change: Box<dyn Fn(StateChange)>,
     /// How many [`SignalHandler`]es there are.
@@ -219,6 +232,7 @@ impl Proc {
             user: Cell::new(user),
             argv: RefCell::new(vec!["bash".into()]),
             env: RefCell::default(),
+            program: RefCell::default(),
             on_change,
             handlers: Cell::new(0),
             foreground_waits: Cell::new(0),
@@ -257,11 +271,16 @@ impl Proc {
         self.argv.replace(words.to_vec());
     }
 
-    /// Records the command line, user and environment of the program that now runs in it.
-    pub fn exec(&self, process: &Process) {
+    /// Records the command line, user, environment and file of the program that now runs in it.
+    pub fn exec(&self, process: &Process, program: Option<FileRef>) {
+        self.program.replace(program);
         self.set_argv(&process.args);
         self.user.set(process.user);
         self.env.replace(process.env.clone());
+    }
+
+    pub fn runs_file(&self, file: &FileRef) -> bool {
+        self.program.borrow().as_ref().is_some_and(|own| Rc::ptr_eq(own, file))
     }
 
     pub fn user(&self) -> User {
@@ -313,7 +332,8 @@ impl Proc {
         self.handlers.get() > 0
     }
 
-    /// Delivers a signal to its handler, or takes the default action.
+    /// Delivers a signal to its handler, or takes the default action. The sender is the kernel or
+    /// the process itself; programs use [`Processes::signal`].
     pub fn signal(&self, number: i32) {
         let handled = self.handlers.get() > 0;
         let trap = self.traps.borrow().get(&number).copied();

@@ -283,7 +283,7 @@ impl System for Adapter {
                     let why = format!("exec: {quoted}: executable file not found in $PATH");
                     return ChildExit::NotStarted(why);
                 }
-                Err(SpawnError::Path(error)) => {
+                Err(SpawnError::Path(error) | SpawnError::Exec(error)) => {
                     return ChildExit::NotStarted(format!("fork/exec {name}: {}", go_error(error)));
                 }
             }
@@ -309,7 +309,7 @@ impl System for Adapter {
         Box::pin(async move {
             let path = self.process.absolute_path(decode_lossless(path));
             let path = self.process.files().real_path(&path).unwrap_or(path);
-            self.process.kernel.until_data_dir_unlocked(&path).await;
+            self.process.kernel.until_unlocked(&path).await;
         })
     }
 
@@ -438,7 +438,7 @@ mod tests {
         machine.run();
         assert_eq!(run_until(&machine, 2_000_000), "Terminate\n");
         assert_eq!(end.get(), Some(ProcessEnd::Status(5)));
-        assert!(!machine.kernel().signal(proc.pid, 0), "it is gone");
+        assert!(machine.kernel().signal(proc.pid, 0).is_err(), "it is gone");
     }
 
     #[test]
@@ -457,7 +457,7 @@ mod tests {
         assert_eq!(run_until(&machine, 3_000_000), "survived\n");
         let (machine, _, end) = start(program);
         run_until(&machine, 100_000);
-        assert!(machine.kernel().signal_group(ProcessGroup::Line(1), SIGINT));
+        assert!(machine.kernel().signal_group(ProcessGroup::Line(1), SIGINT).is_ok());
         machine.run();
         assert_eq!(
             (end.get(), run_until(&machine, 3_000_000)),

@@ -26,7 +26,7 @@ impl GoFiles {
     }
 
     fn resolve_path(&self, name: &str) -> ByteString {
-        path::normalise(&self.cwd, decode_lossless(name))
+        self.kernel.absolute(&self.cwd, &decode_lossless(name))
     }
 }
 
@@ -73,12 +73,17 @@ impl Files for GoFiles {
         closed.map_err(|error| path_error("chmod", path, error))
     }
 
+    fn check_writable(&self, path: &str) -> Result<(), String> {
+        let access = self.kernel.access(&self.resolve_path(path), posix::WRITE);
+        access.map_err(|error| path_error("open", path, error))
+    }
+
     fn make_dirs(&self, path: &str) -> Result<(), String> {
         let files = self.kernel.files();
         let full = self.resolve_path(path);
         let mut new: Vec<&[u8]> = Vec::new();
         let mut dir: &[u8] = &full;
-        while !files.exists(dir) {
+        while !files.exists(dir) && dir != b"/" {
             new.push(dir);
             dir = path::parent(dir);
         }
@@ -91,15 +96,11 @@ impl Files for GoFiles {
 
     fn list_dir(&self, path: &str) -> Result<Vec<String>, String> {
         let full = self.resolve_path(path);
-        match self.kernel.files().kind(&full) {
-            Ok(Kind::Directory) => Ok(self
-                .kernel
-                .files()
-                .list(&full)
-                .iter()
-                .map(|name| encode_lossless(name))
-                .collect()),
-            Ok(_) => Err(format!("readdirent {path}: not a directory")),
+        match self.kernel.list(&full) {
+            Ok(names) => Ok(names.iter().map(|name| encode_lossless(name)).collect()),
+            Err(posix::NOT_DIRECTORY) if self.kernel.exists(&full) => {
+                Err(format!("readdirent {path}: not a directory"))
+            }
             Err(error) => Err(path_error("open", path, error)),
         }
     }

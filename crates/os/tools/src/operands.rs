@@ -49,10 +49,11 @@ pub(crate) async fn resolve_targets(
             return Target { source, display_name: last.clone(), path: target.clone() };
         }
         // `cp -a DIR/. TARGET` copies the directory's contents.
-        let own = if source.ends_with(b"/.") || source == "." {
+        let last_name = path::file_name(source.strip_suffix(b"/").unwrap_or(&source));
+        let own = if matches!(last_name, b"." | b"..") {
             b".".to_vec()
         } else {
-            path::file_name(&process.absolute_path(&source)).to_vec()
+            path::file_name(&path::normalise(&process.cwd, &source)).to_vec()
         };
         let stem = last.strip_suffix(b"/").unwrap_or(last);
         Target {

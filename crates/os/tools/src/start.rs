@@ -1,14 +1,16 @@
 //! Error reporting for tools that run other programs.
 
-use posix::{DENIED, NOT_FOUND, Process, SpawnError};
+use posix::{BAD_FORMAT, NOT_FOUND, Process, SpawnError};
 
 /// Checks that a command can be started. If not, reports it as coreutils do and returns the exit
 /// status.
 pub(crate) async fn check_executable(process: &Process, command: &Process) -> Result<(), i32> {
     let (error, status) = match command.kernel.programs().check_startable(command) {
-        Ok(()) => return Ok(()),
-        Err(SpawnError::Path(error)) if error == DENIED => (error, 126),
-        Err(SpawnError::Path(error)) => (error, 127),
+        // `execvp` passes a file of unknown format to the shell.
+        Ok(()) | Err(SpawnError::Exec(BAD_FORMAT)) => return Ok(()),
+        Err(SpawnError::Path(error) | SpawnError::Exec(error)) => {
+            (error, if error == NOT_FOUND { 127 } else { 126 })
+        }
         Err(SpawnError::NotInPath) => (NOT_FOUND, 127),
     };
     let name = command.name();

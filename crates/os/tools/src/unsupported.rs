@@ -5,6 +5,7 @@
 #[rustfmt::skip]
 pub const NOT_IN_THIS_LAB: &[&str] = &[
     // etcd's own tools, and its ecosystem.
+    "cfssl-bundle", "cfssl-newkey", "cfssl-scan", "mkbundle", "multirootca",
     "auger", "augerctl", "bbolt", "benchmark", "bolt", "etcd-defrag", "etcd-dump-db",
     "etcd-dump-logs", "etcd-dump-metrics", "etcdadm", "etcdhelper", "goreman", "grpcurl",
     "prometheus", "promtool", "protoc",
@@ -19,7 +20,7 @@ pub const NOT_IN_THIS_LAB: &[&str] = &[
     "update-ca-certificates", "yum", "zypper",
     // Languages, editors and build tools.
     "bash-completion", "bc", "cargo", "dc", "ed", "emacs", "g++", "gcc", "gdb", "git", "go", "info",
-    "java", "m4", "make", "man", "node", "patch", "perl", "python", "python3", "ruby", "screen",
+    "java", "m4", "make", "man", "node", "patch", "perl", "python", "ruby", "screen",
     "tmux",
     // Networks.
     "arp", "arping", "bridge", "conntrack", "dig", "ethtool", "firewall-cmd", "ftp", "host",

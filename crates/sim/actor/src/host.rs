@@ -17,26 +17,50 @@ use session_input::Action;
 use crate::firewall::Firewall;
 use crate::{Actor, MemberEnd, MemberEvent, MemberStart, OpenSocket, Socket};
 
-/// A data directory and its files. No files means that it is empty or missing.
+/// A member's disk, as the programs of its machine see it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct DataDir {
-    /// Full path on the host.
+    /// The disk's name: the full path of its data directory on the host.
     pub path: String,
-    /// Sorted by path, relative to the directory.
+    /// The files that a new member would find, sorted by the member's names for them.
     pub files: Vec<DiskFile>,
     /// Whether a member runs on it, and holds the lock on its database.
     pub in_use: bool,
+    /// The files that this member still writes to, although they have lost their names.
+    pub open: Vec<DiskFile>,
+    /// The last contents of such files of an earlier member. They are sent once.
+    pub closed: Vec<DiskFile>,
 }
 
-/// A change that a program made to the files of a running member.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub enum OpenFileChange {
-    /// They were renamed, and now form the data directory with this path.
-    Moved { to: String },
-    /// They were all deleted or replaced.
-    Unlinked,
-    /// Some were created or overwritten, and others were deleted.
-    Edited { written: Vec<DiskFile>, removed: Vec<String> },
+/// The changes that programs made to a data directory, by the member's names for its files.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct DataDirEdit {
+    /// Created, overwritten or replaced.
+    pub written: Vec<DiskFile>,
+    pub removed: Vec<String>,
+    /// The member's own files that are back in their places.
+    pub restored: Vec<String>,
+    pub state: DirState,
+}
+
+/// What the file system allows a member to do in a data directory.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct DirState {
+    pub location: DirLocation,
+    /// Why no member can open it, not even root's.
+    pub start_error: Option<String>,
+    /// The running member could not replace its database.
+    pub is_read_only: bool,
+}
+
+/// Where the files are that a member has open.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub enum DirLocation {
+    #[default]
+    InPlace,
+    /// In the directory with this path.
+    Moved(String),
+    Deleted,
 }
 
 /// A file system, as `df` shows it.
@@ -261,8 +285,9 @@ pub enum HostOutput {
     ReadDataDirs { call: u64, paths: Vec<String> },
     /// Lists this machine's listening sockets and connections.
     ReadSockets { call: u64 },
-    /// A program changed a data directory that no member was using.
-    WriteDataDir { dir: DataDir },
+    /// Programs changed a data directory. A running member keeps the files that it has open, and
+    /// finds the changes when it is started again.
+    EditDataDir { path: String, edit: Box<DataDirEdit> },
     /// Its wall clock was moved. `epoch_us` is the new reading at virtual time zero, in
     /// microseconds since 1970.
     Clock { epoch_us: u64 },
@@ -295,9 +320,7 @@ pub enum HostOutput {
     Listen { at: Socket, is_open: bool },
     /// SIGSTOP (or SIGCONT, if false) to a member, identified as in [`HostOutput::SignalMember`].
     PauseMember { process: u64, is_paused: bool },
-    /// A program changed the data directory of a running member. The member keeps the files that it
-    /// has open, and finds the change when it is started again.
-    ChangeOpenFiles { path: String, change: OpenFileChange },
+
     /// The machine's packet filter was replaced.
     Firewall { firewall: Firewall },
     /// Lists this machine's data directories that have limited space.

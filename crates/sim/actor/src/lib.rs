@@ -10,8 +10,8 @@ mod member;
 mod socket;
 
 pub use host::{
-    Console, ConsoleTurn, DataDir, HostInput, HostOptions, HostOutput, HostQuery, HostReply,
-    OpenFileChange, Prompt, Volume,
+    Console, ConsoleTurn, DataDir, DataDirEdit, DirLocation, DirState, HostInput, HostOptions,
+    HostOutput, HostQuery, HostReply, Prompt, Volume,
 };
 pub use member::{
     BootstrapQuery, DeferredFlagErrors, ForeignMember, IncompatibleVersion, KeyPaths, MemberEnd,

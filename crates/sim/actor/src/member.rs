@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use member_config::{DiskFile, KeyUse, LogEvent, MemberConfig, TlsInfo};
+use member_config::{KeyUse, LogEvent, MemberConfig, TlsInfo};
 use proto::Release;
 use serde::{Deserialize, Serialize};
 
@@ -27,11 +27,8 @@ pub struct MemberStart {
     pub flaws: DeferredFlagErrors,
     /// The data directory, as a full path on the host.
     pub data_dir: String,
-    /// The directory's files, if they differ from those that its last member left.
-    pub files: Option<Vec<DiskFile>>,
-    /// The full path of a separate WAL directory, and its files if they were changed.
+    /// The full path of a separate WAL directory. Only the machine reads it.
     pub wal_dir: Option<String>,
-    pub wal_files: Option<Vec<DiskFile>>,
     /// Host names and addresses known to this machine.
     pub names: BTreeMap<String, String>,
 }

@@ -190,6 +190,11 @@ impl World {
                 )));
             }
             (ProcessAction::Start, Process::Stopped | Process::Crashed) => {
+                if let Some(error) = &slot.open_files.state.start_error {
+                    return Err(
+                        StartFailed.error(format!("{name} cannot use its data directory: {error}"))
+                    );
+                }
                 self.check_ports(actor)?;
                 self.bootstrap_from_peers(time, actor)
                     .map_err(|message| StartFailed.error(message))?;

@@ -3,6 +3,7 @@
 //! The history is recorded as members start and stop, so a report is the same whether or not the
 //! page was watching at the time. Nothing in the simulation reads it.
 
+use actor::DirLocation;
 use std::collections::BTreeSet;
 
 use bolt::Db;
@@ -75,7 +76,7 @@ impl World {
         let used = self.members.iter().filter(|slot| !slot.data_dir.is_empty());
         let used = used.map(|slot| DataDirReport {
             machine: slot.machine,
-            path: slot.data_dir.starts_with('/').then(|| slot.data_dir.clone()),
+            path: reported_path(&slot.data_dir, &slot.open_files.state.location),
             member: slot.name.clone(),
             has_data: slot.disk.used_bytes() > 0,
             keys: slot.disk.keys_at_exit,
@@ -88,11 +89,28 @@ impl World {
             .filter(|(_, disk)| disk.keys_at_exit.is_some() || !disk.is_externally_modified());
         let left = left.map(|((machine, path), disk)| DataDirReport {
             machine: *machine,
-            path: path.starts_with('/').then(|| path.clone()),
+            path: reported_path(path, &DirLocation::InPlace),
             has_data: disk.used_bytes() > 0,
             keys: disk.keys_at_exit,
             ..DataDirReport::default()
         });
-        used.chain(left).collect()
+        let moved =
+            self.closed_files.iter().filter(|(_, it)| matches!(it.location, DirLocation::Moved(_)));
+        let moved = moved.map(|((machine, path), closed)| DataDirReport {
+            machine: *machine,
+            path: reported_path(path, &closed.location),
+            has_data: true,
+            keys: closed.keys,
+            ..DataDirReport::default()
+        });
+        used.chain(left).chain(moved).collect()
+    }
+}
+
+fn reported_path(disk: &str, location: &DirLocation) -> Option<String> {
+    match location {
+        DirLocation::InPlace => Some(disk.trim_end_matches("/.").into()),
+        DirLocation::Moved(path) => Some(path.clone()),
+        DirLocation::Deleted => None,
     }
 }

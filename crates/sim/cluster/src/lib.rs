@@ -44,8 +44,7 @@ mod world;
 pub use actor::{
     Actor, BootstrapQuery, Console, ConsoleTurn, DataDir, DeferredFlagErrors, ForeignMember,
     HostInput, HostOptions, HostOutput, HostQuery, HostReply, IncompatibleVersion, MemberEnd,
-    MemberEvent, MemberStart, OpenFileChange, OpenSocket, PeerTls, Prompt, Socket, SocketOwner,
-    Volume,
+    MemberEvent, MemberStart, OpenSocket, PeerTls, Prompt, Socket, SocketOwner, Volume,
 };
 pub use checkers::{CheckedCounts, EventCounts};
 pub use compat::*;

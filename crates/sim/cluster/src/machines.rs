@@ -66,11 +66,12 @@ impl World {
             slot.exit_reason = world_view::MACHINE_LOST_REASON.into();
             if !slot.data_dir.is_empty() {
                 slot.disk.wipe();
+                slot.open_files = Default::default();
                 self.disk_tally.lost += 1;
             }
         }
         self.data_dirs.retain(|(machine, _), _| *machine != host);
-        self.wal_dirs.retain(|(machine, _), _| *machine != host);
+        self.closed_files.retain(|(machine, _), _| *machine != host);
         self.hosts[usize::from(host)].opened.clear();
         self.hosts[usize::from(host)].dropped_calls.clear();
         self.break_machine_calls(time, host);

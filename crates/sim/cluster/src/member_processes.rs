@@ -8,7 +8,7 @@ use crate::data_dirs::DirKey;
 use crate::disk::Disk;
 use crate::queue::Event;
 use crate::slot::{ListenSockets, MemberSlot};
-use crate::{ActorId, DataDir, HostInput, MemberEnd, MemberEvent, MemberStart, Micros, World};
+use crate::{ActorId, HostInput, MemberEnd, MemberEvent, MemberStart, Micros, World};
 use actor::Socket;
 
 /// Takes the member's identity from its command line (`command_line`) and all other settings from
@@ -37,15 +37,8 @@ impl World {
         time: Micros,
         host: u16,
         process: u64,
-        mut start: MemberStart,
+        start: MemberStart,
     ) {
-        // The machine has handed these files over, so they are stored even if the start fails.
-        let data = (Some(start.data_dir.clone()), start.files.take());
-        for (path, files) in [data, (start.wal_dir.clone(), start.wal_files.take())] {
-            if let Some((path, files)) = path.zip(files) {
-                self.write_data_dir(host, DataDir { path, files, in_use: false });
-            }
-        }
         if let Err(end) = self.try_start_member(time, host, process, start) {
             self.send_exit_notice(time, host, process, end);
         }
@@ -66,7 +59,7 @@ impl World {
             self.check_address(machine, address, &addresses[..at]).map_err(unbound)?;
         }
         let dir = (machine, start.data_dir.clone());
-        let has_log = self.has_wal(&dir, &start);
+        let has_log = self.data_dir(&dir).is_some_and(Disk::has_wal);
         if let Some(reason) = start.flaws.initial_cluster.clone().filter(|_| !has_log) {
             return Err(unbound(reason));
         }
@@ -85,7 +78,7 @@ impl World {
         }
         let actor = self.choose_slot(&dir, &start);
         self.use_data_dir(actor, dir);
-        self.use_wal_dir(actor, start.wal_dir.as_deref());
+
         let slot = &mut self.members[usize::from(actor)];
         if !slot.disk.has_wal() && !start.joins {
             let token = &start.config.initial_cluster_token;
@@ -121,18 +114,6 @@ impl World {
         slot.record_start();
         self.start_process(time, actor);
         Ok(())
-    }
-
-    /// Whether the member about to start has an existing WAL.
-    fn has_wal(&self, dir: &DirKey, start: &MemberStart) -> bool {
-        let is_known = self.wal_dirs.get(dir) == start.wal_dir.as_ref();
-        match &start.wal_dir {
-            Some(wal_dir) if !is_known => self
-                .data_dir(&(dir.0, wal_dir.clone()))
-                .is_some_and(|disk| !disk.visible_files().is_empty()),
-            None if !is_known => false,
-            _ => self.data_dir(dir).is_some_and(Disk::has_wal),
-        }
     }
 
     /// Checks that the address belongs to the machine and is free, also of the addresses that the

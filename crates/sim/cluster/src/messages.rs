@@ -3,7 +3,7 @@
 use bytes::Bytes;
 use member::{CallId, Input};
 use primitives::MessageKind;
-use proto::{Metadata, Status};
+use proto::{Metadata, Profile, Status};
 
 use crate::flights::FlightRecord;
 use crate::network::Delivery;
@@ -14,6 +14,9 @@ use crate::{ActorId, HostInput, Micros, World};
 use crate::{ForeignMember, MemberEvent};
 use actor::Socket;
 use actor::firewall::Verdict;
+
+/// etcd logs every refused connection, ten times a second. The lab keeps the log shorter.
+const MISMATCH_LOG_INTERVAL_US: Micros = 900_000;
 
 /// The start of a call.
 pub(crate) struct CallStart {
@@ -59,21 +62,31 @@ impl World {
         label: member::PeerLabel,
     ) {
         let known = self.member_by_id(to_id);
-        let to = if self.has_network() { self.peer_by_url(from, to_id).or(known) } else { known };
+        let from_id = self.members[usize::from(from)].id;
+        // rafthttp sends on the stream that the receiver opened, or else dials the receiver's URL. A
+        // snapshot always takes the second way.
+        let streams = |to: &u16| {
+            label.kind != MessageKind::Snapshot
+                && self.members[usize::from(*to)].process.is_alive()
+                && self.peer_by_url(*to, from_id) == Some(from)
+        };
+        let reached = match self.has_network() {
+            true => known.filter(streams).or_else(|| self.peer_by_url(from, to_id)),
+            false => known,
+        };
+        let to = reached.or(known);
         let Some(to) = to else {
             if let Some(other) = self.foreign_member_at_urls(from, to_id) {
                 self.refuse_other_cluster(time, from, other);
             }
             return;
         };
-        let from_id = self.members[usize::from(from)].id;
         let source = ActorId::Member(from);
         let target = ActorId::Member(to);
         if self.in_different_clusters(from, to) {
             return self.refuse_other_cluster(time, from, to);
         }
-        let is_there = (!self.has_network() || self.peer_by_url(from, to_id) == Some(to))
-            && self.try_connect_peers(time, from, to);
+        let is_there = reached.is_some() && self.try_connect_peers(time, from, to);
         let delivery = if is_there {
             self.network.send_to_peer(time, source, target, label.kind)
         } else {
@@ -163,7 +176,12 @@ impl World {
     /// rafthttp checks the cluster id of every connection and rejects other clusters.
     fn refuse_other_cluster(&mut self, time: Micros, from: u16, to: u16) {
         let slot = &mut self.members[usize::from(to)];
-        if slot.mismatched_peers.insert(from) {
+        let logged_us = slot.mismatched_peers.get(&from).copied();
+        if logged_us.is_some_and(|logged_us| time < logged_us + MISMATCH_LOG_INTERVAL_US) {
+            return;
+        }
+        slot.mismatched_peers.insert(from, time);
+        if logged_us.is_none() {
             let name = slot.name.clone();
             let other = &self.members[usize::from(from)];
             let theirs = other.cluster_id;
@@ -173,8 +191,9 @@ impl World {
                 other.name
             );
             self.log.record_action(time, &name, &text);
-            self.log_cluster_id_mismatch(time, from, to);
         }
+        // The refusal takes a round trip, so it follows the lines about the message itself.
+        self.log_cluster_id_mismatch(time + self.options.network.latency_us, from, to);
     }
 
     /// Logs a cluster id mismatch on both sides.
@@ -280,12 +299,24 @@ impl World {
             self.drop_call(host, host_call, on, socket);
             return None;
         }
+        let at = time + 2 * self.options.network.latency_us;
         let Some(target) = listener.filter(|_| verdict != Some(Verdict::Reject)) else {
-            let refused = HostInput::Refused { call: host_call };
-            let at = time + 2 * self.options.network.latency_us;
-            self.queue.push(at, Some(source), Event::Host(refused));
+            self.queue.push(at, Some(source), Event::Host(HostInput::Refused { call: host_call }));
             return None;
         };
+        if let ActorId::Member(member) = target
+            && self.members[usize::from(member)].open_files.state.is_read_only
+            && question.method == proto::method::maintenance::DEFRAGMENT
+        {
+            let text = "not in this lab: defragmenting a database that its member cannot replace";
+            let result = Err(Status::new(proto::Code::Unimplemented, text));
+            self.queue.push(
+                at,
+                Some(source),
+                Event::Host(HostInput::Reply { call: host_call, result }),
+            );
+            return None;
+        }
         if let (ActorId::Member(member), Some((_, socket))) = (target, reached) {
             let slot = &self.members[usize::from(member)];
             slot.sockets.set_listener_metadata(socket, &mut question.metadata);
@@ -427,14 +458,17 @@ impl World {
     }
 
     /// The listener at a socket on a machine: a member (running or not) or a program of the host. A
-    /// member's metrics and peer listeners take only HTTP, its handshakes and bare connections.
+    /// member's metrics listeners, and since 3.6 its peer listeners, take only HTTP, its handshakes
+    /// and bare connections.
     fn listener_at(&self, machine: u16, socket: Socket, is_http: bool) -> Option<ActorId> {
         // Another member may have taken over a stopped member's port.
         let serves = |slot: &MemberSlot| {
             let accepts = |own: &Socket| own.hears(socket);
             slot.machine == machine
                 && (slot.sockets.clients.iter().any(accepts)
-                    || is_http && slot.sockets.all().any(accepts))
+                    || is_http && slot.sockets.all().any(accepts)
+                    || slot.config.profile <= Profile::V3_5
+                        && slot.sockets.peers.iter().any(accepts))
         };
         let all = || (0..).zip(&self.members).filter(|(_, slot)| serves(slot));
         let alive = all().find(|(_, slot)| slot.process.is_alive());

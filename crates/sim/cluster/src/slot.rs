@@ -128,8 +128,9 @@ pub(crate) struct MemberSlot {
     pub(crate) remotes: BTreeMap<u64, Vec<String>>,
     pub(crate) cluster_id: u64,
     pub(crate) cluster_version: ClusterVersion,
-    /// Members of other clusters whose messages it refused since its start.
-    pub(crate) mismatched_peers: std::collections::BTreeSet<u16>,
+    /// Members of other clusters whose messages it refused since its start, and when it last
+    /// logged that.
+    pub(crate) mismatched_peers: BTreeMap<u16, Micros>,
     /// Path of its data directory on its machine. Empty if none was set.
     pub(crate) data_dir: String,
     /// Changes that programs made to its data directory while it was running.

@@ -145,8 +145,7 @@ pub struct World {
     pub(crate) hosts: Vec<HostSlot>,
     /// Data directories that no member uses now.
     pub(crate) data_dirs: BTreeMap<DirKey, Disk>,
-    /// The separate WAL directory of a data directory (`--wal-dir`).
-    pub(crate) wal_dirs: BTreeMap<DirKey, String>,
+    pub(crate) closed_files: BTreeMap<DirKey, crate::open_files::ClosedFiles>,
     pub(crate) calls: BTreeMap<CallId, OpenCall>,
     /// The same calls by (host, the host's own number).
     pub(crate) host_calls: BTreeMap<(u16, u64), CallId>,
@@ -197,7 +196,7 @@ impl World {
             members: Vec::new(),
             hosts: Vec::new(),
             data_dirs: BTreeMap::new(),
-            wal_dirs: BTreeMap::new(),
+            closed_files: BTreeMap::new(),
             calls: BTreeMap::new(),
             host_calls: BTreeMap::new(),
             next_call: 0,

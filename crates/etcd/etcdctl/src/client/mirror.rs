@@ -3,7 +3,7 @@
 
 use bytes::Bytes;
 use proto::etcdserverpb::{RangeRequest, RangeResponse, WatchCreateRequest};
-use proto::method;
+use proto::{Profile, Release, method};
 
 use super::{Client, ClientError, Deadline, Retry, get, with_prefix};
 
@@ -27,10 +27,16 @@ impl<'c, 'a> Syncer<'c, 'a> {
         client: &'c Client<'a>,
         prefix: Bytes,
         revision: i64,
+        release: Release,
     ) -> Result<Self, ClientError> {
         let mut syncer = Syncer { client, prefix, revision, next_key: None };
         if revision == 0 {
-            let head = get(client, &Bytes::from_static(ANY_KEY)).await?.header;
+            // Since 3.5.3 the key is the prefix, so that permission on the prefix is enough.
+            let reads_prefix = release >= Release { profile: Profile::V3_5, patch: 3 }
+                && !syncer.prefix.is_empty();
+            let key =
+                if reads_prefix { syncer.prefix.clone() } else { Bytes::from_static(ANY_KEY) };
+            let head = get(client, &key).await?.header;
             syncer.revision = head.unwrap_or_default().revision;
         }
         syncer.next_key = Some(syncer.range().0);

@@ -100,6 +100,11 @@ impl<'c, 'a> Watcher<'c, 'a> {
         id
     }
 
+    /// The number of watches that were started after this one.
+    pub(crate) fn later_watches(&self, id: WatchId) -> u64 {
+        (self.state.borrow().next_id - id.0 - 1) as u64
+    }
+
     /// Cancels a watch.
     pub(crate) fn cancel(&self, id: WatchId) {
         let mut state = self.state.borrow_mut();

@@ -104,7 +104,10 @@ pub(crate) async fn defrag_offline(
 
 fn rewrite_database(files: &dyn Files, path: &str, before: &bytes::Bytes) -> Result<u64, String> {
     let after = member::defragmented(before)?;
-    files.write_file(path, &after)?;
+    // The new file belongs to the user who runs the tool.
+    let temporary = format!("{path}.tmp.0");
+    files.write_private_file(&temporary, &after)?;
+    files.rename(&temporary, path).inspect_err(|_| drop(files.remove_all(&temporary)))?;
     Ok(after.len() as u64)
 }
 

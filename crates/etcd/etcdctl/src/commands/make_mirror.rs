@@ -1,6 +1,7 @@
 //! `etcdctl make-mirror DESTINATION`: puts all keys into another cluster and then every change, one
 //! transaction for a revision, until it is ended or fails.
 
+use proto::Release;
 use std::cell::Cell;
 
 use bytes::Bytes;
@@ -74,6 +75,7 @@ struct Mirror<'a> {
     prefix: Vec<u8>,
     destination_prefix: Vec<u8>,
     max_ops: usize,
+    release: Release,
     /// Keys and changes so far.
     copied: Cell<u64>,
 }
@@ -94,7 +96,15 @@ impl<'a> Mirror<'a> {
         };
         // Releases without the flag get 0, which never splits a transaction.
         let max_ops = usize::try_from(flags.int("max-txn-ops")).unwrap_or(0);
-        Ok(Mirror { destination, prefix, destination_prefix, max_ops, copied: Cell::new(0) })
+        let release = invocation.system.release();
+        Ok(Mirror {
+            destination,
+            prefix,
+            destination_prefix,
+            max_ops,
+            release,
+            copied: Cell::new(0),
+        })
     }
 
     async fn report_progress(&self, invocation: &Invocation<'_>) {
@@ -107,7 +117,8 @@ impl<'a> Mirror<'a> {
     /// Copies until an error occurs. With a start revision, the initial copy is skipped.
     async fn copy(&self, client: &Client<'_>, from_revision: i64) -> Result<(), ClientError> {
         let revision = from_revision.saturating_sub(1).max(0);
-        let mut syncer = Syncer::new(client, Bytes::from(self.prefix.clone()), revision).await?;
+        let mut syncer =
+            Syncer::new(client, Bytes::from(self.prefix.clone()), revision, self.release).await?;
         while revision == 0
             && let Some(page) = syncer.next_base_page().await?
         {

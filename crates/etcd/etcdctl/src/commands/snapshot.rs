@@ -31,7 +31,7 @@ pub(super) async fn save(mut invocation: Invocation<'_>) -> Result<(), Exit> {
     let (client, _) = invocation.client_and_printer().await?;
     let [endpoint] = client.endpoint_names() else {
         let endpoints = client.endpoint_names().join(" ");
-        return Err(Exit::bad_args(format!(
+        return Err(Exit::interrupted(format!(
             "snapshot must be requested to one selected node, not multiple [{endpoints}]"
         )));
     };

@@ -80,6 +80,10 @@ async fn print_responses(
     command: Option<Vec<String>>,
 ) -> Result<(), Exit> {
     while let Some(watched) = watcher.next(watch).await {
+        // Each watch prints from a goroutine. Of those that wake together, Go usually runs the last first.
+        if let delay_us @ 1.. = watcher.later_watches(watch) {
+            invocation.system.sleep_us(delay_us).await;
+        }
         if watched.canceled {
             let why = watched.error.as_deref().unwrap_or_default();
             invocation.print_stderr(format!("watch was canceled ({why})\n"));

@@ -40,6 +40,10 @@ fn format_reply(display: &Printer, reply: &Reply<'_>) -> String {
             .raw(
                 "Events",
                 match &watched.events {
+                    // 3.7 no longer copies the events into a slice of its own.
+                    Some(events) if events.is_empty() && display.profile >= Profile::V3_7 => {
+                        "null".to_string()
+                    }
                     Some(events) => encode_array(events.iter().map(format_event).collect()),
                     None => "null".to_string(),
                 },

@@ -155,7 +155,7 @@ async fn read_database(process: &Process, name: &str) -> Result<Vec<u8>, String>
     let path = process.absolute_path(name);
     // Like bbolt, wait for the lock of a running member.
     if !process.files().is_dir(&path) {
-        process.kernel.until_data_dir_unlocked(&path).await;
+        process.kernel.until_unlocked(&path).await;
     }
     process.kernel.fetch_data_dirs(std::slice::from_ref(&path)).await;
     process.files().read(&path).map_err(|why| match why {

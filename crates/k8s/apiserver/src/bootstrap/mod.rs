@@ -36,6 +36,7 @@ const FLOW_MANAGER: &str = "api-priority-and-fairness-config-producer-v1";
 const FLOW_STATUS_MANAGER: &str = "api-priority-and-fairness-config-consumer-v1";
 const CIDR_STATUS_MANAGER: &str = "kubernetes-service-cidr-controller";
 const NAMESPACES: [&str; 4] = ["kube-system", "kube-public", "default", "kube-node-lease"];
+const NAMESPACES_INTERVAL_US: u64 = 60_000_000;
 /// The number of concurrent writes.
 const CONCURRENCY: usize = 24;
 /// The cluster IP of the `kubernetes` service.
@@ -62,12 +63,7 @@ pub(crate) async fn ensure_objects(server: &Rc<Server>, port: u16, trusted: Valu
         "metadata": { "name": "kubernetes" },
         "spec": { "cidrs": [built_in::RANGE] },
     });
-    let namespaces = NAMESPACES.map(|name| {
-        (
-            APISERVER_MANAGER,
-            json!({ "apiVersion": "v1", "kind": "Namespace", "metadata": { "name": name } }),
-        )
-    });
+    let namespaces = NAMESPACES.map(|name| (APISERVER_MANAGER, namespace_object(name)));
     let levels = roles::objects_of_kind("PriorityLevelConfiguration")
         .into_iter()
         .map(|it| (FLOW_MANAGER, it));
@@ -93,6 +89,31 @@ pub(crate) async fn ensure_objects(server: &Rc<Server>, port: u16, trusted: Valu
         .chain(rules);
     create_all(server, rest.collect()).await;
     create_all(server, identity_objects(server, port)).await;
+}
+
+fn namespace_object(name: &str) -> Value {
+    json!({ "apiVersion": "v1", "kind": "Namespace", "metadata": { "name": name } })
+}
+
+/// Creates missing system namespaces every minute (`controller/systemnamespaces`).
+pub(crate) async fn keep_system_namespaces(server: Rc<Server>) {
+    loop {
+        server.kernel.sleep_us(NAMESPACES_INTERVAL_US).await;
+        let Some(resource) = server.registry.get("", "v1", "namespaces") else { return };
+        for name in NAMESPACES {
+            let place = ObjectRef {
+                server: &server,
+                resource: &resource,
+                namespace: None,
+                name,
+                subresource: "",
+            };
+            let is_cached = resource.cache.get(&place.key()).is_some();
+            if !is_cached && place.get().await.is_err_and(|status| status.code == 404) {
+                create(&server, APISERVER_MANAGER, namespace_object(name)).await;
+            }
+        }
+    }
 }
 
 /// Interleaves the lists.

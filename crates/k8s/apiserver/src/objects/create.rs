@@ -64,6 +64,25 @@ impl ObjectRef<'_> {
         Err(Status::new(403, "Forbidden", message))
     }
 
+    /// Rejects changes to an object whose namespace is gone. It can still be deleted.
+    pub(super) async fn check_namespace_for_update(&self) -> Outcome<()> {
+        let all = self.server.registry.get("", "v1", "namespaces");
+        let (Some(resource), Some(name)) = (all, self.namespace) else { return Ok(()) };
+        let place = ObjectRef {
+            server: self.server,
+            resource: &resource,
+            namespace: None,
+            name,
+            subresource: "",
+        };
+        if resource.cache.get(&place.key()).is_some() {
+            return Ok(());
+        }
+        // A missing object is reported first.
+        self.read_from_etcd().await?;
+        place.get().await.map(drop)
+    }
+
     /// The cached namespace, after a short wait if it is missing. `None` if etcd must be asked.
     async fn cached_namespace(&self) -> Option<Value> {
         let cache = &self.resource.cache;

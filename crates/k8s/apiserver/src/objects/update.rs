@@ -139,6 +139,7 @@ impl ObjectRef<'_> {
         request: &Request,
         body: Value,
     ) -> Outcome<(Value, Vec<String>)> {
+        self.check_namespace_for_update().await?;
         if self.subresource == "scale" {
             let scaled = self.update_scale(request, |scale| {
                 *scale = body.clone();
@@ -156,6 +157,7 @@ impl ObjectRef<'_> {
         if kind == APPLY_CONTENT_TYPE {
             return self.apply(request).await;
         }
+        self.check_namespace_for_update().await?;
         let typed = self.resource.kind();
         let is_strategic = kind == "application/strategic-merge-patch+json";
         let is_list = match kind {
@@ -211,7 +213,11 @@ impl ObjectRef<'_> {
             let (object, _) = self.decode_body(request, object)?;
             self.prepare_update(request, before, object)
         });
-        match changed.await {
+        let changed = match self.check_namespace_for_update().await {
+            Ok(()) => changed.await,
+            Err(status) => Err(status),
+        };
+        match changed {
             Err(status) if status.reason == "NotFound" => {
                 let mut object = config.clone();
                 self.init_metadata(&mut object);

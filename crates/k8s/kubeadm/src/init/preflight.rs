@@ -96,7 +96,7 @@ impl<'c> Checks<'c> {
     async fn check_dir_empty(&mut self, path: &str) -> Outcome {
         let full = self.context.process.absolute_path(path);
         self.context.process.kernel.fetch_data_dirs(std::slice::from_ref(&full)).await;
-        if !self.context.process.files().list(&full).is_empty() {
+        if self.context.process.files().list(&full).is_ok_and(|names| !names.is_empty()) {
             let name = format!("DirAvailable-{}", path.replace('/', "-"));
             self.add_error(&name, &format!("{path} is not empty")).await?;
         }

@@ -117,7 +117,7 @@ impl Bench {
     }
 
     pub(super) fn remove(&self, path: &str) {
-        self.machine.remove_all(path.as_bytes()).unwrap();
+        self.machine.kernel().files().remove_all(path.as_bytes()).unwrap();
     }
 
     pub(super) fn mode(&self, path: &str) -> u32 {

@@ -117,13 +117,13 @@ async fn copy_to_pod(context: &Context, file: &str, to: &FileSpec<'_>) -> Outcom
 fn archive_entries(context: &Context, top: &ByteString, name: &str) -> Outcome<Vec<Entry>> {
     let files = context.process.files();
     let failed = |error| Failure::Text(format!("open {top}: {}", go_error(error)));
-    let mut all = vec![(top.clone(), files.node(top).map_err(failed)?)];
-    all.extend(files.descendants(top));
+    let all: Vec<_> =
+        posix::Walk::new(files, top, true).nodes().collect::<Result<_, _>>().map_err(failed)?;
     let mut entries = Vec::new();
     for (path, node) in &all {
         let mut stored = [name.as_bytes(), &path[top.len()..]].concat();
         let bytes = match node.kind {
-            Kind::Directory if !files.list(path).is_empty() => continue,
+            Kind::Directory if !files.list(path).map_err(failed)?.is_empty() => continue,
             Kind::Directory => {
                 stored.push(b'/');
                 None

@@ -27,14 +27,19 @@ pub(super) async fn copy_from_pipe(
         }
         while let Some(end) = rest.iter().position(|byte| *byte == b'\n') {
             let line: Vec<u8> = rest.drain(..=end).collect();
-            let time = posix::format_date(kernel.wall_us(), "%Y-%m-%dT%H:%M:%S.%NZ");
-            let _ = log.write(&[format!("{time} {stream} F ").as_bytes(), &line].concat()).await;
+            let _ = log.write(&format_line(&**kernel, stream, &line)).await;
         }
         trim(&mut file.borrow_mut().bytes);
         if is_over {
             return;
         }
     }
+}
+
+/// A line of the log, in the CRI's format.
+pub(super) fn format_line(kernel: &dyn Kernel, stream: &str, line: &[u8]) -> Vec<u8> {
+    let time = posix::format_date(kernel.wall_us(), "%Y-%m-%dT%H:%M:%S.%NZ");
+    [format!("{time} {stream} F ").as_bytes(), line].concat()
 }
 
 fn trim(log: &mut Vec<u8>) {

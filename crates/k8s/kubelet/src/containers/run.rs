@@ -5,8 +5,8 @@ use std::rc::Rc;
 
 use executor::pipe;
 use posix::{
-    ContainerRoot, DEFAULT_PATH, Env, Fd, Io, Kernel, Mount, Proc, Process, ProcessFuture,
-    ProgramFile, User, path,
+    ContainerRoot, DEFAULT_PATH, DENIED, Env, Fd, Io, Kernel, Kind, Mount, NOT_FOUND, Proc,
+    Process, ProcessFuture, ProgramFile, SpawnError, User, path,
 };
 
 use super::images::ImageContents;
@@ -19,18 +19,26 @@ const DIRS: &str = "/etc /home /opt /root /run /srv /tmp /usr/bin /usr/local/bin
 const RUN_MODE: u32 = 0o755;
 /// The exit code when runc cannot start the process.
 const NOT_STARTED: i32 = 128;
+/// The exit code when `execve` fails.
+const NOT_EXECUTED: i32 = 255;
 
-/// There is no such program in the container.
-pub(crate) struct ExecutableNotFound(String);
+/// Why a container cannot run a command.
+pub(crate) struct ExecError {
+    word: String,
+    cause: SpawnError,
+}
 
-impl ExecutableNotFound {
+impl ExecError {
     /// runc's error message.
     pub(crate) fn text(&self) -> String {
-        let word = &self.0;
-        if word.contains('/') {
-            format!("exec: \"{word}\": stat {word}: no such file or directory")
-        } else {
-            format!("exec: \"{word}\": executable file not found in $PATH")
+        let word = &self.word;
+        match self.cause {
+            SpawnError::Exec(error) => format!("exec {word}: {}", error.to_lowercase()),
+            SpawnError::Path(DENIED) => format!("exec: \"{word}\": permission denied"),
+            _ if word.contains('/') => {
+                format!("exec: \"{word}\": stat {word}: no such file or directory")
+            }
+            _ => format!("exec: \"{word}\": executable file not found in $PATH"),
         }
     }
 }
@@ -64,6 +72,19 @@ pub(crate) fn start(
     };
     let words = container.config.argv.clone();
     let running = match container_process(kernel, &container, &words, proc) {
+        // runc has reported success by the time that it calls `execve`.
+        Err(error @ ExecError { cause: SpawnError::Exec(_), .. }) => {
+            let line = log::format_line(&**kernel, "stderr", (error.text() + "\n").as_bytes());
+            let _ = files.write(&container.log, &line, User::ROOT);
+            let finished_us = kernel.wall_us();
+            *container.state.get_mut() = State::Exited {
+                code: NOT_EXECUTED,
+                finished_us,
+                reason: "Error",
+                message: String::new(),
+            };
+            None
+        }
         Err(missing) => {
             let message = format!(
                 "failed to create containerd task: failed to create shim task: OCI runtime create failed: runc create \
@@ -94,7 +115,7 @@ fn supervise(
     container: &Rc<Container>,
     mut process: Process,
 ) {
-    let Ok(posix::Kind::File(file)) = kernel.files().create(&container.log, User::ROOT) else {
+    let Ok(Kind::File(file)) = kernel.files().create(&container.log, User::ROOT) else {
         return;
     };
     for (fd, stream) in [(1, "stdout"), (2, "stderr")] {
@@ -148,7 +169,7 @@ pub(crate) fn exec(
     kernel: &Rc<dyn Kernel>,
     container: &Container,
     words: &[String],
-) -> Result<Process, ExecutableNotFound> {
+) -> Result<Process, ExecError> {
     container_process(kernel, container, words, kernel.add_process(container.pid, None))
 }
 
@@ -157,14 +178,10 @@ fn container_process(
     container: &Container,
     words: &[String],
     proc: Rc<Proc>,
-) -> Result<Process, ExecutableNotFound> {
+) -> Result<Process, ExecError> {
     let config = &container.config;
     let first = words.first().map(String::as_str).unwrap_or_default();
-    if !config.image.has_executable(first) {
-        // Release the process table entry.
-        drop(proc.run_main(Box::pin(async { NOT_STARTED })));
-        return Err(ExecutableNotFound(first.into()));
-    }
+
     let inside = kernel.as_container(container.root.clone()).as_user(config.user);
     let inside = inside.with_attributes(config.attributes.clone());
     let home = if config.user.is_root() { "/root" } else { "/" };
@@ -172,7 +189,7 @@ fn container_process(
         .map(|(name, value)| (name.to_string(), value.into()))
         .into();
     env.extend(config.env.clone());
-    Ok(Process {
+    let process = Process {
         args: words.iter().map(|word| word.as_str().into()).collect(),
         env,
         cwd: if config.cwd.is_empty() { "/".into() } else { config.cwd.as_str().into() },
@@ -181,7 +198,39 @@ fn container_process(
         kernel: inside,
         proc,
         depth: 0,
-    })
+    };
+    match check_executable(&process, config, first) {
+        Ok(()) => Ok(process),
+        Err(cause) => {
+            // Release the process table entry.
+            drop(process.proc.run_main(Box::pin(async { NOT_STARTED })));
+            Err(ExecError { word: first.into(), cause })
+        }
+    }
+}
+
+/// An image is not unpacked, so its programs have no files. Those in volumes do.
+fn check_executable(
+    process: &Process,
+    config: &ContainerConfig,
+    word: &str,
+) -> Result<(), SpawnError> {
+    let located = process.kernel.programs().locate(&*process.kernel, &process.search_path(), word);
+    let path = process.absolute_path(located.as_deref().unwrap_or(word));
+    let is_named = located.is_some() || word.contains('/');
+    let Some(Kind::File(file)) = process.files().kind(&path).ok().filter(|_| is_named) else {
+        return config.image.has_executable(word).then_some(()).ok_or(SpawnError::NotInPath);
+    };
+    process.kernel.programs().check_startable(process)?;
+    let bytes = &file.borrow().bytes;
+    let line = bytes.strip_prefix(b"#!").and_then(|text| text.split(|byte| *byte == b'\n').next());
+    let line = String::from_utf8_lossy(line.unwrap_or_default());
+    match line.split_whitespace().find(|word| !word.ends_with("/env")) {
+        Some(interpreter) if !config.image.has_executable(interpreter) => {
+            Err(SpawnError::Exec(NOT_FOUND))
+        }
+        _ => Ok(()),
+    }
 }
 
 /// Builds the container's root filesystem and mounts.
@@ -228,7 +277,7 @@ pub(crate) async fn stop(
     container: &Container,
     grace_us: u64,
 ) {
-    kernel.signal(container.pid, posix::SIGTERM);
+    let _ = kernel.signal(container.pid, posix::SIGTERM);
     let until_us = kernel.now_us().saturating_add(grace_us);
     let mut timer = std::pin::pin!(kernel.clock().sleep_until_us(until_us));
     let mut is_late = false;

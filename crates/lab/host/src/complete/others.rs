@@ -33,7 +33,7 @@ pub(super) fn complete_path(
     let (above, name_prefix) = typed.text.split_at(cut);
     let directory =
         path::normalise(state.names.cwd.as_bytes(), if above.is_empty() { "." } else { above });
-    for name in to_strings(&state.files.list(&directory)) {
+    for name in to_strings(&state.files.list(&directory).unwrap_or_default()) {
         if name.starts_with('.') && !name_prefix.starts_with('.') {
             continue;
         }

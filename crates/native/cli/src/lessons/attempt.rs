@@ -51,8 +51,7 @@ pub(super) fn run(matches: &ArgMatches) -> Result<u8> {
         let at = text.steps.iter().position(|step| step.id == name);
         at.ok_or_else(|| format!("lesson {id} has no step '{name}'"))
     })?;
-    let script = std::io::read_to_string(std::io::stdin())
-        .map_err(|error| format!("standard input: {error}"))?;
+    let script = crate::input::read_text(None)?;
     let lines: Vec<String> = script.lines().map(String::from).collect();
     let outcome = try_step(compiled, at, &lines)?;
     if outcome.is_incomplete {

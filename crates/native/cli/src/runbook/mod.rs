@@ -74,7 +74,7 @@ struct Totals {
 pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
     let mut totals = Totals::default();
     for file in args::values(matches, "files") {
-        let text = std::fs::read_to_string(&file).map_err(|error| format!("{file}: {error}"))?;
+        let text = crate::input::read_text(Some(file.as_ref()))?;
         let blocks = find_blocks(text.trim_start_matches('\u{feff}'));
         let records = run_blocks(matches, &blocks)?;
         for (block, id) in blocks.iter().zip(1..) {

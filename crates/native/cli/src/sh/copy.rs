@@ -27,8 +27,8 @@ impl Copies {
                 Some((file, target)) if !(has_drive && file.len() == 1) => (file, target),
                 _ => (value.as_str(), ""),
             };
-            let bytes =
-                std::fs::read(file).map_err(|error| format!("--copy-in {file}: {error}"))?;
+            let bytes = crate::input::read_file(file, posix::limits::FILES.max)
+                .map_err(|error| format!("--copy-in {error}"))?;
             let is_dir = target.is_empty() || target.ends_with('/');
             let name = if is_dir { file_name(file) } else { "" };
             copies.inputs.push((format!("{target}{name}"), bytes));

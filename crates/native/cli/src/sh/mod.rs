@@ -12,7 +12,7 @@ mod prompt;
 mod syntax;
 
 use std::cell::RefCell;
-use std::io::{IsTerminal, Read};
+use std::io::IsTerminal;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
@@ -134,15 +134,11 @@ fn start_scene(name: &str, terminal: bool) -> Result<Session> {
 
 /// Reads a script from a file, or from standard input if there is none or it is `-`.
 fn read_script(file: Option<&Path>) -> Result<String, String> {
-    let (name, bytes) = match file.filter(|path| *path != Path::new("-")) {
-        Some(path) => (path.display().to_string(), std::fs::read(path)),
-        None => {
-            let mut bytes = Vec::new();
-            ("standard input".into(), std::io::stdin().read_to_end(&mut bytes).map(|_| bytes))
-        }
-    };
-    String::from_utf8(bytes.map_err(|error| format!("{name}: {error}"))?).map_err(|_| {
-        format!("{name}: the script is not valid UTF-8; use --copy-in for binary data")
+    crate::input::read_text(file.filter(|path| *path != Path::new("-"))).map_err(|error| {
+        error.replace(
+            crate::input::NOT_TEXT,
+            "the script is not valid UTF-8; use --copy-in for binary data",
+        )
     })
 }
 

@@ -4,7 +4,7 @@ use std::fs::{self, File};
 use std::io;
 use std::path::{Path, PathBuf};
 
-use etcdmain::{DataDirError, PurgeFailure};
+use etcdmain::PurgeFailure;
 use member::DiskFile;
 use transport::file_lock::try_lock;
 use transport::os::{decode_path, make_private_dirs, path_error};
@@ -67,25 +67,24 @@ impl DataDir {
     }
 
     /// Creates the directory if it is missing, and returns whether it was (`fileutil.TouchDirAll`).
-    pub(crate) fn create(&self) -> Result<bool, DataDirError> {
+    pub(crate) fn create(&self) -> Result<bool, String> {
         let is_new = !self.root.exists();
         for (dir, label) in [(self.root.clone(), "data"), (self.root.join("member"), "member")] {
-            let failed = |error| {
-                DataDirError::Directory(format!("cannot access {label} directory: {error}"))
-            };
+            let failed = |error| format!("cannot access {label} directory: {error}");
             make_private_dirs(&dir).map_err(|error| failed(path_error("mkdir", &dir, &error)))?;
             let probe = dir.join(".touch");
             fs::write(&probe, "").map_err(|error| failed(path_error("open", &probe, &error)))?;
             let _ = fs::remove_file(probe);
         }
         let snap = self.snap_dir();
-        make_private_dirs(&snap)
-            .map_err(|_| DataDirError::Snapshots(snap.display().to_string()))?;
+        make_private_dirs(&snap).map_err(|error| {
+            format!("create snapshot directory error: {}", path_error("mkdir", &snap, &error))
+        })?;
         Ok(is_new)
     }
 
     /// `None` while another process uses the directory.
-    pub(crate) fn try_lock(&self) -> Result<Option<Locks>, DataDirError> {
+    pub(crate) fn try_lock(&self) -> Result<Option<Locks>, String> {
         let directory = File::open(self.snap_dir()).ok();
         if !directory.as_ref().is_none_or(try_lock) {
             return Ok(None);
@@ -93,7 +92,8 @@ impl DataDir {
         let db = match File::options().read(true).write(true).open(self.db_path()) {
             Ok(file) => Some(file),
             Err(error) if error.kind() == io::ErrorKind::PermissionDenied => {
-                return Err(DataDirError::Database(self.db_path().display().to_string()));
+                let error = path_error("open", &self.db_path(), &error);
+                return Err(format!("failed to open database: {error}"));
             }
             Err(_) => None,
         };

@@ -1,6 +1,6 @@
 //! `:`, `true`, `false`, `cd`, `pwd`, `exit`, `return`, `break`, `continue`, `let`.
 
-use posix::{ByteString, Io, Kind, NOT_DIRECTORY, decode_lossless, encode_lossless, path};
+use posix::{ByteString, Io, decode_lossless, encode_lossless, path};
 
 use super::{Invocation, print_text};
 use crate::arith;
@@ -85,10 +85,7 @@ fn search_cdpath(shell: &Shell, old: &ByteString, target: &str) -> (ByteString, 
 
 /// Changes the working directory.
 pub(super) fn change_dir(shell: &mut Shell, path: ByteString) -> Result<(), &'static str> {
-    match shell.kernel.files().kind(&path)? {
-        Kind::Directory => {}
-        _ => return Err(NOT_DIRECTORY),
-    }
+    shell.kernel.files().enter(&path)?;
     let old = encode_lossless(&shell.cwd);
     shell.set_var("OLDPWD", old);
     shell.set_var("PWD", encode_lossless(&path));

@@ -20,7 +20,8 @@ pub(super) async fn exec(shell: &mut Shell, call: Invocation, io: &Io) -> RunRes
     shell.exec = true;
     let startable = shell.kernel.programs().check_startable(&shell.new_process(words.clone(), io));
     shell.exec = !prompt;
-    if let Err(why) = startable {
+    // The shell runs such a file as a script, or says why it cannot.
+    if let Some(why) = startable.err().filter(|why| !matches!(why, SpawnError::Exec(_))) {
         let status = report_start_error(shell, &words[0], why, io).await;
         return if prompt { Ok(status) } else { Err(Flow::Exit(status)) };
     }
@@ -46,7 +47,7 @@ async fn report_start_error(shell: &Shell, name: &str, why: SpawnError, io: &Io)
             shell.print_error(io, text).await;
             126
         }
-        SpawnError::Path(error) => {
+        SpawnError::Path(error) | SpawnError::Exec(error) => {
             let path = path::normalise(&shell.cwd, name);
             shell.print_error(io, format!("{path}: {error}")).await;
             127

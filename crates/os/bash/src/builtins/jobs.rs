@@ -139,7 +139,7 @@ pub(super) async fn fg(shell: &mut Shell, call: Invocation, io: &Io) -> RunResul
         Err(status) => return Ok(status),
     };
     print_text(io, &format!("{}\n", job.text)).await?;
-    shell.kernel.processes().signal_group(ProcessGroup::Job(job.pid), SIGCONT);
+    let _ = shell.kernel.processes().signal_group(ProcessGroup::Job(job.pid), SIGCONT);
     let end = job.wait().await;
     reap_job(shell, &job, end);
     Ok(end.status())
@@ -150,7 +150,7 @@ pub(super) async fn bg(shell: &mut Shell, call: Invocation, io: &Io) -> RunResul
         Ok(job) => job,
         Err(status) => return Ok(status),
     };
-    shell.kernel.processes().signal_group(ProcessGroup::Job(job.pid), SIGCONT);
+    let _ = shell.kernel.processes().signal_group(ProcessGroup::Job(job.pid), SIGCONT);
     print_text(io, &format!("[{}]+ {} &\n", job.number, job.text)).await?;
     Ok(0)
 }
@@ -317,7 +317,7 @@ async fn list_signals(shell: &Shell, words: &[String], io: &Io) -> RunResult {
     Ok(status)
 }
 
-/// Signals a job, group or process. Returns an error message if it does not exist.
+/// Signals a job, group or process. Returns the error message, if any.
 fn send_signal(shell: &Shell, word: &str, number: i32) -> Option<String> {
     let table = shell.kernel.processes();
     let (sent, pid) = if word.starts_with('%') {
@@ -330,5 +330,5 @@ fn send_signal(shell: &Shell, word: &str, number: i32) -> Option<String> {
     } else {
         return Some(format!("{word}: arguments must be process or job IDs"));
     };
-    (!sent).then(|| format!("({pid}) - No such process"))
+    sent.err().map(|error| format!("({pid}) - {error}"))
 }

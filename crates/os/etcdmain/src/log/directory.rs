@@ -3,7 +3,7 @@
 use golang::quote::quote_for_log as json_string;
 use posix::Exit;
 
-use super::{FatalSource, Log, STACK_TRACE};
+use super::{Log, STACK_TRACE};
 
 impl Log<'_> {
     /// Logs why the data directory cannot be listed.
@@ -63,66 +63,6 @@ impl Log<'_> {
             [("error", json_string(&failure.error)), ("stacktrace", json_string(STACK_TRACE))];
         self.write_zap("fatal", false, &place, &text, &fields).await
     }
-
-    /// Logs the panic of `backend.New`, and exits with Go's status for a panic.
-    async fn database_denied(&self, path: &str) -> Result<(), Exit> {
-        let error = format!("open {path}: permission denied");
-        if self.is_capnslog() {
-            self.write_capnslog(
-                'C',
-                "mvcc/backend",
-                &format!("cannot open database at {path} ({error})"),
-            )
-            .await?;
-            return Err(Exit(2));
-        }
-        let fields = [
-            ("path", json_string(path)),
-            ("error", json_string(&error)),
-            ("stacktrace", json_string(STACK_TRACE)),
-        ];
-        self.write_zap(
-            "panic",
-            false,
-            "backend/backend.go:189",
-            "failed to open database",
-            &fields,
-        )
-        .await?;
-        Err(Exit(2))
-    }
-
-    /// Logs why a directory is not writable.
-    pub async fn dir_not_writable(&self, error: &DataDirError) -> Result<(), Exit> {
-        if let DataDirError::Database(path) = error {
-            return self.database_denied(path).await;
-        }
-        let DataDirError::Snapshots(path) = error else {
-            let DataDirError::Directory(text) = error else { return Ok(()) };
-            return self.fatal(FatalSource::Start, text).await;
-        };
-        let error = format!("mkdir {path}: permission denied");
-        if self.is_capnslog() {
-            let text = format!("create snapshot directory error: {error}");
-            return self.write_capnslog('C', "etcdserver", &text).await;
-        }
-        let fields = [
-            ("path", json_string(path)),
-            ("error", json_string(&error)),
-            ("stacktrace", json_string(STACK_TRACE)),
-        ];
-        let text = "failed to create snapshot directory";
-        self.write_zap("fatal", false, "etcdserver/server.go:358", text, &fields).await
-    }
-}
-
-/// Why etcd cannot write to its data directory.
-pub enum DataDirError {
-    Directory(String),
-    /// Up to 3.5, the snapshot directory is checked last.
-    Snapshots(String),
-    /// The database belongs to another user, as after a start with `sudo`.
-    Database(String),
 }
 
 /// A directory that the periodic purge of old files cannot read.

@@ -26,7 +26,31 @@ struct Failure {
     callers: [&'static str; 3],
 }
 
-const FAILURES: [Failure; 9] = [
+const SNAP_DIR_ERROR: &str = "create snapshot directory error: ";
+
+const FAILURES: [Failure; 11] = [
+    Failure {
+        prefix: SNAP_DIR_ERROR,
+        level: "fatal",
+        message: Some("failed to create snapshot directory"),
+        package: "etcdserver",
+        callers: [
+            "etcdserver/server.go:358",
+            "etcdserver/bootstrap.go:216",
+            "etcdserver/bootstrap.go:216",
+        ],
+    },
+    Failure {
+        prefix: "create wal error: ",
+        level: "panic",
+        message: Some("failed to create WAL"),
+        package: "etcdserver",
+        callers: [
+            "etcdserver/raft.go:434",
+            "etcdserver/bootstrap.go:694",
+            "etcdserver/bootstrap.go:694",
+        ],
+    },
     Failure {
         prefix: "recovering backend from snapshot error: ",
         level: "panic",
@@ -137,6 +161,10 @@ impl Log<'_> {
         } else {
             let mut fields = Vec::new();
             fields.extend(is_database.then(|| ("path", json_string(&self.db))));
+            let snap_dir = self.db.trim_end_matches("/db");
+            fields.extend(
+                (failure.prefix == SNAP_DIR_ERROR).then(|| ("path", json_string(snap_dir))),
+            );
             fields.extend(failure.message.map(|_| ("error", json_string(error))));
             fields.push(("stacktrace", json_string(STACK_TRACE)));
             let [v3_5, v3_6, v3_7] = failure.callers;

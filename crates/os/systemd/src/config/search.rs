@@ -30,7 +30,7 @@ impl SourceFile {
 }
 
 pub(crate) fn list_dir(files: &dyn Files, directory: &str) -> Vec<String> {
-    files.list(directory.as_bytes()).into_iter().map(ByteString::into_text).collect()
+    files.list(directory.as_bytes()).into_iter().flatten().map(ByteString::into_text).collect()
 }
 
 /// The unit's name, and its template's if it is an instance.

@@ -83,7 +83,9 @@ pub(crate) fn has_work(manager: &Manager) -> bool {
         || manager.cached_unit(UNIT).is_some_and(|unit| unit.active_state().is_up());
     let is_edited =
         || files.read(SYSTEM_TABLE.as_bytes()).is_ok_and(|it| it != STOCK_TABLE.as_bytes());
-    let has_files = || DIRECTORIES.iter().any(|it| !files.list(it.as_bytes()).is_empty());
+    let has_files = || {
+        DIRECTORIES.iter().any(|it| files.list(it.as_bytes()).is_ok_and(|names| !names.is_empty()))
+    };
     is_running && !manager.is_rebooting.get() && (has_files() || is_edited())
 }
 
@@ -183,7 +185,7 @@ async fn run_job(manager: Manager, job: Job) {
     let home = posix::path::normalise(b"/", &env["HOME"]);
     let process = Process {
         args: vec![env["SHELL"].clone(), "-c".into(), job.command.into()],
-        cwd: if kernel.files().is_dir(&home) { home } else { "/".into() },
+        cwd: if kernel.files().enter(&home).is_ok() { home } else { "/".into() },
         env,
         user: owner.user,
         io: io.with_fd(2, Fd::Writer(stdout)),

@@ -111,11 +111,14 @@ pub(crate) async fn run_parts(process: Process) -> ToolResult {
     };
     let files = process.files();
     let top = process.absolute_path(directory);
-    if let Err(why) = files.node(&top) {
-        return process.fail(1, format!("failed to open directory {directory}: {why}")).await;
-    }
+    let names = match files.list(&top) {
+        Ok(names) => names,
+        Err(why) => {
+            return process.fail(1, format!("failed to open directory {directory}: {why}")).await;
+        }
+    };
     let mut status = 0;
-    for name in files.list(&top).iter().filter(|name| is_run_parts_name(&name.text())) {
+    for name in names.iter().filter(|name| is_run_parts_name(&name.text())) {
         let script = path::join(directory, name);
         let path = process.absolute_path(&script);
         if files.is_dir(&path) || files.access(&path, posix::EXECUTE).is_err() {
@@ -123,7 +126,16 @@ pub(crate) async fn run_parts(process: Process) -> ToolResult {
         }
         if options.has('t') {
             process.print(format!("{script}\n")).await?;
-        } else if let code @ 1.. = process.child([path]).run().await.status() {
+            continue;
+        }
+        let probe = Process { args: vec![path.clone()], ..process.clone() };
+        let code = match process.kernel.programs().check_startable(&probe) {
+            Err(posix::SpawnError::Exec(why)) => {
+                process.fail(1, format!("failed to exec {script}: {why}")).await?
+            }
+            _ => process.child([path]).run().await.status(),
+        };
+        if code != 0 {
             status = process.fail(1, format!("{script} exited with return code {code}")).await?;
         }
     }

@@ -33,11 +33,11 @@ impl Manager {
         self.write_journal("", ("systemd-logind", OWN_PID), INFO, "System is rebooting.");
         self.until_stopped(&self.stop(self.units())).await;
         for (signal, wait_us) in [(SIGTERM, GRACE_US), (SIGKILL, DOWN_US)] {
-            self.kernel.signal_matching(&|proc| Some(proc.group) != exempt_group, signal);
+            let _ = self.kernel.signal_matching(&|proc| Some(proc.group) != exempt_group, signal);
             self.kernel.sleep_us(wait_us).await;
         }
         for directory in ["/run", "/tmp"] {
-            for name in self.files().list(directory.as_bytes()) {
+            for name in self.files().list(directory.as_bytes()).unwrap_or_default() {
                 let _ = self.files().remove_all(&path::join(directory, name));
             }
         }

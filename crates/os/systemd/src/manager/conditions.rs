@@ -51,7 +51,7 @@ impl Manager {
             "PathExistsGlob" => glob(files, value).iter().any(|it| files.exists(it.as_bytes())),
             "PathIsDirectory" => files.is_dir(&path),
             "PathIsSymbolicLink" => files.symlink_node(&path).is_some(),
-            "DirectoryNotEmpty" => !files.list(&path).is_empty(),
+            "DirectoryNotEmpty" => files.list(&path).is_ok_and(|names| !names.is_empty()),
             "FileNotEmpty" => file.is_some_and(|node| node.size() > 0),
             "FileIsExecutable" => file.is_some_and(|node| node.mode & 0o111 != 0),
             "Host" => posix::pattern::matches(value, self.kernel.name()),

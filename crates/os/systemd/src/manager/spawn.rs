@@ -10,8 +10,8 @@ use std::task::Poll;
 use executor::pipe;
 use posix::{
     Access, Account, Attributes, ByteString, DEFAULT_PATH, Fd, FsError, IS_DIRECTORY, Io, Kind,
-    NOT_FOUND, Proc, Process, ProcessEnd, Reader, SpawnError, User, find_account, find_group, path,
-    supplementary_groups,
+    NO_SUCH_PROCESS, NOT_FOUND, Proc, Process, ProcessEnd, Reader, SpawnError, User, Walk,
+    find_account, find_group, path, supplementary_groups,
 };
 
 use super::service::OUTPUT_FLUSH_US;
@@ -30,9 +30,6 @@ const DIRECTORIES: [(&str, &str, &str); 5] = [
     ("LogsDirectory", "/var/log", "LOGS_DIRECTORY"),
     ("ConfigurationDirectory", "/etc", "CONFIGURATION_DIRECTORY"),
 ];
-
-/// The error for an unknown user or group.
-const NO_SUCH_PROCESS: FsError = "No such process";
 
 type Variables = BTreeMap<String, String>;
 
@@ -241,11 +238,7 @@ impl Manager {
             "~" => path::normalise(b"/", &owner.home),
             directory => path::normalise(b"/", directory),
         };
-        let entered = match kernel.files().kind(&cwd) {
-            Ok(Kind::Directory) => kernel.files().access(&cwd, posix::EXECUTE),
-            other => other.and(Err(posix::NOT_DIRECTORY)),
-        };
-        match entered {
+        match kernel.files().enter(&cwd) {
             Ok(()) => {}
             Err(_) if wanted.starts_with('-') => cwd = "/".into(),
             Err(why) => {
@@ -274,6 +267,13 @@ impl Manager {
             Ok(()) => return Ok(process),
             Err(SpawnError::NotInPath) => NOT_FOUND,
             Err(SpawnError::Path(why)) => why,
+            Err(SpawnError::Exec(why)) => {
+                return Err(exec_error(
+                    "EXEC",
+                    &format!("Failed to execute {}", process.name()),
+                    why,
+                ));
+            }
         };
         Err(exec_error("EXEC", &format!("Failed to locate executable {}", command.program), why))
     }
@@ -385,10 +385,9 @@ impl Manager {
                 files.make_dirs(&directory, User::ROOT)?;
                 files.set_mode(&directory, config.mode_value(&format!("{key}Mode")))?;
                 if !is_configuration && files.node(&directory)?.owner != owner {
-                    for (path, _) in files.descendants(&directory) {
-                        files.set_owner(&path, owner)?;
+                    for found in Walk::new(files, &files.real_path(&directory)?, false).nodes() {
+                        files.set_owner(&found?.0, owner)?;
                     }
-                    files.set_owner(&directory, owner)?;
                 }
                 Ok(())
             };

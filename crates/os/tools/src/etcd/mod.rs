@@ -17,8 +17,9 @@ use std::task::Poll;
 use actor::{MemberEnd, MemberEvent, MemberStart};
 use etcdmain::{FatalSource, Log};
 use member::{LogEvent, LogMessage};
-use posix::{ByteString, Exit, Process, SIGINT, SIGKILL, ToolResult, path};
+use posix::{Exit, Process, SIGINT, SIGKILL, SignalHandler, ToolResult};
 
+use directory::Directories;
 use system::ProcessSystem;
 
 /// How long etcd waits for the database lock before logging that it is waiting.
@@ -31,29 +32,20 @@ pub(super) async fn etcd(process: Process) -> ToolResult {
     let process = &process;
     let (flags, log) =
         etcdmain::configure(&system, &process.text_arguments(), &process.env_texts()).await?;
-    let dirs: Vec<ByteString> =
-        [&flags.data_dir, &flags.wal_dir].map(|dir| process.absolute_path(dir)).into();
-    process.kernel.fetch_data_dirs(&dirs).await;
+    let mut dirs = Directories::new(process, &flags);
+    dirs.fetch().await;
     if !directory::check_contents(process, &log, &flags.data_dir).await? {
         return Ok(1);
     }
     etcdmain::log_start(&log, &flags).await?;
-    let purged = directory::PurgeDirs::new(&flags.data_dir, &flags.wal_dir);
-    let mut start = etcdmain::build_member_start(&system, flags.clone());
+    let start = etcdmain::build_member_start(&system, flags.clone());
     let serving = start.flaws.serving.clone();
-    let created = match directory::create(process, &dirs[0]) {
-        Ok(created) => created,
-        Err(error) => return log.dir_not_writable(&error).await.map(|()| 1),
-    };
-    let is_new = created.is_some();
-    start.files = process.kernel.add_data_dir(&dirs[0]);
-    if let Some(wal_dir) = &start.wal_dir {
-        let _ = directory::create(process, wal_dir.as_bytes());
-        start.wal_files = process.kernel.add_data_dir(wal_dir.as_bytes());
-    }
     let running = report::register(process, flags.clone());
     loop {
-        let (end, caught) = run_member(process, start.clone(), &log, &running, &purged).await?;
+        if let Err(reason) = dirs.open() {
+            return log.fatal(FatalSource::Start, &reason).await.map(|()| 1);
+        }
+        let (end, caught) = run_member(process, start.clone(), &log, &running, &dirs).await?;
         return match (end, caught) {
             (MemberEnd::Killed, _) => process.proc.die_by_signal(SIGKILL).await,
             (_, Some(signal)) => {
@@ -61,25 +53,22 @@ pub(super) async fn etcd(process: Process) -> ToolResult {
                 process.proc.die_by_signal(signal).await
             }
             (MemberEnd::Locked, None) => {
-                let db = path::join(&dirs[0], "member/snap/db");
+                dirs.undo(false);
+                let db = dirs.database();
                 process.kernel.sleep_us(LOCK_WARNING_US).await;
                 log.database_locked(&db.text()).await?;
-                process.kernel.until_data_dir_unlocked(&db).await;
-                // The first attempt has stored them, and they are outdated by now.
-                (start.files, start.wal_files) = (None, None);
+                process.kernel.until_unlocked(&db).await;
                 continue;
             }
             // It stopped without a signal, so it was removed from the cluster.
             (MemberEnd::Stopped { .. }, None) => log.member_removed().await.map(|()| 0),
             (MemberEnd::Unbound { reason }, None) => {
-                // etcd fails before it creates the data directory, so undo that.
-                if let Some(created) = created {
-                    let _ = process.files().remove_all(&created);
-                }
+                dirs.undo(false);
                 log.fatal(FatalSource::Start, &reason).await.map(|()| 1)
             }
             (MemberEnd::Unfounded { reason }, None) => {
-                log.bootstrap_failed(&reason, is_new).await.map(|()| 1)
+                dirs.undo(true);
+                log.bootstrap_failed(&reason, dirs.has_created_data_dir()).await.map(|()| 1)
             }
             (MemberEnd::Failed { reason }, None) => {
                 let is_serving = serving.as_ref() == Some(&reason);
@@ -96,17 +85,18 @@ async fn run_member(
     start: MemberStart,
     log: &Log<'_>,
     running: &RunningEtcd,
-    purged: &directory::PurgeDirs,
+    dirs: &Directories<'_>,
 ) -> Result<(MemberEnd, Option<i32>), Exit> {
     let flags = &running.flags;
-    let signals = process.proc.catch_signals();
+    // etcd installs its handler only when it is ready. Until then, a signal kills it.
+    let mut signals: Option<SignalHandler> = None;
     let mut member = process.kernel.start_member(start);
     let mut caught = None;
     let mut purge_failure = None;
-    let mut purges = std::pin::pin!(purged.wait_for_failure(process));
+    let mut purges = std::pin::pin!(dirs.wait_for_purge_failure());
     loop {
         let next = std::future::poll_fn(|cx| {
-            while let Poll::Ready(signal) = signals.poll_next(cx) {
+            while let Some(Poll::Ready(signal)) = signals.as_ref().map(|it| it.poll_next(cx)) {
                 if caught.replace(signal).is_none() {
                     member.stop();
                     let name = if signal == SIGINT { "interrupt" } else { "terminated" };
@@ -117,11 +107,13 @@ async fn run_member(
             if let Poll::Ready(member_event) = member.poll_event(cx) {
                 return Poll::Ready(Err(member_event));
             }
-            if let Poll::Ready(failure) = purges.as_mut().poll(cx) {
-                purge_failure = Some(failure);
-                return Poll::Ready(Ok(MemberEnd::Killed));
+            if let Poll::Ready(end) = Pin::new(&mut member).poll(cx) {
+                return Poll::Ready(Ok(end));
             }
-            Pin::new(&mut member).poll(cx).map(Ok)
+            purges.as_mut().poll(cx).map(|failure| {
+                purge_failure = Some(failure);
+                Ok(MemberEnd::Killed)
+            })
         })
         .await;
         if let Some(failure) = &purge_failure {
@@ -135,14 +127,20 @@ async fn run_member(
                 log.server_shutdown(flags, false).await?;
             }
             Err(MemberEvent::Log(event)) if event.message == LogMessage::Defragmented => {
+                member.replace_database();
                 // The values are the size before, the size in use and the size afterwards.
                 if let Some(size_bytes) = event.values.get(2).and_then(|it| it.parse().ok()) {
                     running.measured_size.set((process.kernel.now_us(), size_bytes));
                 }
                 log.write_member_event(&MemberEvent::Log(event)).await?;
             }
+            Err(MemberEvent::Log(event)) if event.message == LogMessage::SnapshotApplied => {
+                member.replace_database();
+                log.write_member_event(&MemberEvent::Log(event)).await?;
+            }
             Err(MemberEvent::Ready { id, cluster_id }) => {
                 log.ready_to_serve(flags, id, cluster_id).await?;
+                signals.get_or_insert_with(|| process.proc.catch_signals());
                 process.proc.notify_ready();
             }
             Err(member_event) => log.write_member_event(&member_event).await?,

@@ -1,6 +1,6 @@
 //! `chmod`. A mode may begin with a dash, so it is taken out before the options are read.
 
-use posix::{ByteString, Kind, Node, Options, Process, ToolResult, flag, value};
+use posix::{ByteString, Kind, Node, Options, Process, ToolResult, Visit, Walk, flag, value};
 
 use crate::files::stat::format_mode;
 
@@ -61,28 +61,27 @@ pub(super) async fn chmod(process: Process) -> ToolResult {
         return Ok(1);
     }
     let mut status = 0;
-    for name in &operands {
-        let path = process.locate(name).await;
-        let node = match process.files().node(&path) {
-            Ok(node) => node,
-            Err(error) => {
-                if !options.has('f') {
-                    process.fail(1, format!("cannot access '{name}': {error}")).await?;
+    for operand in &operands {
+        let mut walk = Walk::new(process.files(), &process.locate(operand).await, true);
+        while let Some(entry) = walk.next() {
+            let name = entry.name(operand);
+            let path = entry.path;
+            let node = match entry.visit {
+                Visit::Node(Node { kind: Kind::Link(_), .. }) | Visit::DirEnd(_) => continue,
+                Visit::Node(node) => Ok(node),
+                Visit::Unreadable(error) => Err(format!("cannot read directory '{name}': {error}")),
+                Visit::Inaccessible(error) => Err(format!("cannot access '{name}': {error}")),
+            };
+            let node = match node {
+                Ok(node) => node,
+                Err(error) => {
+                    status = if options.has('f') { 1 } else { process.fail(1, error).await? };
+                    continue;
                 }
-                status = 1;
-                continue;
+            };
+            if !options.has('R') {
+                walk.skip_entries();
             }
-        };
-        let mut all = vec![(path.clone(), name.clone(), node)];
-        if options.has('R') {
-            let below = process.files().descendants(&path).into_iter();
-            let below = below.filter(|(_, node)| !matches!(node.kind, Kind::Link(_)));
-            all.extend(below.map(|(below, node)| {
-                let shown = [name.as_ref(), &below[path.len()..]].concat();
-                (below, shown.into(), node)
-            }));
-        }
-        for (path, name, node) in all {
             let is_folder = matches!(node.kind, Kind::Directory);
             let Some(mode) = apply_mode(&mode, node.mode, is_folder) else { continue };
             if let Err(error) = process.files().set_mode(&path, mode) {

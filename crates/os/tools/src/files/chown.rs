@@ -1,8 +1,8 @@
 //! `chown` and `chgrp`.
 
 use posix::{
-    Files, Options, Process, ToolResult, User, find_account, find_group, flag, group_name,
-    user_name,
+    Files, Kind, Node, Options, Process, ToolResult, User, Visit, Walk, find_account, find_group,
+    flag, group_name, user_name,
 };
 
 use crate::operands::report_missing_operand;
@@ -71,29 +71,30 @@ pub(super) async fn chown(process: Process) -> ToolResult {
         let follows = !options.has('h') && !options.has('R') || name.ends_with(b"/");
         let top = process.locate(name).await;
         let top = if follows { files.real_path(&top).unwrap_or(top) } else { top };
-        let link = files.symlink_node(&top);
-        let below =
-            if options.has('R') && link.is_none() { files.descendants(&top) } else { Vec::new() };
-        let mut all: Vec<_> =
-            below.into_iter().rev().map(|(path, node)| (path, Ok(node))).collect();
-        all.push((top.clone(), link.map_or_else(|| files.node(&top), Ok)));
-        for (path, node) in all {
-            let rest = String::from_utf8_lossy(&path[top.len()..]).into_owned();
-            let shown = if rest.is_empty() {
-                name.to_string()
-            } else {
-                format!("{}{rest}", name.text().trim_end_matches('/'))
+        let mut walk = Walk::new(files, &top, follows);
+        while let Some(entry) = walk.next() {
+            let shown = entry.name(name);
+            let path = entry.path;
+            let node = match entry.visit {
+                // A directory comes last, so that its old owner can still descend.
+                Visit::Node(Node { kind: Kind::Directory, .. }) if options.has('R') => continue,
+                Visit::Node(node) | Visit::DirEnd(node) => Ok(node),
+                Visit::Unreadable(error) => {
+                    Err(format!("cannot read directory '{shown}': {error}"))
+                }
+                Visit::Inaccessible(error) => Err(format!("cannot access '{shown}': {error}")),
             };
-            let changed = node
-                .map_err(|error| format!("cannot access '{shown}': {error}"))
-                .and_then(|node| {
-                    let new = User {
-                        id: id.unwrap_or(node.owner.id),
-                        group: group.unwrap_or(node.owner.group),
-                    };
-                    let set = files.set_owner(&path, new).map(|()| (node.owner, new));
-                    set.map_err(|error| format!("changing {subject} of '{shown}': {error}"))
-                });
+            if !options.has('R') {
+                walk.skip_entries();
+            }
+            let changed = node.and_then(|node| {
+                let new = User {
+                    id: id.unwrap_or(node.owner.id),
+                    group: group.unwrap_or(node.owner.group),
+                };
+                let set = files.set_owner(&path, new).map(|()| (node.owner, new));
+                set.map_err(|error| format!("changing {subject} of '{shown}': {error}"))
+            });
             match changed {
                 Ok((old, new)) if old != new && (options.has('v') || options.has('c')) => {
                     let old = describe(old);

@@ -132,20 +132,30 @@ impl Copier<'_> {
             Ok(node) => node,
             Err(error) => return Ok(Err(format!("cannot stat '{source}': {error}"))),
         };
-        let is_new = !files.exists(&to);
         let is_directory = matches!(node.kind, Kind::Directory);
+        // Only a regular file is written through a link.
+        let is_through = matches!(node.kind, Kind::File(_) | Kind::Device(_))
+            || target.ends_with(b"/")
+            || target.ends_with(b"/.");
+        let existing = if is_through { files.node(&to) } else { files.own_node(&to) };
+        let is_new = existing.is_err();
+        let is_onto_directory = existing.is_ok_and(|node| matches!(node.kind, Kind::Directory));
         let real = |path: &ByteString| files.real_path(path).unwrap_or_else(|_| path.clone());
         Ok(match &node.kind {
             Kind::Directory if !self.is_recursive() => {
                 Err(format!("-r not specified; omitting directory '{source}'"))
             }
             kind if from == to || !matches!(kind, Kind::Link(_)) && real(&from) == real(&to) => {
-                Err(format!("'{source}' and '{target}' are the same file"))
+                match self.options.has('n') {
+                    true => Ok(false),
+                    false => Err(format!("'{source}' and '{target}' are the same file")),
+                }
             }
             Kind::Directory if path::is_within(&real(&to), &real(&from)) => {
                 Err(format!("cannot copy a directory, '{source}', into itself, '{target}'"))
             }
-            _ if !is_new && files.is_dir(&to) != is_directory => Err(if is_directory {
+            _ if !is_new && !is_directory && self.options.has('n') => Ok(false),
+            _ if !is_new && is_onto_directory != is_directory => Err(if is_directory {
                 format!("cannot overwrite non-directory '{target}' with directory '{source}'")
             } else {
                 format!("cannot overwrite directory '{target}' with non-directory")
@@ -153,22 +163,20 @@ impl Copier<'_> {
             Kind::Directory => {
                 let created = if is_new { files.make_dir(&to, process.user) } else { Ok(()) };
                 let created = created.map_err(|error| cannot_create("directory", error));
-                let read = || {
-                    files
-                        .open_for_read(&from)
-                        .map_err(|error| format!("cannot access '{source}': {error}"))
+                let mut read = || {
+                    directories.push((to.clone(), node.clone(), is_new));
+                    files.list(&from).map_err(|error| format!("cannot access '{source}': {error}"))
                 };
-                created.and_then(|()| read()).map(|_| {
+                created.and_then(|()| read()).map(|names| {
                     let inside = |name: &ByteString, own: &ByteString| {
                         path::join(name.strip_suffix(b"/").unwrap_or(name), own)
                     };
-                    let names = files.list(&from).into_iter().rev();
-                    left.extend(names.map(|own| Entry {
+                    left.extend(names.into_iter().rev().map(|own| Entry {
                         source: inside(source, &own),
                         target: inside(target, &own),
                         depth: depth + 1,
                     }));
-                    directories.push((to, node.clone(), is_new));
+
                     is_new
                 })
             }
@@ -185,6 +193,9 @@ impl Copier<'_> {
                     .map(|()| true)
                     .map_err(|error| cannot_create("symbolic link", error))
             }
+            _ if is_new && files.symlink_node(&to).is_some() => {
+                Err(format!("not writing through dangling symlink '{target}'"))
+            }
             _ if is_new && target.ends_with(b"/") => {
                 Err(cannot_create("regular file", posix::NOT_DIRECTORY))
             }
@@ -192,7 +203,8 @@ impl Copier<'_> {
                 Err(error) => Err(format!("cannot open '{source}' for reading: {error}")),
                 Ok(bytes) => {
                     let is_replaced = self.options.has('f')
-                        && files.access(&to, posix::WRITE).is_err()
+                        && !is_new
+                        && files.create(&to, process.user).is_err()
                         && files.remove_file(&to).is_ok();
                     let written = files.write(&to, &bytes, process.user);
                     written.map_err(|error| cannot_create("regular file", error)).map(|()| {

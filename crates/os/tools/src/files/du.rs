@@ -1,6 +1,6 @@
 //! `du`.
 
-use posix::{Kind, Node, Options, Process, ToolResult, flag, path, value};
+use posix::{Kind, Node, Options, Process, ToolResult, Visit, Walk, flag, value};
 
 use crate::human::format_size;
 
@@ -61,39 +61,38 @@ pub(super) async fn du(process: Process) -> ToolResult {
     for name in names {
         let path = process.locate(&name).await;
         let follows = name.ends_with(b"/") || matches!(options.last_of("DHP"), Some('D' | 'H'));
-        let link = process.files().symlink_node(&path).filter(|_| !follows);
-        let node = match link.map_or_else(|| process.files().node(&path), Ok) {
-            Ok(node) => node,
-            Err(error) => {
-                process.fail(1, format!("cannot access '{name}': {error}")).await?;
-                status = 1;
-                continue;
-            }
-        };
-        let total = |path: &[u8], node: &Node| {
-            let is_directory = matches!(node.kind, Kind::Directory);
-            let below = if is_directory { process.files().descendants(path) } else { Vec::new() };
-            cost(node) + below.iter().map(|(_, node)| cost(node)).sum::<usize>()
-        };
-        let mut rows = Vec::new();
-        if depth_max > 0 && matches!(node.kind, Kind::Directory) {
-            let stem = name.text().trim_end_matches('/').to_string();
-            for (below, node) in process.files().descendants(&path) {
-                let rest = below[path.len()..].strip_prefix(b"/").unwrap_or(&below[path.len()..]);
-                let depth = rest.iter().filter(|byte| **byte == b'/').count() + 1;
-                let is_shown = options.has('a') || matches!(node.kind, Kind::Directory);
-                if is_shown && depth <= depth_max {
-                    rows.push((total(&below, &node), path::join(&stem, rest)));
+        // The size so far of each directory on the way, after that of all operands.
+        let mut sizes = vec![sum];
+        for entry in Walk::new(process.files(), &path, follows) {
+            let name = entry.name(&name);
+            let is_shown = entry.depth <= depth_max;
+            let (bytes, is_shown) = match entry.visit {
+                Visit::Node(node @ Node { kind: Kind::Directory, .. }) => {
+                    sizes.push(cost(&node));
+                    continue;
                 }
+                Visit::Node(node) => {
+                    (cost(&node), entry.depth == 0 || is_shown && options.has('a'))
+                }
+                Visit::DirEnd(_) => (sizes.pop().unwrap_or(0), is_shown),
+                Visit::Unreadable(error) => {
+                    status =
+                        process.fail(1, format!("cannot read directory '{name}': {error}")).await?;
+                    (sizes.pop().unwrap_or(0), is_shown)
+                }
+                Visit::Inaccessible(error) => {
+                    status = process.fail(1, format!("cannot access '{name}': {error}")).await?;
+                    continue;
+                }
+            };
+            if let Some(size) = sizes.last_mut() {
+                *size += bytes;
             }
-            rows.reverse();
+            if is_shown {
+                process.print(format!("{}\t{name}{end}", shown(bytes))).await?;
+            }
         }
-        let whole = total(&path, &node);
-        sum += whole;
-        rows.push((whole, name));
-        for (bytes, name) in rows {
-            process.print(format!("{}\t{name}{end}", shown(bytes))).await?;
-        }
+        sum = sizes[0];
     }
     if options.has('c') {
         process.print(format!("{}\ttotal{end}", shown(sum))).await?;

@@ -2,6 +2,7 @@
 
 use posix::regex::{Dialect, compile};
 use posix::{Exit, Files, Kind, Node, Process, ProcessEnd, ToolResult, format_date, pattern};
+use posix::{Visit, Walk};
 
 use crate::date_parser;
 use crate::files::chown::{group_id, user_id};
@@ -414,39 +415,32 @@ impl Search<'_> {
     async fn walk(&mut self, start: &str, settings: &Settings, expr: &Expr) -> Result<(), Exit> {
         let path = self.process.locate(start.as_bytes()).await;
         let follows = settings.follows_operands || start.ends_with(['/', '.']);
-        let link = self.process.files().symlink_node(&path).filter(|_| !follows);
-        let below =
-            if link.is_none() { self.process.files().descendants(&path) } else { Vec::new() };
-        let node = match link.map_or_else(|| self.process.files().node(&path), Ok) {
-            Ok(node) => node,
-            Err(error) => {
-                self.process.fail(1, format!("‘{start}’: {error}")).await?;
-                self.status = 1;
-                return Ok(());
-            }
-        };
-        let mut found = vec![(0, start.to_string(), node)];
-        let cut = if path == "/" { 1 } else { path.len() + 1 };
-        let stem = start.trim_end_matches('/');
-        found.extend(below.into_iter().map(|(below, node)| {
-            let rest = String::from_utf8_lossy(&below[cut..]);
-            (rest.matches('/').count() + 1, format!("{stem}/{rest}"), node)
-        }));
-        if settings.contents_first {
-            found.reverse();
-        }
-        let mut pruned: Option<String> = None;
-        for (depth, shown, node) in found {
-            self.process.kernel.charge_step().await;
-            let deep = settings.depth_max.is_some_and(|depth_max| depth > depth_max);
-            let hidden = pruned.as_ref().is_some_and(|above| shown.starts_with(above));
-            if self.quits || deep || hidden || depth < settings.depth_min {
-                continue;
-            }
+        let process = self.process;
+        let mut walk = Walk::new(process.files(), &path, follows);
+        while let Some(entry) = walk.next().filter(|_| !self.quits) {
+            process.kernel.charge_step().await;
+            let shown = entry.name(start.as_bytes()).into_text();
+            let is_deepest = settings.depth_max.is_some_and(|depth_max| entry.depth >= depth_max);
+            let node = match entry.visit {
+                Visit::Node(Node { kind: Kind::Directory, .. })
+                    if settings.contents_first && !is_deepest =>
+                {
+                    continue;
+                }
+                Visit::Node(node) => node,
+                Visit::DirEnd(node) if settings.contents_first => node,
+                Visit::DirEnd(_) => continue,
+                Visit::Unreadable(error) | Visit::Inaccessible(error) => {
+                    self.status = process.fail(1, format!("‘{shown}’: {error}")).await?;
+                    continue;
+                }
+            };
             self.prunes = false;
-            self.evaluate(expr, &shown, &node).await?;
-            if self.prunes && !settings.contents_first {
-                pruned = Some(format!("{shown}/"));
+            if entry.depth >= settings.depth_min {
+                self.evaluate(expr, &shown, &node).await?;
+            }
+            if is_deepest || self.prunes {
+                walk.skip_entries();
             }
         }
         Ok(())
@@ -506,7 +500,10 @@ impl Search<'_> {
             Test::Kinds(kinds) => kinds.contains(type_letter(node)),
             Test::Empty => match &node.kind {
                 Kind::File(file) => file.borrow().bytes.is_empty(),
-                Kind::Directory => process.files().list(&process.absolute_path(shown)).is_empty(),
+                Kind::Directory => process
+                    .files()
+                    .list(&process.absolute_path(shown))
+                    .is_ok_and(|names| names.is_empty()),
                 Kind::Device(_) | Kind::Link(_) => false,
             },
             Test::Size(bound, unit) => bound.matches((node.size() as u64).div_ceil(*unit)),

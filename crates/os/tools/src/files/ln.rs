@@ -1,6 +1,6 @@
 //! `ln -s`. Hard links are not supported.
 
-use posix::{Options, Process, ToolResult, flag, path};
+use posix::{Kind, Options, Process, ToolResult, flag, path};
 
 pub(super) const LN: Options = Options::new(&[
     flag('s', "symbolic"),
@@ -27,23 +27,42 @@ pub(super) async fn ln(process: Process) -> ToolResult {
     let (targets, last) =
         if targets.is_empty() { (&options.operands[..1], &here[0]) } else { (targets, last) };
     let place = process.absolute_path(last);
-    let is_itself = options.has('T') || options.has('n') && files.symlink_node(&place).is_some();
+    let has_slash = last.ends_with(b"/");
+    let is_itself =
+        options.has('T') || options.has('n') && !has_slash && files.symlink_node(&place).is_some();
     let into = files.is_dir(&place) && !is_itself;
     if targets.len() > 1 && !into {
         return process.fail(1, format!("target '{last}': Not a directory")).await;
     }
     let mut status = 0;
     for target in targets {
-        let name = path::file_name(target);
+        let name = path::file_name(target.strip_suffix(b"/").unwrap_or(target));
         let (path, shown) = if into {
             (path::join(&place, name), path::join(last, name))
         } else {
             (place.clone(), last.clone())
         };
-        if options.has('f') {
-            let _ = files.remove_file(&path);
-        }
-        match files.make_symlink(&path, target, process.user) {
+        let created = match files.own_node(&path) {
+            Err(error) if has_slash && !into => Err(error),
+            Ok(_) if has_slash && !into => Err(posix::EXISTS),
+            Ok(node) if options.has('f') => {
+                let is_same = !matches!(node.kind, Kind::Link(_))
+                    && files.real_path(&process.absolute_path(target)) == files.real_path(&path);
+                let refusal = match node.kind {
+                    Kind::Directory => Some(format!("{shown}: cannot overwrite directory")),
+                    _ => is_same.then(|| format!("'{target}' and '{shown}' are the same file")),
+                };
+                if let Some(text) = refusal {
+                    status = process.fail(1, text).await?;
+                    continue;
+                }
+                files
+                    .remove_file(&path)
+                    .and_then(|()| files.make_symlink(&path, target, process.user))
+            }
+            _ => files.make_symlink(&path, target, process.user),
+        };
+        match created {
             Ok(()) if options.has('v') => {
                 process.print(format!("'{shown}' -> '{target}'\n")).await?
             }

@@ -1,7 +1,7 @@
 //! `ls`, with one name per line as when writing to a pipe. Left out: columns and colours.
 
 use posix::{
-    ByteString, Exit, Files, Kind, Node, Options, ParsedArgs, Process, ToolResult, flag,
+    ByteString, Exit, Files, FsError, Kind, Node, Options, ParsedArgs, Process, ToolResult, flag,
     format_date, optional_value, path, value,
 };
 
@@ -42,13 +42,12 @@ pub(super) const LS: Options = Options::new(&[
     flag('U', ""),
     flag('v', ""),
     flag('X', ""),
-    // There are no columns or colours, operands that are links are followed, and names are not
-    // quoted.
+    flag('L', "dereference"),
+    flag('H', "dereference-command-line"),
+    // There are no columns or colours, and names are not quoted.
     flag('1', "").ignored(),
     optional_value('c', "color").long_only().ignored(),
     flag('k', "kibibytes").ignored(),
-    flag('L', "dereference").ignored(),
-    flag('H', "dereference-command-line").ignored(),
     flag('N', "literal").ignored(),
 ])
 .with_unsupported(
@@ -81,7 +80,16 @@ pub(super) async fn ls(process: Process) -> ToolResult {
     let mut plain = Vec::new();
     let mut directories = Vec::new();
     for name in names {
-        let node = process.files().node(&process.locate(&name).await);
+        let path = process.locate(&name).await;
+        // A link is shown itself in these formats, or if it leads nowhere.
+        let follows = name.ends_with(b"/") || options.last_of("LH").is_some();
+        let shows_link =
+            is_long(&options) || options.last_of("dF").is_some() || !process.files().exists(&path);
+        let node = if shows_link && !follows {
+            process.files().own_node(&path)
+        } else {
+            process.files().node(&path)
+        };
         match node {
             Ok(node) if matches!(node.kind, Kind::Directory) && !options.has('d') => {
                 directories.push(Entry { name, node });
@@ -101,12 +109,37 @@ pub(super) async fn ls(process: Process) -> ToolResult {
     // A stack, so the directories are in reverse order.
     let mut left: Vec<ByteString> = directories.into_iter().rev().map(|entry| entry.name).collect();
     while let Some(name) = left.pop() {
+        // Trouble with an operand is serious, and trouble further down is minor.
+        let severity =
+            if options.operands.is_empty() && name == "." || options.operands.contains(&name) {
+                2
+            } else {
+                1
+            };
+        let names = match process.files().list(&process.absolute_path(&name)) {
+            Ok(names) => names,
+            Err(error) => {
+                process.fail(2, format!("cannot open directory '{name}': {error}")).await?;
+                status = status.max(severity);
+                continue;
+            }
+        };
         if many {
             let gap = if is_first { "" } else { "\n" };
             process.print([gap.as_bytes(), &name, b":\n"].concat()).await?;
         }
         is_first = false;
-        let mut entries = read_entries(&process, &options, &name);
+        let mut entries = Vec::new();
+        for (own, node) in read_entries(&process, &options, &name, names) {
+            match node {
+                Ok(node) => entries.push(Entry { name: own, node }),
+                Err(error) => {
+                    let path = path::join(name.strip_suffix(b"/").unwrap_or(&name), own);
+                    process.fail(1, format!("cannot access '{path}': {error}")).await?;
+                    status = status.max(1);
+                }
+            }
+        }
         sort(&options, &mut entries);
         if is_long(&options) || options.has('s') {
             let blocks: usize = entries.iter().map(|entry| block_count(&entry.node)).sum();
@@ -137,9 +170,13 @@ fn block_count(node: &Node) -> usize {
     node.size().div_ceil(4096) * 4
 }
 
-fn read_entries(process: &Process, options: &ParsedArgs, name: &ByteString) -> Vec<Entry> {
+fn read_entries(
+    process: &Process,
+    options: &ParsedArgs,
+    name: &ByteString,
+    mut names: Vec<ByteString>,
+) -> Vec<(ByteString, Result<Node, FsError>)> {
     let directory = process.absolute_path(name);
-    let mut names = process.files().list(&directory);
     if !options.has('a') && !options.has('A') {
         names.retain(|name| !name.starts_with(b"."));
     } else if options.last_of("aA") == Some('a') {
@@ -150,10 +187,10 @@ fn read_entries(process: &Process, options: &ParsedArgs, name: &ByteString) -> V
     }
     let files = process.files();
     let node = |name: &ByteString| {
-        let path = path::normalise(&directory, name);
-        files.symlink_node(&path).filter(|_| !options.has('L')).or_else(|| files.node(&path).ok())
+        let path = files.absolute(&directory, name);
+        if options.has('L') { files.node(&path) } else { files.own_node(&path) }
     };
-    names.into_iter().filter_map(|name| Some(Entry { node: node(&name)?, name })).collect()
+    names.into_iter().map(|name| (name.clone(), node(&name))).collect()
 }
 
 fn sort(options: &ParsedArgs, entries: &mut [Entry]) {

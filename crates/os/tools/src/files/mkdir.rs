@@ -1,7 +1,6 @@
 //! `mkdir` and `rmdir`.
 
-use posix::path::ancestors;
-use posix::{ByteString, Options, Process, ToolResult, flag, value};
+use posix::{ByteString, EXISTS, NOT_DIRECTORY, Options, Process, ToolResult, flag, value};
 
 use crate::files::chmod::apply_mode;
 use crate::operands::report_missing_operand;
@@ -32,32 +31,28 @@ pub(super) async fn mkdir(process: Process) -> ToolResult {
     };
     let mut status = 0;
     for name in &options.operands {
-        let path = process.absolute_path(name);
         let files = process.files();
-        let mut new: Vec<ByteString> =
-            ancestors(&path).filter(|path| !files.exists(path)).map(ByteString::from).collect();
-        new.reverse();
-        if !files.exists(&path) {
-            new.push(path.clone());
-        }
-        let created = if options.has('p') {
-            files.make_dirs(&path, process.user)
-        } else {
-            files.make_dir(&path, process.user)
-        };
-        if let Err(error) = created {
-            process.fail(1, format!("cannot create directory ‘{name}’: {error}")).await?;
-            status = 1;
-            continue;
-        }
-        if let Some(mode) = mode.filter(|_| !new.is_empty()) {
-            let _ = process.files().set_mode(&path, mode);
-        }
-        if options.has('v') {
-            for created in new {
-                // As typed, up to the part that was made.
-                let cut = path.len() - created.len();
-                let shown = &name.text()[..name.len().saturating_sub(cut)];
+        let slashes = (1..name.len()).filter(|at| name[*at] == b'/' && options.has('p'));
+        let last = name.text().trim_end_matches('/').len();
+        for end in slashes.filter(|at| *at < last).chain([name.len()]) {
+            let shown = ByteString::from(&name[..end]);
+            let is_last = end == name.len();
+            let path =
+                process.absolute_path(&name[..if is_last { last.max(1).min(end) } else { end }]);
+            if options.has('p') && files.is_dir(&path) {
+                continue;
+            }
+            if let Err(error) = files.make_dir(&path, process.user) {
+                let is_file = error == EXISTS && !is_last && files.exists(&path);
+                let error = if is_file { NOT_DIRECTORY } else { error };
+                status =
+                    process.fail(1, format!("cannot create directory ‘{shown}’: {error}")).await?;
+                break;
+            }
+            if let Some(mode) = mode.filter(|_| is_last) {
+                let _ = files.set_mode(&path, mode);
+            }
+            if options.has('v') {
                 process.print(format!("mkdir: created directory '{shown}'\n")).await?;
             }
         }

@@ -1,6 +1,10 @@
 //! `rm`. Left out: interactive prompts.
 
-use posix::{Kind, NOT_FOUND, Options, Process, ToolResult, flag};
+use posix::path::is_within;
+use posix::{
+    ByteString, IS_DIRECTORY, Kind, NOT_DIRECTORY, NOT_FOUND, Node, Options, ParsedArgs, Process,
+    ToolResult, Visit, Walk, flag,
+};
 
 use crate::operands::report_missing_operand;
 
@@ -21,59 +25,67 @@ pub(super) async fn rm(process: Process) -> ToolResult {
     if options.operands.is_empty() && !options.has('f') {
         return report_missing_operand(&process, "operand").await;
     }
-    let all = options.has('r') || options.has('R');
-    let force = options.has('f');
     let mut status = 0;
     for name in &options.operands {
-        let path = process.absolute_path(name);
-        let last =
-            name.text().trim_end_matches('/').rsplit('/').next().unwrap_or_default().to_string();
-        if [".", ".."].contains(&&*last) {
-            process
-                .fail(1, format!("refusing to remove '.' or '..' directory: skipping '{name}'"))
-                .await?;
-            status = 1;
-            continue;
-        }
-        // Remove a link itself, not its target.
-        let kind = match process.files().symlink_node(&path) {
-            Some(link) => Ok(link.kind),
-            None => process.files().kind(&path),
+        status |= remove(&process, &options, name).await?;
+    }
+    Ok(status)
+}
+
+async fn remove(process: &Process, options: &ParsedArgs, operand: &ByteString) -> ToolResult {
+    let files = process.files();
+    let is_recursive = options.last_of("rR").is_some();
+    let top = process.locate(operand).await;
+    let text = operand.text();
+    if is_recursive && matches!(text.trim_end_matches('/').rsplit('/').next(), Some("." | "..")) {
+        let text = format!("refusing to remove '.' or '..' directory: skipping '{operand}'");
+        return process.fail(1, text).await;
+    }
+    if is_recursive && top == "/" && !operand.is_empty() {
+        process.fail(1, "it is dangerous to operate recursively on '/'").await?;
+        return process.fail(1, "use --no-preserve-root to override this failsafe").await;
+    }
+    // With a slash, a link stands for its directory, which is emptied but cannot be removed.
+    let has_slash = operand.ends_with(b"/");
+    let mut walk = Walk::new(files, &top, has_slash);
+    let mut kept: Option<ByteString> = None;
+    while let Some(entry) = walk.next() {
+        let (kind, removed) = match entry.visit {
+            _ if operand.is_empty() => {
+                walk.skip_entries();
+                ("", Err(NOT_FOUND))
+            }
+            Visit::Node(Node { kind: Kind::Directory, .. }) if is_recursive => continue,
+            Visit::Node(Node { kind: Kind::Directory, .. }) => {
+                walk.skip_entries();
+                let removed =
+                    if options.has('d') { files.remove_dir(&top) } else { Err(IS_DIRECTORY) };
+                ("directory ", removed)
+            }
+            Visit::Node(_) if has_slash && entry.depth == 0 => ("", Err(NOT_DIRECTORY)),
+            Visit::Node(_) => ("", files.remove_file(&entry.path)),
+            // The entry that keeps it from being empty was reported.
+            Visit::DirEnd(_) if kept.as_ref().is_some_and(|it| is_within(it, &entry.path)) => {
+                continue;
+            }
+            Visit::DirEnd(_) => ("directory ", files.remove_dir(&entry.path)),
+            Visit::Unreadable(error) => {
+                ("directory ", files.remove_dir(&entry.path).or(Err(error)))
+            }
+            Visit::Inaccessible(error) => ("", Err(error)),
         };
-        let is_folder = matches!(kind, Ok(Kind::Directory));
-        let mut gone = Vec::new();
-        if options.has('v') && all && is_folder {
-            let below = process.files().descendants(&path).into_iter().rev();
-            gone.extend(below.map(|(below, node)| {
-                let dir = if matches!(node.kind, Kind::Directory) { "directory " } else { "" };
-                format!("removed {dir}'{name}{}'\n", String::from_utf8_lossy(&below[path.len()..]))
-            }));
-        }
-        if is_folder && all && *path == *b"/" {
-            status = process.fail(1, "it is dangerous to operate recursively on '/'").await?;
-            process.fail(1, "use --no-preserve-root to override this failsafe").await?;
-            continue;
-        }
-        let removed = match (all, is_folder && options.has('d')) {
-            (true, _) => process.files().remove_all(&path),
-            (_, true) => process.files().remove_dir(&path),
-            _ => process.files().remove_file(&path),
-        };
+        let name = entry.name(operand);
         match removed {
             Ok(()) if options.has('v') => {
-                gone.push(format!(
-                    "removed {}'{name}'\n",
-                    if is_folder { "directory " } else { "" }
-                ));
-                process.print(gone.concat()).await?;
+                process.print(format!("removed {kind}'{name}'\n")).await?
             }
             Ok(()) => {}
-            Err(NOT_FOUND) if force => {}
+            Err(NOT_FOUND | NOT_DIRECTORY) if options.has('f') => {}
             Err(error) => {
                 process.fail(1, format!("cannot remove '{name}': {error}")).await?;
-                status = 1;
+                kept = Some(entry.path);
             }
         }
     }
-    Ok(status)
+    Ok(kept.is_some().into())
 }

@@ -50,8 +50,8 @@ pub(super) async fn env(mut process: Process) -> ToolResult {
     }
     if let Some(dir) = options.value_bytes('C') {
         let path = process.absolute_path(dir);
-        if !process.files().is_dir(&path) {
-            let text = format!("cannot change directory to '{dir}': No such file or directory");
+        if let Err(error) = process.files().enter(&path) {
+            let text = format!("cannot change directory to '{dir}': {error}");
             return process.fail(125, text).await;
         }
         process.cwd = path;

@@ -111,11 +111,16 @@ pub(super) async fn pgrep(process: Process) -> ToolResult {
         None => {}
     }
     let mut rows = Vec::new();
+    let mut refused = 0;
     for proc in &found {
         let pid = proc.pid;
         let program = proc.program_name();
         if kills {
-            process.kernel.signal(pid, signal);
+            if let Err(error) = process.kernel.signal(pid, signal) {
+                process.fail(1, format!("killing pid {pid} failed: {error}")).await?;
+                refused += 1;
+                continue;
+            }
             rows.extend(has('e').then(|| format!("{program} killed (pid {pid})")));
         } else if has('a') {
             rows.push(format!("{pid} {}", proc.command_line()));
@@ -132,5 +137,5 @@ pub(super) async fn pgrep(process: Process) -> ToolResult {
         let gap = options.value('d').unwrap_or("\n".into());
         process.print(rows.join(&gap) + "\n").await?;
     }
-    Ok(i32::from(found.is_empty()))
+    Ok(i32::from(found.len() == refused))
 }

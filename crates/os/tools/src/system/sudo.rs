@@ -89,6 +89,16 @@ fn become_account(process: &Process, to: &Account, preserves_env: bool) -> Proce
     next
 }
 
+/// A login shell starts in the home directory, or else stays where it is.
+async fn enter_home(process: &mut Process, account: &Account, warning: &str) -> ToolResult {
+    let home = posix::path::normalise(b"/", &account.home);
+    if let Err(error) = process.files().enter(&home) {
+        return process.fail(0, format!("{warning} {home}: {error}")).await;
+    }
+    process.cwd = home;
+    Ok(0)
+}
+
 async fn run_command(process: &Process, mut next: Process, words: Vec<ByteString>) -> ToolResult {
     next.args = words;
     next.depth += 1;
@@ -131,7 +141,7 @@ pub(super) async fn sudo(process: Process) -> ToolResult {
     }
     let wants_shell = options.has('i') || options.has('s');
     if options.has('i') {
-        next.cwd = to.home.as_str().into();
+        enter_home(&mut next, &to, "unable to change directory to").await?;
     }
     match words.is_empty() {
         true if wants_shell => ssh::login_locally(&process, &to.name).await,
@@ -156,6 +166,7 @@ pub(super) async fn su(process: Process) -> ToolResult {
     let options =
         process.parse_options(if process.program_name() == "su" { &SU } else { &RUNUSER }).await?;
     let mut words: Vec<String> = options.operands.iter().map(|word| word.text().into()).collect();
+    let is_login = options.has('l') || words.iter().any(|word| word == "-");
     words.retain(|word| word != "-");
     let name = options.value('u').or(words.first().cloned()).unwrap_or_else(|| "root".into());
     let Some(to) = find_account(process.files(), &name) else {
@@ -183,8 +194,12 @@ pub(super) async fn su(process: Process) -> ToolResult {
     match options.value('c') {
         None => ssh::login_locally(&process, &to.name).await,
         Some(text) => {
-            let preserves_env = options.has('m') || options.has('p');
-            let next = become_account(&process, &to, preserves_env);
+            let mut next = become_account(&process, &to, !is_login);
+            if is_login {
+                enter_home(&mut next, &to, "warning: cannot change directory to").await?;
+            } else if options.last_of("mp").is_some() {
+                next.env = process.env.clone();
+            }
             run_command(&process, next, vec!["bash".into(), "-c".into(), text.as_str().into()])
                 .await
         }

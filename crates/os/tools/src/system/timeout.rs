@@ -76,7 +76,7 @@ pub(super) async fn timeout(process: Process) -> ToolResult {
                 return Poll::Ready(end);
             }
             if let Poll::Ready(number) = catch.poll_next(cx) {
-                kernel.signal(pid, number);
+                let _ = kernel.signal(pid, number);
                 continue;
             }
             let Some((sleep, number)) = &mut next else { return Poll::Pending };

@@ -186,6 +186,7 @@ pub(super) async fn dd(process: Process) -> ToolResult {
     }
     if let Some((_, Some(file))) = &output {
         let start = settings.seek * settings.out_bytes;
+        process.files().mark_written(file);
         let mut data = file.borrow_mut();
         let end = start + written.len();
         if data.bytes.len() < end {

@@ -97,9 +97,19 @@ async fn diff_directories(
     let mut status = 0;
     let mut left = vec![(first.clone(), second.clone())];
     while let Some((first, second)) = left.pop() {
-        let names = |dir: &ByteString| process.files().list(&process.absolute_path(dir));
-        let a = names(&first);
-        let b = names(&second);
+        let names = |dir: &ByteString| {
+            process
+                .files()
+                .list(&process.absolute_path(dir))
+                .map_err(|error| format!("{dir}: {error}"))
+        };
+        let (a, b) = match names(&first).and_then(|a| Ok((a, names(&second)?))) {
+            Ok(both) => both,
+            Err(error) => {
+                status = process.fail(2, error).await?;
+                continue;
+            }
+        };
         let mut all: Vec<&ByteString> = a.iter().chain(&b).collect();
         all.sort();
         all.dedup();

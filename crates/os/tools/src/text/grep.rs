@@ -1,5 +1,6 @@
 //! `grep`. Left out: byte offsets and colours.
 
+use posix::{Visit, Walk};
 use std::cmp::Reverse;
 use std::collections::VecDeque;
 
@@ -260,14 +261,21 @@ impl Search<'_> {
             let is_wanted = !self.options.has(INCLUDE) || any(INCLUDE, &name);
             is_wanted && !any(EXCLUDE, &name) && !in_excluded
         };
-        let below = self.process.files().descendants(&directory);
-        let files = below.iter().filter(|(_, node)| !matches!(node.kind, Kind::Directory));
+        // Opening a path that the walk could not read reports the same error.
+        let files =
+            Walk::new(self.process.files(), &directory, true).filter(|entry| match &entry.visit {
+                Visit::Node(node) => !matches!(node.kind, Kind::Directory),
+                Visit::DirEnd(_) => false,
+                Visit::Unreadable(_) | Visit::Inaccessible(_) => true,
+            });
         let start = if *directory == *b"/" { 1 } else { directory.len() + 1 };
         let shown = |path: &[u8]| match name {
             Some(name) => path::join(name.text().trim_end_matches('/'), &path[start..]),
             None => path[start..].into(),
         };
-        files.filter(|(path, _)| included(path)).map(|(path, _)| shown(path)).collect()
+        let top = || name.cloned().unwrap_or(".".into());
+        let files = files.filter(|entry| entry.depth == 0 || included(&entry.path));
+        files.map(|entry| if entry.depth == 0 { top() } else { shown(&entry.path) }).collect()
     }
 
     /// Searches one file, prints the requested output, and returns the number of matching lines.

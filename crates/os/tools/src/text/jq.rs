@@ -166,6 +166,8 @@ pub(super) async fn jq(process: Process) -> ToolResult {
         }
     };
     let mut options = process.parse_options_from(&words, &JQ).await?;
+    let is_at_terminal =
+        [0, 1].iter().all(|fd| process.io.get(*fd).is_some_and(|fd| fd.is_terminal()));
     let program = match options.value('f') {
         Some(name) => match process.open(&name).await {
             Ok(mut reader) => String::from_utf8_lossy(&reader.read_to_end().await).into_owned(),
@@ -173,6 +175,8 @@ pub(super) async fn jq(process: Process) -> ToolResult {
                 return process.fail(2, format!("error: Could not open {name}: {error}")).await;
             }
         },
+        // Without a program, it shows its usage only to a person at a terminal.
+        None if options.operands.is_empty() && !is_at_terminal => ".".into(),
         None if options.operands.is_empty() => {
             process.eprint("Usage:\tjq [OPTIONS] FILTER [FILES...]\n").await?;
             return Ok(2);

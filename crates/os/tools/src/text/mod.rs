@@ -18,6 +18,7 @@ mod head;
 mod head_tail;
 mod input;
 mod jq;
+mod json_tool;
 mod nl;
 mod od;
 mod paste;
@@ -62,6 +63,8 @@ pub(crate) static TOOLS: &[Tool] = &[
     tool!(["hexdump"], xxd::xxd, xxd::HEXDUMP),
     tool!(["join"], comm::join, comm::JOIN),
     tool!(["jq"], jq::jq, jq::JQ),
+    // Only `-m json.tool`, whose options follow.
+    tool!(["python3"], json_tool::python3, own & []),
     // The console has scrollback, so there is no paging.
     tool!(["less", "more"], cat::cat, cat::LESS),
     tool!(["nl"], nl::nl, nl::NL),

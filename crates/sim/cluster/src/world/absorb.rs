@@ -269,10 +269,7 @@ impl World {
                     self.reload_certificates(time, (actor, process), *files)
                 }
                 HostOutput::ReadSockets { call } => self.reply_sockets(time, actor, call),
-                HostOutput::WriteDataDir { dir } => self.write_data_dir(actor, dir),
-                HostOutput::ChangeOpenFiles { path, change } => {
-                    self.change_open_files(actor, path, change)
-                }
+                HostOutput::EditDataDir { path, edit } => self.edit_data_dir(actor, path, *edit),
                 HostOutput::Firewall { firewall } => self.set_firewall(time, actor, firewall),
                 HostOutput::Clock { epoch_us } => self.sync_member_clocks(time, actor, epoch_us),
                 HostOutput::Serve { call, message } => {

@@ -20,11 +20,15 @@ pub(crate) const CONNECTIONS: &[Case] = &[
         "lab status",
         "etcdctl get k --consistency=s",
     ),
-    case(
-        "etcdctl --endpoints=127.0.0.1:2380 get k",
-        "for traffic between members",
-        "etcdctl get k",
-    ),
+    // Up to 3.5, the peer port answers too.
+    Case {
+        profile: "3.6",
+        ..case(
+            "etcdctl --endpoints=127.0.0.1:2380 get k",
+            "for traffic between members",
+            "etcdctl get k",
+        )
+    },
     case_with_setup(
         &["lab kill m1"],
         "etcdctl get k",

@@ -1,7 +1,7 @@
 //! Reads and writes the files of a copy, on either machine, with the messages of OpenSSH 9.2.
 
 use posix::{
-    ByteString, Files, FsError, IS_DIRECTORY, Kernel, Kind, NOT_FOUND, decode_lossless,
+    ByteString, Files, FsError, IS_DIRECTORY, Kernel, Kind, NOT_FOUND, Walk, decode_lossless,
     encode_lossless, path, pattern,
 };
 
@@ -10,7 +10,6 @@ use super::protocol::{CopyReply, Failure, FileEntry, FileTree, Target};
 /// Collects a file or a directory with all its contents. Links to files are followed.
 pub(super) fn read_tree(files: &dyn Files, name: &str, root: &[u8]) -> Result<FileTree, FsError> {
     let root = files.real_path(root)?;
-    let below = files.descendants(&root).into_iter().map(|(path, _)| path);
     let sent = |path: ByteString| -> Result<FileEntry, FsError> {
         let node = files.node(&path)?;
         let bytes =
@@ -23,7 +22,10 @@ pub(super) fn read_tree(files: &dyn Files, name: &str, root: &[u8]) -> Result<Fi
             bytes,
         })
     };
-    let files = std::iter::once(root.clone()).chain(below).map(sent).collect::<Result<_, _>>()?;
+    let files = Walk::new(files, &root, true)
+        .nodes()
+        .map(|found| sent(found?.0))
+        .collect::<Result<_, _>>()?;
     Ok(FileTree { name: name.into(), files })
 }
 
@@ -140,7 +142,8 @@ pub async fn serve_download(
             if !wanted.contains(['*', '?', '[']) {
                 return vec![format!("{dir}{}", part.replace('\\', ""))];
             }
-            let names = files.list(&full(dir)).into_iter().map(|name| encode_lossless(&name));
+            let names =
+                files.list(&full(dir)).into_iter().flatten().map(|name| encode_lossless(&name));
             let shown = names.filter(|name| !name.starts_with('.') || wanted.starts_with('.'));
             let fitting = shown.filter(|name| pattern::matches(wanted, name));
             fitting.map(|name| format!("{dir}{name}{slash}")).collect()

@@ -1,9 +1,7 @@
 //! `tar --create`.
 
 use posix::ustar::{self, Entry, Link};
-use posix::{
-    ByteString, Exit, FsError, Kind, Node, ParsedArgs, Process, READ, ToolResult, limits, path,
-};
+use posix::{ByteString, Exit, FsError, Kind, Node, ParsedArgs, Process, ToolResult, limits, path};
 
 use super::{
     NUMERIC_OWNER, REMOVE, TAR, gzip, is_excluded, report_exit_status, report_fatal_error,
@@ -94,7 +92,7 @@ impl Archive<'_> {
     ) -> Result<(), Exit> {
         let process = self.process;
         let files = self.process.files();
-        let mut open = vec![(top, name)];
+        let mut open = vec![(top.clone(), name)];
         while let Some((path, name)) = open.pop() {
             if is_excluded(self.options, &name) {
                 continue;
@@ -113,6 +111,14 @@ impl Archive<'_> {
                 .and_then(|node| self.build_entry(&path, &node).map_err(|error| ("open", error)));
             let mut entry = match entry {
                 Ok(entry) => entry,
+                // tar takes a link that leads nowhere for a file that has just been deleted.
+                Err(("stat", posix::NOT_FOUND)) if path != top => {
+                    process
+                        .eprint(format!("tar: {name}: File removed before we read it\n"))
+                        .await?;
+                    self.status = self.status.max(1);
+                    continue;
+                }
                 Err((verb, error)) => {
                     process.eprint(format!("tar: {name}: Cannot {verb}: {error}\n")).await?;
                     self.status = 2;
@@ -122,7 +128,8 @@ impl Archive<'_> {
             let mut shown = name.to_vec();
             if entry.bytes.is_none() {
                 shown.extend((!name.ends_with(b"/")).then_some(b'/'));
-                for child in files.list(&path).into_iter().rev() {
+                // `build_entry` has checked that it can be listed.
+                for child in files.list(&path).unwrap_or_default().into_iter().rev() {
                     open.push((
                         path::normalise(&path, &child),
                         [&shown[..], &child].concat().into(),
@@ -148,7 +155,7 @@ impl Archive<'_> {
     fn build_entry(&self, path: &[u8], node: &Node) -> Result<Entry, FsError> {
         let files = self.process.files();
         let (bytes, link) = match &node.kind {
-            Kind::Directory => (files.access(path, READ).map(|()| None)?, None),
+            Kind::Directory => (files.list(path).map(|_| None)?, None),
             Kind::Link(target) => (Some(Vec::new()), Some(Link::Symbolic(target.to_vec()))),
             _ => (Some(files.read(path)?), None),
         };

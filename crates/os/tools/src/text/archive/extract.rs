@@ -2,7 +2,7 @@
 
 use posix::ustar::{Entry, Link};
 use posix::{
-    ByteString, EXISTS, FsError, ParsedArgs, Process, ToolResult, User, format_date, path,
+    ByteString, EXISTS, FsError, Kind, ParsedArgs, Process, ToolResult, User, format_date, path,
 };
 
 use super::{
@@ -111,7 +111,16 @@ fn extract_entry(
     source: Option<ByteString>,
 ) -> Result<(), FsError> {
     let files = process.files();
-    let Some(bytes) = &entry.bytes else { return files.make_dirs(target, process.user) };
+    let Some(bytes) = &entry.bytes else {
+        // A directory replaces a file or a link too. `.` is the directory of `-C`, which may be a link.
+        let is_top = entry.name.iter().all(|byte| b"./".contains(byte));
+        let is_other =
+            files.own_node(target).is_ok_and(|node| !matches!(node.kind, Kind::Directory));
+        if is_other && !is_top && !options.has('k') && !options.has(SKIP_OLD) {
+            files.remove_file(target).map_err(|_| EXISTS)?;
+        }
+        return files.make_dirs(target, process.user);
+    };
     let copy = source.map(|source| files.read(&source)).transpose()?;
     if files.exists(target) || files.symlink_node(target).is_some() {
         if options.has(SKIP_OLD) {
@@ -121,7 +130,7 @@ fn extract_entry(
             return Err(EXISTS);
         }
         // Like GNU tar, replace the old file instead of writing into it or through a link.
-        files.remove_file(target).map_err(|_| EXISTS)?;
+        files.remove_file(target).or_else(|_| files.remove_dir(target)).map_err(|_| EXISTS)?;
     }
     files.make_dirs(path::parent(target), process.user)?;
     match &entry.link {

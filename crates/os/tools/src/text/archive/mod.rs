@@ -125,8 +125,8 @@ pub(crate) async fn tar(process: Process) -> ToolResult {
     let mut dir = process.cwd.clone();
     for name in options.all_values('C') {
         dir = posix::path::normalise(&dir, &name);
-        if !process.files().is_dir(&dir) {
-            let text = format!("tar: {name}: Cannot open: No such file or directory\n");
+        if let Err(error) = process.files().enter(&dir) {
+            let text = format!("tar: {name}: Cannot open: {error}\n");
             return report_fatal_error(&process, &text).await;
         }
     }
@@ -141,7 +141,10 @@ pub(crate) async fn tar(process: Process) -> ToolResult {
                 .await;
         }
     };
-    let bytes = if gzip::is_compressed(&bytes) || options.has('z') {
+    // If the content does not show the format, the name does.
+    let is_named_gzip = [&b".gz"[..], b".tgz"].iter().any(|suffix| file.ends_with(suffix))
+        && (bytes.is_empty() || matches!(ustar::read(&bytes), Err(ArchiveError::NotTar)));
+    let bytes = if gzip::is_compressed(&bytes) || options.has('z') || is_named_gzip {
         match gzip::decompress(&bytes) {
             Ok(bytes) => bytes,
             Err(why) => {
@@ -174,7 +177,7 @@ async fn report_fatal_error(process: &Process, text: &str) -> ToolResult {
 
 /// Ends with tar's summary if there were errors.
 async fn report_exit_status(process: &Process, status: i32) -> ToolResult {
-    if status != 0 {
+    if status > 1 {
         process.eprint("tar: Exiting with failure status due to previous errors\n").await?;
     }
     Ok(status)

@@ -1,0 +1,45 @@
+//! Reads the user's files within a limit, so that a file named by mistake is refused at once.
+
+use std::fs::File;
+use std::io::Read;
+use std::path::Path;
+
+/// For scripts, Markdown pages, scenes and recordings.
+const TEXT_BYTES_MAX: usize = 16 << 20;
+
+/// Reads all of a source that may be endless. `name` is for the error.
+pub(crate) fn read_bounded(
+    name: &str,
+    source: impl Read,
+    bytes_max: usize,
+) -> Result<Vec<u8>, String> {
+    let mut bytes = Vec::new();
+    let read = source.take(bytes_max as u64 + 1).read_to_end(&mut bytes);
+    read.map_err(|error| format!("{name}: {error}"))?;
+    if bytes.len() > bytes_max { Err(too_large_error(name, bytes_max)) } else { Ok(bytes) }
+}
+
+pub(crate) fn read_file(path: impl AsRef<Path>, bytes_max: usize) -> Result<Vec<u8>, String> {
+    let name = path.as_ref().display().to_string();
+    let file = File::open(path).map_err(|error| format!("{name}: {error}"))?;
+    if file.metadata().is_ok_and(|metadata| metadata.len() > bytes_max as u64) {
+        return Err(too_large_error(&name, bytes_max));
+    }
+    read_bounded(&name, file, bytes_max)
+}
+
+/// Reads a file, or standard input for `None`.
+pub(crate) fn read_text(path: Option<&Path>) -> Result<String, String> {
+    let name = path.map_or("standard input".into(), |path| path.display().to_string());
+    let bytes = match path {
+        Some(path) => read_file(path, TEXT_BYTES_MAX),
+        None => read_bounded(&name, std::io::stdin(), TEXT_BYTES_MAX),
+    };
+    String::from_utf8(bytes?).map_err(|_| format!("{name}: {NOT_TEXT}"))
+}
+
+pub(crate) const NOT_TEXT: &str = "the text is not valid UTF-8";
+
+fn too_large_error(name: &str, bytes_max: usize) -> String {
+    format!("{name}: the file is larger than the limit of {} MiB", bytes_max >> 20)
+}

@@ -37,7 +37,7 @@ const PROPERTY_CASES: &str = "5000";
 type PartFn = fn(&Workspace) -> Result<()>;
 
 /// Every part's name, description and function.
-const PARTS: [(&str, &str, PartFn); 17] = [
+const PARTS: [(&str, &str, PartFn); 18] = [
     (
         "simulation",
         "fixed and fresh seeds under all checkers, also on machines and with Kubernetes",
@@ -54,6 +54,11 @@ const PARTS: [(&str, &str, PartFn); 17] = [
         explore,
     ),
     ("kills", "kill -9 of real processes under load, 100 times", run_kill_tests),
+    (
+        "kernel",
+        "1,000 sequences on a data directory, compared with this system",
+        compare_with_kernel,
+    ),
     ("generator", "the generator of the protobuf code", check_codegen),
     ("wasm-lints", "clippy on the few lines that only the wasm target compiles", lint_wasm),
     ("semver", "the stable Rust API, compared with the commit that fixed it", semver),
@@ -168,6 +173,14 @@ fn run_kill_tests(workspace: &Workspace) -> Result<()> {
     command.args(["test", "--locked", "--package", "etcd-lab", "--test", "slow", "--"]);
     command.args(["--nocapture", "ports::crashes::kill_9"]).env("ETCD_LAB_KILL_ROUNDS", "100");
     run(&mut command)
+}
+
+fn compare_with_kernel(workspace: &Workspace) -> Result<()> {
+    let mut command = test_command(workspace, "slow")?;
+    command.args(["--ignored", "real_kernel::"]);
+    run(command
+        .env("ETCD_LAB_SEQUENCES", "1..1000")
+        .env("ETCD_LAB_PROGRAM", lab_program(workspace)?))
 }
 
 /// `cargo test` runs the same test.

@@ -50,6 +50,7 @@ const FLOATS: &[(&str, &str)] = &[
         "crates/os/systemd/src/time.rs",
         "time spans such as 1.5s; IEEE products are the same everywhere",
     ),
+    ("crates/os/tools/src/text/json_tool.rs", "Python prints numbers as doubles: display only"),
     ("crates/os/tools/src/text/dd.rs", "the rate that dd prints: display only"),
     ("crates/os/tools/src/text/sort.rs", "sort -g compares doubles, which is the same everywhere"),
     (

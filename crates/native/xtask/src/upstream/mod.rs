@@ -33,7 +33,7 @@ struct Suite {
 
 /// The tests of etcdctl and the gateway, and those on leases, watches, transactions,
 /// authentication, membership and recovery. Left out: tests that need an older release, or a
-/// failpoint that the lab lacks. A released etcd skips those too.
+/// failpoint that the lab does not have. A released etcd skips those too.
 const E2E_TESTS: &str = "^Test((Ctl|Curl)V3\
     |LeaseRevoke_\
     |Watch|CurlWatch|DeleteEventDrop|StartWatcher|ResumeCompaction\

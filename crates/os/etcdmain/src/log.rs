@@ -321,11 +321,10 @@ impl<'p> Log<'p> {
             return self.version_too_old(text, version.trim_end_matches([')', '.'])).await;
         }
         self.exit_on_bad_data(text).await?;
-        let text = match text.starts_with("consistent index ") {
-            true => {
-                &format!("{text}; not in this lab: skipping entries to catch up with the database")
-            }
-            false => text,
+        let text = if text.starts_with("consistent index ") {
+            &format!("{text}; not in this lab: skipping entries to catch up with the database")
+        } else {
+            text
         };
         if self.is_capnslog() {
             return self.write_capnslog('C', "etcdmain", text).await;

@@ -100,9 +100,8 @@ impl MemberDir {
         self.owner = process.user();
         self.umask = process.attributes().umask;
         // A container's links and mounts mean nothing outside it.
-        let outside = |dir: &ByteString| match process.is_container() {
-            true => process.physical_path(dir),
-            false => dir.clone(),
+        let outside = |dir: &ByteString| {
+            if process.is_container() { process.physical_path(dir) } else { dir.clone() }
         };
         self.dirs = dirs.map(outside);
         for (inside, outside) in dirs.into_iter().zip(&self.dirs) {

@@ -70,9 +70,10 @@ impl World {
                 && self.members[usize::from(*to)].process.is_alive()
                 && self.peer_by_url(*to, from_id) == Some(from)
         };
-        let reached = match self.has_network() {
-            true => known.filter(streams).or_else(|| self.peer_by_url(from, to_id)),
-            false => known,
+        let reached = if self.has_network() {
+            known.filter(streams).or_else(|| self.peer_by_url(from, to_id))
+        } else {
+            known
         };
         let to = reached.or(known);
         let Some(to) = to else {

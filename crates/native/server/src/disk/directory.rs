@@ -92,7 +92,7 @@ impl DataDir {
         let db = match File::options().read(true).write(true).open(self.db_path()) {
             Ok(file) => Some(file),
             Err(error) if error.kind() == io::ErrorKind::PermissionDenied => {
-                let error = path_error("open", &self.db_path(), &error);
+                let error = path_error("open", self.db_path(), &error);
                 return Err(format!("failed to open database: {error}"));
             }
             Err(_) => None,

@@ -146,9 +146,10 @@ impl Copier<'_> {
                 Err(format!("-r not specified; omitting directory '{source}'"))
             }
             kind if from == to || !matches!(kind, Kind::Link(_)) && real(&from) == real(&to) => {
-                match self.options.has('n') {
-                    true => Ok(false),
-                    false => Err(format!("'{source}' and '{target}' are the same file")),
+                if self.options.has('n') {
+                    Ok(false)
+                } else {
+                    Err(format!("'{source}' and '{target}' are the same file"))
                 }
             }
             Kind::Directory if path::is_within(&real(&to), &real(&from)) => {

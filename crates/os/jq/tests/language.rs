@@ -190,7 +190,7 @@ fn runaway_programs_are_stopped() {
         ("reduce range(60) as $i (0; [., .]) | tostring", size),
         ("reduce range(60) as $i (0; [., .]) | [..]", steps),
         ("2 | until(false; . * .)", steps),
-        ("[1] | until(false; . + .)", size),
+        ("[1] | until(false; . + .)", steps),
         ("def d: ., .; def e: d | d | d | d; reduce (e | e | e | e | e | e) as $x (0; 1)", steps),
     ] {
         assert_eq!(combined_output("n", program, ""), expected, "{program}");

@@ -70,7 +70,11 @@ impl Machine {
                 }
             }
             let Some((link, target)) = link else { return Ok(path) };
-            path = normalise(parent(link), [&target[..], &path[link.len()..]].concat());
+            // The rest stays as it is: a final `.` or `..` there marks a path that must fail.
+            let rest = &path[link.len()..];
+            let target = normalise(parent(link), target);
+            let above: &[u8] = if target == "/" && !rest.is_empty() { b"" } else { &target };
+            path = [above, rest].concat().into();
         }
         Err(TOO_MANY_LINKS)
     }
@@ -490,6 +494,8 @@ mod tests {
                 "{name}"
             );
         }
+        assert_eq!(machine.make_symlink(b"/tmp/root", b"/", root), Ok(()));
+        assert_eq!(machine.read(b"/tmp/root/opt/etcd/bin/x"), Ok(b"1".to_vec()));
         assert_eq!(machine.remove_file(b"/usr/local/bin/x"), Ok(()));
         assert!(machine.exists(b"/opt/etcd/bin/x") && machine.symlink_node(b"/opt/etcd").is_some());
         assert_eq!(machine.make_symlink(b"/tmp/a", b"b", root), Ok(()));

@@ -380,7 +380,9 @@ impl World {
         let bad_disk = slot.started_on_corrupt_disk || slot.disk.is_full();
         self.disk_tally.refused += u64::from(failed && slot.started_on_corrupt_disk);
         self.checkers.record_exit(time, actor);
-        if failed && !bad_disk {
+        let is_expected = bad_disk
+            || end.reason().starts_with("tocommit(") && self.has_joined_with_removed_id(actor);
+        if failed && !is_expected {
             self.checkers.record_crash(time, actor, end.reason());
         }
         self.log.record_fault(time, &name, end.reason());
@@ -389,6 +391,19 @@ impl World {
         self.break_connections(time, actor, id);
         self.notify_owner_of_exit(time, actor, end);
         self.push_notice(WorldEvent::Ended { actor });
+    }
+
+    /// A joining member takes its id from the first peer that answers, which may lag and list the
+    /// removed member with the same URL. A deposed leader then expects that member's log, and etcd
+    /// panics.
+    fn has_joined_with_removed_id(&self, actor: u16) -> bool {
+        let slot = &self.members[usize::from(actor)];
+        let peers = self.members.iter().filter(|it| it.cluster_id == slot.cluster_id);
+        let latest = peers.max_by_key(|it| it.facts.applied);
+        slot.facts.last_index == 0
+            && latest.is_some_and(|it| {
+                it.facts.applied > 0 && it.membership.iter().all(|member| member.id != slot.id)
+            })
     }
 
     fn break_connections(&mut self, time: Micros, actor: u16, id: u64) {

@@ -59,7 +59,7 @@ fn the_first_use_fetches_one_more_file_and_the_next_ones_none() {
                 3,
                 "jq: error: nope/1 is not defined at <top-level>, line 1:\nnope(1)\njq: 1 compile error\n",
             ),
-            ("echo nope | jq .", 2, "jq: error (at <stdin>:1): byte offset 0: value expected\n"),
+            ("echo nope | jq .", 4, "parse error: Invalid literal at line 2, column 0\n"),
         ],
     );
     assert_eq!(lab.requested_files().len(), after.len(), "it is fetched once");

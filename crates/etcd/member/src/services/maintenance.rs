@@ -52,7 +52,7 @@ pub(super) fn handle_call(
         }
         method::maintenance::DOWNGRADE => {
             ctx.check_root(caller.metadata)?;
-            versions::downgrade(ctx, caller, &decode(body)?)
+            versions::start_downgrade(ctx, caller.to, decode(body)?)
         }
         method::maintenance::MOVE_LEADER => {
             // Up to 3.5 this needs no permission.

@@ -12,7 +12,9 @@ use std::collections::VecDeque;
 
 use prost::Message as _;
 use proto::Metadata;
-use proto::etcdserverpb::{AuthenticateRequest, RangeRequest, RangeResponse, TxnRequest};
+use proto::etcdserverpb::{
+    AuthenticateRequest, DowngradeRequest, RangeRequest, RangeResponse, TxnRequest,
+};
 
 use super::context::ServiceContext;
 use super::proposals::Recipient;
@@ -36,6 +38,8 @@ pub(super) enum ReadOperation {
     MemberList,
     /// A password check, before the login is proposed.
     Password(AuthenticateRequest),
+    /// The checks of a downgrade, before it is proposed.
+    Downgrade(DowngradeRequest),
     /// Nothing is read; the read index itself shows that this member still leads.
     Leadership,
 }
@@ -63,7 +67,10 @@ impl PendingRead {
             ReadOperation::Txn(txn, _) => {
                 ("read-only txn ", LoggableRequest(txn).to_string(), size)
             }
-            ReadOperation::MemberList | ReadOperation::Password(_) | ReadOperation::Leadership => {
+            ReadOperation::MemberList
+            | ReadOperation::Password(_)
+            | ReadOperation::Downgrade(_)
+            | ReadOperation::Leadership => {
                 return;
             }
         };

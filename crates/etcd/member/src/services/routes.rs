@@ -356,6 +356,9 @@ impl Services {
                 }
                 ReadOperation::MemberList => Ok(Disposition::Reply(cluster::member_list_body(ctx))),
                 ReadOperation::Password(request) => auth::log_in(ctx, read.to, request.clone()),
+                ReadOperation::Downgrade(request) => {
+                    super::versions::downgrade(ctx, read.to, request)
+                }
                 ReadOperation::Leadership => Ok(Disposition::Reply(Body::default())),
             };
             if let Ok(Disposition::Reply(body)) = &answer {

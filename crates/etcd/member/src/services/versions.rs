@@ -14,8 +14,9 @@ use proto::membershippb::{ClusterVersionSetRequest, DowngradeInfoSetRequest};
 use proto::{Profile, Status, error};
 
 use super::context::ServiceContext;
-use super::proposals::Waiter;
-use super::{Caller, Disposition, ServiceResult, unknown_method_error};
+use super::proposals::{Recipient, Waiter};
+use super::reads::ReadOperation;
+use super::{Disposition, ServiceResult, unknown_method_error};
 use crate::body::Body;
 use crate::state;
 use crate::version::Version;
@@ -129,15 +130,25 @@ fn propose_downgrade(ctx: &mut ServiceContext<'_>, waiter: Waiter, info: Downgra
     ctx.submit_internal(waiter, request);
 }
 
-/// Validate, enable or cancel a downgrade. 3.4 has no such method.
-pub(super) fn downgrade(
+/// Starts a downgrade request, which must see every earlier one. 3.4 has no such method.
+pub(super) fn start_downgrade(
     ctx: &mut ServiceContext<'_>,
-    caller: Caller<'_>,
-    request: &DowngradeRequest,
+    to: Recipient,
+    request: DowngradeRequest,
 ) -> ServiceResult {
     if ctx.flags.profile < Profile::V3_5 {
         return Err(unknown_method_error(proto::method::maintenance::DOWNGRADE));
     }
+    ctx.queue_linearizable_read(to, ReadOperation::Downgrade(request));
+    Ok(Disposition::Wait)
+}
+
+/// Validates, enables or cancels a downgrade, once the read index is applied.
+pub(super) fn downgrade(
+    ctx: &mut ServiceContext<'_>,
+    to: Recipient,
+    request: &DowngradeRequest,
+) -> ServiceResult {
     match DowngradeAction::try_from(request.action) {
         Ok(DowngradeAction::Validate) => {
             check_downgrade(ctx, &request.version).map(Disposition::Reply)
@@ -148,7 +159,7 @@ pub(super) fn downgrade(
                 .ok_or_else(error::wrong_downgrade_version_format)?;
             let ver = target.without_patch().to_string();
             let info = DowngradeInfoSetRequest { enabled: true, ver };
-            propose_downgrade(ctx, Waiter::Downgrade(caller.to), info);
+            propose_downgrade(ctx, Waiter::Downgrade(to), info);
             Ok(Disposition::Wait)
         }
         Ok(DowngradeAction::Cancel) => {
@@ -159,7 +170,7 @@ pub(super) fn downgrade(
                 return Err(error::no_inflight_downgrade());
             }
             let info = DowngradeInfoSetRequest { enabled: false, ver: String::new() };
-            propose_downgrade(ctx, Waiter::Downgrade(caller.to), info);
+            propose_downgrade(ctx, Waiter::Downgrade(to), info);
             Ok(Disposition::Wait)
         }
         Err(_) => {

@@ -58,6 +58,15 @@ fn a_downgrade_goes_one_minor_version_down_and_one_at_a_time() {
 }
 
 #[test]
+fn a_member_without_a_quorum_does_not_validate_a_downgrade() {
+    let mut lab = start_cluster();
+    lab.run_for(12 * S);
+    lab.kill(1);
+    lab.kill(2);
+    assert!(downgrade(&mut lab, DowngradeAction::Validate, "3.4.0").is_err());
+}
+
+#[test]
 fn a_server_of_3_4_does_not_know_downgrades() {
     let mut lab = TestCluster::with_config(1, |config| config.profile = Profile::V3_4);
     let refused = downgrade(&mut lab, DowngradeAction::Validate, "3.3.0");

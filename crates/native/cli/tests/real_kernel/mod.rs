@@ -108,6 +108,12 @@ fn compare(setup: &Setup, seed: u64) -> Result<Agreement, String> {
         if real[at].contains("into itself") && lab[at].contains("into itself") {
             return Ok(Agreement::UntilRefusal);
         }
+        // GNU tar can overflow its stack in a cycle of links that the lab reports.
+        if real[at].contains("Segmentation fault")
+            && lab[at].contains("Too many levels of symbolic links")
+        {
+            return Ok(Agreement::UntilRefusal);
+        }
         let facts = |text: &str| -> Vec<String> {
             text.lines().filter(|line| line.starts_with('@')).map(String::from).collect()
         };

@@ -37,7 +37,8 @@ async fn remove(process: &Process, options: &ParsedArgs, operand: &ByteString) -
     let is_recursive = options.last_of("rR").is_some();
     let top = process.locate(operand).await;
     let text = operand.text();
-    if is_recursive && matches!(text.trim_end_matches('/').rsplit('/').next(), Some("." | "..")) {
+    let ends_in_dots = matches!(text.trim_end_matches('/').rsplit('/').next(), Some("." | ".."));
+    if is_recursive && ends_in_dots && files.is_dir(&top) {
         let text = format!("refusing to remove '.' or '..' directory: skipping '{operand}'");
         return process.fail(1, text).await;
     }

@@ -76,6 +76,11 @@ fn a_jq_program_that_exceeds_its_limits_does_not_affect_the_lab() {
         &lab,
         &[
             ("jq -n '[repeat(1)]'", 5, "jq: error: the program takes too many steps\n"),
+            (
+                "jq -n '\"a\" * 3000000000'",
+                5,
+                "jq: error: the program makes a value of more than 16 MiB\n",
+            ),
             ("jq -n 1", 0, "1\n"),
             // A value of such a depth overflows the stack when it is printed or dropped.
             ("jq -n 'reduce range(300000) as $i (0; [.])'", 1, trapped),

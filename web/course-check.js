@@ -83,9 +83,10 @@ export function renderError(error) {
 }
 
 /** @param {Pick<Report, 'problems'>} report */
-export function renderProblems({ problems }) {
-  const rows = problems.slice(0, PROBLEMS_MAX).map(({ file, line, text }) => create('li', {}, create('code', {}, `${file}:${line}:`), ' ', text.slice(0, PROBLEM_CHARS_MAX)));
-  return create('ul', { className: 'course-problems', lang: 'en', tabIndex: 0, hidden: !rows.length, testid: 'course-problems' }, ...rows);
+export function renderProblems({ problems }, testid = 'course-problems') {
+  const rows = problems.slice(0, PROBLEMS_MAX).map(({ file, line, text }) => create('li', {}, create('code', {}, line ? `${file}:${line}:` : `${file}:`), ' ', text.slice(0, PROBLEM_CHARS_MAX)));
+  if (problems.length > rows.length) rows.push(create('li', {}, say('and {0} more', problems.length - rows.length)));
+  return create('ul', { className: 'course-problems', lang: 'en', tabIndex: 0, hidden: !rows.length, testid }, ...rows);
 }
 
 export const styled = new Promise((done) => document.head.append(create('link', { rel: 'stylesheet', href: './course.css', onload: done, onerror: done })));

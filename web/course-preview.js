@@ -1,12 +1,12 @@
 // @ts-check
 // The dialog in which a teacher checks a lesson folder or zip file, opens it, and makes a link to it.
 import { LIMITS, compile, create, describeLimits, failure, parseAddress, renderError, renderProblems, say, styled } from './course-check.js';
-import { runSolutions } from './course-solutions.js';
+import { provePuzzles, runSolutions } from './course-solutions.js';
 import { PREVIEW, saveCopy } from './course-storage.js';
 
 /** @typedef {File | FileSystemEntry} Entry */
 
-// Other files, such as slides and videos, are not read and do not count towards the limits.
+// Other files, such as slides and videos, are only named and do not count towards the limits.
 const LESSON_FILE = /\.(toml|md|txt|png|jpe?g|gif|webp|svg)$|^[^/]*\.zip$/i;
 const HIDDEN = /(^|\/)(\.|node_modules(\/|$))/;
 // Ends the search if a whole disk is dropped.
@@ -18,6 +18,7 @@ async function readFiles(entries) {
   const files = new Map();
   const queue = [...entries];
   let bytes = 0;
+  let count = 0;
   for (const entry of queue) {
     const path = entry instanceof File ? entry.webkitRelativePath || entry.name : entry.fullPath.slice(1);
     if (HIDDEN.test(path)) continue;
@@ -29,8 +30,10 @@ async function readFiles(entries) {
     } else if (LESSON_FILE.test(path)) {
       /** @type {File} */
       const file = entry instanceof File ? entry : await new Promise((resolve, reject) => /** @type {FileSystemFileEntry} */ (entry).file(resolve, reject));
-      if ((bytes += file.size) > LIMITS.bytes || files.size >= LIMITS.files) throw failure('TooLarge');
+      if ((bytes += file.size) > LIMITS.bytes || (count += 1) > LIMITS.files) throw failure('TooLarge');
       files.set(path, new Uint8Array(await file.arrayBuffer()));
+    } else {
+      files.set(path, new Uint8Array());
     }
   }
   return files;
@@ -53,9 +56,10 @@ function createOutcome(testid) {
 /** @param {import('./course-types').Report} report */
 function renderVerdict(report) {
   const count = report.problems.length;
-  if (!count && !report.items.length) throw failure('NoLessons');
   const text = count ? say('Problems: {0}', count) : say('No problems in the files');
-  return [create('p', { className: `chip ${count ? 'bad' : 'good'}`, testid: 'course-verdict' }, text), renderProblems(report)];
+  const verdict = count || report.items.length ? create('p', { className: `chip ${count ? 'bad' : 'good'}`, testid: 'course-verdict' }, text) : renderError(failure('NoLessons'));
+  const unread = create('p', { className: 'chip', hidden: !report.unread.length }, say('Files that were not read: {0}', report.unread.length));
+  return [verdict, renderProblems(report), unread, renderProblems({ problems: report.unread }, 'course-unread')];
 }
 
 /** @param {import('./course-types').Step[]} steps */
@@ -74,7 +78,7 @@ function renderSolving(steps) {
 
 /** @param {Entry[]} entries */
 async function checkFiles(entries) {
-  const report = await compile(await readFiles(entries));
+  const report = await provePuzzles(await compile(await readFiles(entries)));
   const verdict = renderVerdict(report);
   if (!report.items.length) return verdict;
   try {
@@ -95,7 +99,10 @@ async function checkFiles(entries) {
 async function checkAddress(address) {
   if (!/^https?:/i.test(address)) throw failure('BadAddress');
   const { href } = parseAddress(address);
-  const verdict = renderVerdict(await compile(href));
+  const report = await provePuzzles(await compile(href));
+  const verdict = renderVerdict(report);
+  if (!report.items.length) return verdict;
+  if (!report.sources.has('course.zip')) verdict.push(create('p', { className: 'hint' }, say('A folder on a web server gives only the lessons of its index.toml. Puzzles, incidents and exams need a zip file.')));
   const link = `${location.origin}${location.pathname}?course=${encodeURIComponent(href).replace(/%3A|%2F/g, decodeURIComponent)}`;
   const field = create('input', { value: link, readOnly: true, testid: 'course-link', onfocus: () => field.select() });
   return [...verdict, create('label', {}, say('Link for your class'), field)];
@@ -145,7 +152,7 @@ export async function open(dropped) {
       { className: 'verbs course-drop' },
       create('p', {}, say('Drop a lesson folder or zip file here. It stays in this browser.')),
       renderChooser(say('Choose a folder'), { webkitdirectory: true, testid: 'course-folder' }),
-      renderChooser(say('Choose a zip file'), { accept: '.zip', testid: 'course-zip' }),
+      renderChooser(say('Choose a zip file'), { accept: '.zip,.toml', multiple: true, testid: 'course-zip' }),
       again,
     ),
     create('p', { className: 'hint' }, describeLimits(), ' ', create('a', { href: 'manual/lessons.html', target: '_blank' }, say('How to write a lesson'))),

@@ -97,10 +97,23 @@ export async function runSolutions(steps, progress) {
       progress.value = steps.indexOf(step) / steps.length;
       const error = await trial.solve(step).catch((error) => error);
       if (!error) continue;
-      problems.push({ file: `${lesson}/lesson.toml`, line: step.line, text: `step ${step.id}: ${error.message}` });
+      problems.push({ file: step.file, line: step.line, text: `step ${step.id}: ${error.message}` });
       break;
     }
     trial.frame.remove();
   }
   return problems;
+}
+
+/**
+ * Adds the problems that `etcd-lab puzzles check` finds by playing.
+ * @param {import('./course-types').Report} report
+ */
+export async function provePuzzles(report) {
+  /** @type {import('./course-types').PageApi} */
+  const lab = Reflect.get(window, 'etcdlab');
+  for (const { file, compiled } of report.puzzles) {
+    await lab.provePuzzle(report.files.get(compiled)).catch(({ message }) => report.problems.push({ file, text: message }));
+  }
+  return report;
 }

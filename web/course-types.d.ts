@@ -18,15 +18,26 @@ export interface Report {
   /** `kind` is the URL parameter that opens the item. */
   items: { kind: string; id: string; title: string }[];
   steps: Step[];
-  problems: { file: string; line: number; text: string }[];
+  problems: Problem[];
+  /** The files that are not part of the course, each with the reason. */
+  unread: Problem[];
+  /** `compiled` is a key of `files`. */
+  puzzles: { file: string; compiled: string }[];
   /** The kinds of content that the course lacks. */
   missing: string;
+}
+
+export interface Problem {
+  file: string;
+  line?: number;
+  text: string;
 }
 
 export interface Step {
   lesson: string;
   id: string;
-  /** In the lesson's manifest. */
+  /** The lesson's manifest, and the step's line in it. */
+  file: string;
   line: number;
   solution: string;
   settleS: number;
@@ -37,6 +48,7 @@ export interface PageApi {
   exec(line: string): Promise<unknown>;
   act(action: object): Promise<unknown>;
   interrupt(): unknown;
+  provePuzzle(compiled?: Uint8Array): Promise<unknown>;
   state(): { time_ms: number; held: boolean; reading: boolean };
 }
 
@@ -44,7 +56,9 @@ export interface PageApi {
 export interface CompilerOutput {
   file(name: string, bytes: Uint8Array): void;
   item(kind: string, id: string, title: string): void;
-  step(lesson: string, id: string, line: number, solution: string, settleS: number): void;
+  step(lesson: string, id: string, file: string, line: number, solution: string, settleS: number): void;
+  unread(file: string, reason: string): void;
+  puzzle(file: string, compiled: string): void;
   problem(file: string, line: number, text: string): void;
 }
 

@@ -3,7 +3,8 @@
 //
 // This is one classic script without imports, so that it needs no CORS headers and downloads nothing
 // before the first click. The lab runs only in its frame. All elements are in shadow roots with
-// constructed style sheets, which neither touch the host's styles nor count as inline styles.
+// constructed style sheets, which neither touch the host's styles nor count as inline styles. Only the
+// lower edge of a block is restyled, so that it forms one card with its buttons and output.
 /// <reference path="embed.d.ts" />
 (() => {
   'use strict';
@@ -22,6 +23,11 @@
   const OUTPUT_LINES_MAX = 2000;
   // A command that takes longer gets an input line.
   const INPUT_DELAY_MS = 700;
+  const DIAGRAM_WIDTH_PX = { min: 280, max: 380 };
+  const CLUSTER_SETTINGS = ['profile', 'members', 'seed', 'v2', 'quota'];
+  const SETTINGS = [...CLUSTER_SETTINGS, 'scene', 'machines', 'env', 'setup', 'selector', 'diagram', 'diagramTarget', 'language'];
+  // Site generators and proxies add their own attributes to script tags.
+  const FOREIGN_SETTING = /^(astro|cf|cookie|hid|n[A-Z]|nscript|react|rh|rocket|turbo)/;
 
   // The bundler fills in the rules of crate `runbook`.
   /** @type {Record<string, RegExp>} */
@@ -53,6 +59,31 @@
     'no answer from {0}': 'keine Antwort von {0}',
     'the set-up failed: {0}': 'die Vorbereitung ist fehlgeschlagen: {0}',
     'the session has ended': 'die Sitzung ist beendet',
+    'Tip: {0}': 'Tipp: {0}',
+    'Line {0}: {1}': 'Zeile {0}: {1}',
+    'How the lines were read': 'So wurden die Zeilen gelesen',
+    '{0} failed with status {1}, although the command as a whole succeeded.': '{0} ist mit Status {1} fehlgeschlagen, obwohl der Befehl insgesamt gelang.',
+    'The shell exited here, so the later commands did not run.': 'Die Shell hat sich hier beendet, daher liefen die späteren Befehle nicht.',
+    'The script tag’s {0} is not valid and was ignored.': '{0} im Script-Tag ist ungültig und wurde ignoriert.',
+    'The script tag’s {0} has no effect together with {1}.': '{0} im Script-Tag ist zusammen mit {1} wirkungslos.',
+    'This release has no such subcommand, and only printed its usage.': 'Diese Version kennt den Unterbefehl nicht und hat nur ihre Hilfe ausgegeben.',
+    'command': 'Befehl',
+    'input': 'Eingabe',
+    'output': 'Ausgabe',
+    'skipped': 'übersprungen',
+    'it has no prompt': 'sie hat keinen Prompt',
+    'it is not a shell command': 'sie ist kein Shell-Befehl',
+    'the command above prints such lines': 'der Befehl darüber gibt solche Zeilen aus',
+    'there is no such program': 'dieses Programm gibt es nicht',
+    'it is empty': 'sie ist leer',
+    'it is a comment': 'sie ist ein Kommentar',
+    'the block has a syntax error': 'der Block hat einen Syntaxfehler',
+    'Taken as sample output and not run. If it is a command, give it a prompt.': 'Als Beispielausgabe gelesen und nicht ausgeführt. Ein Befehl braucht hier einen Prompt.',
+    'Taken as a comment and not run.': 'Als Kommentar gelesen und nicht ausgeführt.',
+    'Skipped, because it is not a shell command.': 'Übersprungen, weil sie kein Shell-Befehl ist.',
+    'An invisible or full-width character was repaired. A reader who copies it may get an error.': 'Ein unsichtbares oder vollbreites Zeichen wurde korrigiert. Kopiert kann es zu einem Fehler führen.',
+    'A space after the backslash was removed. A reader who copies it will get an error.': 'Ein Leerzeichen nach dem Backslash wurde entfernt. Kopiert führt es zu einem Fehler.',
+    'The shell reads typographic and full-width characters as ordinary text.': 'Die Shell liest typografische und vollbreite Zeichen als gewöhnlichen Text.',
   };
   const language = /^de\b/i.test(settings.language ?? document.documentElement.lang) ? 'de' : 'en';
 
@@ -190,7 +221,7 @@
     };
     block.childNodes.forEach(visit);
     // Hand-written HTML indents its blocks, which would keep a here-document from ending.
-    const lines = text.replace(/\r/g, '').replace(/\u00a0/g, ' ').replace(/^\s*\n/, '').trimEnd().split('\n');
+    const lines = text.replace(/\r/g, '').replace(/^\s*\n/, '').trimEnd().split('\n');
     const indent = lines.reduce((least, line) => (line.trim() ? Math.min(least, line.search(/\S/)) : least), Infinity);
     return lines.map((line) => line.slice(indent)).join('\n');
   }
@@ -229,26 +260,113 @@
   }
 
   /**
-   * Follows `classify` in crate `runbook`.
-   * @param {string} fenceLanguage
+   * Follows `logical_lines` in crate `runbook`.
    * @param {string} text
    */
-  function isRunnable(fenceLanguage, text) {
-    const { shellLanguage, plainLanguage, prompt, weakPrompt, prefix, etcdCommand, command, weakCommand, output, summary, literal } = PATTERNS;
-    const isShell = shellLanguage.test(fenceLanguage);
-    if (!isShell && !plainLanguage.test(fenceLanguage)) return false;
-    const isEtcdCommand = (/** @type {string} */ line) => etcdCommand.test(line.replace(prefix, '')) && !output.test(line);
-    const isCommand = (line = '') => isEtcdCommand(line) || command.test(line) || command.test(line.replace(prefix, ''));
-    const lines = text.replace(/\\[ \t]*\n/g, ' ').split('\n');
-    const after = (/** @type {RegExp} */ start) => lines.filter((line) => start.test(line)).map((line) => line.replace(start, ''));
-    const strong = after(prompt);
-    const weak = after(weakPrompt).filter(isCommand);
-    const plain = lines.map((line) => line.trim()).filter((line) => line && !line.startsWith('#'));
-    const candidates = strong.some(Boolean) ? strong : !isCommand(plain[0]) && weak.length > 0 ? weak : plain;
+  function splitLogicalLines(text) {
+    const everywhere = (/** @type {RegExp} */ pattern) => RegExp(pattern, 'g');
+    const folded = text.replace(everywhere(PATTERNS.invisible), '').replace(everywhere(PATTERNS.space), ' ').replace(/[！-～]/g, (char) => char.normalize('NFKC'));
+    /** @type {string[]} */
+    const lines = [];
+    let endMark = '';
+    for (const line of folded.split('\n').map((it) => it.trim())) {
+      if (endMark) {
+        if (line.split(' ').pop() === endMark) endMark = '';
+        continue;
+      }
+      endMark = PATTERNS.hereDocument.exec(line)?.[1] ?? '';
+      if (lines.at(-1)?.endsWith('\\')) lines.push(lines.pop()?.slice(0, -1) + line);
+      else if (line) lines.push(line);
+    }
+    return lines;
+  }
+
+  /**
+   * Follows `classify` in crate `runbook`.
+   * @param {boolean} isShell
+   * @param {string} text
+   * @param {Set<string>} defined
+   */
+  function isRunnable(isShell, text, defined) {
+    const { prompt, weakPrompt, directory, prefix, name, program, etcdCommand, command, output, prose, word, unitFile, placeholder, optional } = PATTERNS;
+    /** @typedef {(line: string) => boolean} Test */
+    /** @type {Test} */
+    const isProse = (line) => prose.test(line) && !line.startsWith('echo ') && !line.includes('bin/');
+    /** @type {Test} */
+    const isEtcdCommand = (line) => etcdCommand.test(line.replace(prefix, '')) && !output.test(line) && !isProse(line);
+    /** @type {Test} */
+    const isCommand = (line) => {
+      const found = name.exec(line.replace(prefix, ''))?.[1] ?? '';
+      return !output.test(line) && (command.test(line) || isEtcdCommand(line) || (!isProse(line) && (program.test(found) || defined.has(found))));
+    };
+    /** @typedef {(line: string) => string | null} Strip */
+    /** @type {Strip} */
+    const stripStrong = (line) => {
+      const rest = line.replace(prompt, '');
+      if (rest !== line) return line.startsWith('➜') && (!isCommand(rest) || (line.startsWith('➜  ') && isCommand(rest.replace(directory, '')))) ? rest.replace(directory, '') : rest;
+      return /^\$(?![({]|\w+\/)/.test(line) && isCommand(line.slice(1)) && !defined.has(`${line.slice(1).split(' ')[0]}=`) ? line.slice(1) : null;
+    };
+    /** @type {Strip} */
+    const stripWeak = (line) => (weakPrompt.test(line) && isCommand(line.replace(weakPrompt, '')) ? line.replace(weakPrompt, '') : null);
+    const lines = splitLogicalLines(text);
+    const strip = lines.some(stripStrong) ? stripStrong : isCommand(lines.find((line) => !line.startsWith('#')) ?? '') ? () => null : stripWeak;
+    let hasSeenPrompt = false;
+    const candidates = lines.flatMap((line) => {
+      const typed = strip(line);
+      hasSeenPrompt ||= typed !== null;
+      const candidate = typed ?? (hasSeenPrompt ? '' : line);
+      return candidate && !candidate.startsWith('#') ? [candidate] : [];
+    });
     const [first = ''] = candidates;
-    const isMarked = (isShell || candidates !== plain) && !output.test(first);
-    const hasCommand = isCommand(first) || (isMarked && (weakCommand.test(first.replace(prefix, '')) || candidates.some(isEtcdCommand)));
-    return hasCommand && !candidates.some((line) => isCommand(line) && summary.test(line.replace(RegExp(literal, 'g'), '_')));
+    const isMarked = isShell || hasSeenPrompt;
+    /** @type {Test} */
+    const isSure = (line) => isCommand(line) && !word.test(line);
+    /** @type {Test} */
+    const isLaterCommand = (line) => isEtcdCommand(line) || (isMarked && isSure(line) && !/^\w+=/.test(line));
+    /** @type {Test} */
+    const isSummary = (line) => {
+      const bare = line.replace(RegExp(PATTERNS.literal, 'g'), '_');
+      return unitFile.test(line) || (isCommand(line) && (placeholder.test(bare) || optional.test(bare.replace(RegExp(PATTERNS.text, 'g'), '_'))));
+    };
+    const hasCommand = isSure(first) || (isMarked && isCommand(first)) || (!output.test(first) && candidates.some(isLaterCommand));
+    return hasCommand && !candidates.some(isSummary);
+  }
+
+  function readSetup() {
+    const setup = settings.setup ?? '';
+    if (!/^#[\w-]+$/.test(setup)) return setup;
+    // One script tag serves a whole site, and not every page has a set-up.
+    const element = document.getElementById(setup.slice(1));
+    return element ? readText(element) : '';
+  }
+
+  /**
+   * @param {string} [selector]
+   * @returns {Element[] | null} Null if the selector is missing or invalid.
+   */
+  function select(selector) {
+    try {
+      return selector ? [...document.querySelectorAll(selector)] : null;
+    } catch {
+      return null;
+    }
+  }
+
+  // The frame checks the values of the cluster's settings.
+  function findSettingProblems() {
+    const attribute = (/** @type {string} */ name) => `data-${name.replace(/[A-Z]/g, '-$&').toLowerCase()}="${settings[name]}"`;
+    /** @type {Record<string, unknown>} */
+    const validity = {
+      diagram: /^(open|collapsed)$/.test(settings.diagram ?? ''),
+      language: /^(en|de)\b/i.test(settings.language ?? ''),
+      selector: select(settings.selector),
+      diagramTarget: select(settings.diagramTarget),
+    };
+    return Object.keys(settings).filter((name) => settings[name] && !FOREIGN_SETTING.test(name)).flatMap((name) => {
+      if (!SETTINGS.includes(name) || (name in validity && !validity[name])) return [say('The script tag’s {0} is not valid and was ignored.', attribute(name))];
+      const winner = settings.scene ? 'scene' : settings.machines && !['profile', 'seed'].includes(name) ? 'machines' : '';
+      return winner && CLUSTER_SETTINGS.includes(name) ? [say('The script tag’s {0} has no effect together with {1}.', attribute(name), `data-${winner}`)] : [];
+    });
   }
 
   // Elements
@@ -259,36 +377,46 @@
     * { box-sizing: border-box; }
     [hidden] { display: none !important; }
     .root { all: initial; visibility: inherit; display: block; direction: ltr; font: var(--size, 13px)/1.5 system-ui, sans-serif; color: var(--text); color-scheme: light;
-      --text: #16191f; --muted: #566070; --panel: #fff; --line: #c3c9d3; --accent: #1d5fc2; --bad: #bb241c; }
+      --text: #16191f; --muted: #566070; --panel: #fff; --line: #c3c9d3; --accent: #1d5fc2; --bad: #bb241c; --mono: ui-monospace, Menlo, Consolas, "DejaVu Sans Mono", monospace; }
     .dark { color-scheme: dark; --text: #e8eaed; --muted: #b4bcc8; --panel: #1a1e25; --line: #48515e; --accent: #82b4ff; --bad: #ff8a80; }
-    .bar { display: flex; align-items: center; gap: .45em; }
-    button { flex: none; font: inherit; font-weight: 600; padding: .3em .9em; border: 1px solid var(--line); border-radius: .5em; background: var(--panel); color: inherit; cursor: pointer; }
+    .card { position: relative; background: var(--fill); border: var(--edge); border-top: 0; border-radius: 0 0 var(--radius) var(--radius); }
+    .bar { display: flex; align-items: center; justify-content: end; gap: .35em; padding: 0 .6em .5em; }
+    .compact .card:not(.editing) > .bar { position: absolute; z-index: 1; right: var(--inset); bottom: calc(100% + var(--lift)); padding-bottom: 0; }
+    .compact .card:not(.editing) { min-height: calc(var(--radius) + 1px); }
+    button { flex: none; font: inherit; font-weight: 600; padding: .25em .9em; border: 1px solid var(--line); border-radius: .5em; background: var(--panel); color: var(--text); cursor: pointer; }
     button:hover { border-color: var(--accent); }
     button:disabled { opacity: .5; cursor: default; }
     :focus-visible { outline: 2px solid var(--accent); outline-offset: 1px; }
-    .run { min-width: 4.4em; background: var(--accent); border-color: var(--accent); color: var(--panel); }
-    .stop { min-width: 4.4em; color: var(--bad); border-color: var(--bad); }
-    [role=status], p { color: var(--muted); margin: 0 .3em; overflow-wrap: anywhere; }
-    :host([data-state=failed]) [role=status] { color: var(--bad); }
-    .screen, textarea { font: 1em/1.5 ui-monospace, Menlo, Consolas, "DejaVu Sans Mono", monospace; border: 1px solid var(--line); border-radius: .6em; }
-    .screen { margin: .45em 0 .2em; background: #10141a; color: #e8eaed; color-scheme: dark; overflow: hidden; contain: inline-size; }
-    pre, input, textarea { display: block; width: 100%; margin: 0; padding: .7em 1em; }
-    pre { font: inherit; max-height: 24em; overflow: auto; }
-    pre:empty { padding: 0; }
+    .run { min-width: 4.2em; background: var(--accent); border-color: var(--accent); color: var(--panel); }
+    .stop { min-width: 4.2em; color: var(--bad); border-color: var(--bad); }
+    .screen { background: #10141a; color: #e8eaed; color-scheme: dark; border-radius: inherit; overflow: hidden; contain: inline-size; }
+    .idle .screen { position: absolute; clip-path: inset(50%); }
+    .screen > * { display: block; width: 100%; margin: 0; padding: 0 1em .7em; }
+    .screen > :is(:empty:not(input), details:not(:has(td))) { padding: 0; }
+    .screen::before { content: ""; display: block; height: .7em; }
     .screen :focus-visible { outline-offset: -2px; }
+    pre, input, textarea, [role=status], code { font: 1em/1.6 var(--mono); }
+    pre { max-height: 24em; overflow: auto; }
     pre span { display: block; }
     pre .error { white-space: pre-wrap; }
     pre [data-command]:is(:not(:only-child), .changed)::before { content: "$ " attr(data-command); display: block; color: #9ea8b6; }
-    input { font: inherit; color: inherit; background: none; border: 0; padding-top: 0; }
-    ::placeholder { color: #9ea8b6; opacity: 1; }
-    textarea { margin-bottom: .45em; background: var(--panel); color: inherit; white-space: pre; resize: vertical; }
-    aside { position: fixed; z-index: 1000; right: 12px; bottom: 12px; overflow: hidden; background: var(--panel); border: 1px solid var(--line); border-radius: 12px; box-shadow: 0 6px 24px #0003; }
-    aside .bar { padding: 3px 4px 3px 12px; gap: 0; }
+    [role=status], details, ::placeholder { color: #9ea8b6; opacity: 1; }
+    :host([data-state=failed]) [role=status] { color: #ff8a80; }
+    p { margin: .2em 0 0; padding-left: .6em; border-left: 2px solid #e0b354; color: #e6d3a5; overflow-wrap: anywhere; }
+    details { font-size: .92em; overflow: auto; max-height: 24em; }
+    summary { cursor: pointer; width: fit-content; }
+    td { padding: 0 1em 0 0; vertical-align: baseline; white-space: pre; }
+    .command code { color: #e8eaed; }
+    input { color: inherit; background: none; border: 0; }
+    textarea { display: block; width: calc(100% - 1.2em); margin: 0 .6em .5em; padding: .5em .7em; border: 1px solid var(--line); border-radius: .5em; background: var(--panel); color: inherit; white-space: pre; resize: vertical; }
+    aside { position: absolute; z-index: 3; overflow: hidden; background: var(--panel); border: 1px solid var(--line); border-radius: 12px; }
+    aside.floating { position: fixed; z-index: 1000; right: 12px; bottom: 12px; box-shadow: 0 6px 24px #0003; }
+    aside .bar { padding: 4px 4px 4px 14px; gap: 0; }
     aside b { flex: 1; }
-    aside button { border-color: transparent; padding-inline: .6em; font-weight: 400; }
-    iframe { display: block; width: min(360px, 100vw - 26px); height: min(330px, 100vh - 70px); border: 0; border-top: 1px solid var(--line); }
+    aside button { border-color: transparent; padding-inline: .6em; font-weight: 400; color: var(--muted); }
+    iframe { display: block; width: 100%; height: min(340px, 100vh - 70px); border: 0; border-top: 1px solid var(--line); }
     .collapsed iframe { position: absolute; visibility: hidden; }
-    @media print { .bar, aside, input { display: none; } }
+    @media print { .bar, aside, input, details { display: none; } }
   `);
 
   /**
@@ -334,46 +462,77 @@
     return color.startsWith('rgb') ? second > 140 : first > (color.startsWith('l') ? 60 : 0.6);
   }
 
+  /**
+   * Whether any of the page's text is visible in that part of the window.
+   * @param {DOMRect} area
+   */
+  function hasTextIn(area) {
+    const walker = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
+    const range = new Range();
+    const overlaps = (/** @type {DOMRect} */ it) => it.right > area.left && it.left < area.right && it.bottom > area.top && it.top < area.bottom;
+    for (let node; (node = walker.nextNode()); ) {
+      range.selectNode(node);
+      // A long line of code is clipped by its block, which is known to end before the area.
+      if (node.textContent?.trim() && overlaps(range.getBoundingClientRect()) && !node.parentElement?.closest('pre')) return true;
+    }
+    return false;
+  }
+
   // The page's cluster
 
   /**
-   * @typedef {{kind: string, block: number, step: number, text: string, code: number, note: Record<string, string>}} Effect
+   * @typedef {{text: string, role: string, reason: string | null, warning: string | null}} Line
+   * @typedef {{kind: string, block: number, step: number, text: string, code: number, lines: Line[], note: Record<string, string>}} Effect
    */
 
   /** @type {Cluster | null} */
   let cluster = null;
   /** @type {Map<Element, Block>} */
   const blocks = new Map();
+  // All blocks in a shell's language or in none.
+  let documentText = '';
   // Numbers the runs of blocks. The set-up is run 0.
   let lastRun = 0;
 
   class Cluster {
     path = location.pathname;
     firstBlock = [...blocks.keys()].at(0);
+    // Every run shows these, because they apply to all blocks.
+    problems = findSettingProblems();
+    listeners = new AbortController();
+    // Keeps room for the diagram in the page's flow. Moving the frame itself would reload it.
+    spacer = create('div', {});
+    /** @type {Block | null} */
+    latest = null;
 
     constructor() {
       const url = new URL(`?embed=blocks&language=${language}`, labUrl);
-      for (const name of ['profile', 'scene', 'members', 'seed', 'v2', 'quota']) {
+      for (const name of ['scene', ...CLUSTER_SETTINGS]) {
         if (settings[name]) url.searchParams.set(name, settings[name]);
       }
       const frame = create('iframe', { src: url.href, title: `etcd-lab: ${say('Diagram')}` });
       const open = createButton('open', `${say('Open')} ↗`, async () => window.open(await this.channel.call('link', { moment: true }), '_blank', 'noopener'));
       Object.assign(open, { title: say('Continue in the full lab'), disabled: true });
       const setExpanded = (/** @type {boolean} */ isExpanded) => {
-        panel.className = isExpanded ? '' : 'collapsed';
+        panel.classList.toggle('collapsed', !isExpanded);
         toggle.textContent = isExpanded ? '−' : '+';
         toggle.setAttribute('aria-expanded', String(isExpanded));
       };
-      const toggle = createButton('toggle', '', () => setExpanded(panel.className !== ''));
+      const toggle = createButton('toggle', '', () => setExpanded(panel.classList.contains('collapsed')));
       toggle.setAttribute('aria-label', say('Diagram'));
       const bar = create('div', { class: 'bar' }, create('b', {}, 'Cluster'), createButton('reset', say('Reset'), () => this.close()), open, toggle);
-      const panel = create('aside', { id: 'diagram', 'aria-label': 'etcd-lab' }, bar, frame);
-      // On a small screen, the diagram would cover the output.
-      setExpanded(settings.diagram ? settings.diagram !== 'collapsed' : innerWidth >= 900);
+      const panel = (this.panel = create('aside', { id: 'diagram', 'aria-label': 'etcd-lab' }, bar, frame));
+      // On a small screen, the diagram would push the next block out of sight.
+      setExpanded(settings.diagram === 'open' || (settings.diagram !== 'collapsed' && innerWidth >= 900));
+      this.observer = new ResizeObserver(() => requestAnimationFrame(() => this.coverSpacer()));
+      for (const element of [panel, document.body, this.spacer]) this.observer.observe(element);
+      addEventListener('scroll', () => this.coverSpacer(), { capture: true, passive: true, signal: this.listeners.signal });
+      addEventListener('resize', () => this.place(), { signal: this.listeners.signal });
       this.widget = createWidget('cluster', panel);
       this.widget.host.style.display = 'contents';
       this.channel = openChannel(frame, ({ event, effect, error }) => {
         if (event === 'failed') this.close(error);
+        else if (effect?.kind === 'notice') this.addProblem(effect.text);
         else if (effect?.block === 0) this.receiveSetup?.(effect);
         else if (effect) blocks.forEach((block) => block.run === effect.block && block.receive(effect));
       });
@@ -388,15 +547,45 @@
       );
     }
 
+    /** @param {string} text */
+    addProblem(text) {
+      this.problems.push(text);
+      this.latest?.addNote(text);
+    }
+
+    // Chooses the author's target, or else free space beside the text, or else a place below the block.
+    place() {
+      if (!this.latest) return;
+      const { host, root } = this.latest.widget;
+      const target = select(settings.diagramTarget)?.[0];
+      const { clientWidth, clientHeight } = document.documentElement;
+      const before = host.getBoundingClientRect();
+      const edge = [...blocks.values()].reduce((most, it) => Math.max(most, it.widget.host.getBoundingClientRect().right), 0);
+      const width = Math.min(DIAGRAM_WIDTH_PX.max, clientWidth - edge - 28);
+      const fitsBeside = !target && width >= DIAGRAM_WIDTH_PX.min && !hasTextIn(new DOMRect(clientWidth - 12 - width, Math.min(innerHeight, clientHeight) - 392, width, 380));
+      this.panel.classList.toggle('floating', fitsBeside);
+      this.panel.style.cssText = fitsBeside ? `width: ${width}px` : '';
+      this.spacer.style.marginTop = target ? '' : '12px';
+      if (fitsBeside) this.spacer.remove();
+      else (target ?? root).append(this.spacer);
+      this.coverSpacer();
+      // The block stays under the pointer, although the diagram may have left a place above it.
+      scrollBy({ top: host.getBoundingClientRect().top - before.top, behavior: 'instant' });
+    }
+
+    coverSpacer() {
+      const { panel, spacer } = this;
+      if (panel.classList.contains('floating')) return;
+      spacer.style.height = `${panel.offsetHeight}px`;
+      const [wanted, actual] = [spacer, panel].map((it) => it.getBoundingClientRect());
+      const move = (/** @type {'left' | 'top'} */ side) => `${(parseFloat(getComputedStyle(panel)[side]) || 0) + wanted[side] - actual[side]}px`;
+      // A hidden slide or tab has no place for it.
+      Object.assign(panel.style, wanted.width ? { left: move('left'), top: move('top'), width: `${wanted.width}px`, visibility: '' } : { visibility: 'hidden' });
+    }
+
     /** @returns {Promise<void>} */
     setUp() {
       return new Promise((resolve, reject) => {
-        let setup = settings.setup ?? '';
-        if (/^#[\w-]+$/.test(setup)) {
-          // One script tag serves a whole site, and not every page has a set-up.
-          const element = document.getElementById(setup.slice(1));
-          setup = element ? readText(element) : '';
-        }
         let log = '';
         this.receiveSetup = (/** @type {Effect} */ { kind, text }) => {
           if (kind === 'started') log = `${text}\n`;
@@ -406,7 +595,7 @@
         };
         setTimeout(reject, START_TIMEOUT_MS, new Error(say('no answer from {0}', labUrl.origin)));
         const servers = settings.machines?.match(/[^\s,]+/g) ?? [];
-        this.send({ kind: 'setup', block: 0, has_scene: Boolean(settings.scene), servers, env: settings.env, setup });
+        this.send({ kind: 'setup', block: 0, has_scene: Boolean(settings.scene), servers, env: settings.env, setup: readSetup() });
       });
     }
 
@@ -423,6 +612,9 @@
       if (cluster !== this) return;
       cluster = null;
       this.channel.close();
+      this.listeners.abort();
+      this.observer.disconnect();
+      this.spacer.remove();
       this.widget.host.remove();
       for (const block of blocks.values()) {
         if (!error) block.clear();
@@ -437,9 +629,14 @@
     run = 0;
     isActive = false;
     isStopped = false;
-    exitStatus = 0;
+    /** @type {number | null} */
+    exitStatus = null;
     /** @type {Map<number, HTMLElement>} */
     steps = new Map();
+    /** @type {boolean | undefined} */
+    isPlain;
+    /** @type {Animation | undefined} */
+    restyling;
 
     /**
      * @param {Element} source
@@ -459,9 +656,11 @@
       this.output = create('pre', { id: 'output', role: 'log', tabindex: '0', 'aria-label': say('Output') });
       this.input = create('input', { id: 'input', 'aria-label': say('Input for the command'), placeholder: say('Input for the command'), ...typing });
       this.input.onkeydown = ({ key }) => void (key === 'Enter' && this.sendInput());
-      this.screen = create('div', { class: 'screen' }, this.output, this.input);
       this.notes = create('div', { id: 'notes' });
-      this.widget = createWidget('block', this.editor, create('div', { class: 'bar' }, this.button, this.edit, this.status), this.screen, this.notes);
+      this.lines = create('details', { id: 'lines' });
+      const screen = create('div', { class: 'screen' }, this.output, this.input, this.status, this.notes, this.lines);
+      this.card = create('div', { class: 'card' }, this.editor, create('div', { class: 'bar' }, this.edit, this.button), screen);
+      this.widget = createWidget('block', this.card);
       this.clear();
     }
 
@@ -470,23 +669,50 @@
       if (!this.widget.host.isConnected) findWrapper(this.source).after(this.widget.host);
     }
 
+    detach() {
+      this.stop();
+      this.widget.host.remove();
+      this.restyling?.cancel();
+    }
+
     /**
-     * Finds the block's width and text size. It only reads, so that many blocks cause one reflow.
+     * Finds the block's size and look, for the card to continue. It only reads, so that many blocks
+     * cause one reflow.
      * @returns {() => void} Applies the result.
      */
     measure() {
-      const { host, root } = this.widget;
-      const wrapper = findWrapper(this.source);
+      const { source, widget: { host, root } } = this;
+      const wrapper = findWrapper(source);
+      const candidates = [wrapper, ...wrapper.querySelectorAll('div, pre, pre > code')];
+      const painted = candidates.find((it) => !/, 0\)$/.test(getComputedStyle(it).backgroundColor) && it.clientWidth > wrapper.clientWidth / 2);
+      const box = painted ?? source;
+      const { backgroundColor, borderLeft, borderTopLeftRadius } = getComputedStyle(box);
       const { marginLeft, marginRight, marginBottom, width } = getComputedStyle(wrapper);
-      const inner = getComputedStyle(this.source);
-      const below = Math.max(parseFloat(marginBottom), wrapper === this.source || wrapper.clientHeight > this.source.clientHeight + 4 ? 0 : parseFloat(inner.marginBottom));
-      const size = Math.max(13, parseFloat(inner.fontSize) * 0.8);
+      const inner = getComputedStyle(source);
+      const below = Math.max(parseFloat(marginBottom), wrapper === source || wrapper.clientHeight > source.clientHeight + 4 ? 0 : parseFloat(inner.marginBottom));
+      const fontPx = parseFloat(inner.fontSize);
+      const size = Math.max(13, fontPx * 0.8);
       const dark = isDark(host);
+      // The buttons share the last line of the code if they cover none of it, nor the site's own button.
+      const inset = wrapper.querySelector('button, .buttons') ? 2.5 * size : 0;
+      const columns = Math.max(...this.text.split('\n').slice(-2).map((line) => line.replace(/[^ -~]/g, '    ').length));
+      const isCompact = (columns + 8) * fontPx * 0.62 + 14 * size + inset < source.clientWidth;
+      const code = source.querySelector('code') ?? source;
+      const gap = [...new Set([code, source, box])].reduce((sum, it) => sum + parseFloat(getComputedStyle(it).paddingBottom), 0);
+      // A block without a look of its own gets ours.
+      this.isPlain ??= !painted;
+      const look = this.isPlain ? { background: '#8080801a', border: '1px solid #80808040', radius: '8px' } : { background: backgroundColor, border: borderLeft, radius: borderTopLeftRadius };
+      const plain = this.isPlain ? { background: look.background, border: look.border, borderRadius: look.radius, padding: '.9em 1em .3em', overflowX: 'auto' } : {};
       return () => {
-        host.style.margin = `${6 - below}px ${marginRight} ${Math.max(below, 16)}px ${marginLeft}`;
+        // An animation overrides the site's style without changing its elements.
+        const frame = { ...plain, borderBottomWidth: '0', borderBottomLeftRadius: '0', borderBottomRightRadius: '0' };
+        this.restyling ??= box.animate([frame, frame], { fill: 'both' });
+        host.style.margin = `${-below}px ${marginRight} ${Math.max(below, 16)}px ${marginLeft}`;
         host.style.width = width.endsWith('%') ? width : '';
-        root.style.setProperty('--size', `${size}px`);
+        const lift = this.isPlain ? 0 : Math.max(0, gap - 0.3 * size);
+        root.style.cssText = `--size: ${size}px; --fill: ${look.background}; --edge: ${look.border}; --radius: ${look.radius}; --inset: ${inset}px; --lift: ${lift}px`;
         root.classList.toggle('dark', dark);
+        root.classList.toggle('compact', isCompact);
       };
     }
 
@@ -501,14 +727,16 @@
       this.button.textContent = say(this.isActive ? 'Stop' : 'Run');
       this.button.className = this.isActive ? 'stop' : 'run';
       this.input.hidden = true;
-      this.screen.hidden = !this.output.textContent;
+      this.card.classList.toggle('idle', state === 'idle');
     }
 
     clear() {
-      Object.assign(this, { run: 0, isStopped: false, exitStatus: 0 });
+      Object.assign(this, { run: 0, isStopped: false, exitStatus: null });
       this.steps.clear();
       this.output.replaceChildren();
       this.notes.replaceChildren();
+      this.lines.replaceChildren();
+      this.lines.hidden = true;
       this.setState('idle', '');
     }
 
@@ -516,6 +744,7 @@
       const { editor } = this;
       Object.assign(editor, { hidden: !editor.hidden, value: this.text, rows: Math.min(20, this.text.split('\n').length + 1) });
       this.edit.textContent = say(editor.hidden ? 'Edit' : 'Revert');
+      this.card.classList.toggle('editing', !editor.hidden);
       editor.focus({ preventScroll: true });
     }
 
@@ -526,9 +755,12 @@
       const own = (cluster ??= new Cluster());
       own.widget.root.classList.toggle('dark', isDark(this.widget.host));
       this.setState('waiting', own.isReady ? '' : say('Starting the cluster…'));
+      own.problems.forEach((text) => this.addNote(text));
+      own.latest = this;
+      own.place();
       await own.ready;
       if (this.run !== run || !this.isActive) return;
-      own.send({ kind: 'document', text: [...blocks.values()].map((block) => block.text).join('\n') });
+      own.send({ kind: 'document', text: documentText });
       own.send({ kind: 'run', block: run, text: this.editor.hidden ? this.text : this.editor.value });
       setTimeout(() => this.run === run && this.isActive && this.steps.size === 0 && this.setState('waiting', say('Waiting for another block…')), INPUT_DELAY_MS);
     }
@@ -573,17 +805,18 @@
       const kept = all.slice(1 - OUTPUT_CHARS_MAX).split('\n').slice(-OUTPUT_LINES_MAX).join('\n');
       if (kept === all) node.appendData(text);
       else node.data = `…\n${kept}`;
-      this.screen.hidden = false;
     }
 
     /** @param {Effect} effect */
-    receive({ kind, step, text, code, note }) {
-      if (kind === 'started') {
+    receive({ kind, step, text, code, note, lines }) {
+      if (kind === 'lines') {
+        this.showLines(lines);
+      } else if (kind === 'started') {
         const part = this.output.appendChild(create('span', { 'data-command': text }, new Text()));
         this.steps.set(step, part);
         this.setState('running', say('Running…'));
         if (/\s(-i|--interactive|txn)\b|(^|; *)read\b|\bput \S+$/.test(text)) {
-          setTimeout(() => this.isActive && part === this.output.lastChild && (this.screen.hidden = this.input.hidden = false), INPUT_DELAY_MS);
+          setTimeout(() => this.isActive && part === this.output.lastChild && (this.input.hidden = false), INPUT_DELAY_MS);
         }
       } else if (kind === 'output') {
         this.print(this.steps.get(step) ?? this.output.lastElementChild, text);
@@ -591,21 +824,42 @@
         this.showNote(note);
       } else if (kind === 'failed') {
         this.exitStatus = code;
-      } else if (kind === 'ended' && this.exitStatus) {
-        this.setState('failed', say('Exit status {0}', this.exitStatus));
+      } else if (kind === 'ended' && this.exitStatus !== null) {
+        this.setState('failed', this.exitStatus ? say('Exit status {0}', this.exitStatus) : '');
       } else if (kind === 'ended') {
         this.setState('done', this.isStopped ? say('Stopped') : this.output.textContent ? '' : say('Done, with no output'));
       }
     }
 
+    /** @param {Line[]} lines */
+    showLines(lines) {
+      const rows = lines.slice(0, OUTPUT_LINES_MAX).map(({ text, role, reason }, at) => {
+        const cells = [`${at + 1}`, say(role), create('code', {}, text), say(reason ?? '')];
+        return create('tr', { class: role }, ...cells.map((cell) => create('td', {}, cell)));
+      });
+      this.lines.replaceChildren(create('summary', {}, say('How the lines were read')), create('table', {}, ...rows));
+      // A single command needs no account.
+      this.lines.hidden = lines.length < 2;
+      lines.forEach(({ warning }, at) => warning && this.addNote(say('Line {0}: {1}', at + 1, say(warning))));
+    }
+
     /** @param {Effect['note']} note */
-    showNote({ kind, sample, actual, password }) {
-      const text = {
+    showNote({ kind, sample, actual, password, line, text, program, code }) {
+      const atLine = (/** @type {string} */ message) => say('Line {0}: {1}', Number(line) + 1, message);
+      if (kind === 'replaced') this.output.lastElementChild?.classList.add('changed');
+      this.addNote({
         replaced: say('Used {0} in place of {1}.', actual, sample),
         password: say('Typed the password “{0}”.', password),
         evicted: say('Stopped, because a later block needed its terminal.'),
-      }[kind];
-      if (kind === 'replaced') this.output.lastElementChild?.classList.add('changed');
+        tip: say('Tip: {0}', text),
+        hidden: atLine(say('{0} failed with status {1}, although the command as a whole succeeded.', program, code)),
+        unknownsubcommand: atLine(say('This release has no such subcommand, and only printed its usage.')),
+        exited: atLine(say('The shell exited here, so the later commands did not run.')),
+      }[kind]);
+    }
+
+    /** @param {string} [text] */
+    addNote(text) {
       if (text && !this.notes.textContent?.includes(text)) this.notes.append(create('p', {}, text));
     }
   }
@@ -618,17 +872,26 @@
     if (isReplaced || !cluster?.widget.host.isConnected) cluster?.close();
     /** @type {Map<Element, string>} */
     const found = new Map();
-    for (const match of document.querySelectorAll(settings.selector || 'pre')) {
+    const { shellLanguage, plainLanguage, definition } = PATTERNS;
+    /** @type {{source: Element, text: string, isShell: boolean}[]} */
+    const candidates = [];
+    for (const match of select(settings.selector) ?? document.querySelectorAll('pre')) {
       const inner = match.querySelectorAll('pre');
       for (const source of inner.length > 0 ? inner : [match.closest('pre') ?? match]) {
-        const text = readText(source);
-        if (`#${source.id}` !== settings.setup && !isExcluded(source) && isRunnable(readLanguage(source), text)) found.set(source, text);
+        const fence = readLanguage(source);
+        const isShell = shellLanguage.test(fence);
+        if ((isShell || plainLanguage.test(fence)) && `#${source.id}` !== settings.setup && !isExcluded(source)) candidates.push({ source, text: readText(source), isShell });
       }
+    }
+    documentText = candidates.map(({ text }) => text).join('\n');
+    const definitions = `${documentText}\n${readSetup()}\n${settings.env}`.matchAll(RegExp(definition, 'g'));
+    const defined = new Set([...definitions].flatMap((groups) => groups.slice(1)));
+    for (const { source, text, isShell } of candidates) {
+      if (isRunnable(isShell, text, defined)) found.set(source, text);
     }
     for (const [source, block] of blocks) {
       if (found.get(source) === block.text) continue;
-      block.stop();
-      block.widget.host.remove();
+      block.detach();
       blocks.delete(source);
     }
     for (const [source, text] of found) {
@@ -638,6 +901,7 @@
     [...blocks.values()].map((block) => block.measure()).forEach((apply) => apply());
     const [first] = blocks.values();
     if (first) cluster?.widget.root.classList.toggle('dark', isDark(first.widget.host));
+    cluster?.coverSpacer();
   }
 
   function observe() {
@@ -654,6 +918,7 @@
     matchMedia('(prefers-color-scheme: dark)').addEventListener('change', schedule);
     addEventListener('transitionend', ({ target }) => target === document.body && schedule());
     addEventListener('resize', schedule);
+    for (const text of findSettingProblems()) console.warn(`etcd-lab: ${text}`);
     scan();
   }
 

@@ -4,7 +4,7 @@
 /// <reference path="embed.d.ts" />
 
 /**
- * @typedef {Omit<EtcdLab.Client, 'state'> & {state(): EtcdLab.State}} Lab
+ * @typedef {Omit<EtcdLab.Client, 'state'> & {state(): EtcdLab.State, onremark?(remark: {host: string}): void}} Lab
  * @typedef {{kind: string, [field: string]: unknown}} Input
  */
 
@@ -14,6 +14,23 @@ const GLUE = './runbook.js';
 const BURST_CHARS = 8000;
 const INTERVAL_MS = 250;
 const KEPT_CHARS = 100000;
+
+const terminalOf = (/** @type {string} */ host) => Number(host.split(':')[1] ?? 0);
+
+/**
+ * Passes on the banner's notices, such as an invalid parameter, because this view has no room for them.
+ * @param {(effect: object) => void} report
+ */
+function forwardNotices(report) {
+  const seen = new Set();
+  const forward = () => {
+    for (const { textContent: text } of document.querySelectorAll('.banner .notice:not(.update) span')) {
+      if (!seen.has(text) && seen.add(text)) report({ kind: 'notice', text });
+    }
+  };
+  for (const banner of document.querySelectorAll('.banner')) new MutationObserver(forward).observe(banner, { childList: true });
+  forward();
+}
 
 async function loadRunnerClass() {
   const { fetchFile } = Reflect.get(window, 'etcdlabBoot');
@@ -62,7 +79,7 @@ export function createBlockRunner(lab, report) {
 
   /** @param {EtcdLab.Output} output */
   function receiveOutput({ host, text }) {
-    const terminal = Number(host.split(':')[1] ?? 0);
+    const terminal = terminalOf(host);
     // The cut must not leave half of a surrogate pair, which JSON cannot carry.
     unsent.set(terminal, ((unsent.get(terminal) ?? '') + text).slice(-KEPT_CHARS).replace(/^[\udc00-\udfff]/, ''));
     if (recentChars === 0) {
@@ -99,6 +116,7 @@ export function createBlockRunner(lab, report) {
 
   /** @param {Input} options */
   async function start(options) {
+    forwardNotices(report);
     // An action's result comes with a fresh state, even if the browser does not draw this frame.
     await lab.act({ kind: 'play' });
     // Only a terminal whose module is missing fails at this.
@@ -109,6 +127,7 @@ export function createBlockRunner(lab, report) {
     const machines = JSON.parse(runner.machines());
     if (machines.length > 0) await lab.act({ kind: 'load', text: sessionFile(machines, lab.state()) }).then(() => lab.act({ kind: 'play' }));
     lab.onoutput = receiveOutput;
+    lab.onremark = (remark) => step({ kind: 'remark', terminal: terminalOf(remark.host), ...remark });
   }
 
   return async (/** @type {Input} */ input) => {

@@ -9,6 +9,8 @@ import { createBlockRunner } from './embedded-blocks.js';
 const VERSION = 1;
 const VIEWS = ['blocks', 'diagram', 'terminal', 'lesson', 'story', 'puzzle', 'full'];
 const METHODS = ['exec', 'interrupt', 'state', 'act', 'link', 'traceHash'];
+const TIME_ACTIONS = ['hold', 'run', 'step', 'seek'];
+const PLAY_DELAY_MS = 1000;
 // The stored values that a lesson or a puzzle shares with the full lab. A course puts its address first.
 const PROGRESS_KEY = /(^| )etcd-lab\.(lessons$|puzzle\.)/;
 
@@ -69,6 +71,8 @@ export function serveParent() {
   const allowedOrigin = params.get('origin');
   /** @type {string | null} */
   let target = null;
+  // The parent has paused, stepped or moved time itself.
+  let controlsTime = false;
   /** @param {object} message */
   const post = (message) => target && parent.postMessage({ etcdlab: VERSION, ...message }, target);
   lab.onoutput = (/** @type {EtcdLab.Output} */ output) => post({ event: 'output', ...output });
@@ -83,7 +87,12 @@ export function serveParent() {
     if (method === 'ready') return;
     if (method === 'blocks' && runBlocks) return runBlocks(args[0]);
     if (!METHODS.includes(method)) throw new Error(`unknown method '${method}'`);
-    return lab[method](...args);
+    controlsTime ||= method === 'act' && TIME_ACTIONS.includes(args[0]?.kind);
+    const result = lab[method](...args);
+    if (method !== 'exec') return result;
+    // A scene may start paused, and the command would then wait for ever.
+    const timer = setTimeout(() => !controlsTime && lab.state().held && lab.act({ kind: 'play' }), PLAY_DELAY_MS);
+    return result.finally(() => clearTimeout(timer));
   }
 
   addEventListener('message', ({ source, origin, data }) => {
@@ -103,5 +112,7 @@ document.documentElement.dataset.embed = view;
 document.head.append(Object.assign(document.createElement('link'), { rel: 'stylesheet', href: './embedded.css' }));
 isolateStorage('localStorage', ['lesson', 'puzzle'].includes(view));
 isolateStorage('sessionStorage', false);
+// No session outlives the frame, so its uploads need not either.
+Reflect.get(window, 'etcdlabBoot').storeUpload = async () => {};
 leaveFocusWithParent();
 keepAddress();

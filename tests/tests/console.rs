@@ -255,6 +255,21 @@ fn endless_output_can_be_interrupted() {
 }
 
 #[test]
+fn endless_output_ends_by_itself_and_the_session_goes_on() {
+    let lab = LabPage::start();
+    lab.open("");
+    for line in ["cat /dev/zero", "yes"] {
+        let script =
+            "etcdlab.exec(args[0]).then(({code, output}) => `${code} ${output.slice(-99)}`)";
+        let end = lab.await_promise(script, vec![line.into()]);
+        let end = end.as_str().unwrap();
+        assert!(end.starts_with("141 ") && end.contains("terminal output of one command"), "{end}");
+    }
+    assert_eq!(lab.exec_api("etcdctl put a 1"), (0, "OK\n".into()));
+    lab.assert_clean();
+}
+
+#[test]
 fn long_output_is_complete_and_a_large_paste_runs() {
     let lab = LabPage::start();
     lab.open("");

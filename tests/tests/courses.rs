@@ -116,8 +116,9 @@ fn dropped_lessons_are_checked_by_file_and_line_and_can_be_tried() {
     let line = line_of(MANIFEST, "id = \"get\"");
     let problem = lab.text(problem);
     assert!(
-        problem
-            .starts_with(&format!("v1/lesson.toml:{line}: step get: the solution does not pass")),
+        problem.starts_with(&format!(
+            "My lessons/v1/lesson.toml:{line}: step get: the solution does not pass"
+        )),
         "{problem}"
     );
 
@@ -203,4 +204,46 @@ fn a_zip_file_opens_as_a_library_and_bad_addresses_are_explained() {
     lab.wait_until("the course's only lesson", || {
         lab.count("[data-testid=catalogue] .cards > li") == 1
     });
+}
+
+#[test]
+fn every_dropped_file_is_read_or_named_and_puzzles_are_played() {
+    let puzzle = include_str!("../../lessons/puzzles/double-vote.toml");
+    let broken = puzzle.replacen("solution = [", "solution = [\"lab heartbeat m1\", ", 1);
+    let lab = LabPage::start();
+    lab.open("");
+    lab.click("[data-testid=teach-button]");
+    find(&lab, "course-button");
+    let files = [
+        ("Week 1/lesson.toml", MANIFEST.into()),
+        ("Week 1/en.md", TEXT.into()),
+        ("Week 2/lesson.toml", MANIFEST.into()),
+        ("Week 2/en.md", TEXT.into()),
+        ("Week 2/DE.md", String::new()),
+        ("Second try.toml", broken),
+    ];
+    drop_zip(&lab, "main", &archive(&files));
+    let problems = lab.text(&find(&lab, "course-problems"));
+    assert!(problems.starts_with("My lessons/Second try.toml: move 1, "), "{problems}");
+    assert!(lab.text("[data-testid=course-unread]").starts_with("My lessons/Week 2/DE.md: "));
+    assert_eq!(lab.count("[data-testid=course-open]"), 3);
+
+    drop_zip(&lab, "dialog.course", &archive(&[("alone.toml", puzzle.into())]));
+    lab.wait_until("one puzzle", || lab.count("[data-testid=course-open]") == 1);
+    assert_eq!(lab.text("[data-testid=course-verdict]"), "No problems in the files");
+    lab.click("[data-testid=course-open]");
+    find(&lab, "board");
+    lab.assert_clean();
+}
+
+#[test]
+fn a_zip_of_results_anywhere_on_the_teach_page_opens_the_results() {
+    let lab = LabPage::start();
+    lab.open("");
+    lab.click("[data-testid=teach-button]");
+    find(&lab, "course-button");
+    let result = include_str!("../promises/1583e09f/result.txt");
+    drop_zip(&lab, "main", &archive(&[("a.txt", result.into())]));
+    lab.wait_until("a result", || lab.count("[data-testid=results][data-empty=false]") == 1);
+    assert_eq!(lab.count("dialog.course"), 0);
 }

@@ -90,6 +90,46 @@ fn blocks_share_one_cluster_that_loads_on_the_first_click_and_opens_in_the_full_
 }
 
 #[test]
+fn a_block_shows_what_is_wrong_and_the_diagram_covers_no_text() {
+    let body = "<div id=here></div><pre>echo -e '\\e[32mgreen'\netcdctl put a “b c”\nOK\n\
+                etcdctl get | sort</pre><p>Text";
+    let attributes = "data-profile=3.6.4 data-version=3 data-diagram=open";
+    let Embedding { page, .. } = &open_document(attributes, body);
+    assert!(run_block(page, 0).starts_with("green\nOK\n"));
+    for text in ["profile=3.6.4", "data-version", "curly quotes", "Line 4: etcdctl failed"] {
+        wait_for_text(page, 0, "notes", text);
+    }
+    wait_for_text(page, 0, "lines", "3outputOKit is not a shell command");
+    wait_for_text(page, 0, "status", "Exit status");
+    let edge = |element: &str, side: &str| {
+        page.eval(&format!("return {element}.getBoundingClientRect().{side}")).as_f64().unwrap()
+    };
+    let diagram = &part(1, "diagram");
+    page.wait_until("the diagram between the output and the text", || {
+        edge(&part(0, "lines"), "bottom") <= edge(diagram, "top")
+            && edge(diagram, "bottom") <= edge("document.querySelector('p')", "top")
+    });
+    page.eval(
+        "document.scripts[0].dataset.diagramTarget = '#here'; dispatchEvent(new Event('resize'))",
+    );
+    page.wait_until("the diagram in its target", || {
+        edge(diagram, "bottom") <= edge("document.querySelector('pre')", "top")
+    });
+}
+
+#[test]
+fn a_command_in_a_frame_that_starts_paused_ends_and_an_upload_is_not_stored() {
+    let Embedding { page, .. } =
+        &open_document("", &documented_frame("embed=diagram&scene=split-vote"));
+    connect(page);
+    assert_eq!(page.await_promise("lab.exec('sleep 0.01; echo a')", vec![])["output"], "a\n");
+    page.enter_frame(0);
+    let upload =
+        "etcdlabBoot.storeUpload(['k', new Uint8Array(1)]).then(() => indexedDB.databases())";
+    assert_eq!(page.await_promise(upload, vec![]), json!([]));
+}
+
+#[test]
 fn blocks_that_appear_later_are_classified_like_those_of_a_runbook() {
     let Embedding { page, .. } = &open_document("", "<body><!-- etcd-lab: skip --> <pre>ls</pre>");
     let cases = include_str!("../../crates/course/runbook/src/classify_cases.txt");

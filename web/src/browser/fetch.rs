@@ -45,6 +45,18 @@ pub(crate) fn when_settled(
     }
 }
 
+/// Passes a chosen file's text, or the reason why it cannot be read, to `callback`. Invalid
+/// characters are left for the format's own checks to find.
+pub(crate) fn read_text_file(
+    file: &web_sys::File,
+    callback: impl Fn(Result<String, String>) + Clone + 'static,
+) {
+    when_settled(&file.array_buffer(), move |buffer| {
+        let bytes = buffer.map(|buffer| js_sys::Uint8Array::new(&buffer).to_vec());
+        callback(bytes.map(|it| frame::text::decode(&it).unwrap_or_else(|error| error.text)));
+    });
+}
+
 /// Passes the `detail` of each such event that the page's scripts dispatch on the window.
 pub(crate) fn listen_on_window(
     event: &'static str,

@@ -15,11 +15,11 @@ pub(crate) fn allows_download(controller: &Controller, name: &str) -> bool {
     web_sys::window().is_some_and(|window| window.confirm_with_message(&question).unwrap_or(false))
 }
 
-/// Whether a file is a zip archive with lessons. Its directory, at the end, is not compressed.
+/// Whether a file is a zip archive with lessons or puzzles. Its directory, at the end, is not compressed.
 pub(crate) fn is_lesson_archive(bytes: &[u8]) -> bool {
-    let name = b"lesson.toml";
+    let name = b".toml";
     let mut tail = bytes.windows(name.len()).rev().take(1 << 20);
-    bytes.starts_with(b"PK") && tail.any(|window| window == name)
+    bytes.starts_with(b"PK") && tail.any(|window| window.eq_ignore_ascii_case(name))
 }
 
 /// Opens the dialog that checks lessons, with an array of files or with `undefined`.

@@ -3,6 +3,7 @@
 use super::benchmark::Load;
 use crate::activity::lesson::hold::release_hold;
 use crate::browser::promise::{Deferred, rejected_promise};
+use crate::page::language::current_language;
 use crate::session::controller::Controller;
 use crate::session::input_queue::{Input, submit_input};
 use crate::share::{link_to_moment, open_session};
@@ -10,8 +11,8 @@ use crate::state::{HOST, State};
 use crate::timeline::branches::branch_label;
 use frame::session::CheckpointReport;
 use frame::{
-    Action, LoadKind, Measurement, MemberView, ProcessAction, SPEED_PPM_MAX, SPEED_PPM_MIN, Speed,
-    StepTarget, WorkerReport,
+    Action, FromLab, LoadKind, Measurement, MemberView, ProcessAction, SPEED_PPM_MAX,
+    SPEED_PPM_MIN, Speed, StepTarget, ToLab, WorkerReport,
 };
 use js_sys::{Array, Object, Promise, Reflect};
 use std::rc::Rc;
@@ -111,6 +112,14 @@ pub(crate) fn install(controller: &Rc<Controller>) {
             crate::page::benchmark::measure_barrier(&this, rounds as u32).promise
         }),
     );
+    // Only `course-solutions.js` uses this one.
+    let this = Rc::clone(controller);
+    let prove = move |puzzle: JsValue| {
+        let (call, deferred) = this.register_call();
+        this.send(&ToLab::ProvePuzzle { call, puzzle: js_sys::Uint8Array::from(puzzle).to_vec() });
+        deferred.promise
+    };
+    define_method::<dyn Fn(JsValue) -> Promise>(&api, "provePuzzle", Closure::new(prove));
     let _ = Reflect::set(&js_sys::global(), &"etcdlab".into(), &api);
 }
 
@@ -119,16 +128,36 @@ pub(crate) fn set_ready(promise: &Promise) {
     set_property(&get_property(&js_sys::global(), "etcdlab").into(), "ready", promise);
 }
 
-/// Passes a terminal's output to `etcdlab.onoutput`, if that is set.
-pub(crate) fn report_output(controller: &Controller, call: u64, text: &str) {
-    let listener = get_property(&get_property(&js_sys::global(), "etcdlab"), "onoutput");
-    if listener.is_function() {
-        let output = Object::new();
-        set_property(&output, "host", &*controller.state().host_for_call(call));
-        set_property(&output, "text", text);
-        // The listener's exception must not stop the page.
-        let _ = js_sys::Function::from(listener).call1(&JsValue::UNDEFINED, &output);
+/// Passes a terminal's output to `etcdlab.onoutput`. Tips and line reports go to `etcdlab.onremark`,
+/// which only `embedded-blocks.js` uses.
+pub(crate) fn notify_listeners(controller: &Controller, message: &FromLab) {
+    let (name, call) = match message {
+        FromLab::Output { call, .. } => ("onoutput", call),
+        FromLab::Hint { call, .. } | FromLab::LineReport { call, .. } => ("onremark", call),
+        _ => return,
+    };
+    let listener = get_property(&get_property(&js_sys::global(), "etcdlab"), name);
+    if !listener.is_function() {
+        return;
     }
+    let event = Object::new();
+    set_property(&event, "host", &*controller.state().host_for_call(*call));
+    match message {
+        FromLab::Output { text, .. } => set_property(&event, "text", text),
+        FromLab::Hint { text, .. } => {
+            set_property(&event, "tip", &*current_language().translate_filled(text));
+        }
+        FromLab::LineReport { report, .. } => {
+            set_property(&event, "has_exited", report.has_exited);
+            if let Some((program, code)) = &report.hidden_failure {
+                set_property(&event, "program", program);
+                set_property(&event, "code", *code);
+            }
+        }
+        _ => {}
+    }
+    // The listener's exception must not stop the page.
+    let _ = js_sys::Function::from(listener).call1(&JsValue::UNDEFINED, &event);
 }
 
 fn define_method<T: WasmClosure + ?Sized>(api: &Object, name: &str, closure: Closure<T>) {

@@ -501,9 +501,7 @@ impl Controller {
         {
             crate::terminal::files::download(name, content);
         }
-        if let FromLab::Output { call, text, .. } = &message {
-            crate::page::api::report_output(self, *call, text);
-        }
+        crate::page::api::notify_listeners(self, &message);
         let listener = self.message_listener.borrow().clone();
         if let Some(listener) = listener {
             listener(&message);

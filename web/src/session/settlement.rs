@@ -51,6 +51,7 @@ impl Settlement {
             | FromLab::Edit { .. }
             | FromLab::Editor { .. }
             | FromLab::Hint { .. }
+            | FromLab::LineReport { .. }
             | FromLab::Board { .. }
             | FromLab::Profile { .. }
             | FromLab::Completed { .. }

@@ -5,7 +5,7 @@ use super::save::{earlier_sessions, resume_stored_session};
 use super::stored::Summary;
 use super::{Source, link_to_moment, open_session, session_until_now, whole_session};
 use crate::activity::lesson::IndexState;
-use crate::browser::fetch::when_settled;
+use crate::browser::fetch::read_text_file;
 use crate::page::language::{fill, say};
 use crate::page::view::header::group_digits;
 use crate::page::{Dialog, PageEvent, language};
@@ -260,12 +260,8 @@ fn open_file(controller: &Rc<Controller>, event: &Event) {
         )));
     }
     let controller = Rc::clone(controller);
-    when_settled(&chosen.text(), move |text| match text {
-        Ok(text) => drop(open_session(
-            &controller,
-            Source::File(text.as_string().unwrap_or_default()),
-            None,
-        )),
+    read_text_file(&chosen, move |text| match text {
+        Ok(text) => drop(open_session(&controller, Source::File(text), None)),
         Err(text) => controller
             .dispatch(PageEvent::Notice(fill("The file could not be read: {0}", &[&text]))),
     });

@@ -87,7 +87,7 @@ impl State {
             // Answers to the page API alone.
             FromLab::Checkpoints { .. } => {}
             FromLab::Timeline { .. } => {}
-            FromLab::Download { .. } => {}
+            FromLab::Download { .. } | FromLab::LineReport { .. } => {}
             FromLab::TraceHash { .. }
             | FromLab::Measured { .. }
             | FromLab::Refused { .. }

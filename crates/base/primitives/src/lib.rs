@@ -5,6 +5,7 @@
 
 mod fnv;
 mod splitmix;
+pub mod text;
 mod wire;
 
 pub use fnv::{FNV1A_32_BASIS, extend_fnv1a_32, fnv1a_32, fnv1a_64};

@@ -290,3 +290,10 @@ proptest! {
         prop_assert!(!read(mail).is_empty());
     }
 }
+
+#[test]
+fn the_parts_of_a_digest_are_mails() {
+    let part = format!("\r\nFrom: al@example.org\r\n{}", attachment("r", code("Al").as_bytes()));
+    let digest = format!("From: list@example.org\r\n{}", multipart("digest", "d", &[part]));
+    assert_eq!(read(digest), ["f/list@example.org/al@example.org/r: Al"]);
+}

@@ -19,7 +19,7 @@ use crate::validate::{Problems, is_id};
 use crate::validator::{ManifestValidator, StepData, split_attempt_lines};
 use crate::{CompiledLesson, Course, FIRST_LANGUAGE, Files, RunBlock, Scene, StepTests, file_name};
 
-const MISENCODED: &str = "this line is not valid UTF-8; save the file with the encoding UTF-8";
+const MISENCODED: &str = primitives::text::Misencoded::REASON;
 
 /// Compiles the index, scenes and lessons.
 pub(crate) fn compile_course(sources: &Sources) -> Course {

@@ -14,6 +14,7 @@
 mod commands;
 mod compile;
 mod index;
+mod layout;
 mod manifest;
 mod markdown;
 mod puzzles;
@@ -34,6 +35,7 @@ mod variants;
 use std::collections::BTreeMap;
 
 pub use index::{Keyword, LearningPath, Outline, listed_lessons};
+pub use layout::{Unread, UnreadReason};
 use lesson_data::{Block, Inline, Lesson, LessonIndex};
 pub use practice::CATALOGUE_FILE;
 use practice::Guidance;
@@ -54,7 +56,7 @@ pub const WORDS_MAX: usize = 120;
 pub struct Problem {
     /// As in [`Files`].
     pub file: String,
-    /// From 1.
+    /// From 1, or 0 for the whole file.
     pub line: u32,
     pub text: String,
 }

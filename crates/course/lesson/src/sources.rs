@@ -2,12 +2,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::Files;
-use crate::manifest::line_at;
+use primitives::text;
+use unicode_normalization::UnicodeNormalization;
+
+use crate::{Files, Problem, Unread};
 
 pub(crate) const IMAGE_TYPES: [&str; 6] = [".png", ".jpg", ".jpeg", ".gif", ".webp", ".svg"];
 const IMAGE_MB_MAX: usize = 5;
-const MANIFESTS: [&str; 4] = ["lesson.toml", "incident.toml", "exam.toml", "task.toml"];
+pub(crate) const MANIFESTS: [&str; 4] = ["lesson.toml", "incident.toml", "exam.toml", "task.toml"];
 
 /// By path, as in [`Files`]. An error is reported only if a text refers to that image.
 pub(crate) type Images = BTreeMap<String, Result<Image, String>>;
@@ -30,11 +32,15 @@ pub struct Sources {
     pub(crate) misencoded: BTreeMap<String, u32>,
     /// The ids of lessons outside these sources that prerequisites, paths and keywords may name.
     pub external_lessons: BTreeSet<String>,
+    /// The path that each file has in the author's folder or zip file.
+    pub(crate) original_paths: BTreeMap<String, String>,
+    /// The author's other files.
+    pub unread: Vec<Unread>,
 }
 
 impl Sources {
-    /// Whether a file can be part of a lesson. All others, such as `notes.md` or an editor's
-    /// backups, are ignored. `path` is as in [`Files`].
+    /// Whether a file can be part of a lesson. Others, such as `notes.md` or an editor's
+    /// backups, are not read. `path` is as in [`Files`].
     pub fn is_lesson_file(path: &str) -> bool {
         let (dir, name) = path.rsplit_once('/').unwrap_or(("", path));
         // File managers name a copy `v1 copy` or `v1 (2)`, and editors add `~`, `#` or `.bak`.
@@ -51,35 +57,42 @@ impl Sources {
     /// Adds a file. `name` derives an image's published name from its source name and bytes.
     pub fn add(&mut self, path: &str, bytes: Vec<u8>, name: &dyn Fn(&str, &[u8]) -> String) {
         if is_image(path) {
-            self.images.insert(path.into(), load_image(path, bytes, name));
+            self.images.insert(path.nfc().collect(), load_image(path, bytes, name));
             return;
         }
-        let utf16 = |unit: fn([u8; 2]) -> u16| {
-            let units = bytes.chunks_exact(2).map(|pair| unit([pair[0], pair[1]]));
-            String::from_utf16_lossy(&units.collect::<Vec<_>>())
-        };
-        let text = match (&bytes[..], std::str::from_utf8(&bytes)) {
-            (_, Ok(text)) => text.into(),
-            // Windows PowerShell writes UTF-16 by default.
-            ([0xff, 0xfe, ..], _) => utf16(u16::from_le_bytes),
-            ([0xfe, 0xff, ..], _) => utf16(u16::from_be_bytes),
-            (_, Err(error)) => {
-                let text = String::from_utf8_lossy(&bytes).into_owned();
-                self.misencoded.insert(path.into(), line_at(&text, error.valid_up_to()));
-                text
-            }
-        };
-        self.add_text(path, &text);
+        let text = text::decode(&bytes).unwrap_or_else(|error| {
+            self.misencoded.insert(path.into(), error.line);
+            error.text
+        });
+        self.files.insert(path.into(), text);
     }
 
     /// Adds a text, without its byte order mark and with Unix line ends.
     pub fn add_text(&mut self, path: &str, text: &str) {
-        self.files.insert(path.into(), text.trim_start_matches('\u{feff}').replace("\r\n", "\n"));
+        self.files.insert(path.into(), text::normalise(text));
     }
 
     /// The path and content of each text.
     pub fn texts(&self) -> impl Iterator<Item = (&str, &str)> {
         self.files.iter().map(|(path, text)| (path.as_str(), text.as_str()))
+    }
+
+    /// The path by which the author knows a file.
+    pub fn original_path<'s>(&'s self, path: &'s str) -> &'s str {
+        self.original_paths.get(path).map_or(path, |it| it)
+    }
+
+    /// Compiles one of the texts as a puzzle, in English.
+    ///
+    /// # Errors
+    /// Its first problem.
+    pub fn compile_puzzle(&self, file: &str) -> Result<board::Puzzle, Problem> {
+        match self.misencoded.get(file) {
+            Some(&line) => {
+                Err(Problem { file: file.into(), line, text: text::Misencoded::REASON.into() })
+            }
+            None => crate::compile_puzzle(file, self.files.get(file).map_or("", |it| it)),
+        }
     }
 
     pub fn has_text(&self, path: &str) -> bool {

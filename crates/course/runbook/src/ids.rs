@@ -27,6 +27,10 @@ pub(crate) struct Ids {
     lease: Option<u64>,
     member: Option<String>,
     token: Option<String>,
+    /// The members of the latest list that have not been removed, by name.
+    members: Vec<String>,
+    /// The member that etcdctl dials by default, if it stands in for one with another name.
+    default_member: Option<String>,
 }
 
 impl Ids {
@@ -49,12 +53,20 @@ impl Ids {
         self.lease = granted.or(created(json_lease).and_then(|id| id.parse().ok())).or(self.lease);
         self.token = created(token).or(self.token.take());
         self.member = created(added).or(self.member.take());
-        if regex!(r"Member +\w+ removed").is_match(output) {
+        if let Some(found) = regex!(r"Member +(\w+) removed").captures(output) {
+            self.members.retain(|id| *id != found[1]);
             self.member = None;
         }
         let members = members_by_name(output);
         self.member = self.member.take().or(members.last().cloned());
+        if !members.is_empty() {
+            self.members.clone_from(&members);
+        }
         self.by_sample.extend(members_by_name(&shown).into_iter().zip(members));
+        let default = regex!(r"(?m)^\W*([0-9a-f]{12,16})\W.*\b(m\d)\b.*127\.0\.0\.1:2379\b");
+        if let Some(found) = default.captures(output).filter(|it| !shown.contains(&it[2])) {
+            self.default_member = Some(found[1].into());
+        }
         // `lease timetolive` repeats an unknown id, which does not make it real.
         let printed = find_ids(output).into_iter().filter(|id| !step.text.contains(id));
         self.real.extend(printed.map(String::from));
@@ -70,9 +82,12 @@ impl Ids {
         let replace = |found: &Captures<'_>| {
             let sample = &found[0];
             let before = &step.text[..found.get(0).map_or(0, |it| it.start())];
+            if regex!(r"(?i)member\s+remove|member\w*=").is_match(before) {
+                self.spare_default_member(sample);
+            }
             let known = self.by_sample.get(sample).cloned();
             // A block that shows an error may use a wrong id on purpose.
-            let may_guess = !self.real.contains(sample) && !step.expects_error();
+            let may_guess = !self.real.contains(sample) && !step.shows_error();
             let actual = known.or_else(|| self.guess(before, sample).filter(|_| may_guess));
             let Some(actual) = actual.filter(|it| it != sample) else { return sample.to_string() };
             if is_about_member(before) {
@@ -83,6 +98,22 @@ impl Ids {
             actual
         };
         regex!(r"\b([0-9a-f]{8,20}|[A-Za-z]{16}\.\d+)\b").replace_all(&step.text, replace).into()
+    }
+
+    /// Gives a sample member that is about to be removed another stand-in than the default endpoint.
+    fn spare_default_member(&mut self, sample: &str) {
+        if self.by_sample.get(sample) != self.default_member.as_ref() {
+            return;
+        }
+        if let Some((default, other)) =
+            self.default_member.clone().zip(self.members.last().cloned())
+        {
+            self.by_sample
+                .values_mut()
+                .filter(|it| **it == other)
+                .for_each(|it| it.clone_from(&default));
+            self.by_sample.insert(sample.into(), other);
+        }
     }
 
     fn guess(&self, before: &str, sample: &str) -> Option<String> {

@@ -1,7 +1,7 @@
 //! Runs the command blocks of documentation, for `embed.js` and `etcd-lab runbook`.
 //!
-//! [`classify()`] decides whether a block is runnable, and [`parse()`] separates its commands from
-//! their input and sample output. A [`Runner`] then does what a reader would: it types the commands,
+//! [`find_blocks`] reads Markdown, [`classify()`] decides whether a block is runnable, and [`parse()`]
+//! separates its commands from their input and sample output. A [`Runner`] then does what a reader would: it types the commands,
 //! answers prompts, opens another terminal for a watch and replaces sample ids. It has no I/O, so its
 //! caller connects it to a session's terminals.
 
@@ -15,19 +15,33 @@ macro_rules! regex {
     }};
 }
 
+/// A pattern of `patterns.txt`.
+macro_rules! pattern {
+    ($name:expr) => {
+        regex!(&$crate::classify::patterns()[$name])
+    };
+}
+
 mod adapt;
+mod characters;
 mod classify;
 mod compare;
 mod ids;
+mod lines;
+mod markdown;
 mod options;
 mod parse;
 mod passwords;
 mod runner;
+mod step;
 #[cfg(test)]
 mod tests;
 
-pub use classify::{Skip, classify};
+pub use classify::{Definitions, Skip, classify, patterns};
 pub use compare::matches_sample;
+pub use lines::{Line, Reason, Role, Warning, texts};
+pub use markdown::{Block, find_blocks};
 pub use options::{Machine, Options, OptionsError};
-pub use parse::{Step, StepKind, parse};
+pub use parse::{ParsedBlock, parse};
 pub use runner::{Effect, Input, Note, Runner};
+pub use step::{Step, StepKind};

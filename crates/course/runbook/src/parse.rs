@@ -1,178 +1,277 @@
-//! Splits a block into commands, their input and their sample output.
+//! Splits a block into commands, their input and their sample output, and accounts for every line.
 //!
-//! The lab's bash parser decides where a command ends, which covers continuations, quotes, loops
-//! and here-documents.
+//! The lab's bash parser decides where a command ends, which covers continuations, quotes, compound
+//! commands and here-documents. Module `evidence` decides about lines without a prompt.
 
-use crate::classify::{Prompts, is_command, normalise, strip_prefix};
+mod evidence;
 
-/// Each further line of a command parses it again, so its length needs a limit.
-const COMMAND_LINES_MAX: usize = 1000;
+use std::collections::BTreeSet;
 
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum StepKind {
-    /// A command that the next one waits for.
-    #[default]
-    Command,
-    /// A command that runs until it is stopped, such as a watch or a server.
-    Stream,
-    /// A line for the block's latest stream, as in `watch -i`.
-    Input,
-    /// Ctrl-C for the block's latest stream.
-    Interrupt,
-    /// Text that bash cannot parse. As in a script, it ends the block.
-    Invalid,
-}
+use bash::lang::{Continuation, ParsedInput, parse_partial};
 
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Step {
-    pub kind: StepKind,
-    /// The index of its first line in the block.
-    pub line: usize,
-    pub text: String,
-    /// The compares, success requests and failure requests of a `txn`, or nothing.
-    pub txn_input: Vec<Vec<String>>,
-    /// The output that the block shows.
-    pub sample: Vec<String>,
-    /// The comments directly below. They may be output or prose, so they are never compared.
-    pub comments: Vec<String>,
-}
+use crate::characters::{fold, has_typographic_syntax, repair};
+use crate::classify::{Prompts, is_etcd_command, logical_lines};
+use crate::step::{command_kind, is_help};
+use crate::{Definitions, Line, Reason, Role, Step, StepKind, Warning};
 
-impl Step {
-    /// Whether the block shows that this command fails.
-    pub fn expects_error(&self) -> bool {
-        let error = regex!(
-            r"(?i)^\W*(error|failed|permission denied)\b|^(bash|curl): |is unhealthy|No such file"
-        );
-        self.sample.iter().chain(self.comments.first()).any(|line| error.is_match(line))
-    }
+/// Each line that may end a command parses it again, so their number needs a limit. The lines of a
+/// here-document do not count.
+const COMMAND_LINES_MAX: usize = 2000;
 
-    pub fn starts_server(&self) -> bool {
-        regex!(r"^etcd(\s|$)").is_match(strip_prefix(&self.text)) && self.kind == StepKind::Stream
-    }
-
-    fn is_interactive_watch(&self) -> bool {
-        self.kind == StepKind::Stream && regex!(r"\s(-i|--interactive)\b").is_match(&self.text)
-    }
+#[derive(Clone, Debug, Default)]
+pub struct ParsedBlock {
+    pub steps: Vec<Step>,
+    /// One for each line of the text.
+    pub lines: Vec<Line>,
 }
 
 /// Parses a block of documentation.
-pub fn parse(text: &str) -> Vec<Step> {
-    parse_block(text, text.trim_start().starts_with("#!"))
+pub fn parse(text: &str, defined: &Definitions) -> ParsedBlock {
+    parse_block(text, defined, text.trim_start().starts_with("#!"))
 }
 
 /// A script has neither prompts nor sample output.
-pub(crate) fn parse_block(text: &str, is_script: bool) -> Vec<Step> {
-    let text = normalise(text);
-    let lines: Vec<&str> = text.lines().collect();
-    let prompts = if is_script { Prompts::None } else { Prompts::detect(&lines) };
-    let mut parser = Parser { lines, next: 0, prompts, is_script, steps: Vec::new(), owner: 0 };
-    while parser.next < parser.lines.len() {
+pub(crate) fn parse_block(text: &str, defined: &Definitions, is_script: bool) -> ParsedBlock {
+    let raw = dedent(text);
+    let (repaired, repairs): (Vec<_>, Vec<_>) = raw.iter().map(|line| repair(line)).unzip();
+    let prompts =
+        if is_script { Prompts::None } else { Prompts::detect(&logical_lines(text), defined) };
+    let mut parser = Parser {
+        raw: &raw,
+        repaired: &repaired,
+        repairs: &repairs,
+        defined,
+        prompts,
+        is_script,
+        has_seen_prompt: false,
+        has_seen_output: false,
+        arguments: BTreeSet::new(),
+        block: ParsedBlock::default(),
+        owner: 0,
+    };
+    while parser.next() < raw.len() {
         parser.parse_line();
     }
     // After a final Ctrl-C nothing is left to do here, and later blocks may feed the stream.
-    parser.steps.pop_if(|step| step.kind == StepKind::Interrupt);
-    parser.steps
+    parser.block.steps.pop_if(|step| step.kind == StepKind::Interrupt);
+    parser.block
+}
+
+/// The lines without their common indentation, which would keep a here-document from ending.
+pub(crate) fn dedent(text: &str) -> Vec<&str> {
+    let indent = |line: &str| line.len() - line.trim_start_matches([' ', '\t']).len();
+    let least = text.lines().filter(|line| !line.trim().is_empty()).map(indent).min();
+    text.lines().map(|line| &line[indent(line).min(least.unwrap_or(0))..]).collect()
 }
 
 struct Parser<'t> {
-    lines: Vec<&'t str>,
-    next: usize,
+    raw: &'t [&'t str],
+    repaired: &'t [String],
+    repairs: &'t [Option<Warning>],
+    defined: &'t Definitions,
     prompts: Prompts,
     is_script: bool,
-    steps: Vec<Step>,
+    has_seen_prompt: bool,
+    has_seen_output: bool,
+    /// The arguments of the commands so far, which output often repeats.
+    arguments: BTreeSet<String>,
+    block: ParsedBlock,
     /// The step that the following sample output belongs to.
     owner: usize,
 }
 
 impl<'t> Parser<'t> {
+    /// The index of the first line without a role.
+    fn next(&self) -> usize {
+        self.block.lines.len()
+    }
+
+    fn owner(&self) -> Option<&Step> {
+        self.block.steps.get(self.owner)
+    }
+
+    fn follows_blank(&self) -> bool {
+        self.block.lines.last().is_some_and(|line| line.role == Role::Skipped(Reason::Blank))
+    }
+
+    fn account(&mut self, role: Role, warning: Option<Warning>) {
+        self.block.lines.push(Line { text: self.raw[self.next()].into(), role, warning });
+    }
+
+    /// Accounts for a line that the shell reads as syntax.
+    fn account_command(&mut self, text: &str) {
+        let typographic = has_typographic_syntax(text).then_some(Warning::Typographic);
+        self.account(Role::Command, typographic.or(self.repairs[self.next()]));
+    }
+
+    fn push_step(&mut self, kind: StepKind, line: usize, text: &str) {
+        let is_in_script = self.is_script;
+        self.block.steps.push(Step {
+            kind,
+            line,
+            text: text.into(),
+            is_in_script,
+            ..Step::default()
+        });
+    }
+
     fn parse_line(&mut self) {
-        let line = self.lines[self.next].trim();
-        let typed = self.prompts.strip(line).unwrap_or(line);
-        let follows_blank = self.next > 0 && self.lines[self.next - 1].trim().is_empty();
+        let at = self.next();
+        let line = self.repaired[at].trim_start();
+        let prompted = self.prompts.strip(line, self.defined);
+        self.has_seen_prompt |= prompted.is_some();
+        let typed = prompted.unwrap_or(line);
+        let bare = typed.trim_end();
+        let is_whole = |text: &str| matches!(parse_text(text), ParsedInput::Commands(_));
         let elsewhere = regex!(r"(?i)^#.*\b(?:terminal|shell|window)\b[^:]*: *(?:\$ )?(.+)")
             .captures(line)
-            .filter(|found| !self.is_script && is_command(&found[1]) && is_complete(&found[1]));
-        let is_watching = self.steps.get(self.owner).is_some_and(Step::is_interactive_watch);
-        if let Some(found) = elsewhere {
-            self.push_step(command_kind(&found[1]), &found[1]);
-        } else if is_watching && regex!(r"^(watch |progress$)").is_match(typed) {
-            self.push_step(StepKind::Input, typed);
-        } else if let Some(found) = regex!(r#"^(?:: )?<<-? ?['"]?(\w+)['"]?$"#).captures(line) {
-            let body = self.lines[self.next + 1..].iter().take_while(|it| it.trim() != &found[1]);
-            let body: Vec<String> = body.map(ToString::to_string).collect();
-            self.next += body.len() + 1;
-            if let Some(step) = self.steps.get_mut(self.owner) {
-                step.comments.extend(body);
-            }
-        } else if let Some(first) = self.command_start(line) {
-            return self.parse_command(first);
-        } else if let Some(step) = self.steps.get_mut(self.owner) {
-            if line == "^C" {
-                step.kind = StepKind::Stream;
-                self.push_step(StepKind::Interrupt, line);
-            } else if let Some(comment) = typed.strip_prefix('#').or(typed.strip_prefix("// ")) {
-                step.comments.extend((!follows_blank).then(|| comment.trim().into()));
-            } else if !["", "$"].contains(&typed) {
-                step.sample.push(line.into());
+            .filter(|it| !self.is_script && self.defined.is_command(&it[1]) && is_whole(&it[1]));
+        let is_watching = self.owner().is_some_and(Step::is_interactive_watch);
+        let comment =
+            bare.strip_prefix('#').or(bare.strip_prefix("// ").filter(|_| !self.is_script));
+        if bare.is_empty() || bare == "$" {
+            self.account(Role::Skipped(Reason::Blank), None);
+        } else if let Some(found) = elsewhere {
+            self.push_step(command_kind(&found[1]), at, found[1].trim_end());
+            self.account_command(&found[1]);
+        } else if is_watching && regex!(r"^(watch |progress$)").is_match(bare) {
+            self.push_step(StepKind::Input, at, bare);
+            self.account(Role::Input, None);
+        } else if let Some(comment) = comment {
+            self.parse_comment(comment.trim());
+        } else if let Some(end) = self.find_end_of_block_comment(bare) {
+            (at..=end).for_each(|_| self.account(Role::Skipped(Reason::Comment), None));
+            let body = self.raw[at + 1..end].iter().map(ToString::to_string);
+            self.block
+                .steps
+                .get_mut(self.owner)
+                .into_iter()
+                .for_each(|it| it.comments.extend(body.clone()));
+        } else if let Some(step) = self.block.steps.get_mut(self.owner).filter(|_| bare == "^C") {
+            step.kind = StepKind::Stream;
+            self.push_step(StepKind::Interrupt, at, bare);
+            self.account(Role::Input, None);
+        } else if prompted.is_some() || self.is_script {
+            self.parse_command(typed);
+        } else {
+            match self.weigh_evidence(&fold(bare)) {
+                (Role::Command, _) => self.parse_command(typed),
+                (role @ Role::Output(_), warning) => {
+                    self.has_seen_output = true;
+                    self.block.steps[self.owner].sample.push(self.raw[at].trim().into());
+                    self.account(role, warning);
+                }
+                (role, warning) => self.account(role, warning),
             }
         }
-        self.next += 1;
     }
 
-    fn push_step(&mut self, kind: StepKind, text: &str) {
-        self.steps.push(Step { kind, line: self.next, text: text.into(), ..Step::default() });
+    fn parse_comment(&mut self, comment: &str) {
+        if !self.follows_blank()
+            && let Some(step) = self.block.steps.get_mut(self.owner)
+        {
+            step.comments.push(comment.into());
+        }
+        // In a block with prompts, `#` may be root's.
+        let is_doubtful = match self.prompts {
+            Prompts::Strong => is_etcd_command(comment),
+            Prompts::Weak => evidence::is_invocation(comment) || evidence::is_unsupported(comment),
+            Prompts::None => false,
+        };
+        self.account(
+            Role::Skipped(Reason::Comment),
+            is_doubtful.then_some(Warning::CommentedCommand),
+        );
     }
 
-    /// The line without its prompt, if it starts a command.
-    fn command_start(&self, line: &'t str) -> Option<&'t str> {
-        let text = self.prompts.strip(line).filter(|it| !it.is_empty() && !it.starts_with('#'))?;
-        // An unknown or mistyped program must fail, and not pass as sample output.
-        let has_command_shape = regex!(concat!(
-            r"^(\./|\. |\[\[? |\( ?etcdctl|(sudo|docker|git|go|helm|make|brew|yum|dnf|case|trap) )",
-            r"|^[a-z/][\w./-]* +(--?[a-z]|(put|get|del|member|lease|endpoint|snapshot) )",
-        ));
-        // Output cannot come first, nor follow a command that prints nothing.
-        let silent = regex!(r"^(\w+=\S*$|\w+\(\)|(export|alias|cd|set|sleep|function) )");
-        let cannot_be_output = self
-            .steps
-            .last()
-            .is_none_or(|last| silent.is_match(&last.text) && !last.text.contains([';', '&']));
-        let name = text.split(' ').next().unwrap_or_default();
-        let definitions = [format!("{name}()"), format!("alias {name}=")];
-        let is_defined = |step: &Step| definitions.iter().any(|it| step.text.starts_with(it));
-        let is_start = self.is_script
-            || self.prompts != Prompts::None
-            || is_command(text)
-            || has_command_shape.is_match(text)
-            || (cannot_be_output && regex!(r"^([a-z{(]|/\w)").is_match(text))
-            || self.steps.iter().any(is_defined);
-        is_start.then_some(text)
+    /// A here-document without a command is a comment.
+    fn find_end_of_block_comment(&self, line: &str) -> Option<usize> {
+        let found = regex!(r#"^(?:: )?<<-? ?['"]?(\w+)['"]?$"#).captures(line)?;
+        (self.next() + 1..self.raw.len()).find(|at| self.raw[*at].trim() == &found[1])
     }
 
     fn parse_command(&mut self, first: &str) {
-        let rest = &self.lines[self.next + 1..];
-        let has_second_prompt =
-            self.prompts != Prompts::None && rest.first().is_some_and(|it| it.starts_with("> "));
+        let start = self.next();
         let mut text = first.to_string();
-        let mut count = 0;
-        while !is_complete(&text) {
-            let Some(line) = rest.get(count).filter(|_| count < COMMAND_LINES_MAX) else {
-                self.push_step(StepKind::Invalid, &text);
-                self.next = self.lines.len();
-                return;
+        if let Err(error) = self.read_command(&mut text) {
+            return self.reject_rest(start, &text, error);
+        }
+        let text = text.trim_end();
+        self.owner = self.block.steps.len();
+        self.push_step(command_kind(text), start, text);
+        for command in bash::scan::simple_commands(text, &|_| None) {
+            let words = Vec::from_iter(command.words.into_iter().skip(1).flatten());
+            self.arguments.insert(words.join(" "));
+            self.arguments.extend(words);
+        }
+        let is_txn = regex!(r"^[^|<]*\stxn(\s+-[^|<]*|\s+#.*)?$").is_match(text);
+        if is_txn && !is_help(text) {
+            self.block.steps[self.owner].txn_input = self.parse_txn_input();
+        }
+    }
+
+    /// Adds lines to `text` until it is a whole command. The error is a message.
+    fn read_command(&mut self, text: &mut String) -> Result<(), String> {
+        self.account_command(text);
+        let second_prompt =
+            regex!(r"^(>>?|([a-z]+ )*(cmdand|d?quote|for|heredoc|if|pipe|then|else|while)>)( |$)");
+        let has_second_prompts = self.prompts != Prompts::None
+            && self.repaired.get(self.next()).is_some_and(|it| second_prompt.is_match(it));
+        for _ in 0..COMMAND_LINES_MAX {
+            let wanted = match parse_text(text) {
+                ParsedInput::Unfinished(wanted) => wanted,
+                ParsedInput::Invalid(error) => return Err(error.text),
+                // `ｉｆ` must not leave its body to run unconditionally.
+                _ if has_typographic_syntax(text)
+                    && matches!(parse_text(&fold(text)), ParsedInput::Unfinished(_)) =>
+                {
+                    return Err("a full-width character has broken this command".into());
+                }
+                ParsedInput::Commands(_) => return Ok(()),
             };
-            let bare = line.strip_prefix("> ").or(line.strip_prefix('>'));
-            text.push('\n');
-            text.push_str(bare.filter(|_| has_second_prompt).unwrap_or(line));
-            count += 1;
+            let is_data =
+                !matches!(wanted, Continuation::AnyLine | Continuation::Char(')' | '`' | '}'));
+            loop {
+                let Some(raw) = self.raw.get(self.next()) else {
+                    return Err(describe_unfinished(text, &wanted));
+                };
+                let data = raw.replace('\u{a0}', " ");
+                let mut line = if is_data { &data } else { self.repaired[self.next()].as_str() };
+                if let Some(found) = second_prompt.find(line).filter(|_| has_second_prompts) {
+                    line = &line[found.end()..];
+                } else if !is_data && self.prompts == Prompts::Strong {
+                    line = self.prompts.strip(line, self.defined).unwrap_or(line);
+                }
+                text.push('\n');
+                text.push_str(line);
+                if is_data {
+                    self.account(Role::Command, None)
+                } else {
+                    self.account_command(line)
+                }
+                if wanted.may_end_with(line) {
+                    break;
+                }
+            }
         }
-        self.owner = self.steps.len();
-        self.push_step(command_kind(&text), &text);
-        self.next += count + 1;
-        let is_txn = regex!(r"^[^|<]*\stxn(\s+-[^|<]*|\s+#.*)?$").is_match(&text);
-        if is_txn && !is_help(&text) {
-            self.steps[self.owner].txn_input = self.parse_txn_input();
+        Err(format!("a command of more than {COMMAND_LINES_MAX} lines: not in this lab"))
+    }
+
+    /// Ends the block at a syntax error, as a script ends. If the text ends a compound command that
+    /// never began, the earlier commands may be its body, so they do not run either.
+    fn reject_rest(&mut self, start: usize, text: &str, error: String) {
+        let skipped = Role::Skipped(Reason::SyntaxError);
+        if regex!(r"^(fi|done|esac|else|elif)\b").is_match(text) {
+            self.block.steps.clear();
+            let earlier = self.block.lines[..start].iter_mut();
+            earlier
+                .filter(|line| line.role.reason().is_none())
+                .for_each(|line| line.role = skipped);
         }
+        self.push_step(StepKind::Invalid, start, text.lines().next().unwrap_or_default());
+        self.block.steps.last_mut().into_iter().for_each(|step| step.error.clone_from(&error));
+        self.block.lines[start + 1..].iter_mut().for_each(|line| line.role = skipped);
+        (self.next()..self.raw.len()).for_each(|_| self.account(skipped, None));
     }
 
     /// The sections end at etcdctl's prompts if the block shows them, and otherwise at empty lines.
@@ -182,12 +281,14 @@ impl<'t> Parser<'t> {
         let mut sections = vec![Vec::new(); 3];
         let mut section = 0;
         let mut has_headings = false;
-        while let Some(line) = self.lines.get(self.next) {
+        while let Some(line) = self.repaired.get(self.next()) {
             let line = line.trim_start_matches(['>', '⏎', '↵']).trim();
+            let mut role = Role::Input;
             if let Some(found) = heading.captures(line) {
                 section = (0..3).find(|at| found.get(at + 1).is_some()).unwrap_or(0);
                 has_headings = true;
-            } else if regex!(r#"^\w+\(""#).is_match(line) {
+                role = Role::Output(Reason::Data);
+            } else if regex!(r#"^\w+\(["“]"#).is_match(line) {
                 section = 0;
                 sections[0].push(line.to_string());
             } else if request.is_match(line) {
@@ -195,39 +296,31 @@ impl<'t> Parser<'t> {
                 sections[section].push(line.to_string());
             } else if line.is_empty() {
                 section += usize::from(!has_headings);
-            } else if !line.starts_with(['#', '/']) || self.command_start(line).is_some() {
+                role = Role::Skipped(Reason::Blank);
+            } else if regex!("^(#|//)").is_match(line)
+                && self.prompts.strip(line, self.defined).is_none()
+            {
+                role = Role::Skipped(Reason::Comment);
+            } else {
                 break;
             }
-            self.next += 1;
+            let is_typographic = role == Role::Input && has_typographic_syntax(line);
+            self.account(role, is_typographic.then_some(Warning::Typographic));
         }
         if sections.iter().all(Vec::is_empty) { Vec::new() } else { sections }
     }
 }
 
-/// An open here-document or a trailing backslash would swallow the closing brace.
-fn is_complete(text: &str) -> bool {
-    bash::lang::parse(&format!("{{ :\n{text}\n}}")).is_ok()
+fn parse_text(text: &str) -> ParsedInput {
+    parse_partial(&format!("{text}\n"))
 }
 
-fn is_help(text: &str) -> bool {
-    regex!(r"\s(-h|--help|--?version)\b|\shelp\s").is_match(text)
-}
-
-fn command_kind(text: &str) -> StepKind {
-    let text = text.replace("\\\n", " ");
-    let bare = regex!(r#""[^" ]* [^"]*"|'[^' ]* [^']*'|\s#.*|\d?>&\d"#).replace_all(&text, "");
-    let endless = regex!(concat!(
-        r"^(etcd(\s|$)|watch |(tail|journalctl) (.* )?(-[a-z]*f|--follow)",
-        r"|kubectl (.* )?(get .*(-w|--watch)|logs .*-f)\b|curl .*(/watch|/observe|wait=true))",
-        r"|^(etcdctl\w*|ec?|\$\S+)(\s+-\S+(\s+(\S*[^a-z\s]\S*|json|fields|root))?)*\s+",
-        r"((exec-)?watch|elect|make-mirror|lease keep-alive|lock(\s+(-\S+|\d+))*\s+\S+(\s+(-\S+|\d+|&))*\s*$)",
-    ));
-    let ends = regex!(r"\s(--once|--max-time|-m)\b|\|\s*head\b|;|&.*\S");
-    let last = bare.rsplit("&&").next().unwrap_or_default();
-    let is_loop = regex!(r"^while (true|:|sleep)").is_match(&bare) && !bare.contains("break");
-    if is_loop || endless.is_match(strip_prefix(last)) && !ends.is_match(last) && !is_help(last) {
-        StepKind::Stream
-    } else {
-        StepKind::Command
-    }
+fn describe_unfinished(text: &str, wanted: &Continuation) -> String {
+    let Continuation::HeredocEnd { text: mark, .. } = wanted else {
+        let error = bash::lang::parse(text).err().map(|error| error.text);
+        return error.unwrap_or_else(|| "syntax error: unexpected end of file".into());
+    };
+    let has_near_miss = text.lines().any(|line| fold(line).trim() == mark);
+    let hint = if has_near_miss { "; remove the white space around that word" } else { "" };
+    format!("here-document delimited by end-of-file (wanted `{mark}'){hint}")
 }

@@ -4,15 +4,17 @@
 //! another terminal on the same machine, with a copy of the main shell's state. Everything is
 //! ordinary terminal input, so a link to the session replays without this crate.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use serde::{Deserialize, Serialize};
 
+use crate::compare::{printed_only_usage, shows_failure};
 use crate::ids::Ids;
 use crate::parse::parse_block;
 use crate::passwords::Passwords;
-use crate::{Machine, Options, OptionsError, Step, StepKind, adapt, parse};
+use crate::{Definitions, Line, Machine, Options, OptionsError, Step, StepKind, adapt, parse};
 
+const STATUS_SYNTAX_ERROR: i32 = 2;
 const MAIN: u8 = 0;
 /// A machine has 16 terminals.
 const LAST_TERMINAL: u8 = 15;
@@ -20,7 +22,7 @@ const LAST_TERMINAL: u8 = 15;
 const OUTPUT_BYTES_MAX: usize = 64 * 1024;
 const SAVE_SHELL: &str =
     "{ declare -p; alias; echo \"cd '$PWD'\"; } > /tmp/.shell; echo \"saved on $(hostname)\"";
-const LOAD_SHELL: &str = ". /tmp/.shell 2> /dev/null";
+const LOAD_SHELL: &str = ". /tmp/.shell 2> /dev/null || true";
 /// Lets a stream connect before the next command. Virtual time makes this independent of the CPU.
 const SETTLE: &str = "sleep 0.2";
 
@@ -52,6 +54,17 @@ pub enum Input {
         terminal: u8,
         text: String,
     },
+    /// What the terminal adds to a command's output and status. It comes before [`Input::Done`].
+    Remark {
+        terminal: u8,
+        tip: Option<String>,
+        /// A program that failed although its line succeeded, and its status.
+        program: Option<String>,
+        code: Option<i32>,
+        /// The line ended the shell.
+        #[serde(default)]
+        has_exited: bool,
+    },
     /// The line of an [`Effect::Exec`] has ended.
     Done {
         call: u32,
@@ -59,7 +72,7 @@ pub enum Input {
     },
 }
 
-/// `step` is an index into the result of [`parse()`].
+/// `step` is an index into the steps that [`parse()`] finds.
 #[derive(Debug, PartialEq, Eq, Serialize)]
 #[serde(tag = "kind", rename_all = "lowercase")]
 pub enum Effect {
@@ -72,6 +85,11 @@ pub enum Effect {
     },
     Interrupt {
         host: String,
+    },
+    /// How the block's lines were read.
+    Lines {
+        block: u32,
+        lines: Vec<Line>,
     },
     /// A step starts, with its text as typed.
     Started {
@@ -103,7 +121,7 @@ pub enum Effect {
     },
 }
 
-/// Something that the runner did in the reader's place.
+/// Something that the runner did in the reader's place, or noticed. `line` is an index into the block.
 #[derive(Debug, PartialEq, Eq, Serialize)]
 #[serde(tag = "kind", rename_all = "lowercase")]
 pub enum Note {
@@ -116,11 +134,33 @@ pub enum Note {
     },
     /// This block's stream was the oldest, and was stopped to free its terminal.
     Evicted,
+    Tip {
+        line: usize,
+        text: String,
+    },
+    /// A pipeline, a list or a substitution hid this failure from the command's status.
+    Hidden {
+        line: usize,
+        program: String,
+        code: i32,
+    },
+    /// etcdctl printed its usage for a subcommand that it lacks, and succeeded.
+    UnknownSubcommand {
+        line: usize,
+    },
+    /// The running cluster took the place of the etcd that this line starts.
+    Redundant {
+        line: usize,
+    },
+    /// `exit` or `set -e` ended the shell, so the commands after this line did not run.
+    Exited {
+        line: usize,
+    },
 }
 
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq)]
 enum Phase {
-    FindProgram,
+    FindProgram(String),
     ListMembers,
     SaveShell,
     Run,
@@ -142,6 +182,8 @@ struct Job {
     host: String,
     output: String,
     is_stopped: bool,
+    hidden_failure: Option<(String, i32)>,
+    has_exited: bool,
 }
 
 #[derive(Default)]
@@ -149,14 +191,15 @@ pub struct Runner {
     options: Options,
     ids: Ids,
     passwords: Passwords,
+    defined: Definitions,
     /// The document refers to its background jobs, so they must stay in the main shell.
     uses_job_control: bool,
     /// The function definitions so far, which the lab's `declare` cannot print.
     functions: Vec<String>,
     /// The machine that the main terminal was last seen on.
     machine: String,
-    /// The current step names its program by a path that exists.
-    has_program: bool,
+    /// The paths of programs that existed when they were last looked for.
+    existing_programs: BTreeSet<String>,
     queue: VecDeque<Task>,
     /// The running command of each terminal.
     jobs: BTreeMap<u8, Job>,
@@ -164,6 +207,7 @@ pub struct Runner {
     blocks: BTreeMap<u32, bool>,
     /// The block and step that get the output of background jobs.
     last_step: Option<(u32, usize)>,
+    setup: Option<u32>,
     last_call: u32,
     effects: Vec<Effect>,
 }
@@ -180,17 +224,25 @@ impl Runner {
         self.options.machines()
     }
 
+    /// The definitions in the set-up and in the texts so far.
+    pub fn definitions(&self) -> &Definitions {
+        &self.defined
+    }
+
     pub fn step(&mut self, input: Input) -> Vec<Effect> {
         match input {
             Input::Document { text } => self.read_document(&text),
             Input::Setup { block } => {
                 let script = self.options.setup_script();
                 self.read_document(&script);
-                self.enqueue(block, parse_block(&script, true));
+                self.enqueue(block, parse_block(&script, &self.defined, true).steps);
+                self.setup = Some(block);
             }
             Input::Run { block, text } => {
                 self.read_document(&text);
-                self.enqueue(block, parse(&text));
+                let parsed = parse(&text, &self.defined);
+                self.effects.push(Effect::Lines { block, lines: parsed.lines });
+                self.enqueue(block, parsed.steps);
             }
             Input::Stop { block } => {
                 self.queue.retain(|task| task.block != block);
@@ -198,6 +250,18 @@ impl Runner {
             }
             Input::Type { block, line } => self.type_line(block, line),
             Input::Output { terminal, text } => self.receive_output(terminal, text),
+            Input::Remark { terminal, tip, program, code, has_exited } => {
+                if let Some(job) =
+                    self.jobs.get_mut(&terminal).filter(|it| it.task.phase == Phase::Run)
+                {
+                    job.hidden_failure = job.hidden_failure.take().or(program.zip(code));
+                    job.has_exited |= has_exited;
+                    let Task { block, ref step, .. } = job.task;
+                    let note =
+                        |text| Effect::Note { block, note: Note::Tip { line: step.line, text } };
+                    self.effects.extend(tip.filter(|_| !step.shows_error()).map(note));
+                }
+            }
             Input::Done { call, code } => self.finish_job(call, code),
         }
         while !self.jobs.contains_key(&MAIN) && self.start_next_task() {}
@@ -207,6 +271,7 @@ impl Runner {
 
     fn read_document(&mut self, text: &str) {
         self.passwords.learn(text);
+        self.defined.learn(text);
         self.uses_job_control |= regex!(r"(?m)\$!|kill .*%|\b(jobs|fg|wait)$").is_match(text);
     }
 
@@ -225,23 +290,23 @@ impl Runner {
                 StepKind::Stream => &[Phase::SaveShell, Phase::Run, Phase::Settle],
                 StepKind::Input => &[Phase::Run, Phase::Settle],
                 StepKind::Interrupt => &[Phase::Settle, Phase::Run, Phase::Settle],
+                StepKind::Invalid => &[Phase::Run],
                 _ if is_background => &[Phase::Run, Phase::Settle],
                 _ => &[Phase::ListMembers, Phase::Run],
             };
-            let task = |phase: &Phase| Task { block, index, step: step.clone(), phase: *phase };
-            self.queue.extend([Phase::FindProgram].iter().chain(phases).map(task));
+            let searches = adapt::program_paths(&step.text).into_iter().map(Phase::FindProgram);
+            let task = |phase| Task { block, index, step: step.clone(), phase };
+            self.queue.extend(searches.chain(phases.iter().cloned()).map(task));
         }
     }
 
     /// Returns false if no task can start now.
     fn start_next_task(&mut self) -> bool {
         let Some(task) = self.queue.pop_front() else { return false };
-        match (task.phase, task.step.kind) {
-            (Phase::FindProgram, _) => {
-                self.has_program = false;
-                if let Some(path) = adapt::program_path(&task.step.text) {
-                    self.start_job(MAIN, task, format!("test -x {path}"));
-                }
+        match (task.phase.clone(), task.step.kind) {
+            // The list keeps `set -e` from ending the shell.
+            (Phase::FindProgram(path), _) => {
+                self.start_job(MAIN, task, format!("test -x {path} && :"))
             }
             (Phase::ListMembers, _) if !self.ids.needs_member_list(&task.step) => {}
             (Phase::ListMembers, _) => {
@@ -257,6 +322,14 @@ impl Runner {
             (Phase::Run, StepKind::Input) => self.type_line(task.block, task.step.text),
             (Phase::Run, StepKind::Interrupt) => {
                 self.terminals_of(task.block).pop().into_iter().for_each(|it| self.interrupt(it));
+            }
+            (Phase::Run, StepKind::Invalid) => {
+                let Task { block, index: step, step: Step { text, error, .. }, .. } = task;
+                self.effects.extend([
+                    Effect::Started { block, step, text },
+                    Effect::Output { block, step, text: format!("bash: {error}\n") },
+                    Effect::Failed { block, step, code: STATUS_SYNTAX_ERROR },
+                ]);
             }
             (Phase::Run, StepKind::Stream) => {
                 let Some(free) = (1..=LAST_TERMINAL).find(|it| !self.jobs.contains_key(it)) else {
@@ -287,7 +360,7 @@ impl Runner {
         self.effects.push(Effect::Started { block, step: task.index, text: line.clone() });
         self.effects.extend(notes.into_iter().map(|note| Effect::Note { block, note }));
         self.last_step = Some((block, task.index));
-        line = adapt::terminal_line(&task.step, line);
+        line = adapt::terminal_line(&task.step, line, &self.options);
         if terminal != MAIN {
             line = format!("{LOAD_SHELL}\n{}{line}", self.functions.concat());
         } else if regex!(r"(?s)^(function \w|[\w-]+ ?\(\)).*\}$").is_match(&line) {
@@ -297,18 +370,26 @@ impl Runner {
     }
 
     fn use_installed_programs(&self, text: &str, notes: &mut Vec<Note>) -> String {
-        if self.options.has_scene || self.has_program {
+        if self.options.has_scene {
             return text.into();
         }
-        adapt::use_installed_program(text, notes)
+        adapt::use_installed_programs(text, &self.existing_programs, notes)
     }
 
     fn start_job(&mut self, terminal: u8, task: Task, line: String) {
         let host =
             if terminal == MAIN { "client".into() } else { format!("{}:{terminal}", self.machine) };
         let call = self.exec(terminal, host.clone(), line);
-        self.jobs
-            .insert(terminal, Job { task, call, host, output: String::new(), is_stopped: false });
+        let job = Job {
+            task,
+            call,
+            host,
+            output: String::new(),
+            is_stopped: false,
+            hidden_failure: None,
+            has_exited: false,
+        };
+        self.jobs.insert(terminal, job);
     }
 
     fn exec(&mut self, terminal: u8, host: String, line: String) -> u32 {
@@ -338,7 +419,10 @@ impl Runner {
         }
     }
 
-    fn receive_output(&mut self, terminal: u8, text: String) {
+    fn receive_output(&mut self, terminal: u8, mut text: String) {
+        if text.contains('\x1b') {
+            text = regex!(r"\x1b(\[[0-?]*[ -/]*[@-~]|\([A-Z])").replace_all(&text, "").into();
+        }
         let Some(job) = self.jobs.get_mut(&terminal) else {
             let output = |(block, step)| Effect::Output { block, step, text };
             return self.effects.extend(self.last_step.map(output));
@@ -346,7 +430,7 @@ impl Runner {
         if job.output.len() < OUTPUT_BYTES_MAX {
             job.output.push_str(&text);
         }
-        let Task { block, index: step, phase, .. } = job.task;
+        let Task { block, index: step, ref phase, .. } = job.task;
         if matches!(phase, Phase::ListMembers | Phase::SaveShell) {
             return;
         }
@@ -360,23 +444,52 @@ impl Runner {
     }
 
     fn finish_job(&mut self, call: u32, code: i32) {
-        let Some((_, job)) = self.jobs.extract_if(.., |_, job| job.call == call).next() else {
+        let Some((terminal, job)) = self.jobs.extract_if(.., |_, job| job.call == call).next()
+        else {
             return;
         };
         let Task { block, index, step, phase } = job.task;
         match phase {
-            Phase::FindProgram => self.has_program = code == 0,
+            Phase::FindProgram(path) if code == 0 => drop(self.existing_programs.insert(path)),
+            Phase::FindProgram(path) => drop(self.existing_programs.remove(&path)),
             Phase::SaveShell => {
                 if let Some(found) = regex!(r"saved on (\S+)").captures(&job.output) {
                     self.machine = found[1].into();
                 }
             }
             Phase::ListMembers => self.ids.learn(&Step::default(), &job.output),
-            Phase::Run if code == 0 => self.ids.learn(&step, &job.output),
-            Phase::Run if !job.is_stopped && !step.expects_error() => {
-                self.effects.push(Effect::Failed { block, step: index, code });
+            Phase::Settle => {}
+            Phase::Run => {
+                if code == 0 {
+                    self.ids.learn(&step, &job.output);
+                }
+                if code == 0 && !job.is_stopped && adapt::is_redundant_server(&step, &self.options)
+                {
+                    self.effects
+                        .push(Effect::Note { block, note: Note::Redundant { line: step.line } });
+                }
+                if code == 0 && printed_only_usage(&step, &job.output) {
+                    let note = Note::UnknownSubcommand { line: step.line };
+                    self.effects.extend([Effect::Note { block, note }, Effect::Failed { block, step: index, code }]);
+                }
+                let is_checked = self.setup != Some(block) && !expects_hidden_failure(&step.text);
+                let hidden = job.hidden_failure.filter(|_| code == 0 && is_checked);
+                let code = hidden.as_ref().map_or(code, |it| it.1);
+                // Outside a script, a bare `exit` leaves a login that the lab may not have entered.
+                let is_logout = step.text == "exit" && !step.is_in_script;
+                if code != 0 && !job.is_stopped && !is_logout && !shows_failure(&step, &job.output)
+                {
+                    let note = |(program, code)| Note::Hidden { line: step.line, program, code };
+                    self.effects.extend(hidden.map(|it| Effect::Note { block, note: note(it) }));
+                    self.effects.push(Effect::Failed { block, step: index, code });
+                }
+                let is_end = job.has_exited && terminal == MAIN && !is_logout;
+                if is_end && self.queue.iter().any(|task| task.block == block) {
+                    self.queue.retain(|task| task.block != block);
+                    self.effects
+                        .push(Effect::Note { block, note: Note::Exited { line: step.line } });
+                }
             }
-            Phase::Run | Phase::Settle => {}
         }
     }
 
@@ -394,4 +507,11 @@ impl Runner {
             is_running
         });
     }
+}
+
+/// Whether the command looks at a status or an error itself, or discards the error of a plain list.
+fn expects_hidden_failure(text: &str) -> bool {
+    regex!(r"\$\{?(\?|PIPESTATUS)|(2>&1 *\||\|&) *e?grep\b").is_match(text)
+        || regex!(r"[2&]> ?/dev/null *(;|\n|$)|/dev/null 2>&1 *(;|\n|$)").is_match(text)
+            && !text.replace("||", "").contains('|')
 }

@@ -1,13 +1,29 @@
 //! Tests of parsing and comparing. The runner is tested with a cluster, through `etcd-lab runbook`.
 
-use crate::{StepKind, classify, matches_sample, parse};
+use crate::compare::shows_failure;
+use crate::{
+    Definitions, ParsedBlock, Step, StepKind, Warning, classify, find_blocks, matches_sample,
+};
+
+fn parse_block(text: &str) -> ParsedBlock {
+    let mut defined = Definitions::default();
+    defined.learn(text);
+    crate::parse(text, &defined)
+}
+
+fn parse(text: &str) -> Vec<Step> {
+    parse_block(text).steps
+}
 
 #[test]
 fn only_commands_are_runnable() {
     // Each line has the verdict, the language or `-`, and the text. A browser test reads it too.
-    for case in include_str!("classify_cases.txt").lines() {
+    let cases = include_str!("classify_cases.txt");
+    let mut defined = Definitions::default();
+    defined.learn(cases);
+    for case in cases.lines() {
         let fields: Vec<&str> = case.splitn(3, ' ').collect();
-        let result = classify(fields[1].trim_matches('-'), &fields[2].replace('⏎', "\n"));
+        let result = classify(fields[1].trim_matches('-'), &fields[2].replace('⏎', "\n"), &defined);
         assert_eq!(result.is_ok(), fields[0] == "run", "{case}");
     }
 }
@@ -25,10 +41,134 @@ fn commands_are_separated_from_their_output() {
         ("# etcdctl del a\netcdctl get a", vec!["etcdctl get a"]),
         ("$ e watch a\n# in a second terminal: e put a 1\nPUT", vec!["e watch a", "e put a 1"]),
         ("#!/bin/sh\nls\nmytool", vec!["ls", "mytool"]),
+        (
+            "if mytool\nthen\n  ls\nfi\ngzip a\n! ls\n{\n  ls\n}",
+            vec!["if mytool\nthen\n  ls\nfi", "gzip a", "! ls", "{\n  ls\n}"],
+        ),
+        ("$ if true\n$ then ls\n$ fi", vec!["if true\nthen ls\nfi"]),
+        ("% for i in 1\nfor> do ls\nfor> done\n% ls a", vec!["for i in 1\ndo ls\ndone", "ls a"]),
+        (
+            "cd /\n$ ls\n$etcdctl put a 1\netcdctl del a\n1",
+            vec!["cd /", "ls", "etcdctl put a 1", "etcdctl del a"],
+        ),
+        ("etcdctl=x\n$etcdctl put a 1", vec!["etcdctl=x", "$etcdctl put a 1"]),
+        ("$ cat job\netcdctl del a", vec!["cat job"]),
+        (
+            "etcdctl put a 1\ndeploy\ncat a\nmytool now\nping a",
+            vec!["etcdctl put a 1", "deploy", "cat a", "mytool now", "ping a"],
+        ),
+        ("etcdctl get date\ndate\nsleep 1\ndate", vec!["etcdctl get date", "date"]),
+        ("etcdctl get a -w json\n{\n  \"a\": 1\n}", vec!["etcdctl get a -w json"]),
+        ("echo done\ndone\nwhich jq\n/usr/bin/jq", vec!["echo done", "which jq"]),
+        ("etcdctl get a\n  --prefix", vec!["etcdctl get a", "--prefix"]),
+        (
+            "  cat <<E\n  a\u{3000}b\n  E\n  \u{200b}ls\u{3000}'a\u{3000}'",
+            vec!["cat <<E\na\u{3000}b\nE", "ls 'a\u{3000}'"],
+        ),
     ] {
         let texts: Vec<String> = parse(block).into_iter().map(|step| step.text).collect();
         assert_eq!(texts, commands, "{block}");
     }
+}
+
+#[test]
+fn no_part_of_a_broken_command_runs() {
+    for (block, commands, error) in [
+        ("ls\nif true; then\n  rm a", vec!["ls"], "unexpected end of file"),
+        ("ls\ncat <<E\na\nE \nrm a", vec!["ls"], "remove the white space"),
+        ("If true\nthen\n  rm a\nfi", vec![], "unexpected token `then'"),
+        ("ls\nｉｆ true；ｔｈｅｎ\n  rm a\nfi", vec!["ls"], "full-width"),
+        ("ls\nRepeat this:\n  rm a\nfi", vec![], "unexpected token `fi'"),
+        ("ls |", vec![], "unexpected end of file"),
+    ] {
+        let mut steps = parse(block);
+        let last = steps.pop().unwrap();
+        assert!(last.kind == StepKind::Invalid && last.error.contains(error), "{block}: {last:?}");
+        assert_eq!(Vec::from_iter(steps.iter().map(|it| &it.text)), commands, "{block}");
+    }
+}
+
+#[test]
+fn a_doubtful_line_has_a_warning() {
+    for (block, warning) in [
+        ("$ cat job\netcdctl del a", Some(Warning::MayBeCommand)),
+        ("ls\nmytool", Some(Warning::MayBeCommand)),
+        ("$ ls\n# etcdctl del a", Some(Warning::CommentedCommand)),
+        ("Run this first", Some(Warning::Prose)),
+        ("ls\u{a0}a", Some(Warning::InvisibleCharacter)),
+        ("etcdctl get a －－prefix", Some(Warning::Typographic)),
+        ("etcdctl put a “b c”", Some(Warning::Typographic)),
+        ("etcdctl put a '“b”' 你好，世界 # — c", None),
+        ("etcdctl put a 1\nOK", None),
+    ] {
+        assert_eq!(parse_block(block).lines.last().unwrap().warning, warning, "{block}");
+    }
+}
+
+#[test]
+fn a_sample_error_excuses_only_that_error() {
+    let compacted = "Error: etcdserver: mvcc: required revision has been compacted";
+    for (sample, output, is_excused) in [
+        (
+            "Error:  rpc error: code = 11 desc = mvcc: required revision has been compacted",
+            compacted,
+            true,
+        ),
+        ("Error: ...compacted", compacted, true),
+        ("Error: context deadline exceeded", compacted, false),
+        (compacted, &format!("{compacted}\nError: context deadline exceeded"), false),
+        ("Error:  100: Key not found (/a) [7]", "Error:  100: Key not found (/a) [12]", true),
+        ("Error:  100: Key not found (/a) [7]", "Error:  100: Key not found (/b) [7]", false),
+        ("0", "0\n", true),
+        ("a\n...", "a\nError: b", false),
+        ("", "", false),
+    ] {
+        let steps = parse(&format!("$ ls\n{sample}"));
+        assert_eq!(shows_failure(&steps[0], output), is_excused, "{sample}: {output}");
+    }
+}
+
+#[test]
+fn blocks_are_found_in_the_syntax_of_site_generators() {
+    for (markdown, line, language, text) in [
+        ("!!! tip\n    ```sh\n    a\n\n    <p>\n    ```", 3, "sh", "a\n\n<p>"),
+        (
+            "=== \"A\"\n\n    prose\n    ???+ note\n        ``` { .sh }\n        a\n        ```",
+            6,
+            "sh",
+            "a",
+        ),
+        ("<details>\n<summary>x</summary>\n```sh title=\"t\"\na\n```\n</details>", 4, "sh", "a"),
+        (
+            "<Tabs>\n    <TabItem value=\"a\">\n        ```sh\n        a\n        ```\n    </TabItem>\n</Tabs>",
+            4,
+            "sh",
+            "a",
+        ),
+        (
+            "x\n{{< highlight bash \"linenos=table\" >}}\n# a\n\nb\n{{< /highlight >}}",
+            3,
+            "bash",
+            "# a\n\nb",
+        ),
+        ("{% highlight sh %}\na\n{% endhighlight %}", 2, "sh", "a"),
+        ("{{< tab name=\"a\" codelang=\"sh\" >}}\na\n{{< /tab >}}", 2, "sh", "a"),
+        ("````{note}\n```{code-block} sh\na\n```\n````", 3, "sh", "a"),
+        (
+            "<div><pre><code class=\"language-sh\">a &lt; <b>b</b>\n\n    c\n</code></pre></div>",
+            1,
+            "sh",
+            "a < b\n\n    c",
+        ),
+        ("x\n<pre>a &amp;&#38; b</pre>\n<!--\n```sh\nb\n```\n-->", 2, "", "a && b"),
+        ("> 1. x\n>\n>    ```title=\"t\"\n>    a\n>    ```", 4, "", "a"),
+        ("- x\n\n\t```sh\n\ta\n\t```", 4, "sh", "a"),
+    ] {
+        let blocks = find_blocks(markdown);
+        let found = blocks.iter().map(|it| (it.text_line, &*it.language, it.text.trim_end()));
+        assert_eq!(Vec::from_iter(found), [(line, language, text)], "{markdown}");
+    }
+    assert!(find_blocks("prose\n    ```sh\n    a\n    ```")[0].is_misplaced);
 }
 
 #[test]
@@ -74,6 +214,12 @@ fn samples_ignore_only_what_varies_between_runs() {
         ("{\"a\":…,\"b\":2}", "{\"a\":1,\"b\":2}", true),
         ("lease 1111222233334444 TTL(9s)", "lease 694d5765fc71500b TTL(9s)", true),
         ("lease 1111222233334444 TTL(9s)", "lease 694d5765fc71500b TTL(8s)", false),
+        (
+            "{\"cluster_id\":1,\"revision\":2}",
+            "{\"cluster_id\":14841639068965178418,\"revision\":2}",
+            true,
+        ),
+        ("lease 1 revoked", "lease 694d5765fc71500b revoked", true),
         ("+--+\n| took = 3.1ms |", "+----+\n|  took = 20ms |", true),
     ] {
         let steps = parse(&format!("$ ls\n{sample}"));

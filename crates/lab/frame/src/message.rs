@@ -160,6 +160,11 @@ pub enum ToLab {
         /// The puzzle that this session is an attempt at.
         puzzle: Option<Box<board::Puzzle>>,
     },
+    /// Proves an encoded [`board::Puzzle`] in sessions of its own. Answered like [`ToLab::Act`].
+    ProvePuzzle {
+        call: u64,
+        puzzle: Vec<u8>,
+    },
 }
 
 /// A script with which a session begins, and the call under which its output comes.
@@ -227,6 +232,11 @@ pub enum FromLab {
     Hint {
         call: u64,
         text: String,
+    },
+    /// Precedes that call's [`FromLab::Done`] if there is something to report.
+    LineReport {
+        call: u64,
+        report: crate::LineReport,
     },
     /// A new session of that profile (`3.5`) is wanted in place of this one.
     Profile {

@@ -34,7 +34,7 @@ impl Host {
     pub fn new(options: HostOptions) -> Host {
         let activity = Rc::new(ActivityLog::default());
         let machine = build_machine(&options, &activity);
-        tools::image::install(&machine, &bash::BUILTIN_PROGRAMS);
+        tools::image::install(&machine);
         let init = systemd::Init::new(&machine);
         let consoles = Rc::new(Consoles::new(machine.clone(), activity, &options));
         consoles.get_or_open_local(0, Some(&options.cwd));
@@ -271,8 +271,8 @@ pub(crate) fn build_machine(options: &HostOptions, activity: &Rc<ActivityLog>) -
     let commands = Commands {
         profile: options.profile,
         tools: if options.has_kubernetes { find_with_kubernetes } else { find_program },
-        unsupported: tools::NOT_IN_THIS_LAB,
-        unsupported_standard: tools::ON_EVERY_MACHINE,
+        unsupported: posix::programs::NOT_IN_THIS_LAB,
+        unsupported_standard: posix::programs::ON_EVERY_MACHINE,
         has_etcd: options.has_etcd,
         on_exit: Rc::new(move |now_us, proc, status| ears.record_exit(now_us, proc, status)),
     };

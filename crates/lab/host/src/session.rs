@@ -4,6 +4,7 @@
 //! programs that it starts ([`machine::Keyboard`]). Otherwise each entry is read whole, like a
 //! script.
 
+use host_query::LineReport;
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, VecDeque};
 use std::future::Future;
@@ -206,6 +207,11 @@ pub(crate) async fn run_terminal_loop(mut shell: Shell, console: Rc<Console>) {
             machine.push_output(HostOutput::Left { exec });
             return visit.end(Ok(Bytes::copy_from_slice(&[code as u8])));
         }
+        let hidden_failure = shell.take_untested_failure().filter(|_| code == 0);
+        if hidden_failure.is_some() || leaves {
+            let report = LineReport { hidden_failure, has_exited: leaves };
+            machine.push_output(HostOutput::LineReport { exec, report });
+        }
         if !machine.keyboard().is_next_exec(exec) {
             let hint = console.listeners.tips.take_pending();
             hint.into_iter().for_each(|text| machine.push_output(HostOutput::Hint { exec, text }));
@@ -258,7 +264,7 @@ async fn read_command(
                     last = over;
                     text.push_str(&line);
                     text.push('\n');
-                    if may_complete_command(&wanted, &line) {
+                    if wanted.may_end_with(&line) {
                         break;
                     }
                 }
@@ -280,16 +286,6 @@ async fn read_continuation(console: &Console, last: bool) -> Option<Line> {
     console.unfinished.set(false);
     console.busy.set(true);
     line
-}
-
-fn may_complete_command(wanted: &Continuation, line: &str) -> bool {
-    match wanted {
-        Continuation::AnyLine => true,
-        Continuation::Char(c) => line.contains(*c),
-        Continuation::HeredocEnd { text, strip_tabs, .. } => {
-            text == if *strip_tabs { line.trim_start_matches('\t') } else { line }
-        }
-    }
 }
 
 /// Handles Ctrl-D in an incomplete command with bash's error. A here-document instead ends with a

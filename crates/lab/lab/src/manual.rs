@@ -2,7 +2,7 @@
 
 use cluster::{Actor, Console, HostInput, HostOutput, HostQuery, HostReply, Prompt};
 use frame::board::{
-    Board, Command, MemberAction, Move, Payoff, PlayedMove, Puzzle, Refusal, Verdict,
+    Board, Command, MemberAction, Move, Offer, Payoff, PlayedMove, Puzzle, Refusal, Verdict,
 };
 use frame::session::{SessionInput, SessionLog};
 use frame::{Goal, Step};
@@ -89,10 +89,15 @@ impl Game {
 /// # Errors
 /// One of its checks is invalid, or the session has no console.
 pub fn is_won_or_lost(lab: &Lab, puzzle: &Puzzle) -> Result<(bool, bool), String> {
+    evaluate(lab, lab, puzzle)
+}
+
+/// `judge` only lends its console, which evaluates the checks.
+fn evaluate(judge: &Lab, lab: &Lab, puzzle: &Puzzle) -> Result<(bool, bool), String> {
     let checks = std::iter::once(&puzzle.goal).chain(&puzzle.lost);
     let goals = checks.map(|check| Goal { check: check.clone(), ..Goal::default() }).collect();
     let goals =
-        lab.evaluate_goals(&Step { goals, ..Step::default() }, lab.world().situation())?.goals;
+        judge.evaluate_goals(&Step { goals, ..Step::default() }, lab.world().situation())?.goals;
     let is_met = |at: usize| goals.get(at).is_some_and(|goal| goal.met);
     Ok((is_met(0), is_met(1) || lab.world().board().offers.is_empty()))
 }
@@ -104,6 +109,57 @@ pub fn verdict(lab: &Lab, puzzle: &Puzzle) -> Result<Verdict, String> {
         (false, true) => Verdict::Lost,
         (false, false) => Verdict::Open,
     })
+}
+
+/// Proves that the solution wins, that delivering every message in order does not, and that the
+/// solution fails with all rules on. Returns its payoff if a rule is off. `show` gets the starting
+/// position and the board after each move, and `judge` is any session with a console.
+///
+/// # Errors
+/// The puzzle's first defect.
+pub fn prove(
+    judge: &Lab,
+    puzzle: &Puzzle,
+    mut show: impl FnMut(&Game),
+) -> Result<Option<Payoff>, String> {
+    let start = |it: &Puzzle| Game::new(&it.start()).map_err(|error| format!("position: {error}"));
+    let wins = |mut open: Puzzle, moves: &[Move]| {
+        // The puzzle need not offer `deliver`.
+        open.offers.extend(Offer::parse("deliver"));
+        let mut game = start(&open)?;
+        for played in moves {
+            if game.play_move(played).is_ok() && evaluate(judge, game.lab(), puzzle)?.0 {
+                return Ok(true);
+            }
+        }
+        Ok::<_, String>(false)
+    };
+    let mut game = start(puzzle)?;
+    show(&game);
+    for (number, played) in (1..).zip(&puzzle.solution) {
+        match evaluate(judge, game.lab(), puzzle)? {
+            (true, _) => {
+                return Err(format!("the goal is met before move {number} of the solution"));
+            }
+            (_, true) => return Err(format!("the position counts as lost before move {number}")),
+            _ => {}
+        }
+        game.play_move(played).map_err(|refusal| format!("move {number}, {played}: {refusal}"))?;
+        show(&game);
+    }
+    if !evaluate(judge, game.lab(), puzzle)?.0 {
+        return Err("the solution does not meet the goal".into());
+    }
+    if wins(puzzle.clone(), &[Move::DeliverAll])? {
+        return Err("delivering every message in order meets the goal".into());
+    }
+    if puzzle.rules_off.is_empty() {
+        return Ok(None);
+    }
+    match payoff(puzzle, &game.board().moves) {
+        Some(payoff) if !wins(puzzle.with_all_rules_on(), &puzzle.solution)? => Ok(Some(payoff)),
+        _ => Err("the solution also wins with all rules on".into()),
+    }
 }
 
 /// Replays `moves` with all rules on. `None` if that makes no difference.

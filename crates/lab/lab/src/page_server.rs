@@ -103,6 +103,11 @@ pub trait PageServer {
                 let verdict = verdict.filter(|_| !board.is_busy);
                 self.send(&FromLab::Board { call, board, verdict });
             }
+            ToLab::ProvePuzzle { call, puzzle } => {
+                let (lab, _) = self.session();
+                let result = frame::decode(&puzzle).and_then(|it| manual::prove(lab, &it, |_| ()));
+                self.send(&FromLab::Acted { call, result: result.map(|_| String::new()) });
+            }
         }
     }
 

@@ -1,5 +1,6 @@
 //! The session: builds the world and hosts from the options, and reports their output.
 
+use frame::LineReport;
 use std::collections::BTreeMap;
 
 use cluster::LabErrorKind::{InvalidMachine, InvalidMemberCount, UnknownHost, UnknownRelease};
@@ -90,6 +91,8 @@ pub enum LabEvent {
 /// is as much as one command may print.
 pub(crate) const KEPT_OUTPUT_BYTES: usize = 128 << 20;
 
+const LINE_REPORTS_MAX: usize = 64;
+
 /// Console output exactly as a program wrote it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RawOutput {
@@ -106,6 +109,8 @@ pub struct Lab {
     clients: Option<(u16, Box<dyn SimulatedClients>)>,
     /// The output of each running line.
     pub(crate) outputs: BTreeMap<u64, Vec<u8>>,
+    /// The latest reports that have not been taken, by exec ID.
+    line_reports: BTreeMap<u64, LineReport>,
     /// When those were entered.
     pub(crate) entered_us: BTreeMap<u64, Micros>,
     /// When a line ended last.
@@ -186,6 +191,7 @@ impl Lab {
             load: None,
             clients: None,
             outputs: BTreeMap::new(),
+            line_reports: BTreeMap::new(),
             entered_us: BTreeMap::new(),
             ended_us: 0,
             inputs: InputLog::default(),
@@ -415,6 +421,13 @@ impl Lab {
                 LabEvent::Download { exec, name, content }
             }
             HostOutput::Hint { exec, text } => LabEvent::Hint { exec, text },
+            HostOutput::LineReport { exec, report } => {
+                if self.line_reports.len() == LINE_REPORTS_MAX {
+                    self.line_reports.pop_first();
+                }
+                self.line_reports.insert(self.consoles.output_owner(exec), report);
+                return;
+            }
             HostOutput::Profile { profile } => LabEvent::Profile { profile },
             // The world handles all other outputs.
             _ => return,
@@ -449,6 +462,12 @@ impl Lab {
     /// Keeps only the first `kept_bytes` of each running line's output for its [`LabEvent::Done`].
     pub fn trim_outputs(&mut self, kept_bytes: usize) {
         self.outputs.values_mut().for_each(|output| output.truncate(kept_bytes));
+    }
+
+    /// Takes the report of a line that [`LabEvent::Done`] has just ended. Not part of the stable API.
+    #[doc(hidden)]
+    pub fn take_line_report(&mut self, exec: u64) -> Option<LineReport> {
+        self.line_reports.remove(&exec)
     }
 
     /// Takes the events since the last call, in order.

@@ -1,11 +1,10 @@
 //! Builds `embed.js`. Other sites name it, so it is published under that name. A copy with a hashed
 //! name lets the service worker store it like every other file.
 
-use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;
 
-use anyhow::{Context, Result};
+use anyhow::{Context, Result, bail};
 
 use crate::assets::Files;
 use crate::comments::strip_comments;
@@ -14,22 +13,18 @@ pub(crate) const SCRIPT: &str = "embed.js";
 /// The hashed copy's name in the table of sizes.
 pub(crate) const STORED_COPY: &str = "embed.js (stored)";
 pub(crate) const TYPES: &str = "embed.d.ts";
-const PATTERNS: &str = "crates/course/runbook/src/patterns.txt";
+
 const PLACEHOLDER: &str = "{/* patterns.txt */}";
 
 /// Takes the script out of the sources, and returns its files as (source name, final name, bytes).
 pub(crate) fn build(root: &Path, sources: &mut Files) -> Result<[(String, String, Vec<u8>); 3]> {
-    let table = fs::read_to_string(root.join(PATTERNS))?;
-    let mut patterns: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
-    let rules = table.lines().filter(|line| !line.starts_with('#'));
-    for (name, pattern) in rules.filter_map(|line| line.split_once(' ')) {
-        patterns.entry(name).or_default().push(pattern);
-    }
-    let entry =
-        |(name, parts): (&&str, &Vec<&str>)| format!("{name}: RegExp({:?})", parts.join("|"));
-    let entries: Vec<String> = patterns.iter().map(entry).collect();
+    let entry = |(name, pattern)| format!("{name}: RegExp({pattern:?})");
+    let entries: Vec<String> = runbook::patterns().into_iter().map(entry).collect();
     let source = sources.remove(SCRIPT).context("web/embed.js does not exist")?;
     let source = String::from_utf8(strip_comments(SCRIPT, source))?;
+    if let Some(text) = runbook::texts().find(|text| !source.contains(&format!("'{text}':"))) {
+        bail!("embed.js has no translation of '{text}'");
+    }
     let (before, after) = source.split_once(PLACEHOLDER).context("embed.js takes no patterns")?;
     let script = escape_non_ascii(&format!("{before}{{{}}}{after}", entries.join(",\n")));
     Ok([

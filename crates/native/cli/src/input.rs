@@ -28,17 +28,15 @@ pub(crate) fn read_file(path: impl AsRef<Path>, bytes_max: usize) -> Result<Vec<
     read_bounded(&name, file, bytes_max)
 }
 
-/// Reads a file, or standard input for `None`.
+/// Reads and decodes a file, or standard input for `None`.
 pub(crate) fn read_text(path: Option<&Path>) -> Result<String, String> {
     let name = path.map_or("standard input".into(), |path| path.display().to_string());
     let bytes = match path {
         Some(path) => read_file(path, TEXT_BYTES_MAX),
         None => read_bounded(&name, std::io::stdin(), TEXT_BYTES_MAX),
     };
-    String::from_utf8(bytes?).map_err(|_| format!("{name}: {NOT_TEXT}"))
+    frame::text::decode(&bytes?).map_err(|error| format!("{name}:{error}"))
 }
-
-pub(crate) const NOT_TEXT: &str = "the text is not valid UTF-8";
 
 fn too_large_error(name: &str, bytes_max: usize) -> String {
     format!("{name}: the file is larger than the limit of {} MiB", bytes_max >> 20)

@@ -99,7 +99,7 @@ fn read_link(argument: &str) -> Result<SessionLog, String> {
             } else {
                 bytes.len().min(DAMAGED_BYTES_MAX)
             };
-            let text = String::from_utf8_lossy(&bytes[..length]);
+            let text = frame::text::decode(&bytes[..length]).unwrap_or_else(|error| error.text);
             let kind = if file::is_session_file(&text) { "session file" } else { "link" };
             (session_format::decode(&text), kind)
         }

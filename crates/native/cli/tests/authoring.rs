@@ -189,3 +189,30 @@ fn a_preview_follows_changes_and_keeps_the_last_good_version() {
     assert_eq!(fixed["problems"], serde_json::json!([]));
     assert_ne!(fixed["version"], good["version"]);
 }
+
+#[test]
+fn lessons_without_an_index_are_all_checked_and_other_files_are_named() {
+    let dir = TempDir::new("weeks");
+    let image = "<svg xmlns='http://www.w3.org/2000/svg'/>";
+    for week in ["Week 1", "Week 2"] {
+        std::fs::create_dir_all(dir.0.join(week)).unwrap();
+        dir.write(&format!("{week}/lesson.toml"), MANIFEST);
+        dir.write(
+            &format!("{week}/en.md"),
+            TEXT.replacen("\n\n### ", "\n\n![a](Büro.svg)\n\n### ", 1),
+        );
+        // As macOS stores it.
+        dir.write(&format!("{week}/Bu\u{308}ro.svg"), image);
+    }
+    assert!(String::from_utf8(dir.read("Week 1/en.md")).unwrap().contains("Büro"));
+    dir.write("Week 2/DE.md", "");
+    let check = |options: &[&str]| {
+        run(etcd_lab(&["lessons", "check", "--quick", "."]).args(options).current_dir(&dir.0))
+    };
+    let (status, out, _) = check(&[]);
+    assert!(status == 0 && out.starts_with("./Week 2/DE.md: not read: "), "{out}");
+    assert!(out.ends_with("2 lessons were run, 0 problems\n"), "{out}");
+    assert_eq!(check(&["--strict"]).0, 1);
+    dir.write("Week 2/en.md", b"\n\xfc");
+    assert!(check(&[]).1.contains("./Week 2/en.md:2: this line is not valid UTF-8"));
+}

@@ -9,7 +9,7 @@ fn the_lessons_and_scenes_hold() {
     let dirs = std::fs::read_dir(lessons_dir()).unwrap().map(|entry| entry.unwrap().path());
     let count = dirs.filter(|dir| dir.join("lesson.toml").is_file()).count();
     assert_eq!(text.matches(" right and ").count(), count, "{text}");
-    assert!(text.contains("the puzzles were not played; run: etcd-lab puzzles check "), "{text}");
+    assert!(text.contains("figure-8: "), "{text}");
 }
 
 /// `cargo xtask soak lessons` runs all ways on all seeds.

@@ -93,3 +93,86 @@ fn a_member_starts_on_the_machine_that_has_its_address() {
     ];
     assert_passes("runbook-machines", &["--machines", "10.0.0.1,10.0.0.2"], &blocks);
 }
+
+#[test]
+fn a_failure_that_a_line_hides_fails_its_block_unless_it_is_handled() {
+    let hidden =
+        ["etcdctl get | sort", "echo $(etcdctl get)", "for i in 1; do etcdctl get; true; done"];
+    let (status, out) = run_blocks("runbook-hidden", &[], &hidden);
+    assert!(status == 1 && out.ends_with("0 run, 3 failed, 0 skipped\n"), "{out}");
+    assert!(out.contains("line 2: etcdctl failed with status"), "{out}");
+    let handled = [
+        "etcdctl get | sort || true",
+        "if etcdctl get; then false; fi",
+        "etcdctl get; echo $?",
+        "etcdctl get 2>&1 | grep Error",
+        "rm a 2> /dev/null; ls",
+        "yes | head -1 | grep n | wc -l",
+        "$ etcdctl get a --rev 99 | sort\nError: ...future revision",
+    ];
+    assert_passes("runbook-handled", &[], &handled);
+}
+
+#[test]
+fn a_block_ends_where_its_shell_exits() {
+    let blocks = [
+        "test -f a || exit 0\netcdctl put a 1",
+        "set -e\n./etcdctl get a\nfalse\netcdctl put a 2",
+        "$ exit\n$ etcdctl put b 1\nOK\n$ etcdctl get a | wc -l\n0",
+    ];
+    let (_, out) = run_blocks("runbook-exit", &["--check"], &blocks);
+    assert!(out.ends_with("2 run, 1 failed, 0 skipped\n"), "{out}");
+    assert!(
+        out.contains("line 2: the shell exited") && out.contains("line 8: the shell exited"),
+        "{out}"
+    );
+}
+
+#[test]
+fn nothing_to_run_fails_and_so_does_a_warning_with_strict() {
+    for (block, option, statuses) in
+        [("name = a", "--allow-empty", [1, 0]), ("etcdctl put a “b”", "--strict", [0, 1])]
+    {
+        let run = |options: &[&str]| run_blocks("runbook-empty", options, &[block]).0;
+        assert_eq!([run(&[]), run(&[option])], statuses, "{block}");
+    }
+}
+
+#[test]
+fn a_busy_loop_ends_in_real_time_and_later_blocks_run() {
+    let blocks = ["while [ ! -f a ]; do :; done", "etcdctl put a 1"];
+    let (_, out) = run_blocks("runbook-busy", &["--real-timeout", "3s"], &blocks);
+    assert!(
+        out.contains("--real-timeout") && out.ends_with("1 run, 1 failed, 0 skipped\n"),
+        "{out}"
+    );
+}
+
+#[test]
+fn stand_ins_keep_the_default_endpoint_and_check_the_flags_of_etcd() {
+    let blocks = [
+        "$ etcd --name a \\\n  --snapshot-count=5\netcd is already running... no effect.",
+        "$ etcdctl member list | head -9\n...\n1111aaaa1111aaaa, started, a, ...\n2222bbbb2222bbbb, started, b, ...",
+        "$ etcdctl member remove 1111aaaa1111aaaa\n$ sleep 3; echo 1 | sudo ./etcdctl put a\nOK",
+        "$ echo ./etcdctl\n./etcdctl",
+    ];
+    let (status, out) = run_blocks("runbook-flags", &[], &blocks);
+    assert!(status == 0 && out.contains("line 2: not started"), "{out}");
+    assert_eq!(out.matches("in place of ./etcdctl").count(), 1, "{out}");
+    let (status, out) = run_blocks("runbook-bad-flag", &[], &["etcd --no-such-flag"]);
+    assert!(status == 1 && out.contains("not defined: -no-such-flag"), "{out}");
+}
+
+#[test]
+fn failures_without_an_error_status_fail_their_block() {
+    let blocks = [
+        "etcdctl snapshot status a.db",
+        "etcdctl --endpoints 127.0.0.1:2999 watch a",
+        "etcdctl snapshot",
+        "etcdctl --endpoints 127.0.0.1:2999,127.0.0.1:2379 watch a",
+    ];
+    let (_, out) = run_blocks("runbook-no-status", &["--profile", "3.7"], &blocks);
+    for part in ["line 2: this release has no", "line 5: cannot connect", "2 run, 2 failed"] {
+        assert!(out.contains(part), "{part}: {out}");
+    }
+}

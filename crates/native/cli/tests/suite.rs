@@ -2,6 +2,7 @@
 
 mod arguments;
 mod authoring;
+mod dressed_scripts;
 mod inspect;
 mod kubernetes;
 mod lessons;

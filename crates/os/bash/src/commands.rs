@@ -48,7 +48,7 @@ fn strip_bin_dir(name: &str) -> &str {
 }
 
 /// Builtins that are programs, too.
-pub const BUILTIN_PROGRAMS: [&str; 8] =
+pub(crate) const BUILTIN_PROGRAMS: [&str; 8] =
     ["[", "echo", "false", "kill", "printf", "pwd", "test", "true"];
 
 /// The result of resolving a command name.

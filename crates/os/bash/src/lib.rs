@@ -31,6 +31,6 @@ pub mod transcript;
 mod traps;
 mod variables;
 
-pub use builtins::{builtin_option_support, is_builtin};
-pub use commands::{BUILTIN_PROGRAMS, Commands, ExitHook};
+pub use builtins::{builtin_names, builtin_option_support, is_builtin};
+pub use commands::{Commands, ExitHook};
 pub use shell::{Flow, RunResult, Shell};

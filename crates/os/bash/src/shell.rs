@@ -92,6 +92,9 @@ pub struct Shell {
     pub(crate) fatal_status: i32,
     /// The current command's status is being tested, so a failure does not trigger `set -e`.
     pub(crate) is_status_tested: bool,
+    /// The line's first command that failed without its status being tested, and that status.
+    /// Subshells in the foreground share it.
+    pub(crate) untested_failure: Rc<Cell<Option<(String, i32)>>>,
     /// Nesting depth of substitutions and `eval`.
     pub(crate) eval_depth: u32,
     /// Line of the command that runs.
@@ -196,6 +199,7 @@ impl Shell {
             invocation_flags: "",
             fatal_status: 1,
             is_status_tested: false,
+            untested_failure: Rc::default(),
             eval_depth: 0,
             line: 1,
             loop_depth: 0,
@@ -281,7 +285,9 @@ impl Shell {
 
     /// A copy for a background job, as the leader of a new process group.
     pub(crate) fn job_shell(&self) -> Shell {
-        self.fork(None)
+        let mut shell = self.fork(None);
+        shell.untested_failure = Rc::default();
+        shell
     }
 
     fn fork(&self, group: Option<ProcessGroup>) -> Shell {
@@ -321,6 +327,7 @@ impl Shell {
         while !self.locals.is_empty() {
             self.leave_scope();
         }
+        self.untested_failure = Rc::default();
         self.call_stack.clear();
         self.running_traps.clear();
         self.substitution_fds.clear();
@@ -359,6 +366,12 @@ impl Shell {
         }
         self.status = interp::subshell_status(run, self);
         self.status
+    }
+
+    /// The name and status of the line's first command that failed without being tested. A pipeline,
+    /// a list or a substitution may hide it from the line's own status.
+    pub fn take_untested_failure(&self) -> Option<(String, i32)> {
+        self.untested_failure.take()
     }
 
     /// Runs the EXIT trap if the shell is exiting.

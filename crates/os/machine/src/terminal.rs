@@ -7,6 +7,7 @@
 //! Background jobs read end of file, whereas a real terminal stops them with SIGTTIN. Left out: raw
 //! mode, echo control (the page shows the input), and the limit of 4096 bytes per line.
 
+use posix::limits::{CONSOLE_OUTPUT, TERMINAL_OUTPUT};
 use std::cell::{Cell, RefCell};
 use std::collections::VecDeque;
 use std::task::{Context, Poll, Waker};
@@ -152,7 +153,8 @@ impl Terminal for Machine {
         let exec = self.console_state.exec.get();
         let (counted_exec, counted) = self.console_state.printed.take();
         let total = bytes.len() + if counted_exec == exec { counted } else { 0 };
-        if let Err(error) = posix::limits::CONSOLE_OUTPUT.check(total) {
+        let limit = if self.is_terminal() { TERMINAL_OUTPUT } else { CONSOLE_OUTPUT };
+        if let Err(error) = limit.check(total) {
             self.write_console(true, format!("\nlab: {error}\n").as_bytes());
             return None;
         }

@@ -30,6 +30,7 @@ pub mod path;
 pub mod pattern;
 mod process;
 mod program_file;
+pub mod programs;
 mod reader;
 pub mod regex;
 mod root;

@@ -104,6 +104,8 @@ limits! {
     JQ_VALUE = byte_limit("the size of a jq value", jq::VALUE_BYTES_MAX);
     /// The writer that reaches it ends as on a closed pipe, and the count starts again.
     CONSOLE_OUTPUT = byte_limit("console output of one command", 128 << 20);
+    /// The same for a terminal, which has to display the output.
+    TERMINAL_OUTPUT = byte_limit("terminal output of one command", 8 << 20);
     /// Keeps an endless command from blocking `etcd-lab sh` for ever.
     SCRIPT_HOURS = count_limit("hours of virtual time for one script", 25);
 }

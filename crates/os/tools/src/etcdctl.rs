@@ -335,7 +335,7 @@ mod tests {
     fn start(program: Program) -> (Machine, Rc<Proc>, Rc<Cell<Option<ProcessEnd>>>) {
         let profile = Profile::V3_5;
         let tools = crate::find_program;
-        let unsupported = crate::NOT_IN_THIS_LAB;
+        let unsupported = posix::programs::NOT_IN_THIS_LAB;
         let on_exit = Rc::new(|_, _: &_, _| {});
         let commands = Box::new(Commands {
             profile,

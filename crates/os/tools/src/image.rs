@@ -1,6 +1,7 @@
 //! The files of a fresh machine, which imitate Debian 12: accounts, `/etc/os-release`, and a stub
 //! executable for each installed program.
 
+use posix::programs::{IN_THIS_LAB, ON_EVERY_MACHINE};
 use posix::{Kernel, PreinstalledPrograms, ProgramFile, User};
 
 const FILES: [(&str, &str); 4] = [
@@ -22,30 +23,19 @@ const FILES: [(&str, &str); 4] = [
     ("/etc/debian_version", "12.12\n"),
 ];
 
-/// The names of the programs that are in neither this crate nor the shell.
-const OTHER_PROGRAMS: &str = "apt apt-get apt-mark auger bash cfssl cfssl-certinfo cfssljson \
-    containerd crictl crontab journalctl kubeadm kubectl kubelet logger openssl reboot run-parts \
-    service sh shutdown systemctl systemd-analyze";
-
 /// The programs that Debian puts in `/usr/sbin`, which is not on cron's `PATH`.
 const SYSTEM_PROGRAMS: &str = "addgroup adduser groupadd groupdel iptables iptables-restore \
     iptables-save reboot runuser service shutdown useradd userdel usermod";
 
-/// The name of every program that a machine may have, given those that the shell provides.
-pub fn program_names(of_shell: &'static [&'static str]) -> impl Iterator<Item = &'static str> {
-    let tools = crate::all_tools().flat_map(|tool| tool.names).chain(of_shell);
-    tools.copied().chain(OTHER_PROGRAMS.split_whitespace())
-}
-
 /// Writes the files to an empty machine.
-pub fn install(kernel: &dyn Kernel, shell_programs: &'static [&'static str]) {
+pub fn install(kernel: &dyn Kernel) {
     // Nothing can be in the way on an empty machine, so the writes cannot fail.
     for (path, text) in FILES {
         let _ = kernel.write(path.as_bytes(), text.as_bytes(), User::ROOT);
     }
     let _ = kernel.make_dirs(b"/etc/ssl/certs", User::ROOT);
     let _ = kernel.write(b"/etc/ssl/openssl.cnf", certs::DEFAULT_CONFIG.as_bytes(), User::ROOT);
-    let names = program_names(shell_programs).chain(crate::ON_EVERY_MACHINE.iter().copied());
+    let names = IN_THIS_LAB.iter().chain(ON_EVERY_MACHINE).copied();
     let installed: Vec<&str> =
         names.filter(|name| kernel.programs().locate(kernel, "", name).is_some()).collect();
     for name in &installed {

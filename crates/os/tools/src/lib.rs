@@ -21,14 +21,12 @@ mod operands;
 mod start;
 mod system;
 mod text;
-mod unsupported;
 
 pub use network::ssh;
 use posix::{Options, Program};
 use proto::Profile;
 
 pub use download::Downloads;
-pub use unsupported::{NOT_IN_THIS_LAB, ON_EVERY_MACHINE};
 
 /// A tool of the machine.
 pub struct Tool {
@@ -92,6 +90,13 @@ pub fn find_program(name: &str, profile: Profile) -> Option<Program> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn every_tool_is_in_the_table_of_programs() {
+        for name in all_tools().flat_map(|tool| tool.names) {
+            assert!(posix::programs::IN_THIS_LAB.contains(name), "{name}");
+        }
+    }
 
     #[test]
     fn an_option_is_declared_once_and_in_one_way() {

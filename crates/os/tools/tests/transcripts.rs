@@ -17,13 +17,13 @@ fn new_machine() -> Machine {
     let commands = Commands {
         profile: options.profile,
         tools: tools::find_program,
-        unsupported: tools::NOT_IN_THIS_LAB,
-        unsupported_standard: tools::ON_EVERY_MACHINE,
+        unsupported: posix::programs::NOT_IN_THIS_LAB,
+        unsupported_standard: posix::programs::ON_EVERY_MACHINE,
         has_etcd: true,
         on_exit: Rc::new(|_, _, _| {}),
     };
     let machine = Machine::new(&options, Box::new(commands), Rc::new(()));
-    tools::image::install(&machine, &bash::BUILTIN_PROGRAMS);
+    tools::image::install(&machine);
     machine
 }
 

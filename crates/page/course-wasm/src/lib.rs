@@ -5,15 +5,11 @@
 
 #![deny(clippy::unwrap_used)]
 
-mod files;
-
 use base64::prelude::{BASE64_STANDARD, Engine};
 use lesson::Sources;
 use lesson_data::CardText;
-use lesson_files::Indexes;
+use lesson_files::{CourseError, CourseFiles, Indexes};
 use wasm_bindgen::prelude::*;
-
-use crate::files::{CourseFiles, INDEX};
 
 #[cfg(target_arch = "wasm32")]
 #[global_allocator]
@@ -23,8 +19,10 @@ static ALLOCATOR: talc::wasm::WasmDynamicTalc = talc::wasm::new_wasm_dynamic_all
 extern "C" {
     fn file(name: &str, bytes: &[u8]);
     fn item(kind: &str, id: &str, title: &str);
-    fn step(lesson: &str, id: &str, line: u32, solution: &str, settle_s: u32);
+    fn step(lesson: &str, id: &str, file: &str, line: u32, solution: &str, settle_s: u32);
     fn problem(file: &str, line: u32, text: &str);
+    fn unread(file: &str, reason: &str);
+    fn puzzle(file: &str, compiled: &str);
 }
 
 #[wasm_bindgen]
@@ -50,35 +48,42 @@ impl Compiler {
     /// # Errors
     /// The course exceeds a limit, or the archive cannot be read.
     pub fn add(&mut self, path: &str, bytes: Vec<u8>) -> Result<(), String> {
-        self.files.add(path, bytes).map_err(|error| format!("{error:?}"))
+        let result = if path.to_ascii_lowercase().ends_with(".zip") && !path.contains('/') {
+            self.files.add_archive(path, &bytes)
+        } else {
+            self.files.add(path, bytes.len() as u64, || Ok::<_, CourseError>(bytes))
+        };
+        result.map_err(|error| format!("{error:?}"))
     }
 
     /// The paths that the files so far refer to, one per line.
     pub fn referenced_paths(&self) -> String {
-        let sources = self.files.to_sources(&|name, _| name.into()).unwrap_or_default();
+        let sources = self.files.to_sources(&|name, _| name.into());
         Vec::from_iter(sources.referenced_paths()).join("\n")
     }
 
-    /// Reports each file, item, step and problem, and returns [`Indexes::missing_content`].
-    ///
-    /// # Errors
-    /// The files contain no lesson.
-    pub fn compile(&self) -> Result<String, String> {
-        let mut sources = self.files.to_sources(&data_url).map_err(|error| format!("{error:?}"))?;
+    /// Reports everything through the imports above, and returns [`Indexes::missing_content`].
+    pub fn compile(&self) -> String {
+        let mut sources = self.files.to_sources(&data_url);
+        sources.unread.iter().for_each(|it| unread(&it.file, &it.reason.to_string()));
         self.add_built_in_to(&mut sources);
         let course = lesson_files::compile(&sources);
-        course.lessons.iter().for_each(report_steps);
+        course.lessons.iter().for_each(|it| report_steps(&sources, it));
         let (files, indexes, problems) =
             lesson_files::build(Indexes::default(), &sources, course, &|name, _| name.into());
         files.iter().filter(|it| it.name == it.source).for_each(|it| file(&it.name, &it.bytes));
-        problems.iter().for_each(|it| problem(&it.file, it.line, &it.text));
+        problems.iter().for_each(|it| problem(sources.original_path(&it.file), it.line, &it.text));
+        for card in &indexes.catalogue.puzzles {
+            let file = format!("puzzles/{}.toml", card.id);
+            card.texts.first().iter().for_each(|it| puzzle(sources.original_path(&file), &it.file));
+        }
         self.report_items(&indexes);
-        Ok(indexes.missing_content())
+        indexes.missing_content()
     }
 
     fn add_built_in_to(&self, sources: &mut Sources) {
         for (path, text) in &self.built_in {
-            if path == INDEX {
+            if path == "index.toml" {
                 sources.external_lessons = lesson::listed_lessons(text);
             } else if !sources.has_text(path) {
                 sources.add_text(path, text);
@@ -105,10 +110,17 @@ impl Compiler {
     }
 }
 
-fn report_steps(compiled: &lesson::CompiledLesson) {
+fn report_steps(sources: &Sources, compiled: &lesson::CompiledLesson) {
     let Some(lesson) = compiled.lessons.first() else { return };
     for (it, tests) in lesson.steps.iter().zip(&compiled.tests) {
-        step(&lesson.id, &it.id, tests.line, &it.solution.join("\n"), tests.settle_s);
+        step(
+            &lesson.id,
+            &it.id,
+            sources.original_path(&compiled.manifest),
+            tests.line,
+            &it.solution.join("\n"),
+            tests.settle_s,
+        );
     }
 }
 

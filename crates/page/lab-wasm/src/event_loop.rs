@@ -182,6 +182,7 @@ impl Conductor {
             | ToLab::Complete { .. }
             | ToLab::Drill { .. }
             | ToLab::Board { puzzle: Some(_), .. }
+            | ToLab::ProvePuzzle { .. }
             | ToLab::Step { .. }
             | ToLab::NamedStep { .. } => remote_console::is_loading(),
             _ => false,

@@ -198,6 +198,9 @@ impl Conductor {
                 if let Some(result) = self.lab.results().get(&index).copied() {
                     self.answers.with_frame(FromLab::Session(Event::Finished { index, result }));
                 }
+                if let Some(report) = self.lab.take_line_report(exec) {
+                    self.answers.with_frame(FromLab::LineReport { call, report });
+                }
                 self.answers.with_frame(FromLab::Done { call, code, output, after });
             }
         }

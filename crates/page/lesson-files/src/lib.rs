@@ -2,11 +2,13 @@
 //!
 //! It opens no files, so crate `publish` and the compiler in the browser can both use it.
 
+mod course_files;
 mod indexes;
 mod library;
 
 use lesson::{BundleFile, Course, Problem, Sources};
 
+pub use course_files::{CourseError, CourseFiles, is_hidden};
 pub use indexes::Indexes;
 pub use library::FILE as LIBRARY_FILE;
 

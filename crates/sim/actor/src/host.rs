@@ -336,4 +336,6 @@ pub enum HostOutput {
     Download { exec: u64, name: String, content: Bytes },
     /// A `lab` command of manual mode, answered like [`HostOutput::Lab`] once it has been played.
     Manual { call: u64, words: Vec<String> },
+    /// Precedes [`HostOutput::Done`] if there is something to report. It is only an observation.
+    LineReport { exec: u64, report: host_query::LineReport },
 }

@@ -58,7 +58,9 @@ where
         };
         let trace = TurnTrace::begin(time, &inputs);
         let outputs = host.turn(time, inputs.clone());
-        let is_observation = |output: &HostOutput| matches!(output, HostOutput::LineCall { .. });
+        let is_observation = |output: &HostOutput| {
+            matches!(output, HostOutput::LineCall { .. } | HostOutput::LineReport { .. })
+        };
         let digest = if outputs.iter().any(is_observation) {
             trace.end(&outputs.iter().filter(|it| !is_observation(it)).collect::<Vec<_>>())
         } else {

@@ -5,8 +5,10 @@
 
 mod completion;
 mod drill;
+mod line;
 mod step;
 
 pub use completion::*;
 pub use drill::*;
+pub use line::*;
 pub use step::*;

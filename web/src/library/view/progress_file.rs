@@ -2,13 +2,12 @@
 
 use crate::activity::lesson::run::{import_progress, progress_text};
 use crate::activity::lesson::{LearningState, StorageRetention};
+use crate::browser::fetch::read_text_file;
 use crate::page::language::say;
 use crate::terminal::files::download;
 use crate::widgets::ControllerHandle;
 use crate::widgets::goals::click_callback;
 use std::rc::Rc;
-use wasm_bindgen::JsValue;
-use wasm_bindgen::closure::Closure;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
@@ -56,11 +55,9 @@ fn import(controller: &ControllerHandle, event: &Event) {
     let Some(input) = event.target_dyn_into::<HtmlInputElement>() else { return };
     let Some(file) = input.files().and_then(|files| files.get(0)) else { return };
     let controller = Rc::clone(controller);
-    let read = Closure::once(move |text: JsValue| {
-        import_progress(&controller, &text.as_string().unwrap_or_default());
+    read_text_file(&file, move |text| {
+        import_progress(&controller, &text.unwrap_or_default());
         // Reset the input so that the same file can be chosen again.
         input.set_value("");
     });
-    let _ = file.text().then(&read);
-    read.forget();
 }

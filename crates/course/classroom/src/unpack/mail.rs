@@ -86,8 +86,7 @@ impl Reader {
         if let Some(media) = media.as_ref().filter(|_| is_type("multipart"))
             && let Some(boundary) = media.attribute("boundary")
         {
-            let is_alternative = media.subtype() == Some("alternative");
-            return self.read_multipart(path, part.body, boundary, is_alternative, depth + 1);
+            return self.read_multipart(path, part.body, boundary, media.subtype(), depth + 1);
         }
         let disposition = part.parameters("content-disposition");
         // An image that the text shows, such as the logo in a signature.
@@ -113,7 +112,7 @@ impl Reader {
         path: &str,
         mut body: &'m [u8],
         boundary: &str,
-        is_alternative: bool,
+        subtype: Option<&str>,
         depth: usize,
     ) -> (Vec<Entry>, &'m [u8]) {
         let delimiter = format!("--{boundary}");
@@ -131,8 +130,13 @@ impl Reader {
             && self.take_entry()
         {
             let part = Part::parse(take_until(&mut body, is_delimiter));
-            let (found, _) = self.read_part(path, &part, depth);
-            if !is_alternative {
+            // In a digest, a part without a type is a mail (RFC 2046, 5.1.5).
+            let found = if subtype == Some("digest") && part.field("content-type").is_none() {
+                self.read_mail(path, part.body, depth + 1).0
+            } else {
+                self.read_part(path, &part, depth).0
+            };
+            if subtype != Some("alternative") {
                 entries.extend(found);
             } else if rank(&found) > rank(&entries) {
                 entries = found;

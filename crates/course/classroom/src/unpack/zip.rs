@@ -39,7 +39,7 @@ impl Reader {
                 entries.extend(failure(path, DecodeError::DamagedArchive));
                 break;
             };
-            let name = String::from_utf8_lossy(file.file_path().as_bytes()).replace('\\', "/");
+            let name = primitives::text::decode_zip_path(file.file_path().as_bytes());
             if name.ends_with('/') || is_file_manager_metadata(&name) {
                 continue;
             }

@@ -2,6 +2,7 @@
 //! the page contact another server.
 
 use percent_encoding::percent_decode_str;
+use unicode_normalization::UnicodeNormalization;
 
 use crate::sources::{IMAGE_TYPES, Images};
 
@@ -30,7 +31,7 @@ pub(super) fn resolve_image(url: &str, dir: &str, images: &Images) -> Result<Str
             "the image `{url}` is not in the lesson's directory; copy it there and use its file name"
         ));
     }
-    let path = format!("{dir}/{name}");
+    let path: String = format!("{dir}/{name}").nfc().collect();
     match images.get(&path) {
         Some(Ok(image)) => Ok(image.name.clone()),
         Some(Err(reason)) => Err(format!("the image {path} cannot be used: {reason}")),

@@ -42,13 +42,7 @@ impl ObjectRef<'_> {
     pub(super) async fn check_namespace(&self) -> Outcome<()> {
         let all = self.server.registry.get("", "v1", "namespaces");
         let (Some(resource), Some(name)) = (all, self.namespace) else { return Ok(()) };
-        let place = ObjectRef {
-            server: self.server,
-            resource: &resource,
-            namespace: None,
-            name,
-            subresource: "",
-        };
+        let place = self.namespace_ref(&resource, name);
         let namespace = match place.cached_namespace().await {
             Some(namespace) => namespace,
             None => place.get().await?,
@@ -68,19 +62,17 @@ impl ObjectRef<'_> {
     pub(super) async fn check_namespace_for_update(&self) -> Outcome<()> {
         let all = self.server.registry.get("", "v1", "namespaces");
         let (Some(resource), Some(name)) = (all, self.namespace) else { return Ok(()) };
-        let place = ObjectRef {
-            server: self.server,
-            resource: &resource,
-            namespace: None,
-            name,
-            subresource: "",
-        };
+        let place = self.namespace_ref(&resource, name);
         if resource.cache.get(&place.key()).is_some() {
             return Ok(());
         }
         // A missing object is reported first.
         self.read_from_etcd().await?;
         place.get().await.map(drop)
+    }
+
+    fn namespace_ref<'n>(&'n self, resource: &'n Resource, name: &'n str) -> ObjectRef<'n> {
+        ObjectRef { server: self.server, resource, namespace: None, name, subresource: "" }
     }
 
     /// The cached namespace, after a short wait if it is missing. `None` if etcd must be asked.

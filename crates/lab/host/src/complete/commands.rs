@@ -41,7 +41,7 @@ fn is_program(name: &str, profile: Profile) -> bool {
 
 /// The commands available in `profile`.
 pub(crate) fn command_names(profile: Profile) -> impl Iterator<Item = &'static str> {
-    let names = tools::image::program_names(&bash::BUILTIN_PROGRAMS).filter(|name| *name != "[");
+    let names = posix::programs::IN_THIS_LAB.iter().copied().filter(|name| *name != "[");
     names.chain(BUILTINS.split_whitespace()).filter(move |name| is_available(name, profile))
 }
 

@@ -9,11 +9,11 @@ use std::ops::RangeInclusive;
 use std::path::Path;
 
 use clap::{Arg, ArgAction, ArgMatches, Command, ValueHint};
-use lesson::{CompiledLesson, Sources};
+use lesson::{CompiledLesson, Problem, Sources, Unread};
 
 use crate::error::Result;
 use crate::output::{Progress, outln};
-use crate::{args, scenes};
+use crate::{args, puzzles, scenes};
 use verify::{Depth, Report, verify_lesson};
 
 const BUILT_IN_INDEX: &str = include_str!("../../../../../lessons/index.toml");
@@ -28,7 +28,13 @@ pub(crate) fn command() -> Command {
     let dir = Arg::new("dir").value_name("DIR").value_hint(ValueHint::DirPath);
     let check =
         args::command("check", "Validate lessons, incidents, exams and scenes, and run every step")
-            .arg(dir.default_value("lessons").help("Directory that contains index.toml"))
+            .arg(dir.default_value("lessons").help("Lessons directory, one lesson, or a zip file"))
+            .arg(
+                Arg::new("strict")
+                    .long("strict")
+                    .action(ArgAction::SetTrue)
+                    .help("Also fail if a file was not read"),
+            )
             .arg(args::option(
                 "lesson",
                 "ID",
@@ -74,8 +80,12 @@ fn check(matches: &ArgMatches) -> Result<u8> {
     let depth = if matches.get_flag("quick") { Depth::SolutionOnly } else { Depth::AllWays };
     let is_wanted = |file: &str| only.is_none_or(|id| !file.contains('/') || is_within(file, id));
     let mut failed = 0;
+    if only.is_none() {
+        print_unread(dir, &sources.unread)?;
+        failed += if matches.get_flag("strict") { sources.unread.len() } else { 0 };
+    }
     for problem in course.problems.iter().filter(|problem| is_wanted(&problem.file)) {
-        outln!("{dir}/{problem}")?;
+        outln!("{}", describe_problem(dir, &sources, problem))?;
         failed += 1;
     }
     let total =
@@ -107,7 +117,7 @@ fn check(matches: &ArgMatches) -> Result<u8> {
             let (report, problems) =
                 verify_lesson(compiled, args::optional_text(matches, "step"), depth)?;
             for problem in report.warning.iter().chain(&problems) {
-                outln!("{dir}/{problem}")?;
+                outln!("{}", describe_problem(dir, &sources, problem))?;
             }
             failed += problems.len();
             outln!("{}", format_report_line(&format!("{id}{seed}"), compiled, &report))?;
@@ -130,7 +140,7 @@ fn check(matches: &ArgMatches) -> Result<u8> {
             )?,
             Err(problems) => {
                 for problem in &problems {
-                    outln!("{dir}/{problem}")?;
+                    outln!("{}", describe_problem(dir, &sources, problem))?;
                 }
                 failed += problems.len();
             }
@@ -138,10 +148,13 @@ fn check(matches: &ArgMatches) -> Result<u8> {
         scenes += 1;
         progress.advance();
     }
-    if only.is_none() && !course.puzzles.is_empty() {
-        outln!("the puzzles were not played; run: etcd-lab puzzles check {dir}")?;
-    }
-    if count + scenes + failed == 0 {
+    let cards = &course.catalogue.puzzles;
+    let has_compiled =
+        |file: &str| cards.iter().any(|it| file == format!("puzzles/{}.toml", it.id));
+    let (puzzles, failed_puzzles) =
+        puzzles::check(dir, &sources, |file| only.is_none() && has_compiled(file), false)?;
+    failed += failed_puzzles;
+    if count + scenes + puzzles + failed == 0 {
         return Err(match only {
             Some(id) => format!("{dir} has no lesson '{id}'").into(),
             None => format!("{dir} has no lessons").into(),
@@ -149,6 +162,31 @@ fn check(matches: &ArgMatches) -> Result<u8> {
     }
     outln!("{count} lessons were run, {failed} problems")?;
     Ok(u8::from(failed > 0))
+}
+
+/// The problem as `FILE:LINE: REASON`, with the path that the file has below `root`.
+pub(crate) fn describe_problem(root: &str, sources: &Sources, problem: &Problem) -> String {
+    let Problem { file, line, text } = problem;
+    let line = if *line == 0 { String::new() } else { format!(":{line}") };
+    format!("{}{line}: {text}", join_path(root, sources.original_path(file)))
+}
+
+/// `root` may be the file itself.
+fn join_path(root: &str, file: &str) -> String {
+    let is_itself = Path::new(root).ends_with(file) && Path::new(root).is_file();
+    if is_itself { root.into() } else { format!("{root}/{file}") }
+}
+
+pub(crate) fn describe_unread(root: &str, unread: &[Unread]) -> Vec<String> {
+    const LISTED_MAX: usize = 200;
+    let describe = |it: &Unread| format!("{}: not read: {}", join_path(root, &it.file), it.reason);
+    let more = unread.len().checked_sub(LISTED_MAX).filter(|count| *count > 0);
+    let more = more.map(|count| format!("{count} more files were not read"));
+    unread.iter().take(LISTED_MAX).map(describe).chain(more).collect()
+}
+
+pub(crate) fn print_unread(root: &str, unread: &[Unread]) -> Result<()> {
+    describe_unread(root, unread).iter().try_for_each(|line| Ok(outln!("{line}")?))
 }
 
 /// Whether the path is `dir` or is below it.

@@ -11,6 +11,8 @@ use site::names::{hashed_name, is_hashed_name};
 
 use super::{INDEX, Page, SERVICE_WORKER};
 use crate::args;
+use crate::lessons::{describe_problem, describe_unread};
+use crate::output::errln;
 
 const LESSONS: &str = "lessons/";
 /// The start of the service worker's first line. A JSON object and `;` follow.
@@ -71,7 +73,10 @@ impl Page {
         page.update_file_list(&renames)?;
         page.mark_missing_content(&indexes)?;
         let dir = own.dir.trim_end_matches('/');
-        Ok((page, problems.iter().map(|problem| format!("{dir}/{problem}")).collect()))
+        for line in describe_unread(dir, &sources.unread) {
+            errln!("{line}");
+        }
+        Ok((page, problems.iter().map(|it| describe_problem(dir, &sources, it)).collect()))
     }
 
     fn find_hashed(&self, source: &str) -> Option<&String> {

@@ -1,25 +1,39 @@
 //! Connects a [`Runner`] to a session in this process, and records the result of each block.
 
 use std::collections::BTreeMap;
+use std::time::{Duration, Instant};
 
+use frame::Outcome;
 use lab::{InProcess, LabEvent, Micros};
-use runbook::{Effect, Input, Note, Runner};
+use runbook::{Definitions, Effect, Input, Note, Runner};
 
 /// The output that is kept of each command.
 const OUTPUT_BYTES_MAX: usize = 8 << 20;
+/// Enough for a client to try its other endpoints.
+const FAILOVER_US: Micros = 3_000_000;
 
 #[derive(Default)]
 pub(super) struct StepRecord {
     pub(super) text: String,
     pub(super) output: String,
     pub(super) failure: Option<i32>,
+    /// The endpoint that a stream keeps trying in silence, and the error.
+    pub(super) unreachable: Option<String>,
+    /// The lab's line for the step, while that runs.
+    exec: Option<u64>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Timeout {
+    Virtual,
+    Real,
 }
 
 #[derive(Default)]
 pub(super) struct BlockRecord {
     pub(super) steps: BTreeMap<usize, StepRecord>,
     pub(super) notes: Vec<Note>,
-    pub(super) has_timed_out: bool,
+    pub(super) timeout: Option<Timeout>,
     pub(super) has_ended: bool,
     has_settled: bool,
 }
@@ -29,14 +43,22 @@ pub(super) type Records = BTreeMap<u32, BlockRecord>;
 pub(super) struct Driver {
     cluster: InProcess,
     runner: Runner,
+    /// The real time that one wait may take. A busy loop lets virtual time pass only slowly.
+    real_timeout: Duration,
     /// The runner's call and terminal for each of the lab's lines.
     calls: BTreeMap<u64, (u32, u8)>,
-    pub(super) records: Records,
+    /// The block and step of each line that runs in another terminal.
+streams: BTreeMap<u64, (u32, usize)>,
+pub(super) records: Records,
 }
 
 impl Driver {
-    pub(super) fn new(cluster: InProcess, runner: Runner) -> Driver {
-        Driver { cluster, runner, calls: BTreeMap::new(), records: Records::new() }
+    pub(super) fn new(cluster: InProcess, runner: Runner, real_timeout: Duration) -> Driver {
+        Driver { cluster, runner, real_timeout, calls: BTreeMap::new(), streams: BTreeMap::new(), records: Records::new() }
+    }
+
+    pub(super) fn definitions(&self) -> &Definitions {
+        self.runner.definitions()
     }
 
     /// Runs a block until only its streams are left, or stops it after the timeout.
@@ -48,34 +70,64 @@ impl Driver {
     ) -> Result<(), String> {
         self.record(block);
         self.send(start)?;
-        if !self.run_until(timeout_us, |records| records[&block].has_settled)? {
-            self.record(block).has_timed_out = true;
+        if let Some(timeout) = self.run_until(timeout_us, |records| records[&block].has_settled)? {
+            self.record(block).timeout = Some(timeout);
             self.send(Input::Stop { block })?;
+        }
+        // A watch waits for ever for a dead endpoint, and prints nothing.
+        if !self.find_unreachable(block).is_empty() {
+            self.run_until(FAILOVER_US, |_| false)?;
+            for (step, error) in self.find_unreachable(block) {
+                self.step(block, step).unreachable = Some(error);
+            }
         }
         Ok(())
     }
 
-    /// Returns whether the condition held within that time.
+    /// The block's running commands that have printed nothing, and whose latest call has failed.
+    fn find_unreachable(&self, block: u32) -> Vec<(usize, String)> {
+        let find = |(at, step): (&usize, &StepRecord)| {
+            let call = self.cluster.lab().world().last_call_of_line(step.exec?)?;
+            let is_stuck = call.outcome == Outcome::Failed && step.output.is_empty();
+            is_stuck.then(|| (*at, format!("{}: {}", call.endpoint, call.reason)))
+        };
+        self.records[&block].steps.iter().filter_map(find).collect()
+    }
+
+    /// Returns the limit that was reached, if the condition did not hold in time.
     pub(super) fn run_until(
         &mut self,
         limit_us: Micros,
         holds: impl Fn(&Records) -> bool,
-    ) -> Result<bool, String> {
+    ) -> Result<Option<Timeout>, String> {
+        let started = Instant::now();
         let deadline = self.cluster.lab().now().saturating_add(limit_us);
         while !holds(&self.records) {
-            let mut events = self.cluster.take_events();
-            while events.is_empty() {
-                if !self.cluster.run_window(deadline) {
-                    return Ok(false);
-                }
-                events = self.cluster.take_events();
+            let events = self.cluster.take_events();
+            if started.elapsed() > self.real_timeout && events.is_empty() {
+                return Ok(Some(Timeout::Real));
+            } else if events.is_empty() && !self.cluster.run_window(deadline) {
+                return Ok(Some(Timeout::Virtual));
             }
             for event in events {
                 let input = match event {
+                    LabEvent::Hint { exec, text } => {
+                        self.calls.get(&exec).map(|&(_, terminal)| Input::Remark {
+                            terminal,
+                            tip: Some(text),
+                            program: None,
+                            code: None,
+                            has_exited: false,
+                        })
+                    }
                     LabEvent::Output { exec, text, .. } => {
                         self.calls.get(&exec).map(|&(_, terminal)| Input::Output { terminal, text })
                     }
                     LabEvent::Done { exec, code, .. } => {
+                        self.send_line_report(exec)?;
+if let Some((block, step)) = self.streams.remove(&exec) {
+self.step(block, step).exec = None;
+}
                         self.calls.get(&exec).map(|&(call, _)| Input::Done { call, code })
                     }
                     _ => None,
@@ -83,17 +135,42 @@ impl Driver {
                 input.map(|input| self.send(input)).transpose()?;
             }
         }
-        Ok(true)
+        Ok(None)
+    }
+
+    fn send_line_report(&mut self, exec: u64) -> Result<(), String> {
+        let report = self.cluster.lab_mut().take_line_report(exec);
+        let Some((report, &(_, terminal))) = report.zip(self.calls.get(&exec)) else {
+            return Ok(());
+        };
+        let (program, code) = report.hidden_failure.unzip();
+        self.send(Input::Remark {
+            terminal,
+            tip: None,
+            program,
+            code,
+            has_exited: report.has_exited,
+        })
     }
 
     pub(super) fn send(&mut self, input: Input) -> Result<(), String> {
-        for effect in self.runner.step(input) {
+        let mut started = None;
+for effect in self.runner.step(input) {
             match effect {
                 Effect::Exec { call, terminal, host, line } => {
-                    self.calls.insert(self.cluster.lab_mut().exec(&host, &line)?, (call, terminal));
+                    let exec = self.cluster.lab_mut().exec(&host, &line)?;
+                    self.calls.insert(exec, (call, terminal));
+                    if let Some((block, step)) = started.take().filter(|_| terminal != 0) {
+                        self.step(block, step).exec = Some(exec);
+                        self.streams.insert(exec, (block, step));
+                    }
                 }
                 Effect::Interrupt { host } => self.cluster.lab_mut().interrupt(&host)?,
-                Effect::Started { block, step, text } => self.step(block, step).text = text,
+                Effect::Lines { .. } => {}
+                Effect::Started { block, step, text } => {
+self.step(block, step).text = text;
+started = Some((block, step));
+}
                 Effect::Output { block, step, text } => {
                     let output = &mut self.step(block, step).output;
                     if output.len() < OUTPUT_BYTES_MAX {

@@ -3,19 +3,24 @@
 //! A file is reported after its last block, because a watch may get its output from later blocks.
 
 mod driver;
-mod markdown;
+mod report;
+
+use std::time::Duration;
 
 use clap::{Arg, ArgAction, ArgMatches, Command, ValueHint};
 use frame::MachineOptions;
 use lab::Micros;
-use runbook::{Input, Machine, Note, Options, Runner, Step, classify, matches_sample, parse};
+use runbook::{
+    Block, Input, Machine, Options, ParsedBlock, Runner, Skip, Step, classify, find_blocks,
+    matches_sample, parse,
+};
 
 use crate::error::Result;
-use crate::output::{Progress, out, outln};
+use crate::output::{Progress, outln};
 use crate::session::{SECOND_US, Session};
 use crate::{args, scenes};
-use driver::{BlockRecord, Driver, Records};
-use markdown::{Block, find_blocks};
+use driver::{Driver, Records};
+use report::Report;
 
 const SETUP_BLOCK: u32 = 0;
 /// The pause after a block that starts members. They elect a leader, and accept membership changes
@@ -25,7 +30,8 @@ const SERVER_START_US: Micros = 8 * SECOND_US;
 const STREAM_TIMEOUT_US: Micros = 60 * SECOND_US;
 
 const EXAMPLES: &str = "\
-Each file gets a new cluster. The exit status is 1 if a block has failed.
+Each file gets a new cluster. The exit status is 1 if a block has failed, or if a file has no
+runnable block.
 
 Examples:
   etcd-lab runbook backup.md
@@ -47,7 +53,9 @@ pub(crate) fn command() -> Command {
                 .value_hint(ValueHint::FilePath)
                 .help("Markdown files"),
             flag("check", "Also compare the output with each block's sample output"),
-            flag("verbose", "Print every command and its output").short('v'),
+            flag("verbose", "Print how each line was read, and every command's output").short('v'),
+            flag("strict", "Fail a block that has a warning about one of its lines"),
+            flag("allow-empty", "Let a file without a runnable block pass"),
             args::option("setup", "SCRIPT", "Commands to run before the first block"),
             args::option("env", "NAME=VALUE", "Preset a variable; repeatable")
                 .action(ArgAction::Append)
@@ -59,6 +67,8 @@ pub(crate) fn command() -> Command {
                 .conflicts_with_all(["scene", "members", "v2", "quota"]),
             args::time_option("timeout", "Virtual time that a block may take")
                 .default_value("600s"),
+            args::time_option("real-timeout", "Real time that a block may take")
+                .default_value("20s"),
         ])
         .args(args::session_args())
         .after_help(EXAMPLES)
@@ -69,33 +79,47 @@ struct Totals {
     run: usize,
     failed: usize,
     skipped: usize,
+    empty_files: usize,
 }
+
+/// A block's commands, or the reason why it is not run.
+type Plan = Result<ParsedBlock, String>;
 
 pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
     let mut totals = Totals::default();
     for file in args::values(matches, "files") {
-        let text = crate::input::read_text(Some(file.as_ref()))?;
-        let blocks = find_blocks(text.trim_start_matches('\u{feff}'));
-        let records = run_blocks(matches, &blocks)?;
-        for (block, id) in blocks.iter().zip(1..) {
-            let place = format!("{file}:{}", block.line);
-            if let Some(reason) = skip_reason(block) {
-                totals.skipped += 1;
-                outln!("skipped {place}: {reason}")?;
-            } else if report_block(matches, &place, &parse(&block.text), &records[&id])? {
-                totals.run += 1;
-            } else {
-                totals.failed += 1;
-            }
+        let blocks = find_blocks(&crate::input::read_text(Some(file.as_ref()))?);
+        let (plans, records) = run_blocks(matches, &blocks)?;
+        for ((block, plan), id) in blocks.iter().zip(&plans).zip(1..) {
+            let report = Report { matches, file: &file, block };
+            *match plan {
+                Ok(parsed) if report.print_run(parsed, &records[&id])? => &mut totals.run,
+                Err(reason) if report.print_skipped(reason)? => &mut totals.skipped,
+                _ => &mut totals.failed,
+            } += 1;
+        }
+        let is_empty = !blocks.iter().zip(&plans).any(|(it, plan)| it.is_excluded || plan.is_ok());
+        if is_empty && !matches.get_flag("allow-empty") {
+            totals.empty_files += 1;
+            outln!("failed  {file}: no runnable block was found; --allow-empty accepts that")?;
         }
     }
     outln!("{} run, {} failed, {} skipped", totals.run, totals.failed, totals.skipped)?;
-    Ok(u8::from(totals.failed > 0))
+    Ok(u8::from(totals.failed + totals.empty_files > 0))
 }
 
-fn skip_reason(block: &Block) -> Option<String> {
-    let reason = classify(&block.language, &block.text).err().map(|skip| skip.to_string());
-    block.is_excluded.then(|| "excluded by a comment".into()).or(reason)
+fn plan_block(block: &Block, driver: &Driver) -> Plan {
+    match classify(&block.language, &block.text, driver.definitions()) {
+        _ if block.is_excluded => Err("excluded by a comment".into()),
+        _ if block.is_misplaced => {
+            Err("Markdown does not allow a fence here; check its indentation".into())
+        }
+        Ok(()) => Ok(parse(&block.text, driver.definitions())),
+        Err(skip @ (Skip::SyntaxSummary { line } | Skip::UnitFile { line })) => {
+            Err(format!("{skip}, because of line {}", block.text_line + line))
+        }
+        Err(skip) => Err(skip.to_string()),
+    }
 }
 
 fn start_session(matches: &ArgMatches) -> Result<Driver> {
@@ -119,78 +143,47 @@ fn start_session(matches: &ArgMatches) -> Result<Driver> {
     };
     let members = cluster.lab().frame(&cluster.statuses(), 0).members;
     options.endpoints = members.into_iter().map(|member| member.client_endpoint).collect();
-    Ok(Driver::new(cluster, Runner::new(options).map_err(|error| error.to_string())?))
+    let runner = Runner::new(options).map_err(|error| error.to_string())?;
+    let real_timeout = Duration::from_micros(args::required_value(matches, "real-timeout"));
+    Ok(Driver::new(cluster, runner, real_timeout))
 }
 
 /// The records have the blocks' numbers, from 1.
-fn run_blocks(matches: &ArgMatches, blocks: &[Block]) -> Result<Records> {
+fn run_blocks(matches: &ArgMatches, blocks: &[Block]) -> Result<(Vec<Plan>, Records)> {
     let progress = Progress::spinner("Setting up");
     let timeout_us: Micros = args::required_value(matches, "timeout");
-    let runnable = || blocks.iter().zip(1..).filter(|(block, _)| skip_reason(block).is_none());
+
     let mut driver = start_session(matches)?;
     let start = Input::Setup { block: SETUP_BLOCK };
     driver.run_block(SETUP_BLOCK, start, timeout_us.max(STREAM_TIMEOUT_US))?;
     let setup = &driver.records[&SETUP_BLOCK];
     if let Some(step) = setup.steps.values().find(|step| step.failure.is_some()) {
         return Err(format!("the set-up failed: {}\n{}", step.text, step.output.trim_end()).into());
-    } else if setup.has_timed_out {
+    } else if setup.timeout.is_some() {
         return Err("the set-up did not end".into());
     }
-    driver.send(Input::Document { text: runnable().map(|(block, _)| &*block.text).collect() })?;
-    for (block, id) in runnable() {
+    let is_shell =
+        |it: &&Block| classify(&it.language, "", driver.definitions()) != Err(Skip::OtherLanguage);
+    let texts = blocks.iter().filter(|it| !it.is_excluded).filter(is_shell);
+    driver.send(Input::Document { text: texts.flat_map(|it| [&it.text, "\n"]).collect() })?;
+    let plans: Vec<Plan> = blocks.iter().map(|block| plan_block(block, &driver)).collect();
+    let numbered = blocks.iter().zip(&plans).zip(1..);
+    let runnable =
+        numbered.filter_map(|((block, plan), id)| Some((block, &plan.as_ref().ok()?.steps, id)));
+    for (block, steps, id) in runnable.clone() {
         progress.set_message(format_args!("Running the block at line {}", block.line));
         driver.run_block(id, Input::Run { block: id, text: block.text.clone() }, timeout_us)?;
-        if parse(&block.text).iter().any(Step::starts_server) {
+        if steps.iter().any(Step::starts_server) {
             driver.run_until(SERVER_START_US, |_| false)?;
         }
     }
     // A stream that cannot connect takes some seconds to fail.
     driver.run_until(SERVER_START_US, |records| records.values().all(|it| it.has_ended))?;
-    for (block, id) in runnable().filter(|_| matches.get_flag("check")) {
-        let steps = parse(&block.text);
+    for (_, steps, id) in runnable.filter(|_| matches.get_flag("check")) {
         driver.run_until(STREAM_TIMEOUT_US, |records| {
             let mut ran = records[&id].steps.iter();
             records[&id].has_ended || ran.all(|(at, it)| matches_sample(&steps[*at], &it.output))
         })?;
     }
-    Ok(driver.records)
-}
-
-/// Prints a block's result, and returns whether it has passed.
-fn report_block(
-    matches: &ArgMatches,
-    place: &str,
-    steps: &[Step],
-    record: &BlockRecord,
-) -> Result<bool> {
-    let indent = |mark: &str, text: &str| -> String {
-        text.lines().flat_map(|line| ["    ", mark, line, "\n"]).collect()
-    };
-    let mut details = String::new();
-    let mut has_passed = !record.has_timed_out;
-    for (at, ran) in &record.steps {
-        let differs = matches.get_flag("check") && !matches_sample(&steps[*at], &ran.output);
-        let has_failed = differs || ran.failure.is_some();
-        has_passed &= !has_failed;
-        if has_failed || record.has_timed_out || matches.get_flag("verbose") {
-            details += &indent("", &format!("$ {}", ran.text));
-            if differs {
-                details += "    the output (+) differs from the sample (-):\n";
-                details += &indent("- ", &steps[*at].sample.join("\n"));
-            }
-            details += &indent(if differs { "+ " } else { "" }, &ran.output);
-            details.extend(ran.failure.map(|code| format!("    exit status {code}\n")));
-        }
-    }
-    if record.has_timed_out {
-        details += "    did not end within --timeout; it may be waiting for input\n";
-    }
-    details.extend(record.notes.iter().map(|note| match note {
-        Note::Replaced { sample, actual } => format!("    used {actual} in place of {sample}\n"),
-        Note::Password { password } => format!("    typed the password '{password}'\n"),
-        Note::Evicted => "    stopped, because a later block needed its terminal\n".into(),
-    }));
-    let title = steps.first().and_then(|step| step.text.lines().next()).unwrap_or_default();
-    out!("{:7} {place}: {title}\n{details}", if has_passed { "run" } else { "failed" })?;
-    Ok(has_passed)
+    Ok((plans, driver.records))
 }

@@ -95,7 +95,7 @@ pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
         let script = command.map_or_else(|| read_script(file), |text| Ok(text.to_string()))?;
         // Treat the script as the terminal treats pasted text. Script files inside the lab keep
         // their carriage returns, and fail as they do in bash.
-        let script = script.trim_start_matches('\u{feff}').replace("\r\n", "\n");
+        let script = frame::text::normalise(&script);
         for (line, host) in syntax::interactive_logins(&script) {
             errln!(
                 "etcd-lab sh: warning: line {line}: in a script, the lines after 'ssh {host}' do \
@@ -135,10 +135,8 @@ fn start_scene(name: &str, terminal: bool) -> Result<Session> {
 /// Reads a script from a file, or from standard input if there is none or it is `-`.
 fn read_script(file: Option<&Path>) -> Result<String, String> {
     crate::input::read_text(file.filter(|path| *path != Path::new("-"))).map_err(|error| {
-        error.replace(
-            crate::input::NOT_TEXT,
-            "the script is not valid UTF-8; use --copy-in for binary data",
-        )
+        let is_misencoded = error.ends_with(frame::text::Misencoded::REASON);
+        error + if is_misencoded { ", or use --copy-in for binary data" } else { "" }
     })
 }
 

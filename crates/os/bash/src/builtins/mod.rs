@@ -66,6 +66,10 @@ pub fn is_builtin(name: &str) -> bool {
     find(name).is_some()
 }
 
+pub fn builtin_names() -> impl Iterator<Item = &'static str> {
+    BUILTINS.iter().map(|builtin| builtin.name)
+}
+
 /// How a builtin handles an option such as `-x`. `Some(None)` means that it has no such option;
 /// `None` that it has no option table.
 pub fn builtin_option_support(name: &str, option: &str) -> Option<Option<posix::OptionSupport>> {

@@ -198,7 +198,15 @@ impl Shell {
         if let Some(body) = self.functions.get(&name).cloned() {
             return Box::pin(self.call_function(&name, &body, args, io)).await;
         }
-        Box::pin(self.run_builtin_or_program(args, io)).await
+        let run = Box::pin(self.run_builtin_or_program(args, io)).await;
+        if let Ok(status) = run
+            && !self.is_status_tested
+            && is_error_status(&name, status)
+        {
+            let first = self.untested_failure.take();
+            self.untested_failure.set(first.or(Some((name, status))));
+        }
+        run
     }
 
     /// Runs a builtin or a program, bypassing functions.
@@ -308,5 +316,17 @@ impl Shell {
         }
         let end = self.proc.wait_foreground(self.wait_for_program(process.run())).await;
         self.handle_foreground_exit(end).await
+    }
+}
+
+/// Whether a status reports an error, and not a negative answer, a timeout or a signal such as
+/// SIGPIPE.
+fn is_error_status(name: &str, status: i32) -> bool {
+    const PREDICATES: &str = "[ cmp command diff egrep expr false fgrep getopts grep let pgrep \
+        pidof pkill read shift test type which";
+    match (posix::path::file_name(name.as_bytes()), status) {
+        (_, 0 | 124 | 129..=192) => false,
+        (name, 1) => !PREDICATES.split(' ').any(|it| it.as_bytes() == name),
+        _ => true,
     }
 }

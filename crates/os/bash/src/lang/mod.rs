@@ -9,4 +9,4 @@ mod redirect;
 mod word;
 
 pub(crate) use parser::{Aliases, Parser, is_variable_name, parse_interactive, parse_with_aliases};
-pub use parser::{Continuation, ParsedInput, SyntaxError, parse};
+pub use parser::{Continuation, ParsedInput, SyntaxError, parse, parse_partial};

@@ -43,6 +43,19 @@ pub enum Continuation {
     HeredocEnd { text: String, strip_tabs: bool, from: u32 },
 }
 
+impl Continuation {
+    /// Whether the text may be complete with this line, so that it is worth parsing again.
+    pub fn may_end_with(&self, line: &str) -> bool {
+        match self {
+            Continuation::AnyLine => true,
+            Continuation::Char(c) => line.contains(*c),
+            Continuation::HeredocEnd { text, strip_tabs, .. } => {
+                text == if *strip_tabs { line.trim_start_matches('\t') } else { line }
+            }
+        }
+    }
+}
+
 /// The result of parsing interactive input.
 pub enum ParsedInput {
     Commands(List),
@@ -69,6 +82,11 @@ const ALIASES_MAX: u32 = posix::limits::ALIASES.max as u32;
 /// Parses a whole console line or block.
 pub fn parse(text: &str) -> Result<List, SyntaxError> {
     Parser::new(text, 0).parse_all()
+}
+
+/// Parses the lines of a command so far. The last one ends with a newline.
+pub fn parse_partial(text: &str) -> ParsedInput {
+    parse_interactive(text, &Rc::default())
 }
 
 /// Like [`parse`], with alias expansion.

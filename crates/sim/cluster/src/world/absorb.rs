@@ -298,6 +298,7 @@ impl World {
                 | HostOutput::Editor { .. }
                 | HostOutput::Download { .. }
                 | HostOutput::Hint { .. }
+                | HostOutput::LineReport { .. }
                 | HostOutput::Follow { .. }
                 | HostOutput::Left { .. }
                 | HostOutput::Profile { .. } => self.push_notice(WorldEvent::Console(output)),

@@ -1,7 +1,28 @@
-//! Real programs that the lab lacks. Their names answer `NAME: not in this lab` with status 127, so
-//! that they do not look like typing mistakes.
+//! The names of all programs that the shell knows, for code that must not link the programs.
 
-/// Programs of a Debian server or an exam machine, and those that etcd's documentation names.
+/// The programs that a machine may have installed. Each gets a file in `/usr/bin` or `/usr/sbin`.
+#[rustfmt::skip]
+pub const IN_THIS_LAB: &[&str] = &[
+    "etcd", "etcdctl", "etcdutl", "lab", "basename", "chgrp", "chmod", "chown", "cp", "df",
+    "dirname", "du", "find", "install", "ln", "ls", "mkdir", "mktemp", "mv", "readlink", "realpath",
+    "rm", "rmdir", "stat", "sync", "touch", "truncate", "curl", "getent", "ip", "nc", "netcat",
+    "netstat", "scp", "ss", "ssh", "wget", "adduser", "addgroup", "arch", "clear", "date", "env",
+    "groupadd", "groupdel", "groups", "hostname", "id", "iptables", "iptables-restore",
+    "iptables-save", "nano", "vi", "vim", "nohup", "nproc", "pgrep", "pkill", "pidof", "printenv",
+    "ps", "runuser", "sleep", "su", "sudo", "timeout", "uname", "useradd", "userdel", "usermod",
+    "watch", "which", "whoami", "awk", "mawk", "gawk", "base64", "cat", "cmp", "column", "comm",
+    "cut", "dd", "diff", "egrep", "fgrep", "grep", "envsubst", "expand", "expr", "fold", "gunzip",
+    "gzip", "zcat", "head", "hexdump", "join", "jq", "python3", "less", "more", "nl", "od", "paste",
+    "rev", "sed", "seq", "sha1sum", "sha256sum", "sha512sum", "md5sum", "sort", "split", "strings",
+    "tac", "tail", "tar", "tee", "tr", "uniq", "wc", "xargs", "xxd", "yes", "yq", "[", "echo",
+    "false", "kill", "printf", "pwd", "test", "true", "apt", "apt-get", "apt-mark", "auger", "bash",
+    "cfssl", "cfssl-certinfo", "cfssljson", "containerd", "crictl", "crontab", "journalctl",
+    "kubeadm", "kubectl", "kubelet", "logger", "openssl", "reboot", "run-parts", "service", "sh",
+    "shutdown", "systemctl", "systemd-analyze",
+];
+
+/// Programs of a Debian server or an exam machine, and those that etcd's documentation names. They
+/// answer `NAME: not in this lab` with status 127, so that they do not look like typing mistakes.
 #[rustfmt::skip]
 pub const NOT_IN_THIS_LAB: &[&str] = &[
     // etcd's own tools, and its ecosystem.

@@ -1,0 +1,134 @@
+//! Collects an author's files and unpacks zip files, within limits.
+
+use std::collections::BTreeMap;
+
+use lesson::Sources;
+use miniz_oxide::inflate::decompress_to_vec_with_limit;
+use rawzip::{CompressionMethod, ZipArchive};
+
+/// For each file that may be read, this many others may be named.
+const NAMES_PER_FILE: usize = 10;
+
+#[derive(Debug, PartialEq, Eq)]
+pub enum CourseError {
+    TooLarge,
+    BadArchive,
+}
+
+pub struct CourseFiles {
+    /// Only the files that a course may use have their content.
+    files: BTreeMap<String, Option<Vec<u8>>>,
+    names_max: usize,
+    files_left: usize,
+    bytes_left: u64,
+}
+
+impl CourseFiles {
+    pub fn new(files_max: usize, bytes_max: usize) -> CourseFiles {
+        CourseFiles {
+            files: BTreeMap::new(),
+            names_max: files_max.saturating_mul(NAMES_PER_FILE),
+            files_left: files_max,
+            bytes_left: bytes_max as u64,
+        }
+    }
+
+    /// Adds a file. `read` is called only if a course may use it.
+    ///
+    /// # Errors
+    /// A limit is exceeded, or `read` fails.
+    pub fn add<E: From<CourseError>>(
+        &mut self,
+        path: &str,
+        size_bytes: u64,
+        read: impl FnOnce() -> Result<Vec<u8>, E>,
+    ) -> Result<(), E> {
+        if is_hidden(path) {
+            return Ok(());
+        }
+        if self.files.len() >= self.names_max {
+            return Err(CourseError::TooLarge.into());
+        }
+        let mut content = None;
+        if Sources::may_read(path) {
+            self.files_left = self.files_left.checked_sub(1).ok_or(CourseError::TooLarge)?;
+            self.bytes_left =
+                self.bytes_left.checked_sub(size_bytes).ok_or(CourseError::TooLarge)?;
+            content = Some(read()?);
+        }
+        // Two archives, or one that was appended to, can hold the same path.
+        let mut path = path.to_string();
+        while self.files.contains_key(&path) {
+            path.push('~');
+        }
+        self.files.insert(path, content);
+        Ok(())
+    }
+
+    /// Adds the files of a zip archive. If there are files already, they go into a directory with the
+    /// archive's name. A false size cannot get around the limits, because no more is unpacked.
+    ///
+    /// # Errors
+    /// A limit is exceeded, or the archive cannot be read.
+    pub fn add_archive(&mut self, name: &str, bytes: &[u8]) -> Result<(), CourseError> {
+        let stem = name.rsplit_once('.').map_or(name, |(stem, _)| stem);
+        let dir = if self.files.is_empty() { String::new() } else { format!("{stem}/") };
+        let archive = ZipArchive::from_slice(bytes).map_err(|_| CourseError::BadArchive)?;
+        for header in archive.entries() {
+            let header = header.map_err(|_| CourseError::BadArchive)?;
+            let path = primitives::text::decode_zip_path(header.file_path().as_bytes());
+            if path.ends_with('/') {
+                continue;
+            }
+            let size = header.uncompressed_size_hint();
+            let unpack = || {
+                let entry = archive.get_entry(header.wayfinder()).ok()?;
+                let content = match header.compression_method() {
+                    CompressionMethod::STORE => entry.data().to_vec(),
+                    CompressionMethod::DEFLATE => {
+                        decompress_to_vec_with_limit(entry.data(), size as usize).ok()?
+                    }
+                    _ => return None,
+                };
+                (rawzip::crc32(&content) == header.crc32()).then_some(content)
+            };
+            let path = format!("{dir}{}", path.trim_start_matches("./"));
+            let size = size.max(header.compressed_size_hint());
+            self.add(&path, size, || unpack().ok_or(CourseError::BadArchive))?;
+        }
+        Ok(())
+    }
+
+    /// `name` is as for [`Sources::add`].
+    pub fn to_sources(&self, name: &dyn Fn(&str, &[u8]) -> String) -> Sources {
+        Sources::from_author_files(&self.files, name)
+    }
+}
+
+/// Whether a file manager, an archiver or a package manager made the file, and not the author.
+pub fn is_hidden(path: &str) -> bool {
+    let made = ["node_modules", "__MACOSX", "Thumbs.db", "desktop.ini"];
+    path.split('/').any(|part| part.starts_with('.') || made.contains(&part))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn count_unread(paths: &str) -> Result<usize, CourseError> {
+        let mut files = CourseFiles::new(3, 100);
+        paths.split(',').try_for_each(|path| files.add(path, 1, || Ok(Vec::new())))?;
+        Ok(files.to_sources(&|name, _| name.into()).unread.len())
+    }
+
+    #[test]
+    fn only_readable_files_count_towards_the_limits_and_hidden_ones_are_not_named() {
+        assert_eq!(count_unread("a/lesson.toml,__MACOSX/a/._en.md,.git/index.toml,../x"), Ok(0));
+        assert_eq!(count_unread("a/lesson.toml,a/1.mp4,a/2.mp4,a/3.mp4,a/lesson.toml"), Ok(4));
+        assert_eq!(count_unread("a/en.md,b/en.md,c/en.md,d/en.md"), Err(CourseError::TooLarge));
+        assert_eq!(
+            CourseFiles::new(3, 100).add_archive("a.zip", b""),
+            Err(CourseError::BadArchive)
+        );
+    }
+}

@@ -76,6 +76,8 @@ pub(super) struct LeaseRules {
     queries: BTreeMap<u64, Question>,
     /// Members that consider themselves leader.
     leaders: BTreeSet<u16>,
+    /// The member that was elected last. Any other in `leaders` is deposed.
+    last_elected: u16,
     /// When that set last changed, or the cluster last recovered from a stall.
     steady_since_us: Micros,
     applied_us: Micros,
@@ -175,11 +177,12 @@ impl LeaseRules {
     fn record_role(&mut self, now: Micros, member: u16, is_leader: bool) {
         if is_leader {
             self.leaders.insert(member);
+            self.last_elected = member;
         } else if !self.leaders.remove(&member) {
             return;
         }
         self.steady_since_us = now;
-        if self.leaders.len() <= 1 {
+        if self.leaders.iter().all(|&leader| leader == self.last_elected) {
             self.deposed_until_us = self.deposed_until_us.min(now);
         } else if is_leader {
             self.deposed_until_us = now + DEPOSED_US_MAX;

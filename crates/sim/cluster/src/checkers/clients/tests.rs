@@ -284,3 +284,27 @@ fn a_keep_alive_must_agree_with_the_grants_and_revocations_before_it() {
         assert_eq!(scene.violated_properties().is_empty(), is_right, "{is_revoked} {ttl}");
     }
 }
+
+#[test]
+fn a_deposed_leader_may_report_a_revoked_lease_even_after_its_successor_stepped_down() {
+    for (last, is_right) in [(1, true), (0, false)] {
+        let mut scene = Fixture::new();
+        scene.grant_lease(1, 7, 3);
+        scene.now += 4 * SECOND_US;
+        scene.revoke_lease(7);
+        for (member, role) in [(0, Role::Leader), (1, Role::Leader), (last, Role::Follower)] {
+            let trace = &Trace::Role { role, term: 1, leader: 0 };
+            scene.observe(&BoundaryEvent::Traced { member, trace });
+        }
+        let query = proto::etcdserverpb::LeaseTimeToLiveRequest { id: 7, keys: false };
+        scene.send_request(2, method::lease::LEASE_TIME_TO_LIVE, &query);
+        let living = proto::etcdserverpb::LeaseTimeToLiveResponse {
+            id: 7,
+            ttl: 1,
+            granted_ttl: 3,
+            ..Default::default()
+        };
+        scene.send_response(2, &living);
+        assert_eq!(scene.violated_properties().is_empty(), is_right, "{last}");
+    }
+}

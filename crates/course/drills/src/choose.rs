@@ -25,7 +25,7 @@ fn basics_needed(pattern: &Pattern) -> usize {
 }
 
 /// The built-in lessons that teach a topic's commands.
-fn lessons_teaching(topic: Topic) -> &'static [&'static str] {
+pub(crate) fn lessons_teaching(topic: Topic) -> &'static [&'static str] {
     match topic {
         Topic::PutGet => &["v1"],
         Topic::Ranges => &["v2"],
@@ -154,7 +154,9 @@ fn choose_pattern(
     let new = new.min_by_key(|progress| {
         // Take the least practised topic first, then its shortest drill.
         let pattern = progress.pattern;
-        (done_of(pattern.topic) + basics_needed(pattern), pattern.minutes, random_rank(pattern))
+        let done = done_of(pattern.topic);
+        let is_early = pattern.is_edge_case && done == 0;
+        (done + basics_needed(pattern), is_early, pattern.minutes, random_rank(pattern))
     });
     let was_repeat = last
         .is_some_and(|last| query.results.iter().filter(|result| result.drill == last).count() > 1);
@@ -304,5 +306,6 @@ mod tests {
         assert_eq!(first(5), first(5));
         let firsts: std::collections::BTreeSet<_> = (0..30).map(first).collect();
         assert!(firsts.len() > 3, "{firsts:?}");
+        assert!(firsts.iter().all(|id| !crate::find_pattern(id).unwrap().is_edge_case));
     }
 }

@@ -84,6 +84,8 @@ pub struct Pattern {
     pub topic: Topic,
     pub api: Api,
     pub minutes: u8,
+    /// It is never the first drill of its topic.
+    pub is_edge_case: bool,
     /// Words between backquotes are shown as code.
     pub task: &'static str,
     /// Console lines that run before it begins.
@@ -109,6 +111,7 @@ const BASE: Pattern = Pattern {
     topic: Topic::PutGet,
     api: Api::V3,
     minutes: 1,
+    is_edge_case: false,
     task: "",
     setup: "",
     saves: &[],
@@ -131,6 +134,10 @@ pub fn find_pattern(id: &str) -> Option<&'static Pattern> {
 }
 
 impl Pattern {
+    /// The ids of the built-in lessons that teach its commands.
+    pub fn lessons(&self) -> &'static [&'static str] {
+        choose::lessons_teaching(self.topic)
+    }
     /// The drill with the values of a seed.
     pub fn instantiate(&self, seed: u64) -> Drill {
         let values = Values::new(self.id, seed);

@@ -470,7 +470,10 @@ impl Runner {
                 }
                 if code == 0 && printed_only_usage(&step, &job.output) {
                     let note = Note::UnknownSubcommand { line: step.line };
-                    self.effects.extend([Effect::Note { block, note }, Effect::Failed { block, step: index, code }]);
+                    self.effects.extend([
+                        Effect::Note { block, note },
+                        Effect::Failed { block, step: index, code },
+                    ]);
                 }
                 let is_checked = self.setup != Some(block) && !expects_hidden_failure(&step.text);
                 let hidden = job.hidden_failure.filter(|_| code == 0 && is_checked);

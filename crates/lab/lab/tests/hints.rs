@@ -205,3 +205,69 @@ fn other_lines_get_no_tip() {
         assert!(ran.hints.is_empty(), "{line}: {:?}", ran.hints);
     }
 }
+
+/// The words that end a command inside a tip's sentence.
+const PROSE: &str = "shows lists prints changes adds creates writes deletes is supports takes to or \
+                     and on if instead directly part run before";
+
+/// The commands in a tip, with values in place of their placeholders.
+fn suggested_commands(tip: &str) -> Vec<String> {
+    let start = Regex::new(
+        r"(?:^|[:,.] |[Uu]se |[Tt]ype |with |[Rr]un |and |or |of |example )((?:sudo |ETCDCTL_\w+=\S+ )*(?:etcdctl|etcdutl|lab|export|bash) )",
+    );
+    let command = |found: regex_lite::Captures<'_>| {
+        let rest = &tip[found.get(1).expect("it is in the pattern").start()..];
+        let clause = [". ", ", ", "; "].iter().fold(rest, |it, end| it.split(end).next().unwrap());
+        let words = clause.trim_end_matches(['.', '?', ' ']).split(' ');
+        let words = words.take_while(|word| !PROSE.split_whitespace().any(|it| it == *word));
+        let line = words.collect::<Vec<_>>().join(" ");
+        let values = [("HOST", "10.0.0.9"), ("ROLE", "reader"), ("COMMAND", "true")];
+        values.iter().fold(line, |line, (name, value)| line.replace(name, value))
+    };
+    let commands = start.expect("it is valid").captures_iter(tip).map(command).collect::<Vec<_>>();
+    commands.into_iter().filter(|line| line.contains(' ')).collect()
+}
+
+/// A suggested command succeeds, or it is only the name of a subcommand that exists.
+#[test]
+fn every_command_that_a_tip_suggests_works() {
+    use cases::{APIS, CONNECTIONS, PROMPT, SERVER_ERRORS, USAGE, V2_API};
+    let mut wrong = Vec::new();
+    let mut count = 0;
+    for case in [PROMPT, APIS, USAGE, CONNECTIONS, SERVER_ERRORS, V2_API].into_iter().flatten() {
+        let prepare = || {
+            let mut session = session(case.profile, case.members, case.v2);
+            for line in case.setup.iter().chain([&case.good]) {
+                run(&mut session, line);
+            }
+            let tip = run(&mut session, case.bad).hints.concat();
+            (session, tip)
+        };
+        for line in suggested_commands(&prepare().1) {
+            let mut session = prepare().0;
+            let ran = run(&mut session, &format!("{line} < /dev/null"));
+            let is_name = |session: &mut InProcess| {
+                let name =
+                    line.split_once("ctl ").or(line.split_once("utl ")).unwrap_or_default().1;
+                let help = run(session, &format!("{line} --help")).output;
+                help.lines().nth(1).is_some_and(|it| it.contains(&format!("{name} - ")))
+            };
+            if ran.code != 0 && !is_name(&mut session) {
+                wrong.push(format!("{} suggests {line}: {}", case.bad, ran.output));
+            }
+            count += 1;
+        }
+    }
+    assert!(count > 60 && wrong.is_empty(), "{count} commands:\n{}", wrong.join("\n"));
+}
+
+#[test]
+fn the_tip_about_a_prefix_ends_with_a_command_that_prints_the_keys() {
+    let mut session = session("3.4", 3, false);
+    run(&mut session, "etcdctl put /fruit/apple 1; etcdctl put '/a b/c' 2");
+    for typed in ["/fruit", "/fruit/", "/fruit/*", "'/fr*'", "'/a b/'"] {
+        let tip = run(&mut session, &format!("etcdctl get {typed}")).hints.concat();
+        let line = tip.rsplit_once("type: ").expect(typed).1;
+        assert_eq!(run(&mut session, line).output.lines().count(), 2, "{line}");
+    }
+}

@@ -36,9 +36,9 @@ pub(crate) const DRILLS: &[Pattern] = &[
                Delete the client certificate that this CA did not sign.",
         setup: TWO_AUTHORITIES,
         goals: &[
-            ("the untrusted certificate is deleted", "!file(/root/pki/{v2}.pem).exists"),
+            ("The untrusted certificate is deleted", "!file(/root/pki/{v2}.pem).exists"),
             (
-                "the other certificates remain",
+                "The other certificates remain",
                 "file(/root/pki/{v}.pem).exists && file(/root/pki/ca.pem).exists",
             ),
         ],
@@ -56,9 +56,9 @@ pub(crate) const DRILLS: &[Pattern] = &[
                `pki/ca.pem` and `pki/ca-key.pem`. Use openssl or cfssl.",
         setup: TWO_AUTHORITIES,
         goals: &[
-            ("its common name is `{role}`", "file(/root/pki/{role}.pem).subject==\"{role}\""),
+            ("Its common name is `{role}`", "file(/root/pki/{role}.pem).subject==\"{role}\""),
             (
-                "its issuer is the CA",
+                "Its issuer is the CA",
                 "file(/root/pki/{role}.pem).issuer==file(/root/pki/ca.pem).subject",
             ),
         ],

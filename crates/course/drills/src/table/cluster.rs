@@ -50,7 +50,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         saves: &[("all", "healthy()")],
         goals: &[
             ("`{m}` is the leader", "leader()==\"{m}\""),
-            ("all three members are healthy", "healthy()==3"),
+            ("All three members are healthy", "healthy()==3"),
         ],
         hint: "`move-leader ID` must reach the current leader, so pass all endpoints. `member \
                list` shows the ID.",
@@ -64,7 +64,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         topic: Topic::Members,
         minutes: 2,
         task: "Remove member `{m}` from the cluster and keep the other two.",
-        goals: &[("`{m}` is removed", "!member({m})"), ("two members are left", "members()==2")],
+        goals: &[("`{m}` is removed", "!member({m})"), ("Two members are left", "members()==2")],
         hint: "`member remove` takes the member's ID. You can send the request to any member, \
                including `{m}`.",
         solution: "etcdctl --endpoints=127.0.0.1:{op} member remove $(etcdctl --endpoints=127.0.0.1:{op} member list | grep {m} | cut -d, -f1)",
@@ -85,8 +85,8 @@ pub(crate) const DRILLS: &[Pattern] = &[
         task: "Add `m4` to the cluster as a learner, with the peer URL `http://127.0.0.1:42380`. \
                You do not need to start it.",
         goals: &[
-            ("there are four members", "members()==4"),
-            ("the new member is a learner", "peer(http://127.0.0.1:42380).learner"),
+            ("There are four members", "members()==4"),
+            ("The new member is a learner", "peer(http://127.0.0.1:42380).learner"),
         ],
         hint: "Use `member add NAME --peer-urls=URL` with the flag for learners.",
         solution: "etcdctl member add m4 --peer-urls=http://127.0.0.1:42380 --learner",
@@ -111,7 +111,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         setup: "for i in 1 2 3 4 5 6 7 8; do head -c 60000 /dev/zero | base64 -w 0 | etcdctl put /big/$i; done; sleep 1",
         quota_backend_bytes: 400_000,
         goals: &[
-            ("the alarm is cleared", "!alarm(NOSPACE)"),
+            ("The alarm is cleared", "!alarm(NOSPACE)"),
             ("`{k}` is `{v}`", "key({k})==\"{v}\""),
         ],
         hint: "Delete the keys, compact, `defrag` every member (`--cluster` in 3.4 and later), \
@@ -132,7 +132,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         saves: &[("rev", "rev()")],
         goals: &[
             ("`backup.db` is a snapshot", "file(/root/backup.db).type==\"snapshot\""),
-            ("it contains the current data", "file(/root/backup.db).revision>=saved(rev)"),
+            ("It contains the current data", "file(/root/backup.db).revision>=saved(rev)"),
         ],
         hint: "`etcdctl snapshot save FILE`",
         solution: "etcdctl snapshot save backup.db",
@@ -173,7 +173,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         setup: "etcdctl put {k} {v}; etcdctl snapshot save backup.db",
         goals: &[
             ("`/root/restored` has a database", "file(/root/restored/member/snap/db).exists"),
-            ("it has a write-ahead log", "file(/root/restored/member/wal).exists"),
+            ("It has a write-ahead log", "file(/root/restored/member/wal).exists"),
         ],
         hint: "`etcdctl snapshot restore FILE --data-dir=DIR`",
         solution: "etcdctl snapshot restore backup.db --data-dir=/root/restored",
@@ -223,7 +223,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
                 "file(/root/restored/member/snap/db).exists && file(/root/restored/member/wal).exists",
             ),
             (
-                "only the newer snapshot is left",
+                "Only the newer snapshot is left",
                 "(file(/root/{v}.db).revision==saved(rev) && !file(/root/{v2}.db).exists) || (file(/root/{v2}.db).revision==saved(rev) && !file(/root/{v}.db).exists)",
             ),
         ],
@@ -259,7 +259,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         task: "Use an environment variable to make `etcdctl` connect to all three members by \
                default. Their client ports are 2379, 22379 and 32379.",
         goals: &[(
-            "the variable lists all three endpoints",
+            "The variable lists all three endpoints",
             "env(ETCDCTL_ENDPOINTS) matches /:2379\\b/ && env(ETCDCTL_ENDPOINTS) matches /:22379\\b/ && env(ETCDCTL_ENDPOINTS) matches /:32379\\b/",
         )],
         hint: "`ETCDCTL_ENDPOINTS` takes the same comma-separated list as `--endpoints`.",
@@ -297,7 +297,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         setup: "lab kill {m}; lab settle",
         goals: &[
             ("`answer.txt` names it", "file(/root/answer.txt)==\"{m}\""),
-            ("it is still down", "member({m}).state==\"down\""),
+            ("It is still down", "member({m}).state==\"down\""),
         ],
         hint: "Run `endpoint health` against all three endpoints (`{all}`). `member list` maps the \
                unhealthy endpoint to a name.",
@@ -316,7 +316,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         task: "A member has crashed. Find out which one and restart it. `lab help` lists the lab's \
                commands.",
         setup: "lab kill {m}; lab settle",
-        goals: &[("all three members are healthy", "healthy()==3")],
+        goals: &[("All three members are healthy", "healthy()==3")],
         hint: "`lab status` shows the state of each member, and `lab start NAME` starts one.",
         solution: "lab start {m}; lab wait {m}",
         wrong_attempts: &[
@@ -335,7 +335,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         setup: "etcdctl put {q}1 {v2}; lab kill {m}; lab kill {o}; sleep 3",
         goals: &[
             ("`{k}` is `{v}`", "key({k})==\"{v}\""),
-            ("one member is still down", "healthy()==2"),
+            ("One member is still down", "healthy()==2"),
         ],
         hint: "The quorum is two out of three. Use `lab status`, `lab start NAME` and `lab \
                settle`.",
@@ -361,8 +361,8 @@ pub(crate) const DRILLS: &[Pattern] = &[
                healthy.",
         setup: "lab cut '{m}|m1,m2,m3' || for o in m1 m2 m3; do test $o = {m} || lab cut \"{m}|$o\"; done; sleep 4",
         goals: &[
-            ("the partition is healed", "!cut({m},{o}) && !cut({o},{m})"),
-            ("all three members are healthy", "healthy()==3"),
+            ("The partition is healed", "!cut({m},{o}) && !cut({o},{m})"),
+            ("All three members are healthy", "healthy()==3"),
         ],
         hint: "`lab status` lists the cut links, and `lab heal` restores them.",
         solution: "lab heal; lab settle",

@@ -50,7 +50,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         title: "Increase a key's version",
         topic: Topic::Revisions,
         task: "Create `{k}` and update it until its version is {n}. You can use any values.",
-        goals: &[("the version of `{k}` is {n}", "ver({k})=={n}")],
+        goals: &[("The version of `{k}` is {n}", "ver({k})=={n}")],
         hint: "Each `put` increases the key's version by one. A `for` loop saves typing.",
         solution: "for i in $(seq {n}); do etcdctl put {k} $i; done",
         wrong_attempts: &[("etcdctl put {k} {n}", "the version of key {k} is 1, not {n}")],
@@ -64,7 +64,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         task: "`{k}` has been written several times. Set it to `{v}` in such a way that its \
                version is 1 again.",
         setup: "for i in 1 2 3; do etcdctl put {k} {v2}$i; done",
-        goals: &[("`{k}` is `{v}`", "key({k})==\"{v}\""), ("its version is 1", "ver({k})==1")],
+        goals: &[("`{k}` is `{v}`", "key({k})==\"{v}\""), ("Its version is 1", "ver({k})==1")],
         hint: "The version starts at 1 each time the key is created.",
         solution: "etcdctl del {k}\netcdctl put {k} {v}",
         wrong_attempts: &[("etcdctl put {k} {v}", "the version of key {k} is 4, not 1")],
@@ -77,7 +77,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         minutes: 2,
         task: "Compact the history so that revision {n} is the oldest that can still be read.",
         setup: "for i in 1 2 3 4 5 6 7 8; do etcdctl put {k} {v}$i; done",
-        goals: &[("history is compacted at {n}", "compacted()=={n}")],
+        goals: &[("History is compacted at {n}", "compacted()=={n}")],
         hint: "Use `etcdctl compaction REVISION`. That revision remains readable.",
         solution: "etcdctl compaction {n}",
         wrong_attempts: &[("etcdctl compaction 9", "the compacted revision is 9, not {n}")],
@@ -91,8 +91,8 @@ pub(crate) const DRILLS: &[Pattern] = &[
         task: "Set `{k}` to `{v}` and `{k2}` to `{v2}` in one transaction, so that both have the \
                same mod revision.",
         goals: &[
-            ("both keys have their values", "key({k})==\"{v}\" && key({k2})==\"{v2}\""),
-            ("both have the same mod revision", "modrev({k})==modrev({k2})"),
+            ("Both keys have their values", "key({k})==\"{v}\" && key({k2})==\"{v2}\""),
+            ("Both have the same mod revision", "modrev({k})==modrev({k2})"),
         ],
         hint: "`etcdctl txn` reads the comparisons, the success requests and the failure requests. \
                End each section with an empty line.",
@@ -111,7 +111,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         task: "Use a transaction to set `{k}` to `{v}` only if the key does not exist yet.",
         goals: &[
             ("`{k}` is `{v}`", "key({k})==\"{v}\""),
-            ("you used a transaction", "ran(/txn/, rc==0)"),
+            ("You used a transaction", "ran(/txn/, rc==0)"),
         ],
         hint: "A key that does not exist has create revision 0: `create(\"{k}\") = \"0\"`.",
         solution: "etcdctl txn <<END\ncreate(\"{k}\") = \"0\"\n\nput {k} {v}\n\n\nEND",
@@ -129,7 +129,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         goals: &[
             ("`{k}` is `{v2}`", "key({k})==\"{v2}\""),
             ("`{k2}` was not created", "absent({k2})"),
-            ("you used a transaction", "ran(/txn/, rc==0)"),
+            ("You used a transaction", "ran(/txn/, rc==0)"),
         ],
         hint: "The comparison is `value(\"{k}\") = \"{v}\"`. Follow it with an empty line.",
         solution: "etcdctl txn <<END\nvalue(\"{k}\") = \"{v}\"\n\nput {k} {v2}\n\nput {k2} wrong\n\nEND",
@@ -153,7 +153,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         goals: &[
             ("`{k2}` is `{v}`", "key({k2})==\"{v}\""),
             ("`{k}` is deleted", "absent({k})"),
-            ("it took one revision", "rev()==saved(rev)+1"),
+            ("It took one revision", "rev()==saved(rev)+1"),
         ],
         hint: "All requests in a transaction share one revision. Leave the comparisons empty, then \
                use `put` and `del`.",
@@ -235,7 +235,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         task: "Store `{v}` under `{k}` with a lease of {ttl} seconds.",
         goals: &[
             ("`{k}` is `{v}`", "key({k})==\"{v}\""),
-            ("its lease was granted for {ttl} seconds", "ttl({k})=={ttl}"),
+            ("Its lease was granted for {ttl} seconds", "ttl({k})=={ttl}"),
         ],
         hint: "`lease grant` prints an ID. Pass it to `put` with `--lease=ID`.",
         solution: "id=$(etcdctl lease grant {ttl} | cut -d' ' -f2)\netcdctl put {k} {v} --lease=$id",
@@ -256,8 +256,8 @@ pub(crate) const DRILLS: &[Pattern] = &[
         task: "Attach `{k}` and `{k2}` to the same lease so that they expire together. Use any \
                values and a TTL of at least a minute.",
         goals: &[
-            ("both keys have a lease", "lease({k}) && lease({k2})"),
-            ("they share one lease", "lease({k})==lease({k2})"),
+            ("Both keys have a lease", "lease({k}) && lease({k2})"),
+            ("They share one lease", "lease({k})==lease({k2})"),
         ],
         hint: "Grant one lease and pass its ID to both `put` commands.",
         solution: "id=$(etcdctl lease grant 600 | cut -d' ' -f2)\netcdctl put {k} {v} --lease=$id\netcdctl put {k2} {v2} --lease=$id",
@@ -275,8 +275,8 @@ pub(crate) const DRILLS: &[Pattern] = &[
         task: "`{k}` is attached to a lease. Revoke the lease so that all its keys are deleted.",
         setup: "id=$(etcdctl lease grant {ttl} | cut -d' ' -f2)\netcdctl put {k} {v} --lease=$id\netcdctl put {k2} {v} --lease=$id\netcdctl put {k3} {v}\nunset id",
         goals: &[
-            ("no lease is left", "leases()==0"),
-            ("only `{k3}` is left", "count({p})==1 && key({k3})"),
+            ("No lease is left", "leases()==0"),
+            ("Only `{k3}` is left", "count({p})==1 && key({k3})"),
         ],
         hint: "`lease list` shows the lease IDs, and `lease revoke ID` revokes one.",
         solution: "etcdctl lease revoke $(etcdctl lease list | tail -1)",
@@ -294,7 +294,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         task: "`{k}` will expire with its lease. Detach it from the lease and keep its value \
                `{v}`.",
         setup: "etcdctl put {k} {v} --lease=$(etcdctl lease grant {ttl} | cut -d' ' -f2)",
-        goals: &[("`{k}` is `{v}`", "key({k})==\"{v}\""), ("it has no lease", "!lease({k})")],
+        goals: &[("`{k}` is `{v}`", "key({k})==\"{v}\""), ("It has no lease", "!lease({k})")],
         hint: "A `put` without `--lease` detaches the key from its lease.",
         solution: "etcdctl put {k} {v}",
         wrong_attempts: &[
@@ -329,8 +329,8 @@ pub(crate) const DRILLS: &[Pattern] = &[
                released afterwards.",
         goals: &[
             ("`{k}` is `{v}`", "key({k})==\"{v}\""),
-            ("it was run under the lock", "ran(/lock {lock} /, rc==0)"),
-            ("the lock is released", "count({lock}/)==0"),
+            ("It was run under the lock", "ran(/lock {lock} /, rc==0)"),
+            ("The lock is released", "count({lock}/)==0"),
         ],
         hint: "`etcdctl lock NAME COMMAND ...` acquires the lock, runs the command and releases \
                the lock.",
@@ -349,8 +349,8 @@ pub(crate) const DRILLS: &[Pattern] = &[
         task: "Campaign in the election `{lock}` with the proposal `{v}`. Run the command in the \
                background so that you remain the leader.",
         goals: &[
-            ("the election has a leader", "count({lock}/)>=1"),
-            ("the leader holds a lease", "leases()>=1"),
+            ("The election has a leader", "count({lock}/)>=1"),
+            ("The leader holds a lease", "leases()>=1"),
         ],
         hint: "`etcdctl elect NAME PROPOSAL` runs until you stop it. End the line with `&` to run \
                it in the background.",

@@ -20,6 +20,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
     },
     Pattern {
         id: "put-spaces",
+        is_edge_case: true,
         title: "A value with a space",
         task: "Set `{k}` to `{v} {v2}`: two words with one space between them.",
         goals: &[("`{k}` is `{v} {v2}`", "key({k})==\"{v} {v2}\"")],
@@ -33,6 +34,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
     },
     Pattern {
         id: "put-dash",
+        is_edge_case: true,
         title: "A value that looks like a flag",
         task: "Store the value `-{n}` (with the minus sign) under `{k}`.",
         goals: &[("`{k}` is `-{n}`", "key({k})==\"-{n}\"")],
@@ -43,6 +45,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
     },
     Pattern {
         id: "put-file",
+        is_edge_case: true,
         title: "A value from a file",
         task: "Store the contents of the file `note.txt` as the value of `{k}`.",
         setup: "printf '{v} {v2} {v3}' > note.txt",
@@ -54,6 +57,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
     },
     Pattern {
         id: "put-previous",
+        is_edge_case: true,
         title: "Save the previous value",
         minutes: 2,
         task: "Set `{k}` to `{v2}`, and write only its previous value to `answer.txt`.",
@@ -103,6 +107,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
     },
     Pattern {
         id: "range-half-open",
+        is_edge_case: true,
         title: "List a range of keys",
         topic: Topic::Ranges,
         minutes: 2,
@@ -145,6 +150,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
     },
     Pattern {
         id: "range-from-key",
+        is_edge_case: true,
         title: "List from a key onwards",
         topic: Topic::Ranges,
         minutes: 2,
@@ -165,6 +171,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
     },
     Pattern {
         id: "range-newest",
+        is_edge_case: true,
         title: "Find the last modified key",
         topic: Topic::Ranges,
         minutes: 2,
@@ -190,11 +197,11 @@ pub(crate) const DRILLS: &[Pattern] = &[
         setup: THREE_KEYS,
         goals: &[
             ("`{k2}` is deleted", "absent({k2})"),
-            ("the other two keys still exist", "count({p})==2"),
+            ("The other two keys still exist", "key({k}) && key({k3})"),
         ],
         hint: "`etcdctl del KEY`",
         solution: "etcdctl del {k2}",
-        wrong_attempts: &[("etcdctl del {p} --prefix", "the number of keys under {p} is 0, not 2")],
+        wrong_attempts: &[("etcdctl del {p} --prefix", "key {k} does not exist")],
         ..BASE
     },
     Pattern {
@@ -204,7 +211,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         task: "Delete every key with the prefix `{p}`. Keep the keys under `{q}`.",
         setup: TWO_PREFIXES,
         goals: &[
-            ("no keys remain under `{p}`", "count({p})==0"),
+            ("No keys remain under `{p}`", "count({p})==0"),
             ("`{q}` still has its two keys", "count({q})==2"),
         ],
         hint: "`del` also accepts `--prefix`.",
@@ -217,6 +224,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
     },
     Pattern {
         id: "del-range",
+        is_edge_case: true,
         title: "Delete a range of keys",
         topic: Topic::Deletes,
         minutes: 2,
@@ -224,18 +232,19 @@ pub(crate) const DRILLS: &[Pattern] = &[
         setup: LETTERS,
         goals: &[
             ("`{p}b` to `{p}d` are deleted", "absent({p}b) && absent({p}c) && absent({p}d)"),
-            ("the other three keys still exist", "count({p})==3"),
+            ("The other three keys still exist", "key({p}a) && key({p}e) && key({p}f)"),
         ],
         hint: "`del FROM TO` excludes TO, so use a key that sorts just after `{p}d`.",
         solution: "etcdctl del {p}b {p}e",
         wrong_attempts: &[
             ("etcdctl del {p}b {p}d", "key {p}d is still there"),
-            ("etcdctl del {p}b --from-key", "the number of keys under {p} is 1, not 3"),
+            ("etcdctl del {p}b --from-key", "key {p}e does not exist"),
         ],
         ..BASE
     },
     Pattern {
         id: "del-keep-value",
+        is_edge_case: true,
         title: "Delete a key and save its value",
         topic: Topic::Deletes,
         minutes: 2,

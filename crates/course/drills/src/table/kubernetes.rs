@@ -29,7 +29,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         setup: "kubectl create namespace {v}; for i in $(seq {n}); do kubectl -n {v} create configmap {v2}-$i; done; until kubectl -n {v} get configmap kube-root-ca.crt; do sleep 1; done",
         goals: &[
             (
-                "etcdctl ran in the pod",
+                "Etcdctl ran in the pod",
                 "ran(/^(kubectl|k) .*exec .*etcdctl|^(kubectl|k) .*exec .* (sh|bash)/)",
             ),
             (
@@ -53,7 +53,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         saves: &[("rev", "rev()")],
         goals: &[
             (
-                "etcdctl ran in the pod",
+                "Etcdctl ran in the pod",
                 "ran(/^(kubectl|k) .*exec .*etcdctl|^(kubectl|k) .*exec .* (sh|bash)/)",
             ),
             ("`/root/{v}.db` is a current snapshot", "file(/root/{v}.db).revision>=saved(rev)"),
@@ -74,7 +74,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
                etcdctl, and store `{v}` under the key `{k}`.",
         goals: &[
             ("`{k}` holds `{v}`", "key({k})==\"{v}\""),
-            ("you did not use the pod", "!ran(/^(kubectl|k) .*exec /)"),
+            ("You did not use the pod", "!ran(/^(kubectl|k) .*exec /)"),
         ],
         hint: "`/etc/kubernetes/manifests/etcd.yaml` names the CA, a certificate and its key. Pass them as `--cacert`, `--cert` and `--key`.",
         solution: "pki=/etc/kubernetes/pki/etcd\netcdctl --endpoints https://127.0.0.1:2379 --cacert $pki/ca.crt --cert $pki/server.crt --key $pki/server.key put {k} {v}",

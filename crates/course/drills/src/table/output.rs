@@ -14,7 +14,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
                 "`answer.json` contains etcdctl's JSON output",
                 "file(/root/answer.json) matches /^\\{.*\"mod_revision\":[0-9]+.*\\}$/",
             ),
-            ("it contains exactly one key", "file(/root/answer.json) contains \"\\\"count\\\":1\""),
+            ("It contains exactly one key", "file(/root/answer.json) contains \"\\\"count\\\":1\""),
         ],
         hint: "`-w` (or `--write-out`) selects the format: simple, json, fields, table or \
                protobuf.",
@@ -37,7 +37,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
                 "file(/root/status.txt) matches /[|│] +ENDPOINT +[|│]/",
             ),
             (
-                "it lists all three endpoints",
+                "It lists all three endpoints",
                 "file(/root/status.txt) contains \":2379 \" && file(/root/status.txt) contains \":22379 \" && file(/root/status.txt) contains \":32379 \"",
             ),
         ],

@@ -25,7 +25,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         id: "v2-mkdir",
         title: "Create a v2 directory",
         task: "Create the empty directory `{d}` in the v2 store.",
-        goals: &[("`{d}` is a directory", "node({d}).dir"), ("it is empty", "nodes({d})==0")],
+        goals: &[("`{d}` is a directory", "node({d}).dir"), ("It is empty", "nodes({d})==0")],
         hint: "The command is `mkdir`, as in a shell.",
         solution: "etcdctl mkdir {d}",
         wrong_attempts: &[
@@ -43,7 +43,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         saves: &[("created", "node({x}).created")],
         goals: &[
             ("`{x}` is `{v2}`", "node({x})==\"{v2}\""),
-            ("its created index is unchanged", "node({x}).created==saved(created)"),
+            ("Its created index is unchanged", "node({x}).created==saved(created)"),
         ],
         hint: "`set` replaces the node with a new one, but `update` keeps it.",
         solution: "etcdctl update {x} {v2}",
@@ -86,7 +86,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         setup: "etcdctl set {x} {v}",
         goals: &[
             ("`{x}` is `{v2}`", "node({x})==\"{v2}\""),
-            ("you used compare-and-swap", "ran(/--swap-with-(value|index)/, rc==0)"),
+            ("You used compare-and-swap", "ran(/--swap-with-(value|index)/, rc==0)"),
         ],
         hint: "`etcdctl set --swap-with-value OLD KEY NEW`",
         solution: "etcdctl set --swap-with-value {v} {x} {v2}",
@@ -201,7 +201,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         task: "Set `{x}` to `{v}` with a TTL of {ttl} seconds.",
         goals: &[
             ("`{x}` is `{v}`", "node({x})==\"{v}\""),
-            ("its TTL is {ttl} seconds", "node({x}).ttl<={ttl} && node({x}).ttl>={least}"),
+            ("Its TTL is {ttl} seconds", "node({x}).ttl<={ttl} && node({x}).ttl>={least}"),
         ],
         hint: "Use `set --ttl` with a number of seconds.",
         solution: "etcdctl set --ttl {ttl} {x} {v}",
@@ -240,7 +240,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         minutes: 2,
         task: "`{x}` has a TTL. Remove the TTL and keep the value `{v}`.",
         setup: "etcdctl set --ttl {ttl} {x} {v}",
-        goals: &[("`{x}` is `{v}`", "node({x})==\"{v}\""), ("it has no TTL", "!node({x}).ttl")],
+        goals: &[("`{x}` is `{v}`", "node({x})==\"{v}\""), ("It has no TTL", "!node({x}).ttl")],
         hint: "Setting a key again without `--ttl` removes its TTL.",
         solution: "etcdctl set {x} {v}",
         wrong_attempts: &[
@@ -255,7 +255,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         topic: Topic::V2Admin,
         minutes: 2,
         task: "Use the v2 API to add the user `{user}` with the password `{pass}`.",
-        goals: &[("v2 user `{user}` exists", "v2user({user})")],
+        goals: &[("The v2 user `{user}` exists", "v2user({user})")],
         hint: "Use `user add NAME:PASSWORD`. The v2 and v3 APIs have separate users.",
         solution: "etcdctl user add {user}:{pass}",
         wrong_attempts: &[(
@@ -272,9 +272,9 @@ pub(crate) const DRILLS: &[Pattern] = &[
         task: "Use the v2 API to create the role `{role}` with read and write access to everything \
                under `{d}`.",
         goals: &[
-            ("v2 role `{role}` exists", "v2role({role})"),
+            ("The v2 role `{role}` exists", "v2role({role})"),
             (
-                "it can read and write `{d}/*`",
+                "It can read and write `{d}/*`",
                 "v2role({role}) contains \"\\\"read\\\":[\\\"{d}/*\\\"]\" && v2role({role}) contains \"\\\"write\\\":[\\\"{d}/*\\\"]\"",
             ),
         ],
@@ -316,7 +316,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         setup: "lab kill {m}; lab settle",
         goals: &[
             ("`answer.txt` holds its ID", "file(/root/answer.txt)==member({m}).id"),
-            ("it is still down", "member({m}).state==\"down\""),
+            ("It is still down", "member({m}).state==\"down\""),
         ],
         hint: "`etcdctl --endpoints=URL,URL,... cluster-health` prints a line for each member.",
         solution: "etcdctl --endpoints=http://127.0.0.1:2379,http://127.0.0.1:22379,http://127.0.0.1:32379 cluster-health | grep unreachable | awk '{print $2}' > answer.txt",
@@ -339,7 +339,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         setup: "etcdctl set {x} {v}",
         goals: &[
             ("`/root/backup` has a write-ahead log", "file(/root/backup/member/wal).exists"),
-            ("it has a snapshot directory", "file(/root/backup/member/snap).exists"),
+            ("It has a snapshot directory", "file(/root/backup/member/snap).exists"),
         ],
         hint: "`etcdctl backup --data-dir DIR --backup-dir DIR`",
         solution: "etcdctl backup --data-dir $LAB/{m}.data --backup-dir /root/backup",

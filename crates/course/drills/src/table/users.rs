@@ -8,7 +8,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         title: "Add a user",
         topic: Topic::Users,
         task: "Add the user `{user}` with the password `{pass}`.",
-        goals: &[("user `{user}` exists", "user({user})")],
+        goals: &[("User `{user}` exists", "user({user})")],
         hint: "`etcdctl user add NAME:PASSWORD` sets the password without a prompt.",
         solution: "etcdctl user add {user}:{pass}",
         wrong_attempts: &[("etcdctl role add {user}", "user {user} does not exist")],
@@ -40,7 +40,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         task: "Create a role `{role}` with read-only access to every key under `{p}`.",
         goals: &[
             ("`{role}` can read every key under `{p}`", "mayall({role},read,{p})"),
-            ("it cannot write those keys", "role({role}) && !may({role},write,{k})"),
+            ("It cannot write those keys", "role({role}) && !may({role},write,{k})"),
         ],
         hint: "Use `role grant-permission ROLE read KEY` with the flag for prefixes.",
         solution: "etcdctl role add {role}\netcdctl role grant-permission {role} read {p} --prefix=true",
@@ -65,7 +65,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         goals: &[
             ("`{role}` can read and write `{k}`", "may({role},read,{k}) && may({role},write,{k})"),
             (
-                "it has no access to `{k}0`",
+                "It has no access to `{k}0`",
                 "role({role}) && !may({role},read,{k}0) && !may({role},write,{k}0)",
             ),
         ],
@@ -93,7 +93,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         setup: "etcdctl role add {role}; etcdctl role grant-permission {role} write {k}; etcdctl role grant-permission {role} read {q} --prefix=true",
         goals: &[
             ("`{role}` cannot write `{k}`", "role({role}) && !may({role},write,{k})"),
-            ("it can still read every key under `{q}`", "mayall({role},read,{q})"),
+            ("It can still read every key under `{q}`", "mayall({role},read,{q})"),
         ],
         hint: "`role get {role}` lists the permissions, and `role revoke-permission ROLE KEY` \
                revokes one.",
@@ -114,8 +114,8 @@ pub(crate) const DRILLS: &[Pattern] = &[
         task: "Delete the user `{user}` and keep all other users.",
         setup: "etcdctl user add {user}:{pass}; etcdctl user add {user2}:{pass}; etcdctl role add {role}; etcdctl user grant-role {user} {role}",
         goals: &[
-            ("user `{user}` is deleted", "!user({user})"),
-            ("user `{user2}` still exists", "user({user2})"),
+            ("User `{user}` is deleted", "!user({user})"),
+            ("User `{user2}` still exists", "user({user2})"),
         ],
         hint: "`etcdctl user delete NAME`",
         solution: "etcdctl user delete {user}",
@@ -130,7 +130,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         task: "Enable authentication. etcd first requires a user `root` with the role `root`.",
         goals: &[
             ("`root` has the role `root`", "user(root).roles contains \"root\""),
-            ("authentication is enabled", "auth.enabled"),
+            ("Authentication is enabled", "auth.enabled"),
         ],
         hint: "Use `user add`, `user grant-role` and `auth enable`. Some releases create the role \
                automatically, but `role add root` is always safe.",

@@ -40,6 +40,7 @@ fn v2_command_tip(case: &FinishedLine<'_>) -> Option<String> {
         "set" | "update" => replace_with("etcdctl put KEY VALUE"),
         "ls" => replace_with("etcdctl get / --prefix --keys-only"),
         "rm" => replace_with("etcdctl del KEY"),
+        "delete" | "remove" => say("The command that deletes a key is del: etcdctl del KEY"),
         "rmdir" => replace_with("etcdctl del DIR/ --prefix"),
         "cluster-health" => replace_with("etcdctl endpoint health --cluster"),
         "backup" => replace_with("etcdctl snapshot save FILE"),

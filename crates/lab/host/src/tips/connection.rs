@@ -4,7 +4,7 @@ use bash::scan::SimpleCommand;
 use etcdctl::outline::Api;
 
 use super::finished_line::{EtcdctlCall, FinishedLine};
-use super::{Rule, fill, say};
+use super::{Rule, fill, quote_word, say};
 
 pub(super) const RULES: &[Rule] = &[
     tls_to_plain_tip,
@@ -229,12 +229,7 @@ fn starts_with(word: &Option<String>, prefix: &str) -> bool {
 
 /// A command as it can be typed. Words that are known only at run time become `...`.
 fn command_text(command: &SimpleCommand) -> String {
-    let is_plain = |c: char| c.is_alphanumeric() || "-_=/.,:@%+".contains(c);
-    let quote = |word: &Option<String>| match word {
-        None => "...".into(),
-        Some(word) if !word.is_empty() && word.chars().all(is_plain) => word.clone(),
-        Some(word) => format!("'{}'", word.replace('\'', r"'\''")),
-    };
+    let quote = |word: &Option<String>| word.as_deref().map_or("...".into(), quote_word);
     let assigns = command.assigns.iter().map(|(name, value)| format!("{name}={}", quote(value)));
     Vec::from_iter(assigns.chain(command.words.iter().map(quote))).join(" ")
 }

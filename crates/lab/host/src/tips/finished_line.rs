@@ -19,6 +19,8 @@ pub(super) struct FinishedLine<'a> {
     pub(super) commands: Vec<SimpleCommand>,
     /// The lab's own members by name.
     pub(super) members: Vec<String>,
+    /// The shell scripts in the working directory, by name.
+    pub(super) scripts: Vec<String>,
 }
 
 /// One `etcdctl` command of the line.
@@ -42,7 +44,7 @@ impl<'a> FinishedLine<'a> {
     ) -> FinishedLine<'a> {
         let commands = scan::simple_commands(line, &|name| names.variable(name));
         let commands = commands.into_iter().map(|simple| names.expand_aliases(simple)).collect();
-        FinishedLine { line, code, output, profile, names, commands, members }
+        FinishedLine { line, code, output, profile, names, commands, members, scripts: Vec::new() }
     }
 
     /// The first word of the line.

@@ -95,8 +95,13 @@ impl Tips {
         let members = lab_members(shell.kernel().files());
         let output = String::from_utf8_lossy(&tail);
         let command = command.trim_end_matches('\n');
-        let case =
+        let mut case =
             FinishedLine::new(command, code, &output, shell.kernel().profile(), &names, members);
+        if matches!(code, 126 | 127) {
+            let files = shell.kernel().files().list(names.cwd.as_bytes()).unwrap_or_default();
+            case.scripts = posix::to_strings(&files);
+            case.scripts.retain(|name| name.ends_with(".sh"));
+        }
         self.pending_tip.replace(find_tip(&case));
     }
 
@@ -134,6 +139,16 @@ fn fill(template: &'static str, values: &[&dyn Display]) -> String {
         Some(format!("{}{rest}", values.get(place.parse::<usize>().ok()?)?))
     };
     template.split('{').map(|part| fill_part(part).unwrap_or_else(|| part.into())).collect()
+}
+
+/// A word as it can be typed.
+fn quote_word(word: &str) -> String {
+    let is_plain = |c: char| c.is_alphanumeric() || "-_=/.,:@%+".contains(c);
+    if !word.is_empty() && word.chars().all(is_plain) {
+        word.into()
+    } else {
+        format!("'{}'", word.replace('\'', r"'\''"))
+    }
 }
 
 /// Marks a tip in a constant table.

@@ -18,6 +18,7 @@ pub(super) const RULES: &[Rule] = &[
     pasted_unit_file_tip,
     broken_line_tip,
     pasted_output_tip,
+    local_script_tip,
     bare_subcommand_tip,
     newer_tool_tip,
     misspelt_command_tip,
@@ -140,6 +141,25 @@ fn pasted_output_tip(case: &FinishedLine<'_>) -> Option<String> {
             &[&name],
         )
     })
+}
+
+/// `join.sh m2`, or `./join.sh m2` without the permission to execute it.
+fn local_script_tip(case: &FinishedLine<'_>) -> Option<String> {
+    let name = case.first_word();
+    let is_local = case.scripts.iter().any(|it| it == name.trim_start_matches("./"));
+    let line = case.line.trim();
+    match case.code {
+        _ if !is_local || case.commands.len() != 1 => None,
+        126 if case.output_contains(&format!("{name}: Permission denied")) => {
+            Some(fill("{0} is not executable. Let bash read it: bash {1}", &[&name, &line]))
+        }
+        _ => (unknown_command_name(case)? == name).then(|| {
+            fill(
+                "The shell does not look for commands in the current directory. Type: bash {0}",
+                &[&line],
+            )
+        }),
+    }
 }
 
 /// `put a b` without the tool's name.

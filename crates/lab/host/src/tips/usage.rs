@@ -6,9 +6,10 @@ use posix::{ByteString, path};
 use super::api_versions::flag_in_error;
 use super::finished_line::{EtcdctlCall, FinishedLine};
 use super::spelling::closest_name;
-use super::{Rule, fill, say};
+use super::{Rule, fill, quote_word, say};
 
 pub(super) const RULES: &[Rule] = &[
+    negative_value_tip,
     single_dash_tip,
     misspelt_flag_tip,
     space_in_list_tip,
@@ -40,6 +41,21 @@ fn flag_names(case: &FinishedLine<'_>, call: &EtcdctlCall) -> Vec<&'static str> 
         ends.filter_map(|end| outline::completion_context(case.profile, api, &call.words[..end]));
     let place = places.next().unwrap_or_default();
     place.flags.iter().map(|flag| flag.name).collect()
+}
+
+/// `put temperature -4`
+fn negative_value_tip(case: &FinishedLine<'_>) -> Option<String> {
+    let word = case.output_between("Error: unknown shorthand flag: ", "\n")?.split_once(" in ")?.1;
+    let is_number = word.strip_prefix('-')?.starts_with(|c: char| c.is_ascii_digit());
+    let call =
+        case.etcdctl_calls().find(|call| is_number && call.words.iter().any(|it| it == word))?;
+    let [command, key, value] = &call.words[..] else { return None };
+    (command == "put" && value == word).then(|| {
+        fill(
+            "etcdctl takes {1} for a flag. Two dashes end the flags: etcdctl put {0} -- {1}",
+            &[&quote_word(key), &quote_word(word)],
+        )
+    })
 }
 
 /// `-keys-only`
@@ -175,11 +191,16 @@ fn missing_prefix_tip(case: &FinishedLine<'_>) -> Option<String> {
     let simple = !limits.iter().any(|flag| call.has_flag(flag));
     let redirected = case.line.contains('>');
     let [key] = call.arguments()[..] else { return None };
-    (quiet && simple && !redirected && key.starts_with('/')).then(|| {
+    if !(quiet && simple && !redirected && key.starts_with('/')) {
+        return None;
+    }
+    // A star is an ordinary character in a key, so it would spoil the prefix too.
+    let prefix = key.trim_end_matches('*');
+    (!prefix.contains(['*', '?'])).then(|| {
         fill(
             "There is no key named exactly {0}. To read all keys with that prefix, type: etcdctl \
-             get {0} --prefix",
-            &[&key],
+             get {1} --prefix",
+            &[&key, &quote_word(prefix)],
         )
     })
 }

@@ -48,13 +48,20 @@ pub(super) struct Driver {
     /// The runner's call and terminal for each of the lab's lines.
     calls: BTreeMap<u64, (u32, u8)>,
     /// The block and step of each line that runs in another terminal.
-streams: BTreeMap<u64, (u32, usize)>,
-pub(super) records: Records,
+    streams: BTreeMap<u64, (u32, usize)>,
+    pub(super) records: Records,
 }
 
 impl Driver {
     pub(super) fn new(cluster: InProcess, runner: Runner, real_timeout: Duration) -> Driver {
-        Driver { cluster, runner, real_timeout, calls: BTreeMap::new(), streams: BTreeMap::new(), records: Records::new() }
+        Driver {
+            cluster,
+            runner,
+            real_timeout,
+            calls: BTreeMap::new(),
+            streams: BTreeMap::new(),
+            records: Records::new(),
+        }
     }
 
     pub(super) fn definitions(&self) -> &Definitions {
@@ -125,9 +132,9 @@ impl Driver {
                     }
                     LabEvent::Done { exec, code, .. } => {
                         self.send_line_report(exec)?;
-if let Some((block, step)) = self.streams.remove(&exec) {
-self.step(block, step).exec = None;
-}
+                        if let Some((block, step)) = self.streams.remove(&exec) {
+                            self.step(block, step).exec = None;
+                        }
                         self.calls.get(&exec).map(|&(call, _)| Input::Done { call, code })
                     }
                     _ => None,
@@ -155,7 +162,7 @@ self.step(block, step).exec = None;
 
     pub(super) fn send(&mut self, input: Input) -> Result<(), String> {
         let mut started = None;
-for effect in self.runner.step(input) {
+        for effect in self.runner.step(input) {
             match effect {
                 Effect::Exec { call, terminal, host, line } => {
                     let exec = self.cluster.lab_mut().exec(&host, &line)?;
@@ -168,9 +175,9 @@ for effect in self.runner.step(input) {
                 Effect::Interrupt { host } => self.cluster.lab_mut().interrupt(&host)?,
                 Effect::Lines { .. } => {}
                 Effect::Started { block, step, text } => {
-self.step(block, step).text = text;
-started = Some((block, step));
-}
+                    self.step(block, step).text = text;
+                    started = Some((block, step));
+                }
                 Effect::Output { block, step, text } => {
                     let output = &mut self.step(block, step).output;
                     if output.len() < OUTPUT_BYTES_MAX {

@@ -49,8 +49,13 @@ impl Report<'_> {
                     details += &self.indent("- ", &step.sample.join("\n"));
                 }
                 details += &self.indent(if differs { "+ " } else { "" }, &ran.output);
-                details.extend(ran.unreachable.iter().map(|it| self.remark(step.line, &format!("cannot connect to {it}"))));
-details.extend(ran.failure.map(|code| self.remark(step.line, &format!("exit status {code}"))),
+                details.extend(
+                    ran.unreachable
+                        .iter()
+                        .map(|it| self.remark(step.line, &format!("cannot connect to {it}"))),
+                );
+                details.extend(
+                    ran.failure.map(|code| self.remark(step.line, &format!("exit status {code}"))),
                 );
             }
         }
@@ -122,8 +127,9 @@ details.extend(ran.failure.map(|code| self.remark(step.line, &format!("exit stat
             ),
             Note::Redundant { line } => self
                 .remark(*line, "not started, because the lab's cluster is running; see --machines"),
-            Note::UnknownSubcommand { line } => self.remark(*line, "this release has no such subcommand, and only printed its usage"),
-Note::Exited { line } => {
+            Note::UnknownSubcommand { line } => self
+                .remark(*line, "this release has no such subcommand, and only printed its usage"),
+            Note::Exited { line } => {
                 self.remark(*line, "the shell exited here, so the later commands did not run")
             }
         }

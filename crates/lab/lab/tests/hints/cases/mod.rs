@@ -37,6 +37,8 @@ pub(crate) const PROMPT: &[Case] = &[
     case("Error: context deadline exceeded", "looks like output", "echo Error:"),
     case("put k v", "Type: etcdctl put k v", "etcdctl put k v"),
     case("member list", "Type: etcdctl member list", "etcdctl member list"),
+    case_with_setup(&["echo : > a.sh"], "a.sh m2", "Type: bash a.sh m2", "bash a.sh m2"),
+    case_with_setup(&["echo : > a.sh"], "./a.sh m2", "read it: bash ./a.sh m2", "./b.sh"),
     case("ectd --version", "Did you mean etcd?", "etcd --version"),
     case("ectdctl get k", "Did you mean etcdctl?", "etcdctl get k"),
     case("etcdclt get k", "Did you mean etcdctl?", "etcdctl get k"),
@@ -73,6 +75,7 @@ pub(crate) const APIS: &[Case] = &[
     case("etcdctl mk k v", "is a v2 command", "etcdctl put k v"),
     case("etcdctl mkdir d", "no directories", "etcdctl put d/k v"),
     case("etcdctl ls /", "get / --prefix --keys-only", "etcdctl get / --prefix --keys-only"),
+    case("etcdctl delete k", "etcdctl del KEY", "etcdctl del k"),
     case("etcdctl rm k", "etcdctl del KEY", "etcdctl del k"),
     case(
         "etcdctl cluster-health",
@@ -168,6 +171,7 @@ pub(crate) const USAGE: &[Case] = &[
         "etcdctl get \"\" --prefix",
         "etcdctl get \"\" --prefix --keys-only",
     ),
+    case("etcdctl put k -4", "etcdctl put k -- -4", "etcdctl put k -- -4"),
     case("etcdctl get", "The key is missing", "etcdctl get k"),
     case(
         "etcdctl get / --keys-only",

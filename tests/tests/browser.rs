@@ -28,6 +28,7 @@ mod machines;
 mod manual;
 mod metrics;
 mod offline;
+mod overflow;
 mod pacing;
 mod page;
 mod page_conformance;

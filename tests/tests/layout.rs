@@ -156,3 +156,60 @@ fn a_pane_chosen_during_a_lessons_set_up_stays_shown_on_a_phone() {
     assert_eq!(lab.count("nav.tabs button:last-child[aria-current]"), 1);
     lab.assert_clean();
 }
+
+#[test]
+fn the_simple_view_has_one_first_step_and_resumes_a_returning_learner() {
+    let lab = LabPage::start();
+    lab.resize(1366, 768);
+    lab.open("?view=simple&profile=3.7");
+    wait_for_leader(&lab);
+    let visible = |css: &str| {
+        let script = format!(
+            "return [...document.querySelectorAll('{css}')]
+                 .filter((it) => it.checkVisibility() && !it.closest('svg, .unseen'))
+                 .map((it) => it.dataset.testid ?? it.textContent)"
+        );
+        serde_json::from_value::<Vec<String>>(lab.eval(&script)).expect("names")
+    };
+    assert_eq!(visible("button.primary"), ["welcome-story"]);
+    let controls = visible("button, select, summary, input, textarea, a[href]");
+    assert!(controls.len() <= 25, "{} controls: {controls:?}", controls.len());
+
+    lab.click(&testid_selector("welcome-lessons"));
+    lab.wait_until("the home", || lab.count("[data-testid=home-lesson][data-lesson=v1]") == 1);
+    lab.click(&testid_selector("home-continue"));
+    crate::lessons::wait_for_step(&lab, "put");
+    lab.click(&testid_selector("lesson-skip"));
+    crate::lessons::wait_for_step(&lab, "get");
+    for query in ["?view=simple&profile=3.7", ""] {
+        lab.open(query);
+        crate::lessons::wait_for_step(&lab, "get");
+        assert_eq!(lab.attribute(".page", "data-view").as_deref(), Some("simple"));
+    }
+    lab.assert_clean();
+}
+
+#[test]
+fn a_command_is_tapped_together_on_a_touch_screen() {
+    let lab = LabPage::start();
+    lab.resize(390, 844);
+    lab.call_cdp("Emulation.setTouchEmulationEnabled", json!({"enabled": true}));
+    lab.open("?lesson=v1&view=simple");
+    crate::lessons::wait_for_step(&lab, "put");
+    lab.click("nav.tabs button:last-child");
+    for word in ["etcdctl", "put", "name", "Alice"] {
+        let tap = format!(
+            "const word = [...document.querySelectorAll('[data-testid=word]')]
+                 .find((it) => it.textContent === '{word}' && it.checkVisibility());
+             word?.click();
+             return !!word"
+        );
+        lab.wait_until(word, || lab.eval(&tap) == json!(true));
+    }
+    lab.click(&testid_selector("words-run"));
+    lab.wait_until("the pass", || crate::lessons::has_passed(&lab));
+    assert_eq!(lab.attribute("#console-input", "inputmode").as_deref(), Some("none"));
+    lab.click(&testid_selector("words-keyboard"));
+    lab.wait_until("the keyboard", || lab.attribute("#console-input", "inputmode").is_none());
+    lab.assert_clean();
+}

@@ -42,7 +42,7 @@ fn lesson(id: &str) -> Lesson {
 }
 
 /// Waits until the step and its goals are shown.
-fn wait_for_step(lab: &LabPage, step: &str) {
+pub(crate) fn wait_for_step(lab: &LabPage, step: &str) {
     let css = format!("[data-step={}]", json!(step));
     lab.wait_until(&format!("step {step}"), || lab.count(&css) == 1);
     if step != "end" {
@@ -50,7 +50,7 @@ fn wait_for_step(lab: &LabPage, step: &str) {
     }
 }
 
-fn has_passed(lab: &LabPage) -> bool {
+pub(crate) fn has_passed(lab: &LabPage) -> bool {
     lab.attribute("[data-lesson]", "data-passed").as_deref() == Some("true")
 }
 
@@ -470,20 +470,20 @@ fn input_waits_for_the_set_up_and_reset_step_always_works() {
         ]);
     }, 1)";
     lab.call_cdp("Page.addScriptToEvaluateOnNewDocument", json!({"source": early}));
-    lab.goto("?lesson=v1&step=value");
-    wait_for_step(&lab, "value");
-    assert_eq!(lab.await_promise("window.early", vec![])[0]["output"], json!("Bob\n1\n"));
+    lab.goto("?lesson=v1&step=again");
+    wait_for_step(&lab, "again");
+    assert_eq!(lab.await_promise("window.early", vec![])[0]["output"], json!("Alice\n1\n"));
     wait_for_status(&lab, "m3", "stopped");
 
     // A conductor that never answers stalls the set-up. Short timers bring its limit forward.
     lab.eval(
         "window.spawn = etcdlabBoot.spawnConductor;
          etcdlabBoot.spawnConductor = (name) => Object.assign(spawn(name), { postMessage() {} });
-         history.pushState(null, '', '?lesson=v1&step=again');
+         history.pushState(null, '', '?lesson=v1&step=value');
          dispatchEvent(new PopStateEvent('popstate'))",
     );
     lab.wait_until("the progress", || lab.count("[data-testid=setup] progress") == 1);
-    assert!(lab.text("[data-testid=setup]").contains("step 1 of 4"));
+    assert!(lab.text("[data-testid=setup]").contains("step 1 of 5"));
     focus_console(&lab);
     lab.type_keys(TypingData::from("etcdctl get name") + Key::Enter);
     lab.wait_until("the queue", || lab.count("[data-testid=setup-queue] li") == 1);
@@ -498,8 +498,8 @@ fn input_waits_for_the_set_up_and_reset_step_always_works() {
     lab.wait_until("the waiting line", || console_blocks(&lab).len() == 1);
     lab.click("[data-testid=lesson-reset-step]");
     lab.wait_until("a fresh terminal", || console_blocks(&lab).is_empty());
-    assert_eq!(enter_ok(&lab, "etcdctl get name --print-value-only"), "Alice\n");
-    wait_for_step(&lab, "again");
+    assert_eq!(enter_ok(&lab, "etcdctl get name --print-value-only"), "Bob\n");
+    wait_for_step(&lab, "value");
     lab.assert_clean();
 }
 

@@ -72,7 +72,7 @@ fn each_sentence_is_true_of_its_picture() {
         m2's own vote and m3's make a quorum, so m2 is the new leader. The committed colour has survived, and the cluster accepts writes again.
             m1: Stopped, colour: green. m2: Leader, colour: green. m3: Follower, colour: green
             Bet: Yes, if m3 votes for it
-        In this cluster, a network partition has cut off the leader. What happens when you ask it to store a new colour?
+        Here is a new cluster, in which a network partition has cut off the leader. What happens when you ask it to store a new colour?
             m1: Leader, colour: green. m2: Follower, colour: green. m3: Follower, colour: green. You (put colour red)
         m1 cannot reach a quorum, so it never commits your write. m2 and m3 are a quorum, and have elected a new leader.
             m1: Candidate, colour: green, pending: red. m2: Leader, colour: green. m3: Follower, colour: green. Timed out (put colour red)

@@ -6,7 +6,8 @@
 //! frame is fetched per animation frame.
 //!
 //! Each feature has a directory with its state, its logic and its `view`. The logic is functions that
-//! take the session's [`session::controller::Controller`].
+//! take the session's [`session::controller::Controller`], except for the rules of activities, which
+//! are pure: see [`activity::update`].
 //!
 //! Visitors wait for this module, and it is close to its size budget. It therefore avoids float
 //! formatting and non-ASCII case conversion: [`widgets::shapes`] formats coordinates by hand, and

@@ -6,7 +6,7 @@ use frame::{DrillReply, FromLab, StepEvaluation};
 /// The virtual time between goal checks while no command finishes.
 pub(crate) const EVALUATION_INTERVAL_US: u64 = 1_000_000;
 
-pub(crate) enum LessonEvent {
+pub(crate) enum SessionEvent {
     Nothing,
     Ready,
     /// A frame, with its virtual time.
@@ -17,10 +17,10 @@ pub(crate) enum LessonEvent {
     StepReplayed,
     /// The conductor has recorded a new input.
     InputRecorded,
-    /// A command ended.
-    CommandFinished(u64),
+    /// A command ended, with its exit status.
+    CommandFinished(u64, i32),
     /// An action finished.
-    ActionFinished,
+    ActionFinished(u64),
     /// The input is incomplete and needs another line.
     LineUnfinished,
     /// A running command read the line as input.
@@ -29,24 +29,24 @@ pub(crate) enum LessonEvent {
     Evaluation(u64, Result<StepEvaluation, String>),
 }
 
-impl LessonEvent {
-    pub(crate) fn from_message(message: &FromLab) -> LessonEvent {
+impl SessionEvent {
+    pub(crate) fn from_message(message: &FromLab) -> SessionEvent {
         match message {
-            FromLab::Ready => LessonEvent::Ready,
-            FromLab::Frame(frame) => LessonEvent::Frame(frame.time_us),
-            FromLab::Session(Event::Arrived(_)) => LessonEvent::SeekFinished,
+            FromLab::Ready => SessionEvent::Ready,
+            FromLab::Frame(frame) => SessionEvent::Frame(frame.time_us),
+            FromLab::Session(Event::Arrived(_)) => SessionEvent::SeekFinished,
             FromLab::Session(Event::Replayed {
                 what: SessionInput::StepBegins { .. } | SessionInput::StepPassed,
                 ..
-            }) => LessonEvent::StepReplayed,
-            FromLab::Session(Event::Recorded { .. }) => LessonEvent::InputRecorded,
-            FromLab::Done { call, .. } => LessonEvent::CommandFinished(*call),
-            FromLab::Acted { .. } => LessonEvent::ActionFinished,
-            FromLab::Unfinished { .. } => LessonEvent::LineUnfinished,
-            FromLab::Taken { call, .. } => LessonEvent::LineConsumed(*call),
-            FromLab::Drill { call, reply } => LessonEvent::DrillReply(*call, reply.clone()),
-            FromLab::Judged { call, judged } => LessonEvent::Evaluation(*call, judged.clone()),
-            _ => LessonEvent::Nothing,
+            }) => SessionEvent::StepReplayed,
+            FromLab::Session(Event::Recorded { .. }) => SessionEvent::InputRecorded,
+            FromLab::Done { call, code, .. } => SessionEvent::CommandFinished(*call, *code),
+            FromLab::Acted { call, .. } => SessionEvent::ActionFinished(*call),
+            FromLab::Unfinished { .. } => SessionEvent::LineUnfinished,
+            FromLab::Taken { call, .. } => SessionEvent::LineConsumed(*call),
+            FromLab::Drill { call, reply } => SessionEvent::DrillReply(*call, reply.clone()),
+            FromLab::Judged { call, judged } => SessionEvent::Evaluation(*call, judged.clone()),
+            _ => SessionEvent::Nothing,
         }
     }
 }

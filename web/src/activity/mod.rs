@@ -3,9 +3,12 @@
 //! [`sessions`] is the state machine, without a DOM. [`switch`] carries its transitions out on
 //! workers. The URL, the header and the stored session are derived from the shown session's owner.
 //!
+//! [`update`] has the rules inside each activity, and [`effects`] connects them to the browser.
+//!
 //! To add an activity, give it a directory, and add it to [`ActivityKind`] and [`Activities`] here.
 
 pub(crate) mod drill;
+pub(crate) mod effects;
 pub(crate) mod event;
 pub(crate) mod exam;
 pub(crate) mod incident;
@@ -15,11 +18,12 @@ pub(crate) mod sessions;
 pub(crate) mod setup_progress;
 pub(crate) mod story;
 pub(crate) mod switch;
+pub(crate) mod update;
 
 use crate::session::controller::Controller;
 use crate::session::params::Params;
 use crate::state::State;
-use event::LessonEvent;
+
 use sessions::Presence;
 use std::rc::Rc;
 
@@ -49,6 +53,7 @@ pub(crate) struct Activities {
     pub(crate) learning: Rc<lesson::LearningState>,
     pub(crate) drill: Rc<drill::DrillState>,
     pub(crate) story: Option<story::Story>,
+    pub(crate) puzzle: puzzle::update::PuzzleState,
     /// The id of a puzzle that is being fetched.
     pub(crate) loading_puzzle: Option<String>,
 }
@@ -63,8 +68,6 @@ pub(crate) struct Hooks {
     pub(crate) can_suspend: fn(&State) -> bool,
     /// Called after every transition, with what has become of its session.
     pub(crate) on_transition: fn(&Rc<Controller>, Presence),
-    /// Called for every message of the shown session.
-    pub(crate) on_event: fn(&Rc<Controller>, &LessonEvent),
 }
 
 const PLAYGROUND: Hooks = Hooks {
@@ -72,7 +75,6 @@ const PLAYGROUND: Hooks = Hooks {
     add_to_link: |_, _, _| {},
     can_suspend: |_| true,
     on_transition: |_, _| {},
-    on_event: |_, _| {},
 };
 
 impl ActivityKind {
@@ -107,4 +109,4 @@ impl ActivityKind {
 }
 
 #[cfg(test)]
-mod wandering;
+mod tests;

@@ -152,7 +152,13 @@ pub(crate) fn activity_params(controller: &Controller) -> Params {
 fn start_playground(controller: &Rc<Controller>) {
     discard_queued_input(controller);
     let (options, scene) = controller.switcher.playground.borrow().clone();
-    let params = Params { options, scene, is_bare: false, ..(*controller.state().params).clone() };
+    let params = Params {
+        options,
+        scene,
+        is_bare: false,
+        is_front_page: false,
+        ..(*controller.state().params).clone()
+    };
     if let Err(text) = start_activity(controller, Activity::default(), params) {
         controller.dispatch(PageEvent::Notice(text));
     }

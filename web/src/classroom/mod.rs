@@ -4,31 +4,27 @@
 //! kept in the browser's storage and not in the URL. Only the second wasm module calls this code,
 //! except for [`LearningState::allows_help`].
 
+pub(crate) mod update;
 pub(crate) mod view;
 
-use crate::activity::ActivityKind;
-use crate::activity::exam::run::{
-    attempt_place, hand_in_exam, open_exam, shown_exam_task, update_exam,
-};
+use crate::activity::effects::send;
+use crate::activity::exam::run::{attempt_place, hand_in_exam, open_exam, shown_exam_task};
 use crate::activity::exam::store::AssignedPlace;
 use crate::activity::exam::{now_ms, store};
-use crate::activity::lesson::run::{
-    begin_lesson, begin_lesson_at, fetch_lesson_index, leave_lesson, update_learning, update_url,
-};
+use crate::activity::lesson::run::{begin_lesson, begin_lesson_at, fetch_lesson_index};
 use crate::activity::lesson::scenario::with_catalogue;
 use crate::activity::lesson::{LearningState, StepOutcome};
-use crate::activity::puzzle::run::{STEP as PUZZLE_STEP, begin_puzzle};
-use crate::activity::puzzle::shown_puzzle;
-use crate::activity::switch::{current_activity, end_activity, session_owner};
+use crate::activity::puzzle::run::begin_puzzle;
+use crate::activity::puzzle::update::STEP as PUZZLE_STEP;
 use crate::browser::storage::Stores;
 use crate::page::language::{fill, say};
 use crate::page::{Dialog, PageEvent, settings};
 use crate::session::controller::Controller;
-use crate::share::save::warn_about_work_in_tab;
 use crate::widgets::ByIdentity;
 use classroom::{Assignment, DecodeError, Item, ItemResult, Outcome, Score, Submission, Work};
 use practice::{Attempt, Exam, Reference, TaskAttempt};
 use std::rc::Rc;
+use update::AssignmentEvent;
 
 const ACTIVE_KEY: &str = "etcd-lab.assignment";
 /// The id of an incident's only step in a result.
@@ -40,6 +36,16 @@ pub(crate) struct ClassroomState {
     /// The [`Item::name`] of each item that must be done without help.
     unaided: Rc<[String]>,
     pub(crate) presenter_window: Option<ByIdentity<web_sys::Window>>,
+}
+
+impl ClassroomState {
+    /// The name under which hints and bets are stored. Each learner of an assignment has their own.
+    pub(crate) fn attempt_key(&self, name: &str, is_assigned: bool) -> String {
+        match self.active.as_ref().filter(|_| is_assigned) {
+            Some(active) => format!("{name}@{}", active.learner),
+            None => name.into(),
+        }
+    }
 }
 
 /// The assignment that the learner is working on.
@@ -54,41 +60,39 @@ pub(crate) struct ActiveAssignment {
 }
 
 impl ActiveAssignment {
-    fn load(assignment: &Assignment, learner: usize) -> ActiveAssignment {
+    fn load(stores: &Stores, assignment: &Assignment, learner: usize) -> ActiveAssignment {
         let mut active = ActiveAssignment {
             assignment: assignment.clone(),
             learner,
             work: Work::new(assignment.limit_minutes),
             attempt: None,
         };
-        let stores = Stores::of_browser();
         if let Some(work) = stores.read(&active.key()).and_then(|text| Work::parse(&text)) {
             active.work = work;
         }
-        active.attempt = store::read(&stores, &active.exam_key());
+        active.attempt = store::read(stores, &active.exam_key());
         active
     }
 
     /// The work of every learner who has begun the assignment on this computer.
-    fn load_all(assignment: &Assignment) -> Vec<ActiveAssignment> {
-        let all = (0..).map(|learner| ActiveAssignment::load(assignment, learner));
-        all.take_while(|it| Stores::of_browser().read(&it.key()).is_some()).collect()
+    fn load_all(stores: &Stores, assignment: &Assignment) -> Vec<ActiveAssignment> {
+        let all = (0..).map(|learner| ActiveAssignment::load(stores, assignment, learner));
+        all.take_while(|it| stores.read(&it.key()).is_some()).collect()
     }
 
     /// The work of this tab's learner, or else the latest. A result that was handed in is not shown
     /// in another tab or after leaving, because somebody else may be at the computer now.
-    fn load_current(assignment: &Assignment, was_left: bool) -> ActiveAssignment {
-        let stores = Stores::of_browser();
+    fn load_current(stores: &Stores, assignment: &Assignment, was_left: bool) -> ActiveAssignment {
         let key = learner_key(assignment);
         if let Some(learner) = stores.tab.read(&key).and_then(|text| text.parse().ok()) {
-            return ActiveAssignment::load(assignment, learner);
+            return ActiveAssignment::load(stores, assignment, learner);
         }
         // Older versions did not record which tab the learner used.
         let is_other_tab = was_left || stores.shared.read(&key).is_some();
-        let mut all = ActiveAssignment::load_all(assignment);
+        let mut all = ActiveAssignment::load_all(stores, assignment);
         let count = all.len();
         let latest = all.pop().filter(|it| !(is_other_tab && it.has_result()));
-        latest.unwrap_or_else(|| ActiveAssignment::load(assignment, count))
+        latest.unwrap_or_else(|| ActiveAssignment::load(stores, assignment, count))
     }
 
     fn has_result(&self) -> bool {
@@ -97,7 +101,19 @@ impl ActiveAssignment {
 
     /// Whether somebody else has begun the assignment on this computer.
     pub(crate) fn has_other_learners(&self) -> bool {
-        self.learner > 0 || ActiveAssignment::load_all(&self.assignment).len() > 1
+        self.learner > 0
+            || ActiveAssignment::load_all(&Stores::of_browser(), &self.assignment).len() > 1
+    }
+
+    /// The number of the latest other learner with this name.
+    pub(crate) fn find_learner(&self, stores: &Stores, name: &str) -> Option<usize> {
+        let is_theirs = |it: &ActiveAssignment| {
+            it.learner != self.learner && it.work.name.trim().eq_ignore_ascii_case(name.trim())
+        };
+        ActiveAssignment::load_all(stores, &self.assignment)
+            .into_iter()
+            .rfind(is_theirs)
+            .map(|it| it.learner)
     }
 
     fn key(&self) -> String {
@@ -110,8 +126,7 @@ impl ActiveAssignment {
     }
 
     /// Returns whether the work outlives the tab.
-    fn store(&self) -> bool {
-        let stores = Stores::of_browser();
+    fn store(&self, stores: &Stores) -> bool {
         stores.shared.write(&learner_key(&self.assignment), "");
         stores.write(&self.key(), &self.work.to_text())
     }
@@ -198,6 +213,18 @@ impl LearningState {
         self.classroom.active.as_ref()?.item_index(&self.lesson.as_ref()?.id)
     }
 
+    /// The index of a puzzle among the assigned items.
+    pub(crate) fn assigned_puzzle(&self, id: &str) -> Option<usize> {
+        let items = &self.classroom.active.as_ref()?.assignment.items;
+        items.iter().position(|item| matches!(item, Item::Puzzle(puzzle) if puzzle == id))
+    }
+
+    /// Whether the exam that was opened last is the assigned one.
+    pub(crate) fn has_assigned_attempt(&self) -> bool {
+        let both = self.classroom.active.as_ref().zip(self.exam.attempt.as_ref());
+        both.is_some_and(|(active, it)| active.assigns_exam(&it.exam, it.seed))
+    }
+
     /// How a step of the open lesson was done. In an assignment, earlier progress does not show.
     pub(crate) fn step_outcome(&self, step: &str) -> Option<StepOutcome> {
         let Some((active, item)) = self.classroom.active.as_ref().zip(self.assigned_item()) else {
@@ -214,78 +241,17 @@ impl LearningState {
 
 /// Joins the assignment in the URL, or continues the one that was active.
 pub(crate) fn restore_assignment(controller: &Rc<Controller>) {
-    let stored = settings::read(ACTIVE_KEY).and_then(|code| Assignment::from_code(&code).ok());
-    let linked = controller.state().params.assignment.clone();
-    let assignment = match linked.as_deref().map(Assignment::from_code) {
-        Some(Ok(assignment)) => {
-            settings::write(ACTIVE_KEY, &assignment.to_code());
-            controller.dispatch(PageEvent::Open(Dialog::Assignment));
-            Some(assignment)
-        }
-        Some(Err(problem)) => {
-            controller.dispatch(PageEvent::Notice(link_error(problem)));
-            None
-        }
-        None => None,
-    };
-    if let Some(assignment) = assignment.as_ref().or(stored.as_ref()) {
-        let was_left = stored.as_ref() != Some(assignment);
-        set_active_assignment(
-            controller,
-            Some(ActiveAssignment::load_current(assignment, was_left)),
-        );
+    let code = controller.state().params.assignment.clone();
+    let linked = code.as_deref().map(Assignment::from_code).transpose().unwrap_or_else(|problem| {
+        controller.dispatch(PageEvent::Notice(link_error(problem)));
+        None
+    });
+    send(controller, AssignmentEvent::Restore(linked));
+    if active_assignment(controller).is_some() {
         settings::request_persistence();
         fetch_lesson_index(controller);
         with_catalogue(controller, drop);
     }
-}
-
-/// Ends the assignment's rules. The work stays stored, and its link continues it.
-pub(crate) fn leave_assignment(controller: &Rc<Controller>) {
-    controller.dispatch(PageEvent::Open(Dialog::None));
-    leave_assigned_item(controller);
-    if let Some(active) = active_assignment(controller) {
-        Stores::of_browser().tab.remove(&learner_key(&active.assignment));
-    }
-    settings::write(ACTIVE_KEY, "");
-    set_active_assignment(controller, None);
-    update_url(controller);
-}
-
-fn leave_assigned_item(controller: &Rc<Controller>) {
-    // The next learner must not find this one's moves.
-    if let Some(puzzle) = session_owner(controller, ActivityKind::Puzzle) {
-        let shown = current_activity(controller);
-        let next = if shown == puzzle { ActivityKind::Playground } else { shown.kind };
-        end_activity(controller, ActivityKind::Puzzle, next);
-    }
-    if controller.state().activities.learning.assigned_item().is_some() {
-        leave_lesson(controller);
-    }
-    if has_assigned_attempt(controller) {
-        update_exam(controller, |exam| exam.attempt = None);
-    }
-}
-
-/// Begins the assignment afresh for somebody else. The current work stays stored.
-pub(crate) fn start_as_new_learner(controller: &Rc<Controller>) {
-    let Some(active) = active_assignment(controller) else { return };
-    let learner = ActiveAssignment::load_all(&active.assignment).len();
-    leave_assigned_item(controller);
-    set_active_assignment(controller, Some(ActiveAssignment::load(&active.assignment, learner)));
-}
-
-/// Continues the latest work with this name. Returns false if there is none.
-pub(crate) fn continue_as_learner(controller: &Rc<Controller>, name: &str) -> bool {
-    let Some(active) = active_assignment(controller) else { return false };
-    let is_theirs = |it: &ActiveAssignment| {
-        it.learner != active.learner && it.work.name.trim().eq_ignore_ascii_case(name.trim())
-    };
-    let found = ActiveAssignment::load_all(&active.assignment).into_iter().rfind(is_theirs);
-    let Some(found) = found else { return false };
-    leave_assigned_item(controller);
-    set_active_assignment(controller, Some(found));
-    true
 }
 
 /// Opens an item. A lesson opens at its first step that the assignment has no outcome for.
@@ -314,61 +280,6 @@ pub(crate) fn open_assigned_item(controller: &Rc<Controller>, at: usize) {
     }
 }
 
-/// Starts the clock once the first assigned step is ready. An exam has its own Start button.
-pub(crate) fn start_assignment_clock(controller: &Rc<Controller>) {
-    record_work(controller, |work, _, _| _ = work.start(now_ms()));
-}
-
-/// Records that the learner asks for a hint or the solution. Returns false if that is not allowed.
-pub(crate) fn request_help(controller: &Rc<Controller>) -> bool {
-    let learning = Rc::clone(&controller.state().activities.learning);
-    let is_allowed = match shown_puzzle(controller) {
-        Some(id) => learning.allows_puzzle_help(&id),
-        None => learning.allows_help(),
-    };
-    if is_allowed {
-        record_work(controller, |work, item, step| work.record_help(item, step, now_ms()));
-    }
-    is_allowed
-}
-
-pub(crate) fn record_assigned_step(controller: &Rc<Controller>, done: StepOutcome) {
-    let outcome = match done {
-        StepOutcome::Skipped => Outcome::Skipped,
-        StepOutcome::Helped => Outcome::Helped,
-        StepOutcome::Unaided => Outcome::Alone,
-    };
-    record_work(controller, |work, item, step| work.record_step(item, step, outcome, now_ms()));
-}
-
-pub(crate) fn record_assigned_answers(controller: &Rc<Controller>) {
-    let learning = Rc::clone(&controller.state().activities.learning);
-    let questions = learning.lesson.iter().flat_map(|lesson| &lesson.quiz);
-    let answers = questions.zip(&learning.answers);
-    let answers: Vec<_> =
-        answers.map(|(it, answer)| Some((*answer)? == it.correct_option)).collect();
-    record_work(controller, |work, item, _| work.record_answers(item, &answers, now_ms()));
-}
-
-/// Calls `change` with the open item and step, if they are assigned and not an exam's.
-fn record_work(controller: &Rc<Controller>, change: impl FnOnce(&mut Work, usize, &str)) {
-    let learning = Rc::clone(&controller.state().activities.learning);
-    let at = match shown_puzzle(controller).map(Item::Puzzle) {
-        Some(puzzle) => active_assignment(controller)
-            .and_then(|active| active.assignment.items.iter().position(|it| *it == puzzle)),
-        None => learning.assigned_item(),
-    };
-    let Some(at) = at else { return };
-    update_assignment(controller, |active| match active.assignment.items[at] {
-        Item::Lesson(_) => {
-            change(&mut active.work, at, learning.current_step().map_or("end", |it| &it.id))
-        }
-        Item::Incident(_) => change(&mut active.work, at, INCIDENT_STEP),
-        Item::Puzzle(_) => change(&mut active.work, at, PUZZLE_STEP),
-        Item::Exam(_) => {}
-    });
-}
-
 /// Where the attempt is stored, if this exam and seed are assigned.
 pub(crate) fn assigned_attempt_place(
     controller: &Controller,
@@ -382,20 +293,15 @@ pub(crate) fn assigned_attempt_place(
 /// Copies the clock of an attempt to the assignment, if it is the assigned one.
 pub(crate) fn record_assigned_attempt(controller: &Rc<Controller>, attempt: &Attempt) {
     if attempt.started_ms.is_some() && has_assigned_attempt(controller) {
-        update_assignment(controller, |ActiveAssignment { work, .. }| {
-            work.limit_s = Some(attempt.limit_s);
-            work.started_ms = attempt.started_ms;
-            work.ended_ms = work.ended_ms.or(attempt.ended_ms);
-        });
+        send(
+            controller,
+            AssignmentEvent::ExamClock(attempt.limit_s, attempt.started_ms, attempt.ended_ms),
+        );
     }
 }
 
-/// Whether the exam that was opened last is the assigned one.
 pub(crate) fn has_assigned_attempt(controller: &Controller) -> bool {
-    let attempt = controller.state().activities.learning.exam.attempt.clone();
-    active_assignment(controller)
-        .zip(attempt)
-        .is_some_and(|(active, it)| active.assigns_exam(&it.exam, it.seed))
+    controller.state().activities.learning.has_assigned_attempt()
 }
 
 /// Stops the clock and shows the result to hand in.
@@ -411,8 +317,7 @@ pub(crate) fn hand_in_assignment(controller: &Rc<Controller>) {
         let end = &mut |attempt: &mut Attempt| _ = attempt.ended_ms.get_or_insert(now_ms());
         attempt_place(controller, exam, seed).update(end);
     }
-    update_assignment(controller, |active| active.work.hand_in(now_ms()));
-    controller.dispatch(PageEvent::Open(Dialog::Assignment));
+    send(controller, AssignmentEvent::HandIn);
 }
 
 /// The id and seed of the assigned exam, if it has ended with a task that is not graded yet.
@@ -425,35 +330,8 @@ pub(crate) fn ungraded_assigned_exam(controller: &Controller) -> Option<(String,
         .map(|_| (exam.id.clone(), active.assignment.seed))
 }
 
-pub(crate) fn update_assignment(
-    controller: &Rc<Controller>,
-    change: impl FnOnce(&mut ActiveAssignment),
-) {
-    let Some(active) = active_assignment(controller) else { return };
-    // Another tab may have changed the work.
-    let mut active = ActiveAssignment::load(&active.assignment, active.learner);
-    change(&mut active);
-    if !active.store() {
-        warn_about_work_in_tab(controller);
-    }
-    set_active_assignment(controller, Some(active));
-}
-
 pub(crate) fn active_assignment(controller: &Controller) -> Option<ByIdentity<ActiveAssignment>> {
     controller.state().activities.learning.classroom.active.clone()
-}
-
-fn set_active_assignment(controller: &Rc<Controller>, active: Option<ActiveAssignment>) {
-    if let Some(active) = &active {
-        let key = learner_key(&active.assignment);
-        Stores::of_browser().tab.write(&key, &active.learner.to_string());
-    }
-    let unaided = active.iter().filter(|it| !it.assignment.allows_hints);
-    let unaided = unaided.flat_map(|it| &it.assignment.items).map(Item::name).collect();
-    let active = active.map(|active| ByIdentity(Rc::new(active)));
-    update_learning(controller, |learning| {
-        (learning.classroom.active, learning.classroom.unaided) = (active, unaided)
-    });
 }
 
 /// In `sessionStorage`, the number of the tab's learner. In `localStorage`, a sign that tabs have it.

@@ -4,11 +4,15 @@
 //! something else.
 
 pub(crate) mod course;
+pub(crate) mod next;
+pub(crate) mod review;
 pub(crate) mod view;
 pub(crate) mod welcome;
 
-use crate::activity::lesson::play::restore_key_filter;
-use crate::activity::lesson::run::fetch_lesson_index;
+use crate::activity::lesson::run::{
+    choose_lesson, fetch_lesson_index, restore_key_filter, with_lesson_index,
+};
+use crate::activity::lesson::{IndexState, LearningState};
 use crate::browser::fetch::fetch;
 use crate::keys::KeysEvent;
 use crate::page::PageEvent;
@@ -16,11 +20,14 @@ use crate::session::controller::Controller;
 use crate::state::Event;
 use draw::library::{Category, Contents};
 use js_sys::Uint8Array;
+use next::Course;
 use std::rc::Rc;
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Library {
     pub(crate) open: bool,
+    /// The learner's home is shown above the lists.
+    pub(crate) shows_home: bool,
     pub(crate) category: Category,
     /// The audience whose lessons are listed; `None` for all.
     pub(crate) audience: Option<&'static str>,
@@ -36,6 +43,14 @@ impl Library {
 
     pub(crate) fn contents(&self) -> Option<&Contents> {
         self.contents.as_ref()?.as_deref().ok()
+    }
+
+    /// `None` while the index or the contents are loading. Without contents, it has no paths.
+    pub(crate) fn course<'c>(&'c self, learning: &'c LearningState) -> Option<Course<'c>> {
+        static NO_CONTENTS: Contents = Contents::EMPTY;
+        let IndexState::Loaded(index) = &learning.index else { return None };
+        let contents = self.contents.as_ref()?.as_deref().unwrap_or(&NO_CONTENTS);
+        Some(Course { index, contents, progress: &learning.progress })
     }
 
     /// Whether it is open on the lessons for this audience.
@@ -54,11 +69,33 @@ pub(crate) fn open_library(
     }
     update_library(controller, |library| {
         (library.open, library.category, library.audience) = (true, category, audience);
+        library.shows_home = false;
         library.query.clear();
     });
     controller.dispatch(Event::Keys(KeysEvent::LessonPrefix(None)));
     controller.dispatch(PageEvent::Present(false));
     fetch_lesson_index(controller);
+}
+
+/// Opens all lessons. In the simple view, the learner's home comes first.
+pub(crate) fn open_lessons(controller: &Rc<Controller>) {
+    open_library(controller, Category::Lessons, None);
+    let is_simple = controller.state().page.is_simple;
+    update_library(controller, |library| library.shows_home = is_simple);
+}
+
+/// Opens the learner's next lesson, or all lessons if none is left.
+pub(crate) fn continue_learning(controller: &Rc<Controller>) {
+    with_library(controller, |controller| {
+        let state = controller.state().clone();
+        let learning = &state.activities.learning;
+        let course = state.page.library.course(learning);
+        let Some((course, card)) = course.and_then(|it| Some((it, it.next()?))) else {
+            return open_lessons(controller);
+        };
+        let path = course.path().filter(|path| path.lessons.contains(&card.id));
+        choose_lesson(controller, card.id.clone(), path.map(|path| path.id.clone()));
+    });
 }
 
 pub(crate) fn close_library(controller: &Rc<Controller>) {
@@ -71,20 +108,23 @@ pub(crate) fn toggle_lesson_list(controller: &Rc<Controller>) {
     if controller.state().page.library.shows_lessons_for(None) {
         close_library(controller);
     } else {
-        open_library(controller, Category::Lessons, None);
+        open_lessons(controller);
     }
 }
 
-/// Downloads the contents, unless they are there. Only components call this, which keeps the
-/// decoder out of the first download.
-pub(crate) fn fetch_library(controller: &Rc<Controller>) {
+/// Downloads the index and the contents, unless they are there, and calls `then` even if that fails.
+/// Only the second module calls this, which keeps the decoder out of the first download.
+pub(crate) fn with_library(controller: &Rc<Controller>, then: fn(&Rc<Controller>)) {
+    let handle = Rc::clone(controller);
+    let with_index = move |_| then(&handle);
     if controller.state().page.library.contents().is_some() {
-        return;
+        return with_lesson_index(controller, with_index);
     }
     let controller = Rc::clone(controller);
     fetch("fetchLibrary", None, move |bytes| {
         let contents = bytes.and_then(|bytes| frame::decode(&Uint8Array::new(&bytes).to_vec()));
         update_library(&controller, |library| library.contents = Some(contents.map(Rc::new)));
+        with_lesson_index(&controller, with_index.clone());
     });
 }
 

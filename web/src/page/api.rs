@@ -1,7 +1,8 @@
 //! `window.etcdlab`: the page API, as `docs/page-api.md` documents it.
 
 use super::benchmark::Load;
-use crate::activity::lesson::hold::release_hold;
+use crate::activity::effects::notify;
+use crate::activity::lesson::update::LessonEvent;
 use crate::browser::promise::{Deferred, rejected_promise};
 use crate::page::language::current_language;
 use crate::session::controller::Controller;
@@ -178,12 +179,12 @@ fn exec(controller: &Rc<Controller>, line: &JsValue, options: &JsValue) -> Promi
     // A machine's first console is named after the machine, without a number.
     let console = number_option(options, "console").filter(|console| *console > 0);
     let host = console.map_or(host.clone(), |console| format!("{host}:{console}"));
-    release_hold(controller);
+    notify(controller, LessonEvent::ReleaseHold);
     submit_input(controller, Input::Line { host, line }).promise
 }
 
 fn perform_action(controller: &Rc<Controller>, action: &JsValue) -> Result<Deferred, String> {
-    release_hold(controller);
+    notify(controller, LessonEvent::ReleaseHold);
     match get_string(action, "kind").as_deref() {
         Some("seek") => seek(controller, action),
         Some("load") => {

@@ -5,7 +5,9 @@
 use super::layout::Pane;
 use super::{Dialog, PageEvent};
 use crate::activity::drill::run::open_drill_panel;
-use crate::activity::lesson::run::{go_to_next_step, sync_lesson_with_url};
+use crate::activity::effects::notify;
+use crate::activity::lesson::run::sync_lesson_with_url;
+use crate::activity::lesson::update::LessonEvent;
 use crate::diagram::replay::repeat_replay;
 use crate::keys::run::toggle_keys_tab;
 use crate::library::toggle_lesson_list;
@@ -200,7 +202,12 @@ fn handle_diagram_key(controller: &Rc<Controller>, key: &str) -> bool {
         "e" => open_cheat_sheet(controller),
         "d" => open_drill_panel(controller),
         "l" => toggle_lesson_list(controller),
-        "n" => go_to_next_step(controller),
+        "n" => {
+            let is_replaying = controller.state().diagram.replays.stage().is_some();
+            let is_reading = controller.state().activities.learning.reading.is_some();
+            let has_more = is_replaying || is_reading;
+            notify(controller, if has_more { LessonEvent::Continue } else { LessonEvent::NextStep })
+        }
         "s" | "k" | "p" | "i" => return act_on_selected(controller, key),
         _ => return forward_to_console(controller, key),
     }

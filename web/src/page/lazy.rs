@@ -19,6 +19,8 @@ use crate::activity::lesson::view::handout::Handout;
 use crate::activity::lesson::view::step_bar::StepBar;
 use crate::activity::lesson::view::{LessonPane, Props as LessonProps};
 use crate::activity::setup_progress::render_terminal_notice;
+use crate::activity::update::ActivityEvent;
+use crate::browser::promise::Deferred;
 use crate::diagram::view::attached::Blackholes;
 use crate::diagram::view::events::Events;
 use crate::diagram::view::machines::Machines;
@@ -33,7 +35,7 @@ use crate::presenting::bar::render_present_bar;
 use crate::registry::view::RegistryPanel;
 use crate::sequence::view::{Props as SequenceProps, SequenceTab};
 use crate::session::controller::Controller;
-use crate::share::LazyFunctions;
+use crate::share::Source;
 use crate::share::save::save_session;
 use crate::share::view::Share;
 use crate::snapshot::view::SnapshotExplorer;
@@ -96,6 +98,9 @@ pub(crate) enum LazyComponent {
     Snapshot,
     Title,
     Upload,
+    /// The line on the welcome strip that names the next lesson.
+    NextLesson,
+    Words,
 }
 
 /// Props are built from the state here, to keep that code out of the first module.
@@ -208,6 +213,10 @@ fn render_component(part: LazyComponent, controller: &ControllerHandle, state: &
         LazyComponent::Title => {
             html! { <DocumentTitle puzzle={crate::activity::puzzle::shown_puzzle(&controller)} {controller} learning={state.activities.learning.clone()} drill={state.activities.drill.clone()} params={state.params.clone()} in_library={state.page.library.open} /> }
         }
+        LazyComponent::NextLesson => {
+            html! { <crate::library::view::NextLesson {controller} library={state.page.library.clone()} learning={state.activities.learning.clone()} /> }
+        }
+        LazyComponent::Words => crate::terminal::view::words::render_words(controller, state),
         LazyComponent::Upload => html! { <Upload {controller} /> },
         LazyComponent::Registry => {
             let view = state.view();
@@ -222,6 +231,61 @@ fn render_component(part: LazyComponent, controller: &ControllerHandle, state: &
             html! { <SceneIntro {controller} scene={state.params.scene.clone()} hidden={state.activities.drill.open || state.activities.learning.open} /> }
         }
     }
+}
+
+/// The functions in the second module that the first one calls.
+#[derive(Clone, Copy)]
+pub(crate) struct LazyFunctions {
+    pub(crate) open: fn(&Rc<Controller>, Source, Option<web_sys::Worker>) -> Deferred,
+    pub(crate) encode_link: fn(&session_format::Session) -> String,
+    pub(crate) handle_event: fn(&Rc<Controller>, ActivityEvent),
+    pub(crate) fetch_awaited_lesson: fn(&Rc<Controller>, Option<String>),
+    pub(crate) fetch_translation: fn(&Rc<Controller>, &str),
+    pub(crate) on_lesson_shown: fn(&Rc<Controller>, bool),
+    pub(crate) continue_learning: fn(&Rc<Controller>),
+    pub(crate) show_story_moment: fn(&Rc<Controller>),
+    pub(crate) start_puzzle: fn(&Rc<Controller>),
+    pub(crate) set_manual_mode: fn(&Rc<Controller>, bool),
+    /// Restores what was active at the last page load.
+    restore: fn(&Rc<Controller>),
+    pub(crate) draw_attached: fn(&frame::Frame, &draw::View) -> draw::Drawing,
+}
+
+impl LazyFunctions {
+    /// Only the second module may call this, or the functions move into the first.
+    fn new() -> LazyFunctions {
+        use crate::activity::{effects, exam, lesson, puzzle, story};
+        LazyFunctions {
+            open: crate::share::open::open,
+            encode_link: session_format::link::encode,
+            handle_event: effects::handle_event,
+            fetch_awaited_lesson: lesson::run::fetch_awaited_lesson,
+            fetch_translation: lesson::run::fetch_translation,
+            on_lesson_shown: lesson::run::on_lesson_shown,
+            continue_learning: crate::library::continue_learning,
+            show_story_moment: story::run::show_story_moment,
+            start_puzzle: puzzle::run::start_puzzle,
+            set_manual_mode: crate::board::run::set_manual_mode,
+            restore: |controller| {
+                crate::classroom::restore_assignment(controller);
+                exam::run::find_running_exam(controller);
+                crate::presenting::restore_presentation(controller);
+            },
+            draw_attached: draw::external_clients::draw,
+        }
+    }
+}
+
+/// Calls `then` once the second module has loaded.
+pub(crate) fn with_second_module(
+    controller: &Rc<Controller>,
+    then: impl FnOnce(&Rc<Controller>, LazyFunctions) + 'static,
+) {
+    if let Some(code) = controller.lazy_functions.get() {
+        return then(controller, code);
+    }
+    let controller = Rc::clone(controller);
+    spawn_local(async move { then(&controller, load_second_module(&controller).await) });
 }
 
 /// The second module could not be loaded.
@@ -318,7 +382,7 @@ pub(crate) async fn load_second_module(controller: &Rc<Controller>) -> LazyFunct
         if split_point::fetch().await.is_ok()
             && let Ok(code) = split_point::functions().await
         {
-            controller.sharing.lazy_functions.set(Some(code));
+            controller.lazy_functions.set(Some(code));
             if !controller.state().params.is_attached && !controller.state().page.has_second_module
             {
                 (code.restore)(controller);

@@ -43,6 +43,8 @@ pub(crate) struct PageState {
     pub(crate) is_simple: bool,
     /// The user has switched it off, so no lesson switches it on again.
     pub(crate) has_left_simple: bool,
+    /// The user has been told that the storage is full or blocked.
+    pub(crate) has_storage_warning: bool,
     pub(crate) dialog: Dialog,
     /// Dismissible warnings for the banner.
     pub(crate) notices: Rc<Vec<String>>,
@@ -89,6 +91,8 @@ pub(crate) enum PageEvent {
     Open(Dialog),
     Dismiss(usize),
     Notice(String),
+    /// A notice about full or blocked storage. Only the first is shown.
+    StorageFull(String),
     ReducedMotion(bool),
     Idle(bool),
     /// The second wasm module has loaded.
@@ -106,6 +110,7 @@ impl PageState {
         PageState {
             notices: Rc::new(params.warnings.clone()),
             is_simple: params.is_simple,
+            has_left_simple: params.is_full,
             size: (740.0, 400.0),
             ..PageState::default()
         }
@@ -114,6 +119,12 @@ impl PageState {
     pub(crate) fn reduce(&mut self, event: PageEvent) {
         match event {
             PageEvent::SettingsLoaded(settings, history) => {
+                // The URL's view wins over the remembered one.
+                if let Some(is_simple) =
+                    settings.is_simple.filter(|_| !self.is_simple && !self.has_left_simple)
+                {
+                    self.reduce(PageEvent::Simple(is_simple));
+                }
                 self.settings = settings;
                 self.history = Rc::new(history);
             }
@@ -132,6 +143,11 @@ impl PageState {
             }
             PageEvent::Dismiss(_) => {}
             PageEvent::Notice(text) => Rc::make_mut(&mut self.notices).push(text),
+            PageEvent::StorageFull(text) => {
+                if !std::mem::replace(&mut self.has_storage_warning, true) {
+                    self.reduce(PageEvent::Notice(text));
+                }
+            }
             PageEvent::ReducedMotion(on) => self.reduced_motion = on,
             PageEvent::Idle(on) => self.is_idle = on,
             PageEvent::SecondModuleLoaded => self.has_second_module = true,

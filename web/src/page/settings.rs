@@ -1,5 +1,5 @@
-//! Settings saved between visits: two switches, the etcd release, the pane sizes and the command
-//! history.
+//! Settings saved between visits: two switches, the etcd release, the view, the pane sizes and the
+//! command history.
 //!
 //! If storage is missing, full or blocked, they apply to this visit only.
 
@@ -25,12 +25,20 @@ pub(crate) struct Settings {
     pub(crate) shows_tips: bool,
     /// The chosen etcd release, one of [`PROFILES`]. `None` until the user chooses.
     pub(crate) profile: Option<&'static str>,
+    /// Whether the simple view is on. `None` until the user has been in it.
+    pub(crate) is_simple: Option<bool>,
     pub(crate) panes: PaneSizes,
 }
 
 impl Default for Settings {
     fn default() -> Self {
-        Settings { completion: true, shows_tips: true, profile: None, panes: PaneSizes::default() }
+        Settings {
+            completion: true,
+            shows_tips: true,
+            profile: None,
+            is_simple: None,
+            panes: PaneSizes::default(),
+        }
     }
 }
 
@@ -69,6 +77,7 @@ impl Settings {
             match word {
                 "completion=0" => settings.completion = false,
                 "teacher=0" => settings.shows_tips = false,
+                "view=simple" | "view=full" => settings.is_simple = Some(word == "view=simple"),
                 _ if word.starts_with("panes=") => {
                     if let Some([lesson, main_pane, tabs]) =
                         parse_percentages(&word["panes=".len()..])
@@ -99,6 +108,9 @@ impl Settings {
         );
         if let Some(profile) = self.profile {
             text += &format!(" profile={profile}");
+        }
+        if let Some(is_simple) = self.is_simple {
+            text += if is_simple { " view=simple" } else { " view=full" };
         }
         if self.panes != PaneSizes::default() {
             let PaneSizes { lesson, main_pane, tabs, strip, tall_strip } = self.panes;
@@ -167,6 +179,15 @@ pub(crate) fn write(name: &str, text: &str) {
     write_making_room(&*Stores::of_browser().shared, name, text);
 }
 
+/// Saves the view for later visits, once the user has entered or left the simple one.
+pub(crate) fn remember_view(controller: &Rc<Controller>) {
+    let page = controller.state().page.clone();
+    let is_simple = (page.is_simple || page.has_left_simple).then_some(page.is_simple);
+    if is_simple.is_some() && is_simple != page.settings.is_simple {
+        change_settings(controller, Settings { is_simple, ..page.settings });
+    }
+}
+
 /// Changes the settings and saves them for later visits.
 pub(crate) fn change_settings(controller: &Rc<Controller>, settings: Settings) {
     settings.save();
@@ -190,7 +211,9 @@ mod tests {
                         tall_strip: 80,
                     };
                     for panes in [PaneSizes::default(), moved] {
-                        let settings = Settings { completion, shows_tips, profile, panes };
+                        let is_simple = profile.map(|_| completion);
+                        let settings =
+                            Settings { completion, shows_tips, profile, is_simple, panes };
                         assert_eq!(Settings::parse(&settings.to_text()), settings);
                     }
                 }

@@ -7,8 +7,9 @@
 pub(crate) mod bar;
 pub(crate) mod window;
 
+use crate::activity::effects::notify;
 use crate::activity::lesson::Phase;
-use crate::activity::lesson::run::{go_to_next_step, mark_step_replayed, play_step_solution};
+use crate::activity::lesson::update::LessonEvent;
 use crate::browser::storage::Stores;
 use crate::diagram::replay::repeat_replay;
 use crate::page::{PageEvent, keyboard};
@@ -88,12 +89,12 @@ pub(crate) fn next_presenter_action(controller: &Controller) -> NextAction {
 pub(crate) fn advance_presentation(controller: &Rc<Controller>) {
     let next = next_presenter_action(controller);
     match next {
-        NextAction::PlaySolution => play_step_solution(controller),
+        NextAction::PlaySolution => notify(controller, LessonEvent::PlaySolution),
         NextAction::Replay => {
-            mark_step_replayed(controller);
+            notify(controller, LessonEvent::Replay);
             repeat_replay(controller);
         }
-        NextAction::Step => go_to_next_step(controller),
+        NextAction::Step => notify(controller, LessonEvent::NextStep),
         NextAction::Message => {
             drop(controller.submit_action(Action::Step { what: StepTarget::Message }))
         }

@@ -14,10 +14,10 @@ use super::params::Params;
 use super::settlement::Settlement;
 use super::throttle::RenderThrottle;
 use super::{conductor, params};
-use crate::activity::ActivityKind;
-use crate::activity::event::LessonEvent;
-use crate::activity::lesson::hold::{end_hold_for, run_line_during_hold};
-use crate::activity::lesson::run::record_step_attempt;
+use crate::activity::effects::notify;
+use crate::activity::event::SessionEvent;
+use crate::activity::lesson::run::fetch_lesson_index;
+use crate::activity::lesson::update::LessonEvent;
 use crate::activity::switch::{
     Switcher, activity_params, fail_suspended, handle_suspended_message,
 };
@@ -56,7 +56,9 @@ pub(crate) struct Controller {
     session: RefCell<Option<Session>>,
     pub(crate) switcher: Switcher,
     last_session: Cell<u64>,
-    last_call: Cell<u64>,
+    /// The most recently allocated call id.
+    pub(crate) last_call: Cell<u64>,
+    pub(crate) lazy_functions: Cell<Option<crate::page::lazy::LazyFunctions>>,
     /// Pending calls.
     pending_calls: RefCell<Vec<PendingCall>>,
     /// Input that waits for the end of a set-up.
@@ -106,6 +108,7 @@ impl Controller {
             switcher: Switcher::default(),
             last_session: Cell::new(0),
             last_call: Cell::new(0),
+            lazy_functions: Cell::new(None),
             pending_calls: RefCell::default(),
             queue: InputQueue::default(),
             seeker: Default::default(),
@@ -220,6 +223,12 @@ impl Controller {
         self.apply_event(event.into());
     }
 
+    /// Lets the activities' rules change the state.
+    pub(crate) fn change_state<R>(self: &Rc<Self>, change: impl FnOnce(&mut State) -> R) -> R {
+        self.schedule_redraw();
+        change(&mut self.state.borrow_mut())
+    }
+
     fn apply_event(self: &Rc<Self>, event: Event) {
         // Do not save a history that was just loaded: another tab may have written since.
         let is_stored = matches!(event, Event::Page(PageEvent::SettingsLoaded(..)));
@@ -279,13 +288,13 @@ impl Controller {
     pub(crate) fn exec(self: &Rc<Self>, host: &str, line: String) -> Deferred {
         let deferred = submit_input(self, Input::Line { host: host.into(), line: line.clone() });
         submit_input(self, Input::ResumeAfterSeek);
-        run_line_during_hold(self, &line);
+        notify(self, LessonEvent::LineEntered(line));
         deferred
     }
 
     /// Performs a click's action and echoes its command in the console.
     pub(crate) fn submit_action(self: &Rc<Self>, action: Action) -> Deferred {
-        end_hold_for(self, &action);
+        notify(self, LessonEvent::ActionChosen(action.clone()));
         let resumes = !action.is_about_time();
         let deferred = submit_input(self, Input::Action(action));
         if resumes {
@@ -316,7 +325,7 @@ impl Controller {
         self.dispatch(Event::Replay(ReplayEvent::UserActed));
         let (call, deferred) = self.register_call();
         self.dispatch(TerminalEvent::LineSent { call, host: host.into(), line: line.clone() });
-        record_step_attempt(self, &line);
+        notify(self, LessonEvent::Attempt(line.clone()));
         self.send(&ToLab::Exec { call, host: host.into(), line });
         deferred
     }
@@ -330,7 +339,7 @@ impl Controller {
         }));
         let (call, deferred) = self.register_call();
         self.dispatch(TerminalEvent::ActionSent { call, line: action.as_command() });
-        record_step_attempt(self, &action.as_command());
+        notify(self, LessonEvent::Attempt(action.as_command()));
         self.send_action(call, action);
         deferred
     }
@@ -429,11 +438,6 @@ impl Controller {
         call
     }
 
-    /// The most recently allocated call id.
-    pub(crate) fn last_call_id(&self) -> u64 {
-        self.last_call.get()
-    }
-
     /// Allocates a call whose answer settles a promise.
     pub(crate) fn register_call(&self) -> (u64, Deferred) {
         let call = self.next_call_id();
@@ -489,9 +493,9 @@ impl Controller {
             _ => Vec::new(),
         };
         let fatal = matches!(message, FromLab::Fatal(_));
-        let event = LessonEvent::from_message(&message);
+        let event = SessionEvent::from_message(&message);
         let log_change = LogChange::from_message(&message);
-        let is_ready = matches!(event, LessonEvent::Ready);
+        let is_ready = matches!(event, SessionEvent::Ready);
         let profile = match &message {
             FromLab::Profile { profile } => Some(profile.clone()),
             _ => None,
@@ -524,10 +528,10 @@ impl Controller {
         }
         if is_ready {
             show_scene_highlights(self);
+            // The welcome strip needs it, but it must not delay the first election.
+            fetch_lesson_index(self);
         }
-        for kind in ActivityKind::ALL {
-            (kind.hooks().on_event)(self, &event);
-        }
+        notify(self, event);
         refresh_overview(self);
         poll_setup(self);
         if let Some(profile) = profile {

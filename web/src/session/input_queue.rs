@@ -5,9 +5,10 @@
 
 use super::controller::Controller;
 use crate::activity::drill;
-use crate::activity::drill::run::fail_drill;
+use crate::activity::drill::update::DrillEvent;
+use crate::activity::effects::send;
 use crate::activity::lesson::Phase;
-use crate::activity::lesson::play::fail_lesson;
+use crate::activity::lesson::update::LessonEvent;
 use crate::browser::promise::Deferred;
 use crate::page::language::fill;
 use crate::state::State;
@@ -243,8 +244,8 @@ fn abandon_setup(controller: &Rc<Controller>) {
     let text =
         fill("Set-up stopped because it made no progress for {0} seconds.", &[&STALLED_MAX_S]);
     if controller.state().activities.drill.phase == drill::Phase::Preparing {
-        fail_drill(controller, text);
+        send(controller, DrillEvent::Fail(text));
     } else {
-        fail_lesson(controller, text);
+        send(controller, LessonEvent::Fail(text));
     }
 }

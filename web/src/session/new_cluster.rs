@@ -8,8 +8,7 @@ use super::input_queue::discard_queued_input;
 use super::params;
 use super::params::Params;
 use crate::activity::Activity;
-use crate::activity::lesson::play::open_highlighted_tab;
-use crate::activity::lesson::run::{update_url, with_lesson_index};
+use crate::activity::lesson::run::{open_highlighted_tab, update_url, with_lesson_index};
 use crate::activity::switch::{activity_params, current_activity, start_activity};
 use crate::page::language::fill;
 use crate::page::settings::change_settings;
@@ -77,7 +76,7 @@ pub(crate) fn avoid_first_split_vote(controller: &Rc<Controller>, action: &Actio
     let is_first_fault = {
         let state = controller.state();
         let is_fault = |input: &RecordedInput| matches!(input.what, SessionInput::Act(_));
-        state.params.is_bare && !state.branches.log().inputs.iter().any(is_fault)
+        state.params.is_front_page && !state.branches.log().inputs.iter().any(is_fault)
     };
     let is_kill = matches!(action, Action::Member { kind: ProcessAction::Kill, .. });
     if is_first_fault && is_kill && current_activity(controller) == Activity::default() {
@@ -145,7 +144,11 @@ pub(crate) fn confirm_and_replace_cluster(controller: &Rc<Controller>, params: P
 fn replace_cluster(controller: &Rc<Controller>, params: Params) {
     controller.dispatch(PageEvent::Open(Dialog::None));
     discard_queued_input(controller);
-    match start_activity(controller, Activity::default(), Params { is_bare: false, ..params }) {
+    match start_activity(
+        controller,
+        Activity::default(),
+        Params { is_bare: false, is_front_page: false, ..params },
+    ) {
         Ok(_) => update_url(controller),
         Err(text) => controller.dispatch(PageEvent::Notice(text)),
     }

@@ -32,6 +32,8 @@ pub(crate) struct Params {
     pub(crate) puzzle: Option<String>,
     /// The simple view, which shows fewer controls.
     pub(crate) is_simple: bool,
+    /// The URL asks for the full view.
+    pub(crate) is_full: bool,
     /// The code of an assignment to join. It is not repeated in the links that the page makes.
     pub(crate) assignment: Option<String>,
     /// `&course=` and its value if `course.js` supplies the lessons, or else empty. Every link that
@@ -39,6 +41,9 @@ pub(crate) struct Params {
     pub(crate) course: String,
     /// The URL has no parameters other than the language and the course.
     pub(crate) is_bare: bool,
+    /// The URL is bare, or only asks for the simple view and a release. It is how visitors arrive, so
+    /// it welcomes a new learner and resumes a returning one.
+    pub(crate) is_front_page: bool,
     /// The cluster runs in `etcd-lab up`, in real time. The page cannot seek, save or replace it.
     pub(crate) is_attached: bool,
     /// One sentence for each bad value; the default is used instead.
@@ -70,14 +75,15 @@ pub(crate) fn parse(search: &str) -> Params {
     let mut params = Params { workers: true, completion: true, ..Params::default() };
     let mut step = None;
     let mut task = None;
-    params.is_bare = true;
+    (params.is_bare, params.is_front_page) = (true, true);
     for pair in search.trim_start_matches('?').split('&').filter(|p| !p.is_empty()) {
         if let Some(id) = pair.strip_prefix("step=").filter(|id| is_id(id)) {
             step = Some(id.to_string());
         }
         task = pair.strip_prefix("task=").filter(|id| is_id(id)).or(task);
         let (name, value) = pair.split_once('=').unwrap_or((pair, ""));
-        params.is_bare &= name == "language" || name == "course";
+        params.is_bare &= matches!(name, "language" | "course");
+        params.is_front_page &= matches!(name, "language" | "course" | "view" | "profile");
         if let Err(warning) = apply_param(&mut params, name, value) {
             params.warnings.push(warning);
         }
@@ -90,6 +96,7 @@ pub(crate) fn parse(search: &str) -> Params {
             lesson.step = step;
         }
     }
+    params.is_front_page &= params.is_bare || params.is_simple;
     params.puzzle.take_if(|_| params.story.is_some());
     if params.story.is_some() || params.puzzle.is_some() {
         (params.lesson, params.drill, params.scene) = (None, None, None);
@@ -153,7 +160,9 @@ fn apply_param(params: &mut Params, name: &str, value: &str) -> Result<(), Strin
                 fill("story={0} is not the number of a scene; using 1.", &[&shown])
             })?;
         }
-        "view" if matches!(value, "simple" | "full") => params.is_simple = value == "simple",
+        "view" if matches!(value, "simple" | "full") => {
+            (params.is_simple, params.is_full) = (value == "simple", value == "full")
+        }
         "view" => return Err(not_known(&["simple", "full"], "full")),
         "assignment" => params.assignment = Some(value.into()),
         "course" if !value.is_empty() => params.course = format!("&course={value}"),
@@ -263,8 +272,19 @@ mod tests {
         ] {
             let params = parse(search);
             assert_eq!(params.warnings, Vec::<String>::new(), "{search}");
-            let params = Params { is_bare: false, ..params };
+            let params = Params { is_bare: false, is_front_page: false, ..params };
             assert_eq!(parse(&to_query_string(&params)), params, "{search}");
+        }
+    }
+
+    #[test]
+    fn the_front_page_names_no_session() {
+        for search in ["", "?language=de", "?view=simple", "?view=simple&profile=3.7"] {
+            assert!(parse(search).is_front_page, "{search}");
+        }
+        for search in ["?profile=3.7", "?view=full", "?view=simple&seed=1", "?view=simple&story=1"]
+        {
+            assert!(!parse(search).is_front_page, "{search}");
         }
     }
 

@@ -2,7 +2,7 @@
 //!
 //! Crate `session-format` has the formats. This module converts the page's state to them, [`save`]
 //! writes to the browser's storage, and [`open`] reads. [`open`] and the compressor are in the second
-//! wasm module, behind [`LazyFunctions`]. Writing is not, because a command can end before that has
+//! wasm module, behind [`lazy::LazyFunctions`]. Writing is not, because a command can end before that has
 //! loaded.
 
 pub(crate) mod open;
@@ -11,17 +11,12 @@ pub(crate) mod save;
 pub(crate) mod stored;
 pub(crate) mod view;
 
-use crate::activity::event::LessonEvent;
-use crate::activity::exam::run::find_running_exam;
-use crate::activity::lesson::play::advance_lesson;
-use crate::activity::lesson::run::{
-    fetch_awaited_lesson, fetch_translation, on_lesson_shown, update_url,
-};
+use crate::activity::lesson::run::update_url;
 use crate::browser::promise::Deferred;
-use crate::classroom::restore_assignment;
+
 use crate::page::language::fill;
 use crate::page::{PageEvent, lazy};
-use crate::presenting::restore_presentation;
+
 use crate::session::controller::Controller;
 use crate::state::{Event, State};
 use crate::timeline::branches::SeekTarget;
@@ -49,51 +44,8 @@ pub(crate) enum Source {
     Stored(save::StoredSession),
 }
 
-/// The functions in the second wasm module.
-#[derive(Clone, Copy)]
-pub(crate) struct LazyFunctions {
-    open: fn(&Rc<Controller>, Source, Option<Worker>) -> Deferred,
-    encode_link: fn(&Session) -> String,
-    pub(crate) fetch_awaited_lesson: fn(&Rc<Controller>, Option<String>),
-    pub(crate) fetch_translation: fn(&Rc<Controller>, &str),
-    pub(crate) on_lesson_shown: fn(&Rc<Controller>, bool),
-    pub(crate) advance_lesson: fn(&Rc<Controller>, &LessonEvent),
-    pub(crate) adopt_solution_demo: fn(&Rc<Controller>),
-    pub(crate) show_story_moment: fn(&Rc<Controller>),
-    pub(crate) start_puzzle: fn(&Rc<Controller>),
-    pub(crate) set_manual_mode: fn(&Rc<Controller>, bool),
-    /// Restores what was active at the last page load.
-    pub(crate) restore: fn(&Rc<Controller>),
-    pub(crate) draw_attached: fn(&frame::Frame, &draw::View) -> draw::Drawing,
-}
-
-impl LazyFunctions {
-    /// Only the second module may call this, or the functions move into the first.
-    pub(crate) fn new() -> LazyFunctions {
-        LazyFunctions {
-            open: open::open,
-            encode_link: link::encode,
-            fetch_awaited_lesson,
-            fetch_translation,
-            on_lesson_shown,
-            advance_lesson,
-            adopt_solution_demo: crate::activity::lesson::rewind::adopt_solution_demo,
-            show_story_moment: crate::activity::story::run::show_story_moment,
-            start_puzzle: crate::activity::puzzle::run::start_puzzle,
-            set_manual_mode: crate::board::run::set_manual_mode,
-            restore: |controller| {
-                restore_assignment(controller);
-                find_running_exam(controller);
-                restore_presentation(controller);
-            },
-            draw_attached: draw::external_clients::draw,
-        }
-    }
-}
-
 #[derive(Default)]
 pub(crate) struct ShareState {
-    pub(crate) lazy_functions: Cell<Option<LazyFunctions>>,
     pub(crate) saver: save::Saver,
     /// The number of the last session whose divergence was reported.
     reported_divergence: Cell<u64>,
@@ -197,7 +149,7 @@ pub(crate) fn open_session(
     }
     // A first session that is still loading its scene would replace this one.
     let is_early = worker.is_none() && controller.session_number() == 0;
-    if let Some(code) = controller.sharing.lazy_functions.get().filter(|_| !is_early) {
+    if let Some(code) = controller.lazy_functions.get().filter(|_| !is_early) {
         return (code.open)(controller, source, worker);
     }
     let controller = Rc::clone(controller);
@@ -211,18 +163,6 @@ pub(crate) fn open_session(
         result.resolve(&(code.open)(&controller, source, worker).promise);
     });
     deferred
-}
-
-/// Calls `then` once the second module has loaded.
-pub(crate) fn with_second_module(
-    controller: &Rc<Controller>,
-    then: impl FnOnce(&Rc<Controller>, LazyFunctions) + 'static,
-) {
-    if let Some(code) = controller.sharing.lazy_functions.get() {
-        return then(controller, code);
-    }
-    let controller = Rc::clone(controller);
-    spawn_local(async move { then(&controller, lazy::load_second_module(&controller).await) });
 }
 
 /// The query string of the plain link, without its `?`.
@@ -259,7 +199,7 @@ pub(crate) fn whole_session(controller: &Controller) -> Session {
 
 /// The URL that replays the session up to the moment shown.
 pub(crate) fn link_to_moment(controller: &Controller) -> String {
-    let compress = controller.sharing.lazy_functions.get().map(|code| code.encode_link);
+    let compress = controller.lazy_functions.get().map(|code| code.encode_link);
     let encode = compress.unwrap_or(link::encode_uncompressed);
     format!("{}#{}", controller.session_url(), encode(&session_until_now(controller)))
 }

@@ -26,7 +26,7 @@ use std::rc::Rc;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::Worker;
 
-pub(super) fn open(
+pub(crate) fn open(
     controller: &Rc<Controller>,
     source: Source,
     worker: Option<Worker>,

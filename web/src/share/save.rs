@@ -61,7 +61,7 @@ pub(crate) struct Saver {
     stored_uploads: RefCell<Vec<String>>,
     next_save_ms: Cell<f64>,
     is_scheduled: Cell<bool>,
-    has_warned: Cell<bool>,
+
     has_warned_of_work: Cell<bool>,
 }
 
@@ -75,7 +75,7 @@ impl Default for Saver {
             stored_uploads: RefCell::default(),
             next_save_ms: Cell::new(0.0),
             is_scheduled: Cell::new(false),
-            has_warned: Cell::new(false),
+
             has_warned_of_work: Cell::new(false),
         }
     }
@@ -293,12 +293,10 @@ pub(crate) fn warn_about_work_in_tab(controller: &Rc<Controller>) {
 }
 
 fn warn_about_storage(controller: &Rc<Controller>) {
-    if !controller.sharing.saver.has_warned.replace(true) {
-        controller.dispatch(PageEvent::Notice(fill(
-            "This session could not be saved, because the browser's storage is full or blocked. To keep it, download a session file under Share.",
-            &[],
-        )));
-    }
+    controller.dispatch(PageEvent::StorageFull(fill(
+        "This session could not be saved, because the browser's storage is full or blocked. To keep it, download a session file under Share.",
+        &[],
+    )));
 }
 
 /// The resumable sessions other than the active one, newest first.

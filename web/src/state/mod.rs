@@ -170,7 +170,17 @@ impl State {
     pub(crate) fn should_offer_release(&self) -> bool {
         let is_busy = self.activities.drill.open || self.activities.learning.open;
         let is_newest = self.params.options.profile == RECOMMENDED_PROFILE;
-        self.params.is_bare && self.page.settings.profile.is_none() && !is_busy && !is_newest
+        let is_open = self.params.is_bare && self.page.settings.profile.is_none();
+        is_open && !is_busy && !is_newest && !self.page.is_simple
+    }
+
+    /// Whether the page greets the visitor. The simple view does so only on arrival.
+    pub(crate) fn shows_welcome(&self) -> bool {
+        let Activities { learning, drill, .. } = &self.activities;
+        let is_busy =
+            learning.open || drill.open || self.is_manual() || self.params.scene.is_some();
+        let is_wanted = self.params.is_front_page || !self.page.is_simple;
+        is_wanted && !is_busy && !self.params.is_attached && !learning.progress.is_welcome_dismissed
     }
 
     /// Whether to load the second module: start-up is over, or the user opened something that needs

@@ -8,6 +8,7 @@ pub(crate) mod files;
 pub(crate) mod line_editor;
 mod manual_link;
 pub(crate) mod view;
+pub(crate) mod words;
 
 use crate::editor::OpenFiles;
 use crate::page::Dialog;

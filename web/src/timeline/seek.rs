@@ -112,14 +112,6 @@ pub(crate) fn fork(controller: &Rc<Controller>, branch: usize, moment: Moment) -
     seek_now(controller, SeekTarget { branch, moment, plays: true })
 }
 
-/// Records that the step's goals were met, since they may not hold any more after a reload. In
-/// the past it is recorded already, and an input would start a branch.
-pub(crate) fn record_step_passed(controller: &Controller) {
-    if !controller.state().is_in_the_past() {
-        controller.send(&ToLab::Input { call: 0, input: SessionInput::StepPassed });
-    }
-}
-
 /// Ends a long seek at the moment that it has reached.
 pub(crate) fn cancel_seek(controller: &Controller) {
     controller.send(&ToLab::CancelSeek);
@@ -172,7 +164,7 @@ fn replay_recording(
     let step = params.lesson.clone().and_then(|it| it.step);
     let drill = params.drill.clone();
     let options = branches.log().options.clone();
-    let params = Params { options, is_bare: false, ..params };
+    let params = Params { options, is_bare: false, is_front_page: false, ..params };
     let state = State { branches: Rc::new(branches), ..State::new(params) };
     let owner = match (&lesson, &drill) {
         (Some(lesson), _) => ActivityKind::Lesson.with_id(&lesson.id),

@@ -1,6 +1,8 @@
 //! Parts shared by drills and lessons: the list of goals, and buttons.
 
 use super::ControllerHandle;
+use crate::activity::effects::send;
+use crate::activity::update::ActivityEvent;
 use crate::page::language::say;
 use crate::session::controller::Controller;
 use frame::GoalView;
@@ -52,7 +54,7 @@ pub(crate) fn render_goal_with_fields(
                 <span {lang}>{ text.unwrap_or_else(|| render_code_spans(&goal.text)) }</span>
                 { fields }
                 <span class="reason" hidden={goal.met || goal.reason.is_empty()}>
-                    { say("not yet:") }{ " " }<span {lang}>{ render_code_spans(&goal.reason) }</span>
+                    { say("Not yet:") }{ " " }<span {lang}>{ render_code_spans(&goal.reason) }</span>
                 </span>
             </div>
         </li>
@@ -80,6 +82,24 @@ pub(crate) fn render_button(
     action: fn(&Rc<Controller>),
 ) -> Html {
     html! { <button key={testid} {class} data-testid={testid} onclick={click_callback(controller, action)}>{ text }</button> }
+}
+
+/// A button that sends an event to the activities' rules.
+pub(crate) fn render_send_button(
+    controller: &ControllerHandle,
+    text: AttrValue,
+    class: &'static str,
+    testid: &'static str,
+    event: impl Into<ActivityEvent> + Clone + 'static,
+) -> Html {
+    html! { <button key={testid} {class} data-testid={testid} onclick={send_callback(controller, event)}>{ text }</button> }
+}
+
+pub(crate) fn send_callback(
+    controller: &ControllerHandle,
+    event: impl Into<ActivityEvent> + Clone + 'static,
+) -> Callback<MouseEvent> {
+    click_callback(controller, move |controller| send(controller, event.clone()))
 }
 
 /// A `mousedown` handler that leaves the focus in the terminal. On a phone with its keyboard open,

@@ -290,6 +290,7 @@ impl Call {
             | Function::Ran
             | Function::Out
             | Function::Printed
+            | Function::Quote
             | Function::Told
             | Function::Running
             | Function::Watchers

@@ -1,6 +1,8 @@
 //! Evaluates functions of the console's host: files, variables, commands and their output,
 //! watchers.
 
+use std::ops::Range;
+
 use host_query::Value;
 
 use crate::eval::{count_value, lossy_string};
@@ -54,6 +56,7 @@ impl Call {
                 let is_under = |key: &&Vec<u8>| key.starts_with(self.arg(0).as_bytes());
                 count_value(files.event_keys_since(since_us).iter().filter(is_under).count())
             }
+            Function::Quote => self.evaluate_quote(facts).map_or(Value::None, Value::Text),
             Function::File => self.evaluate_file(facts),
             Function::Answer => {
                 let label = format!("answer {}: ", self.arg(0));
@@ -66,6 +69,21 @@ impl Call {
             }
             _ => self.evaluate_service(facts).unwrap_or_default(),
         }
+    }
+
+    /// The first matching command whose output matches too, with the part of it that does.
+    fn evaluate_quote(&self, facts: &Facts<'_>) -> Option<String> {
+        let regex = &self.output_pattern.as_ref()?.regex;
+        let results = facts.situation.results.iter();
+        results.filter(|it| self.matches(&it.line) && !is_literal_echo(&it.line)).find_map(|it| {
+            // etcdctl logs a long line of JSON before its error, and repeats the error in it.
+            let is_log = |line: &&str| line.starts_with("{\"level\"");
+            let plain: String = it.output.split_inclusive('\n').filter(|it| !is_log(it)).collect();
+            let shown = [&plain, &it.output]
+                .into_iter()
+                .find_map(|text| Some(excerpt(text, regex.find(text)?.range())))?;
+            Some(format!("$ {}\n{shown}", it.line.trim()).trim_end().into())
+        })
     }
 
     /// The distinct matches in a file, one on each line.
@@ -152,6 +170,33 @@ impl Call {
     }
 }
 
+/// A short output, or else the lines of a match. Long lines are cut around the match.
+fn excerpt(text: &str, found: Range<usize>) -> String {
+    const LINES_MAX: usize = 6;
+    const CONTEXT_BYTES: usize = 60;
+    let text = text.trim_end();
+    if text.lines().count() <= LINES_MAX && text.len() <= 6 * CONTEXT_BYTES {
+        return text.into();
+    }
+    let found = found.start.min(text.len())..found.end.min(text.len());
+    let line_start = text[..found.start].rfind('\n').map_or(0, |at| at + 1);
+    let line_end = text[found.end..].find('\n').map_or(text.len(), |at| found.end + at);
+    let start = line_start.max(text.floor_char_boundary(found.start.saturating_sub(CONTEXT_BYTES)));
+    let end = line_end.min(text.floor_char_boundary(found.end + CONTEXT_BYTES));
+    let mut lines: Vec<&str> = text[start..end].lines().collect();
+    if lines.len() > LINES_MAX {
+        lines.splice(LINES_MAX / 2..lines.len() - LINES_MAX / 2, ["…"]);
+    }
+    let mark = |is_whole, is_line, cut| match (is_whole, is_line) {
+        (true, _) => "",
+        (_, true) => cut,
+        _ => "…",
+    };
+    let before = mark(start == 0, start == line_start, "…\n");
+    let after = mark(end == text.len(), end == line_end, "\n…");
+    format!("{before}{}{after}", lines.join("\n"))
+}
+
 /// Whether a command line only prints text that the learner typed.
 fn is_literal_echo(line: &str) -> bool {
     let is_echo = |command: &str| {
@@ -162,7 +207,21 @@ fn is_literal_echo(line: &str) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use super::is_literal_echo;
+    use super::{excerpt, is_literal_echo};
+
+    #[test]
+    fn an_excerpt_holds_the_match_and_marks_what_it_leaves_out() {
+        let around = |text: &str, found: &str| {
+            let start = text.find(found).unwrap();
+            excerpt(text, start..start + found.len())
+        };
+        assert_eq!(around("a\nb\n", "b"), "a\nb");
+        let numbers = "1\n2\n3\n4\n5\n6\n7\n8\n9\n";
+        assert_eq!(around(numbers, "4\n5"), "…\n4\n5\n…");
+        assert_eq!(around(numbers, numbers), "1\n2\n3\n…\n7\n8\n9");
+        let wide = format!("{0}x{0}", "é".repeat(200));
+        assert_eq!(around(&wide, "x"), format!("…{0}x{0}…", "é".repeat(30)));
+    }
 
     #[test]
     fn only_echoing_typed_text_is_literal() {

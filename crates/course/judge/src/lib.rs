@@ -93,7 +93,8 @@
 //! ignores lines that only `echo` typed text. `told(/re/)` matches all console
 //! output since the step began, including that of running commands such as a background watch.
 //! `running(/re/)` holds while a process with a matching command line is alive. `seconds()` is the
-//! virtual time since the step began.
+//! virtual time since the step began. `quote(/command/, /output/)` is the first finished command
+//! whose line and output match, as text: the line and the matching part of its output.
 //!
 //! **Machines.** `ran` and `out` cover every console. `file`, `told` and `running` refer to a
 //! scene's first machine, where the learner starts, unless they name another:
@@ -259,6 +260,12 @@ pub fn validate_check(check: &str) -> Result<Vec<String>, Error> {
     let mut elsewhere = Vec::new();
     parse(check)?.collect_remote_terms(&mut elsewhere);
     Ok(elsewhere.into_iter().map(|term| term.machine).collect())
+}
+
+/// The last line that a regular expression matches.
+pub fn last_match<'l>(pattern: &str, lines: &'l [String]) -> Option<&'l str> {
+    let regex = regex_lite::Regex::new(pattern).ok()?;
+    lines.iter().rfind(|line| regex.is_match(line)).map(String::as_str)
 }
 
 /// A step with its checks parsed.

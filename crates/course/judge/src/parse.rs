@@ -153,8 +153,14 @@ impl Parser {
             self.at = start;
             return self.fail(&format!("there is no function {name}; put strings in \"quotes\""));
         };
-        let mut call =
-            Call { function, args: Vec::new(), pattern: None, field: "", machine: String::new() };
+        let mut call = Call {
+            function,
+            args: Vec::new(),
+            pattern: None,
+            output_pattern: None,
+            field: "",
+            machine: String::new(),
+        };
         if function != Function::Auth {
             self.parse_arguments(&mut call)?;
         }
@@ -189,6 +195,12 @@ impl Parser {
         if call.function.takes_pattern() {
             self.skip_spaces();
             call.pattern = Some(self.parse_pattern()?);
+            if call.function == Function::Quote {
+                self.expect(",")?;
+                self.skip_spaces();
+                call.output_pattern = Some(self.parse_pattern()?);
+                return self.expect(")");
+            }
             if call.function.arity() == 1 {
                 self.expect(",")?;
                 call.args.push(self.parse_argument()?);

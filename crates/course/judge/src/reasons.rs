@@ -65,9 +65,12 @@ fn describe_term(term: &Term) -> String {
             field => format!("the {field} of file {arg}"),
         },
         Function::Env => format!("variable {arg}"),
-        Function::Ran | Function::Out | Function::Printed | Function::Told | Function::Running => {
-            "a command".into()
-        }
+        Function::Ran
+        | Function::Out
+        | Function::Printed
+        | Function::Quote
+        | Function::Told
+        | Function::Running => "a command".into(),
         Function::Watchers => format!("the number of watchers of {arg}"),
         Function::Events => format!("the number of events under {arg}"),
         Function::Violated => format!("a violation of {arg}"),
@@ -188,9 +191,12 @@ pub(crate) fn unmet_reason(term: &Term, value: &Value) -> String {
         Function::StaticPod => format!("static pod {arg} does not run from its current manifest"),
         Function::ApiServer => "the API server is not ready".into(),
         Function::Encryption if call.field == "random" => "the encryption key is not random".into(),
-        Function::Ran | Function::Out | Function::Printed | Function::Told | Function::Running => {
-            not_run_reason(call)
-        }
+        Function::Ran
+        | Function::Out
+        | Function::Printed
+        | Function::Quote
+        | Function::Told
+        | Function::Running => not_run_reason(call),
         Function::Watchers => format!("there is no watch on {arg}"),
         Function::Events => format!("no watch has received an event under {arg} yet"),
         _ => format!("{} is {}", describe_term(term), format_value(value)),

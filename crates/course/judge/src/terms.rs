@@ -27,6 +27,8 @@ pub(crate) struct Call {
     pub(crate) args: Vec<String>,
     /// The first argument, if the function takes a pattern.
     pub(crate) pattern: Option<Pattern>,
+    /// The second argument of `quote`.
+    pub(crate) output_pattern: Option<Pattern>,
     /// The field after the dot. Empty for the value itself.
     pub(crate) field: &'static str,
     /// The machine that the call refers to. Empty for the console's machine.
@@ -73,6 +75,7 @@ pub(crate) enum Function {
     Out,
     Printed,
     Told,
+    Quote,
     Running,
     Watchers,
     Events,
@@ -170,6 +173,7 @@ const FUNCTIONS: &[Signature] = &[
     ("ran", Function::Ran, 0, &[]),
     ("out", Function::Out, 0, &[]),
     ("printed", Function::Printed, 0, &[]),
+    ("quote", Function::Quote, 0, &[]),
     ("told", Function::Told, 0, &[]),
     ("running", Function::Running, 0, &[]),
     ("watchers", Function::Watchers, 1, &[]),
@@ -254,6 +258,7 @@ impl Function {
             Function::Ran
                 | Function::Out
                 | Function::Printed
+                | Function::Quote
                 | Function::Told
                 | Function::Running
                 | Function::Values

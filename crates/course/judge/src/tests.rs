@@ -279,6 +279,12 @@ fn failure_reason(check: &str) -> String {
 }
 
 #[test]
+fn a_quote_needs_both_the_command_and_its_output() {
+    assert_eq!(failure_reason(r#"quote(/get/, /Bob/) matches /^\$ etcdctl get a\na\nBob$/"#), "");
+    assert_eq!(failure_reason("!quote(/gte/, /Bob/) && !quote(/put/, /Bob/)"), "");
+}
+
+#[test]
 fn true_checks_are_met() {
     for check in [
         "key(a/1)==\"Bob\" && ver(a/1)>=2 && modrev(a/1)==3 && createrev(a/1)==2",

@@ -146,6 +146,7 @@ pub(crate) struct StepRow {
     #[serde(default)]
     pub(crate) picture: Vec<Spanned<String>>,
     pub(crate) solution: Spanned<String>,
+    pub(crate) experiment: Option<Spanned<ExperimentRow>>,
     #[serde(default)]
     pub(crate) right: Vec<Spanned<String>>,
     #[serde(default)]
@@ -156,6 +157,16 @@ pub(crate) struct StepRow {
     pub(crate) hints: Vec<ConditionRow>,
     #[serde(default, rename = "dead_end")]
     pub(crate) dead_ends: Vec<ConditionRow>,
+}
+
+/// What decides a step's prediction: a command with its output, or else a check.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct ExperimentRow {
+    /// This and `output` are regular expressions.
+    pub(crate) command: Option<String>,
+    pub(crate) output: Option<String>,
+    pub(crate) check: Option<String>,
 }
 
 /// A state hint or a dead end.

@@ -160,7 +160,11 @@ impl TextCompiler<'_> {
             }
             conditions.push(Condition { name: name.clone(), is_dead_end: *is_dead_end, text });
         }
-        Guidance { answers: row.answers.clone(), conditions }
+        if row.experiment.is_some() && step.predict.is_none() {
+            let text = format!("step {} has an experiment, but no `### predict` section", row.id);
+            self.add_problem(step.line, &text);
+        }
+        Guidance { answers: row.answers.clone(), conditions, experiment: row.experiment.clone() }
     }
 
     fn compile_goals(

@@ -3,10 +3,11 @@
 use std::collections::BTreeSet;
 
 use lesson_data::{AUDIENCES, HighlightTarget};
+use practice::Experiment;
 use session_input::SessionOptions;
 use toml::Spanned;
 
-use crate::manifest::{ConditionRow, Manifest, StepRow, condition_name, line_at};
+use crate::manifest::{ConditionRow, ExperimentRow, Manifest, StepRow, condition_name, line_at};
 use crate::scenes::unknown_machine_error;
 use crate::validate::{Problems, is_id};
 use crate::{StepTests, Trigger, WrongAttempt};
@@ -30,6 +31,7 @@ pub(crate) struct StepData {
     /// Name, and whether it is a dead end.
     pub(crate) conditions: Vec<(String, bool)>,
     pub(crate) solution: Vec<String>,
+    pub(crate) experiment: Option<Experiment>,
     pub(crate) diagram: Vec<HighlightTarget>,
     pub(crate) holds_time: bool,
 }
@@ -126,6 +128,11 @@ impl ManifestValidator<'_> {
             saves.push((name.clone(), format!("({}) && true", condition.check.get_ref())));
             named.push((name, is_dead_end));
         }
+        let experiment = row.experiment.as_ref().and_then(|experiment| {
+            let (check, line) = self.validate_experiment(row, experiment)?;
+            saves.push((Experiment::SAVED_NAME.into(), check));
+            Some(Experiment { line })
+        });
         let mut diagram = Vec::new();
         for spot in &row.picture {
             match HighlightTarget::parse(spot.get_ref()) {
@@ -145,9 +152,37 @@ impl ManifestValidator<'_> {
                 .map(|goal| (goal.name.get_ref().clone(), goal.check.get_ref().clone()))
                 .collect(),
             solution: self.validate_attempt(&row.solution),
+            experiment,
             diagram,
             holds_time: row.holds_time,
         }
+    }
+
+    /// The experiment as an expression, and the line of the solution that it names.
+    fn validate_experiment(
+        &mut self,
+        row: &StepRow,
+        experiment: &Spanned<ExperimentRow>,
+    ) -> Option<(String, Option<String>)> {
+        let ExperimentRow { command, output, check } = experiment.get_ref();
+        let (expression, line) = match (command, output, check) {
+            (Some(command), Some(output), None) => {
+                let lines = split_attempt_lines(row.solution.get_ref());
+                let line = judge::last_match(command, &lines);
+                let [command, output] = [command, output].map(|it| it.replace('/', r"\/"));
+                (format!("quote(/{command}/, /(?m){output}/)"), line.map(String::from))
+            }
+            (None, None, Some(check)) => (format!("({check}) && true"), None),
+            _ => {
+                let text = "an experiment has either `command` and `output`, or `check`";
+                self.problems.add(self.file, line_at(self.source, experiment.span().start), text);
+                return None;
+            }
+        };
+        let expression = Spanned::new(experiment.span(), expression);
+        self.validate_check(&expression, "experiment");
+        self.validate_saved_names(row, &expression);
+        Some((expression.into_inner(), line))
     }
 
     fn validate_tests(&mut self, row: &StepRow) -> StepTests {

@@ -1,4 +1,5 @@
-//! The parts of a step that react to the learner: answer fields, state hints and dead ends.
+//! The parts of a step that react to the learner: answer fields, state hints, dead ends and the
+//! experiment of a prediction.
 //!
 //! A lesson's file holds `(Lesson, Vec<Guidance>)`, with one [`Guidance`] for each step. A
 //! condition's check is one of the step's saved expressions, so every goal check reports its value.
@@ -12,6 +13,27 @@ pub struct Guidance {
     /// The index of a goal, and a name that its check passes to `answer`. Each name occurs once.
     pub answers: Vec<(usize, String)>,
     pub conditions: Vec<Condition>,
+    pub experiment: Option<Experiment>,
+}
+
+/// What decides a step's prediction. Its expression is saved under [`Experiment::SAVED_NAME`].
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Experiment {
+    /// The line of the solution that performs it, if it is a command.
+    pub line: Option<String>,
+}
+
+impl Experiment {
+    pub const SAVED_NAME: &str = "the experiment";
+
+    /// `None` until it has run. Then its command and output, which are empty for a check.
+    pub fn evidence(values: &[(String, Value)]) -> Option<&str> {
+        match &values.iter().find(|(name, _)| name == Experiment::SAVED_NAME)?.1 {
+            Value::Text(quote) => Some(quote),
+            Value::Flag(true) => Some(""),
+            _ => None,
+        }
+    }
 }
 
 /// A text that is shown while a check holds.
@@ -51,7 +73,7 @@ mod tests {
         let condition =
             |name: &str| Condition { name: name.into(), is_dead_end: name == "c", text: vec![] };
         let guidance =
-            Guidance { answers: vec![], conditions: ["a", "b", "c"].map(condition).into() };
+            Guidance { conditions: ["a", "b", "c"].map(condition).into(), ..Guidance::default() };
         let shown = |holding: &str| -> String {
             let value = |name: &str| (name.to_string(), Value::Flag(holding.contains(name)));
             guidance

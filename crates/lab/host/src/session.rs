@@ -212,7 +212,9 @@ pub(crate) async fn run_terminal_loop(mut shell: Shell, console: Rc<Console>) {
             let report = LineReport { hidden_failure, has_exited: leaves };
             machine.push_output(HostOutput::LineReport { exec, report });
         }
-        if !machine.keyboard().is_next_exec(exec) {
+        if let Some(lines_left) = machine.keyboard().lines_left(exec) {
+            machine.push_output(HostOutput::PartDone { exec, code, lines_left: lines_left as u32 });
+        } else {
             let hint = console.listeners.tips.take_pending();
             hint.into_iter().for_each(|text| machine.push_output(HostOutput::Hint { exec, text }));
             machine.push_output(HostOutput::Done { exec, code });

@@ -428,6 +428,13 @@ impl Lab {
                 self.line_reports.insert(self.consoles.output_owner(exec), report);
                 return;
             }
+            HostOutput::PartDone { exec, code, lines_left } => {
+                let exec = self.consoles.output_owner(exec);
+                if let (Some(step), Some(output)) = (&mut self.step, self.outputs.get(&exec)) {
+                    step.record_result(exec, code, output, lines_left as usize);
+                }
+                return;
+            }
             HostOutput::Profile { profile } => LabEvent::Profile { profile },
             // The world handles all other outputs.
             _ => return,
@@ -436,10 +443,11 @@ impl Lab {
     }
 
     fn finish_line(&mut self, exec: u64, code: i32) -> LabEvent {
-        let output = decode_lossy(&self.outputs.remove(&exec).unwrap_or_default());
+        let output = self.outputs.remove(&exec).unwrap_or_default();
         if let Some(step) = &mut self.step {
-            step.record_result(exec, code, &output);
+            step.record_result(exec, code, &output, 0);
         }
+        let output = decode_lossy(&output);
         self.inputs.record_result(exec, code, &output, self.world.now());
         LabEvent::Done { exec, code, output, after: self.state_after_line(exec) }
     }
@@ -601,7 +609,7 @@ impl Lab {
 }
 
 /// Decodes console output, replacing invalid UTF-8.
-fn decode_lossy(bytes: &[u8]) -> String {
+pub(crate) fn decode_lossy(bytes: &[u8]) -> String {
     String::from_utf8_lossy(bytes).into_owned()
 }
 

@@ -9,6 +9,7 @@ use frame::{
     RESULT_BYTES_MAX, RESULTS_BYTES_MAX, RESULTS_MAX, RemoteTerm, Step, StepEvaluation, Value,
 };
 
+use crate::session::decode_lossy;
 use crate::{InProcess, Lab};
 
 pub(crate) struct StepState {
@@ -21,6 +22,8 @@ pub(crate) struct StepState {
     saved: Option<Vec<(String, Value)>>,
     /// Lines that have not ended.
     lines: BTreeMap<u64, String>,
+    /// How much of a pasted block's output belongs to its commands that have ended.
+    recorded_bytes: BTreeMap<u64, usize>,
     /// The line that the next one continues.
     unfinished: Option<u64>,
     results: Vec<CommandResult>,
@@ -42,12 +45,23 @@ impl StepState {
         self.unfinished = Some(exec);
     }
 
-    pub(crate) fn record_result(&mut self, exec: u64, code: i32, output: &str) {
-        let Some(line) = self.lines.remove(&exec) else { return };
+    /// Records a command's end. Each command of a pasted block has its own result, as if it had been
+    /// typed: `output` is the block's so far, and `lines_left` of its lines have not been read.
+    pub(crate) fn record_result(&mut self, exec: u64, code: i32, output: &[u8], lines_left: usize) {
+        let Some(mut line) = self.lines.remove(&exec) else { return };
+        let start = self.recorded_bytes.remove(&exec).unwrap_or(0).min(output.len());
+        if lines_left > 0 {
+            let ends = line.strip_suffix('\n').unwrap_or(&line).rmatch_indices('\n');
+            let end = ends.map(|(at, _)| at).nth(lines_left - 1);
+            self.lines.insert(exec, end.map_or_else(String::new, |at| line[at + 1..].into()));
+            self.recorded_bytes.insert(exec, output.len());
+            line.truncate(end.unwrap_or(line.len()));
+        }
+        let output = decode_lossy(&output[start..output.len().min(start + RESULT_BYTES_MAX)]);
         if self.results.len() >= RESULTS_MAX {
             self.results.remove(0);
         }
-        let output = truncate(output, RESULT_BYTES_MAX).to_string();
+
         self.results.push(CommandResult { line, code, output });
         let mut bytes: usize = self.results.iter().map(|result| result.output.len()).sum();
         for result in &mut self.results {
@@ -82,6 +96,7 @@ impl Lab {
             began_us: self.now(),
             saved: None,
             lines: BTreeMap::new(),
+            recorded_bytes: BTreeMap::new(),
             unfinished: None,
             results: Vec::new(),
         });

@@ -14,17 +14,24 @@ pub(crate) fn strip_comments(name: &str, bytes: Vec<u8>) -> Vec<u8> {
 }
 
 fn strip_css(text: &str) -> String {
+    join_lines(strip_between(text, "/*").lines())
+}
+
+/// Removes everything from each `opening` to the end of its comment.
+fn strip_between(text: &str, opening: &str) -> String {
     let mut kept = String::new();
     let mut rest = text;
-    while let Some((before, comment)) = rest.split_once("/*") {
+    while let Some((before, comment)) = rest.split_once(opening) {
         kept += before;
         rest = comment.split_once("*/").map_or("", |(_, after)| after);
     }
-    join_lines((kept + rest).lines())
+    kept + rest
 }
 
-/// Only comments that fill whole lines, since `//` also occurs in strings and patterns.
+/// Only type annotations and comments that fill whole lines, since `//` also occurs in strings and
+/// patterns.
 fn strip_js(text: &str) -> String {
+    let text = strip_between(text, "/** ");
     let mut is_in_block = false;
     join_lines(text.lines().filter(|line| {
         let line = line.trim();
@@ -48,7 +55,8 @@ mod tests {
         let strip = |name, text: &str| String::from_utf8(strip_comments(name, text.into()));
         let css = "/* One\n   two */\na { grid-area: 1 / 2; } /* three */\n";
         assert_eq!(strip("a.css", css).unwrap(), "a { grid-area: 1 / 2; }\n");
-        let js = "// One\n/**\n * Two\n */\n  go('http://a',\n    2\n    * 3);\n";
+        let js =
+            "// One\n/**\n * Two\n */\n  go(/** @type {string} */'http://a',\n    2\n    * 3);\n";
         assert_eq!(strip("a.js", js).unwrap(), "go('http://a',\n2\n* 3);\n");
         assert_eq!(strip("a.tsv", js).unwrap(), js);
     }

@@ -6,7 +6,6 @@ use std::path::Path;
 
 use anyhow::{Context, Result, bail};
 
-use crate::assets::Files;
 use crate::comments::strip_comments;
 
 pub(crate) const SCRIPT: &str = "embed.js";
@@ -16,12 +15,28 @@ pub(crate) const TYPES: &str = "embed.d.ts";
 
 const PLACEHOLDER: &str = "{/* patterns.txt */}";
 
-/// Takes the script out of the sources, and returns its files as (source name, final name, bytes).
-pub(crate) fn build(root: &Path, sources: &mut Files) -> Result<[(String, String, Vec<u8>); 3]> {
+/// The modules in `web/embed/`. Each imports only from those before it.
+const MODULES: [&str; 5] = ["settings", "channel", "reading", "widgets", "main"];
+/// Sites that replace their pages without a reload may run the script again.
+const GUARD: &str = "if (!(document.currentScript instanceof HTMLScriptElement) || globalThis.etcdlabEmbed) return;";
+
+/// Joins the modules in one function, so that they define nothing in the host page.
+fn join_modules(root: &Path) -> Result<String> {
+    let mut script = format!("(() => {{\n'use strict';\n{GUARD}\n");
+    for module in MODULES {
+        let path = root.join(format!("web/embed/{module}.js"));
+        let text = fs::read_to_string(&path).with_context(|| path.display().to_string())?;
+        let lines = text.lines().filter(|line| !line.starts_with("import "));
+        script.extend(lines.flat_map(|line| [line.trim_start_matches("export "), "\n"]));
+    }
+    Ok(script + "})();\n")
+}
+
+/// Returns the script's files as (source name, final name, bytes).
+pub(crate) fn build(root: &Path) -> Result<[(String, String, Vec<u8>); 3]> {
     let entry = |(name, pattern)| format!("{name}: RegExp({pattern:?})");
     let entries: Vec<String> = runbook::patterns().into_iter().map(entry).collect();
-    let source = sources.remove(SCRIPT).context("web/embed.js does not exist")?;
-    let source = String::from_utf8(strip_comments(SCRIPT, source))?;
+    let source = String::from_utf8(strip_comments(SCRIPT, join_modules(root)?.into()))?;
     if let Some(text) = runbook::texts().find(|text| !source.contains(&format!("'{text}':"))) {
         bail!("embed.js has no translation of '{text}'");
     }

@@ -57,7 +57,7 @@ pub fn bundle(workspace: &Workspace, purpose: BuildMode, dir: &Path) -> Result<S
     let mut sources = run_step("wasm-bindgen", || collect_sources(workspace, purpose))?;
     let lessons =
         run_step("lessons", || build_lessons(&workspace.root.join("lessons"), &mut sources))?;
-    let lessons = [lessons, embed::build(&workspace.root, &mut sources)?.into()].concat();
+    let lessons = [lessons, embed::build(&workspace.root)?.into()].concat();
     run_step("static files", || write_site(&workspace.root, &sources, &lessons, purpose, dir))
 }
 

@@ -64,7 +64,8 @@ pub(crate) fn check(
     shows_moves: bool,
 ) -> Result<(usize, usize)> {
     let judge = Lab::new(SessionOptions::default())?;
-    let (mut passed, mut failed) = (0, 0);
+    let mut passed = 0;
+    let mut failed = 0;
     for (file, _) in sources.texts().filter(|(file, _)| is_wanted(file)) {
         let mut transcript = String::new();
         let result = sources.compile_puzzle(file).and_then(|puzzle| {

@@ -2,7 +2,7 @@
 
 use clap::{Arg, ArgAction, ArgMatches, Command, value_parser};
 use site::Server;
-use site::listen::{DEFAULT_PORT, listen, open_browser};
+use site::listen::{DEFAULT_PORT, FIRST_PAGE, listen, open_browser};
 
 use crate::args;
 use crate::error::Result;
@@ -66,7 +66,7 @@ pub(crate) fn serve(
     let url = server.url();
     outln!("The lab runs at {url}   (press Ctrl-C to stop)")?;
     if open {
-        open_browser(&url);
+        open_browser(&format!("{url}{FIRST_PAGE}"));
     }
     if let Some(watcher) = watcher {
         return watcher.run();

@@ -89,7 +89,8 @@ fn every_command_of_the_projects_scripts_is_found_or_named() {
     let mut paths = Vec::from_iter(files.map(|file| file.unwrap().path()));
     paths.retain(|path| path.extension().is_some_and(|it| it == "sh"));
     paths.sort();
-    let (mut exact, mut named) = (0, 0);
+    let mut exact = 0;
+    let mut named = 0;
     for (path, seed) in paths.iter().zip(1..) {
         let script = std::fs::read_to_string(path).unwrap();
         let mut defined = Definitions::default();

@@ -369,3 +369,32 @@ fn the_summary_counts_a_scenario_once() {
     let (_, text) = check_lessons(&lessons_dir(), &words);
     assert!(text.ends_with("\n1 lessons were run, 0 problems\n"), "{text}");
 }
+
+#[test]
+fn a_prediction_is_proved_by_the_output_of_its_experiment() {
+    let check = |experiment: &str, options: &[&str]| {
+        let dir = TempDir::new("experiment");
+        std::fs::create_dir_all(dir.0.join("x1")).expect("a directory");
+        let question =
+            "### predict\n\nWhat is stored?\n\n- [x] `1`\n- [ ] `OK`\n\nBecause.\n\n### goal";
+        dir.write("index.toml", INDEX);
+        dir.write("x1/en.md", TEXT.replacen("### goal", question, 1));
+        let solution = format!("{experiment}\nsolution = \"etcdctl put a 1\\netcdctl get a\"");
+        dir.write("x1/lesson.toml", MANIFEST.replace("solution = \"etcdctl put a 1\"", &solution));
+        check_lessons(&dir.0, &[&["--quick"], options].concat())
+    };
+    for (experiment, status, message) in [
+        ("{ command = 'get', output = '1' }", 0, " 0 problems"),
+        ("{ check = 'key(a)==1' }", 0, " 0 problems"),
+        ("{ command = 'get', output = '2' }", 1, "does not show the experiment's result"),
+        ("{ command = 'del', output = '1' }", 1, "does not show the experiment's result"),
+        ("{ check = 'members()==1' }", 1, "holds before anything is done"),
+        ("{ command = 'get' }", 1, "experiment"),
+    ] {
+        let (code, text) = check(&format!("experiment = {experiment}"), &["--strict"]);
+        assert!(code == status && text.contains(message), "{experiment}: {text}");
+    }
+    let (code, text) = check("", &[]);
+    assert!(code == 0 && text.contains("nothing proves the answer"), "{text}");
+    assert_eq!(check("", &["--strict"]).0, 1);
+}

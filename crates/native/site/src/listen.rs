@@ -6,6 +6,8 @@ use std::process::{Command, Stdio};
 
 /// The port when none is named.
 pub const DEFAULT_PORT: u16 = 8080;
+/// The query with which a server opens the page: the simple view, with the newest etcd.
+pub const FIRST_PAGE: &str = "?view=simple&profile=3.7";
 /// How many ports after the wanted one are tried.
 const PORTS_TRIED: u16 = 50;
 

@@ -3,7 +3,7 @@
 use std::time::Instant;
 
 use anyhow::{Result, anyhow};
-use site::listen::{listen, open_browser};
+use site::listen::{FIRST_PAGE, listen, open_browser};
 use site::{DirPages, Server};
 
 use crate::page::{BuildMode, MODULES, add_deferred_module, build};
@@ -47,7 +47,7 @@ pub fn serve(workspace: &Workspace, options: Options) -> Result<()> {
         println!("The console is still compiling; commands wait until it is ready.\n");
     }
     if options.open {
-        open_browser(&url);
+        open_browser(&format!("{url}{FIRST_PAGE}"));
     }
     for module in later() {
         if let Err(error) = add_deferred_module(workspace, module, &dir) {

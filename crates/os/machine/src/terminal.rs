@@ -78,10 +78,12 @@ impl Keyboard {
         self.queue.borrow_mut().retain(other);
     }
 
-    /// Whether this exec's entry is next in the queue.
-    pub fn is_next_exec(&self, exec: u64) -> bool {
-        let typed = self.queue.borrow();
-        matches!(typed.front(), Some(KeyboardInput::Block(entry)) if entry.exec == exec)
+    /// The number of unread lines of this exec's entry, if it is next in the queue.
+    pub fn lines_left(&self, exec: u64) -> Option<usize> {
+        match self.queue.borrow().front()? {
+            KeyboardInput::Block(entry) if entry.exec == exec => Some(entry.lines.len()),
+            _ => None,
+        }
     }
 
     /// The execs that have unread lines.

@@ -5,7 +5,7 @@
 
 use std::borrow::Cow;
 
-use frame::{LessonCard, LessonIndex, Question};
+use frame::{LessonCard, Question};
 use serde::{Deserialize, Serialize};
 
 /// Pairs of a language and a text. The first is English.
@@ -43,6 +43,8 @@ pub struct DrillCard {
     pub minutes: u8,
     /// The etcd releases that it works with, oldest first.
     pub profiles: Vec<String>,
+    /// The lessons after which a review brings it up. An edge case has none.
+    pub lessons: Vec<String>,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -82,6 +84,13 @@ pub struct SearchHit<'c> {
 }
 
 impl Contents {
+    pub const EMPTY: Contents = Contents {
+        paths: Vec::new(),
+        subtitles: Vec::new(),
+        drills: Vec::new(),
+        documents: Vec::new(),
+    };
+
     /// The items that contain every word of the query, best first. English is always searched,
     /// because commands and error messages are English in every language.
     pub fn search(&self, query: &str, language: &str) -> Vec<SearchHit<'_>> {
@@ -111,31 +120,6 @@ impl Contents {
             }
         }
         hits
-    }
-
-    /// The lesson after `id`: the next one on the learner's chosen path, else in its track, else
-    /// on any path. Only a class demonstration leads to another one.
-    pub fn next_lesson<'i>(
-        &self,
-        index: &'i LessonIndex,
-        id: &str,
-        chosen: Option<&str>,
-    ) -> Option<&'i LessonCard> {
-        let card = |id: &str| index.lessons.iter().find(|card| card.id == id);
-        let current = card(id)?;
-        let is_alike = |card: &&LessonCard| is_demonstration(card) == is_demonstration(current);
-        let on_path = |path: &Path| {
-            let rest = path.lessons.iter().skip_while(|it| *it != id).skip(1);
-            rest.filter_map(|id| card(id)).find(is_alike)
-        };
-        let has_lesson = |path: &&Path| path.lessons.iter().any(|it| it == id);
-        if let Some(path) = self.paths.iter().filter(has_lesson).find(|it| Some(&*it.id) == chosen)
-        {
-            return on_path(path);
-        }
-        let rest = index.lessons.iter().skip_while(|card| card.id != id).skip(1);
-        let in_track = rest.filter(is_alike).find(|card| card.track == current.track);
-        in_track.or_else(|| self.paths.iter().find_map(on_path))
     }
 }
 
@@ -268,42 +252,6 @@ mod tests {
         assert_eq!(found("backup"), [("d1", None), ("p3", Some("etcdctl backup"))]);
         assert_eq!(found("HA"), [("h1", None)]);
         assert_eq!(found("sna"), [("d1", None)]);
-    }
-
-    #[test]
-    fn the_next_lesson_follows_the_path_or_track_and_is_never_a_demonstration() {
-        let card = |(id, track, audience): (&str, &str, &str)| LessonCard {
-            id: id.into(),
-            track: track.into(),
-            audience: vec![audience.into()],
-            ..LessonCard::default()
-        };
-        let lessons = [
-            ("v1", "keys", "cka"),
-            ("v2", "keys", "cka"),
-            ("d2", "backup", "cka"),
-            ("c1", "class", TEACHER_AUDIENCE),
-            ("c2", "class", TEACHER_AUDIENCE),
-        ];
-        let index = LessonIndex { lessons: lessons.map(card).into(), ..LessonIndex::default() };
-        let path = |id: &str, lessons: [&str; 3]| Path {
-            id: id.into(),
-            lessons: lessons.map(String::from).into(),
-            ..Path::default()
-        };
-        let paths = vec![path("cka", ["v1", "d2", "c1"]), path("all", ["v1", "v2", "d2"])];
-        let contents = Contents { paths, ..Contents::default() };
-        for (id, chosen, next) in [
-            ("v1", None, Some("v2")),
-            ("v1", Some("cka"), Some("d2")),
-            ("v2", Some("cka"), Some("d2")),
-            ("d2", Some("cka"), None),
-            ("d2", None, None),
-            ("c1", None, Some("c2")),
-        ] {
-            let found = contents.next_lesson(&index, id, chosen).map(|card| card.id.as_str());
-            assert_eq!(found, next, "{id} {chosen:?}");
-        }
     }
 
     #[test]

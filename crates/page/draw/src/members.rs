@@ -226,7 +226,10 @@ impl Context<'_> {
         let mut after = self.frame.clone();
         after.members.iter_mut().find(|it| it.name == member.name)?.status = Status::Running;
         let label = self.language.fill("Start {0}", &[&member.name]);
-        let reason = texts("It catches up from the leader.");
+        let reason = texts(match self.cluster.leader_with_quorum() {
+            Some(_) => "It catches up from the leader.",
+            None => "Once a majority of the voters is connected, they elect a leader.",
+        });
         Some(self.forecast(label, command, &after, Ok(()), reason))
     }
 

@@ -83,6 +83,12 @@ fn drill_card(pattern: &Pattern) -> DrillCard {
         topic: pattern.topic.as_str().into(),
         minutes: pattern.minutes,
         profiles: pattern.profiles.iter().map(ToString::to_string).collect(),
+        lessons: pattern
+            .lessons()
+            .iter()
+            .filter(|_| !pattern.is_edge_case)
+            .map(ToString::to_string)
+            .collect(),
     }
 }
 

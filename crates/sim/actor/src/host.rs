@@ -338,4 +338,6 @@ pub enum HostOutput {
     Manual { call: u64, words: Vec<String> },
     /// Precedes [`HostOutput::Done`] if there is something to report. It is only an observation.
     LineReport { exec: u64, report: host_query::LineReport },
+    /// A command of a pasted block has ended, and more lines follow. It is only an observation.
+    PartDone { exec: u64, code: i32, lines_left: u32 },
 }

@@ -59,7 +59,12 @@ where
         let trace = TurnTrace::begin(time, &inputs);
         let outputs = host.turn(time, inputs.clone());
         let is_observation = |output: &HostOutput| {
-            matches!(output, HostOutput::LineCall { .. } | HostOutput::LineReport { .. })
+            matches!(
+                output,
+                HostOutput::LineCall { .. }
+                    | HostOutput::LineReport { .. }
+                    | HostOutput::PartDone { .. }
+            )
         };
         let digest = if outputs.iter().any(is_observation) {
             trace.end(&outputs.iter().filter(|it| !is_observation(it)).collect::<Vec<_>>())

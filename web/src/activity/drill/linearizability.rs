@@ -1,8 +1,9 @@
 //! The dialog of the drill "Is this history linearizable?". It needs no cluster.
 
 use super::run::random_seed;
+use crate::activity::effects::send;
 use crate::activity::lesson::StepOutcome;
-use crate::activity::puzzle::run::record_solved;
+use crate::activity::puzzle::update::PuzzleEvent;
 use crate::page::language::{current_language, fill, say};
 use crate::widgets::ControllerHandle;
 use crate::widgets::modal::Modal;
@@ -27,8 +28,21 @@ struct Round {
     feedback: String,
     /// Whether the answer was right, once the round has ended.
     outcome: Option<bool>,
-    /// The rounds that were decided correctly so far.
-    solved: u32,
+    score: Score,
+}
+
+/// Every answer counts, also a wrong order that is corrected afterwards.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+struct Score {
+    right: u32,
+    answers: u32,
+}
+
+impl Score {
+    /// Guessing gets about half of the answers right.
+    fn is_enough(self) -> bool {
+        self.right >= GOAL && 4 * self.right >= 3 * self.answers
+    }
 }
 
 enum Step {
@@ -39,7 +53,7 @@ enum Step {
 }
 
 impl Round {
-    fn new(seed: u64, solved: u32) -> Round {
+    fn new(seed: u64, score: Score) -> Round {
         let history = generate(seed);
         let moments = initial_moments(&history);
         Round {
@@ -49,7 +63,7 @@ impl Round {
             marked: Vec::new(),
             feedback: String::new(),
             outcome: None,
-            solved,
+            score,
         }
     }
 }
@@ -61,7 +75,7 @@ impl Reducible for Round {
         let language = current_language();
         let mut next = Round { marked: Vec::new(), feedback: String::new(), ..(*self).clone() };
         match step {
-            Step::Start { seed } => return Rc::new(Round::new(seed, self.solved)),
+            Step::Start { seed } => return Rc::new(Round::new(seed, self.score)),
             _ if self.outcome.is_some() => return self,
             Step::Place { operation, slot } => next.moments[operation] = slot,
             Step::CheckMoments => match find_mistake(&self.history, &self.moments) {
@@ -91,7 +105,8 @@ impl Reducible for Round {
                 next.feedback = fill("Right, no order fits. {0}", &[&reason]);
             }
         }
-        next.solved += u32::from(next.outcome == Some(true));
+        next.score.right += u32::from(next.outcome == Some(true));
+        next.score.answers += u32::from(!next.feedback.is_empty());
         Rc::new(next)
     }
 }
@@ -118,14 +133,14 @@ fn Drill(props: &Props) -> Html {
     let round = use_reducer(|| {
         let params = Rc::clone(&controller.state().params);
         let is_linked = params.drill.as_deref() == Some(super::LINEARIZABILITY);
-        Round::new(if is_linked { params.options.seed } else { random_seed() }, 0)
+        Round::new(if is_linked { params.options.seed } else { random_seed() }, Score::default())
     });
-    use_effect_with(round.solved >= GOAL, move |is_done| {
+    use_effect_with(round.score.is_enough(), move |is_done| {
         if *is_done {
-            record_solved(&controller, super::LINEARIZABILITY, StepOutcome::Unaided);
+            send(&controller, PuzzleEvent::Solved(super::LINEARIZABILITY, StepOutcome::Unaided));
         }
     });
-    let send = |step: fn() -> Step| {
+    let on_click = |step: fn() -> Step| {
         let round = round.dispatcher();
         Callback::from(move |_: MouseEvent| round.dispatch(step()))
     };
@@ -151,11 +166,11 @@ fn Drill(props: &Props) -> Html {
             </div>
             <div role="status"><p {class} hidden={round.feedback.is_empty()} data-testid="history-feedback">{ &round.feedback }</p></div>
             <div class="verbs">
-                <button class="primary" data-testid={testid} onclick={send(step)}>{ text }</button>
-                <button hidden={!is_open} data-testid="history-none" onclick={send(|| Step::ClaimNoOrder)}>{ say("No order fits") }</button>
+                <button class="primary" data-testid={testid} onclick={on_click(step)}>{ text }</button>
+                <button hidden={!is_open} data-testid="history-none" onclick={on_click(|| Step::ClaimNoOrder)}>{ say("No order fits") }</button>
                 <a href={format!("?drill={}&seed={}", super::LINEARIZABILITY, round.seed)}>{ say("Link to this history") }</a>
-                <span class={classes!("chip", (round.solved >= GOAL).then_some("good"))} data-testid="history-score">
-                    { fill("{0} of {1} right", &[&round.solved, &GOAL.max(round.solved)]) }
+                <span class={classes!("chip", round.score.is_enough().then_some("good"))} data-testid="history-score">
+                    { fill("{0} of {1} right", &[&round.score.right, &GOAL.max(round.score.answers)]) }
                 </span>
             </div>
         </div>
@@ -193,4 +208,21 @@ fn render_client(round: &UseReducerHandle<Round>, client: usize) -> Html {
     }
     cells.extend(gap(TICKS - tick));
     html! { <tr key={format!("{}-{client}", round.seed)}><th scope="row">{ client_name(client) }</th>{ for cells }</tr> }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn always_claiming_that_no_order_fits_counts_the_wrong_answers() {
+        let mut round = Rc::new(Round::new(1, Score::default()));
+        for seed in 2..=100 {
+            round = round.reduce(Step::ClaimNoOrder).reduce(Step::ClaimNoOrder);
+            round = round.reduce(Step::Start { seed });
+        }
+        let right = (1..100).filter(|seed| !is_linearizable(&generate(*seed))).count() as u32;
+        assert_eq!(round.score, Score { right, answers: 99 });
+        assert!(!round.score.is_enough(), "{right}");
+    }
 }

@@ -1,15 +1,16 @@
 //! The drill panel: the task, its goals and its buttons. It takes the lesson pane's place.
 
-use super::run::{
-    leave_drill, reset_drill, set_drill_api, show_drill_hint, show_drill_solution, skip_drill,
-    start_drill, start_next_drill,
-};
-use super::{DrillState, Phase, today};
+use super::run::{leave_drill, start_drill, start_next_drill};
+use super::update::DrillEvent;
+use super::{DrillState, Phase};
+use crate::activity::effects::today;
 use crate::activity::setup_progress::render_progress_bar;
 use crate::library::open_library;
 use crate::page::language::{fill, say};
 use crate::session::input_queue::SetupProgress;
-use crate::widgets::goals::{click_callback, keep_focus, render_button, render_code_spans};
+use crate::widgets::goals::{
+    click_callback, keep_focus, render_button, render_code_spans, render_send_button, send_callback,
+};
 use crate::widgets::icons::{Icon, render_icon_button};
 use crate::widgets::reveal::use_reveal;
 use crate::widgets::{ControllerHandle, goals};
@@ -44,7 +45,7 @@ pub(crate) fn DrillPanel(props: &Props) -> Html {
         _ if !drill_state.open => Default::default(),
         (Some(drill), Phase::Passed) => (
             render_task(props, drill),
-            html! { <>{ next(say("Next drill")) }{ render_reset_button(controller) }</> },
+            html! { <>{ next(say(if drill_state.review.as_ref().is_some_and(Vec::is_empty) { "Finish the review" } else { "Next drill" })) }{ render_reset_button(controller) }</> },
         ),
         (Some(drill), _) => (render_task(props, drill), render_task_actions(props)),
         (_, Phase::Failed(text)) => (
@@ -77,7 +78,7 @@ pub(crate) fn DrillPanel(props: &Props) -> Html {
 /// The link to all drills, the learner's score and the button that leaves.
 fn render_header(props: &Props) -> Html {
     let Props { controller, drill: drill_state, .. } = props;
-    let progress = &drill_state.progress;
+    let progress = &drill_state.results;
     let repeat = drill_state.to_repeat.len();
     let text = texts(match repeat {
         0 => "today {0} \u{b7} streak {1}",
@@ -101,8 +102,7 @@ fn render_header(props: &Props) -> Html {
 fn render_introduction(props: &Props) -> Html {
     let drill_state = &props.drill;
     let api = |(api, name): (u8, &'static str)| {
-        let onclick =
-            click_callback(&props.controller, move |controller| set_drill_api(controller, api));
+        let onclick = send_callback(&props.controller, DrillEvent::ChooseApi(api));
         html! { <button key={name} aria-pressed={(drill_state.api == api).to_string()} {onclick}>{ say(name) }</button> }
     };
     let repeat = |(id, title): &(String, String)| {
@@ -171,7 +171,7 @@ fn render_task_actions(props: &Props) -> Html {
     let Props { controller, drill: drill_state, .. } = props;
     html! {
         <>
-            <button key="hint" data-testid="drill-hint" disabled={drill_state.shows_hint} onclick={click_callback(controller, show_drill_hint)}>
+            <button key="hint" data-testid="drill-hint" disabled={drill_state.shows_hint} onclick={send_callback(controller, DrillEvent::Hint)}>
                 { say("Hint") }
             </button>
             <button
@@ -179,16 +179,16 @@ fn render_task_actions(props: &Props) -> Html {
                 data-testid="drill-solution"
                 disabled={!drill_state.can_show_solution()}
                 title={say("Available after one attempt or the hint")}
-                onclick={click_callback(controller, show_drill_solution)}
+                onclick={send_callback(controller, DrillEvent::Solution)}
             >
                 { say("Solution") }
             </button>
             { render_reset_button(controller) }
-            { render_button(controller, say(if drill_state.shows_solution { "Next" } else { "Skip" }), "", "drill-skip", skip_drill) }
+            { render_send_button(controller, say(if drill_state.shows_solution { "Next" } else { "Skip" }), "", "drill-skip", DrillEvent::Skip) }
         </>
     }
 }
 
 fn render_reset_button(controller: &ControllerHandle) -> Html {
-    render_button(controller, say("Reset"), "", "drill-reset", reset_drill)
+    render_send_button(controller, say("Reset"), "", "drill-reset", DrillEvent::Reset)
 }

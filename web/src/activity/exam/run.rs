@@ -3,11 +3,12 @@
 use super::store::AttemptPlace;
 use super::{ExamState, now_ms, store};
 use crate::activity::ActivityKind;
+use crate::activity::effects::send;
 use crate::activity::lesson::Phase;
-use crate::activity::lesson::play::{restore_speed, speed_up};
 use crate::activity::lesson::run::{
     begin_lesson, leave_lesson, start_lesson_session, update_learning,
 };
+use crate::activity::lesson::update::LessonEvent;
 use crate::activity::switch::current_activity;
 use crate::browser::fetch::when_settled;
 use crate::browser::storage::Stores;
@@ -404,7 +405,7 @@ async fn settle(controller: &Rc<Controller>, task: &TaskRef, polls_max: usize) -
             && controller.state().fatal.is_none()
     };
     if is_settling() {
-        speed_up(controller);
+        send(controller, LessonEvent::FastForward(true));
         controller.act_without_echo(Action::Play);
         for _ in 0..polls_max {
             sleep(POLL).await;
@@ -413,7 +414,7 @@ async fn settle(controller: &Rc<Controller>, task: &TaskRef, polls_max: usize) -
             }
         }
         if is_task_shown(controller, task) {
-            restore_speed(controller);
+            send(controller, LessonEvent::FastForward(false));
         }
     }
     is_task_shown(controller, task)

@@ -3,8 +3,9 @@
 
 mod debrief;
 
-use super::lesson::run::{exit_to_library, show_lesson_hint, skip_step};
+use super::lesson::run::exit_to_library;
 use super::lesson::scenario::start_incident;
+use super::lesson::update::LessonEvent;
 use super::lesson::view::prose::render_blocks;
 use super::lesson::view::{
     Props, render_back_button, render_goal_list, render_hints, render_reset_button, render_status,
@@ -14,7 +15,7 @@ use crate::page::language::{fill, say};
 use crate::state::State;
 use crate::timeline::branches::Branches;
 use crate::widgets::ByIdentity;
-use crate::widgets::goals::{click_callback, render_button};
+use crate::widgets::goals::{click_callback, render_button, send_callback};
 use draw::library::Category;
 use draw::wording::format_minutes;
 use frame::{Lesson, LessonStep};
@@ -124,11 +125,11 @@ fn render_actions(props: &Props, step: &LessonStep, run: &Run) -> Html {
     let is_busy = run.phase != Phase::Open || run.is_skipped;
     html! {
         <>
-            <button key="hint" disabled={hints == 0 || is_busy} data-testid="lesson-hint" onclick={click_callback(controller, show_lesson_hint)}>
+            <button key="hint" disabled={hints == 0 || is_busy} data-testid="lesson-hint" onclick={send_callback(controller, LessonEvent::Hint)}>
                 { fill("Hint ({0})", &[&hints]) }
             </button>
             { render_reset_button(controller, say("Start again")) }
-            <button key="skip" title={say("Run the solution and read the debrief")} disabled={is_busy} data-testid="lesson-skip" onclick={click_callback(controller, skip_step)}>
+            <button key="skip" title={say("Run the solution and read the debrief")} disabled={is_busy} data-testid="lesson-skip" onclick={send_callback(controller, LessonEvent::Skip)}>
                 { say("Give up") }
             </button>
         </>

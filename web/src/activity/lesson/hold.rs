@@ -1,59 +1,56 @@
 //! Holds time in a step with `holds_time`, so that a learner can inject several faults at leisure.
 //!
 //! The hold ends with the first command that calls etcd or takes time, with a time control, and with
-//! any input from the page API, whose callers do not expect to press Play.
+//! any input from the page API, whose callers do not expect to press Play. Pure.
 
-use super::run::update_learning;
-use crate::browser::fetch::when_settled;
-use crate::session::controller::Controller;
+use crate::activity::update::Update;
 use frame::{Action, CTRL_C, CTRL_D, LessonStep, ToLab};
-use std::rc::Rc;
 
 /// The virtual time that a command gets during a hold. It is fixed, so that a slow browser loses no
 /// more of an election timeout than a fast one.
 const COMMAND_MS: u64 = 60;
 
-fn is_holding(controller: &Controller) -> bool {
-    let learning = &controller.state().activities.learning;
-    learning.open && learning.active_run().is_holding
+fn is_holding(update: &Update<'_>) -> bool {
+    update.learning().open && update.run().is_holding
 }
 
-pub(super) fn set_hold(controller: &Rc<Controller>, is_holding: bool) {
-    update_learning(controller, |learning| learning.active_run_mut().is_holding = is_holding);
-    controller.act_without_echo(if is_holding { Action::Hold } else { Action::Play });
+pub(super) fn set(update: &mut Update<'_>, is_holding: bool) {
+    update.run_mut().is_holding = is_holding;
+    update.act(if is_holding { Action::Hold } else { Action::Play });
 }
 
 /// Lets time run again, if the step holds it.
-pub(crate) fn release_hold(controller: &Rc<Controller>) {
-    if is_holding(controller) {
-        set_hold(controller, false);
+pub(super) fn release(update: &mut Update<'_>) {
+    if is_holding(update) {
+        set(update, false);
     }
 }
 
 /// Called after the learner has entered a line. A fault or a typo does not end the hold.
-pub(crate) fn run_line_during_hold(controller: &Rc<Controller>, line: &str) {
-    if !is_holding(controller) || wants_time(line) {
-        return release_hold(controller);
+pub(super) fn run_line(update: &mut Update<'_>, line: &str) {
+    if !is_holding(update) || wants_time(line) {
+        return release(update);
     }
-    let until_ms = controller.state().frame.time_us / 1000 + COMMAND_MS;
-    let (call, deferred) = controller.register_call();
-    controller.send(&ToLab::Act { call, action: Action::Run { until_ms } });
-    let controller = Rc::clone(controller);
-    when_settled(&deferred.promise, move |result| {
-        let console = Rc::clone(&controller.state().terminal.console);
-        let end = console.blocks.last().and_then(|block| block.after.as_ref());
-        let has_called = end.is_some_and(|end| end.last_call.is_some());
-        if result.is_ok() && (console.running_count() > 0 || has_called) {
-            release_hold(&controller);
-        }
-    });
+    let until_ms = update.state.frame.time_us / 1000 + COMMAND_MS;
+    let call = update.next_call();
+    update.run_mut().hold_call = call;
+    update.send(ToLab::Act { call, action: Action::Run { until_ms } });
+}
+
+/// Ends the hold if a line has used up its time, or has called etcd.
+pub(super) fn on_action_finished(update: &mut Update<'_>, call: u64) {
+    let console = &update.state.terminal.console;
+    let end = console.blocks.last().and_then(|block| block.after.as_ref());
+    let has_called = end.is_some_and(|end| end.last_call.is_some());
+    if call == update.run().hold_call && (console.running_count() > 0 || has_called) {
+        release(update);
+    }
 }
 
 /// Called before a click's action. One about time takes over from the hold.
-pub(crate) fn end_hold_for(controller: &Rc<Controller>, action: &Action) {
-    let is_taken_over = action.is_about_time() && !matches!(action, Action::Speed { .. });
-    if is_taken_over && is_holding(controller) {
-        update_learning(controller, |learning| learning.active_run_mut().is_holding = false);
+pub(super) fn end_for(update: &mut Update<'_>, action: &Action) {
+    if action.is_about_time() && !matches!(action, Action::Speed { .. }) && is_holding(update) {
+        update.run_mut().is_holding = false;
     }
 }
 

@@ -3,16 +3,18 @@
 //! A [`Run`] is one pass through a lesson: a session, a step and that step's status. "Show me"
 //! plays a separate run on a temporary branch, while the learner's run is suspended.
 
-pub(crate) mod hold;
+mod hold;
 pub(crate) mod play;
 mod player;
 mod progress;
-pub(crate) mod rewind;
+mod rewind;
 pub(crate) mod run;
 pub(crate) mod scenario;
+pub(crate) mod update;
 pub(crate) mod view;
 
 use super::exam::ExamState;
+use crate::page::language::fill;
 use crate::session::input_queue::SetupProgress;
 use crate::session::params::is_scenario;
 use crate::timeline::branches::{Branch, SeekTarget};
@@ -21,7 +23,7 @@ use frame::{
     CardText, GoalView, HighlightTarget, Lesson, LessonCard, LessonIndex, LessonStep, Value,
 };
 pub(crate) use player::{ConsoleStatus, Player};
-use practice::{Condition, Guidance};
+use practice::{Condition, Experiment, Guidance};
 pub(crate) use progress::{Progress, StepOutcome};
 pub(crate) use run::{HOOKS, library_category};
 use scenario::Practice;
@@ -35,8 +37,8 @@ pub(crate) struct LearningState {
     pub(crate) lesson: Option<Rc<Lesson>>,
     /// The guidance of the lessons that were fetched.
     pub(crate) guidance: Vec<ByIdentity<LessonGuidance>>,
-    /// The id of the path from which the learner started, which decides the next lesson.
-    pub(crate) path: Option<String>,
+    /// The index of an earlier step that is shown for reading, while the run stays where it is.
+    pub(crate) reading: Option<usize>,
     /// Id of a lesson that is being fetched.
     pub(crate) loading_id: Option<String>,
     /// The error if a lesson could not be loaded.
@@ -100,10 +102,14 @@ pub(crate) struct Run {
     pub(crate) is_hint_new: bool,
     /// The option that the learner predicted.
     pub(crate) predicted: Option<u8>,
-    /// The command that passed the step, and the end of its output.
+    /// Once the prediction's experiment has run, its command and output. See [`Experiment`].
     pub(crate) evidence: Option<Rc<str>>,
     /// The step holds time. See [`hold`].
     pub(crate) is_holding: bool,
+    /// The id of the call that gives a line its time during a hold.
+    hold_call: u64,
+    /// Which goals were met before the check that passed the step. Their ticks do not wait.
+    pub(crate) were_met: Vec<bool>,
     /// The commands entered since the step began. Reasons for unmet goals wait for the first.
     pub(crate) attempts: Rc<Vec<String>>,
     /// The step is passed and its replay has ended, so the ticks and the explanation are shown.
@@ -164,12 +170,90 @@ impl LearningState {
     pub(crate) fn run_to_render(&self) -> Run {
         let run = self.active_run();
         match run.phase {
-            _ if run.step_index >= run.target => run.clone(),
+            // The learner's bet also holds while Show me runs the experiment.
+            _ if run.step_index >= run.target => {
+                Run { predicted: run.predicted.or(self.run.predicted), ..run.clone() }
+            }
             Phase::Failed(_) => {
                 Run { step_index: run.target, phase: run.phase.clone(), ..Run::default() }
             }
             _ => Run { step_index: run.target, ..Run::default() },
         }
+    }
+
+    /// The step that is being read, as a passed run.
+    pub(crate) fn run_to_read(&self) -> Option<Run> {
+        let step_index = self.reading?;
+        let step = self.lesson.as_ref()?.steps.get(step_index)?;
+        let attempt = self.progress.attempt(&self.attempt_key(), &step.id);
+        Some(Run {
+            step_index,
+            phase: Phase::Passed,
+            goals: vec![GoalView { met: true, ..GoalView::default() }; step.goals.len()],
+            predicted: attempt.bet.filter(|_| attempt.is_marked),
+            evidence: Some("".into()),
+            is_explained: true,
+            is_replayed: true,
+            ..Run::default()
+        })
+    }
+
+    /// The experiment of a passed step whose prediction cannot be marked yet.
+    pub(crate) fn pending_experiment(&self, run: &Run) -> Option<&Experiment> {
+        let is_pending = run.phase == Phase::Passed && run.evidence.is_none();
+        self.guidance(run)?.experiment.as_ref().filter(|_| is_pending)
+    }
+
+    /// Whether a step's prediction is marked: after its experiment and its replay, and for a class
+    /// when the presenter says so.
+    pub(crate) fn is_marked(&self, run: &Run, is_presenting: bool) -> bool {
+        let is_due = if is_presenting { run.is_replayed } else { run.is_explained };
+        run.phase == Phase::Passed && is_due && self.pending_experiment(run).is_none()
+    }
+
+    /// The name under which the attempts at the open lesson's steps are stored.
+    pub(crate) fn attempt_key(&self) -> String {
+        let id = self.lesson.as_ref().map_or("", |lesson| &lesson.id);
+        self.classroom.attempt_key(id, self.assigned_item().is_some())
+    }
+
+    /// Moves the active run to a step.
+    fn go_to_step(&mut self, step_index: usize) {
+        self.reading = None;
+        self.active_run_mut().go_to_step(step_index);
+        self.restore_attempt();
+    }
+
+    /// Brings back the learner's hints and bet, which neither a reload nor Reset step takes away.
+    fn restore_attempt(&mut self) {
+        let Some(step) = self.current_step().filter(|_| self.demo_run.is_none()) else { return };
+        let attempt = self.progress.attempt(&self.attempt_key(), &step.id);
+        let allows_help = self.allows_help();
+        let run = &mut self.run;
+        if allows_help {
+            run.hints = run.hints.max(attempt.hints.into());
+            run.is_helped |= attempt.is_helped;
+        }
+        // A bet that was marked belongs to an earlier pass, unless this is that pass.
+        let is_passed = run.phase == Phase::Passed;
+        run.predicted = run.predicted.or(attempt.bet.filter(|_| is_passed || !attempt.is_marked));
+        if is_passed && attempt.is_marked {
+            run.evidence = Some("".into());
+        }
+    }
+
+    /// The key filter of the open step.
+    pub(crate) fn key_prefix(&self) -> Option<String> {
+        let step = self.current_step().filter(|_| self.open)?;
+        highlighted_prefix(&step.highlights).map(Into::into)
+    }
+
+    pub(crate) fn right_answers(&self) -> usize {
+        let questions = self.lesson.iter().flat_map(|lesson| &lesson.quiz);
+        questions
+            .zip(&self.answers)
+            .filter(|(it, answer)| Some(it.correct_option) == **answer)
+            .count()
     }
 
     /// The progress of the set-up, if one is running. Its first stage starts the cluster, and each
@@ -201,7 +285,7 @@ impl LearningState {
         self.loading_id.is_some() && self.loading_id.as_ref() != open
     }
 
-    fn active_run_mut(&mut self) -> &mut Run {
+    pub(crate) fn active_run_mut(&mut self) -> &mut Run {
         self.demo_run.as_mut().unwrap_or(&mut self.run)
     }
 
@@ -292,21 +376,40 @@ impl LearningState {
         Some(words.join(" "))
     }
 
-    /// Lesson and step, as a link names them.
+    /// The learner's lesson and step, as a link names them.
     pub(crate) fn lesson_and_step(&self) -> Option<(String, String)> {
+        self.place_at(self.run.step_index.max(self.run.target))
+    }
+
+    /// Like [`LearningState::lesson_and_step`], but with the step that is being read.
+    pub(crate) fn shown_place(&self) -> Option<(String, String)> {
+        self.reading.map_or_else(|| self.lesson_and_step(), |step| self.place_at(step))
+    }
+
+    fn place_at(&self, step_index: usize) -> Option<(String, String)> {
         let lesson = self.shown_lesson()?;
         if is_scenario(&lesson.id) {
             return Some((lesson.id.clone(), String::new()));
         }
-        let step = lesson
-            .steps
-            .get(self.run.step_index.max(self.run.target))
-            .map_or("end", |step| step.id.as_str());
+        let step = lesson.steps.get(step_index).map_or("end", |step| step.id.as_str());
         Some((lesson.id.clone(), step.into()))
     }
 
-    fn leave(&mut self) {
-        self.open = false;
+    /// Makes a lesson the open one, before its session starts.
+    pub(crate) fn load(&mut self, lesson: Lesson) {
+        (self.answers, self.loading_id) = (vec![None; lesson.quiz.len()], None);
+        self.lesson = Some(Rc::new(lesson));
+    }
+
+    /// Begins a run that leads to `target`. A recorded session is already there.
+    pub(crate) fn begin_run(&mut self, session: u64, target: usize, is_recorded: bool) {
+        let step_index = if is_recorded { target } else { 0 };
+        self.run = Run { step_index, is_recorded, ..Run::new(session, target, false) };
+        (self.demo_run, self.return_target, self.spare_branch, self.reading) = Default::default();
+    }
+
+    pub(crate) fn leave(&mut self) {
+        (self.open, self.reading) = (false, None);
         (self.lesson, self.demo_run, self.loading_id, self.load_error) = (None, None, None, None);
         (self.run, self.return_target, self.spare_branch) = Default::default();
         self.progress.last_position = None;
@@ -321,6 +424,21 @@ impl Run {
     /// Whether lines are being entered automatically, so the user should not type.
     pub(crate) fn is_playing(&self) -> bool {
         !self.player.is_done()
+    }
+
+    /// A bet can be placed until the experiment has run, and changed until the first command.
+    pub(crate) fn can_bet(&self) -> bool {
+        let is_settled = self.predicted.is_some() && !self.attempts.is_empty();
+        self.phase != Phase::Passed && self.evidence.is_none() && !is_settled
+    }
+
+    /// Whether the step is passed and its experiment has run.
+    fn has_result(&self) -> bool {
+        self.phase == Phase::Passed && self.evidence.is_some()
+    }
+
+    pub(crate) fn awaits_explanation(&self) -> bool {
+        self.phase == Phase::Passed && !self.is_explained
     }
 
     /// Moves to a step and resets the per-step state.
@@ -352,7 +470,7 @@ impl Run {
             }
             return false;
         }
-        self.goals = goals;
+        self.were_met = std::mem::replace(&mut self.goals, goals).iter().map(|it| it.met).collect();
         if passes {
             self.phase = Phase::Passed;
         }
@@ -372,6 +490,20 @@ impl Run {
 /// The id under which progress is stored. An incident counts as resolved whatever its seed was.
 pub(crate) fn progress_id(id: &str) -> &str {
     id.rsplit_once('.').map_or(id, |(id, _)| id)
+}
+
+fn highlighted_prefix(parts: &[HighlightTarget]) -> Option<&str> {
+    parts.iter().find_map(|part| match part {
+        HighlightTarget::Keys(prefix) => Some(prefix.as_str()),
+        _ => None,
+    })
+}
+
+fn missing_step_notice(id: &str) -> String {
+    fill(
+        "This lesson no longer has the step \u{2018}{0}\u{2019}, so it starts at its first step.",
+        &[&id],
+    )
 }
 
 /// The text of a card in a language, else in English.

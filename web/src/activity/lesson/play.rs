@@ -1,4 +1,4 @@
-//! Plays solutions and checks the goals of steps.
+//! Plays solutions and checks the goals of steps. Pure.
 //!
 //! Goals are checked after every command and once per second of virtual time, as in drills. To
 //! start in the middle (after a link to a step, a reset or "show me"), the solutions of the earlier
@@ -6,529 +6,358 @@
 //! therefore do not carry over. The same happens if a skipped step's solution fails because of
 //! earlier changes.
 
-use super::hold::{release_hold, set_hold, solution_lines};
-use super::rewind::{END_STEP_ID, step_index, sync_lesson_after_seek, sync_step_with_log};
-use super::run::{
-    fetch_lesson_index, report_lesson_load_failure, report_missing_step, restart_lesson_at,
-    restart_step, restore_lost_focus, update_learning, update_progress, update_url,
+use super::hold::{self, solution_lines};
+use super::progress::Attempt;
+use super::rewind::{
+    END_STEP_ID, restart_at, restart_step, step_index, sync_after_seek, sync_step_with_log,
 };
-use super::{ConsoleStatus, Phase, Player, Run, progress_id};
-use crate::activity::event::{EVALUATION_INTERVAL_US, LessonEvent};
-use crate::activity::exam::run::record_exam_task;
-use crate::classroom::{record_assigned_step, start_assignment_clock};
-use crate::editor::close_first_editor;
-use crate::history::show_history;
+use super::update::{LessonEvent, record_outcome, save_attempt, save_progress};
+use super::{ConsoleStatus, Phase, Player, missing_step_notice};
+use crate::activity::event::{EVALUATION_INTERVAL_US, SessionEvent};
+use crate::activity::update::{Effect, Update};
+use crate::classroom::update::start_assignment_clock;
 use crate::keys::KeysEvent;
-use crate::keys::run::show_keys_tab;
 use crate::page::PageEvent;
 use crate::page::language::fill;
-use crate::page::layout::{Pane, Tab, View};
-use crate::session::controller::Controller;
-use crate::session::input_queue::{Input, queued_commands};
-use crate::state::{Event, HOST, State};
+use crate::page::layout::Pane;
+use crate::session::input_queue::Input;
+use crate::state::{Event, HOST};
 use crate::terminal::TerminalEvent;
-use crate::timeline::seek::record_step_passed;
 use draw::library::Category;
 use frame::session::SessionInput;
-use frame::{Action, CTRL_C, CTRL_D, HighlightTarget, Speed, StepEvaluation, ToLab};
-use gloo::timers::callback::Timeout;
+use frame::{Action, CTRL_C, CTRL_D, Speed, StepEvaluation, ToLab};
+use practice::Experiment;
 use std::rc::Rc;
 
 /// The speed while steps are played invisibly. It is limited, since time also passes between lines.
 const FAST_FORWARD_PPM: u64 = 20_000_000;
-/// The wall-clock delay before each visibly played line.
+/// The wall-clock delay before each visibly played line, so that the previous output can be read.
 const LINE_DELAY_MS: u32 = 900;
 /// A solution that has not passed this long after its last line is rerun in a fresh session.
 const SETTLE_US: u64 = 40_000_000;
 /// How often a passed step checks whether its replay has ended.
 const REPLAY_POLL_MS: u32 = 100;
-/// How much output is shown beside a marked prediction.
-const EVIDENCE_LINES_MAX: usize = 4;
 /// Lets the cluster settle after the first election, before any lines are played.
 const SETTLE_COMMAND: &str = "sleep 1";
 
-/// Advances the lesson in response to a message from the lab.
-pub(crate) fn handle_lesson_event(controller: &Rc<Controller>, event: &LessonEvent) {
-    if matches!(event, LessonEvent::Ready) {
-        // The lesson invitation needs the index. Fetch it only after the first election.
-        fetch_lesson_index(controller);
-    }
-    // No lesson is open before the second module has loaded.
-    if let Some(code) = controller.sharing.lazy_functions.get() {
-        (code.advance_lesson)(controller, event);
-    }
-}
-
-pub(crate) fn advance_lesson(controller: &Rc<Controller>, event: &LessonEvent) {
-    let learning = Rc::clone(&controller.state().activities.learning);
+pub(crate) fn on_session_event(update: &mut Update<'_>, event: &SessionEvent) {
+    let learning = Rc::clone(&update.state.activities.learning);
     let run = learning.active_run();
-    let has_failed = matches!(run.phase, Phase::Failed(_));
-    if learning.lesson.is_none() || run.session != controller.session_number() || has_failed {
-        return;
-    }
+    let is_shown = learning.lesson.is_some() && run.session == update.env.session;
     // Replies from before a seek describe another moment.
-    if controller.state().seeking.is_some() {
+    if !is_shown || matches!(run.phase, Phase::Failed(_)) || update.state.seeking.is_some() {
         return;
     }
+    let can_evaluate = run.evaluation_call == 0
+        && (run.phase == Phase::Open || learning.pending_experiment(run).is_some());
     match event {
-        LessonEvent::Ready if run.is_recorded => resume_recorded_lesson(controller),
-        LessonEvent::Ready => play_lesson_setup(controller),
+        SessionEvent::Ready if run.is_recorded => resume_recorded(update),
+        SessionEvent::Ready => play_setup(update),
         _ if run.is_recorded => {}
-        LessonEvent::SeekFinished => sync_lesson_after_seek(controller),
-        LessonEvent::InputRecorded => record_exam_task(controller, None),
-        LessonEvent::StepReplayed => sync_step_with_log(controller),
-        LessonEvent::LineUnfinished => update_player(controller, Player::mark_unfinished),
-        LessonEvent::LineConsumed(call) => {
-            update_player(controller, |player| player.mark_consumed(*call))
+        SessionEvent::SeekFinished => sync_after_seek(update),
+        SessionEvent::InputRecorded => update.push(Effect::RecordExamTask(None)),
+        SessionEvent::StepReplayed => sync_step_with_log(update),
+        SessionEvent::LineUnfinished if run.is_playing() => {
+            update.run_mut().player.mark_unfinished()
         }
-        LessonEvent::CommandFinished(_) | LessonEvent::ActionFinished => {
-            if let LessonEvent::CommandFinished(_) = event {
-                update_player(controller, Player::mark_ended);
+        SessionEvent::LineConsumed(call) if run.is_playing() => {
+            update.run_mut().player.mark_consumed(*call)
+        }
+        SessionEvent::CommandFinished(..) | SessionEvent::ActionFinished(_) => {
+            match event {
+                SessionEvent::ActionFinished(call) => hold::on_action_finished(update, *call),
+                _ if run.is_playing() => update.run_mut().player.mark_ended(),
+                _ => {}
             }
-            if run.phase == Phase::Open && run.evaluation_call == 0 {
-                request_lesson_evaluation(controller);
+            if can_evaluate {
+                request_evaluation(update);
             }
         }
-        LessonEvent::Frame(now_us) => {
+        SessionEvent::Frame(now_us) => {
             if run.is_playing() {
-                advance_player(controller);
+                advance_player(update);
             }
             // The simulation may have paused at the very moment that a goal is about.
-            let pause_us = if controller.state().frame.held { 1 } else { EVALUATION_INTERVAL_US };
+            let pause_us = if update.state.frame.held { 1 } else { EVALUATION_INTERVAL_US };
             let is_due = *now_us >= run.evaluated_us + pause_us;
-            if run.phase == Phase::Open && run.evaluation_call == 0 && is_due {
-                request_lesson_evaluation(controller);
+            if can_evaluate && is_due && update.run().evaluation_call == 0 {
+                request_evaluation(update);
             }
-            restart_if_skip_stalled(controller, run, *now_us);
+            // A skipped step's solution may fail because of earlier changes.
+            let is_waiting = run.phase == Phase::Open && run.is_skipped && run.played_us > 0;
+            if is_waiting && *now_us > run.played_us + SETTLE_US {
+                restart_at(update, run.step_index + 1);
+            }
         }
-        LessonEvent::Evaluation(call, evaluation) if *call == run.evaluation_call => {
-            handle_lesson_evaluation(controller, evaluation.clone());
+        SessionEvent::Evaluation(call, evaluation) if *call == run.evaluation_call => {
+            match evaluation {
+                Ok(evaluation) => apply_evaluation(update, evaluation),
+                Err(text) => fail(update, text.clone()),
+            }
         }
         _ => {}
     }
 }
 
 /// Continues a recorded lesson. One that was saved during its set-up goes on with that.
-fn resume_recorded_lesson(controller: &Rc<Controller>) {
-    let target = controller.state().activities.learning.run.target;
-    update_learning(controller, |learning| learning.run.is_recorded = false);
-    let missing = {
-        let state = controller.state();
-        let recorded = state.branches.current_step().zip(state.activities.learning.lesson.as_ref());
-        let missing = recorded.filter(|((id, _), lesson)| step_index(lesson, id).is_none());
-        missing.map(|((id, _), _)| id.to_string())
-    };
-    if let Some(id) = missing {
-        report_missing_step(controller, &id);
-        return restart_lesson_at(controller, 0);
+fn resume_recorded(update: &mut Update<'_>) {
+    update.learning_mut().run.is_recorded = false;
+    let target = update.learning().run.target;
+    let recorded = update.state.branches.current_step().map(|(id, _)| id.to_string());
+    let lesson = update.learning().lesson.as_ref();
+    let is_missing = |id: &&String| lesson.is_some_and(|lesson| step_index(lesson, id).is_none());
+    if let Some(id) = recorded.as_ref().filter(is_missing) {
+        update.state.reduce(PageEvent::Notice(missing_step_notice(id)));
+        return restart_at(update, 0);
     }
-    sync_step_with_log(controller);
-    let has_begun = controller.state().branches.current_step().is_some();
-    let is_short = !has_begun || controller.state().activities.learning.run.step_index < target;
-    if is_short && !controller.state().is_in_the_past() {
-        return restart_lesson_at(controller, target);
+    sync_step_with_log(update);
+    let is_short = recorded.is_none() || update.learning().run.step_index < target;
+    if is_short && !update.state.is_in_the_past() {
+        return restart_at(update, target);
     }
-    let step = controller.state().activities.learning.current_step().cloned();
-    step.iter().for_each(|step| open_highlighted_tab(controller, &step.highlights));
+    if let Some(step) = update.learning().current_step() {
+        update.push(Effect::Highlight(step.highlights.clone()));
+    }
 }
 
 /// Speeds up time while steps are played invisibly.
-pub(crate) fn speed_up(controller: &Rc<Controller>) {
-    controller.act_without_echo(Action::Speed { value: Speed::Ppm(FAST_FORWARD_PPM) });
-    update_learning(controller, |learning| learning.active_run_mut().is_fast = true);
+pub(super) fn speed_up(update: &mut Update<'_>) {
+    update.act(Action::Speed { value: Speed::Ppm(FAST_FORWARD_PPM) });
+    update.run_mut().is_fast = true;
+}
+
+/// Ends [`speed_up`]. Otherwise the speed that the learner chose stays.
+pub(super) fn restore_speed(update: &mut Update<'_>) {
+    if std::mem::take(&mut update.run_mut().is_fast) {
+        update.act(Action::Speed { value: Speed::default() });
+    }
 }
 
 /// Once the session is ready, plays the setup and the steps before the learner's.
-pub(super) fn play_lesson_setup(controller: &Rc<Controller>) {
-    let Some(lesson) = controller.state().activities.learning.lesson.clone() else { return };
-    let plays = {
-        let state = controller.state();
-        let run = state.activities.learning.active_run();
-        run.target > 0 || run.shows_solution || !lesson.start.is_empty()
-    };
-    if !plays {
-        return begin_lesson_step(controller, 0);
+pub(super) fn play_setup(update: &mut Update<'_>) {
+    let Some(lesson) = update.learning().lesson.clone() else { return };
+    if update.run().target == 0 && !update.run().shows_solution && lesson.start.is_empty() {
+        return begin_step(update, 0);
     }
-    speed_up(controller);
-    let lines: Vec<String> =
-        std::iter::once(&SETTLE_COMMAND.to_string()).chain(&lesson.start).cloned().collect();
-    update_learning(controller, |learning| {
-        learning.active_run_mut().player = Player::new(&lines, true)
-    });
-    advance_player(controller);
+    speed_up(update);
+    let lines = [&[SETTLE_COMMAND.into()], &lesson.start[..]].concat();
+    update.run_mut().player = Player::new(&lines, true);
+    advance_player(update);
 }
 
 /// Enters the next line if it is due, and moves on once all lines have finished.
-pub(super) fn advance_player(controller: &Rc<Controller>) {
-    let moment = console_status(controller);
-    let mut next = None;
-    let mut is_quiet = false;
-    let mut is_over = false;
-    update_learning(controller, |learning| {
-        let run = learning.active_run_mut();
-        let was_playing = run.is_playing();
-        next = run.player.next_line(moment);
-        is_quiet = run.player.is_quiet;
-        is_over = was_playing && run.player.is_done() && next.is_none();
-        if is_over {
-            run.played_us = moment.now_us.max(1);
-        }
-    });
-    match next {
-        Some(line) if is_quiet => enter_player_line(controller, &line, true),
+pub(super) fn advance_player(update: &mut Update<'_>) {
+    let status = console_status(update);
+    let run = update.run_mut();
+    let was_playing = run.is_playing();
+    match run.player.next_line(status) {
+        Some(line) if run.player.is_quiet => enter_player_line(update, line, true),
         Some(line) => {
-            // Delay a visible line, so that the previous output can be read.
-            update_learning(controller, |learning| {
-                learning.active_run_mut().player.mark_scheduled()
-            });
-            let epoch = controller.epoch();
-            let handle = Rc::clone(controller);
-            Timeout::new(LINE_DELAY_MS, move || {
-                if handle.epoch() == epoch && handle.state().seeking.is_none() {
-                    enter_player_line(&handle, &line, false);
-                }
-            })
-            .forget();
+            run.player.mark_scheduled();
+            let due = LessonEvent::PlayerLineDue(update.env.session, update.state.seek_count, line);
+            update.push(Effect::After(LINE_DELAY_MS, due));
         }
-        None if is_over => on_player_finished(controller),
+        None if was_playing && run.player.is_done() => {
+            run.played_us = status.now_us.max(1);
+            match run.phase {
+                _ if run.evaluation_call != 0 => {}
+                // The lesson's setup has finished.
+                Phase::Preparing => begin_step(update, 0),
+                Phase::Open => request_evaluation(update),
+                _ => {}
+            }
+        }
         None => {}
     }
 }
 
-fn enter_player_line(controller: &Rc<Controller>, line: &str, is_quiet: bool) {
-    close_first_editor(controller);
-    release_hold(controller);
-    if controller.state().is_paused() {
-        controller.act_without_echo(Action::Play);
-    }
-    let moment = console_status(controller);
+pub(super) fn enter_player_line(update: &mut Update<'_>, line: String, is_quiet: bool) {
+    update.push(Effect::CloseEditor);
+    hold::release(update);
+    update.resume_time();
+    let host = HOST.into();
     let mut call = 0;
-    match line {
-        CTRL_C => drop(controller.perform_input(Input::Interrupt { host: HOST.into() })),
-        CTRL_D => drop(controller.perform_input(Input::EndOfFile { host: HOST.into() })),
-        line if is_quiet => {
-            call = controller.next_call_id();
-            let input = SessionInput::HiddenExec { host: HOST.into(), line: line.into() };
-            controller.send(&ToLab::Input { call, input });
+    match line.as_str() {
+        CTRL_C => update.push(Effect::Input(Input::Interrupt { host })),
+        CTRL_D => update.push(Effect::Input(Input::EndOfFile { host })),
+        _ if is_quiet => {
+            call = update.next_call();
+            update.send(ToLab::Input { call, input: SessionInput::HiddenExec { host, line } });
         }
-        line => {
-            controller.perform_input(Input::Line { host: HOST.into(), line: line.into() });
-            call = controller.last_call_id();
-        }
+        _ => return update.push(Effect::EnterPlayerLine(line)),
     }
-    update_learning(controller, |learning| {
-        learning.active_run_mut().player.mark_entered(call, moment)
-    });
+    mark_line_entered(update, call);
 }
 
-fn console_status(controller: &Controller) -> ConsoleStatus {
-    let state = controller.state();
-    let host = state.frame.hosts.first();
+pub(super) fn mark_line_entered(update: &mut Update<'_>, call: u64) {
+    let status = console_status(update);
+    update.run_mut().player.mark_entered(call, status);
+}
+
+fn console_status(update: &Update<'_>) -> ConsoleStatus {
+    let frame = &update.state.frame;
+    let host = frame.hosts.first();
     ConsoleStatus {
-        now_us: state.frame.time_us,
+        now_us: frame.time_us,
         is_busy: host.is_some_and(|host| host.busy),
         is_reading: host.is_some_and(|host| host.reading),
     }
 }
 
-/// Called when all lines have finished.
-fn on_player_finished(controller: &Rc<Controller>) {
-    let (phase, judging) = {
-        let state = controller.state();
-        let run = state.activities.learning.active_run();
-        (run.phase.clone(), run.evaluation_call)
-    };
-    match phase {
-        // The lesson's setup has finished.
-        Phase::Preparing if judging == 0 => begin_lesson_step(controller, 0),
-        Phase::Open if judging == 0 => request_lesson_evaluation(controller),
-        _ => {}
-    }
-}
-
-/// Restarts from a clean state if a skipped step's solution does not pass because of earlier changes.
-fn restart_if_skip_stalled(controller: &Rc<Controller>, run: &Run, now_us: u64) {
-    let is_late = run.phase == Phase::Open
-        && run.is_skipped
-        && run.played_us > 0
-        && now_us > run.played_us + SETTLE_US;
-    if is_late {
-        restart_lesson_at(controller, run.step_index + 1);
-    }
-}
-
 /// Begins a step, or shows the lesson's end.
-pub(super) fn begin_lesson_step(controller: &Rc<Controller>, at: usize) {
-    let lesson = controller.state().activities.learning.lesson.clone();
-    let step = lesson.as_ref().and_then(|lesson| lesson.steps.get(at));
-    show_lesson_step(controller, at, Some(step.map_or(END_STEP_ID, |step| &step.id)));
+pub(super) fn begin_step(update: &mut Update<'_>, at: usize) {
+    let step = update.learning().lesson.as_ref().and_then(|lesson| lesson.steps.get(at));
+    let id = step.map_or(END_STEP_ID, |step| &step.id).to_string();
+    show_step(update, at, Some(id));
 }
 
 /// Shows a step. With an id it begins now; without one, the session is already at its beginning.
-pub(super) fn show_lesson_step(controller: &Rc<Controller>, at: usize, id: Option<&str>) {
-    let step = {
-        let state = controller.state();
-        let lesson = state.activities.learning.lesson.as_ref();
-        lesson.and_then(|lesson| lesson.steps.get(at)).map(|step| step.step.clone())
-    };
+pub(super) fn show_step(update: &mut Update<'_>, at: usize, id: Option<String>) {
     // Clear the previous step's key filter.
-    controller.dispatch(Event::Keys(KeysEvent::LessonPrefix(None)));
-    controller.dispatch(Event::StepChanged);
+    update.state.reduce(Event::Keys(KeysEvent::LessonPrefix(None)));
+    update.state.reduce(Event::StepChanged);
     // The previous step may have paused the simulation, which would block all commands.
-    if controller.state().is_paused() {
-        controller.act_without_echo(Action::Play);
-    }
-    let call = controller.next_call_id();
-    update_learning(controller, |learning| {
-        let run = learning.active_run_mut();
-        run.go_to_step(at);
-        run.evaluation_call = call;
-    });
-    match (step, id.map(String::from)) {
-        (Some(step), Some(id)) => {
-            controller.send(&ToLab::NamedStep { call, id, step: step.into() })
-        }
-        (Some(_), None) => controller.send(&ToLab::EvaluateStep { call }),
+    update.resume_time();
+    let call = update.next_call();
+    update.learning_mut().go_to_step(at);
+    update.run_mut().evaluation_call = call;
+    match (update.learning().current_step().map(|step| step.step.clone()), id) {
+        (Some(step), Some(id)) => update.send(ToLab::NamedStep { call, id, step: step.into() }),
+        (Some(_), None) => update.send(ToLab::EvaluateStep { call }),
         (None, id) => {
             if let Some(id) = id {
-                controller.send(&ToLab::Input { call, input: SessionInput::StepBegins { id } });
+                update.send(ToLab::Input { call, input: SessionInput::StepBegins { id } });
             }
-            update_learning(controller, |learning| {
-                let run = learning.active_run_mut();
-                (run.evaluation_call, run.phase) = (0, Phase::Open);
-            });
-            restore_speed(controller);
+            let run = update.run_mut();
+            (run.evaluation_call, run.phase) = (0, Phase::Open);
+            restore_speed(update);
             // During a set-up the end was already shown, and the learner may have left its pane.
-            let was_set_up = controller.state().activities.learning.active_run().target >= at;
-            if !was_set_up && !controller.state().page.library.open {
-                controller.dispatch(Event::Show(Pane::Lesson));
+            if update.run().target < at && !update.state.page.library.open {
+                update.state.reduce(Event::Show(Pane::Lesson));
             }
         }
     }
-    update_progress(controller, |_| {});
-    update_url(controller);
-}
-
-/// Restores normal speed once invisible playback reaches the learner's step.
-pub(crate) fn restore_speed(controller: &Rc<Controller>) {
-    let mut was_fast = false;
-    update_learning(controller, |learning| {
-        was_fast = std::mem::take(&mut learning.active_run_mut().is_fast);
-    });
-    // Otherwise keep the speed that the learner chose.
-    if was_fast {
-        controller.act_without_echo(Action::Speed { value: Speed::default() });
-    }
+    save_progress(update, |_| {});
+    update.push(Effect::UpdateUrl);
 }
 
 /// Stops the lesson with an error, until the learner resets the step.
-pub(crate) fn fail_lesson(controller: &Rc<Controller>, text: String) {
-    if controller.state().activities.learning.is_loading() {
-        return report_lesson_load_failure(controller, text);
+pub(super) fn fail(update: &mut Update<'_>, text: String) {
+    if update.learning().is_loading() {
+        return update.push(Effect::AbandonLessonLoad(text));
     }
-    if controller.state().activities.learning.active_run().is_playing() {
-        controller.perform_input(Input::Interrupt { host: HOST.into() });
+    if update.run().is_playing() {
+        update.push(Effect::Input(Input::Interrupt { host: HOST.into() }));
     }
-    restore_speed(controller);
-    update_learning(controller, |learning| {
-        let run = learning.active_run_mut();
-        (run.phase, run.player) = (Phase::Failed(text), Player::default());
-    });
+    restore_speed(update);
+    let run = update.run_mut();
+    (run.phase, run.player) = (Phase::Failed(text), Player::default());
 }
 
 /// Continues after the lesson's session was suspended, during which it missed all messages.
-pub(super) fn resume_lesson(controller: &Rc<Controller>) {
-    let learning = Rc::clone(&controller.state().activities.learning);
-    let run = learning.active_run();
-    if learning.lesson.is_none() || run.session != controller.session_number() {
+pub(super) fn resume(update: &mut Update<'_>) {
+    let run = update.run();
+    if update.learning().lesson.is_none() || run.session != update.env.session {
         return;
     }
     if run.phase == Phase::Preparing || run.step_index < run.target || run.is_playing() {
-        return restart_step(controller);
+        return restart_step(update);
     }
-    restore_speed(controller);
-    update_learning(controller, |learning| learning.active_run_mut().evaluation_call = 0);
+    restore_speed(update);
+    update.run_mut().evaluation_call = 0;
 }
 
-fn request_lesson_evaluation(controller: &Rc<Controller>) {
+fn request_evaluation(update: &mut Update<'_>) {
     // The user may have rewound into the set-up, or the lesson is over.
-    if controller.state().branches.current_step().is_none()
-        || controller.state().activities.learning.current_step().is_none()
+    if update.state.branches.current_step().is_some() && update.learning().current_step().is_some()
     {
-        return;
+        let call = update.next_call();
+        update.run_mut().evaluation_call = call;
+        update.send(ToLab::EvaluateStep { call });
     }
-    let call = controller.next_call_id();
-    update_learning(controller, |learning| learning.active_run_mut().evaluation_call = call);
-    controller.send(&ToLab::EvaluateStep { call });
 }
 
-fn handle_lesson_evaluation(
-    controller: &Rc<Controller>,
-    evaluation: Result<StepEvaluation, String>,
-) {
-    let evaluation = match evaluation {
-        Ok(evaluation) => evaluation,
-        Err(text) => return fail_lesson(controller, text),
-    };
-    let now_us = controller.state().frame.time_us;
-    let mut has_begun = false;
-    let mut passed = false;
+fn apply_evaluation(update: &mut Update<'_>, evaluation: &StepEvaluation) {
+    let now_us = update.state.frame.time_us;
     // An exam grades the final state, so its tasks are never passed while they are open.
-    let is_exam = controller.state().activities.learning.category() == Category::Exams;
-    let goals = evaluation.goals.clone();
-    update_learning(controller, |learning| {
-        let run = learning.active_run_mut();
-        (run.evaluation_call, run.evaluated_us) = (0, now_us);
-        run.observed = Rc::new(evaluation.saves);
-        has_begun = run.phase == Phase::Preparing;
-        if has_begun {
-            run.phase = Phase::Open;
-        }
-        passed = !is_exam && run.apply_evaluation(evaluation.goals);
-    });
+    let is_exam = update.learning().category() == Category::Exams;
+    let run = update.run_mut();
+    let was_marked = run.has_result();
+    (run.evaluation_call, run.evaluated_us) = (0, now_us);
+    run.observed = Rc::new(evaluation.saves.clone());
+    // A check may hold only for a moment, so its result stays.
+    run.evidence = Experiment::evidence(&evaluation.saves).map(Rc::from).or(run.evidence.take());
+    let has_begun = run.phase == Phase::Preparing;
     if has_begun {
-        on_step_ready(controller);
+        run.phase = Phase::Open;
     }
-    if passed {
-        on_step_passed(controller);
+    let has_passed = !is_exam && run.apply_evaluation(evaluation.goals.clone());
+    if run.has_result() && !was_marked && run.step_index >= run.target && run.predicted.is_some() {
+        save_attempt(update, |attempt| attempt.is_marked = true);
     }
-    record_exam_task(controller, Some(&goals));
+    if has_begun {
+        on_step_ready(update);
+    }
+    if has_passed {
+        on_step_passed(update);
+    }
+    update.push(Effect::RecordExamTask(Some(evaluation.goals.clone())));
 }
 
 /// Called once a step is set up. Hands over to the learner or plays the solution.
-fn on_step_ready(controller: &Rc<Controller>) {
-    let Some(step) = controller.state().activities.learning.current_step().cloned() else { return };
-    let (at, target, shows_solution) = {
-        let state = controller.state();
-        let run = state.activities.learning.active_run();
-        (run.step_index, run.target, run.shows_solution)
-    };
-    if at >= target {
-        start_assignment_clock(controller);
-        restore_speed(controller);
-        restore_lost_focus("[data-testid=lesson-title]".into());
-        open_highlighted_tab(controller, &step.highlights);
-        if step.holds_time && !shows_solution && queued_commands(controller).is_empty() {
-            set_hold(controller, true);
+fn on_step_ready(update: &mut Update<'_>) {
+    let Some(step) = update.learning().current_step().cloned() else { return };
+    let is_earlier = update.run().step_index < update.run().target;
+    let shows_solution = update.run().shows_solution;
+    if !is_earlier {
+        if !shows_solution && update.run().evidence.is_none() {
+            save_attempt(update, Attempt::forget_marked_bet);
+        }
+        start_assignment_clock(update);
+        restore_speed(update);
+        update.push(Effect::RestoreFocus("[data-testid=lesson-title]".into()));
+        update.push(Effect::Highlight(step.highlights.clone()));
+        if step.holds_time && !shows_solution && !update.env.has_queued_input {
+            hold::set(update, true);
         }
     }
-    if at < target || shows_solution {
-        let is_quiet = at < target;
-        update_learning(controller, |learning| {
-            learning.active_run_mut().player = Player::new(&solution_lines(&step), is_quiet);
-        });
-        advance_player(controller);
+    if is_earlier || shows_solution {
+        update.run_mut().player = Player::new(&solution_lines(&step), is_earlier);
+        advance_player(update);
     }
 }
 
-/// Opens the tab that a step or a scene is about.
-pub(crate) fn open_highlighted_tab(controller: &Rc<Controller>, highlights: &[HighlightTarget]) {
-    controller.dispatch(PageEvent::View(View::for_highlights(highlights)));
-    if let Some(HighlightTarget::History(prefix)) =
-        highlights.iter().find(|it| matches!(it, HighlightTarget::History(_)))
-    {
-        show_history(controller, prefix);
-    } else if let Some(prefix) = highlights.iter().find_map(highlighted_prefix) {
-        show_keys_tab(controller, prefix);
-    } else if highlights.contains(&HighlightTarget::Log) {
-        controller.dispatch(Event::Tab(Some(Tab::Log)));
-    } else {
-        controller.dispatch(Event::Tab(
-            highlights.contains(&HighlightTarget::Metrics).then_some(Tab::Metrics),
-        ));
-    }
-}
-
-/// Applies the open step's key filter again, which the library had cleared.
-pub(crate) fn restore_key_filter(controller: &Rc<Controller>) {
-    let learning = Rc::clone(&controller.state().activities.learning);
-    let step = learning.current_step().filter(|_| learning.open);
-    let prefix = step.and_then(|step| step.highlights.iter().find_map(highlighted_prefix));
-    controller.dispatch(Event::Keys(KeysEvent::LessonPrefix(prefix.map(Into::into))));
-}
-
-fn on_step_passed(controller: &Rc<Controller>) {
-    let (run, is_copy, lesson) = {
-        let state = controller.state();
-        let learning = &state.activities.learning;
-        (learning.active_run().clone(), learning.demo_run.is_some(), learning.lesson.clone())
-    };
-    let Some(lesson) = lesson else { return };
+fn on_step_passed(update: &mut Update<'_>) {
+    let run = update.run().clone();
     if run.step_index < run.target {
-        return begin_lesson_step(controller, run.step_index + 1);
+        return begin_step(update, run.step_index + 1);
     }
-    record_step_passed(controller);
-    let evidence = last_output(&controller.state(), &run);
-    update_learning(controller, |learning| learning.active_run_mut().evidence = evidence);
-    explain_after_replay(controller, run.session, run.step_index);
-    if is_copy {
+    update.record_step_passed();
+    // The first check is delayed too, because a replay only starts with the frame after its command.
+    let check = LessonEvent::CheckReplay(run.session, run.step_index);
+    update.push(Effect::After(REPLAY_POLL_MS, check));
+    if update.learning().demo_run.is_some() {
         return;
     }
     if run.is_skipped {
-        return begin_lesson_step(controller, run.step_index + 1);
+        return begin_step(update, run.step_index + 1);
     }
-    if let Some(step) = lesson.steps.get(run.step_index) {
-        let done = run.step_outcome(step);
-        update_progress(controller, |progress| {
-            progress.record_step(progress_id(&lesson.id), &step.id, done)
-        });
-        record_assigned_step(controller, done);
+    if let Some(outcome) = update.learning().current_step().map(|step| run.step_outcome(step)) {
+        record_outcome(update, outcome);
     }
-    controller.dispatch(TerminalEvent::Announce(fill("Step complete.", &[])));
+    update.state.reduce(TerminalEvent::Announce(fill("Step complete.", &[])));
 }
 
-/// The command that has passed the step, with the end of its output.
-fn last_output(state: &State, run: &Run) -> Option<Rc<str>> {
-    let last = state.terminal.console.blocks.last().filter(|_| !run.attempts.is_empty());
-    let block = last.filter(|block| !block.output.is_empty())?;
-    let output = block.output.text();
-    // etcdctl logs a long line of JSON before its error.
-    let lines =
-        output.lines().filter(|line| !line.trim().is_empty() && !line.starts_with("{\"level\""));
-    let lines: Vec<&str> = lines.collect();
-    let first = lines.len().saturating_sub(EVIDENCE_LINES_MAX);
-    let prompt = format!("$ {}", block.line.lines().last().unwrap_or_default());
-    let shown = [prompt.as_str()]
-        .into_iter()
-        .chain((first > 0).then_some("\u{2026}"))
-        .chain(lines[first..].iter().copied());
-    Some(
-        shown.map(|line| draw::wording::ellipsise(line, 100)).collect::<Vec<_>>().join("\n").into(),
-    )
-}
-
-/// Shows a passed step's explanation once the diagram has caught up. The first check is
-/// delayed too, because a replay only starts with the frame after its command.
-fn explain_after_replay(controller: &Rc<Controller>, session: u64, at: usize) {
-    let controller = Rc::clone(controller);
-    Timeout::new(REPLAY_POLL_MS, move || {
-        let is_behind = !Rc::ptr_eq(
-            &controller.state().diagram_frame(),
-            &controller.state().diagram.shown_frame,
-        );
-        let is_behind = is_behind && !controller.state().diagram.replays.is_paused;
-        if is_behind && controller.session_number() == session {
-            return explain_after_replay(&controller, session, at);
-        }
-        update_learning(&controller, |learning| {
-            let runs = learning.demo_run.iter_mut().chain([&mut learning.run]);
-            for run in runs.filter(|run| (run.session, run.step_index) == (session, at)) {
-                run.is_explained = true;
-            }
-        });
-    })
-    .forget();
-}
-
-fn update_player(controller: &Rc<Controller>, change: impl FnOnce(&mut Player)) {
-    if controller.state().activities.learning.active_run().is_playing() {
-        update_learning(controller, |learning| change(&mut learning.active_run_mut().player));
+/// Shows a passed step's explanation once the diagram has caught up.
+pub(super) fn check_replay(update: &mut Update<'_>, session: u64, at: usize) {
+    let diagram = &update.state.diagram;
+    let is_behind = !Rc::ptr_eq(&update.state.diagram_frame(), &diagram.shown_frame);
+    if is_behind && !diagram.replays.is_paused && update.env.session == session {
+        return update.push(Effect::After(REPLAY_POLL_MS, LessonEvent::CheckReplay(session, at)));
     }
-}
-
-fn highlighted_prefix(spot: &HighlightTarget) -> Option<&str> {
-    match spot {
-        HighlightTarget::Keys(prefix) => Some(prefix),
-        _ => None,
+    let learning = update.learning_mut();
+    let runs = learning.demo_run.iter_mut().chain([&mut learning.run]);
+    for run in runs.filter(|run| (run.session, run.step_index) == (session, at)) {
+        run.is_explained = run.phase == Phase::Passed;
     }
 }

@@ -1,8 +1,10 @@
 //! A learner's completed steps and last position. The format has one record per line, so that an
 //! exported file is human-readable.
 
+use crate::browser::storage::Stores;
 use crate::page::language::fill;
-use frame::{LessonCard, LessonIndex};
+use crate::session::params::is_scenario;
+use frame::LessonCard;
 use std::collections::BTreeMap;
 
 /// How a step was done.
@@ -15,6 +17,28 @@ pub(crate) enum StepOutcome {
     Unaided,
 }
 
+/// The learner's work on a step, apart from its commands.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Attempt {
+    /// How many hints are shown.
+    pub(crate) hints: u8,
+    /// The solution was shown.
+    pub(crate) is_helped: bool,
+    pub(crate) bet: Option<u8>,
+    /// The bet's experiment has run.
+    pub(crate) is_marked: bool,
+}
+
+impl Attempt {
+    /// A marked bet belongs to an earlier pass through the step.
+    pub(super) fn forget_marked_bet(&mut self) {
+        if self.is_marked {
+            (self.bet, self.is_marked) = (None, false);
+        }
+    }
+}
+
+pub(super) const PROGRESS_KEY: &str = "etcd-lab.lessons";
 /// The maximum size of an imported file.
 const TEXT_BYTES_MAX: usize = 256 << 10;
 const FILE_HEADER: &str = "etcd-lab progress 1";
@@ -25,6 +49,14 @@ pub(crate) struct Progress {
     steps: BTreeMap<(String, String), StepOutcome>,
     /// The number of correct answers and of questions in each lesson's quiz.
     quizzes: BTreeMap<String, (u8, u8)>,
+    /// The day on which a step of each lesson was last done, counted from 1970.
+    days: BTreeMap<String, u32>,
+    /// By [`super::LearningState::attempt_key`] and step.
+    attempts: BTreeMap<(String, String), Attempt>,
+    /// The id of the path that the learner has chosen.
+    pub(crate) path: Option<String>,
+    /// The lesson that was open last, also after leaving it.
+    pub(crate) latest_lesson: Option<String>,
     /// Lesson and step that were open last; none after leaving.
     pub(crate) last_position: Option<(String, String)>,
     /// The lesson invitation was dismissed.
@@ -32,6 +64,58 @@ pub(crate) struct Progress {
 }
 
 impl Progress {
+    /// The stored progress, with what only this tab could store.
+    pub(crate) fn load(stores: &Stores) -> Option<Progress> {
+        let parse = |text: Option<String>| Progress::parse(&text?).ok();
+        let shared = parse(stores.shared.read(PROGRESS_KEY));
+        let Some(mut own) = parse(stores.read_own(PROGRESS_KEY)) else { return shared };
+        shared.into_iter().for_each(|shared| own.merge(shared));
+        Some(own)
+    }
+
+    pub(crate) fn attempt(&self, key: &str, step: &str) -> Attempt {
+        self.attempts.get(&(key.into(), step.into())).copied().unwrap_or_default()
+    }
+
+    pub(crate) fn change_attempt(
+        &mut self,
+        key: &str,
+        step: &str,
+        change: impl FnOnce(&mut Attempt),
+    ) {
+        change(self.attempts.entry((key.into(), step.into())).or_default());
+    }
+
+    pub(super) fn forget_bets(&mut self, key: &str) {
+        for (_, attempt) in self.attempts.iter_mut().filter(|((of, _), _)| of == key) {
+            (attempt.bet, attempt.is_marked) = (None, false);
+        }
+    }
+
+    pub(super) fn move_to(&mut self, place: (String, String)) {
+        if !is_scenario(&place.0) {
+            self.latest_lesson = Some(place.0.clone());
+        }
+        self.last_position = Some(place);
+    }
+
+    pub(crate) fn record_day(&mut self, lesson: &str, day: u32) {
+        let latest = self.days.entry(lesson.into()).or_default();
+        *latest = day.max(*latest);
+    }
+
+    /// When the learner last did a step of a lesson. Older versions did not store that.
+    pub(crate) fn day(&self, lesson: &str) -> Option<u32> {
+        self.days.get(lesson).copied()
+    }
+
+    /// Whether a step of a lesson needed its solution, or an answer in its quiz was wrong.
+    pub(crate) fn had_trouble(&self, card: &LessonCard) -> bool {
+        let mut outcomes = card.steps.iter().filter_map(|step| self.step_outcome(&card.id, step));
+        outcomes.any(|outcome| outcome != StepOutcome::Unaided)
+            || self.quiz_score(&card.id).is_some_and(|(right, of)| right < of)
+    }
+
     /// Records a step, keeping the better outcome.
     pub(crate) fn record_step(&mut self, lesson: &str, step: &str, done: StepOutcome) {
         let entry = self.steps.entry((lesson.into(), step.into())).or_insert(done);
@@ -73,13 +157,6 @@ impl Progress {
         self.completed_steps(card) == card.steps.len()
     }
 
-    /// The lesson to continue with: the one last open, or else the first unfinished one.
-    pub(crate) fn next_lesson<'i>(&self, index: &'i LessonIndex) -> Option<&'i LessonCard> {
-        let open = self.last_position.as_ref();
-        let open = index.lessons.iter().find(|card| open.is_some_and(|(id, _)| *id == card.id));
-        open.or_else(|| index.lessons.iter().find(|card| !self.is_finished(card)))
-    }
-
     pub(crate) fn is_empty(&self) -> bool {
         self.steps.is_empty() && self.quizzes.is_empty()
     }
@@ -92,6 +169,19 @@ impl Progress {
         for (lesson, (right, of)) in other.quizzes {
             self.record_quiz(&lesson, right, of);
         }
+        for (lesson, day) in other.days {
+            self.record_day(&lesson, day);
+        }
+        self.path = self.path.take().or(other.path);
+        self.latest_lesson = self.latest_lesson.take().or(other.latest_lesson);
+    }
+
+    /// Merges the stored progress. Every change is stored at once, so that one is the newer.
+    pub(super) fn catch_up(&mut self, mut stored: Progress) {
+        self.attempts = std::mem::take(&mut stored.attempts);
+        self.path = stored.path.take().or(self.path.take());
+        self.is_welcome_dismissed |= stored.is_welcome_dismissed;
+        self.merge(stored);
     }
 
     pub(crate) fn to_text(&self) -> String {
@@ -106,6 +196,21 @@ impl Progress {
         }
         for (lesson, (right, of)) in &self.quizzes {
             text += &format!("quiz {lesson} {right} {of}\n");
+        }
+        for (lesson, day) in &self.days {
+            text += &format!("day {lesson} {day}\n");
+        }
+        for ((key, step), attempt) in &self.attempts {
+            if attempt.hints > 0 || attempt.is_helped {
+                let solution = u8::from(attempt.is_helped);
+                text += &format!("help {key} {step} {} {solution}\n", attempt.hints);
+            }
+            if let Some(bet) = attempt.bet {
+                text += &format!("bet {key} {step} {bet} {}\n", u8::from(attempt.is_marked));
+            }
+        }
+        for (name, id) in [("path", &self.path), ("latest", &self.latest_lesson)] {
+            id.iter().for_each(|id| text += &format!("{name} {id}\n"));
         }
         if let Some((lesson, step)) = &self.last_position {
             text += &format!("place {lesson} {step}\n");
@@ -145,6 +250,15 @@ impl Progress {
                 ["place", lesson, step] => {
                     progress.last_position = Some((lesson.into(), step.into()))
                 }
+                ["day", lesson, day] => progress.record_day(lesson, day.parse().unwrap_or(0)),
+                ["help", key, step, hints, solution] => progress.change_attempt(key, step, |it| {
+                    (it.hints, it.is_helped) = (hints.parse().unwrap_or(0), solution == "1")
+                }),
+                ["bet", key, step, bet, marked] => progress.change_attempt(key, step, |it| {
+                    (it.bet, it.is_marked) = (bet.parse().ok(), marked == "1")
+                }),
+                ["path", id] => progress.path = Some(id.into()),
+                ["latest", id] => progress.latest_lesson = Some(id.into()),
                 ["settled"] => progress.is_welcome_dismissed = true,
                 _ => {}
             }
@@ -167,6 +281,10 @@ mod tests {
         progress.record_quiz("v1", 1, 3);
         (progress.last_position, progress.is_welcome_dismissed) =
             (Some(("v1".into(), "get".into())), true);
+        progress.record_day("v1", 20_000);
+        let attempt = Attempt { hints: 2, is_helped: true, bet: Some(1), is_marked: true };
+        progress.change_attempt("v1", "get", |it| *it = attempt);
+        (progress.path, progress.latest_lesson) = (Some("cka".into()), Some("v1".into()));
         assert_eq!(progress.step_outcome("v1", "put"), Some(StepOutcome::Helped));
         assert_eq!(progress.quiz_score("v1"), Some((2, 3)));
         assert_eq!(Progress::parse(&progress.to_text()), Ok(progress.clone()));
@@ -184,25 +302,5 @@ mod tests {
         let odd =
             format!("{FILE_HEADER}\nstep v1\nstep v1 put badly\nquiz v1 x y\n\u{0}\nplace a b c\n");
         assert_eq!(Progress::parse(&odd), Ok(Progress::default()));
-    }
-
-    #[test]
-    fn the_next_lesson_is_the_open_one_or_the_first_unfinished() {
-        let card = |id: &str| LessonCard {
-            id: id.into(),
-            steps: vec!["a".into()],
-            ..LessonCard::default()
-        };
-        let index = LessonIndex { lessons: vec![card("v1"), card("v2")], ..LessonIndex::default() };
-        let mut progress = Progress::default();
-        let next = |progress: &Progress| progress.next_lesson(&index).map(|card| card.id.clone());
-        assert_eq!(next(&progress).as_deref(), Some("v1"));
-        progress.record_step("v1", "a", StepOutcome::Unaided);
-        assert_eq!(next(&progress).as_deref(), Some("v2"));
-        progress.last_position = Some(("v1".into(), "a".into()));
-        assert_eq!(next(&progress).as_deref(), Some("v1"));
-        progress.last_position = None;
-        progress.record_step("v2", "a", StepOutcome::Skipped);
-        assert_eq!(next(&progress), None);
     }
 }

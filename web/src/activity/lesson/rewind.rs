@@ -1,19 +1,19 @@
-//! Connects lessons to the session's branches: Reset step, Show me, and following a seek.
+//! Connects lessons to the session's branches: Reset step, Show me, and following a seek. Pure.
 //!
 //! Reset step and Show me need the state that the lesson's own solutions produce, because the
 //! learner's earlier commands may be why the step cannot be solved. They branch off at the latest
 //! step that began in such a clean state, and play the remaining solutions from there.
 
-use super::play::{restore_key_filter, restore_speed, show_lesson_step, speed_up};
-use super::run::{update_learning, update_progress, update_url};
-use super::{Phase, Player, Run, StepOutcome, progress_id};
-use crate::classroom::{record_assigned_step, request_help};
+use super::play::{restore_speed, show_step, speed_up};
+use super::update::{record_help, record_outcome};
+use super::{Phase, Player, Run, StepOutcome};
+use crate::activity::update::{Effect, Update};
+use crate::classroom::update::request_help;
+use crate::keys::KeysEvent;
 use crate::page::layout::Pane;
-use crate::session::controller::Controller;
 use crate::state::Event;
 use crate::terminal::TerminalEvent;
 use crate::timeline::branches::{Branch, BranchEvent, SeekTarget};
-use crate::timeline::seek::seek_now;
 use frame::session::{Moment, RecordedInput, SessionInput};
 use frame::{CTRL_C, CTRL_D, Lesson, Micros, ToLab};
 use std::rc::Rc;
@@ -81,11 +81,11 @@ fn find_clean_start(
 
 /// The branch that is closest to a clean start of `target`, ending at a clean start of the step
 /// whose index is returned.
-fn find_clean_branch(controller: &Controller, target: usize) -> Option<(usize, Branch)> {
-    let state = controller.state();
+fn find_clean_branch(update: &Update<'_>, target: usize) -> Option<(usize, Branch)> {
+    let state = &update.state;
     let learning = &state.activities.learning;
     let branches = &state.branches;
-    let is_usable = learning.run.session == controller.session_number() && state.fatal.is_none();
+    let is_usable = learning.run.session == update.env.session && state.fatal.is_none();
     let lesson = learning.lesson.as_ref().filter(|_| is_usable && state.seeking.is_none())?;
     let own = branches.all.iter().enumerate().map(|(index, branch)| (Some(index), branch));
     // Of equal starts the last one wins. That should be the oldest branch, so that resets are siblings.
@@ -102,155 +102,135 @@ fn find_clean_branch(controller: &Controller, target: usize) -> Option<(usize, B
 }
 
 /// Starts a branch for a step. Returns its run, or `None` if the session has no clean start.
-pub(super) fn branch_for_step(
-    controller: &Rc<Controller>,
-    target: usize,
-    shows_solution: bool,
-) -> Option<Run> {
-    let (step_index, branch) = find_clean_branch(controller, target)?;
+fn branch_for_step(update: &mut Update<'_>, target: usize, shows_solution: bool) -> Option<Run> {
+    let (step_index, branch) = find_clean_branch(update, target)?;
     let moment = branch.log.end();
-    controller.dispatch(Event::Branches(BranchEvent::Add(branch)));
-    let branch = controller.state().branches.all.len() - 1;
-    seek_now(controller, SeekTarget { branch, moment, plays: true });
+    update.state.reduce(Event::Branches(BranchEvent::Add(branch)));
+    let branch = update.state.branches.all.len() - 1;
+    update.push(Effect::Seek(SeekTarget { branch, moment, plays: true }));
     Some(Run {
         step_index,
         is_rewinding: true,
-        ..Run::new(controller.session_number(), target, shows_solution)
+        ..Run::new(update.env.session, target, shows_solution)
     })
 }
 
+pub(super) fn restart_step(update: &mut Update<'_>) {
+    let run = &update.learning().run;
+    // During set-up, `step_index` is still one of the earlier steps.
+    restart_at(update, run.step_index.max(run.target));
+}
+
+pub(super) fn restart_at(update: &mut Update<'_>, target: usize) {
+    discard_solution_demo(update);
+    update.learning_mut().reading = None;
+    match branch_for_step(update, target, false) {
+        Some(run) => update.learning_mut().run = run,
+        None => update.push(Effect::StartLesson(target)),
+    }
+}
+
 /// "Show me": plays the step's solution on a temporary branch.
-pub(crate) fn start_solution_demo(controller: &Rc<Controller>) {
-    if !request_help(controller) {
+pub(super) fn start_solution_demo(update: &mut Update<'_>) {
+    if update.learning().demo_run.is_some() || !request_help(update) {
         return;
     }
-    let (target, back) = {
-        let state = controller.state();
-        let branch = state.branches.current;
-        let plays = !state.is_paused();
-        (
-            state.activities.learning.run.step_index,
-            SeekTarget { branch, moment: state.moment(), plays },
-        )
-    };
-    let Some(copy) = branch_for_step(controller, target, true) else { return };
-    update_learning(controller, |learning| {
-        learning.run.is_helped = true;
-        (learning.demo_run, learning.return_target) = (Some(copy), Some(back));
-    });
-    controller.dispatch(Event::Show(Pane::Lesson));
+    let state = &update.state;
+    let branch = state.branches.current;
+    let back = SeekTarget { branch, moment: state.moment(), plays: !state.is_paused() };
+    let target = update.learning().run.step_index;
+    let Some(copy) = branch_for_step(update, target, true) else { return };
+    record_help(update);
+    let learning = update.learning_mut();
+    (learning.demo_run, learning.return_target) = (Some(copy), Some(back));
+    update.state.reduce(Event::Show(Pane::Lesson));
 }
 
 /// Ends "Show me" and returns to the learner's branch.
-pub(crate) fn end_solution_demo(controller: &Rc<Controller>) {
-    let Some(back) = controller
-        .state()
-        .activities
-        .learning
-        .return_target
-        .filter(|_| is_lesson_shown(controller))
-    else {
-        return discard_solution_demo(controller);
-    };
-    discard_solution_demo(controller);
-    update_learning(controller, |learning| learning.run.is_returning = true);
-    seek_now(controller, back);
+pub(super) fn end_solution_demo(update: &mut Update<'_>) {
+    let learning = update.learning();
+    let back = learning.return_target.filter(|_| learning.run.session == update.env.session);
+    discard_solution_demo(update);
+    if let Some(back) = back {
+        update.learning_mut().run.is_returning = true;
+        update.push(Effect::Seek(back));
+    }
 }
 
 /// After "Show me" has passed the step, continues the lesson on its branch, as Skip would.
-pub(crate) fn adopt_solution_demo(controller: &Rc<Controller>) {
-    let learning = Rc::clone(&controller.state().activities.learning);
-    let demo = learning
-        .demo_run
-        .clone()
-        .filter(|run| run.phase == Phase::Passed && run.step_index >= run.target);
-    let Some(((demo, lesson), step)) =
-        demo.zip(learning.shown_lesson()).zip(learning.current_step())
-    else {
-        return;
-    };
-    discard_solution_demo(controller);
-    update_learning(controller, |learning| {
-        learning.run = Run { shows_solution: false, is_fast: false, ..demo }
-    });
-    update_progress(controller, |progress| {
-        progress.record_step(progress_id(&lesson.id), &step.id, StepOutcome::Skipped)
-    });
-    record_assigned_step(controller, StepOutcome::Skipped);
+pub(super) fn adopt_solution_demo(update: &mut Update<'_>) {
+    let learning = update.learning();
+    let has_passed = |run: &Run| run.phase == Phase::Passed && run.step_index >= run.target;
+    if let Some(demo) = learning.demo_run.clone().filter(|run| learning.open && has_passed(run)) {
+        discard_solution_demo(update);
+        update.learning_mut().run = Run { shows_solution: false, is_fast: false, ..demo };
+        record_outcome(update, StepOutcome::Skipped);
+    }
 }
 
 /// Ends "Show me" where it is, because another branch or session follows.
-pub(super) fn discard_solution_demo(controller: &Rc<Controller>) {
-    restore_speed(controller);
-    update_learning(controller, |learning| {
-        (learning.demo_run, learning.return_target) = (None, None)
-    });
-}
-
-fn is_lesson_shown(controller: &Controller) -> bool {
-    controller.state().activities.learning.run.session == controller.session_number()
+fn discard_solution_demo(update: &mut Update<'_>) {
+    restore_speed(update);
+    let learning = update.learning_mut();
+    (learning.demo_run, learning.return_target) = (None, None);
 }
 
 /// Continues the lesson at the moment that a seek has reached.
-pub(super) fn sync_lesson_after_seek(controller: &Rc<Controller>) {
-    let run = controller.state().activities.learning.active_run().clone();
+pub(super) fn sync_after_seek(update: &mut Update<'_>) {
+    let run = update.run().clone();
     if run.is_rewinding {
-        controller.dispatch(TerminalEvent::ClearTerminals);
-        update_learning(controller, |learning| learning.active_run_mut().is_rewinding = false);
+        update.state.reduce(TerminalEvent::ClearTerminals);
+        update.run_mut().is_rewinding = false;
         if run.step_index < run.target {
-            speed_up(controller);
+            speed_up(update);
         }
-        return show_lesson_step(controller, run.step_index, None);
+        return show_step(update, run.step_index, None);
     }
     if run.is_returning {
         // The temporary branch may have reached a clean start that no other has.
-        let spare = find_clean_branch(controller, run.step_index).map(|(_, branch)| branch);
-        let newest = controller.state().branches.all.last().and_then(|branch| branch.origin);
-        let count = controller.state().branches.all.len();
+        let spare = find_clean_branch(update, run.step_index).map(|(_, branch)| branch);
+        let branches = &update.state.branches.all;
+        let newest = branches.last().and_then(|branch| branch.origin);
         let spare = spare.map(|branch| match branch.origin {
-            Some((parent, _)) if parent + 1 == count => Branch { origin: newest, ..branch },
+            Some((parent, _)) if parent + 1 == branches.len() => {
+                Branch { origin: newest, ..branch }
+            }
             _ => branch,
         });
-        update_learning(controller, |learning| {
-            (learning.spare_branch, learning.run.is_returning) = (spare, false)
-        });
-        controller.dispatch(Event::Branches(BranchEvent::DropNewest));
+        let learning = update.learning_mut();
+        (learning.spare_branch, learning.run.is_returning) = (spare, false);
+        update.state.reduce(Event::Branches(BranchEvent::DropNewest));
     }
-    sync_step_with_log(controller);
+    sync_step_with_log(update);
 }
 
 /// Shows the step that the applied inputs are in.
-pub(super) fn sync_step_with_log(controller: &Rc<Controller>) {
-    let recorded = {
-        let state = controller.state();
-        let lesson = state.activities.learning.lesson.as_ref();
-        let recorded = state.branches.current_step().zip(lesson);
-        recorded.and_then(|((id, passed), lesson)| Some((step_index(lesson, id)?, passed)))
-    };
+pub(super) fn sync_step_with_log(update: &mut Update<'_>) {
+    let Some(lesson) = update.learning().lesson.clone() else { return };
+    let recorded = update.state.branches.current_step();
+    let recorded = recorded.and_then(|(id, passed)| Some((step_index(&lesson, id)?, passed)));
     let (at, is_passed) = recorded.unwrap_or_default();
-    let (has_step, is_other) = {
-        let learning = &controller.state().activities.learning;
-        let count = learning.lesson.as_ref().map_or(0, |lesson| lesson.steps.len());
-        (at < count, learning.active_run().step_index != at)
-    };
-    let call = if recorded.is_some() && has_step { controller.next_call_id() } else { 0 };
-    update_learning(controller, |learning| {
-        let run = learning.active_run_mut();
-        if is_other {
-            run.go_to_step(at);
-        }
-        (run.target, run.player, run.is_skipped) = (at, Player::default(), false);
-        run.phase = if is_passed { Phase::Passed } else { Phase::Open };
-        (run.is_explained, run.evaluation_call, run.evaluated_us) = (is_passed, call, 0);
-        run.goals.iter_mut().for_each(|goal| goal.met = is_passed);
-    });
+    let is_other = update.run().step_index != at;
+    let call = if recorded.is_some() && at < lesson.steps.len() { update.next_call() } else { 0 };
+    let learning = update.learning_mut();
+    if is_other {
+        learning.go_to_step(at);
+    }
+    let run = learning.active_run_mut();
+    (run.target, run.player, run.is_skipped) = (at, Player::default(), false);
+    run.phase = if is_passed { Phase::Passed } else { Phase::Open };
+    (run.is_explained, run.evaluation_call, run.evaluated_us) = (is_passed, call, 0);
+    run.goals.iter_mut().for_each(|goal| goal.met = is_passed);
+    run.evidence = None;
+    learning.restore_attempt();
     if call != 0 {
-        controller.send(&ToLab::EvaluateStep { call });
+        update.send(ToLab::EvaluateStep { call });
     }
     if is_other {
-        controller.dispatch(Event::StepChanged);
-        restore_key_filter(controller);
-        update_url(controller);
+        let prefix = update.learning().key_prefix();
+        update.state.reduce(Event::StepChanged);
+        update.state.reduce(Event::Keys(KeysEvent::LessonPrefix(prefix)));
+        update.push(Effect::UpdateUrl);
     }
 }
 

@@ -1,18 +1,14 @@
-//! Runs lessons: fetching them, choosing their session, handling the learner's actions and saving
-//! progress.
+//! Connects lessons to the browser: fetches them, chooses their session, and follows the URL.
 
-use super::hold::solution_lines;
-use super::play::{
-    advance_player, begin_lesson_step, handle_lesson_event, play_lesson_setup, restore_key_filter,
-    restore_speed, resume_lesson,
-};
-use super::rewind::{branch_for_step, discard_solution_demo, step_index};
+use super::rewind::step_index;
 use super::scenario::fetch_scenario;
+use super::update::LessonEvent;
 use super::{
-    IndexState, LearningState, Phase, Player, Progress, Run, StepOutcome, localised_card_text,
-    progress_id,
+    IndexState, LearningState, Phase, Progress, highlighted_prefix, localised_card_text,
+    missing_step_notice,
 };
-use crate::activity::exam::run::{on_exam_task_shown, replay_exam_task, reset_exam_task};
+use crate::activity::effects::{notify, send};
+use crate::activity::exam::run::{on_exam_task_shown, replay_exam_task};
 use crate::activity::sessions::Presence;
 use crate::activity::story::open_story;
 use crate::activity::switch::{
@@ -21,42 +17,40 @@ use crate::activity::switch::{
 };
 use crate::activity::{ActivityKind, Hooks};
 use crate::browser::fetch::fetch;
-use crate::classroom::{record_assigned_answers, record_assigned_step, request_help};
+use crate::browser::storage::Stores;
+use crate::history::show_history;
 use crate::keys::KeysEvent;
-use crate::library::open_library;
+use crate::keys::run::show_keys_tab;
+use crate::library::{open_lessons, open_library};
 use crate::page::language::fill;
-use crate::page::layout::Pane;
-use crate::page::{keyboard, language, settings};
+use crate::page::layout::{Pane, Tab, View};
+use crate::page::lazy::with_second_module;
+use crate::page::{PageEvent, keyboard, language, settings};
 use crate::session::controller::Controller;
 use crate::session::input_queue::discard_queued_input;
 use crate::session::params;
 use crate::session::params::{LessonLink, Params};
-use crate::share::with_second_module;
 use crate::state::{Event, HOST};
-use crate::terminal::TerminalEvent;
 use draw::library::Category;
-use frame::{Lesson, LessonIndex};
+use frame::{HighlightTarget, Lesson, LessonIndex};
 use gloo::timers::callback::Timeout;
 use js_sys::Uint8Array;
 use std::rc::Rc;
 use wasm_bindgen::JsCast;
 
-const PROGRESS_KEY: &str = "etcd-lab.lessons";
-
 pub(crate) static HOOKS: Hooks = Hooks {
     parameters: &["lesson", "incident", "exam"],
     add_to_link: |state, id, params| {
-        let place = state.activities.learning.lesson_and_step().filter(|(lesson, _)| lesson == id);
+        let place = state.activities.learning.shown_place().filter(|(lesson, _)| lesson == id);
         params.lesson = Some(LessonLink { lesson: id.into(), step: place.map(|(_, step)| step) });
     },
     can_suspend: |state| state.seeking.is_none() && !state.activities.learning.run.is_recorded,
     on_transition: on_lesson_transition,
-    on_event: handle_lesson_event,
 };
 
 /// Loads the saved progress and opens the lesson named in the URL, or the one last open.
 pub(crate) fn open_lesson_from_url(controller: &Rc<Controller>) {
-    let progress = settings::read(PROGRESS_KEY).and_then(|text| Progress::parse(&text).ok());
+    let progress = Progress::load(&Stores::of_browser());
     let keeping = settings::detect_retention();
     update_learning(controller, |learning| {
         learning.progress = progress.unwrap_or_default();
@@ -65,13 +59,13 @@ pub(crate) fn open_lesson_from_url(controller: &Rc<Controller>) {
     if controller.state().is_opening {
         return;
     }
-    let (link, is_bare) = {
+    let (link, is_front_page) = {
         let params = Rc::clone(&controller.state().params);
-        (params.lesson.clone(), params.is_bare)
+        (params.lesson.clone(), params.is_front_page)
     };
     match link {
         Some(link) => open_lesson_at(controller, link.lesson, link.step),
-        None if is_bare => {
+        None if is_front_page => {
             let place = controller.state().activities.learning.progress.last_position.clone();
             if let Some((lesson, step)) = place {
                 open_lesson_at(controller, lesson, Some(step));
@@ -83,8 +77,8 @@ pub(crate) fn open_lesson_from_url(controller: &Rc<Controller>) {
     }
 }
 
-/// Follows the browser's Back and Forward between steps. The step restarts from its beginning;
-/// if the URL names no lesson, the lesson is left.
+/// Follows the browser's Back and Forward between steps. A step that the learner has reached is
+/// shown without touching the session. If the URL names no lesson, that waits behind the library.
 pub(crate) fn sync_lesson_with_url(controller: &Rc<Controller>) {
     let search = web_sys::window().and_then(|window| window.location().search().ok());
     let Params { lesson: link, story, puzzle, .. } = params::parse(&search.unwrap_or_default());
@@ -103,20 +97,26 @@ pub(crate) fn sync_lesson_with_url(controller: &Rc<Controller>) {
         }
         _ => {}
     }
-    let place = controller.state().activities.learning.lesson_and_step();
-    let suspended =
-        controller.state().activities.learning.lesson.clone().filter(|_| place.is_none());
-    match link {
-        Some(link) if suspended.is_some_and(|lesson| lesson.id == link.lesson) => {
+    let learning = Rc::clone(&controller.state().activities.learning);
+    let Some(link) = link else {
+        if learning.shown_lesson().is_some() {
+            show_activity(controller, ActivityKind::Playground);
+            open_category(controller, learning.category(), None);
+        }
+        return;
+    };
+    let step = link.step.as_deref().filter(|id| !id.is_empty());
+    let running = learning.lesson.as_ref().filter(|lesson| lesson.id == link.lesson);
+    let step = running.and_then(|lesson| step.map_or(Some(0), |id| step_index(lesson, id)));
+    match step.filter(|step| *step <= learning.run_to_render().step_index) {
+        Some(step) => {
             show_activity(controller, ActivityKind::Lesson);
+            controller.dispatch(Event::Show(Pane::Lesson));
+            if !params::is_scenario(&link.lesson) {
+                send(controller, LessonEvent::Read(step));
+            }
         }
-        Some(link)
-            if place != Some((link.lesson.clone(), link.step.clone().unwrap_or_default())) =>
-        {
-            open_lesson_at(controller, link.lesson, link.step);
-        }
-        None if place.is_some() => exit_to_library(controller),
-        _ => {}
+        None => open_lesson_at(controller, link.lesson, link.step),
     }
 }
 
@@ -124,7 +124,7 @@ fn on_lesson_transition(controller: &Rc<Controller>, presence: Presence) {
     let learning = Rc::clone(&controller.state().activities.learning);
     if presence == Presence::Shown {
         update_learning(controller, |learning| (learning.open, learning.loading_id) = (true, None));
-        let code = controller.sharing.lazy_functions.get();
+        let code = controller.lazy_functions.get();
         return code
             .into_iter()
             .for_each(|code| (code.on_lesson_shown)(controller, !learning.open));
@@ -140,7 +140,7 @@ fn on_lesson_transition(controller: &Rc<Controller>, presence: Presence) {
     }
     if presence == Presence::Absent && learning.lesson.is_some() {
         update_learning(controller, LearningState::leave);
-        update_progress(controller, |_| {});
+        send(controller, LessonEvent::SavePlace);
     }
 }
 
@@ -150,15 +150,15 @@ pub(crate) fn on_lesson_shown(controller: &Rc<Controller>, was_suspended: bool) 
     if was_suspended {
         controller.dispatch(Event::Show(Pane::Lesson));
         restore_key_filter(controller);
-        resume_lesson(controller);
+        send(controller, LessonEvent::Resume);
     }
 }
 
-/// Starts a lesson as part of a path, which then decides the next lesson.
-pub(crate) fn begin_lesson_on_path(controller: &Rc<Controller>, id: String, path: Option<String>) {
-    update_learning(controller, |learning| learning.path = path);
+/// Starts a lesson that the learner has picked. A path becomes the one that decides the next lesson.
+pub(crate) fn choose_lesson(controller: &Rc<Controller>, id: String, path: Option<String>) {
+    path.into_iter().for_each(|path| send(controller, LessonEvent::ChoosePath(path)));
     if !params::is_scenario(&id) {
-        controller.dispatch(crate::page::PageEvent::OfferSimple);
+        controller.dispatch(PageEvent::OfferSimple);
     }
     begin_lesson(controller, id);
 }
@@ -208,7 +208,7 @@ fn open_lesson_at(controller: &Rc<Controller>, id: String, step: Option<String>)
 }
 
 /// Shows the error in the library, where the user can choose again.
-pub(super) fn report_lesson_load_failure(controller: &Rc<Controller>, text: String) {
+pub(crate) fn report_lesson_load_failure(controller: &Rc<Controller>, text: String) {
     let category = library_category(controller.state().activities.learning.loading_id.as_deref());
     notify_activities(controller);
     update_learning(controller, |learning| learning.load_error = Some(text));
@@ -358,35 +358,20 @@ fn on_lesson_loaded(controller: &Rc<Controller>, lesson: Lesson, step: Option<&s
     }
     let target = step.map_or(Some(0), |id| step_index(&lesson, id));
     if target.is_none() {
-        report_missing_step(controller, step.unwrap_or_default());
+        controller.show_notice(missing_step_notice(step.unwrap_or_default()));
     }
     if presence_of(controller, ActivityKind::Lesson) == Presence::Shown {
-        restore_speed(controller);
+        notify(controller, LessonEvent::FastForward(false));
     }
-    let quiz = lesson.quiz.len();
-    update_learning(controller, |learning| {
-        learning.lesson = Some(Rc::new(lesson));
-        learning.loading_id = None;
-        learning.answers = vec![None; quiz];
-    });
+    update_learning(controller, |learning| learning.load(lesson));
     start_lesson_session(controller, target.unwrap_or(0));
-}
-
-pub(super) fn report_missing_step(controller: &Rc<Controller>, id: &str) {
-    controller.show_notice(fill(
-        "This lesson no longer has the step \u{2018}{0}\u{2019}, so it starts at its first step.",
-        &[&id],
-    ));
 }
 
 /// Starts the lesson's session and goes to a step. It takes over an unused playground that has
 /// the lesson's options.
 pub(crate) fn start_lesson_session(controller: &Rc<Controller>, target: usize) {
     let Some(lesson) = controller.state().activities.learning.lesson.clone() else { return };
-    update_learning(controller, |learning| {
-        (learning.demo_run, learning.return_target, learning.spare_branch) = (None, None, None);
-        learning.run = Run::new(0, target, false);
-    });
+    update_learning(controller, |learning| learning.begin_run(0, target, false));
     let owner = ActivityKind::Lesson.with_id(&lesson.id);
     let params = (*controller.state().params).clone();
     let fits = target == 0 && params.options == lesson.options && params.scene.is_none();
@@ -405,7 +390,7 @@ pub(crate) fn start_lesson_session(controller: &Rc<Controller>, target: usize) {
         Err(text) => learning.run.phase = Phase::Failed(text),
     });
     if is_claimed && controller.state().ready {
-        play_lesson_setup(controller);
+        send(controller, LessonEvent::Begin);
     }
     update_url(controller);
 }
@@ -417,118 +402,12 @@ pub(crate) fn adopt_lesson_session(
     step: Option<&str>,
 ) {
     let target = step.and_then(|id| step_index(&lesson, id)).unwrap_or(0);
-    let run = Run {
-        step_index: target,
-        is_recorded: true,
-        ..Run::new(controller.session_number(), target, false)
-    };
     update_learning(controller, |learning| {
-        (learning.open, learning.answers) = (true, vec![None; lesson.quiz.len()]);
-        (learning.demo_run, learning.return_target, learning.spare_branch) = (None, None, None);
-        (learning.lesson, learning.run) = (Some(Rc::new(lesson)), run);
+        learning.open = true;
+        learning.load(lesson);
+        learning.begin_run(controller.session_number(), target, true);
     });
     controller.dispatch(Event::Show(Pane::Lesson));
-}
-
-/// Plays the solution in the learner's session and moves to the next step.
-pub(crate) fn skip_step(controller: &Rc<Controller>) {
-    let Some(step) = controller.state().activities.learning.current_step().cloned() else { return };
-    let Some(id) =
-        controller.state().activities.learning.lesson.as_ref().map(|lesson| lesson.id.clone())
-    else {
-        return;
-    };
-    if !request_help(controller) {
-        return;
-    }
-    push_history_entry();
-    update_progress(controller, |progress| {
-        progress.record_step(progress_id(&id), &step.id, StepOutcome::Skipped)
-    });
-    record_assigned_step(controller, StepOutcome::Skipped);
-    update_learning(controller, |learning| {
-        let run = &mut learning.run;
-        (run.is_skipped, run.played_us) = (true, 0);
-        run.player = Player::new(&solution_lines(&step), false);
-    });
-    advance_player(controller);
-}
-
-/// Plays the step's solution in the current session, so that a presenter need not type.
-pub(crate) fn play_step_solution(controller: &Rc<Controller>) {
-    let Some(step) = controller.state().activities.learning.current_step().cloned() else { return };
-    update_learning(controller, |learning| {
-        let run = &mut learning.run;
-        run.is_helped = true;
-        run.player = Player::new(&solution_lines(&step), false);
-    });
-    advance_player(controller);
-}
-
-/// Records that the step was replayed, and reveals the answer to its prediction.
-pub(crate) fn mark_step_replayed(controller: &Rc<Controller>) {
-    update_learning(controller, |learning| {
-        learning.run.is_replayed = true;
-    });
-}
-
-pub(crate) fn go_to_next_step(controller: &Rc<Controller>) {
-    let code = controller.sharing.lazy_functions.get();
-    code.into_iter().for_each(|code| (code.adopt_solution_demo)(controller));
-    let can = {
-        let state = controller.state();
-        let learning = &state.activities.learning;
-        learning.demo_run.is_none() && learning.run.phase == Phase::Passed
-    } && controller.state().activities.learning.run.session
-        == controller.session_number();
-    if can {
-        push_history_entry();
-        let at = controller.state().activities.learning.run.step_index + 1;
-        begin_lesson_step(controller, at);
-        focus_title();
-    }
-}
-
-/// Records that the learner entered a line or clicked an action.
-pub(crate) fn record_step_attempt(controller: &Rc<Controller>, command: &str) {
-    let is_open = {
-        let state = controller.state();
-        let run = state.activities.learning.active_run();
-        run.session == controller.session_number() && run.phase == Phase::Open
-    };
-    if is_open {
-        update_learning(controller, |learning| {
-            let run = learning.active_run_mut();
-            Rc::make_mut(&mut run.attempts).push(command.into());
-            run.is_hint_new = false;
-        });
-    }
-}
-
-/// Restarts the current step at the learner's request.
-pub(crate) fn reset_step(controller: &Rc<Controller>) {
-    reset_exam_task(controller);
-    restart_step(controller);
-}
-
-pub(super) fn restart_step(controller: &Rc<Controller>) {
-    let run = controller.state().activities.learning.run.clone();
-    // During set-up, `step_index` is still one of the earlier steps.
-    restart_lesson_at(controller, run.step_index.max(run.target));
-}
-
-pub(crate) fn reset_lesson(controller: &Rc<Controller>) {
-    let quiz = controller.state().activities.learning.answers.len();
-    update_learning(controller, |learning| learning.answers = vec![None; quiz]);
-    restart_lesson_at(controller, 0);
-}
-
-pub(super) fn restart_lesson_at(controller: &Rc<Controller>, target: usize) {
-    discard_solution_demo(controller);
-    match branch_for_step(controller, target, false) {
-        Some(run) => update_learning(controller, |learning| learning.run = run),
-        None => start_lesson_session(controller, target),
-    }
 }
 
 /// Ends the lesson and shows the library.
@@ -538,54 +417,19 @@ pub(crate) fn exit_to_library(controller: &Rc<Controller>) {
         controller.state().activities.learning.lesson.as_ref().map(|it| it.id.as_str()),
     );
     leave_lesson(controller);
-    open_library(controller, category, audience);
+    open_category(controller, category, audience);
+}
+
+fn open_category(controller: &Rc<Controller>, category: Category, audience: Option<&'static str>) {
+    match (category, audience) {
+        (Category::Lessons, None) => open_lessons(controller),
+        _ => open_library(controller, category, audience),
+    }
 }
 
 /// Ends the lesson's session, and shows the playground.
 pub(crate) fn leave_lesson(controller: &Rc<Controller>) {
     end_activity(controller, ActivityKind::Lesson, ActivityKind::Playground);
-}
-
-pub(crate) fn show_lesson_hint(controller: &Rc<Controller>) {
-    if !request_help(controller) {
-        return;
-    }
-    update_learning(controller, |learning| {
-        let run = learning.active_run_mut();
-        (run.hints, run.is_hint_new) = (run.hints + 1, true);
-    });
-}
-
-pub(crate) fn record_prediction(controller: &Rc<Controller>, option: u8) {
-    update_learning(controller, |learning| learning.active_run_mut().predicted = Some(option));
-}
-
-pub(crate) fn record_quiz_answer(controller: &Rc<Controller>, question: usize, option: u8) {
-    update_learning(controller, |learning| {
-        if let Some(answer) = learning.answers.get_mut(question) {
-            answer.get_or_insert(option);
-        }
-    });
-    record_assigned_answers(controller);
-    // After the last answer, focusing its reason would scroll the finish card out of view.
-    restore_lost_focus(if controller.state().activities.learning.is_quiz_answered() {
-        "[data-testid=lesson-finish]".into()
-    } else {
-        format!(".predict:nth-of-type({}) [data-testid=quiz-why]", question + 1)
-    });
-    let (id, right, of) = {
-        let state = controller.state();
-        let learning = &state.activities.learning;
-        let Some(lesson) = &learning.lesson else { return };
-        if !learning.is_quiz_answered() {
-            return;
-        }
-        let pairs = lesson.quiz.iter().zip(&learning.answers);
-        let right =
-            pairs.filter(|(question, answer)| Some(question.correct_option) == **answer).count();
-        (lesson.id.clone(), right as u8, lesson.quiz.len() as u8)
-    };
-    update_progress(controller, |progress| progress.record_quiz(&id, right, of));
 }
 
 /// Enters the lines of a block, as pasted.
@@ -595,24 +439,28 @@ pub(crate) fn run_lesson_lines(controller: &Rc<Controller>, lines: &[String]) {
     controller.dispatch(Event::Show(Pane::Console));
 }
 
-pub(crate) fn dismiss_welcome(controller: &Rc<Controller>) {
-    update_progress(controller, |progress| progress.is_welcome_dismissed = true);
-}
-
-pub(crate) fn progress_text(controller: &Controller) -> String {
-    controller.state().activities.learning.progress.to_text()
-}
-
-/// Imports a progress file.
-pub(crate) fn import_progress(controller: &Rc<Controller>, text: &str) {
-    match Progress::parse(text) {
-        Ok(other) => {
-            update_progress(controller, |progress| progress.merge(other));
-            update_learning(controller, |learning| learning.load_error = None);
-            controller.dispatch(TerminalEvent::Announce(fill("Progress loaded.", &[])));
-        }
-        Err(text) => update_learning(controller, |learning| learning.load_error = Some(text)),
+/// Opens the tab that a step or a scene is about.
+pub(crate) fn open_highlighted_tab(controller: &Rc<Controller>, highlights: &[HighlightTarget]) {
+    controller.dispatch(PageEvent::View(View::for_highlights(highlights)));
+    if let Some(HighlightTarget::History(prefix)) =
+        highlights.iter().find(|it| matches!(it, HighlightTarget::History(_)))
+    {
+        show_history(controller, prefix);
+    } else if let Some(prefix) = highlighted_prefix(highlights) {
+        show_keys_tab(controller, prefix);
+    } else if highlights.contains(&HighlightTarget::Log) {
+        controller.dispatch(Event::Tab(Some(Tab::Log)));
+    } else {
+        controller.dispatch(Event::Tab(
+            highlights.contains(&HighlightTarget::Metrics).then_some(Tab::Metrics),
+        ));
     }
+}
+
+/// Applies the open step's key filter again, which the library had cleared.
+pub(crate) fn restore_key_filter(controller: &Rc<Controller>) {
+    let prefix = controller.state().activities.learning.key_prefix();
+    controller.dispatch(Event::Keys(KeysEvent::LessonPrefix(prefix)));
 }
 
 /// Updates the URL to the current session and step.
@@ -621,19 +469,6 @@ pub(crate) fn update_url(controller: &Rc<Controller>) {
         let link = controller.session_url();
         history.replace_state_with_url(&wasm_bindgen::JsValue::NULL, "", Some(&link))
     });
-}
-
-pub(crate) fn update_progress(controller: &Rc<Controller>, change: impl FnOnce(&mut Progress)) {
-    let stored = settings::read(PROGRESS_KEY).and_then(|text| Progress::parse(&text).ok());
-    update_learning(controller, |learning| {
-        // Another tab may have stored progress meanwhile.
-        learning.progress.merge(stored.unwrap_or_default());
-        change(&mut learning.progress);
-        if let Some(place) = learning.lesson_and_step() {
-            learning.progress.last_position = Some(place);
-        }
-    });
-    settings::write(PROGRESS_KEY, &progress_text(controller));
 }
 
 pub(crate) fn update_learning(
@@ -664,7 +499,7 @@ pub(crate) fn push_history_entry() {
 }
 
 /// If a click removed the focused element, focuses the element matching `css` instead.
-pub(super) fn restore_lost_focus(css: String) {
+pub(crate) fn restore_lost_focus(css: String) {
     Timeout::new(RENDER_DELAY_MS, move || {
         let Some(document) = web_sys::window().and_then(|window| window.document()) else { return };
         let active = document.active_element();
@@ -683,7 +518,7 @@ const HOLDS_FOCUS: &str =
     "input, textarea, select, button:enabled, .picture, .lesson-body [tabindex]";
 
 /// Puts the focus on the step's title, so that its text is read from there and keys work.
-fn focus_title() {
+pub(crate) fn focus_title() {
     Timeout::new(RENDER_DELAY_MS, || {
         if let Some(title) = keyboard::element_by_testid("lesson-title") {
             // On a small screen it may not be shown.

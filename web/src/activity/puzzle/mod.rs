@@ -4,12 +4,13 @@
 //! in the second wasm module.
 
 pub(crate) mod run;
+pub(crate) mod update;
 pub(crate) mod view;
 
 use super::switch::current_activity;
 use super::{ActivityKind, Hooks};
+use crate::page::lazy::with_second_module;
 use crate::session::controller::Controller;
-use crate::share::with_second_module;
 use crate::state::Event;
 use std::rc::Rc;
 
@@ -18,7 +19,6 @@ pub(crate) static HOOKS: Hooks = Hooks {
     add_to_link: |_, id, params| params.puzzle = Some(id.into()),
     can_suspend: |_| true,
     on_transition: |_, _| {},
-    on_event: |_, _| {},
 };
 
 /// The id of the puzzle that owns the shown session.

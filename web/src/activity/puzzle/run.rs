@@ -1,12 +1,12 @@
-//! Fetches and starts a puzzle, and records that it was solved.
+//! Fetches a puzzle, and starts and ends its session.
 
-use super::{open_puzzle, shown_puzzle};
+use super::open_puzzle;
 use crate::activity::ActivityKind;
-use crate::activity::lesson::StepOutcome;
-use crate::activity::lesson::run::{push_history_entry, update_progress, update_url};
+
+use crate::activity::lesson::run::{push_history_entry, update_url};
 use crate::activity::lesson::scenario::with_catalogue;
-use crate::activity::switch::{session_owner, show_activity};
-use crate::board::Position;
+use crate::activity::switch::{current_activity, end_activity, session_owner, show_activity};
+
 use crate::browser::fetch::fetch;
 use crate::browser::storage::Stores;
 use crate::library::{close_library, open_library};
@@ -19,19 +19,11 @@ use crate::state::Event;
 use crate::timeline::branches::{Branches, SeekTarget};
 use crate::timeline::seek::{Recording, open_recording};
 use draw::library::Category;
-use frame::board::{Puzzle, Verdict};
+use frame::board::Puzzle;
 use frame::session::SessionLog;
 use js_sys::Uint8Array;
 use session_format::link;
 use std::rc::Rc;
-
-/// The id of a puzzle's only step, in the progress and in a class's results.
-pub(crate) const STEP: &str = "solve";
-
-/// A puzzle's name among the lessons of the progress.
-pub(crate) fn progress_name(id: &str) -> String {
-    format!("puzzle.{id}")
-}
 
 /// Opens a puzzle from another part of the page, to which the browser's Back button then returns.
 pub(crate) fn begin_puzzle(controller: &Rc<Controller>, id: String) {
@@ -80,9 +72,11 @@ pub(crate) fn start_puzzle(controller: &Rc<Controller>) {
         }
         handle.dispatch(Event::LoadingPuzzle(None));
         match puzzle {
-            Ok(puzzle) => {
-                open_log(&handle, &puzzle, kept_log(&puzzle).unwrap_or_else(|| puzzle.start()))
-            }
+            Ok(puzzle) => open_log(
+                &handle,
+                &puzzle,
+                kept_log(&handle, &puzzle).unwrap_or_else(|| puzzle.start()),
+            ),
             Err(text) => {
                 handle.show_notice(text);
                 open_library(&handle, Category::Puzzles, None);
@@ -92,24 +86,13 @@ pub(crate) fn start_puzzle(controller: &Rc<Controller>) {
     });
 }
 
-fn moves_key(id: &str) -> String {
-    format!("etcd-lab.puzzle.{id}")
+pub(crate) fn keep_moves(controller: &Controller, key: &str) {
+    Stores::of_browser().write_own(key, &link::encode(&session_until_now(controller)));
 }
 
-/// Keeps an unfinished attempt in this tab, for the user's return from another puzzle.
-pub(crate) fn keep_moves(controller: &Controller, id: &str, position: &Position) {
-    let stores = Stores::of_browser();
-    match position.verdict {
-        Some(Verdict::Won(_)) => stores.remove_own(&moves_key(id)),
-        Some(_) if shown_puzzle(controller).is_some_and(|shown| shown == id) => {
-            stores.write_own(&moves_key(id), &link::encode(&session_until_now(controller)));
-        }
-        _ => {}
-    }
-}
-
-fn kept_log(puzzle: &Puzzle) -> Option<SessionLog> {
-    let text = Stores::of_browser().read_own(&moves_key(&puzzle.id))?;
+fn kept_log(controller: &Controller, puzzle: &Puzzle) -> Option<SessionLog> {
+    let key = controller.state().activities.learning.moves_key(&puzzle.id);
+    let text = Stores::of_browser().read_own(&key)?;
     let log = session_format::decode(&text).session?.log_until_moment();
     log.inputs.starts_with(&puzzle.start().inputs).then_some(log)
 }
@@ -130,9 +113,11 @@ fn open_log(controller: &Rc<Controller>, puzzle: &Puzzle, log: SessionLog) {
     update_url(controller);
 }
 
-pub(crate) fn record_solved(controller: &Rc<Controller>, id: &str, done: StepOutcome) {
-    update_progress(controller, |progress| progress.record_step(&progress_name(id), STEP, done));
-    if shown_puzzle(controller).is_some_and(|shown| shown == id) {
-        crate::classroom::record_assigned_step(controller, done);
+/// Ends the puzzle's session, if it has one.
+pub(crate) fn leave_puzzle(controller: &Rc<Controller>) {
+    if let Some(puzzle) = session_owner(controller, ActivityKind::Puzzle) {
+        let shown = current_activity(controller);
+        let next = if shown == puzzle { ActivityKind::Playground } else { shown.kind };
+        end_activity(controller, ActivityKind::Puzzle, next);
     }
 }

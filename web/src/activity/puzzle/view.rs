@@ -1,14 +1,15 @@
 //! A puzzle's page: its text beside the board, its hints, and the replay with the rule on.
 
-use super::run::{begin_puzzle, fetch_puzzle, keep_moves, record_solved, restart_puzzle};
-use crate::activity::lesson::StepOutcome;
+use super::run::{begin_puzzle, fetch_puzzle, restart_puzzle};
+use super::update::PuzzleEvent;
+use crate::activity::effects::send;
 use crate::board::Position;
 use crate::board::run::undo;
 use crate::board::view::{BoardPanes, render_properties};
-use crate::classroom::{request_help, start_assignment_clock};
+
 use crate::library::open_library;
 use crate::page::language::{current_code, current_language, fill, say};
-use crate::widgets::goals::{click_callback, render_button};
+use crate::widgets::goals::{click_callback, render_button, send_callback};
 use crate::widgets::{ByIdentity, ControllerHandle};
 use draw::board::{move_count, translate};
 use draw::library::Category;
@@ -51,14 +52,14 @@ pub(crate) struct Props {
     pub(crate) puzzle: ByIdentity<Puzzle>,
     pub(crate) position: ByIdentity<Position>,
     pub(crate) allows_help: bool,
+    /// How many hints are shown.
+    pub(crate) hints: usize,
     pub(crate) is_hidden: bool,
 }
 
-/// Its key must be the puzzle's id, because the hints that were shown belong to one puzzle.
 #[component]
 pub(crate) fn PuzzlePage(props: &Props) -> Html {
-    let Props { controller, puzzle, position, .. } = props;
-    let hints = use_state(|| 0usize);
+    let Props { controller, puzzle, position, hints, .. } = props;
     // The position of the replay with the rule on, and whether it advances by itself.
     let replay = use_state(|| None::<(usize, bool)>);
     // A link may come from another version of the puzzle, or from no puzzle at all.
@@ -69,11 +70,10 @@ pub(crate) fn PuzzlePage(props: &Props) -> Html {
         _ => None,
     };
     let is_won = matches!(verdict, Some(Verdict::Won(_)));
-    use_win_recording(props, verdict.map(|_| is_won), *hints == puzzle.text.hints.len());
     use_effect_with(position.clone(), {
         let controller = controller.clone();
-        let id = puzzle.id.clone();
-        move |position| keep_moves(&controller, &id, position)
+        let puzzle = puzzle.clone();
+        move |_| send(&controller, PuzzleEvent::Moved(puzzle))
     });
     let last = payoff.map_or(0, |it| it.boards.len().saturating_sub(1));
     use_effect_with((*replay, is_won, last), {
@@ -106,14 +106,7 @@ pub(crate) fn PuzzlePage(props: &Props) -> Html {
         },
         _ => Html::default(),
     };
-    let show_hint = {
-        let hints = hints.clone();
-        click_callback(controller, move |controller| {
-            if *hints + 1 < 3 || request_help(controller) {
-                hints.set(*hints + 1);
-            }
-        })
-    };
+    let show_hint = send_callback(controller, PuzzleEvent::Hint(puzzle.clone()));
     let restart = {
         let puzzle = puzzle.clone();
         click_callback(controller, move |controller| restart_puzzle(controller, &puzzle))
@@ -156,29 +149,6 @@ pub(crate) fn PuzzlePage(props: &Props) -> Html {
             </div>
         </BoardPanes>
     }
-}
-
-/// Records a win that happens on this page. After the user has opened a finished solution, it counts
-/// as solved with help.
-#[hook]
-fn use_win_recording(props: &Props, is_won: Option<bool>, has_last_hint: bool) {
-    let was_won = use_mut_ref(|| None::<bool>);
-    let has_seen_solution = use_mut_ref(|| false);
-    let controller = props.controller.clone();
-    let id = props.puzzle.id.clone();
-    use_effect_with(is_won, move |is_won| {
-        let Some(is_won) = *is_won else { return };
-        match (was_won.replace(Some(is_won)), is_won) {
-            (None, true) => drop(has_seen_solution.replace(true)),
-            (None, false) => start_assignment_clock(&controller),
-            (Some(false), true) => {
-                let is_helped = has_last_hint || *has_seen_solution.borrow();
-                let done = if is_helped { StepOutcome::Helped } else { StepOutcome::Unaided };
-                record_solved(&controller, &id, done);
-            }
-            _ => {}
-        }
-    });
 }
 
 /// The puzzle's number and the one that follows it.

@@ -4,12 +4,13 @@
 //! seek, and only [`run`] and [`view`] are in the second wasm module.
 
 pub(crate) mod run;
+pub(crate) mod update;
 pub(crate) mod view;
 
 use super::Hooks;
 use super::sessions::Presence;
+use crate::page::lazy::with_second_module;
 use crate::session::controller::Controller;
-use crate::share::with_second_module;
 use crate::state::Event;
 use std::rc::Rc;
 
@@ -46,7 +47,6 @@ pub(crate) static HOOKS: Hooks = Hooks {
             controller.dispatch(Event::Story(None));
         }
     },
-    on_event: |_, _| {},
 };
 
 /// Opens the story from another part of the page, to which the browser's Back button then returns.

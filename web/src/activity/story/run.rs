@@ -1,21 +1,21 @@
 //! Moves the story's session to the moment that the reader is at, and ends the story.
 
-use super::{Phase, Story, open_story};
+use super::update::{kubernetes_setup, scene_count};
+use super::{Phase, Story};
 use crate::activity::ActivityKind;
-use crate::activity::lesson::IndexState;
-use crate::activity::lesson::run::{
-    begin_lesson_on_path, push_history_entry, update_url, with_lesson_index,
-};
+
+use crate::activity::lesson::run::{push_history_entry, update_url, with_lesson_index};
 use crate::activity::switch::show_activity;
 use crate::browser::fetch::when_settled;
+use crate::library::{continue_learning, with_library};
 use crate::page::PageEvent;
 use crate::page::language::fill;
 use crate::session::controller::Controller;
 use crate::session::params::Params;
-use crate::state::{Event, State};
+use crate::state::Event;
 use crate::timeline::branches::{Branches, SeekTarget};
 use crate::timeline::seek::{Recording, open_recording, seek_now};
-use draw::story::{KUBERNETES_SCENE, SCENES, Scene};
+use draw::story::{SCENES, Scene};
 use frame::session::SessionLog;
 use frame::{Action, Micros, Speed};
 use std::rc::Rc;
@@ -38,25 +38,8 @@ impl Story {
     }
 }
 
-fn kubernetes_setup(state: &State) -> Option<&frame::Scene> {
-    let IndexState::Loaded(index) = &state.activities.learning.index else { return None };
-    index.scenes.iter().find(|scene| scene.name == KUBERNETES_SCENE)
-}
-
-/// A site with only its own lessons cannot set Kubernetes up, and ends one scene earlier.
-pub(super) fn scene_count(state: &State) -> usize {
-    let is_known =
-        matches!(state.activities.learning.index, IndexState::Loaded(_) | IndexState::Failed(_));
-    SCENES.len() - usize::from(is_known && kubernetes_setup(state).is_none())
-}
-
 fn current(controller: &Controller) -> Option<Story> {
     controller.state().activities.story
-}
-
-fn go_to(controller: &Rc<Controller>, story: Story) {
-    controller.dispatch(Event::Story(Some(story)));
-    show_story_moment(controller);
 }
 
 /// Brings the session to the beginning of the story's phase, opening the scene's run if necessary.
@@ -107,41 +90,6 @@ fn play(controller: &Rc<Controller>, scene: &Scene) {
     controller.act_without_echo(Action::Play);
 }
 
-/// Runs the experiment, skips to its outcome, or goes on to the next scene.
-pub(super) fn go_forward(controller: &Rc<Controller>) {
-    let Some(story) = current(controller) else { return };
-    let count = scene_count(&controller.state());
-    let phase = match story.phase {
-        Phase::Before if !controller.state().page.reduced_motion => Phase::Running,
-        Phase::Before | Phase::Running => Phase::After,
-        Phase::After if story.scene + 1 < count => return open_story(controller, story.scene + 1),
-        Phase::After => return start_lessons(controller),
-    };
-    go_to(controller, Story { phase, ..story });
-}
-
-/// Returns to the scene's beginning, and from there to the outcome of the previous scene.
-pub(super) fn go_back(controller: &Rc<Controller>) {
-    match current(controller) {
-        Some(story @ Story { phase: Phase::Running | Phase::After, .. }) => {
-            go_to(controller, Story { phase: Phase::Before, bet: None, ..story })
-        }
-        Some(story) if story.scene > 0 => go_to(
-            controller,
-            Story { scene: story.scene - 1, phase: Phase::After, bet: None, ..story },
-        ),
-        _ => {}
-    }
-}
-
-/// A bet also starts the experiment, so it cannot be changed after a glimpse of the outcome.
-pub(super) fn place_bet(controller: &Rc<Controller>, option: usize) {
-    if let Some(story) = current(controller).filter(|story| story.phase == Phase::Before) {
-        controller.dispatch(Event::Story(Some(Story { bet: Some(option), ..story })));
-        go_forward(controller);
-    }
-}
-
 fn leave(controller: &Rc<Controller>) {
     push_history_entry();
     controller.dispatch(PageEvent::OfferSimple);
@@ -172,16 +120,12 @@ pub(super) fn take_over(controller: &Rc<Controller>) {
     update_url(controller);
 }
 
-fn start_lessons(controller: &Rc<Controller>) {
-    let learning = Rc::clone(&controller.state().activities.learning);
-    let next = match &learning.index {
-        IndexState::Loaded(index) => {
-            learning.progress.next_lesson(index).map(|card| card.id.clone())
+/// Leaves the story for the learner's next lesson.
+pub(crate) fn start_lessons(controller: &Rc<Controller>) {
+    with_library(controller, |controller| {
+        if current(controller).is_some() {
+            skip_story(controller);
+            continue_learning(controller);
         }
-        _ => None,
-    };
-    skip_story(controller);
-    if let Some(id) = next {
-        begin_lesson_on_path(controller, id, Some(crate::library::welcome::BASICS_PATH.into()));
-    }
+    });
 }

@@ -1,12 +1,14 @@
 //! The story's page: one diagram, two sentences, and Back and Next.
 
-use super::run::{go_back, go_forward, place_bet, scene_count, skip_story, take_over};
+use super::run::{skip_story, take_over};
+use super::update::{StoryEvent, scene_count};
 use super::{CALL, Phase, Story, open_story};
+use crate::activity::effects::send;
 use crate::page::language::{current_language, fill, say};
 use crate::page::view::header::{PRODUCT_NAME, render_language_select};
 use crate::state::State;
 use crate::widgets::ControllerHandle;
-use crate::widgets::goals::{click_callback, render_button};
+use crate::widgets::goals::{render_button, send_callback};
 use crate::widgets::icons::render_logo;
 use crate::widgets::shapes::render_shapes;
 use crate::widgets::size::use_size;
@@ -84,7 +86,7 @@ fn StoryPage(props: &Props) -> Html {
         Phase::Before => "Run it",
         Phase::Running => "Skip ahead",
         Phase::After if story.scene + 1 < *scene_count => "Next",
-        Phase::After => "Try a lesson",
+        Phase::After => "Start the lessons",
     });
     let phase = match story.phase {
         Phase::Before => "before",
@@ -104,13 +106,13 @@ fn StoryPage(props: &Props) -> Html {
             </div>
             <div class="story-main" role="main">
                 <Diagram controller={controller.clone()} moment={props.moment.clone()} shows_messages={story.phase == Phase::Running && story.scene().speed_ppm <= MESSAGES_PPM_MAX} />
-                { render_words(controller, *story) }
+                { render_words(controller, *story, story.scene + 1 >= *scene_count) }
                 <div class="story-foot">
-                    <button disabled={is_at_start} data-testid="story-back" onclick={click_callback(controller, go_back)}>
+                    <button disabled={is_at_start} data-testid="story-back" onclick={send_callback(controller, StoryEvent::Back)}>
                         <span aria-hidden="true">{ "\u{2190} " }</span>{ say("Back") }
                     </button>
                     { render_button(controller, say("Take over from here"), "link-like", "story-take-over", take_over) }
-                    <button ref={next_button} class="primary" data-testid="story-next" onclick={click_callback(controller, go_forward)}>
+                    <button ref={next_button} class="primary" data-testid="story-next" onclick={send_callback(controller, StoryEvent::Forward)}>
                         { next }<span aria-hidden="true">{ " \u{2192}" }</span>
                     </button>
                 </div>
@@ -124,11 +126,8 @@ fn StoryPage(props: &Props) -> Html {
 fn use_story_effects(props: &Props) {
     let controller = &props.controller;
     use_effect_with((props.has_overrun, controller.clone()), |(has_overrun, controller)| {
-        // The reader may have moved on since this was rendered.
-        let is_running =
-            controller.state().activities.story.is_some_and(|it| it.phase == Phase::Running);
-        if *has_overrun && is_running {
-            go_forward(controller);
+        if *has_overrun {
+            send(controller, StoryEvent::Ended);
         }
     });
     let moment = props.moment.as_ref().filter(|_| props.story.scene().run.needs_kubernetes());
@@ -147,8 +146,8 @@ fn use_story_effects(props: &Props) {
                 let target = event.target().and_then(|it| it.dyn_into::<Element>().ok());
                 match key.map(KeyboardEvent::key).as_deref() {
                     _ if target.is_some_and(|it| it.tag_name() == "SELECT") => {}
-                    Some("ArrowRight" | "PageDown") => go_forward(&controller),
-                    Some("ArrowLeft" | "PageUp") => go_back(&controller),
+                    Some("ArrowRight" | "PageDown") => send(&controller, StoryEvent::Forward),
+                    Some("ArrowLeft" | "PageUp") => send(&controller, StoryEvent::Back),
                     _ => {}
                 }
             })
@@ -183,7 +182,7 @@ fn render_progress(props: &Props) -> Html {
     html! { <nav class="story-progress" aria-label={say("Scenes")}>{ for (0..props.scene_count).map(link) }</nav> }
 }
 
-fn render_words(controller: &ControllerHandle, story: Story) -> Html {
+fn render_words(controller: &ControllerHandle, story: Story, is_last: bool) -> Html {
     let scene = story.scene();
     let is_over = story.phase == Phase::After;
     let option = |(index, text): (usize, &&'static str)| {
@@ -196,7 +195,7 @@ fn render_words(controller: &ControllerHandle, story: Story) -> Html {
             false => ("", "", AttrValue::default()),
         };
         html! {
-            <button key={index} {class} disabled={story.phase != Phase::Before} data-testid="story-option" onclick={click_callback(controller, move |controller| place_bet(controller, index))}>
+            <button key={index} {class} disabled={story.phase != Phase::Before} data-testid="story-option" onclick={send_callback(controller, StoryEvent::Bet(index))}>
                 <span aria-hidden="true">{ sign }</span><span class="unseen">{ verdict }{ " " }</span>{ say(text) }
             </button>
         }
@@ -215,13 +214,21 @@ fn render_words(controller: &ControllerHandle, story: Story) -> Html {
         }),
         _ => AttrValue::default(),
     };
-    let sentences = say(scene.texts[usize::from(is_over)]);
+    let sentences = say(match story.phase {
+        Phase::Before => scene.texts[0],
+        Phase::Running => scene.running_text,
+        Phase::After => scene.texts[1],
+    });
+    let name = |(name, meaning): &(&'static str, &'static str)| {
+        html! { <div><dt>{ say(name) }</dt><dd>{ say(meaning) }</dd></div> }
+    };
     html! {
         <div class="story-words">
             <p class="story-text" aria-live="polite" aria-atomic="true" data-testid="story-text">
                 { for sentences.split_inclusive(". ").map(|sentence| html! { <span>{ sentence.to_owned() }</span> }) }
             </p>
             <div class="story-options">{ for scene.options.iter().enumerate().map(option) }</div>
+            <dl class="story-ending" hidden={!(is_last && is_over)} data-testid="story-ending">{ for draw::story::ENDING.iter().map(name) }</dl>
             <p class="story-note" role="status">{ note }</p>
         </div>
     }

@@ -31,6 +31,7 @@ struct ManualProps {
     is_shown: bool,
     is_loading: bool,
     allows_help: bool,
+    hints: usize,
 }
 
 pub(crate) fn render_manual_mode(controller: ControllerHandle, state: &State) -> Html {
@@ -51,6 +52,7 @@ pub(crate) fn render_manual_mode(controller: ControllerHandle, state: &State) ->
         allows_help: puzzle_id
             .as_ref()
             .is_none_or(|id| state.activities.learning.allows_puzzle_help(id)),
+        hints: puzzle_id.as_ref().map_or(0, |id| state.activities.learning.puzzle_hints(id)),
         puzzle_id,
         controller,
     };
@@ -70,18 +72,19 @@ fn ManualMode(props: &ManualProps) -> Html {
             }
         }
     });
-    // A restarted puzzle keeps its page, and with it the hints, until the new session has a position.
+    // A restarted puzzle keeps its page until the new session has a position.
     let previous = use_mut_ref(|| None::<(String, ByIdentity<Position>)>);
     if let Some(current) = props.puzzle_id.clone().zip(props.position.clone()) {
         previous.replace(Some(current));
     }
-    let kept = previous.borrow().clone().filter(|(id, _)| Some(id) == props.puzzle_id.as_ref());
+    previous.borrow_mut().take_if(|(id, _)| Some(&*id) != props.puzzle_id.as_ref());
+    let kept = previous.borrow().clone();
     let position = props.position.clone().or(kept.map(|(_, position)| position));
     let position = position.filter(|_| !props.is_loading);
     let is_hidden = !props.is_shown;
     let page = match (&position, puzzle) {
         (Some(position), Some(puzzle)) => html! {
-            <PuzzlePage key={puzzle.id.clone()} controller={controller.clone()} puzzle={puzzle.clone()} position={position.clone()} allows_help={props.allows_help} {is_hidden} />
+            <PuzzlePage key={puzzle.id.clone()} controller={controller.clone()} puzzle={puzzle.clone()} position={position.clone()} allows_help={props.allows_help} hints={props.hints} {is_hidden} />
         },
         (Some(position), None) if props.is_shown && props.puzzle_id.is_none() => html! {
             <BoardPanes key="playground" controller={controller.clone()} board={ByIdentity(Rc::new(position.board.clone()))}>

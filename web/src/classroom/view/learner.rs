@@ -2,13 +2,15 @@
 //! result to hand in.
 
 use super::{Course, render_disclaimer, render_legend, render_outcome_mark};
+use crate::activity::effects::send;
 use crate::activity::exam::now_ms;
 use crate::activity::exam::run::{open_exam, shown_exam_task};
 use crate::activity::lesson::{IndexState, LearningState, StorageRetention};
+use crate::browser::storage::Stores;
+use crate::classroom::update::AssignmentEvent;
 use crate::classroom::{
-    ActiveAssignment, active_assignment, continue_as_learner, display_title, hand_in_assignment,
-    leave_assignment, open_assigned_item, start_as_new_learner, ungraded_assigned_exam,
-    update_assignment,
+    ActiveAssignment, active_assignment, display_title, hand_in_assignment, open_assigned_item,
+    ungraded_assigned_exam,
 };
 use crate::page::language::{fill, say};
 use crate::page::{Dialog, PageEvent};
@@ -144,10 +146,10 @@ fn render_sheet(
             <div hidden={!active.has_other_learners()}><EarlierWork controller={controller.clone()} /></div>
             <div class="assignment-foot">
                 { render_disclaimer() }
-                <button class="link-like" hidden={work.started_ms.is_none()} title={say("The work so far stays on this computer, under its name.")} data-testid="assignment-new-learner" onclick={click_callback(controller, start_as_new_learner)}>
+                <button class="link-like" hidden={work.started_ms.is_none()} title={say("The work so far stays on this computer, under its name.")} data-testid="assignment-new-learner" onclick={click_callback(controller, |it| send(it, AssignmentEvent::StartAsNewLearner))}>
                     { say("Start as another learner") }
                 </button>
-                <button class="link-like" title={say("Your work is kept. Open the link again to continue.")} data-testid="assignment-leave" onclick={click_callback(controller, leave_assignment)}>
+                <button class="link-like" title={say("Your work is kept. Open the link again to continue.")} data-testid="assignment-leave" onclick={click_callback(controller, |it| send(it, AssignmentEvent::Leave))}>
                     { say("Leave assignment") }
                 </button>
             </div>
@@ -222,9 +224,7 @@ fn render_hand_in(
         let controller = Rc::clone(controller);
         move |event: InputEvent| {
             let name = event.target_unchecked_into::<HtmlInputElement>().value();
-            update_assignment(&controller, |it| {
-                it.work.name = name.chars().take(NAME_CHARS_MAX).collect()
-            });
+            send(&controller, AssignmentEvent::Name(name));
         }
     };
     let finish = click_callback(controller, move |controller| {
@@ -235,8 +235,7 @@ fn render_hand_in(
             hand_in_assignment(controller);
         }
     });
-    let reopen =
-        |controller: &Rc<Controller>| update_assignment(controller, |it| it.work.reopen(now_ms()));
+    let reopen = |controller: &Rc<Controller>| send(controller, AssignmentEvent::Reopen);
     let result = match work.ended_ms {
         None => html! { <div key="none" hidden=true></div> },
         Some(_) if is_grading => {
@@ -285,9 +284,12 @@ fn EarlierWork(props: &EarlierProps) -> Html {
         move |event: SubmitEvent| {
             event.prevent_default();
             let Some(field) = field.cast::<HtmlInputElement>() else { return };
-            let is_found = continue_as_learner(&controller, &field.value());
-            is_unknown.set(!is_found);
-            if is_found {
+            let active = active_assignment(&controller);
+            let found =
+                active.and_then(|it| it.find_learner(&Stores::of_browser(), &field.value()));
+            is_unknown.set(found.is_none());
+            if let Some(learner) = found {
+                send(&controller, AssignmentEvent::ContinueAs(learner));
                 field.set_value("");
             }
         }

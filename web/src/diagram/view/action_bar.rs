@@ -3,10 +3,10 @@
 use crate::diagram::replay::repeat_replay;
 use crate::page::language::{fill, say};
 use crate::page::layout::Tab;
+use crate::page::lazy::with_second_module;
 use crate::page::{PageEvent, keyboard};
 use crate::presenting::{NextAction, advance_presentation};
 use crate::session::controller::Controller;
-use crate::share::with_second_module;
 use crate::state::Event;
 use crate::widgets::ControllerHandle;
 use crate::widgets::goals::click_callback;

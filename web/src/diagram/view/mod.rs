@@ -60,7 +60,7 @@ pub(crate) fn ClusterDiagram(props: &Props) -> Html {
         starting: !props.started,
         language: current_language(),
     };
-    let scene = match props.controller.sharing.lazy_functions.get().filter(|_| props.is_attached) {
+    let scene = match props.controller.lazy_functions.get().filter(|_| props.is_attached) {
         Some(code) => (code.draw_attached)(&props.frame, &view),
         None => draw::draw(&props.frame, &view),
     };

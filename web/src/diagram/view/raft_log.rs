@@ -231,7 +231,10 @@ fn cell_tooltip(member: &MemberView, cell: Option<&LogCell>) -> Option<String> {
     let cell = cell?;
     let LogCell { index, term, label, .. } = cell;
     let state = say(cell_state(member, cell));
-    Some(fill("Entry {1} on {0}, term {2}: {3} ({4})", &[&member.name, index, term, label, &state]))
+    let text =
+        fill("Entry {1} on {0}, term {2}: {3} ({4})", &[&member.name, index, term, label, &state]);
+    let meaning = say("A member publishes its name and client URLs each time it starts.");
+    Some(if label.starts_with("publish ") { format!("{text}\n{meaning}") } else { text })
 }
 
 #[cfg(test)]

@@ -5,10 +5,11 @@ use crate::activity::drill::LINEARIZABILITY;
 use crate::activity::drill::run::start_drill;
 use crate::activity::exam::run::open_exam;
 use crate::activity::exam::store;
-use crate::activity::lesson::run::begin_lesson_on_path;
+use crate::activity::lesson::run::choose_lesson;
 use crate::activity::lesson::scenario::start_incident;
 use crate::activity::lesson::{StepOutcome, localised_card_text};
-use crate::activity::puzzle::run::{STEP, begin_puzzle, progress_name};
+use crate::activity::puzzle::run::begin_puzzle;
+use crate::activity::puzzle::update::{STEP, progress_name};
 use crate::browser::storage::Stores;
 use crate::page::language::{current_language, fill, say};
 use crate::page::view::start_dialog::{render_scene_summary, scene_text};
@@ -97,15 +98,20 @@ impl Listing<'_> {
             is_next,
             phrase,
             onclick: click_callback(self.controller, move |controller| {
-                begin_lesson_on_path(controller, id.clone(), None)
+                choose_lesson(controller, id.clone(), None)
             }),
         }
         .render()
     }
 
-    pub(super) fn render_drill_card(&self, card: &DrillCard, phrase: Option<&str>) -> Html {
+    /// The release for a drill that the session's release cannot run.
+    pub(super) fn other_profile(&self, card: &DrillCard) -> Option<String> {
         let is_supported = card.profiles.contains(&self.controller.state().params.options.profile);
-        let profile = card.profiles.last().filter(|_| !is_supported).cloned();
+        card.profiles.last().filter(|_| !is_supported).cloned()
+    }
+
+    pub(super) fn render_drill_card(&self, card: &DrillCard, phrase: Option<&str>) -> Html {
+        let profile = self.other_profile(card);
         let mut facts = vec![fill("{0} min", &[&card.minutes])];
         facts.extend(profile.iter().map(|profile| fill("runs on etcd {0}", &[profile])));
         let id = card.id.clone();
@@ -114,7 +120,7 @@ impl Listing<'_> {
             lang: "en".into(),
             title: card.title.clone(),
             facts,
-            is_done: self.drill.progress.has_passed(&id),
+            is_done: self.drill.results.has_passed(&id),
             phrase,
             onclick: click_callback(self.controller, move |controller| {
                 start_drill(controller, id.clone(), profile.clone())
@@ -147,7 +153,7 @@ impl Listing<'_> {
         .render()
     }
 
-    fn is_puzzle_solved(&self, id: &str) -> bool {
+    pub(super) fn is_puzzle_solved(&self, id: &str) -> bool {
         self.learning.progress.step_outcome(&progress_name(id), STEP).is_some()
     }
 

@@ -1,11 +1,11 @@
 //! The library's lessons: audience filters, paths with their progress, and tracks.
 
 use super::{Listing, render_row};
-use crate::activity::lesson::run::begin_lesson_on_path;
+use crate::activity::lesson::run::choose_lesson;
 use crate::library::open_library;
 use crate::page::language::{fill, say};
 use crate::widgets::goals::click_callback;
-use draw::library::{Category, Path, TEACHER_AUDIENCE, is_demonstration};
+use draw::library::{Category, Path, TEACHER_AUDIENCE};
 use draw::texts;
 use frame::{LessonCard, TrackCard};
 use yew::prelude::*;
@@ -46,7 +46,7 @@ impl Listing<'_> {
         let paths: Vec<&Path> = self.contents.paths.iter().filter(is_shown).collect();
         // Under a filter, the tracks come in the order of that audience's path.
         let on_path =
-            paths.iter().filter(|_| audience.is_some()).flat_map(|it| self.lessons_of_path(it));
+            paths.iter().filter(|_| audience.is_some()).flat_map(|it| self.course().lessons_of(it));
         let cards =
             on_path.chain(&self.index.lessons).filter(|card| suits_audience(card, audience));
         let cards: Vec<&LessonCard> = cards.collect();
@@ -56,10 +56,11 @@ impl Listing<'_> {
                 tracks.extend(self.index.tracks.iter().find(|track| track.id == card.track));
             }
         }
-        let next = self.next_lesson(&cards).map(|card| card.id.as_str());
-        // Only the first path that leads to the next lesson gets the primary button.
+        let next = self.course().next_among(&cards).map(|card| card.id.as_str());
+        // Only one path that leads to the next lesson gets the primary button.
         let leads_on = |path: &&Path| path.lessons.iter().any(|id| Some(id.as_str()) == next);
-        let primary = paths.iter().copied().position(|path| leads_on(&path));
+        let is_own = |path: &&Path| self.course().path() == Some(*path) && leads_on(path);
+        let primary = paths.iter().position(is_own).or_else(|| paths.iter().position(leads_on));
         html! {
             <div key="lessons">
                 <div>{ for is_teach_page.then(|| crate::classroom::view::render_cards(self.controller)) }</div>
@@ -74,25 +75,11 @@ impl Listing<'_> {
         }
     }
 
-    fn lessons_of_path(&self, path: &Path) -> Vec<&LessonCard> {
-        let card = |id: &String| self.index.lessons.iter().find(|card| card.id == *id);
-        path.lessons.iter().filter_map(card).collect()
-    }
-
-    /// The lesson to do next: one that was begun, or else the first unfinished one.
-    fn next_lesson<'c>(&self, cards: &[&'c LessonCard]) -> Option<&'c LessonCard> {
-        let progress = &self.learning.progress;
-        let unfinished = || cards.iter().copied().filter(|card| !progress.is_finished(card));
-        unfinished()
-            .find(|card| progress.completed_steps(card) > 0 && !is_demonstration(card))
-            .or_else(|| unfinished().next())
-    }
-
     fn render_path(&self, path: &Path, is_primary: bool) -> Html {
         let progress = &self.learning.progress;
-        let cards = self.lessons_of_path(path);
+        let cards = self.course().lessons_of(path);
         let done = cards.iter().filter(|card| progress.is_finished(card)).count();
-        let next = self.next_lesson(&cards);
+        let next = self.course().next_among(&cards);
         let verb = say(match next {
             None => "Review",
             Some(_) if cards.iter().any(|card| progress.completed_steps(card) > 0) => "Continue",
@@ -103,7 +90,7 @@ impl Listing<'_> {
         let id = path.id.clone();
         let testid = format!("library-path-{}", path.id);
         let onclick = click_callback(self.controller, move |controller| {
-            begin_lesson_on_path(controller, lesson.clone(), Some(id.clone()))
+            choose_lesson(controller, lesson.clone(), Some(id.clone()))
         });
         html! {
             <li key={path.id.clone()}>

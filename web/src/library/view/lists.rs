@@ -27,7 +27,7 @@ fn scene_group(scene: &Scene) -> usize {
 impl Listing<'_> {
     pub(super) fn render_drills(&self) -> Html {
         let topic = |drills: &[DrillCard]| {
-            let passed = drills.iter().filter(|it| self.drill.progress.has_passed(&it.id)).count();
+            let passed = drills.iter().filter(|it| self.drill.results.has_passed(&it.id)).count();
             let count = drills.len() as u64;
             let counts = match passed {
                 0 => fill(plural(count, "{0} drill", "{0} drills"), &[&count]),

@@ -2,16 +2,18 @@
 //! scenes.
 
 mod cards;
+mod home;
 mod lessons;
 mod lists;
 mod progress_file;
 mod scenarios;
 
-use super::{Library, close_library, fetch_library, open_library, update_library};
+use super::next::Course;
+use super::{Library, close_library, open_library, update_library, with_library};
 use crate::activity::drill::DrillState;
 use crate::activity::lesson::run::begin_lesson;
 use crate::activity::lesson::scenario::with_catalogue;
-use crate::activity::lesson::{IndexState, LearningState};
+use crate::activity::lesson::{IndexState, LearningState, localised_card_text};
 use crate::page::language::{fill, say};
 use crate::page::{keyboard, language};
 use crate::session::controller::Controller;
@@ -57,27 +59,21 @@ pub(crate) fn LibraryPage(props: &Props) -> Html {
     use_effect_with((), {
         let controller = controller.clone();
         move |()| {
-            fetch_library(&controller);
+            with_library(&controller, |_| {});
             with_catalogue(&controller, drop);
             focus_by_testid("lesson-title");
         }
     });
-    let no_contents = Contents::default();
+
     // Without the library's own file, the index alone still lists the lessons and scenes.
-    let listing = match (&learning.index, &library.contents) {
-        (IndexState::Loaded(index), Some(_)) => {
-            let contents = library.contents().unwrap_or(&no_contents);
-            Some(Listing {
-                controller,
-                learning,
-                drill,
-                index,
-                contents,
-                language: language::current_code(),
-            })
-        }
-        _ => None,
-    };
+    let listing = library.course(learning).map(|Course { index, contents, .. }| Listing {
+        controller,
+        learning,
+        drill,
+        index,
+        contents,
+        language: language::current_code(),
+    });
     let error = match (&learning.index, &library.contents, &learning.practice.catalogue) {
         (IndexState::Failed(text), ..) | (_, Some(Err(text)), _) | (.., Some(Err(text))) => {
             Some(fill("The library could not be loaded: {0}. Open it again to retry.", &[text]))
@@ -97,13 +93,15 @@ pub(crate) fn LibraryPage(props: &Props) -> Html {
         (Some(listing), Category::Exams) => listing.render_exams(),
         (Some(listing), Category::Puzzles) => listing.render_puzzles(),
     };
+    let home = listing.as_ref().filter(|_| library.shows_home).map(Listing::render_home);
     let has_filters = library.category == Category::Lessons && !is_searching;
     let filters =
         listing.filter(|_| has_filters).map(|listing| listing.render_filters(library.audience));
     html! {
         <div class="library" data-testid="library" tabindex="-1" onkeydown={shortcut_handler(controller)}>
             <h2 class="unseen" tabindex="-1" data-testid="lesson-title">{ say("Library") }</h2>
-            <div class="library-head">
+            <div>{ home }</div>
+            <div class="library-head" data-testid="library-head">
                 <div class="library-tabs" role="group" aria-label={say("Library")}>
                     { for CATEGORIES.map(|(category, testid)| {
                         render_tab(props, category, testid, is_searching)
@@ -201,7 +199,38 @@ fn focus_by_testid(testid: &str) {
     }
 }
 
-impl Listing<'_> {
+#[derive(Properties, PartialEq)]
+pub(crate) struct NextLessonProps {
+    pub(crate) controller: ControllerHandle,
+    pub(crate) library: Rc<Library>,
+    pub(crate) learning: Rc<LearningState>,
+}
+
+/// A few words about the lesson that the welcome strip leads to.
+#[component]
+pub(crate) fn NextLesson(props: &NextLessonProps) -> Html {
+    let NextLessonProps { controller, library, learning } = props;
+    // A new learner begins with the first lesson, so the library is not worth its download.
+    let is_new = learning.progress.is_empty() && learning.progress.latest_lesson.is_none();
+    use_effect_with((is_new, controller.clone()), |(is_new, controller)| {
+        if !is_new {
+            with_library(controller, |_| {});
+        }
+    });
+    let next = library.course(learning).and_then(Course::next);
+    let next = next.and_then(|card| localised_card_text(card, &language::current_code()));
+    match (learning.cards().first(), next) {
+        (Some(first), _) if is_new => fill("The first: {0} minutes", &[&first.minutes]).into(),
+        (_, Some(text)) => fill("Next: {0}", &[&text.title]).into(),
+        _ => say("All lessons").into(),
+    }
+}
+
+impl<'l> Listing<'l> {
+    fn course(&self) -> Course<'l> {
+        Course { index: self.index, contents: self.contents, progress: &self.learning.progress }
+    }
+
     /// A text in the page's language, or else in English.
     fn render_translated(&self, texts: &Translations) -> Html {
         let text = texts.iter().find(|(language, _)| *language == self.language).or(texts.first());

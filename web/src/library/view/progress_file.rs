@@ -1,6 +1,7 @@
 //! Saves the learner's progress to a file, and loads it from one.
 
-use crate::activity::lesson::run::{import_progress, progress_text};
+use crate::activity::effects::send;
+use crate::activity::lesson::update::LessonEvent;
 use crate::activity::lesson::{LearningState, StorageRetention};
 use crate::browser::fetch::read_text_file;
 use crate::page::language::say;
@@ -38,7 +39,7 @@ pub(super) fn render_progress_file(
                 <button
                     disabled={learning.progress.is_empty()}
                     data-testid="progress-save"
-                    onclick={click_callback(controller, |controller| _ = download("etcd-lab-progress.txt", progress_text(controller).as_bytes()))}
+                    onclick={click_callback(controller, |controller| _ = download("etcd-lab-progress.txt", controller.state().activities.learning.progress.to_text().as_bytes()))}
                 >
                     { say("Save progress") }
                 </button>
@@ -56,7 +57,7 @@ fn import(controller: &ControllerHandle, event: &Event) {
     let Some(file) = input.files().and_then(|files| files.get(0)) else { return };
     let controller = Rc::clone(controller);
     read_text_file(&file, move |text| {
-        import_progress(&controller, &text.unwrap_or_default());
+        send(&controller, LessonEvent::Import(text.unwrap_or_default()));
         // Reset the input so that the same file can be chosen again.
         input.set_value("");
     });

@@ -48,6 +48,10 @@ pub(crate) fn App(props: &AppProps) -> Html {
     let state: State = controller.state().clone();
     use_second_module(controller, state.needs_second_module());
     crate::diagram::alarms::use_alarm_polling(controller);
+    use_effect_with(state.page.is_simple, {
+        let controller = controller.clone();
+        move |_| super::settings::remember_view(&controller)
+    });
     let panes = state.page.settings.panes;
     let main = use_node_ref();
     use_effect_with(panes, {
@@ -86,6 +90,7 @@ pub(crate) fn App(props: &AppProps) -> Html {
             data-story={state.activities.story.is_some().to_string()}
             data-board={state.shows_board(controller).to_string()}
             data-view={if state.page.is_simple { "simple" } else { "full" }}
+            data-welcome={(state.page.is_simple && state.shows_welcome()).to_string()}
             data-faults={state.offers_faults().to_string()}
             data-replay={state.diagram.replays.stage().filter(|_| state.view() == crate::page::layout::View::Members)}
             data-spots={state.activities.learning.highlight_tokens()}
@@ -106,8 +111,9 @@ pub(crate) fn App(props: &AppProps) -> Html {
             { render_lazy(controller, &state, LazyComponent::ManualMode) }
             <Welcome
                 controller={controller.clone()}
-                learning={state.activities.learning.clone()}
-                hidden={state.page.is_simple || state.is_manual() || state.activities.drill.open || state.params.scene.is_some() || state.params.is_attached}
+                is_shown={state.shows_welcome()}
+                is_simple={state.page.is_simple}
+                next_lesson={render_lazy(controller, &state, LazyComponent::NextLesson)}
             />
             { render_lazy(controller, &state, LazyComponent::Attached) }
             { render_lazy(controller, &state, LazyComponent::SceneIntro) }
@@ -120,6 +126,7 @@ pub(crate) fn App(props: &AppProps) -> Html {
                     { render_lazy(controller, &state, LazyComponent::StepBar) }
                     { render_lazy(controller, &state, LazyComponent::SetupNotice) }
                     <ConsolePane ..console />
+                    { render_lazy(controller, &state, LazyComponent::Words) }
                     { render_lazy(controller, &state, LazyComponent::Editor) }
                 </section>
                 if has_task {

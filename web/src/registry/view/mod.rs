@@ -105,7 +105,7 @@ impl RegistryController {
     /// Sends the next query if one is due, and schedules a tick if one is needed.
     fn send_due_query(&self) {
         let controller = &self.controller;
-        let query = self.registry.borrow_mut().next_query(controller.last_call_id() + 1);
+        let query = self.registry.borrow_mut().next_query(controller.last_call.get() + 1);
         if let Some(query) = query {
             controller.next_call_id();
             controller.send(&query);

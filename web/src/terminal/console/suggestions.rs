@@ -61,6 +61,9 @@ fn candidates(state: &State) -> Vec<String> {
         &["systemctl list-unit-files", "lab status"]
     } else if options.members == 0 {
         &["lab status"]
+    } else if state.terminal.console.blocks.iter().any(|it| it.line.contains("put colour")) {
+        // The story has stored this key.
+        &["etcdctl get colour", "etcdctl put colour white", "lab status"]
     } else if options.profile == "3.3" {
         // This release's etcdctl uses the v2 API by default.
         &["etcdctl set name Alice", "etcdctl get name", "etcdctl cluster-health"]

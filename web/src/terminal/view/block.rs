@@ -19,6 +19,9 @@ const LINE_CHARS_MAX: usize = 2000;
 /// In larger output, binary characters are not marked one run at a time, which needs many elements.
 const MARKED_BYTES_MAX: usize = 64 * 1024;
 
+/// The start of the long line that etcd's client logs before it reports an error.
+const CLIENT_WARNING: &str = "{\"level\":\"warn\"";
+
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
     pub(crate) controller: ControllerHandle,
@@ -134,12 +137,22 @@ fn PieceView(props: &PieceProps) -> Html {
         is_stderr.then_some("stderr")
     );
     let (text, hidden) = piece.text.split_at(piece.text.len() - props.hidden_bytes);
-    let runs: Html = if props.marks_binary {
+    let runs: Html = if is_stderr && text.contains(CLIENT_WARNING) && props.marks_binary {
+        text.split_inclusive('\n').map(render_log_line).collect()
+    } else if props.marks_binary {
         binary::split_runs(text).map(|text| render_text_run(text, "binary")).collect()
     } else {
         render_text_run(text, "")
     };
     html! { <span {class}>{ runs }<span hidden=true>{ hidden }</span></span> }
+}
+
+/// Folds the client's warning to one line until it is clicked. All of its text stays in the document.
+fn render_log_line(line: &str) -> Html {
+    match line.strip_suffix('\n').filter(|line| line.starts_with(CLIENT_WARNING)) {
+        Some(text) => html! { <><span class="folded" tabindex="-1">{ text }</span>{ "\n" }</> },
+        None => render_text_run(line, ""),
+    }
 }
 
 /// Text with binary characters is drawn with dots, and stays unchanged in the document.

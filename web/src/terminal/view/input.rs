@@ -98,8 +98,11 @@ pub(crate) fn InputLine(props: &Props) -> Html {
     use_effect_with(props.completion_reply.clone(), {
         let change = change.clone();
         let controller = props.controller.clone();
+        let typing = typing.clone();
         move |completed: &Option<Rc<(u64, Completion)>>| {
-            if let Some(completed) = completed {
+            // The row of words asks for completions too, and writing to the field disturbs typing.
+            let is_awaited = matches!(typing.borrow().tab, TabCompletion::Pending { .. });
+            if let Some(completed) = completed.as_ref().filter(|_| is_awaited) {
                 change(&|typing| apply_completion(&controller, typing, completed));
             }
         }

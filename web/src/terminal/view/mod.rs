@@ -5,6 +5,7 @@ pub(crate) mod cheat_sheet;
 pub(crate) mod completions;
 pub(crate) mod input;
 pub(crate) mod upload;
+pub(crate) mod words;
 
 use super::TerminalEvent;
 use super::console::{Console, suggestions};
@@ -57,7 +58,7 @@ pub(crate) struct Props {
     /// The upload button, from the second module.
     pub(crate) upload: Html,
     pub(crate) dividers: Vec<Divider>,
-    /// The current branch, if there are several.
+    /// The current branch, if there are several and the timeline shows them.
     pub(crate) branch: Option<usize>,
 }
 
@@ -83,7 +84,8 @@ impl Props {
             prompt_bytes: state.program_prompt(&state.terminal.consoles.host).len(),
             upload: render_lazy(controller, state, LazyComponent::Upload),
             dividers: state.dividers(),
-            branch: (state.branches.all.len() > 1).then_some(state.branches.current),
+            branch: (state.branches.all.len() > 1 && state.offers_faults())
+                .then_some(state.branches.current),
         }
     }
 }
@@ -353,7 +355,7 @@ fn render_blocks(props: &Props) -> Html {
 /// A click on the terminal's text or background focuses the input line, unless text is selected.
 fn focus_unless_selecting(controller: &ControllerHandle, screen: &NodeRef, event: &MouseEvent) {
     let target = event.target().and_then(|t| t.dyn_into::<Element>().ok());
-    let controls = "button, label, input, summary, .on-request";
+    let controls = "button, label, input, summary, .on-request, .folded";
     let on_control = target.is_some_and(|t| t.closest(controls).is_ok_and(|it| it.is_some()));
     if let Some(screen) = screen.cast::<Element>()
         && !on_control

@@ -33,7 +33,7 @@ pub(crate) fn command() -> Command {
                 Arg::new("strict")
                     .long("strict")
                     .action(ArgAction::SetTrue)
-                    .help("Also fail if a file was not read"),
+                    .help("Also fail if a file was not read, or a prediction has no experiment"),
             )
             .arg(args::option(
                 "lesson",
@@ -116,10 +116,10 @@ fn check(matches: &ArgMatches) -> Result<u8> {
             progress.set_message(format_args!("{id}{seed}"));
             let (report, problems) =
                 verify_lesson(compiled, args::optional_text(matches, "step"), depth)?;
-            for problem in report.warning.iter().chain(&problems) {
+            for problem in report.warnings.iter().chain(&problems) {
                 outln!("{}", describe_problem(dir, &sources, problem))?;
             }
-            failed += problems.len();
+            failed += problems.len() + if matches.get_flag("strict") { report.unproved } else { 0 };
             outln!("{}", format_report_line(&format!("{id}{seed}"), compiled, &report))?;
         }
     }

@@ -6,10 +6,10 @@
 
 use std::cell::Cell;
 
-use frame::{Lesson, LessonStep, StepEvaluation};
+use frame::{Inline, Lesson, LessonStep, StepEvaluation};
 use lab::{InProcess, Lab, LabEvent, Micros};
 use lesson::{CompiledLesson, Problem, StepTests};
-use practice::{Condition, Guidance};
+use practice::{Condition, Experiment, Guidance};
 
 use super::fork;
 use crate::session::{LEADER_TIMEOUT_US, PUBLISH_US, SECOND_US};
@@ -49,8 +49,10 @@ pub(crate) struct Report {
     pub(crate) examples: usize,
     /// From the session's start to the end of the last solution.
     pub(crate) virtual_us: Micros,
-    /// The start script ended with a failure. A lesson may intend that, so it is not an error.
-    pub(crate) warning: Option<Problem>,
+    /// Faults that older lessons may have, or that a lesson may intend.
+    pub(crate) warnings: Vec<Problem>,
+    /// The predictions without an experiment. Each has a warning.
+    pub(crate) unproved: usize,
 }
 
 /// Runs every step, or the one that is named.
@@ -73,6 +75,11 @@ pub(crate) fn verify_lesson(
         }
         report.steps += 1;
         report.right += 1;
+        if step.prediction.is_some() && prover.guidance[at].experiment.is_none() {
+            let text = "warning: its prediction has no `experiment`, so nothing proves the answer";
+            report.warnings.push(prover.step_problem(at, text));
+            report.unproved += 1;
+        }
         if depth == Depth::AllWays {
             report.right += compiled.tests[at].right.len();
             report.wrong += compiled.tests[at].wrong.len();
@@ -101,8 +108,8 @@ pub(crate) fn verify_lesson(
     if prover.has_start_failed.get() {
         let failures = start_script::describe_failures(prover.boot()?, &lesson.start.join("\n"));
         let text = format!("warning: the start script failed{failures}");
-        report.warning =
-            Some(Problem { file: compiled.manifest.clone(), line: compiled.start_line, text });
+        let file = compiled.manifest.clone();
+        report.warnings.push(Problem { file, line: compiled.start_line, text });
     }
     Ok((report, problems))
 }
@@ -140,6 +147,8 @@ pub(crate) struct Outcome {
     pub(crate) status: i32,
     /// The last line needs a continuation.
     pub(crate) is_incomplete: bool,
+    /// The first evidence for the step's prediction.
+    evidence: Option<String>,
     /// All checks before the step passed, which are those that a learner would see.
     earlier_evaluations: Vec<StepEvaluation>,
 }
@@ -163,6 +172,9 @@ impl Outcome {
     fn evaluate_goals(&mut self, session: &mut InProcess) -> Result<(), String> {
         self.evaluation = session.judge()?;
         self.passed |= self.evaluation.passes();
+        if self.evidence.is_none() {
+            self.evidence = Experiment::evidence(&self.evaluation.saves).map(String::from);
+        }
         if !self.passed {
             self.earlier_evaluations.push(self.evaluation.clone());
         }
@@ -219,10 +231,50 @@ impl Verifier<'_> {
         if let Err(text) = self.check_no_condition(at, &outcome) {
             problems.insert(0, problem(format!("{text} the solution")));
         }
+        if self.guidance[at].experiment.is_some() && outcome.evidence.is_none() {
+            // The page goes on watching after the step has passed, and the next step need not wait.
+            problems.extend(self.check_on_copy(session, at + 1, |copy| {
+                let mut later = Outcome { output: outcome.output.clone(), ..Outcome::default() };
+                let waited = self.wait_until(copy, at, &mut later, |it| it.evidence.is_some());
+                waited.and_then(|()| self.check_prediction(at, &later)).err().map(problem)
+            }));
+        } else {
+            problems.extend(self.check_prediction(at, &outcome).err().map(problem));
+        }
         if depth == Depth::AllWays && !self.ways[at].run_blocks.is_empty() {
             problems.extend(self.check_on_copy(session, at + 1, |it| self.check_examples(it, at)));
         }
         Ok(problems)
+    }
+
+    /// Checks that the solution performs the experiment, and that its output supports the answer.
+    fn check_prediction(&self, at: usize, outcome: &Outcome) -> Result<(), String> {
+        let question = self.lesson.steps[at].prediction.as_ref();
+        let Some(question) = question.filter(|_| self.guidance[at].experiment.is_some()) else {
+            return Ok(());
+        };
+        let first = outcome.earlier_evaluations.first();
+        if first.is_some_and(|it| Experiment::evidence(&it.saves).is_some()) {
+            return Err("the experiment's check holds before anything is done".into());
+        }
+        let Some(evidence) = &outcome.evidence else {
+            return Err(format!(
+                "the solution does not show the experiment's result; it prints {:?}",
+                outcome.output.chars().take(200).collect::<String>()
+            ));
+        };
+        let output = evidence.split_once('\n').map_or("", |(_, output)| output);
+        let is_shown = |option: usize, text| quotes_option(text, &question.options[option]);
+        let correct = usize::from(question.correct_option);
+        let wrong = (0..question.options.len())
+            .find(|&at| at != correct && is_shown(at, output) == Some(true));
+        match (is_shown(correct, evidence), wrong) {
+            (Some(false), Some(wrong)) => Err(format!(
+                "the experiment's output supports option {}, not the answer: {output:?}",
+                wrong + 1
+            )),
+            _ => Ok(()),
+        }
     }
 
     /// Runs a check on a copy of a session in which the first `solved` steps are solved.
@@ -440,14 +492,26 @@ impl Verifier<'_> {
         if self.grading == Grading::AtEnd {
             outcome.evaluate_goals(session)?;
         }
+        self.wait_until(session, at, &mut outcome, |it| it.passed)?;
+        Ok(outcome)
+    }
+
+    /// Checks the goals until `is_over` holds or the step's `settle_s` has passed.
+    fn wait_until(
+        &self,
+        session: &mut InProcess,
+        at: usize,
+        outcome: &mut Outcome,
+        is_over: fn(&Outcome) -> bool,
+    ) -> Result<(), String> {
         let until = session.lab().now() + Micros::from(self.ways[at].settle_s) * SECOND_US;
         // While a lesson's clock is paused, waiting cannot change the result.
         let is_held = session.is_held() && self.grading == Grading::AfterEachLine;
-        while !outcome.passed && !is_held && session.lab().now() < until {
+        while !is_over(outcome) && !is_held && session.lab().now() < until {
             session.run_until((session.lab().now() + CHECK_INTERVAL_US).min(until));
             outcome.evaluate_goals(session)?;
         }
-        Ok(outcome)
+        Ok(())
     }
 
     /// Creates a session that is ready for the start script.
@@ -491,6 +555,15 @@ fn begin_step(session: &mut InProcess, step: &LessonStep) -> Result<StepEvaluati
 /// Enters lines without checking goals, and returns the exit status of the last one.
 fn enter_lines(session: &mut InProcess, lines: &[String]) -> Result<i32, String> {
     session.enter(lines, &mut |_| Ok(()))
+}
+
+/// Whether a text has all the code of an option. `None` if the option has no code.
+fn quotes_option(text: &str, option: &[Inline]) -> Option<bool> {
+    let code = Inline::leaves(option).into_iter().filter_map(|leaf| match leaf {
+        Inline::Code(code) => Some(code),
+        _ => None,
+    });
+    code.map(|code| text.contains(code.as_str())).reduce(|all, this| all && this)
 }
 
 /// Lists the reasons of the unmet goals.

@@ -6,7 +6,7 @@
 
 mod picture;
 
-pub use picture::{Picture, Request, describe, draw};
+pub use picture::{Picture, Request, describe, draw, draw_members};
 
 use crate::texts;
 use frame::session::{RecordedInput, SessionInput, SessionLog};
@@ -35,6 +35,8 @@ pub struct Scene {
     pub speed_ppm: u64,
     /// The text before the experiment, and after it. Each has at most two sentences.
     pub texts: [&'static str; 2],
+    /// The text while the experiment runs. It says where to look, and gives no answer away.
+    pub running_text: &'static str,
     /// The bets on offer, if the first text is a question.
     pub options: &'static [&'static str],
     pub correct_option: usize,
@@ -107,6 +109,7 @@ pub static SCENES: [Scene; 9] = [
             "etcd is a database for small values that must always be there, such as this colour. Let us see what happens when its only server fails.",
             "The server is down, so your request gets no answer. One copy is not enough.",
         ]),
+        running_text: texts("The server stops, and then you ask it for the colour."),
         options: &[],
         correct_option: 0,
     },
@@ -119,6 +122,7 @@ pub static SCENES: [Scene; 9] = [
             "So etcd runs as a cluster, in which each member keeps a copy. One member is the leader, and the others follow it.",
             "Ten times a second, the leader sends a heartbeat to show that it is alive. Each heartbeat refills a follower's ring, its election timeout.",
         ]),
+        running_text: texts("Watch the messages between the members."),
         options: &[],
         correct_option: 0,
     },
@@ -131,6 +135,7 @@ pub static SCENES: [Scene; 9] = [
             "You ask the leader to change the colour, and m3 has a slow disk. When do you get your OK?",
             "The leader waited for a quorum: more than half of the members, itself included. That committed the write, without waiting for m3.",
         ]),
+        running_text: texts("Follow your request, and watch for your OK."),
         options: &texts([
             "At once",
             "When two members have stored it",
@@ -147,6 +152,7 @@ pub static SCENES: [Scene; 9] = [
             "Now the leader fails. Watch the followers' rings.",
             "No heartbeats arrive, so the rings run out. Each timeout has a random length, and m2's ends first.",
         ]),
+        running_text: texts("Watch the rings of m2 and m3."),
         options: &[],
         correct_option: 0,
     },
@@ -159,6 +165,7 @@ pub static SCENES: [Scene; 9] = [
             "m2 is about to start an election. Can it become the leader while m1 is down?",
             "m2's own vote and m3's make a quorum, so m2 is the new leader. The committed colour has survived, and the cluster accepts writes again.",
         ]),
+        running_text: texts("Follow the messages from m2."),
         options: &texts([
             "Yes, without asking anyone",
             "No, all three must vote",
@@ -172,9 +179,10 @@ pub static SCENES: [Scene; 9] = [
         end_ms: 9_300,
         speed_ppm: 800_000,
         texts: texts([
-            "In this cluster, a network partition has cut off the leader. What happens when you ask it to store a new colour?",
+            "Here is a new cluster, in which a network partition has cut off the leader. What happens when you ask it to store a new colour?",
             "m1 cannot reach a quorum, so it never commits your write. m2 and m3 are a quorum, and have elected a new leader.",
         ]),
+        running_text: texts("Watch your request, and the members on the other side."),
         options: &texts(["It answers OK", "It waits, then times out", "It sends you to m2"]),
         correct_option: 1,
     },
@@ -187,6 +195,7 @@ pub static SCENES: [Scene; 9] = [
             "Meanwhile the new leader has committed yellow, and m1 still holds red. Which colour wins when the network heals?",
             "m1 discards its uncommitted write and copies the new leader. All members agree again, and no write that got an OK was lost.",
         ]),
+        running_text: texts("The network is whole again. Watch m1."),
         options: &texts(["Yellow", "Red", "Each side keeps its own"]),
         correct_option: 0,
     },
@@ -199,6 +208,7 @@ pub static SCENES: [Scene; 9] = [
             "This cluster has five members, and two of them are down. Does your write succeed?",
             "Three of five are a quorum, so five members survive two failures, where three survive one. Four would also survive only one, which is why clusters have an odd size.",
         ]),
+        running_text: texts("Follow your request, and count the copies."),
         options: &texts(["Yes", "No", "Only when one of them is back"]),
         correct_option: 0,
     },
@@ -211,10 +221,18 @@ pub static SCENES: [Scene; 9] = [
             "Kubernetes keeps its whole state in etcd, such as these three nodes. Now you ask it to run two web servers.",
             "Every Kubernetes object is a key under /registry. If etcd loses its quorum, the web servers keep running, but nothing can be changed.",
         ]),
+        running_text: texts("Watch the keys that appear."),
         options: &[],
         correct_option: 0,
     },
 ];
+
+/// The names for what the reader has seen, which the lab and the lessons use.
+pub static ENDING: [(&str, &str); 3] = texts([
+    ("Raft", "The rules that you have watched: elect a leader, and commit a write on a quorum."),
+    ("Term", "The number of an election. It rises with each one, so an old leader is recognised."),
+    ("Log", "Each member's list of writes, in order. The leader copies its log to the others."),
+]);
 
 impl Run {
     pub fn needs_kubernetes(&self) -> bool {

@@ -66,15 +66,15 @@ fn plan(members: usize, is_tall: bool, has_keys: bool) -> Plan {
         (_, true) => &[
             (175.0, 130.0, BESIDE, -24.0),
             (62.0, 215.0, 0.0, BELOW),
-            (105.0, 335.0, 0.0, 52.0),
-            (245.0, 335.0, 0.0, 52.0),
+            (105.0, 362.0, 0.0, BELOW),
+            (245.0, 362.0, 0.0, BELOW),
             (288.0, 215.0, 0.0, BELOW),
         ],
     };
     let x = if members == 1 && !has_keys { 175.0 } else { 95.0 };
     if is_tall {
         Plan {
-            size: (350.0, 425.0),
+            size: (350.0, if members > 3 { 462.0 } else { 425.0 }),
             reader: Point { x, y: 36.0 },
             places,
             sides: [rect(1.0, 1.0, 348.0, 214.0), rect(1.0, 255.0, 348.0, 169.0)],
@@ -150,6 +150,18 @@ pub fn draw(
     Picture { width: plan.size.0, height: plan.size.1, groups }
 }
 
+/// Only the members of a cluster of three. The picture of any other is empty.
+pub fn draw_members(frame: &Frame, language: &Language) -> Picture {
+    let clusters = clusters(frame);
+    let [cluster] = &clusters[..] else { return Picture::default() };
+    let [first, second, third] = &frame.members[..] else { return Picture::default() };
+    let places = [(170.0, 52.0), (56.0, 152.0), (284.0, 152.0)].map(|(x, y)| Point { x, y });
+    let mut groups = vec![vec![path_item("lane", polyline_path(&places, true))]];
+    let members = [first, second, third].into_iter().zip(places);
+    groups.extend(members.map(|(member, at)| draw_member(member, cluster, at, language)));
+    Picture { width: 340.0, height: 204.0, groups }
+}
+
 fn draw_partition([near, far]: [Rect; 2], items: &mut Vec<Item>) {
     items.extend([near, far].map(|side| path_item("hull", rounded_rect_path(side, 16.0))));
     let ends = if far.x > near.x {
@@ -203,9 +215,10 @@ fn draw_member(
     let mut items = Vec::new();
     let look = appearance(member, cluster);
     if look.has_timer() {
-        // etcd randomises its timeout of 10 ticks to between 10 and 19.
-        let left = member.election_timeout_ticks.saturating_sub(member.election_elapsed_ticks);
-        items.extend(draw_timer(at, PORTRAIT, f64::from(left) / 20.0));
+        // A heartbeat fills the ring, and a shorter timeout drains it faster.
+        let timeout = member.election_timeout_ticks.max(1);
+        let left = timeout.saturating_sub(member.election_elapsed_ticks);
+        items.extend(draw_timer(at, PORTRAIT, f64::from(left) / f64::from(timeout)));
     }
     let name = if member.machine.is_empty() { &member.name } else { "etcd" };
     items.extend(draw_portrait(name, look, at, language));

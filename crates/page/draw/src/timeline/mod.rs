@@ -268,9 +268,9 @@ fn draw_span(
             let long = language.fill("{0} has no quorum", &[leader]);
             ("period outage", vec![long, language.fill("no quorum", &[])])
         }
+        // Not a sentence: the headline may name a later leader.
         (false, true) => {
-            let long = language.fill("{0} is the leader", &[leader]);
-            ("period led", vec![long, language.fill("leader {0}", &[leader])])
+            ("period led", vec![language.fill("leader {0}", &[leader]), leader.clone()])
         }
     };
     let since = format_time(span.from_us);

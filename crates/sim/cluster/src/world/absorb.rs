@@ -299,6 +299,7 @@ impl World {
                 | HostOutput::Download { .. }
                 | HostOutput::Hint { .. }
                 | HostOutput::LineReport { .. }
+                | HostOutput::PartDone { .. }
                 | HostOutput::Follow { .. }
                 | HostOutput::Left { .. }
                 | HostOutput::Profile { .. } => self.push_notice(WorldEvent::Console(output)),

@@ -3,13 +3,15 @@
 use super::Props;
 use super::prose::render_blocks;
 use super::question::QuestionView;
-use crate::activity::lesson::run::{begin_lesson, exit_to_library, record_quiz_answer};
-use crate::activity::lesson::{IndexState, StepOutcome, localised_card_text};
+use crate::activity::effects::send;
+use crate::activity::lesson::run::{begin_lesson, exit_to_library};
+use crate::activity::lesson::update::LessonEvent;
+use crate::activity::lesson::{StepOutcome, localised_card_text};
 use crate::page::language::{fill, say};
 use crate::page::{Dialog, PageEvent, language};
 use crate::session::controller::Controller;
 use crate::widgets::goals::{click_callback, render_button};
-use draw::library::{Contents, option_order};
+use draw::library::option_order;
 use frame::{Lesson, Question};
 use yew::prelude::*;
 
@@ -26,14 +28,14 @@ pub(crate) fn render_content(props: &Props, lesson: &Lesson) -> Html {
             is_revealed: learning.answers.get(at).copied().flatten().is_some(),
             is_locked: learning.answers.get(at).copied().flatten().is_some(),
             verdict: Html::default(),
-            choose: Callback::from(move |option| record_quiz_answer(&controller, at, option)),
+            choose: Callback::from(move |option| {
+                send(&controller, LessonEvent::Answer(at, option))
+            }),
             testid: "quiz",
         };
         html! { <div key={at} class="predict">{ question_view.render(&props.controller, lang) }</div> }
     };
-    let pairs = lesson.quiz.iter().zip(&learning.answers);
-    let right =
-        pairs.filter(|(question, answer)| Some(question.correct_option) == **answer).count();
+    let right = learning.right_answers();
     let outcomes = lesson.steps.iter().map(|step| learning.step_outcome(&step.id));
     let unaided = outcomes.filter(|outcome| *outcome == Some(StepOutcome::Unaided)).count();
     html! {
@@ -70,14 +72,7 @@ pub(crate) fn render_actions(props: &Props, lesson: &Lesson) -> Html {
             show,
         );
     }
-    let no_contents = Contents::default();
-    let contents = props.library.contents().unwrap_or(&no_contents);
-    let following = match &learning.index {
-        IndexState::Loaded(index) => {
-            contents.next_lesson(index, &lesson.id, learning.path.as_deref())
-        }
-        _ => None,
-    };
+    let following = props.library.course(learning).and_then(|it| it.after(it.card(&lesson.id)?));
     let Some(card) = following else {
         return render_button(
             &props.controller,

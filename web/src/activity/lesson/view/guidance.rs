@@ -1,11 +1,11 @@
 //! The parts of a step that react to the learner: answer fields, state hints and dead ends.
 
 use super::prose::render_blocks;
-use crate::activity::lesson::run::reset_step;
+use crate::activity::lesson::update::LessonEvent;
 use crate::page::language::say;
 use crate::state::HOST;
 use crate::widgets::ControllerHandle;
-use crate::widgets::goals::render_button;
+use crate::widgets::goals::render_send_button;
 use practice::Condition;
 use std::rc::Rc;
 use web_sys::HtmlInputElement;
@@ -25,7 +25,7 @@ pub(crate) fn render_conditions(
                 <div {key} class="dead-end" data-testid="lesson-dead-end">
                     <h3>{ say("This step can no longer be finished") }</h3>
                     { text }
-                    { render_button(controller, say("Reset step"), "primary", "dead-end-reset", reset_step) }
+                    { render_send_button(controller, say("Reset step"), "primary", "dead-end-reset", LessonEvent::ResetStep) }
                 </div>
             }
         } else {

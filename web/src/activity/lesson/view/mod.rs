@@ -8,31 +8,29 @@ pub(crate) mod prose;
 pub(crate) mod question;
 pub(crate) mod step_bar;
 
-use super::rewind::{end_solution_demo, start_solution_demo};
-use super::run::{
-    exit_to_library, go_to_next_step, record_prediction, reset_lesson, reset_step,
-    show_lesson_hint, skip_step,
-};
+use super::run::exit_to_library;
+use super::update::LessonEvent;
 use super::{LearningState, Phase, Run, StepOutcome};
 use crate::activity::drill::DrillState;
+use crate::activity::effects::send;
 use crate::activity::incident;
 use crate::activity::setup_progress::render_progress_bar;
 use crate::library::view::LibraryPage;
-use crate::library::{Library, fetch_library};
+use crate::library::{Library, with_library};
 use crate::page::Dialog;
 use crate::page::language::{fill, say};
 use crate::page::layout::Pane;
-use crate::session::controller::Controller;
+
 use crate::session::input_queue::SetupProgress;
 use crate::state::State;
 use crate::timeline::branches::Branches;
-use crate::widgets::goals::{click_callback, render_button};
+use crate::widgets::goals::{click_callback, render_button, render_send_button, send_callback};
 use crate::widgets::reveal::use_reveal;
 use crate::widgets::{ByIdentity, ControllerHandle, goals, render_command_line};
 use draw::library::{Category, option_order};
 use frame::{Action, GoalView, Lesson, LessonStep};
 use guidance::{AnswerField, render_conditions};
-use prose::{render_blocks, render_inlines};
+use prose::{render_blocks, render_command, render_inlines};
 use question::QuestionView;
 use std::rc::Rc;
 use yew::prelude::*;
@@ -76,16 +74,14 @@ impl Props {
 #[component]
 pub(crate) fn LessonPane(props: &Props) -> Html {
     let Props { controller, learning, library, drill, .. } = props;
-    let mut run = learning.run_to_render();
-    // The learner's bet also holds while Show me runs the experiment.
-    run.predicted = run.predicted.or(learning.run.predicted);
+    let run = learning.run_to_read().unwrap_or_else(|| learning.run_to_render());
     let lesson = learning.lesson.as_ref().filter(|_| !learning.is_loading());
     // The last page needs the paths, to choose the next lesson.
     use_effect_with(lesson.is_some_and(|lesson| run.step_index + 1 >= lesson.steps.len()), {
         let controller = controller.clone();
         move |is_near_end| {
             if *is_near_end {
-                fetch_library(&controller);
+                with_library(&controller, |_| {});
             }
         }
     });
@@ -131,7 +127,10 @@ fn newest_part_selector(props: &Props, run: &Run) -> Option<&'static str> {
         {
             props.learning.is_quiz_answered().then_some(".finish")
         }
-        Phase::Passed if props.is_presenting => None,
+        Phase::Passed if props.is_presenting || props.learning.reading.is_some() => None,
+        Phase::Passed if run.is_explained && props.learning.pending_experiment(run).is_some() => {
+            Some(".unmarked")
+        }
         Phase::Passed if run.is_explained && run.predicted.is_some() => {
             Some(".bet .options, .after")
         }
@@ -157,6 +156,18 @@ fn render_lesson(props: &Props, lesson: &Lesson, run: &Run, scroller: &NodeRef) 
     let step = lesson.steps.get(run.step_index);
     let id = step.map_or("end", |step| step.id.as_str());
     let (content, actions) = match step {
+        Some(step) if props.learning.reading.is_some() => {
+            let place = format_step_position(lesson, props.learning.run.step_index);
+            let text = fill("Continue: {0}", &[&place]).into();
+            let back = render_send_button(
+                &props.controller,
+                text,
+                "primary wide",
+                "lesson-return",
+                LessonEvent::Continue,
+            );
+            (render_step(props, lesson, step, run), back)
+        }
         Some(step) => {
             (render_step(props, lesson, step, run), render_step_actions(props, lesson, step, run))
         }
@@ -183,7 +194,7 @@ fn render_lesson(props: &Props, lesson: &Lesson, run: &Run, scroller: &NodeRef) 
             <div class="lesson-page">
                 <div class="lesson-step" key={format!("{}/{id}", lesson.id)} ref={scroller} tabindex="0">{ content }</div>
             </div>
-            <div class="lesson-actions" data-end={step.is_none().to_string()}>{ actions }</div>
+            <div class="lesson-actions" data-end={(step.is_none() || props.learning.reading.is_some()).to_string()}>{ actions }</div>
         </div>
     }
 }
@@ -196,7 +207,7 @@ pub(crate) fn render_status(props: &Props, run: &Run) -> Html {
             { render_progress_bar(props.setup) }
             <p class="callout" role="status" hidden={props.learning.demo_run.is_none()}>
                 <span>{ say("The solution runs on a copy of the cluster.") }</span>
-                { render_button(&props.controller, say("Back to my cluster"), "", "lesson-back", end_solution_demo) }
+                { render_send_button(&props.controller, say("Back to my cluster"), "", "lesson-back", LessonEvent::EndSolution) }
             </p>
             <p class="callout bad" role="alert" hidden={error.is_none()}>
                 { error.clone() }{ " " }{ say("Press Reset step to try again.") }
@@ -222,19 +233,25 @@ pub(crate) fn render_back_button(controller: &ControllerHandle, lang: &str, name
 /// The breadcrumb, the menu and one mark for each step.
 fn render_header(props: &Props, lesson: &Lesson, run: &Run) -> Html {
     let controller = &props.controller;
+    let reached = props.learning.run_to_render().step_index;
     let mark = |(at, step): (usize, &LessonStep)| {
         let name = fill("Step {0}: {1}", &[&(at + 1), &step.title]);
         let (class, label) = match props.learning.step_outcome(&step.id) {
             Some(StepOutcome::Unaided) => ("alone", fill("{0}, done", &[&name])),
             Some(StepOutcome::Helped) => ("helped", fill("{0}, done with help", &[&name])),
             Some(StepOutcome::Skipped) => ("helped", fill("{0}, skipped", &[&name])),
-            None if at < run.step_index => ("behind", name),
+            None if at < reached => ("behind", name),
             None => ("", name),
         };
-        let class = if at == run.step_index && !run.is_explained { "here" } else { class };
+        let is_here = at == run.step_index && (!run.is_explained || at < reached);
+        let class = if is_here { "here" } else { class };
         html! {
             <li key={at} {class} aria-current={(at == run.step_index).then_some("step")} title={label.clone()}>
-                <span class="unseen">{ label }</span>
+                if at <= reached && at != run.step_index {
+                    <button aria-label={label} data-testid="lesson-mark" onclick={send_callback(controller, LessonEvent::Read(at))}></button>
+                } else {
+                    <span class="unseen">{ label }</span>
+                }
             </li>
         }
     };
@@ -246,7 +263,7 @@ fn render_header(props: &Props, lesson: &Lesson, run: &Run) -> Html {
                 <details class="menu more">
                     <summary class="quiet" title={say("More")} aria-label={say("More")}></summary>
                     <div class="menu-items">
-                        { render_button(controller, say("Restart lesson"), "", "lesson-reset", reset_lesson) }
+                        { render_send_button(controller, say("Restart lesson"), "", "lesson-reset", LessonEvent::ResetLesson) }
                         { for props.learning.allows_help().then(|| render_button(controller, say("Print handout"), "", "lesson-print", |_| print_page())) }
                     </div>
                 </details>
@@ -265,18 +282,18 @@ fn render_step(props: &Props, lesson: &Lesson, step: &LessonStep, run: &Run) -> 
     // The goals would give the answer away.
     let hides_goals =
         asks_prediction && is_open && run.predicted.is_none() && run.attempts.is_empty();
+    let is_revealed = props.learning.is_marked(run, props.is_presenting);
     let prediction = step.prediction.as_ref().map(|question| {
         let chooser = controller.clone();
-        let is_revealed = is_revealed(props, run);
         let question_view = QuestionView {
             question,
             title: say("Predict"),
             order: option_order(question, &lesson.id, &step.id, 0),
             chosen: run.predicted,
             is_revealed,
-            is_locked: is_passed || (run.predicted.is_some() && !run.attempts.is_empty()),
+            is_locked: !run.can_bet(),
             verdict: render_verdict(run, question.correct_option),
-            choose: Callback::from(move |option| record_prediction(&chooser, option)),
+            choose: Callback::from(move |option| send(&chooser, LessonEvent::Bet(option))),
             testid: "predict",
         };
         question_view.render(controller, lang)
@@ -293,7 +310,8 @@ fn render_step(props: &Props, lesson: &Lesson, step: &LessonStep, run: &Run) -> 
         <>
             <h2 tabindex="-1" {lang} data-testid="lesson-title">{ &step.title }</h2>
             <div class="task" data-testid="lesson-text">{ render_blocks(controller, lang, &step.text) }</div>
-            <div class="predict bet" hidden={!asks_prediction} data-testid="prediction" data-revealed={is_revealed(props, run).to_string()}>{ prediction }</div>
+            <div class="predict bet" hidden={!asks_prediction} data-testid="prediction" data-revealed={is_revealed.to_string()}>{ prediction }</div>
+            { render_pending_experiment(props, run) }
             <p class="hint" hidden={!awaits_experiment}>{ say("Now do the task. Your cluster will show whether you are right.") }</p>
             <p class="hint" hidden={!hides_goals}>{ say("Pick an answer to see the goal, or just start typing.") }</p>
             { render_goal_list(props, lang, step, run, hides_goals) }
@@ -319,23 +337,36 @@ fn render_step(props: &Props, lesson: &Lesson, step: &LessonStep, run: &Run) -> 
     }
 }
 
-/// A prediction is marked after its experiment: for a class, when the presenter says so.
-fn is_revealed(props: &Props, run: &Run) -> bool {
-    let is_due = if props.is_presenting { run.is_replayed } else { run.is_explained };
-    run.phase == Phase::Passed && is_due
+/// What is missing if the step was passed without the prediction's experiment.
+fn render_pending_experiment(props: &Props, run: &Run) -> Html {
+    let pending = props.learning.pending_experiment(run).filter(|_| run.is_explained);
+    let line = pending.and_then(|experiment| experiment.line.clone());
+    let text = say(match line {
+        Some(_) => "Your commands have not answered the question yet. This one is its experiment:",
+        None => "The cluster has not shown the answer to the question yet.",
+    });
+    html! {
+        <div class="unmarked" role="status" hidden={pending.is_none()} data-testid="predict-pending">
+            <p>{ text }</p>
+            { for line.map(|line| render_command(&props.controller, 0, &[line])) }
+        </div>
+    }
 }
 
-/// How the bet turned out, and what the learner's own cluster answered.
+/// How the bet turned out, and what its experiment printed.
 fn render_verdict(run: &Run, correct_option: u8) -> Html {
     let (class, text) = match run.predicted {
         Some(bet) if bet == correct_option => ("right", say("You were right.")),
         Some(_) => ("wrong", say("Not this time. The tick marks what happened.")),
         None => ("", AttrValue::default()),
     };
+    let evidence = run.evidence.as_deref().unwrap_or_default();
+    let dotted = crate::terminal::console::binary::replace_with_dots(evidence);
     html! {
         <div class="bet-verdict" data-testid="predict-verdict">
             <b {class} hidden={text.is_empty()}>{ text }</b>
-            <pre translate="no" hidden={run.evidence.is_none()}>{ run.evidence.as_deref() }</pre>
+            <pre translate="no" hidden={evidence.is_empty()}>{ dotted }</pre>
+            <p class="hint" hidden={evidence.is_empty() || evidence.contains('\n')}>{ say("It printed nothing.") }</p>
         </div>
     }
 }
@@ -362,7 +393,7 @@ pub(crate) fn render_goal_list(
         let fields = names.map(|name| {
             html! { <AnswerField controller={props.controller.clone()} name={name.clone()} {shows_name} {disabled} /> }
         });
-        let tick_waits = run.phase == Phase::Passed && !run.is_explained;
+        let tick_waits = run.awaits_explanation() && run.were_met.get(at) != Some(&true);
         goals::render_goal_with_fields(at, &goal, text, lang, tick_waits, fields.collect())
     };
     let lines = run.goals.iter().enumerate().map(goal).collect();
@@ -400,7 +431,7 @@ fn render_explanation(props: &Props, lang: &AttrValue, step: &LessonStep, run: &
     let unquoted = |line: &String| line.replace(['"', '\''], "");
     let was_entered =
         |line: &String| run.attempts.iter().any(|it| unquoted(it).contains(&unquoted(line)));
-    let differs = is_passed && !step.solution.iter().all(was_entered);
+    let differs = is_passed && !run.attempts.is_empty() && !step.solution.iter().all(was_entered);
     html! {
         <div {class} hidden={!is_passed} data-testid="lesson-after">
             <h3>{ say("\u{2713} Step complete") }</h3>
@@ -419,20 +450,30 @@ fn render_step_actions(props: &Props, lesson: &Lesson, step: &LessonStep, run: &
                   title: AttrValue,
                   testid: &'static str,
                   disabled: bool,
-                  act: fn(&Rc<Controller>)| {
+                  event: LessonEvent| {
         html! {
-            <button key={testid} {title} {disabled} data-testid={testid} onclick={click_callback(&props.controller, act)}>{ text }</button>
+            <button key={testid} {title} {disabled} data-testid={testid} onclick={send_callback(&props.controller, event)}>{ text }</button>
         }
     };
     let reset = render_reset_button(&props.controller, say("Reset step"));
     if run.phase == Phase::Passed {
-        let class = if run.is_explained { "primary wide" } else { "wide" };
-        let next = html! {
-            <button key="lesson-next" {class} title={say("From the terminal: Esc, then n")} data-testid="lesson-next" onclick={click_callback(&props.controller, go_to_next_step)}>
-                { next_label(lesson, run) }
-            </button>
+        let button = |text, class, testid, event| {
+            html! {
+                <button key={testid} {class} title={say("From the terminal: Esc, then n")} data-testid={testid} onclick={send_callback(&props.controller, event)}>{ text }</button>
+            }
         };
-        return [next, reset].into_iter().collect();
+        let next = |text, class| button(text, class, "lesson-next", LessonEvent::NextStep);
+        if run.is_explained {
+            return [next(next_label(lesson, run), "primary wide"), reset].into_iter().collect();
+        }
+        // Its first click shows the explanation. Programs expect `lesson-next` to go on at once.
+        let explain = button(
+            next_label(lesson, run),
+            "primary wide",
+            "lesson-explain",
+            LessonEvent::Continue,
+        );
+        return [explain, reset, next(say("Skip"), "quiet")].into_iter().collect();
     }
     if !props.learning.allows_help() {
         return [reset].into_iter().collect();
@@ -445,14 +486,14 @@ fn render_step_actions(props: &Props, lesson: &Lesson, step: &LessonStep, run: &
             say("Show the next hint"),
             "lesson-hint",
             hints == 0 || run.phase != Phase::Open,
-            show_lesson_hint,
+            LessonEvent::Hint,
         ),
         action(
             say("Show me"),
             say("Watch the solution on a copy of the cluster"),
             "lesson-show",
             is_busy,
-            start_solution_demo,
+            LessonEvent::ShowSolution,
         ),
         reset,
         action(
@@ -460,7 +501,7 @@ fn render_step_actions(props: &Props, lesson: &Lesson, step: &LessonStep, run: &
             say("Run the solution and go to the next step"),
             "lesson-skip",
             is_busy,
-            skip_step,
+            LessonEvent::Skip,
         ),
     ]
     .into_iter()
@@ -474,7 +515,7 @@ pub(crate) fn render_reset_button(controller: &ControllerHandle, label: AttrValu
             key="lesson-reset-step"
             title={say("Start this step again on a fresh cluster")}
             data-testid="lesson-reset-step"
-            onclick={click_callback(controller, reset_step)}
+            onclick={send_callback(controller, LessonEvent::ResetStep)}
         >
             { label }
         </button>

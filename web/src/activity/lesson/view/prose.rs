@@ -83,7 +83,7 @@ fn render_table(
 }
 
 /// A box with lines that can be run or copied.
-fn render_command(controller: &ControllerHandle, at: usize, lines: &[String]) -> Html {
+pub(super) fn render_command(controller: &ControllerHandle, at: usize, lines: &[String]) -> Html {
     let text = lines.join("\n");
     let run = {
         let controller = Rc::clone(controller);

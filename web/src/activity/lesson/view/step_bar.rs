@@ -2,13 +2,13 @@
 //! or the button to continue.
 
 use super::{format_step_position, next_label};
-use crate::activity::lesson::run::{go_to_next_step, reset_step, show_lesson_hint};
+use crate::activity::lesson::update::LessonEvent;
 use crate::activity::lesson::{LearningState, Phase};
 use crate::page::language::{fill, say};
 use crate::page::layout::Pane;
 use crate::state::Event;
 use crate::widgets::ControllerHandle;
-use crate::widgets::goals::{click_callback, keep_focus, render_button};
+use crate::widgets::goals::{keep_focus, render_send_button, send_callback};
 use draw::library::Category;
 use std::rc::Rc;
 use yew::prelude::*;
@@ -52,13 +52,14 @@ pub(crate) fn StepBar(props: &Props) -> Html {
             >
                 { format_step_position(lesson, run.step_index) }
             </button>
-            // Next appears together with the explanation, so that it cannot skip it.
-            if run.is_explained {
-                { render_button(controller, next_label(lesson, &run), "primary", "onward-next", go_to_next_step) }
-            } else if learning.demo_run.is_none() && !matches!(run.phase, Phase::Open | Phase::Passed) {
-                { render_button(controller, say("Reset step"), "", "onward-reset", reset_step) }
+            if learning.reading.is_some() {
+                { render_send_button(controller, say("Continue"), "primary", "onward-return", LessonEvent::Continue) }
+            } else if run.phase == Phase::Passed {
+                { render_send_button(controller, next_label(lesson, &run), "primary", if run.is_explained { "onward-next" } else { "onward-explain" }, LessonEvent::Continue) }
+            } else if learning.demo_run.is_none() && run.phase != Phase::Open {
+                { render_send_button(controller, say("Reset step"), "", "onward-reset", LessonEvent::ResetStep) }
             } else {
-                <button key="hint" hidden={!learning.allows_help()} disabled={hints == 0 || run.phase != Phase::Open} onclick={click_callback(controller, show_lesson_hint)}>
+                <button key="hint" hidden={!learning.allows_help()} disabled={hints == 0 || run.phase != Phase::Open} onclick={send_callback(controller, LessonEvent::Hint)}>
                     { fill("Hint ({0})", &[&hints]) }
                 </button>
             }

@@ -1,9 +1,9 @@
 //! Drives the state machine and the storage rules with random navigation, reloads, two tabs, full
 //! storage and site updates. A cluster is modelled as its list of commands.
 
-use super::exam::store::AttemptPlace;
-use super::sessions::{Outgoing, Presence, Sessions};
-use super::{Activity, ActivityKind};
+use crate::activity::exam::store::AttemptPlace;
+use crate::activity::sessions::{Outgoing, Presence, Sessions};
+use crate::activity::{Activity, ActivityKind};
 use crate::browser::storage::{MemoryStorage, Storage, Stores};
 use crate::share::stored;
 use frame::GoalView;

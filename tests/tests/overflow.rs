@@ -1,0 +1,105 @@
+//! No text of a lesson leaves its box, on a phone, two laptops and a projector, in English and German.
+//! The test run plays a sample of the lessons, and `cargo xtask soak page` all of them. The labels of
+//! diagrams are checked natively, in `crates/page/draw/tests/layout.rs`.
+
+use std::collections::BTreeSet;
+
+use etcd_lab_tests::browser::LabPage;
+use etcd_lab_tests::sampling::sampling_step;
+use etcd_lab_tests::user::dispatch_click;
+use frame::Lesson;
+use serde_json::json;
+
+use crate::lessons::{course, has_passed, type_lines, wait_for_step};
+
+const SAMPLING_STEP: usize = 55;
+const SIZES: [(u32, u32); 4] = [(390, 844), (1280, 720), (1920, 1080), (1366, 768)];
+
+/// Lists the visible texts that leave the window, or a painted box around them. An element that
+/// scrolls, or cuts its text with an ellipsis, contains it.
+const FIND_OVERFLOWS: &str = "
+    const found = [];
+    const walker = document.createTreeWalker(document.querySelector('.page'), NodeFilter.SHOW_TEXT);
+    const range = new Range();
+    for (let node; (node = walker.nextNode()); ) {
+        const parent = node.parentElement;
+        const options = { visibilityProperty: true, opacityProperty: true };
+        if (!node.data.trim() || parent.closest('svg, .terminal-screen') || !parent.checkVisibility(options)) continue;
+        range.selectNode(node);
+        const text = range.getBoundingClientRect();
+        // A font's box is a little higher than a tight line.
+        const slack = parseFloat(getComputedStyle(parent).fontSize) / 3;
+        let [checksX, checksY] = [text.width > 0, text.width > 0];
+        for (let box = parent; box && (checksX || checksY); box = box.parentElement) {
+            const style = getComputedStyle(box);
+            if (style.clipPath !== 'none') break;
+            checksX &&= !/auto|scroll/.test(style.overflowX) || box.matches('.lesson-step, .library-pane');
+            checksX &&= style.textOverflow !== 'ellipsis';
+            checksY &&= !/auto|scroll/.test(style.overflowY) && style.webkitLineClamp === 'none';
+            const isPainted = style.backgroundColor !== 'rgba(0, 0, 0, 0)' || style.overflowX !== 'visible';
+            if (!(isPainted || box.matches('.page')) || /inline$|contents/.test(style.display)) continue;
+            const edge = box.getBoundingClientRect();
+            if ((checksX && (text.left < edge.left - 1 || text.right > edge.right + 1))
+                || (checksY && (text.top < edge.top - slack || text.bottom > edge.bottom + slack))) {
+                found.push(`${node.data.trim().slice(0, 40)} leaves ${box.localName}.${box.className}`);
+                break;
+            }
+        }
+    }
+    return found";
+
+fn find_overflows(lab: &LabPage) -> Vec<String> {
+    // Views that measure themselves need a frame after a change of size.
+    lab.await_promise("new Promise((done) => setTimeout(done, 80))", vec![]);
+    serde_json::from_value(lab.eval(FIND_OVERFLOWS)).expect("a list of texts")
+}
+
+fn check_all_sizes(lab: &LabPage, place: &str, found: &mut BTreeSet<String>) {
+    for (width, height) in SIZES {
+        lab.resize(width, height);
+        found.extend(find_overflows(lab).iter().map(|text| format!("{place}, {width} px: {text}")));
+    }
+}
+
+/// Checks each step with its hints, and again with its explanation or the caption of a replay.
+fn check_lesson(lab: &LabPage, lesson: &Lesson, found: &mut BTreeSet<String>) {
+    lab.open(&format!("?lesson={}&language={}&view=simple", lesson.id, lesson.language));
+    for step in &lesson.steps {
+        let place = format!("{} {} ({})", lesson.id, step.id, lesson.language);
+        wait_for_step(lab, &step.id);
+        if step.prediction.is_some() {
+            lab.click("[data-testid=predict-option]");
+        }
+        step.hints.iter().for_each(|_| dispatch_click(lab, "[data-testid=lesson-hint]"));
+        check_all_sizes(lab, &place, found);
+        type_lines(lab, &step.solution);
+        lab.wait_until(&place, || has_passed(lab));
+        check_all_sizes(lab, &place, found);
+        lab.eval("document.querySelector('[data-testid=lesson-explain]')?.click()");
+        check_all_sizes(lab, &place, found);
+        lab.click("[data-testid=lesson-next]");
+    }
+    wait_for_step(lab, "end");
+    check_all_sizes(lab, &format!("{} end ({})", lesson.id, lesson.language), found);
+}
+
+#[test]
+fn no_text_of_a_lesson_leaves_its_box() {
+    let lab = LabPage::start_animated();
+    let mut found = BTreeSet::new();
+    let lessons = course().lessons.iter().flat_map(|compiled| &compiled.lessons);
+    // The sample begins with v3 in German, where the longest captions meet the lowest bar.
+    let mut lessons: Vec<&Lesson> = lessons.collect();
+    let first = lessons.iter().position(|it| it.id == "v3" && it.language == "de");
+    lessons.rotate_left(first.expect("there is one"));
+    for lesson in lessons.into_iter().step_by(sampling_step(SAMPLING_STEP)) {
+        check_lesson(&lab, lesson, &mut found);
+    }
+    assert!(found.is_empty(), "{found:#?}");
+
+    lab.eval(
+        "Object.assign(document.querySelector('.predict button').style,
+             { width: '20px', whiteSpace: 'nowrap' })",
+    );
+    assert_ne!(json!(find_overflows(&lab)), json!([]), "the check finds an injected overflow");
+}

@@ -1,0 +1,118 @@
+//! The learner's results of drills, as they are stored. Pure.
+
+use crate::browser::storage::Stores;
+use frame::{DrillOutcome, DrillResult};
+
+pub(super) const RESULTS_KEY: &str = "etcd-lab.drills";
+/// The maximum number of stored results.
+const RESULTS_MAX: usize = 400;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Outcome {
+    Clean,
+    /// Passed without help, after a command had failed.
+    Mistaken,
+    Hinted,
+    /// Skipped, or its solution was shown.
+    Failed,
+}
+
+const SIGNS: [(Outcome, &str); 4] = [
+    (Outcome::Clean, "c"),
+    (Outcome::Mistaken, "m"),
+    (Outcome::Hinted, "h"),
+    (Outcome::Failed, "f"),
+];
+
+/// Oldest first: the day (counted from 1970), the drill's id and the outcome.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(crate) struct Results(Vec<(u32, String, Outcome)>);
+
+impl Results {
+    /// The stored results. If this tab has a copy of its own, the longer list counts.
+    pub(crate) fn load(stores: &Stores) -> Results {
+        let parse = |text: Option<String>| Results::parse(&text.unwrap_or_default());
+        let shared = parse(stores.shared.read(RESULTS_KEY));
+        let own = parse(stores.read_own(RESULTS_KEY));
+        if own.0.len() >= shared.0.len() { own } else { shared }
+    }
+
+    pub(crate) fn add(&mut self, day: u32, drill: &str, outcome: Outcome) {
+        self.0.push((day, drill.into(), outcome));
+        self.0.drain(..self.0.len().saturating_sub(RESULTS_MAX));
+    }
+
+    /// The days and outcomes of one drill.
+    pub(crate) fn of(&self, drill: &str) -> impl DoubleEndedIterator<Item = (u32, Outcome)> {
+        self.0
+            .iter()
+            .filter(move |(_, id, _)| id == drill)
+            .map(|(day, _, outcome)| (*day, *outcome))
+    }
+
+    /// The results from which the next drill is chosen.
+    pub(super) fn for_choice(&self) -> Vec<DrillResult> {
+        let result = |(_, drill, outcome): &(u32, String, Outcome)| DrillResult {
+            drill: drill.clone(),
+            outcome: match outcome {
+                Outcome::Clean | Outcome::Mistaken => DrillOutcome::Clean,
+                Outcome::Hinted => DrillOutcome::Hinted,
+                Outcome::Failed => DrillOutcome::Failed,
+            },
+        };
+        self.0.iter().map(result).collect()
+    }
+
+    /// How many were passed on that day, with or without the hint.
+    pub(crate) fn passed_count_on(&self, day: u32) -> usize {
+        self.0.iter().filter(|(of, _, outcome)| *of == day && *outcome != Outcome::Failed).count()
+    }
+
+    /// Whether this drill was ever passed.
+    pub(crate) fn has_passed(&self, drill: &str) -> bool {
+        self.of(drill).any(|(_, outcome)| outcome != Outcome::Failed)
+    }
+
+    /// How many in a row, up to the last, were passed without help.
+    pub(crate) fn streak(&self) -> usize {
+        let outcomes = self.0.iter().rev().map(|(.., outcome)| outcome);
+        outcomes.take_while(|it| matches!(it, Outcome::Clean | Outcome::Mistaken)).count()
+    }
+
+    /// One line for each result.
+    pub(super) fn to_text(&self) -> String {
+        let line = |(day, drill, outcome): &(u32, String, Outcome)| {
+            format!("{day} {} {drill}\n", SIGNS[*outcome as usize].1)
+        };
+        self.0.iter().map(line).collect()
+    }
+
+    /// Parses the output of [`Results::to_text`], skipping invalid lines.
+    fn parse(text: &str) -> Results {
+        let result = |line: &str| {
+            let mut words = line.split(' ');
+            let day = words.next()?.parse().ok()?;
+            let sign = words.next()?;
+            let (outcome, _) = SIGNS.into_iter().find(|(_, known)| *known == sign)?;
+            Some((day, words.next()?.to_string(), outcome))
+        };
+        Results(text.lines().filter_map(result).collect())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn results_round_trip_and_are_bounded() {
+        let mut results = Results::default();
+        for number in 0..RESULTS_MAX as u32 + 10 {
+            results.add(number, &format!("d-{number}"), SIGNS[number as usize % 4].0);
+        }
+        assert_eq!(results.0.len(), RESULTS_MAX);
+        assert_eq!(Results::parse(&results.to_text()), results);
+        let odd = Results::parse("x c put\n7 z put\n8\n\n9 h del\n");
+        assert_eq!(odd.0, [(9, "del".into(), Outcome::Hinted)]);
+    }
+}

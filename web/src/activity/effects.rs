@@ -1,0 +1,94 @@
+//! Passes events to the activities' rules, and carries out their effects in the browser.
+//!
+//! The rules are in the second wasm module. Only [`send`] and [`notify`] are in the first.
+
+use super::lesson::run::{
+    focus_title, leave_lesson, open_highlighted_tab, push_history_entry,
+    report_lesson_load_failure, restore_lost_focus, start_lesson_session, update_url,
+};
+use super::lesson::update::LessonEvent;
+use super::switch::current_activity;
+use super::update::{ActivityEvent, Effect, Environment, update};
+use super::{drill, exam, puzzle, story};
+use crate::browser::storage::Stores;
+use crate::page::lazy::with_second_module;
+use crate::session::controller::Controller;
+use crate::session::input_queue::{Input, queued_commands};
+use crate::state::HOST;
+use crate::timeline::seek::{fork, seek_now};
+use gloo::timers::callback::Timeout;
+use std::rc::Rc;
+
+/// Passes an event to the rules, once they have loaded.
+pub(crate) fn send(controller: &Rc<Controller>, event: impl Into<ActivityEvent>) {
+    send_event(controller, event.into());
+}
+
+fn send_event(controller: &Rc<Controller>, event: ActivityEvent) {
+    with_second_module(controller, |controller, code| (code.handle_event)(controller, event));
+}
+
+/// Passes on an event that only matters to a running activity. None runs before the rules load.
+pub(crate) fn notify(controller: &Rc<Controller>, event: impl Into<ActivityEvent>) {
+    if let Some(code) = controller.lazy_functions.get() {
+        (code.handle_event)(controller, event.into());
+    }
+}
+
+pub(crate) fn handle_event(controller: &Rc<Controller>, event: ActivityEvent) {
+    let env = Environment {
+        stores: Stores::of_browser(),
+        session: controller.session_number(),
+        owner: current_activity(controller),
+        last_call: &controller.last_call,
+        has_queued_input: !queued_commands(controller).is_empty(),
+        now_ms: exam::now_ms(),
+        today: today(),
+    };
+    let effects = controller.change_state(|state| update(state, &env, event));
+    effects.into_iter().for_each(|effect| perform(controller, effect));
+}
+
+fn perform(controller: &Rc<Controller>, effect: Effect) {
+    match effect {
+        Effect::Send(message) => controller.send(&message),
+        Effect::Input(input) => drop(controller.perform_input(input)),
+        Effect::EnterPlayerLine(line) => {
+            controller.perform_input(Input::Line { host: HOST.into(), line });
+            let call = controller.last_call.get();
+            handle_event(controller, LessonEvent::PlayerLineEntered(call).into());
+        }
+        Effect::Seek(target) => drop(seek_now(controller, target)),
+        Effect::Fork(branch, moment) => drop(fork(controller, branch, moment)),
+        Effect::After(delay_ms, event) => {
+            let controller = Rc::clone(controller);
+            Timeout::new(delay_ms, move || handle_event(&controller, event.into())).forget();
+        }
+        Effect::UpdateUrl => update_url(controller),
+        Effect::PushHistory => push_history_entry(),
+        Effect::FocusTitle => focus_title(),
+        Effect::FocusConsole => crate::page::keyboard::focus_console(controller),
+        Effect::RestoreFocus(selector) => restore_lost_focus(selector),
+        Effect::Highlight(parts) => open_highlighted_tab(controller, &parts),
+        Effect::CloseEditor => crate::editor::close_first_editor(controller),
+        Effect::StartLesson(step) => start_lesson_session(controller, step),
+        Effect::AbandonLessonLoad(text) => report_lesson_load_failure(controller, text),
+        Effect::LeaveLesson => leave_lesson(controller),
+        Effect::RecordExamTask(goals) => exam::run::record_exam_task(controller, goals.as_deref()),
+        Effect::ResetExamTask => exam::run::reset_exam_task(controller),
+        Effect::StartDrill(drill) => drill::run::start_drill_session(controller, *drill),
+        Effect::StartNextDrill => drill::run::start_next_drill(controller),
+        Effect::ShowStory => story::run::show_story_moment(controller),
+        Effect::FinishStory => story::run::start_lessons(controller),
+        Effect::KeepMoves(key) => puzzle::run::keep_moves(controller, &key),
+        Effect::LeavePuzzle => puzzle::run::leave_puzzle(controller),
+        Effect::WarnAboutWorkInTab => crate::share::save::warn_about_work_in_tab(controller),
+    }
+}
+
+/// Days since 1970 in the local time zone.
+pub(crate) fn today() -> u32 {
+    let now = js_sys::Date::new_0();
+    let local_ms = now.get_time() - now.get_timezone_offset() * 60_000.0;
+    (local_ms / 86_400_000.0) as u32
+}

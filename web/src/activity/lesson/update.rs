@@ -1,0 +1,259 @@
+//! What the learner can do in a lesson, and the progress that it leaves. Pure.
+
+use super::hold::{self, solution_lines};
+use super::play::{self, advance_player, begin_step};
+use super::progress::{Attempt, PROGRESS_KEY};
+use super::rewind::{self, adopt_solution_demo, restart_at};
+use super::{Phase, Player, Progress, StepOutcome, progress_id};
+use crate::activity::update::{Effect, Update};
+use crate::classroom::update::{record_assigned_answers, record_assigned_step, request_help};
+use crate::page::language::fill;
+use crate::terminal::TerminalEvent;
+use frame::Action;
+
+#[derive(Clone, Debug)]
+pub(crate) enum LessonEvent {
+    Hint,
+    /// The learner bets on this option of the step's prediction.
+    Bet(u8),
+    /// An option is chosen for the quiz question with this index.
+    Answer(usize, u8),
+    /// Shows the explanation of a passed step, or else goes on.
+    Continue,
+    /// Goes on, even if the explanation has not been shown.
+    NextStep,
+    Skip,
+    /// Plays the solution in the learner's session, so that a presenter need not type.
+    PlaySolution,
+    /// The presenter replays the step, which reveals the answer to its prediction.
+    Replay,
+    /// Starts and ends "Show me".
+    ShowSolution,
+    EndSolution,
+    ResetStep,
+    ResetLesson,
+    /// Shows the earlier step with this index for reading. Any other returns to the open step.
+    Read(usize),
+    ChoosePath(String),
+
+    /// The text of a progress file.
+    Import(String),
+    /// The learner has left the lesson or closed the welcome strip.
+    SavePlace,
+    /// A line or a click's command has gone to the conductor.
+    Attempt(String),
+    /// The user has entered a line, or is about to click an action. See [`hold`].
+    LineEntered(String),
+    ActionChosen(Action),
+    ReleaseHold,
+    /// The lesson has taken over a session that is already running.
+    Begin,
+    /// Its session is shown again, after missing all messages.
+    Resume,
+    /// Its set-up has stalled.
+    Fail(String),
+    /// Runs time fast, or at the normal speed again.
+    FastForward(bool),
+    /// A line's delay is over. The numbers are those of its session and of the seeks before it.
+    PlayerLineDue(u64, u32, String),
+    PlayerLineEntered(u64),
+    /// Checks whether the diagram has caught up with this session's passed step.
+    CheckReplay(u64, usize),
+}
+
+pub(crate) fn update(update: &mut Update<'_>, event: LessonEvent) {
+    match event {
+        LessonEvent::Hint => show_hint(update),
+        LessonEvent::Bet(option) => place_bet(update, option),
+        LessonEvent::Answer(question, option) => answer_quiz(update, question, option),
+        LessonEvent::Continue if update.learning().reading.is_some() => read(update, usize::MAX),
+        LessonEvent::Continue if update.run().awaits_explanation() => {
+            update.run_mut().is_explained = true;
+            update.push(Effect::RestoreFocus("[data-testid=lesson-next]".into()));
+        }
+        LessonEvent::Continue | LessonEvent::NextStep => go_to_next_step(update),
+        LessonEvent::Skip => skip_step(update),
+        LessonEvent::PlaySolution => {
+            record_help(update);
+            play_solution(update);
+        }
+        LessonEvent::Replay => update.learning_mut().run.is_replayed = true,
+        LessonEvent::ShowSolution => rewind::start_solution_demo(update),
+        LessonEvent::EndSolution => rewind::end_solution_demo(update),
+        LessonEvent::ResetStep => {
+            update.push(Effect::ResetExamTask);
+            rewind::restart_step(update);
+        }
+        LessonEvent::ResetLesson => {
+            let learning = update.learning_mut();
+            learning.answers.fill(None);
+            let key = learning.attempt_key();
+            save_progress(update, |progress| progress.forget_bets(&key));
+            restart_at(update, 0);
+        }
+        LessonEvent::Read(step) => read(update, step),
+        LessonEvent::ChoosePath(id) => save_progress(update, |progress| progress.path = Some(id)),
+
+        LessonEvent::Import(text) => import_progress(update, &text),
+        LessonEvent::SavePlace => save_progress(update, |_| {}),
+        LessonEvent::Attempt(command) => record_attempt(update, command),
+        LessonEvent::LineEntered(line) => hold::run_line(update, &line),
+        LessonEvent::ActionChosen(action) => hold::end_for(update, &action),
+        LessonEvent::ReleaseHold => hold::release(update),
+        LessonEvent::Begin => play::play_setup(update),
+        LessonEvent::Resume => play::resume(update),
+        LessonEvent::Fail(text) => play::fail(update, text),
+        LessonEvent::FastForward(true) => play::speed_up(update),
+        LessonEvent::FastForward(false) => play::restore_speed(update),
+        LessonEvent::PlayerLineDue(session, seeks, line) => {
+            let is_current = (session, seeks) == (update.env.session, update.state.seek_count);
+            if is_current && update.state.seeking.is_none() {
+                play::enter_player_line(update, line, false);
+            }
+        }
+        LessonEvent::PlayerLineEntered(call) => play::mark_line_entered(update, call),
+        LessonEvent::CheckReplay(session, step) => play::check_replay(update, session, step),
+    }
+}
+
+fn show_hint(update: &mut Update<'_>) {
+    let count = update.learning().current_step().map_or(0, |step| step.hints.len());
+    if update.run().hints < count && request_help(update) {
+        let run = update.run_mut();
+        (run.hints, run.is_hint_new) = (run.hints + 1, true);
+        let hints = run.hints as u8;
+        save_attempt(update, |attempt| attempt.hints = hints);
+    }
+}
+
+fn place_bet(update: &mut Update<'_>, option: u8) {
+    if update.run().can_bet() {
+        update.run_mut().predicted = Some(option);
+        save_attempt(update, |attempt| (attempt.bet, attempt.is_marked) = (Some(option), false));
+    }
+}
+
+/// Records that the learner sees the solution of the open step.
+pub(super) fn record_help(update: &mut Update<'_>) {
+    update.learning_mut().run.is_helped = true;
+    save_attempt(update, |attempt| attempt.is_helped = true);
+}
+
+fn play_solution(update: &mut Update<'_>) {
+    let Some(lines) = update.learning().current_step().map(solution_lines) else { return };
+    update.learning_mut().run.player = Player::new(&lines, false);
+    advance_player(update);
+}
+
+/// Plays the solution in the learner's session, which then moves to the next step.
+fn skip_step(update: &mut Update<'_>) {
+    let is_open = update.run().phase == Phase::Open && !update.run().is_skipped;
+    if is_open && update.learning().current_step().is_some() && request_help(update) {
+        update.push(Effect::PushHistory);
+        record_outcome(update, StepOutcome::Skipped);
+        let run = &mut update.learning_mut().run;
+        (run.is_skipped, run.played_us) = (true, 0);
+        play_solution(update);
+    }
+}
+
+fn go_to_next_step(update: &mut Update<'_>) {
+    adopt_solution_demo(update);
+    let learning = update.learning();
+    let run = &learning.run;
+    if learning.demo_run.is_none()
+        && run.phase == Phase::Passed
+        && run.session == update.env.session
+    {
+        let next = run.step_index + 1;
+        update.push(Effect::PushHistory);
+        begin_step(update, next);
+        update.push(Effect::FocusTitle);
+    }
+}
+
+fn read(update: &mut Update<'_>, step: usize) {
+    let learning = update.learning_mut();
+    let is_earlier =
+        step < learning.run.step_index && learning.run.step_index >= learning.run.target;
+    learning.reading = is_earlier.then_some(step);
+    update.push(Effect::UpdateUrl);
+    update.push(Effect::FocusTitle);
+}
+
+fn record_attempt(update: &mut Update<'_>, command: String) {
+    if update.run().session == update.env.session && update.run().phase == Phase::Open {
+        let run = update.run_mut();
+        std::rc::Rc::make_mut(&mut run.attempts).push(command);
+        run.is_hint_new = false;
+    }
+    // The command is judged by the open step, so that is the one to see.
+    if update.learning().open && update.learning().reading.is_some() {
+        update.learning_mut().reading = None;
+        update.push(Effect::UpdateUrl);
+    }
+}
+
+fn answer_quiz(update: &mut Update<'_>, question: usize, option: u8) {
+    if let Some(answer) = update.learning_mut().answers.get_mut(question) {
+        answer.get_or_insert(option);
+    }
+    record_assigned_answers(update);
+    let learning = update.learning();
+    let Some(lesson) = learning.lesson.clone().filter(|_| learning.is_quiz_answered()) else {
+        let reason = format!(".predict:nth-of-type({}) [data-testid=quiz-why]", question + 1);
+        return update.push(Effect::RestoreFocus(reason));
+    };
+    let right = learning.right_answers() as u8;
+    save_progress(update, |it| it.record_quiz(&lesson.id, right, lesson.quiz.len() as u8));
+    // Focusing the last reason would scroll the finish card out of view.
+    update.push(Effect::RestoreFocus("[data-testid=lesson-finish]".into()));
+}
+
+fn import_progress(update: &mut Update<'_>, text: &str) {
+    match Progress::parse(text) {
+        Ok(other) => {
+            save_progress(update, |progress| progress.merge(other));
+            update.learning_mut().load_error = None;
+            update.state.reduce(TerminalEvent::Announce(fill("Progress loaded.", &[])));
+        }
+        Err(text) => update.learning_mut().load_error = Some(text),
+    }
+}
+
+/// Records how the open step was done. Its help is then no longer needed.
+pub(super) fn record_outcome(update: &mut Update<'_>, outcome: StepOutcome) {
+    let learning = update.learning();
+    let Some((lesson, step)) = learning.lesson.clone().zip(learning.current_step()) else { return };
+    let step = step.id.clone();
+    let today = update.env.today;
+    save_progress(update, |progress| {
+        progress.record_step(progress_id(&lesson.id), &step, outcome);
+        progress.record_day(progress_id(&lesson.id), today);
+    });
+    save_attempt(update, |attempt| (attempt.hints, attempt.is_helped) = (0, false));
+    record_assigned_step(update, outcome);
+}
+
+/// Changes what is stored of the learner's work on the open step.
+pub(super) fn save_attempt(update: &mut Update<'_>, change: impl FnOnce(&mut Attempt)) {
+    let Some(step) = update.learning().current_step().map(|it| it.id.clone()) else { return };
+    let key = update.learning().attempt_key();
+    save_progress(update, |progress| progress.change_attempt(&key, &step, change));
+}
+
+/// Changes the progress, and stores it with the learner's place.
+pub(crate) fn save_progress(update: &mut Update<'_>, change: impl FnOnce(&mut Progress)) {
+    let stored = Progress::load(&update.env.stores);
+    let learning = update.learning_mut();
+    let place = learning.lesson_and_step();
+    let progress = &mut learning.progress;
+    // Another tab may have stored progress meanwhile.
+    stored.into_iter().for_each(|stored| progress.catch_up(stored));
+    change(progress);
+    if let Some(place) = place {
+        progress.move_to(place);
+    }
+    let text = progress.to_text();
+    update.store(PROGRESS_KEY, &text);
+}

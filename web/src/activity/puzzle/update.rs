@@ -1,0 +1,100 @@
+//! A puzzle's hints, and how a win counts. Pure.
+
+use crate::activity::ActivityKind;
+use crate::activity::lesson::update::save_progress;
+use crate::activity::lesson::{LearningState, StepOutcome};
+use crate::activity::update::{Effect, Update};
+use crate::classroom::update::{record_assigned_step, request_help, start_assignment_clock};
+use crate::widgets::ByIdentity;
+use frame::board::{Puzzle, Verdict};
+
+/// The id of a puzzle's only step, in the progress and in a class's results.
+pub(crate) const STEP: &str = "solve";
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct PuzzleState {
+    /// The number of the session that had a position last, and whether that was won.
+    seen: Option<(u64, bool)>,
+}
+
+#[derive(Clone)]
+pub(crate) enum PuzzleEvent {
+    Hint(ByIdentity<Puzzle>),
+    /// The board may have a new position.
+    Moved(ByIdentity<Puzzle>),
+    /// An exercise with this id that needs no session has been solved.
+    Solved(&'static str, StepOutcome),
+}
+
+/// A puzzle's name among the lessons of the progress.
+pub(crate) fn progress_name(id: &str) -> String {
+    format!("puzzle.{id}")
+}
+
+impl LearningState {
+    /// Each learner of an assignment has their own hints and moves.
+    pub(crate) fn puzzle_key(&self, id: &str) -> String {
+        self.classroom.attempt_key(&progress_name(id), self.assigned_puzzle(id).is_some())
+    }
+
+    /// How many of a puzzle's hints are shown.
+    pub(crate) fn puzzle_hints(&self, id: &str) -> usize {
+        let hints = self.progress.attempt(&self.puzzle_key(id), STEP).hints;
+        if self.allows_puzzle_help(id) { hints.into() } else { 0 }
+    }
+
+    /// The key under which a tab keeps an unfinished attempt, for a return from another puzzle.
+    pub(crate) fn moves_key(&self, id: &str) -> String {
+        format!("etcd-lab.{}", self.puzzle_key(id))
+    }
+}
+
+pub(crate) fn update(update: &mut Update<'_>, event: PuzzleEvent) {
+    match event {
+        PuzzleEvent::Hint(puzzle) => {
+            let has_more = update.learning().puzzle_hints(&puzzle.id) < puzzle.text.hints.len();
+            if has_more && request_help(update) {
+                let key = update.learning().puzzle_key(&puzzle.id);
+                save_progress(update, |it| it.change_attempt(&key, STEP, |it| it.hints += 1));
+            }
+        }
+        PuzzleEvent::Moved(puzzle) => on_moved(update, &puzzle),
+        PuzzleEvent::Solved(id, outcome) => {
+            save_progress(update, |it| it.record_step(&progress_name(id), STEP, outcome))
+        }
+    }
+}
+
+fn on_moved(update: &mut Update<'_>, puzzle: &Puzzle) {
+    let state = &update.state;
+    // A link may come from another version of the puzzle, or from no puzzle at all.
+    let is_genuine = update.env.owner == ActivityKind::Puzzle.with_id(&puzzle.id)
+        && state.branches.log().inputs.starts_with(&puzzle.start().inputs);
+    let verdict = state.board.position.as_ref().and_then(|it| it.verdict.as_ref());
+    let Some(verdict) = verdict.filter(|_| is_genuine) else { return };
+    let is_won = matches!(verdict, Verdict::Won(_));
+    let session = update.env.session;
+    let before = update.state.activities.puzzle.seen.replace((session, is_won));
+    let key = update.learning().puzzle_key(&puzzle.id);
+    let moves_key = update.learning().moves_key(&puzzle.id);
+    match (before.filter(|(of, _)| *of == session).map(|(_, was_won)| was_won), is_won) {
+        (None, false) => start_assignment_clock(update),
+        // The user has opened a finished solution.
+        (None, true) => {
+            save_progress(update, |it| it.change_attempt(&key, STEP, |it| it.is_helped = true))
+        }
+        (Some(false), true) => {
+            let is_helped = update.learning().progress.attempt(&key, STEP).is_helped
+                || update.learning().puzzle_hints(&puzzle.id) >= puzzle.text.hints.len().max(1);
+            let outcome = if is_helped { StepOutcome::Helped } else { StepOutcome::Unaided };
+            save_progress(update, |it| it.record_step(&progress_name(&puzzle.id), STEP, outcome));
+            record_assigned_step(update, outcome);
+        }
+        _ => {}
+    }
+    if is_won {
+        update.env.stores.remove_own(&moves_key);
+    } else {
+        update.push(Effect::KeepMoves(moves_key));
+    }
+}

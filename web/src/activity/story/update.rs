@@ -1,0 +1,55 @@
+//! How the reader moves through the story. Pure.
+
+use super::{Phase, Story};
+use crate::activity::lesson::IndexState;
+use crate::activity::update::{Effect, Update};
+use crate::state::State;
+use draw::story::{KUBERNETES_SCENE, SCENES};
+
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum StoryEvent {
+    /// Runs the experiment, skips to its outcome, or goes on to the next scene.
+    Forward,
+    /// Returns to the scene's beginning, and from there to the outcome of the previous scene.
+    Back,
+    /// A bet also starts the experiment, so it cannot be changed after a glimpse of the outcome.
+    Bet(usize),
+    /// The running experiment has reached its last moment.
+    Ended,
+}
+
+pub(crate) fn update(update: &mut Update<'_>, event: StoryEvent) {
+    let Some(story) = update.state.activities.story else { return };
+    let running = if update.state.page.reduced_motion { Phase::After } else { Phase::Running };
+    let at = |scene, phase| Story { scene, phase, bet: None, ..story };
+    let next = match (event, story.phase) {
+        (StoryEvent::Bet(option), Phase::Before) => {
+            Story { phase: running, bet: Some(option), ..story }
+        }
+        (StoryEvent::Forward, Phase::Before) => Story { phase: running, ..story },
+        (StoryEvent::Forward | StoryEvent::Ended, Phase::Running) => {
+            Story { phase: Phase::After, ..story }
+        }
+        (StoryEvent::Forward, Phase::After) if story.scene + 1 < scene_count(update.state) => {
+            at(story.scene + 1, Phase::Before)
+        }
+        (StoryEvent::Forward, Phase::After) => return update.push(Effect::FinishStory),
+        (StoryEvent::Back, Phase::Running | Phase::After) => at(story.scene, Phase::Before),
+        (StoryEvent::Back, Phase::Before) if story.scene > 0 => at(story.scene - 1, Phase::After),
+        _ => return,
+    };
+    update.state.activities.story = Some(next);
+    update.push(Effect::ShowStory);
+}
+
+pub(super) fn kubernetes_setup(state: &State) -> Option<&frame::Scene> {
+    let IndexState::Loaded(index) = &state.activities.learning.index else { return None };
+    index.scenes.iter().find(|scene| scene.name == KUBERNETES_SCENE)
+}
+
+/// A site with only its own lessons cannot set Kubernetes up, and ends one scene earlier.
+pub(super) fn scene_count(state: &State) -> usize {
+    let is_known =
+        matches!(state.activities.learning.index, IndexState::Loaded(_) | IndexState::Failed(_));
+    SCENES.len() - usize::from(is_known && kubernetes_setup(state).is_none())
+}

@@ -1,0 +1,189 @@
+//! Lessons: predictions, hints, finished steps and the learner's place.
+
+use super::page::Page;
+use crate::activity::lesson::update::LessonEvent::*;
+use crate::activity::lesson::{Phase, Progress, StepOutcome};
+use crate::browser::storage::{MemoryStorage, Storage};
+use std::rc::Rc;
+
+fn at_step(step: usize) -> Page {
+    let mut page = Page::new();
+    page.open_lesson(step);
+    page
+}
+
+fn solve(page: &mut Page, id: &str) {
+    page.enter(&format!("put {id}"));
+    page.enter(&format!("get {id}"));
+    page.wait();
+}
+
+fn outcome(page: &Page, step: &str) -> Option<StepOutcome> {
+    Progress::load(&page.stores)?.step_outcome("v1", step)
+}
+
+#[test]
+fn a_bet_is_marked_only_after_its_experiment_and_quotes_only_that() {
+    let mut page = at_step(0);
+    page.send(Bet(1));
+    page.enter("put a");
+    page.wait();
+    assert_eq!((page.run().phase, page.evidence()), (Phase::Passed, None));
+    page.enter("get a");
+    page.enter("get something else");
+    assert_eq!((page.run().predicted, page.evidence()), (Some(1), Some("$ get a".into())));
+}
+
+#[test]
+fn no_bet_is_taken_after_the_experiment_or_changed_after_the_first_command() {
+    let mut page = at_step(0);
+    page.enter("get a");
+    page.send(Bet(0));
+    assert_eq!(page.run().predicted, None);
+    let mut page = at_step(0);
+    page.send(Bet(0));
+    page.send(Bet(1));
+    page.enter("ls");
+    page.send(Bet(0));
+    assert_eq!(page.run().predicted, Some(1));
+}
+
+#[test]
+fn the_first_click_shows_the_explanation_and_the_second_goes_on() {
+    let mut page = at_step(0);
+    page.enter("put a");
+    assert!(page.run().awaits_explanation());
+    page.send(Continue);
+    assert_eq!((page.run().step_index, page.run().is_explained), (0, true));
+    page.send(Continue);
+    page.wait();
+    let run = page.run();
+    assert_eq!((run.step_index, run.phase, run.is_explained), (1, Phase::Open, false));
+}
+
+#[test]
+fn hints_and_the_bet_survive_a_reload_and_a_reset() {
+    let mut page = at_step(1);
+    page.send(Bet(1));
+    (0..5).for_each(|_| page.send(Hint));
+    page.enter("ls");
+    page.reload();
+    assert_eq!((page.run().step_index, page.run().hints, page.run().predicted), (1, 3, Some(1)));
+    page.send(ResetStep);
+    page.wait();
+    assert_eq!((page.run().hints, page.terminal().len()), (3, 0));
+    solve(&mut page, "b");
+    assert_eq!(outcome(&page, "b"), Some(StepOutcome::Helped));
+    page.reload();
+    assert_eq!((page.run().predicted, page.evidence()), (Some(1), Some("$ get b".into())));
+}
+
+#[test]
+fn a_second_pass_starts_without_the_hints_and_the_bet_of_the_first() {
+    let mut page = at_step(0);
+    page.send(Bet(1));
+    (0..3).for_each(|_| page.send(Hint));
+    solve(&mut page, "a");
+    page.open_lesson(0);
+    assert_eq!((page.run().hints, page.run().predicted), (0, None));
+    solve(&mut page, "a");
+    assert_eq!(outcome(&page, "a"), Some(StepOutcome::Unaided));
+}
+
+#[test]
+fn a_finished_step_is_read_again_without_touching_the_session() {
+    let mut page = at_step(0);
+    page.send(Bet(1));
+    solve(&mut page, "a");
+    page.send(Continue);
+    page.enter("ls");
+    let log = page.state.branches.clone();
+    page.send(Read(0));
+    assert_eq!((page.run().step_index, page.run().predicted), (0, Some(1)));
+    assert_eq!(page.learning().shown_place(), Some(("v1".into(), "a".into())));
+    assert_eq!(page.learning().progress.last_position, Some(("v1".into(), "b".into())));
+    page.send(Continue);
+    assert_eq!((page.run().step_index, page.terminal().len()), (1, 3));
+    page.send(Read(2));
+    assert_eq!((page.run().step_index, &page.state.branches), (1, &log));
+}
+
+#[test]
+fn show_me_runs_on_a_copy_and_counts_as_help() {
+    let mut page = at_step(1);
+    page.enter("mine");
+    page.send(Bet(0));
+    page.send(ShowSolution);
+    page.wait();
+    assert_eq!(page.terminal(), ["put b", "get b"]);
+    assert_eq!((page.run().predicted, page.evidence()), (Some(0), Some("$ get b".into())));
+    assert_eq!(outcome(&page, "b"), None);
+    page.send(EndSolution);
+    assert_eq!((page.terminal(), page.run().phase), (vec!["mine"], Phase::Open));
+    assert_eq!(page.state.branches.all.len(), 1);
+    page.reload();
+    solve(&mut page, "b");
+    assert_eq!(outcome(&page, "b"), Some(StepOutcome::Helped));
+}
+
+#[test]
+fn going_on_after_show_me_or_skipping_counts_as_skipped() {
+    let mut page = at_step(0);
+    page.send(ShowSolution);
+    page.wait();
+    page.send(Continue);
+    page.send(Skip);
+    page.wait();
+    assert_eq!(page.run().step_index, 2);
+    assert_eq!(["a", "b"].map(|id| outcome(&page, id)), [Some(StepOutcome::Skipped); 2]);
+}
+
+#[test]
+fn skip_plays_the_whole_solution_before_the_next_step_begins() {
+    let mut page = at_step(0);
+    page.send(Skip);
+    page.wait();
+    assert_eq!((page.terminal()[0], page.run().step_index), ("put a", 1));
+}
+
+#[test]
+fn earlier_steps_are_played_invisibly_and_do_not_count() {
+    let page = at_step(2);
+    assert_eq!((page.run().step_index, page.run().phase), (2, Phase::Open));
+    assert_eq!((page.terminal().len(), outcome(&page, "a")), (0, None));
+}
+
+#[test]
+fn only_the_first_answer_to_a_quiz_question_counts() {
+    let mut page = at_step(3);
+    [Answer(0, 1), Answer(0, 0), Answer(1, 0)].into_iter().for_each(|event| page.send(event));
+    assert_eq!(Progress::load(&page.stores).and_then(|it| it.quiz_score("v1")), Some((1, 2)));
+}
+
+#[test]
+fn a_progress_file_is_merged_and_another_file_is_refused() {
+    let mut page = at_step(0);
+    solve(&mut page, "a");
+    let mut other = at_step(1);
+    solve(&mut other, "b");
+    other.send(Import("PNG".into()));
+    assert!(other.learning().load_error.is_some());
+    other.send(Import(page.learning().progress.to_text()));
+    assert_eq!(["a", "b"].map(|id| outcome(&other, id)), [Some(StepOutcome::Unaided); 2]);
+    assert_eq!(other.learning().load_error, None);
+}
+
+#[test]
+fn full_storage_is_reported_once_and_loses_nothing() {
+    let shared = Rc::new(MemoryStorage::default());
+    let mut page = Page::in_browser(shared.clone());
+    page.open_lesson(0);
+    solve(&mut page, "a");
+    let saved = shared.read("etcd-lab.lessons");
+    shared.quota_bytes.set(Some(0));
+    page.send(Continue);
+    solve(&mut page, "b");
+    assert_eq!((page.state.page.notices.len(), shared.read("etcd-lab.lessons")), (1, saved));
+    page.reload();
+    assert_eq!(["a", "b"].map(|id| outcome(&page, id)), [Some(StepOutcome::Unaided); 2]);
+}

@@ -1,0 +1,9 @@
+//! Tests of the activities' rules, without a browser.
+
+mod drills;
+mod exam_wandering;
+mod lessons;
+mod page;
+mod puzzles;
+mod story;
+mod wandering;

@@ -1,0 +1,157 @@
+//! The row of words below the terminal on a touch screen, during a lesson or a drill.
+//!
+//! It works on the input field from outside, as a keyboard does. The on-screen keyboard stays closed
+//! until the learner asks for it.
+
+use crate::page::keyboard::element_by_testid;
+use crate::page::language::say;
+use crate::state::State;
+use crate::terminal::words::{flag_query, offer, without_last_word};
+use crate::widgets::ControllerHandle;
+use crate::widgets::goals::keep_focus;
+use draw::library::Category;
+use frame::Completion;
+use gloo::events::EventListener;
+use std::rc::Rc;
+use wasm_bindgen::JsCast;
+use web_sys::HtmlTextAreaElement;
+use yew::prelude::*;
+
+#[derive(Properties, PartialEq)]
+struct Props {
+    controller: ControllerHandle,
+    solution: Vec<String>,
+    reply: Option<Rc<(u64, Completion)>>,
+    /// Changes when a command starts or ends, which empties the field or changes the completions.
+    commands: (usize, usize),
+}
+
+pub(crate) fn render_words(controller: ControllerHandle, state: &State) -> Html {
+    let learning = &state.activities.learning;
+    let is_lesson = learning.open && learning.category() == Category::Lessons;
+    let solution = match &state.activities.drill.drill {
+        Some(drill) if state.activities.drill.open => {
+            Some(drill.solution.lines().map(String::from).collect())
+        }
+        _ if is_lesson && !learning.allows_help() => Some(Vec::new()),
+        _ => learning.current_step().filter(|_| is_lesson).map(|step| step.solution.clone()),
+    };
+    let console = &state.terminal.console;
+    let is_wanted = state.is_completion_enabled() && !console.asks_for_secret();
+    let Some(solution) = solution.filter(|_| is_wanted && is_touch_screen()) else {
+        return html! { <span hidden=true></span> };
+    };
+    let reply = state.terminal.completion_reply.clone();
+    let commands = (console.blocks.len(), console.running_count());
+    html! { <Words {controller} {solution} {reply} {commands} /> }
+}
+
+fn is_touch_screen() -> bool {
+    let query = web_sys::window().and_then(|it| it.match_media("(pointer: coarse)").ok()?);
+    query.is_some_and(|query| query.matches())
+}
+
+fn field() -> Option<HtmlTextAreaElement> {
+    element_by_testid("console-input")?.dyn_into().ok()
+}
+
+fn set_line(text: &str) -> Option<bool> {
+    let field = field()?;
+    field.set_value(text);
+    let init = web_sys::EventInit::new();
+    init.set_bubbles(true);
+    field.dispatch_event(&Event::new_with_event_init_dict("input", &init).ok()?).ok()
+}
+
+fn show_keyboard() {
+    if let Some(field) = field().filter(|field| field.has_attribute("inputmode")) {
+        // These fail only for invalid names and detached elements.
+        let _ = (field.remove_attribute("inputmode"), field.blur(), field.focus());
+    }
+}
+
+/// The completions of a line, which arrive one request after the other.
+#[derive(Default)]
+struct Lookup {
+    line: String,
+    call: u64,
+    completions: Vec<Completion>,
+}
+
+#[component]
+fn Words(props: &Props) -> Html {
+    let controller = &props.controller;
+    let redraw = use_force_update();
+    let lookup = use_mut_ref(Lookup::default);
+    use_effect_with((), {
+        let redraw = redraw.clone();
+        move |()| {
+            let listeners =
+                field().zip(element_by_testid("terminal-screen")).map(|(field, screen)| {
+                    let _ = field.set_attribute("inputmode", "none");
+                    [
+                        EventListener::new(&field, "input", move |_| redraw.force_update()),
+                        EventListener::new(&screen, "click", |_| show_keyboard()),
+                    ]
+                });
+            move || drop((listeners, field().map(|field| field.remove_attribute("inputmode"))))
+        }
+    });
+    let line = field().map(|field| field.value()).unwrap_or_default();
+    let request = {
+        let controller = controller.clone();
+        move |line: &str| {
+            controller.request_completions(&controller.active_host(), line, line.len())
+        }
+    };
+    use_effect_with((line.clone(), props.commands), {
+        let lookup = lookup.clone();
+        let request = request.clone();
+        move |(line, _)| {
+            lookup.replace(Lookup {
+                line: line.clone(),
+                call: request(line),
+                completions: Vec::new(),
+            });
+        }
+    });
+    use_effect_with(props.reply.clone(), {
+        let lookup = lookup.clone();
+        move |reply| {
+            let mut lookup = lookup.borrow_mut();
+            if let Some((_, completion)) = reply.as_deref().filter(|it| it.0 == lookup.call) {
+                lookup.completions.push(completion.clone());
+                let flags = flag_query(&lookup.line).filter(|_| lookup.completions.len() == 1);
+                lookup.call = flags.map_or(0, |line| request(&line));
+                drop(lookup);
+                redraw.force_update();
+            }
+        }
+    });
+    let lookup = lookup.borrow();
+    let completions = if lookup.line == line { &lookup.completions[..] } else { &[] };
+    let put = |text: String| Callback::from(move |_: MouseEvent| _ = set_line(&text));
+    let words = offer(&line, completions, &props.solution).into_iter().map(|word| {
+        html! { <button data-testid="word" onclick={put(word.line)}>{ word.shown }</button> }
+    });
+    let previous = controller.state().page.history.nth_newest(1).map(String::from);
+    let run = {
+        let controller = controller.clone();
+        let line = line.clone();
+        move |_| {
+            set_line("");
+            controller.exec(&controller.active_host(), line.trim_end().into());
+        }
+    };
+    html! {
+        <div class="words" role="group" aria-label={say("Tap the next word, or open the keyboard")} onmousedown={keep_focus}>
+            <div key={line.clone()} translate="no">{ for words }</div>
+            <div key="keys">
+                <button aria-label={say("Open the keyboard")} data-testid="words-keyboard" onclick={|_| show_keyboard()}>{ say("abc") }</button>
+                <button aria-label={say("Previous command")} disabled={previous.is_none()} onclick={put(previous.unwrap_or_default())}>{ "\u{2191}" }</button>
+                <button aria-label={say("Delete the last word")} disabled={line.is_empty()} data-testid="words-delete" onclick={put(without_last_word(&line).into())}>{ "\u{232b}" }</button>
+                <button class="primary" data-testid="words-run" onclick={run}>{ say("Run") }</button>
+            </div>
+        </div>
+    }
+}

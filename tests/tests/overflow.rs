@@ -24,7 +24,7 @@ const FIND_OVERFLOWS: &str = "
     for (let node; (node = walker.nextNode()); ) {
         const parent = node.parentElement;
         const options = { visibilityProperty: true, opacityProperty: true };
-        if (!node.data.trim() || parent.closest('svg, .terminal-screen') || !parent.checkVisibility(options)) continue;
+        if (!node.data.trim() || parent.closest('svg, .terminal-screen, .unseen') || !parent.checkVisibility(options)) continue;
         range.selectNode(node);
         const text = range.getBoundingClientRect();
         // A font's box is a little higher than a tight line.

@@ -21,6 +21,7 @@ pub(crate) struct Props {
     pub(crate) controller: ControllerHandle,
     pub(crate) is_shown: bool,
     pub(crate) is_simple: bool,
+    pub(crate) has_progress: bool,
     /// Words about the next lesson, from the second module.
     pub(crate) next_lesson: Html,
 }
@@ -40,7 +41,11 @@ pub(crate) fn Welcome(props: &Props) -> Html {
             if props.is_simple {
                 <div key="simple" class="welcome-start">
                     { render_button(controller, say("See how it works, in 5 minutes"), "primary", "welcome-story", begin_story) }
-                    { render_button(controller, say("Lessons"), "", "welcome-lessons", open_lessons) }
+                    if props.has_progress {
+                        <button data-testid="invite" onclick={click_callback(controller, continue_learning)}>{ props.next_lesson.clone() }</button>
+                    } else {
+                        { render_button(controller, say("Lessons"), "", "welcome-lessons", open_lessons) }
+                    }
                     { render_button(controller, say("Playground"), "", "welcome-playground", dismiss) }
                 </div>
             } else {
@@ -49,6 +54,10 @@ pub(crate) fn Welcome(props: &Props) -> Html {
             { render_icon_button(Icon::Close, say("Close the welcome message"), "invite-close", click_callback(controller, dismiss)) }
         </section>
     }
+}
+
+fn continue_learning(controller: &Rc<Controller>) {
+    with_second_module(controller, |it, code| (code.continue_learning)(it));
 }
 
 fn dismiss(controller: &Rc<Controller>) {
@@ -72,7 +81,7 @@ fn render_cards(props: &Props) -> Html {
                 render_icon(Icon::Book),
                 say("Lessons"),
                 props.next_lesson.clone(),
-                click_callback(controller, |it| with_second_module(it, |it, code| (code.continue_learning)(it))),
+                click_callback(controller, continue_learning),
             ) }
             { render_card(
                 "welcome-kubernetes",

@@ -100,7 +100,7 @@ pub fn is_needed_to_start(name: &str) -> bool {
 
 /// Whether a test run needs the part's exact size. The other budgets leave room for a quick estimate.
 pub fn has_tight_budget(name: &str) -> bool {
-    is_needed_to_start(name) || name == "jq.wasm"
+    is_needed_to_start(name) || name == "jq.wasm" || name == embed::SCRIPT
 }
 
 /// Everything up to a running cluster.

@@ -113,6 +113,7 @@ pub(crate) fn App(props: &AppProps) -> Html {
                 controller={controller.clone()}
                 is_shown={state.shows_welcome()}
                 is_simple={state.page.is_simple}
+                has_progress={!state.activities.learning.progress.is_empty()}
                 next_lesson={render_lazy(controller, &state, LazyComponent::NextLesson)}
             />
             { render_lazy(controller, &state, LazyComponent::Attached) }

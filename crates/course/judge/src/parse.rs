@@ -198,7 +198,7 @@ impl Parser {
             if call.function == Function::Quote {
                 self.expect(",")?;
                 self.skip_spaces();
-                call.output_pattern = Some(self.parse_pattern()?);
+                call.output_pattern = Some(Box::new(self.parse_pattern()?));
                 return self.expect(")");
             }
             if call.function.arity() == 1 {

@@ -28,7 +28,7 @@ pub(crate) struct Call {
     /// The first argument, if the function takes a pattern.
     pub(crate) pattern: Option<Pattern>,
     /// The second argument of `quote`.
-    pub(crate) output_pattern: Option<Pattern>,
+    pub(crate) output_pattern: Option<Box<Pattern>>,
     /// The field after the dot. Empty for the value itself.
     pub(crate) field: &'static str,
     /// The machine that the call refers to. Empty for the console's machine.

@@ -98,7 +98,7 @@ fn find_nested_blocks(markdown: &str, depth: usize) -> Vec<Block> {
     }
     let mut fences =
         regex!(r"(?m)^[\t >]*(```+[^`\n]*|~~~~~~~~ .*)$").find_iter(&masked).filter(|fence| {
-            let after = covered.partition_point(|range| range.end <= fence.end() - 1);
+            let after = covered.partition_point(|range| range.end < fence.end());
             covered.get(after).is_none_or(|range| range.start >= fence.end())
         });
     if let Some(fence) = fences.next() {

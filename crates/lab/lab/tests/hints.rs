@@ -234,7 +234,8 @@ fn suggested_commands(tip: &str) -> Vec<String> {
     );
     let command = |found: regex_lite::Captures<'_>| {
         let rest = &tip[found.get(1).expect("it is in the pattern").start()..];
-        let clause = [". ", ", ", "; "].iter().fold(rest, |it, end| it.split(end).next().unwrap());
+        let clause =
+            [". ", ", ", "; "].iter().fold(rest, |it, end| it.split(end).next().unwrap_or(it));
         let words = clause.trim_end_matches(['.', '?', ' ']).split(' ');
         let words = words.take_while(|word| !PROSE.split_whitespace().any(|it| it == *word));
         let line = words.collect::<Vec<_>>().join(" ");

@@ -118,10 +118,12 @@ pub(crate) fn on_session_event(update: &mut Update<'_>, event: &SessionEvent) {
             update.drill_mut().tries += 1;
             request_evaluation(update);
         }
-        SessionEvent::Frame(now_us) if is_open && drill.evaluation_call == 0 => {
-            if *now_us >= drill.evaluated_us + EVALUATION_INTERVAL_US {
-                request_evaluation(update);
-            }
+        SessionEvent::Frame(now_us)
+            if is_open
+                && drill.evaluation_call == 0
+                && *now_us >= drill.evaluated_us + EVALUATION_INTERVAL_US =>
+        {
+            request_evaluation(update)
         }
         SessionEvent::Evaluation(call, evaluation) if *call == drill.evaluation_call => {
             match evaluation {

@@ -81,9 +81,10 @@ impl Listing<'_> {
             (false, None) => fill("Up next", &[]),
         };
         let minutes = (usize::from(card.minutes) * (steps - step)).div_ceil(steps) as u64;
-        let time = match is_begun {
-            true if minutes > 1 => fill("About {0} minutes left", &[&minutes]),
-            _ => fill("{0} min", &[&minutes]),
+        let time = if is_begun && minutes > 1 {
+            fill("About {0} minutes left", &[&minutes])
+        } else {
+            fill("{0} min", &[&minutes])
         };
         let text = localised_card_text(card, &self.language).cloned().unwrap_or_default();
         let verb = say(if progress.is_empty() && !is_begun { "Start" } else { "Continue" });

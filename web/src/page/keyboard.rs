@@ -202,12 +202,10 @@ fn handle_diagram_key(controller: &Rc<Controller>, key: &str) -> bool {
         "e" => open_cheat_sheet(controller),
         "d" => open_drill_panel(controller),
         "l" => toggle_lesson_list(controller),
-        "n" => {
-            let is_replaying = controller.state().diagram.replays.stage().is_some();
-            let is_reading = controller.state().activities.learning.reading.is_some();
-            let has_more = is_replaying || is_reading;
-            notify(controller, if has_more { LessonEvent::Continue } else { LessonEvent::NextStep })
+        "n" if controller.state().activities.learning.reading.is_some() => {
+            notify(controller, LessonEvent::Continue)
         }
+        "n" => notify(controller, LessonEvent::NextStep),
         "s" | "k" | "p" | "i" => return act_on_selected(controller, key),
         _ => return forward_to_console(controller, key),
     }

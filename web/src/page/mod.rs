@@ -43,6 +43,8 @@ pub(crate) struct PageState {
     pub(crate) is_simple: bool,
     /// The user has switched it off, so no lesson switches it on again.
     pub(crate) has_left_simple: bool,
+    /// The URL is bare. Any other says which view it means.
+    pub(crate) takes_saved_view: bool,
     /// The user has been told that the storage is full or blocked.
     pub(crate) has_storage_warning: bool,
     pub(crate) dialog: Dialog,
@@ -111,6 +113,7 @@ impl PageState {
             notices: Rc::new(params.warnings.clone()),
             is_simple: params.is_simple,
             has_left_simple: params.is_full,
+            takes_saved_view: params.is_bare,
             size: (740.0, 400.0),
             ..PageState::default()
         }
@@ -119,10 +122,7 @@ impl PageState {
     pub(crate) fn reduce(&mut self, event: PageEvent) {
         match event {
             PageEvent::SettingsLoaded(settings, history) => {
-                // The URL's view wins over the remembered one.
-                if let Some(is_simple) =
-                    settings.is_simple.filter(|_| !self.is_simple && !self.has_left_simple)
-                {
+                if let Some(is_simple) = settings.is_simple.filter(|_| self.takes_saved_view) {
                     self.reduce(PageEvent::Simple(is_simple));
                 }
                 self.settings = settings;

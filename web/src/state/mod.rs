@@ -179,7 +179,8 @@ impl State {
         let Activities { learning, drill, .. } = &self.activities;
         let is_busy =
             learning.open || drill.open || self.is_manual() || self.params.scene.is_some();
-        let is_wanted = self.params.is_front_page || !self.page.is_simple;
+        let is_wanted =
+            self.params.is_front_page || !self.page.is_simple || !learning.progress.is_empty();
         is_wanted && !is_busy && !self.params.is_attached && !learning.progress.is_welcome_dismissed
     }
 

@@ -212,7 +212,7 @@ const PROSE: &str = "shows lists prints changes adds creates writes deletes is s
 
 /// Suggestions that leave something to the reader, each with a line that supplies it around `{}`.
 const COMPLETIONS: [(&str, &str); 10] = [
-    ("lab start m1", "lab stop m1; {}"),
+    ("lab start m1", "lab kill m1; {}"),
     ("etcdctl txn -i", r"printf '\n\n\n' | {}"),
     ("etcdctl --version", "ETCDCTL_API=2 {}"),
     ("etcdutl snapshot restore", "{} s.db --data-dir other"),

@@ -103,6 +103,6 @@ impl DrillState {
 
     /// The solution is available after one attempt or the hint.
     pub(crate) fn can_show_solution(&self) -> bool {
-        self.phase == Phase::Open && (self.tries > 0 || self.shows_hint) && !self.shows_solution
+        self.phase == Phase::Open && (self.tries > 0 || self.shows_hint)
     }
 }

@@ -55,6 +55,4 @@ fn the_solution_is_offered_after_a_try_or_the_hint() {
     assert!(!page.state.activities.drill.can_show_solution());
     page.enter("ls");
     assert!(page.state.activities.drill.can_show_solution());
-    page.send(Solution);
-    assert!(!page.state.activities.drill.can_show_solution());
 }

@@ -90,7 +90,7 @@ pub(crate) fn App(props: &AppProps) -> Html {
             data-story={state.activities.story.is_some().to_string()}
             data-board={state.shows_board(controller).to_string()}
             data-view={if state.page.is_simple { "simple" } else { "full" }}
-            data-welcome={(state.page.is_simple && state.shows_welcome()).to_string()}
+            data-welcome={(state.page.is_simple && state.params.is_front_page && state.shows_welcome()).to_string()}
             data-faults={state.offers_faults().to_string()}
             data-replay={state.diagram.replays.stage().filter(|_| state.view() == crate::page::layout::View::Members)}
             data-spots={state.activities.learning.highlight_tokens()}

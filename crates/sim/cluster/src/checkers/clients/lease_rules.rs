@@ -83,6 +83,8 @@ pub(super) struct LeaseRules {
     applied_us: Micros,
     /// Until this time, a deposed leader may have answered.
     deposed_until_us: Micros,
+    /// The same for TTL queries. A leader answers them alone, so also after its successor has left.
+    deposed_query_until_us: Micros,
     checked_us: Micros,
     expired: u64,
 }
@@ -182,10 +184,14 @@ impl LeaseRules {
             return;
         }
         self.steady_since_us = now;
-        if self.leaders.iter().all(|&leader| leader == self.last_elected) {
+        if self.leaders.len() <= 1 {
             self.deposed_until_us = self.deposed_until_us.min(now);
         } else if is_leader {
             self.deposed_until_us = now + DEPOSED_US_MAX;
+            self.deposed_query_until_us = self.deposed_until_us;
+        }
+        if self.leaders.iter().all(|&leader| leader == self.last_elected) {
+            self.deposed_query_until_us = self.deposed_query_until_us.min(now);
         }
     }
 
@@ -211,6 +217,7 @@ impl LeaseRules {
             return Some(format!("lease {id:x} of {granted_ttl} s has {ttl} s left"));
         }
         self.check_existence(question, granted_ttl > 0, "TTL query")
+            .filter(|_| question.asked_us > self.deposed_query_until_us)
     }
 
     fn record_keep_alive_request(&mut self, now: Micros, call: (u16, u64), message: &Bytes) {

@@ -105,7 +105,7 @@ limits! {
     /// The writer that reaches it ends as on a closed pipe, and the count starts again.
     CONSOLE_OUTPUT = byte_limit("console output of one command", 128 << 20);
     /// The same for a terminal, which has to display the output.
-    TERMINAL_OUTPUT = byte_limit("terminal output of one command", 8 << 20);
+    TERMINAL_OUTPUT = byte_limit("terminal output of one command", 32 << 20);
     /// Keeps an endless command from blocking `etcd-lab sh` for ever.
     SCRIPT_HOURS = count_limit("hours of virtual time for one script", 25);
 }

@@ -16,7 +16,7 @@ pub(crate) enum AssignmentEvent {
     Restore(Option<Assignment>),
     /// Ends the assignment's rules. The work stays stored, and its link continues it.
     Leave,
-    /// Begins the assignment afresh for somebody else. The current work stays stored.
+    /// Restarts the assignment for another learner. The current work stays stored.
     StartAsNewLearner,
     /// Continues the work of the learner with this number.
     ContinueAs(usize),

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct LineReport {
     /// The name and status of the first command that failed without being tested, if the line
-    /// succeeded all the same.
+    /// still succeeded.
     pub hidden_failure: Option<(String, i32)>,
     /// `exit` or `set -e` ended the shell, so a script would not go on.
     pub has_exited: bool,

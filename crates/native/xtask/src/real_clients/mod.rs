@@ -20,6 +20,7 @@ use crate::workspace::{Workspace, read_files_below};
 /// A directory with kube-apiserver, kube-controller-manager, kube-scheduler and kubectl.
 const KUBERNETES_VARIABLE: &str = "ETCD_LAB_KUBERNETES";
 const KUBERNETES_PACKAGES: [&str; 2] = ["kubernetes-server=1.34.3", "kubernetes-client=1.34.3"];
+const DESCRIPTOR_PROTO: &str = "/usr/include/google/protobuf/descriptor.proto";
 
 /// Runs the examples of `docs/real-clients.md`, and the tests of three client libraries.
 ///
@@ -40,7 +41,9 @@ pub fn test_clients(workspace: &Workspace) -> Result<()> {
         examples::run_python(&setup)
     })?;
     run_step("Rust", || {
-        if !is_on_path("protoc") && can_use_apt() {
+        // Debian's protoc comes without the standard .proto files that `etcd-client` imports.
+        let is_complete = is_on_path("protoc") && Path::new(DESCRIPTOR_PROTO).is_file();
+        if !is_complete && can_use_apt() {
             apt_install(&["protobuf-compiler", "libprotobuf-dev"])?;
         }
         if !has_programs(&["protoc"]) {

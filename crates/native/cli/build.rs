@@ -40,7 +40,10 @@ fn main() {
     println!("cargo::rerun-if-env-changed={EMBED_VARIABLE}");
     println!("cargo::rerun-if-env-changed={CHECKOUT_VARIABLE}");
     enlarge_windows_stack();
-
+    if std::env::var("TARGET").is_ok_and(|target| target == "x86_64-unknown-linux-musl") {
+        // See src/memcpy.rs.
+        println!("cargo::rustc-link-arg-bins=-Wl,--wrap=memcpy");
+    }
     let folder = |name: &str| PathBuf::from(std::env::var_os(name).expect("cargo sets it"));
     let out = folder("OUT_DIR");
     let manifest = folder("CARGO_MANIFEST_DIR");

@@ -15,7 +15,8 @@ mod explore;
 mod input;
 mod inspect;
 mod lessons;
-
+#[cfg(all(target_arch = "x86_64", target_os = "linux", any(test, target_env = "musl")))]
+mod memcpy;
 mod output;
 mod page;
 mod puzzles;

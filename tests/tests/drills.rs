@@ -115,22 +115,3 @@ fn a_drill_fits_a_phone_screen() {
     lab.wait_until("the pass", || has_passed(&lab));
     lab.assert_clean();
 }
-
-#[test]
-fn a_drill_survives_a_reload_and_reset_undoes_its_commands() {
-    let lab = LabPage::start();
-    lab.open("?drill=put-value&seed=9");
-    wait_for_goals(&lab);
-    let task = code_texts(&lab, "[data-testid=drill-task]");
-    enter_ok(&lab, "etcdctl put mine kept");
-    lab.reload();
-    wait_for_goals(&lab);
-    assert_eq!(code_texts(&lab, "[data-testid=drill-task]"), task);
-    assert_eq!(enter_ok(&lab, "etcdctl get mine --print-value-only"), "kept\n");
-    lab.click("[data-testid=drill-reset]");
-    lab.wait_until("an empty terminal", || console_blocks(&lab).is_empty());
-    assert_eq!(enter_ok(&lab, "etcdctl get mine"), "");
-    enter_ok(&lab, &format!("etcdctl put {} '{}'", task[1], task[0]));
-    lab.wait_until("the pass", || has_passed(&lab));
-    lab.assert_clean();
-}

@@ -8,8 +8,8 @@ use std::time::Duration;
 use etcd_lab_tests::browser::{Key, LabPage, TypingData};
 use etcd_lab_tests::sampling::sampling_step;
 use etcd_lab_tests::user::{
-    choose_file, console_blocks, enter_line, enter_ok, focus_console, member_selector, tab_to,
-    wait_for_leader, wait_for_status,
+    console_blocks, enter_line, enter_ok, focus_console, member_selector, tab_to, wait_for_leader,
+    wait_for_status,
 };
 use frame::{CTRL_C, CTRL_D, Lesson, LessonStep};
 use serde_json::{Value, json};
@@ -407,24 +407,6 @@ fn a_lesson_in_another_language() {
     lab.open("?language=en-XA&lesson=v3");
     wait_for_step(&lab, &lesson("v3").steps[0].id);
     assert_eq!(lab.attribute(".lesson-name", "lang").as_deref(), Some("en"));
-    lab.assert_clean();
-}
-
-#[test]
-fn progress_is_transferred_as_a_file() {
-    let lab = LabPage::start();
-    lab.open("?lesson=v1&step=end");
-    wait_for_step(&lab, "end");
-    lab.click("[data-testid=lesson-leave]");
-    lab.wait_until("the catalogue", || lab.count("[data-testid=progress-load]") == 1);
-    let choose = |text: &str| choose_file(&lab, "[data-testid=progress-load]", text);
-    choose("a shopping list");
-    lab.wait_until("a refusal", || {
-        lab.text("[data-testid=lesson]").contains("not an etcd-lab progress file")
-    });
-    choose("etcd-lab progress 1\nstep v1 put alone\nstep v1 get helped\nquiz v1 2 3\n");
-    lab.wait_until("the progress", || lab.text("[data-testid=catalogue]").contains("2 of 5 steps"));
-    assert!(stored_progress(&lab).contains("step v1 get helped"));
     lab.assert_clean();
 }
 

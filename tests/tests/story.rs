@@ -1,9 +1,11 @@
 //! Checks the story's sentences against the runs that it shows.
 
-use draw::Language;
-use draw::story::{KUBERNETES_SCENE, Request, SCENES, Scene, describe, key_query};
+use std::iter::repeat;
+
+use draw::story::{KUBERNETES_SCENE, Picture, Request, SCENES, Scene, describe, draw, key_query};
+use draw::{Language, Shape};
 use expect_test::expect;
-use frame::MessageKind;
+use frame::{Frame, MessageKind};
 use lab::{InProcess, Lab};
 
 use crate::built_in_scene;
@@ -17,8 +19,8 @@ fn run_until(scene: &Scene, time_ms: u64) -> InProcess {
     run
 }
 
-/// The picture at a moment, in words.
-fn picture(scene: &Scene, time_ms: u64) -> String {
+/// What a picture is drawn from: the frame, the reader's request and the keys.
+fn moment(scene: &Scene, time_ms: u64) -> (Frame, Option<Request<'static>>, Vec<String>) {
     let run = run_until(scene, time_ms);
     let log = run.lab().log();
     let request = scene.request().map(|line| {
@@ -30,12 +32,62 @@ fn picture(scene: &Scene, time_ms: u64) -> String {
     let ranges = run.look(&key_query()).into_iter().flat_map(|reply| reply.ranges);
     let keys =
         ranges.flat_map(|it| it.pairs).map(|it| String::from_utf8_lossy(&it.key).into_owned());
-    describe(
-        &run.lab().frame(&run.statuses(), 0),
-        request,
-        &Vec::from_iter(keys),
-        &Language::ENGLISH,
-    )
+    (run.lab().frame(&run.statuses(), 0), request, keys.collect())
+}
+
+/// The picture at a moment, in words.
+fn picture(scene: &Scene, time_ms: u64) -> String {
+    let (frame, request, keys) = moment(scene, time_ms);
+    describe(&frame, request, &keys, &Language::ENGLISH)
+}
+
+/// Finds the labels that leave the picture, or cover another label or another member.
+fn find_overlaps(picture: &Picture) -> Vec<String> {
+    let items = || picture.groups.iter().enumerate().flat_map(|(at, it)| repeat(at).zip(it));
+    let labels: Vec<_> = items().filter_map(|(at, it)| Some((at, it, it.text_box()?))).collect();
+    let mut found = Vec::new();
+    for (index, (group, label, area)) in labels.iter().enumerate() {
+        let is_outside = area.left.min(area.top) < 0.0
+            || area.right > picture.width
+            || area.bottom > picture.height;
+        let covers_disc = items().any(|(other, item)| match item.shape {
+            Shape::Circle { cx, cy, r } if other != *group && item.class.starts_with("disc") => {
+                (cx - cx.clamp(area.left, area.right)).hypot(cy - cy.clamp(area.top, area.bottom))
+                    < r
+            }
+            _ => false,
+        });
+        if is_outside || covers_disc || labels[..index].iter().any(|it| it.2.overlaps(area)) {
+            found.push(format!("{:?}", label.shape));
+        }
+    }
+    found
+}
+
+#[test]
+fn no_label_of_a_picture_overlaps_on_a_laptop_or_a_phone() {
+    let lines: Vec<&str> = include_str!("../../web/words/de.txt").lines().collect();
+    let pairs = lines.windows(2).filter(|pair| pair[1].starts_with(' '));
+    let mut pairs: Vec<String> = pairs.map(|it| format!("{}\t{}", it[0], it[1].trim())).collect();
+    pairs.sort();
+    let german = Language::parse(pairs.join("\n").leak());
+    let mut found = Vec::new();
+    for (number, scene) in (1..).zip(&SCENES) {
+        for time_ms in [scene.start_ms, scene.start_ms.midpoint(scene.end_ms), scene.end_ms] {
+            let (frame, request, keys) = moment(scene, time_ms);
+            for (is_tall, language) in
+                [false, true].into_iter().flat_map(|it| [(it, Language::ENGLISH), (it, german)])
+            {
+                let picture = draw(&frame, request, &keys, (is_tall, false), &language);
+                found.extend(
+                    find_overlaps(&picture)
+                        .iter()
+                        .map(|it| format!("scene {number}, tall {is_tall}: {it}")),
+                );
+            }
+        }
+    }
+    assert!(found.is_empty(), "{found:#?}");
 }
 
 /// If this changes, read the sentences again: they must still be true of the pictures.

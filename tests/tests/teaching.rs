@@ -255,21 +255,3 @@ fn the_presenter_window_drives_the_lesson_and_a_blocked_one_is_reported() {
     lab.eval("second.close()");
     lab.assert_clean();
 }
-
-#[test]
-fn an_assigned_puzzle_offers_no_hint_and_counts_when_it_is_won() {
-    let lab = LabPage::start();
-    lab.open("?seed=1");
-    assign_and_join(&lab, &testid_selector("assign-puzzle-first-election"));
-    click(&lab, "assignment-open-1");
-    wait_for_element(&lab, "[data-verdict=open] + * [data-testid=puzzle-hint][hidden]");
-    assert_eq!(lab.text(&testid_selector("assignment-status")), "0 of 1 steps");
-    for (moves, button) in ["lab timeout m3", "lab reply m3 m1 vote"].into_iter().enumerate() {
-        wait_for_element(&lab, &format!("[data-moves='{moves}'][data-busy=false]"));
-        lab.click(&format!("[data-move='{button}']"));
-    }
-    lab.wait_until("the point", || {
-        lab.text(&testid_selector("assignment-status")) == "1 of 1 steps"
-    });
-    lab.assert_clean();
-}

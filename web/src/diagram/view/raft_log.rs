@@ -120,7 +120,11 @@ fn render_table(
     unfold: &Callback<MouseEvent>,
 ) -> Html {
     let blanks = several.unwrap_or(0).saturating_sub(columns.len());
-    let head = |index: &u64| html! { <th key={*index} scope="col">{ *index }</th> };
+    let head = |index: &u64| {
+        let cells = cluster.members.iter().flat_map(|member| &member.cells);
+        let is_narrow = cells.filter(|cell| cell.index == *index).all(is_publish);
+        html! { <th key={*index} scope="col" class={is_narrow.then_some("narrow")}>{ *index }</th> }
+    };
     let (early, columns) = columns.split_at(folded);
     let row = |member: &&MemberView| render_row(member, early, columns, cluster);
     let title = match several {
@@ -164,6 +168,11 @@ fn count_bootstrap_columns(cluster: &Cluster, columns: &[u64]) -> usize {
     if count < BOOTSTRAP_MIN || count == columns.len() { 0 } else { count }
 }
 
+/// A member writes this entry each time it starts. It gets less space than the user's writes.
+fn is_publish(cell: &LogCell) -> bool {
+    cell.label.starts_with("publish ")
+}
+
 /// `put /k/\u{2026}801`.
 fn shorten_label(label: &str) -> String {
     let count = label.chars().count();
@@ -186,7 +195,7 @@ fn render_row(member: &MemberView, early: &[u64], columns: &[u64], cluster: &Clu
         html! {
             <td key={*index} class={cell_classes(member, cell, cluster, matched == Some(*index))} title={cell_tooltip(member, cell)}>
                 <span class="entry-term" translate="no">{ cell.map(|c| format!("t{}", c.term)).unwrap_or_default() }</span>
-                <span class="entry-label" lang="en">{ cell.map(|c| shorten_label(&c.label)).unwrap_or_default() }</span>
+                <span class="entry-label" lang="en">{ cell.map(|c| if is_publish(c) { "start".into() } else { shorten_label(&c.label) }).unwrap_or_default() }</span>
                 <span class="unseen">{ say(cell.map_or(texts("none"), |c| cell_state(member, c))) }</span>
             </td>
         }
@@ -234,7 +243,7 @@ fn cell_tooltip(member: &MemberView, cell: Option<&LogCell>) -> Option<String> {
     let text =
         fill("Entry {1} on {0}, term {2}: {3} ({4})", &[&member.name, index, term, label, &state]);
     let meaning = say("A member publishes its name and client URLs each time it starts.");
-    Some(if label.starts_with("publish ") { format!("{text}\n{meaning}") } else { text })
+    Some(if is_publish(cell) { format!("{text}\n{meaning}") } else { text })
 }
 
 #[cfg(test)]

@@ -100,6 +100,11 @@ fn the_page_has_no_serious_violation_in_any_of_its_states() {
         lab.act(json!({"kind": "kill", "member": "m2"}));
         lab.click(&user::member_selector("m2"));
         found.extend(audit_both_schemes(&lab, &axe, &at("in use")));
+        lab.click("[data-testid=why-member]");
+        lab.wait_until("the explanation", || lab.count("[data-testid=explanation] svg") > 0);
+        found.extend(audit_both_schemes(&lab, &axe, &at("explanation")));
+        lab.click("[data-testid=explanation-close]");
+        lab.click(&user::member_selector("m1"));
         lab.type_keys("y");
         for (name, open) in [
             ("keys", "[data-testid=keys-grid] [data-key=name]"),

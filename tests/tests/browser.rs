@@ -14,6 +14,7 @@ mod editor;
 mod embedding;
 mod end_to_end;
 mod equal_runs;
+mod explanations;
 mod files;
 mod guidance;
 mod history;

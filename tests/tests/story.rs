@@ -2,8 +2,8 @@
 
 use std::iter::repeat;
 
-use draw::story::{KUBERNETES_SCENE, Picture, Request, SCENES, Scene, describe, draw, key_query};
-use draw::{Language, Shape};
+use draw::story::{KUBERNETES_SCENE, Request, SCENES, Scene, describe, draw, key_query};
+use draw::{Item, Language, Shape};
 use expect_test::expect;
 use frame::{Frame, MessageKind};
 use lab::{InProcess, Lab};
@@ -42,14 +42,13 @@ fn picture(scene: &Scene, time_ms: u64) -> String {
 }
 
 /// Finds the labels that leave the picture, or cover another label or another member.
-fn find_overlaps(picture: &Picture) -> Vec<String> {
-    let items = || picture.groups.iter().enumerate().flat_map(|(at, it)| repeat(at).zip(it));
+pub(crate) fn find_overlaps(groups: &[Vec<Item>], width: f64, height: f64) -> Vec<String> {
+    let items = || groups.iter().enumerate().flat_map(|(at, it)| repeat(at).zip(it));
     let labels: Vec<_> = items().filter_map(|(at, it)| Some((at, it, it.text_box()?))).collect();
     let mut found = Vec::new();
     for (index, (group, label, area)) in labels.iter().enumerate() {
-        let is_outside = area.left.min(area.top) < 0.0
-            || area.right > picture.width
-            || area.bottom > picture.height;
+        let is_outside =
+            area.left.min(area.top) < 0.0 || area.right > width || area.bottom > height;
         let covers_disc = items().any(|(other, item)| match item.shape {
             Shape::Circle { cx, cy, r } if other != *group && item.class.starts_with("disc") => {
                 (cx - cx.clamp(area.left, area.right)).hypot(cy - cy.clamp(area.top, area.bottom))
@@ -64,13 +63,17 @@ fn find_overlaps(picture: &Picture) -> Vec<String> {
     found
 }
 
-#[test]
-fn no_label_of_a_picture_overlaps_on_a_laptop_or_a_phone() {
+pub(crate) fn german() -> Language {
     let lines: Vec<&str> = include_str!("../../web/words/de.txt").lines().collect();
     let pairs = lines.windows(2).filter(|pair| pair[1].starts_with(' '));
     let mut pairs: Vec<String> = pairs.map(|it| format!("{}\t{}", it[0], it[1].trim())).collect();
     pairs.sort();
-    let german = Language::parse(pairs.join("\n").leak());
+    Language::parse(pairs.join("\n").leak())
+}
+
+#[test]
+fn no_label_of_a_picture_overlaps_on_a_laptop_or_a_phone() {
+    let german = german();
     let mut found = Vec::new();
     for (number, scene) in (1..).zip(&SCENES) {
         for time_ms in [scene.start_ms, scene.start_ms.midpoint(scene.end_ms), scene.end_ms] {
@@ -80,7 +83,7 @@ fn no_label_of_a_picture_overlaps_on_a_laptop_or_a_phone() {
             {
                 let picture = draw(&frame, request, &keys, (is_tall, false), &language);
                 found.extend(
-                    find_overlaps(&picture)
+                    find_overlaps(&picture.groups, picture.width, picture.height)
                         .iter()
                         .map(|it| format!("scene {number}, tall {is_tall}: {it}")),
                 );

@@ -21,6 +21,7 @@ mod browser;
 mod classroom;
 mod diagram;
 mod editor;
+mod explanation;
 mod history;
 mod keys;
 mod kubernetes;

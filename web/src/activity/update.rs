@@ -13,6 +13,7 @@ use super::story::update::StoryEvent;
 use super::{Activity, drill, lesson, puzzle, story};
 use crate::browser::storage::Stores;
 use crate::classroom::update::AssignmentEvent;
+use crate::explanation::Question;
 use crate::page::PageEvent;
 use crate::page::language::fill;
 use crate::session::input_queue::Input;
@@ -31,6 +32,7 @@ pub(crate) enum ActivityEvent {
     Story(StoryEvent),
     Puzzle(PuzzleEvent),
     Assignment(AssignmentEvent),
+    Why(Question),
 }
 
 pub(crate) enum Effect {
@@ -110,6 +112,7 @@ pub(crate) fn update(
         ActivityEvent::Story(event) => story::update::update(&mut update, event),
         ActivityEvent::Puzzle(event) => puzzle::update::update(&mut update, event),
         ActivityEvent::Assignment(event) => crate::classroom::update::update(&mut update, event),
+        ActivityEvent::Why(question) => crate::explanation::ask(&mut update, question),
     }
     update.effects
 }
@@ -193,5 +196,6 @@ activity_event_from!(
     Drill(DrillEvent),
     Story(StoryEvent),
     Puzzle(PuzzleEvent),
-    Assignment(AssignmentEvent)
+    Assignment(AssignmentEvent),
+    Why(Question)
 );

@@ -17,6 +17,8 @@ pub(crate) struct DiagramState {
     pub(crate) stable_frame: Rc<Frame>,
     pub(crate) replays: ReplayState,
     pub(crate) selected: Option<String>,
+    /// Its explanation is shown in place of the diagram.
+    pub(crate) question: Option<crate::explanation::OpenQuestion>,
     /// The text of the diagram's live region.
     pub(crate) announcement: String,
 }
@@ -28,6 +30,7 @@ impl DiagramState {
             stable_frame: Rc::clone(frame),
             replays: ReplayState::default(),
             selected: None,
+            question: None,
             announcement: String::new(),
         }
     }

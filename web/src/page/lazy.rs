@@ -69,6 +69,7 @@ pub(crate) enum LazyComponent {
     DrillPanel,
     Editor,
     Events,
+    Explanation,
     Handout,
     Help,
     History,
@@ -136,6 +137,9 @@ fn render_component(part: LazyComponent, controller: &ControllerHandle, state: &
         }
         LazyComponent::Events => {
             html! { <Events {controller} frame={state.diagram.stable_frame.clone()} is_visible={state.page.tab == Some(Tab::Events)} /> }
+        }
+        LazyComponent::Explanation => {
+            crate::explanation::view::render_explanation(controller, state)
         }
         LazyComponent::Handout => {
             // A scenario's handout would print its solution.

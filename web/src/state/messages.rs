@@ -80,13 +80,17 @@ impl State {
             FromLab::Timeline { call: crate::metrics::CALL, answer } => self.reports.metrics = Rc::new(answer),
             FromLab::Timeline { call: crate::requests::CALL, answer } => self.reports.requests = Rc::new(answer),
             FromLab::Timeline { call: crate::sequence::CALL, answer } => self.reports.sequence = Rc::new(answer),
+            FromLab::Timeline { call, answer } => {
+                if let Some(open) = self.diagram.question.as_mut().filter(|open| open.call == call) {
+                    open.facts = Some(Rc::new(answer));
+                }
+            }
             FromLab::Board { board, verdict, .. } => {
                 self.board.position = Some(ByIdentity(Rc::new(Position { board: *board, verdict })));
             }
             FromLab::Session(event) => self.receive_session_event(event),
             // Answers to the page API alone.
             FromLab::Checkpoints { .. } => {}
-            FromLab::Timeline { .. } => {}
             FromLab::Download { .. } | FromLab::LineReport { .. } => {}
             FromLab::TraceHash { .. }
             | FromLab::Measured { .. }

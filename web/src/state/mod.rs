@@ -94,6 +94,7 @@ pub(crate) enum Event {
     ChooseBoard(bool),
     /// A lesson step begins, without the selection and the replay of the previous one.
     StepChanged,
+    CloseExplanation,
     Keys(KeysEvent),
     /// A key query was sent: its call id, its ranges and the wall time in milliseconds.
     KeyQuerySent(u64, Vec<KeyQueryRange>, f64),
@@ -217,8 +218,10 @@ impl State {
             Event::LoadingPuzzle(id) => self.activities.loading_puzzle = id,
             Event::ChooseBoard(is_chosen) => self.board.is_chosen = Some(is_chosen),
             Event::StepChanged => {
-                (self.diagram.selected, self.diagram.replays) = Default::default()
+                (self.diagram.selected, self.diagram.replays) = Default::default();
+                self.diagram.question = None;
             }
+            Event::CloseExplanation => self.diagram.question = None,
             Event::Keys(event) => Rc::make_mut(&mut self.keyspace).reduce(event),
             Event::KeyQuerySent(call, question, now_ms) => {
                 Rc::make_mut(&mut self.keyspace).record_query(call, question, &self.frame, now_ms);
@@ -236,6 +239,7 @@ impl State {
             Event::Tab(tab) => self.switch_tab(tab),
             Event::Benchmark(measure) => self.benchmark = measure,
             Event::Replay(event) => {
+                self.diagram.question.take_if(|_| matches!(event, ReplayEvent::UserActed));
                 self.diagram.replays.reduce(event, &self.frame, self.page.reduced_motion);
             }
             Event::Fatal(text) => self.fatal = Some(text),
@@ -263,6 +267,10 @@ impl State {
     /// A dialog is open, and owns the keys.
     pub(crate) fn has_open_dialog(&self) -> bool {
         self.page.dialog != Dialog::None
+    }
+
+    pub(crate) fn is_explaining(&self) -> bool {
+        self.diagram.question.as_ref().is_some_and(|open| open.facts.is_some())
     }
 
     /// Whether a scene's setup commands are still running.

@@ -241,6 +241,7 @@ impl State {
         }
         self.sync_timeline_branches();
         self.seek_count += 1;
+        self.diagram.question = None;
         self.diagram.replays = Default::default();
         self.keyspace = Rc::new(self.keyspace.without_results());
         self.diagram.show(&self.frame);

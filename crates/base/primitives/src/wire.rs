@@ -5,7 +5,9 @@ use serde::{Serialize, de::DeserializeOwned};
 
 /// Encodes a message for a transferred buffer.
 pub fn encode<T: Serialize>(message: &T) -> Vec<u8> {
-    postcard::to_allocvec(message).expect("plain data always encodes")
+    let mut buffer = Vec::new();
+    encode_into(message, &mut buffer);
+    buffer
 }
 
 /// Maximum capacity in bytes that a buffer keeps between messages.
@@ -19,16 +21,19 @@ pub fn encode_into<T: Serialize>(message: &T, buffer: &mut Vec<u8>) {
         .expect("plain data always encodes");
 }
 
+/// Its methods are not inlined, because every field of every message would get a copy.
 struct AppendSink<'a>(&'a mut Vec<u8>);
 
 impl Flavor for AppendSink<'_> {
     type Output = ();
 
+    #[inline(never)]
     fn try_push(&mut self, data: u8) -> postcard::Result<()> {
         self.0.push(data);
         Ok(())
     }
 
+    #[inline(never)]
     fn try_extend(&mut self, data: &[u8]) -> postcard::Result<()> {
         self.0.extend_from_slice(data);
         Ok(())

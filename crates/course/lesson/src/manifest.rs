@@ -147,6 +147,7 @@ pub(crate) struct StepRow {
     pub(crate) picture: Vec<Spanned<String>>,
     pub(crate) solution: Spanned<String>,
     pub(crate) experiment: Option<Spanned<ExperimentRow>>,
+    pub(crate) why: Option<Spanned<String>>,
     #[serde(default)]
     pub(crate) right: Vec<Spanned<String>>,
     #[serde(default)]

@@ -164,7 +164,12 @@ impl TextCompiler<'_> {
             let text = format!("step {} has an experiment, but no `### predict` section", row.id);
             self.add_problem(step.line, &text);
         }
-        Guidance { answers: row.answers.clone(), conditions, experiment: row.experiment.clone() }
+        Guidance {
+            answers: row.answers.clone(),
+            conditions,
+            experiment: row.experiment.clone(),
+            question: row.question.clone(),
+        }
     }
 
     fn compile_goals(

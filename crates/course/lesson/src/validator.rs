@@ -32,6 +32,7 @@ pub(crate) struct StepData {
     pub(crate) conditions: Vec<(String, bool)>,
     pub(crate) solution: Vec<String>,
     pub(crate) experiment: Option<Experiment>,
+    pub(crate) question: Option<String>,
     pub(crate) diagram: Vec<HighlightTarget>,
     pub(crate) holds_time: bool,
 }
@@ -153,9 +154,20 @@ impl ManifestValidator<'_> {
                 .collect(),
             solution: self.validate_attempt(&row.solution),
             experiment,
+            question: row.why.as_ref().map(|words| self.validate_question(words)),
             diagram,
             holds_time: row.holds_time,
         }
+    }
+
+    /// The words after `lab why`. There are none for the last command.
+    fn validate_question(&mut self, words: &Spanned<String>) -> String {
+        let question = if words.get_ref() == "command" { "" } else { words.get_ref() };
+        if why::Question::parse(&Vec::from_iter(question.split_whitespace())).is_err() {
+            let text = "`why` is command, leader, alarm, member NAME, key KEY or entry INDEX";
+            self.add_problem(words, text);
+        }
+        question.into()
     }
 
     /// The experiment as an expression, and the line of the solution that it names.

@@ -14,6 +14,8 @@ pub struct Guidance {
     pub answers: Vec<(usize, String)>,
     pub conditions: Vec<Condition>,
     pub experiment: Option<Experiment>,
+    /// The words after `lab why`, of the question that is answered once the step is passed.
+    pub question: Option<String>,
 }
 
 /// What decides a step's prediction. Its expression is saved under [`Experiment::SAVED_NAME`].

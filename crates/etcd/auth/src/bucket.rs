@@ -96,7 +96,7 @@ fn decode_bucket<M: Message + Default>(
         let value = M::decode(&value[..]).map_err(|_| corrupt)?;
         if !name.is_empty() && is_valid(&name, &value) { Ok((name, value)) } else { Err(corrupt) }
     });
-    named.collect()
+    Ok(primitives::collect_ordered(named.collect::<Result<Vec<_>, _>>()?))
 }
 
 fn is_valid_user(name: &str, user: &User) -> bool {

@@ -113,7 +113,7 @@ struct Intervals(Vec<Interval>);
 
 impl Intervals {
     fn from_overlapping(mut intervals: Vec<Interval>) -> Self {
-        intervals.sort_by(|a, b| a.begin.cmp(&b.begin));
+        primitives::sort_by(&mut intervals, |a, b| a.begin.cmp(&b.begin));
         let mut merged: Vec<Interval> = Vec::with_capacity(intervals.len());
         for next in intervals {
             match merged.last_mut() {

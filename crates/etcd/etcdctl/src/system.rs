@@ -109,6 +109,8 @@ pub trait System {
     fn dialer(&self) -> Option<&dyn Dialer> {
         None
     }
+    /// Told why a simulated handshake rejected the server's certificate.
+    fn on_certificate_rejected(&self, _error: &str, _is_expired: bool) {}
     /// A unary call: gRPC's full path `method` at `address` (`host:port`), message in, message out.
     fn call<'a>(
         &'a self,

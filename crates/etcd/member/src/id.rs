@@ -21,7 +21,7 @@ pub fn member_id(peer_urls: &[String], token: &str, unix_s: Option<u64>) -> u64 
 /// Cluster id: the first 8 bytes of SHA-1 over the sorted member ids, 8 bytes big-endian each.
 pub fn cluster_id(member_ids: &[u64]) -> u64 {
     let mut ids = member_ids.to_vec();
-    ids.sort_unstable();
+    primitives::sort_by(&mut ids, Ord::cmp);
     let mut sha = Sha1::new();
     for id in ids {
         sha.update(id.to_be_bytes());

@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 use bytes::Bytes;
 use primitives::MessageKind;
 use proto::Status;
+use raft_rules::Decision;
 
 use crate::io::{DiskOp, Output, PeerLabel, Trace};
 use crate::log::Values;
@@ -24,6 +25,8 @@ pub(crate) struct Outbox {
     sent_ticks: BTreeMap<u64, u64>,
     /// The log events of each kind in the current second; `None` without a log.
     logged: Option<BTreeMap<LogMessage, u32>>,
+    /// The decisions of this turn; `None` unless the owner wants them.
+    pub(crate) decisions: Option<Vec<Decision>>,
 }
 
 impl Outbox {
@@ -50,6 +53,12 @@ impl Outbox {
         if *count <= limits::LOG_SAMPLE || count.is_multiple_of(limits::LOG_SAMPLE) {
             let values = values.iter().map(ToString::to_string).collect();
             self.outputs.push(Effect::Log(LogEvent { message, values }));
+        }
+    }
+
+    pub(crate) fn decide(&mut self, decision: Decision) {
+        if let Some(decisions) = &mut self.decisions {
+            decisions.push(decision);
         }
     }
 
@@ -150,6 +159,10 @@ impl ServiceOutbox<'_> {
 
     pub(crate) fn log(&mut self, message: LogMessage, values: Values<'_>) {
         self.out.log(message, values);
+    }
+
+    pub(crate) fn decide(&mut self, decision: Decision) {
+        self.out.decide(decision);
     }
 
     /// Makes the member exit at the end of this turn.

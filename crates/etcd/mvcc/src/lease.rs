@@ -175,7 +175,7 @@ impl Lessor {
     pub fn lease_ids(&self) -> Vec<i64> {
         let mut leases: Vec<(Micros, i64)> =
             self.leases.keys().map(|id| (self.expiry(*id).unwrap_or(Micros::MAX), *id)).collect();
-        leases.sort_unstable();
+        primitives::sort_by(&mut leases, Ord::cmp);
         leases.into_iter().map(|(_, id)| id).collect()
     }
 

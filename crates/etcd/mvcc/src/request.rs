@@ -272,8 +272,10 @@ fn sort(request: &RangeRequest, kvs: &mut [KeyValue]) {
             Err(_) => return,
         };
     match SortOrder::try_from(request.sort_order) {
-        Ok(SortOrder::Descend) => kvs.sort_by(|a, b| by_target(b, a)),
-        Ok(_) if request.sort_target != SortTarget::Key as i32 => kvs.sort_by(by_target),
+        Ok(SortOrder::Descend) => primitives::sort_by(kvs, |a, b| by_target(b, a)),
+        Ok(_) if request.sort_target != SortTarget::Key as i32 => {
+            primitives::sort_by(kvs, by_target)
+        }
         _ => {}
     }
 }

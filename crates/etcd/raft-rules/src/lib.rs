@@ -1,11 +1,13 @@
-//! The rules of Raft and etcd that can be switched off, and a member's interface in manual mode, as
-//! plain data. No etcd flag and no client can switch a rule off; only the member's owner can.
+//! The rules of Raft and etcd that can be switched off, a member's decisions, and its interface in
+//! manual mode, as plain data. No etcd flag and no client can switch a rule off; only the member's owner can.
 
+mod decision;
 mod rule;
 
 use primitives::Role;
 use serde::{Deserialize, Serialize};
 
+pub use decision::*;
 pub use rule::{Rule, RuleSet};
 
 /// An instruction from a member's owner.

@@ -41,13 +41,15 @@ impl Store {
         let dirs =
             namespaces.iter().map(|path| (path::split(path).1.to_owned(), Node::dir(0, None)));
         Store {
-            root: Node::dir_with_children(dirs.collect()),
+            root: Node::dir_with_children(primitives::collect_ordered(dirs)),
             current_index: 0,
             history: EventHistory::default(),
             hub: WatcherHub::default(),
             stats: Stats::default(),
             ttl_keys: BTreeSet::new(),
-            read_only: namespaces.iter().chain(&["/"]).map(|path| (*path).to_owned()).collect(),
+            read_only: primitives::collect_ordered(
+                namespaces.iter().chain(&["/"]).map(|path| (*path).to_owned()),
+            ),
         }
     }
 

@@ -13,6 +13,7 @@ use crate::activity::ActivityLog;
 use crate::complete::{State, complete};
 use crate::consoles::{self, Consoles};
 use crate::goal_checks::{self, HostFiles};
+use crate::observer::Observer;
 use crate::session::Console;
 use crate::{login, upload};
 
@@ -28,6 +29,7 @@ pub struct Host {
     machine: Machine,
     consoles: Rc<Consoles>,
     init: systemd::Init,
+    observer: Rc<Observer>,
 }
 
 impl Host {
@@ -35,6 +37,13 @@ impl Host {
         let activity = Rc::new(ActivityLog::default());
         let machine = build_machine(&options, &activity);
         tools::image::install(&machine);
+        let kernel = machine.kernel();
+        let observer = kernel.extensions().get_or_default::<Observer>();
+        kernel.extensions().get_or_default::<tools::RejectedCertificates>();
+        let hook_observer = observer.clone();
+        kernel.extensions().add(Rc::new(bash::StartHook(Box::new(move |process| {
+            hook_observer.on_start(process)
+        }))));
         let init = systemd::Init::new(&machine);
         let consoles = Rc::new(Consoles::new(machine.clone(), activity, &options));
         consoles.get_or_open_local(0, Some(&options.cwd));
@@ -53,7 +62,7 @@ impl Host {
             }
         });
         machine.kernel().extensions().add(Rc::new(downloads));
-        let mut host = Host { options, machine, consoles, init };
+        let mut host = Host { options, machine, consoles, init, observer };
         #[cfg(feature = "kubernetes")]
         if host.options.has_kubernetes {
             for (path, text) in kubelet::FILES {
@@ -168,7 +177,14 @@ impl Host {
                     self.handle_input(&console, *input);
                 }
             }
-            answer => self.machine.deliver_input(answer),
+            HostInput::Facts { call, words, facts } => {
+                let result = crate::explain::answer(&words, &facts);
+                self.machine.deliver_input(HostInput::LabReply { call, result });
+            }
+            answer => {
+                self.observer.on_input(&answer);
+                self.machine.deliver_input(answer);
+            }
         }
     }
 }
@@ -191,6 +207,7 @@ impl Actor for Host {
         }
         self.init.end_turn();
         outputs.extend(self.machine.take_outputs());
+        self.observer.prepend_to(&mut outputs, &self.machine);
         outputs
     }
 

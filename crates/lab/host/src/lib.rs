@@ -18,11 +18,13 @@ mod consoles;
 #[cfg(feature = "kubernetes")]
 mod control_plane;
 mod etcd_state;
+mod explain;
 mod goal_checks;
 mod host;
 
 mod listeners;
 mod login;
+mod observer;
 mod session;
 mod shell_snapshot;
 mod tips;

@@ -21,6 +21,7 @@ use machine::{Line, Machine, ServerCall};
 use posix::{Io, Kernel, Proc, ProcessGroup, SIGHUP, SIGINT};
 
 use crate::listeners::Listeners;
+use crate::observer::Observer;
 
 /// State shared between the session's task and the actor.
 pub(crate) struct Console {
@@ -142,6 +143,14 @@ impl Console {
         .await
     }
 
+    fn observer(&self) -> Rc<Observer> {
+        self.machine.kernel().extensions().get_or_default()
+    }
+
+    fn begin_line(&self, shell: &Shell, text: &str) {
+        self.observer().begin_line(&self.machine, shell, self.exec.get(), text);
+    }
+
     fn begin_command(&self, shell: &mut Shell, exec: u64) {
         self.busy.set(true);
         self.interrupted.set(false);
@@ -154,6 +163,7 @@ impl Console {
     /// Finishes a command that completed or was interrupted (`None`). Returns its status.
     fn finish_command(&self, shell: &mut Shell, run: Option<RunResult>) -> i32 {
         let code = shell.end_line(run.unwrap_or(Ok(INTERRUPTED_STATUS)));
+        self.observer().end_line(shell, self.exec.get());
         self.cwd.replace(shell.cwd().text().into());
         self.kernel.replace(shell.kernel().clone());
         let exported = shell.exported_vars().map(|(name, value)| (name.into(), value.into()));
@@ -170,7 +180,7 @@ pub(crate) async fn run_batch_loop(mut shell: Shell, console: Rc<Console>) {
     loop {
         let (exec, line) = console.next_line().await;
         console.begin_command(&mut shell, exec);
-        let run = console.run_interruptible(run_entry(&mut shell, &line, &io)).await;
+        let run = console.run_interruptible(run_entry(&mut shell, &console, &line, &io)).await;
         let code = console.finish_command(&mut shell, run);
         console.machine.push_output(HostOutput::Done { exec, code });
     }
@@ -222,9 +232,10 @@ pub(crate) async fn run_terminal_loop(mut shell: Shell, console: Rc<Console>) {
     }
 }
 
-async fn run_entry(shell: &mut Shell, text: &str, io: &Io) -> RunResult {
+async fn run_entry(shell: &mut Shell, console: &Console, text: &str, io: &Io) -> RunResult {
     // As on the terminal, a line may end with CRLF.
-    let run = shell.run_script(&text.replace("\r\n", "\n"), io).await;
+    let on_line = |shell: &Shell, line: &str| console.begin_line(shell, line);
+    let run = shell.run_observed_script(&text.replace("\r\n", "\n"), io, &on_line).await;
     shell.handle_exit(run, io).await
 }
 
@@ -248,6 +259,7 @@ async fn read_command(
         let wanted = match shell.parse_interactive(&text) {
             ParsedInput::Commands(list) => {
                 shell.add_history(&text);
+                console.begin_line(shell, &text);
                 return Ok(list);
             }
             ParsedInput::Invalid(error) => {

@@ -150,6 +150,7 @@ fn etcdctl_calls_the_cluster_and_a_pipe_takes_its_output() {
                 HostOutput::Print { text, .. } => shown.push_str(&String::from_utf8_lossy(&text)),
                 HostOutput::Done { code, .. } => assert_eq!(code, 0),
                 HostOutput::LineCall { exec, .. } => assert_eq!(exec, 1),
+                HostOutput::Observed(_) => {}
                 other => panic!("not expected: {other:?}"),
             }
         }

@@ -343,3 +343,20 @@ fn a_command_reports_only_its_own_calls() {
     let shown = session.0.lab().frame(&[], 0).hosts.swap_remove(0).last_call.unwrap();
     assert!(shown.sent_us < session.now() - 30_000_000, "{shown:?} is not kubectl's call");
 }
+
+#[test]
+fn a_failed_kubectl_is_blamed_on_the_command_that_took_etcd_away() {
+    let mut session = Session::new();
+    session.run("kubectl get nodez");
+    session.assert_prints("lab why", "etcd was not");
+    session.run_ok("kubectl create configmap harmless");
+    let cause = "mv /etc/kubernetes/manifests/etcd.yaml /root";
+    session.run_ok(cause);
+    session.run_ok("sleep 30");
+    assert_ne!(session.run("kubectl get nodes").0, 0);
+    let answer: serde_json::Value =
+        serde_json::from_str(&session.run_ok("lab why --json")).expect("JSON");
+    let causes = answer["causes"].as_array().expect("a list").iter().map(|it| &it["command"]);
+    assert_eq!(Vec::from_iter(causes), [cause], "{answer}");
+    session.run_ok("mv /root/etcd.yaml /etc/kubernetes/manifests; sleep 120; kubectl get nodes");
+}

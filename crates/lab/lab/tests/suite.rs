@@ -23,6 +23,7 @@ mod services;
 mod terminal;
 mod tls;
 mod typing;
+mod why;
 
 /// As in `etcd-lab`.
 #[global_allocator]

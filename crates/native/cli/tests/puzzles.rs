@@ -1,6 +1,6 @@
 //! Manual mode, the explorer and the puzzles: at a terminal, and through the page's messages.
 
-use frame::board::{Board, Command, Event, Property, Puzzle, Refusal, Rule, Verdict};
+use frame::board::{Board, Command, Event, Property, Puzzle, Refusal, Rule, Verdict, VoteRefusal};
 use frame::session::{CheckpointReport, Seek, SessionInput, SessionLog};
 use frame::{Action, DrillQuery, FromLab, KeyQuery, LoadKind, Step, ToLab, WorkerReport};
 use lab::answers::Answers;
@@ -303,4 +303,32 @@ fn a_simulation_with_a_rule_off_fails_and_links_to_its_faults() {
     let opened = open_link(link);
     assert_eq!(opened.lab().world().board().rules_off, [Rule::CompareLogs]);
     assert!(opened.lab().record().len() > 1);
+}
+
+/// Plays moves in a puzzle, and returns the board and the verdict after them.
+fn play_moves(id: &str, moves: &str) -> (Board, Verdict) {
+    let puzzle = puzzle(id);
+    let mut page = Conductor::new(replay(&puzzle.start()));
+    for words in moves.split("; ") {
+        page.play(&format!("lab {words}")).unwrap_or_else(|error| panic!("{words}: {error}"));
+    }
+    page.board(&puzzle)
+}
+
+#[test]
+fn a_refused_vote_does_not_cite_the_rule_that_is_off() {
+    let moves = "timeout m1; timeout m3; vote m1 m2; reply m1 m2 append; vote m3 m2";
+    let (board, _) = play_moves("double-vote", moves);
+    let refusal = Event::VoteRefused { candidate: "m3".into(), reason: VoteRefusal::OlderLastTerm };
+    assert!(board.moves[4].outcomes.iter().any(|it| it.event == refusal), "{:?}", board.moves[4]);
+}
+
+#[test]
+fn the_replay_of_figure_8_gives_its_reason_in_either_order_of_the_followers() {
+    let moves = "restart m1; elect m1 m2,m3; elect m1 m2,m3; reply m1 m3 append; reply m1 m3 append; \
+                 reply m1 m2 append; restart m5; elect m5 m3,m4; elect m5 m3,m4";
+    let (_, verdict) = play_moves("figure-8", moves);
+    let Verdict::Won(Some(payoff)) = &verdict else { panic!("{verdict:?}") };
+    let intervention = payoff.boards[6].moves[5].outcomes.last().expect("an outcome");
+    assert_eq!(intervention.event, Event::EarlierTermNotCommitted { index: 7 });
 }

@@ -37,7 +37,7 @@ const PROPERTY_CASES: &str = "5000";
 type PartFn = fn(&Workspace) -> Result<()>;
 
 /// Every part's name, description and function.
-const PARTS: [(&str, &str, PartFn); 18] = [
+const PARTS: [(&str, &str, PartFn); 19] = [
     (
         "simulation",
         "fixed and fresh seeds under all checkers, also on machines and with Kubernetes",
@@ -53,6 +53,7 @@ const PARTS: [(&str, &str, PartFn); 18] = [
         "ten minutes of schedules with all rules on, and a violation of each rule",
         explore,
     ),
+    ("why", "the explanations of 2,000 random sessions, tested by experiment", test_explanations),
     ("kills", "kill -9 of real processes under load, 100 times", run_kill_tests),
     (
         "kernel",
@@ -173,6 +174,12 @@ fn run_kill_tests(workspace: &Workspace) -> Result<()> {
     command.args(["test", "--locked", "--package", "etcd-lab", "--test", "slow", "--"]);
     command.args(["--nocapture", "ports::crashes::kill_9"]).env("ETCD_LAB_KILL_ROUNDS", "100");
     run(&mut command)
+}
+
+fn test_explanations(workspace: &Workspace) -> Result<()> {
+    run(test_command(workspace, "suite")?
+        .arg("why::generated")
+        .env("ETCD_LAB_WHY_SEEDS", "1..2000"))
 }
 
 fn compare_with_kernel(workspace: &Workspace) -> Result<()> {

@@ -15,8 +15,9 @@ pub const DIR: &str = "web/words/";
 /// The functions whose literal arguments are translatable.
 const TRANSLATION_FUNCTIONS: [&str; 4] = ["say", "fill", "plural", "texts"];
 /// The directories of the Rust sources whose texts the page translates.
-pub const SOURCE_DIRS: [&str; 5] = [
+pub const SOURCE_DIRS: [&str; 6] = [
     "web/src/",
+    "crates/sim/why/src/",
     "crates/page/draw/src/",
     "crates/lab/host/src/tips/",
     "crates/sim/board/src/",

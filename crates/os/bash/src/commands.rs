@@ -17,6 +17,15 @@ use crate::{builtins, interp, sh};
 /// Called with the time, process and exit status of each tool that exits.
 pub type ExitHook = Rc<dyn Fn(Micros, &Proc, i32)>;
 
+/// An extension of the machine that is called before each tool runs.
+pub struct StartHook(pub Box<StartFn>);
+type StartFn = dyn Fn(&Process) -> Option<Box<dyn RunObserver>>;
+
+/// Observes one run of a tool. It is dropped when the tool ends, also by a signal.
+pub trait RunObserver {
+    fn on_exit(&mut self, status: i32);
+}
+
 /// The programs of a machine, as its shell finds and starts them.
 pub struct Commands {
     /// The profile of etcd and its tools.
@@ -253,10 +262,14 @@ impl Programs for Commands {
 async fn run_tool(process: Process, program: Program, ended: ExitHook) -> i32 {
     let kernel = process.kernel.clone();
     let proc = process.proc.clone();
+    let mut observer = kernel.extensions().get::<StartHook>().and_then(|hook| (hook.0)(&process));
     kernel.sleep_us(START_US).await;
     kernel.fetch_data_dirs(&process.referenced_paths()).await;
     let (Ok(status) | Err(Exit(status))) = program(process).await;
     ended(kernel.now_us(), &proc, status);
+    if let Some(observer) = &mut observer {
+        observer.on_exit(status);
+    }
     status
 }
 

@@ -196,6 +196,16 @@ impl Machine {
         Rc::new(self.clone())
     }
 
+    /// A pid above those of all processes so far.
+    pub fn next_pid(&self) -> u32 {
+        self.shared.process_table.next_pid()
+    }
+
+    /// The pid of the process that made an open call.
+    pub fn call_owner(&self, call: u64) -> Option<u32> {
+        self.shared.calls.owners.borrow().get(&call).copied()
+    }
+
     /// Advances the clock and runs the tasks that are due.
     pub fn advance(&self, now_us: Micros) {
         self.shared.clock.advance(now_us);
@@ -245,6 +255,7 @@ impl Machine {
             | HostInput::Upload { .. }
             | HostInput::Interrupt
             | HostInput::EndOfInput
+            | HostInput::Facts { .. }
             | HostInput::At { .. } => {}
         }
     }

@@ -4,7 +4,7 @@
 //! delays only the writing. A broken pipe ends the process as SIGPIPE would.
 
 use std::cell::{Cell, RefCell};
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 use std::future::Future;
 use std::pin::pin;
 use std::task::Poll;
@@ -12,6 +12,7 @@ use std::task::Poll;
 use ::etcdctl::{CallError, ChildExit, Files, LocalFuture, Signal, Stream, System};
 use bytes::Bytes;
 use executor::completion;
+use host_query::CertificateError;
 use posix::{
     CallResult, Exit, Process, ProcessEnd, Reader, SIGINT, SIGKILL, SIGPIPE, SpawnError,
     ToolResult, decode_lossless, encode_lossless,
@@ -19,6 +20,16 @@ use posix::{
 use proto::{Metadata, Profile, Release};
 
 use crate::go_files::{GoFiles, go_error};
+
+/// An extension of the machine: the last certificate that each etcdctl process has rejected.
+#[derive(Default)]
+pub struct RejectedCertificates(RefCell<BTreeMap<u32, CertificateError>>);
+
+impl RejectedCertificates {
+    pub fn take(&self, pid: u32) -> Option<CertificateError> {
+        self.0.borrow_mut().remove(&pid)
+    }
+}
 
 struct Adapter {
     process: Process,
@@ -228,6 +239,13 @@ impl System for Adapter {
 
     fn resolve(&self, name: &str) -> Option<String> {
         self.process.kernel.resolve(name)
+    }
+
+    fn on_certificate_rejected(&self, error: &str, is_expired: bool) {
+        if let Some(rejected) = self.process.kernel.extensions().get::<RejectedCertificates>() {
+            let error = CertificateError { text: error.into(), is_expired };
+            rejected.0.borrow_mut().insert(self.process.proc.pid, error);
+        }
     }
 
     fn call<'a>(

@@ -23,7 +23,8 @@ pub(super) async fn lab(process: Process) -> ToolResult {
         Ok(action) => process.kernel.run_action(action).await,
         Err(_)
             if session_input::MANUAL_VERBS.contains(&words[0].as_str())
-                || session_input::is_live_command(&words) =>
+                || session_input::is_live_command(&words)
+                || session_input::is_question(&words) =>
         {
             process.kernel.run_manual_command(words).await
         }

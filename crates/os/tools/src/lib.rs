@@ -27,6 +27,7 @@ use posix::{Options, Program};
 use proto::Profile;
 
 pub use download::Downloads;
+pub use etcdctl::RejectedCertificates;
 
 /// A tool of the machine.
 pub struct Tool {

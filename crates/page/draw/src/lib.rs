@@ -14,6 +14,7 @@ pub mod byte_text;
 mod client;
 mod cluster;
 mod details;
+pub mod explanation;
 pub mod external_clients;
 mod flight;
 mod geometry;

@@ -13,7 +13,6 @@
 //! themselves if the requests then spread over more windows.
 
 use std::cell::Cell;
-use std::cmp::Reverse;
 use std::rc::Rc;
 
 use bytes::Bytes;
@@ -339,9 +338,8 @@ impl Conductor {
         let mut batches: Vec<(u16, Vec<Turn<Input>>)> =
             members.into_iter().map(|batch| (batch.actor, batch.turns)).collect();
         // Send the largest batch first, so that it runs while the others are being encoded.
-        batches.sort_by_key(|(_, turns)| {
-            Reverse(turns.iter().map(|turn| turn.items.len()).sum::<usize>())
-        });
+        let size = |turns: &[Turn<Input>]| turns.iter().map(|turn| turn.items.len()).sum::<usize>();
+        frame::sort_by(&mut batches, |one, other| size(&other.1).cmp(&size(&one.1)));
         let actors: Vec<u16> = batches.iter().map(|(actor, _)| *actor).collect();
         self.phase = Phase::Window { window, hosts: Vec::new(), answers: Vec::new(), batches };
         for actor in actors {

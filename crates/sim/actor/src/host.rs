@@ -261,6 +261,8 @@ pub enum HostInput {
     /// A file from the user's computer, for the console's working directory. It is reported like a
     /// command line with the number `exec`.
     Upload { exec: u64, name: String, content: Option<Bytes> },
+    /// Answer to a [`HostOutput::Manual`] with these words, which ask for an explanation.
+    Facts { call: u64, words: Vec<String>, facts: Bytes },
 }
 
 /// An output of a host.
@@ -340,4 +342,6 @@ pub enum HostOutput {
     LineReport { exec: u64, report: host_query::LineReport },
     /// A command of a pasted block has ended, and more lines follow. It is only an observation.
     PartDone { exec: u64, code: i32, lines_left: u32 },
+    /// Precedes the outputs that it is about. It is only an observation.
+    Observed(Box<host_query::Observation>),
 }

@@ -4,6 +4,7 @@
 use member::{Input, MemberConfig, TICK_US, Trace};
 use proto::Profile;
 use session_input::{Action, ProcessAction};
+use timeline::sequence::ProcessState;
 
 use crate::LabErrorKind::{
     InvalidPartition, NoLeader, StartFailed, UnknownMember, UnknownRelease, UnsupportedAction,
@@ -30,7 +31,7 @@ impl World {
     }
 
     /// Runs an action that is due at `time`. No later event has been processed yet.
-    pub(crate) fn apply_action_at(
+    pub(crate) fn perform_action(
         &mut self,
         time: Micros,
         action: &Action,
@@ -277,6 +278,7 @@ impl World {
         slot.facts = Default::default();
         slot.mismatched_peers.clear();
         slot.is_ready = false;
+        slot.is_serving = false;
         let incarnation = slot.incarnation;
         let seed = self.new_seed.unwrap_or(slot.config.seed);
         let config = Box::new(MemberConfig { seed, ..slot.config.clone() });
@@ -291,14 +293,19 @@ impl World {
         let first_tick = (at / TICK_US + 1) * TICK_US;
         self.queue.push(first_tick, target, Event::Tick { incarnation });
         self.log.record_action(time, &name, "started");
+        self.record_start(time, actor);
         if self.has_firewall() {
             self.filter_peer_links(Some(actor));
+            self.record_firewalls(time, self.members[usize::from(actor)].machine);
             self.record_partition(time);
         }
         self.push_notice(WorldEvent::Started { actor });
     }
 
     pub(crate) fn signal_process(&mut self, time: Micros, actor: u16, input: Input, text: &str) {
+        if matches!(input, Input::Stop | Input::Trap) {
+            self.note_signal(actor);
+        }
         let slot = &self.members[usize::from(actor)];
         let event = Event::Member { incarnation: slot.incarnation, from: None, input };
         let name = slot.name.clone();
@@ -353,16 +360,34 @@ impl World {
     /// Ends a process and breaks its connections. Unless it stopped cleanly, unsynced writes may be
     /// lost.
     pub(crate) fn end_process(&mut self, time: Micros, actor: u16, end: MemberEnd) {
+        let state = match end {
+            MemberEnd::Failed { .. } => ProcessState::Crashed,
+            MemberEnd::Killed => ProcessState::Killed,
+            _ => ProcessState::Stopped,
+        };
+        self.end_process_as(time, actor, end, state);
+    }
+
+    pub(crate) fn end_process_as(
+        &mut self,
+        time: Micros,
+        actor: u16,
+        end: MemberEnd,
+        state: ProcessState,
+    ) {
         let slot = &mut self.members[usize::from(actor)];
         if !slot.process.is_alive() {
             return;
         }
+        slot.end_state = state;
         let failed = matches!(end, MemberEnd::Failed { .. });
         slot.process = if failed { Process::Crashed } else { Process::Stopped };
         slot.incarnation += 1;
         slot.exit_reason = end.reason().to_string();
         slot.backlog.clear();
         slot.crashes += 1;
+        self.record_exit(time, actor, &end);
+        let slot = &mut self.members[usize::from(actor)];
         if matches!(end, MemberEnd::Stopped { .. }) {
             slot.disk.complete_all();
         } else {
@@ -452,6 +477,7 @@ impl World {
                 self.cut_links(other, side);
             }
         }
+        self.record_cut(time, &sides, false);
         let text: Vec<String> = groups.iter().map(|group| group.join(",")).collect();
         self.log.record_action(time, "lab", &format!("cut {}", text.join(" | ")));
         Ok(())
@@ -469,6 +495,7 @@ impl World {
             return Err(InvalidPartition.error("a member is on both sides of the partition"));
         }
         self.cut_links(&sources, &targets);
+        self.record_cut(time, &[sources, targets], true);
         self.log.record_action(time, "lab", &format!("cut {} > {}", from.join(","), to.join(",")));
         Ok(())
     }

@@ -62,6 +62,7 @@ where
             matches!(
                 output,
                 HostOutput::LineCall { .. }
+                    | HostOutput::Observed(_)
                     | HostOutput::LineReport { .. }
                     | HostOutput::PartDone { .. }
             )

@@ -14,6 +14,7 @@ mod disk_faults;
 mod error;
 mod events;
 mod external_clients;
+mod facts;
 mod firewall;
 mod flights;
 mod in_process;

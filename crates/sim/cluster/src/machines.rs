@@ -64,6 +64,7 @@ impl World {
             self.end_process(time, at, MemberEnd::Killed);
             let slot = &mut self.members[usize::from(at)];
             slot.exit_reason = world_view::MACHINE_LOST_REASON.into();
+            slot.end_state = timeline::sequence::ProcessState::Killed;
             if !slot.data_dir.is_empty() {
                 slot.disk.wipe();
                 slot.open_files = Default::default();

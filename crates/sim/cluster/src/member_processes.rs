@@ -39,7 +39,11 @@ impl World {
         process: u64,
         start: MemberStart,
     ) {
+        let dir = (self.hosts[usize::from(host)].machine, start.data_dir.clone());
         if let Err(end) = self.try_start_member(time, host, process, start) {
+            if let Some(actor) = self.members.iter().position(|slot| slot.uses_data_dir(&dir)) {
+                self.record_failed_start(actor as u16, end.reason());
+            }
             self.send_exit_notice(time, host, process, end);
         }
     }
@@ -192,6 +196,7 @@ impl World {
         let Some(slot) = self.members.iter().find(|slot| slot.owner == owner) else { return };
         let kind = if is_paused { ProcessAction::Pause } else { ProcessAction::Resume };
         let action = Action::Member { kind, member: slot.name.clone() };
+        self.note_requested_action(time, host, &action);
         let at = time + self.options.network.latency_us;
         self.queue.push(at, None, Event::Act { action, origin: None });
     }

@@ -461,7 +461,12 @@ impl World {
     /// The listener at a socket on a machine: a member (running or not) or a program of the host. A
     /// member's metrics listeners, and since 3.6 its peer listeners, take only HTTP, its handshakes
     /// and bare connections.
-    fn listener_at(&self, machine: u16, socket: Socket, is_http: bool) -> Option<ActorId> {
+    pub(crate) fn listener_at(
+        &self,
+        machine: u16,
+        socket: Socket,
+        is_http: bool,
+    ) -> Option<ActorId> {
         // Another member may have taken over a stopped member's port.
         let serves = |slot: &MemberSlot| {
             let accepts = |own: &Socket| own.hears(socket);

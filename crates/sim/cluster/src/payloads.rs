@@ -92,7 +92,11 @@ mod tests {
             Output::Disk { op: 5, ops },
         ];
         let last = vec![Output::Message { call: 3, message: "events".into() }];
-        let done = [TurnResult { outputs, digest: 9 }, TurnResult { outputs: last, digest: 8 }];
+        let done = [(outputs, 9), (last, 8)].map(|(outputs, digest)| TurnResult {
+            outputs,
+            digest,
+            decisions: Vec::new(),
+        });
         let mut bare = done.clone();
         let parts = take_payloads(&mut bare);
         assert_eq!(parts, ["append", "header", "entry", "", "pages", "events"]);

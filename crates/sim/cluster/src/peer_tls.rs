@@ -79,6 +79,9 @@ impl World {
         link.incarnations = incarnations;
         link.is_up = faults.iter().any(|(.., fault)| fault.is_none());
         link.retry_us = time + RETRY_US;
+        let is_down = !link.is_up && [from, to].iter().all(|at| self.process(*at).is_alive());
+        let error = faults[0].2.as_ref().filter(|_| is_down).map(|fault| fault.dialer.as_str());
+        self.record_peer_tls(time, (low, high), error);
         for (dialer, listener, fault) in faults {
             let Some(fault) = fault else { continue };
             let error_key = format!("{dialer} {}", fault.dialer);

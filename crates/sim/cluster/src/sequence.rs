@@ -7,10 +7,10 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use primitives::MessageKind;
-use timeline::sequence::{Lane, Message, Partition, ProcessState, Query, Sequence, StateChange};
+use timeline::sequence::{Lane, Message, Partition, Query, Sequence, StateChange};
 
 use crate::flights::FlightRecord;
-use crate::{ActorId, MemberEnd, Micros, World};
+use crate::{ActorId, Micros, World};
 
 const RECORDS_MAX: usize = 2048;
 const PARTITIONS_MAX: usize = 64;
@@ -187,7 +187,7 @@ impl Recorder {
         let rings = &rings[..if elections_only { 1 } else { 2 }];
         let mut records: Vec<&MessageRecord> =
             rings.iter().flat_map(|ring| ring.records_until(end_us)).collect();
-        records.sort_by_key(|record| record.sent_us);
+        primitives::sort_by(&mut records, |a, b| a.sent_us.cmp(&b.sent_us));
         let excess = records.len().saturating_sub(ANSWER_MESSAGES_MAX);
         let is_full = self.partitions.len() == PARTITIONS_MAX;
         let start_us = (rings.iter().map(|ring| ring.complete_us))
@@ -206,7 +206,7 @@ impl Recorder {
         let earlier = self.changes.iter().take_while(|change| change.time_us < start_us);
         before.extend(earlier.map(|change| (change.lane, *change)));
         let mut changes: Vec<StateChange> = before.into_values().collect();
-        changes.sort_by_key(|change| change.time_us);
+        primitives::sort_by(&mut changes, |a, b| a.time_us.cmp(&b.time_us));
         changes.extend(self.changes.iter().filter(|it| (start_us..=end_us).contains(&it.time_us)));
         changes
     }
@@ -241,17 +241,7 @@ impl World {
     /// Records a member's state if it has changed.
     pub(crate) fn record_state(&mut self, time_us: Micros, actor: u16) {
         let slot = &self.members[usize::from(actor)];
-        let process = match slot.process {
-            crate::Process::Running => ProcessState::Running,
-            crate::Process::Paused => ProcessState::Paused,
-            crate::Process::Crashed => ProcessState::Crashed,
-            crate::Process::Stopped => match slot.exit_reason.as_str() {
-                reason if reason == MemberEnd::Killed.reason() => ProcessState::Killed,
-                world_view::MACHINE_LOST_REASON => ProcessState::Killed,
-                reason if reason.starts_with("removed") => ProcessState::Removed,
-                _ => ProcessState::Stopped,
-            },
-        };
+        let process = slot.process_state();
         let role = slot.facts.role;
         let term = slot.facts.term;
         self.sequence.add_change(StateChange { time_us, lane: actor, process, role, term });

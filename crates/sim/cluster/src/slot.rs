@@ -3,6 +3,7 @@
 use member::{CallId, ClusterVersion, Input, MemberConfig, MemberInfo};
 use primitives::Role;
 use proto::{Listener, Metadata};
+use timeline::sequence::ProcessState;
 
 use core::net::Ipv4Addr;
 use std::collections::{BTreeMap, BTreeSet};
@@ -98,6 +99,7 @@ pub(crate) struct MemberSlot {
     pub(crate) incarnation: u32,
     /// Why it ended.
     pub(crate) exit_reason: String,
+    pub(crate) end_state: ProcessState,
     pub(crate) disk: Disk,
     /// Overrides the disk latency. At least the lookahead.
     pub(crate) disk_latency_us: Option<Micros>,
@@ -140,6 +142,9 @@ pub(crate) struct MemberSlot {
     /// The owner has been notified that it serves clients.
     pub(crate) is_ready: bool,
     pub(crate) history: crate::data_dir_report::DataHistory,
+    /// This process has known a leader.
+    pub(crate) is_serving: bool,
+    pub(crate) notes: crate::facts::MemberNotes,
 }
 
 impl MemberSlot {
@@ -153,6 +158,19 @@ impl MemberSlot {
         self.machine == machine
             && self.process.is_alive()
             && self.sockets.all().any(|own| own.collides(socket))
+    }
+
+    /// The duration of one tick of its Raft.
+    pub(crate) fn tick_us(&self) -> Micros {
+        Micros::from(self.config.heartbeat_interval_ms) * 1000
+    }
+
+    pub(crate) fn process_state(&self) -> ProcessState {
+        match self.process {
+            Process::Running => ProcessState::Running,
+            Process::Paused => ProcessState::Paused,
+            Process::Stopped | Process::Crashed => self.end_state,
+        }
     }
 
     /// The port that the lab calls it on, or 0 if it has no client listener.
@@ -179,6 +197,7 @@ impl MemberSlot {
             process: Process::Stopped,
             incarnation: 0,
             exit_reason: String::new(),
+            end_state: ProcessState::Stopped,
             disk: Disk::default(),
             disk_latency_us: None,
             disk_ops: 0,
@@ -203,6 +222,8 @@ impl MemberSlot {
             owner: None,
             is_ready: false,
             history: Default::default(),
+            is_serving: false,
+            notes: Default::default(),
         }
     }
 }

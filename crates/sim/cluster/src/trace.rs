@@ -40,6 +40,7 @@ pub struct TurnResult {
     pub outputs: Vec<Output>,
     /// Its part of the trace hash ([`TurnTrace`]).
     pub digest: u64,
+    pub decisions: Vec<raft_rules::Decision>,
 }
 
 impl TurnResult {
@@ -47,12 +48,12 @@ impl TurnResult {
     pub fn of(member: &mut Member, time: Micros, inputs: Vec<Input>) -> Self {
         let trace = TurnTrace::begin(time, &inputs);
         let is_sampled = crate::metrics::is_scrape_due(time, &inputs);
-        let mut outputs = member.turn(time, inputs);
+        let (mut outputs, decisions) = member.observed_turn(time, inputs);
         let digest = trace.end(&outputs);
         if is_sampled {
             outputs.extend(crate::metrics::sample_output(member));
         }
-        TurnResult { outputs, digest }
+        TurnResult { outputs, digest, decisions }
     }
 }
 

@@ -154,6 +154,7 @@ pub struct World {
     pub(crate) held: Vec<HeldData>,
     pub(crate) flights: Flights,
     pub(crate) sequence: crate::sequence::Recorder,
+    pub(crate) recorder: crate::facts::Recorder,
     /// The seed of the last `lab reseed`, for members that start later.
     pub(crate) new_seed: Option<u64>,
     pub(crate) log: EventLog,
@@ -203,6 +204,7 @@ impl World {
             held: Vec::new(),
             flights: Flights::default(),
             sequence: Default::default(),
+            recorder: Default::default(),
             new_seed: None,
             log: EventLog::default(),
             overview: Default::default(),

@@ -6,9 +6,11 @@
 mod completion;
 mod drill;
 mod line;
+mod observation;
 mod step;
 
 pub use completion::*;
 pub use drill::*;
 pub use line::*;
+pub use observation::*;
 pub use step::*;

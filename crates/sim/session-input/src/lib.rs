@@ -16,4 +16,4 @@ pub use log::{LineResult, Moment, RecordedInput, SessionInput, SessionLog};
 pub use options::{
     MEMBERS_MAX, MachineOptions, PROFILES, PROFILES_COMPARED, RECOMMENDED_PROFILE, SessionOptions,
 };
-pub use parse::{MANUAL_VERBS, USAGE as LAB_USAGE, is_live_command, parse_lab_words};
+pub use parse::{MANUAL_VERBS, USAGE as LAB_USAGE, is_live_command, is_question, parse_lab_words};

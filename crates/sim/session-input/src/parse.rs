@@ -21,6 +21,8 @@ usage: lab kill|stop|start|pause|resume|wipe|trap MEMBER
        lab wait MEMBER|URL    wait until it is healthy
        lab settle             wait until all running members are healthy
        lab status             show members, partitions and the time
+       lab why [--json]       explain the last etcdctl or kubectl command
+       lab why leader|alarm|member NAME|key KEY|entry INDEX
        lab profile [3.7]      show the etcd release, or switch to another
        lab speed 0.05|1|max|auto
        lab hold | lab play | lab run 2500ms | lab step event|message|commit|role
@@ -66,6 +68,11 @@ pub fn is_live_command(words: &[String]) -> bool {
         "settle" | "status" | "wait" => words.iter().any(|word| word.starts_with("--")),
         _ => false,
     }
+}
+
+/// Whether the words after `lab` ask for an explanation. Crate `why` parses them.
+pub fn is_question(words: &[String]) -> bool {
+    words.first().is_some_and(|verb| verb == "why")
 }
 
 /// Parses the words after `lab`. The error is one line without `lab: ` before it.

@@ -4,6 +4,8 @@
 //! Queries and answers cross `frame` as bytes, so that a change here does not rebuild the simulated
 //! machines.
 
+pub mod facts;
+
 pub mod metrics;
 
 pub mod overview;
@@ -24,4 +26,6 @@ pub enum Query {
     Metrics(metrics::TimeRange),
     /// Answered by `etcd-lab up`.
     Requests(requests::Query),
+    /// Answered with [`facts::Facts`].
+    Facts,
 }

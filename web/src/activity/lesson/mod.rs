@@ -310,6 +310,12 @@ impl LearningState {
             .get(run.step_index)
     }
 
+    /// The question that is answered after a step.
+    pub(crate) fn question(&self, run: &Run) -> Option<why::Question> {
+        let words = self.guidance(run)?.question.as_ref()?;
+        why::Question::parse(&Vec::from_iter(words.split_whitespace())).ok()
+    }
+
     /// The state hints or the dead end that the learner should see now.
     pub(crate) fn visible_conditions(&self, run: &Run) -> Vec<&Condition> {
         let is_open = run.phase == Phase::Open && !run.is_playing() && !run.goals.is_empty();
@@ -406,6 +412,11 @@ impl LearningState {
         let step_index = if is_recorded { target } else { 0 };
         self.run = Run { step_index, is_recorded, ..Run::new(session, target, false) };
         (self.demo_run, self.return_target, self.spare_branch, self.reading) = Default::default();
+        if self.lesson.as_ref().is_some_and(|lesson| target == lesson.steps.len()) {
+            let key = self.attempt_key();
+            self.answers =
+                (0..self.answers.len()).map(|at| self.progress.answer(&key, at)).collect();
+        }
     }
 
     pub(crate) fn leave(&mut self) {

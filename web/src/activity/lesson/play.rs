@@ -11,7 +11,7 @@ use super::progress::Attempt;
 use super::rewind::{
     END_STEP_ID, restart_at, restart_step, step_index, sync_after_seek, sync_step_with_log,
 };
-use super::update::{LessonEvent, record_outcome, save_attempt, save_progress};
+use super::update::{LessonEvent, record_outcome, save_answers, save_attempt, save_progress};
 use super::{ConsoleStatus, Phase, Player, missing_step_notice};
 use crate::activity::event::{EVALUATION_INTERVAL_US, SessionEvent};
 use crate::activity::update::{Effect, Update};
@@ -35,6 +35,8 @@ const FAST_FORWARD_PPM: u64 = 20_000_000;
 const LINE_DELAY_MS: u32 = 900;
 /// A solution that has not passed this long after its last line is rerun in a fresh session.
 const SETTLE_US: u64 = 40_000_000;
+/// After this much of that wait, the rest runs fast.
+const PATIENCE_US: u64 = 3_000_000;
 /// How often a passed step checks whether its replay has ended.
 const REPLAY_POLL_MS: u32 = 100;
 /// Lets the cluster settle after the first election, before any lines are played.
@@ -87,6 +89,8 @@ pub(crate) fn on_session_event(update: &mut Update<'_>, event: &SessionEvent) {
             let is_waiting = run.phase == Phase::Open && run.is_skipped && run.played_us > 0;
             if is_waiting && *now_us > run.played_us + SETTLE_US {
                 restart_at(update, run.step_index + 1);
+            } else if is_waiting && *now_us > run.played_us + PATIENCE_US && !run.is_fast {
+                speed_up(update);
             }
         }
         SessionEvent::Evaluation(call, evaluation) if *call == run.evaluation_call => {
@@ -235,6 +239,9 @@ pub(super) fn show_step(update: &mut Update<'_>, at: usize, id: Option<String>) 
             if update.run().target < at && !update.state.page.library.open {
                 update.state.reduce(Event::Show(Pane::Lesson));
             }
+            if update.run().target < at {
+                save_answers(update);
+            }
         }
     }
     save_progress(update, |_| {});
@@ -317,6 +324,10 @@ fn on_step_ready(update: &mut Update<'_>) {
         restore_speed(update);
         update.push(Effect::RestoreFocus("[data-testid=lesson-title]".into()));
         update.push(Effect::Highlight(step.highlights.clone()));
+        // A small screen shows only one pane, and the solution runs in the terminal.
+        if shows_solution && !update.state.page.library.open {
+            update.state.reduce(Event::Show(Pane::Console));
+        }
         if step.holds_time && !shows_solution && !update.env.has_queued_input {
             hold::set(update, true);
         }
@@ -336,6 +347,13 @@ fn on_step_passed(update: &mut Update<'_>) {
     // The first check is delayed too, because a replay only starts with the frame after its command.
     let check = LessonEvent::CheckReplay(run.session, run.step_index);
     update.push(Effect::After(REPLAY_POLL_MS, check));
+    // A class first bets, and an open prediction must not be given away.
+    let learning = update.learning();
+    let is_due = !run.is_skipped && !update.state.page.is_presenting;
+    let question = learning.question(&run).filter(|_| learning.pending_experiment(&run).is_none());
+    if let Some(question) = question.filter(|_| is_due) {
+        crate::explanation::open(update, question);
+    }
     if update.learning().demo_run.is_some() {
         return;
     }

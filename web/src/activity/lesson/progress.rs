@@ -86,6 +86,17 @@ impl Progress {
         change(self.attempts.entry((key.into(), step.into())).or_default());
     }
 
+    /// The chosen option of a quiz question. It is stored like a bet.
+    pub(super) fn answer(&self, key: &str, question: usize) -> Option<u8> {
+        self.attempt(key, &format!("quiz:{question}")).bet
+    }
+
+    pub(super) fn set_answers(&mut self, key: &str, answers: &[Option<u8>]) {
+        for (question, answer) in answers.iter().enumerate() {
+            self.change_attempt(key, &format!("quiz:{question}"), |it| it.bet = *answer);
+        }
+    }
+
     pub(super) fn forget_bets(&mut self, key: &str) {
         for (_, attempt) in self.attempts.iter_mut().filter(|((of, _), _)| of == key) {
             (attempt.bet, attempt.is_marked) = (None, false);

@@ -9,7 +9,7 @@ use crate::activity::update::{Effect, Update};
 use crate::classroom::update::{record_assigned_answers, record_assigned_step, request_help};
 use crate::page::language::fill;
 use crate::terminal::TerminalEvent;
-use frame::Action;
+use frame::{Action, Speed};
 
 #[derive(Clone, Debug)]
 pub(crate) enum LessonEvent {
@@ -167,6 +167,10 @@ fn go_to_next_step(update: &mut Update<'_>) {
     {
         let next = run.step_index + 1;
         update.push(Effect::PushHistory);
+        // At full speed, the next step's leases would expire before the learner has read it.
+        if update.state.frame.speed == Speed::Max {
+            update.act(Action::Speed { value: Speed::default() });
+        }
         begin_step(update, next);
         update.push(Effect::FocusTitle);
     }
@@ -182,6 +186,9 @@ fn read(update: &mut Update<'_>, step: usize) {
 }
 
 fn record_attempt(update: &mut Update<'_>, command: String) {
+    if crate::explanation::asks_why(&command) {
+        crate::explanation::count_as_help(update);
+    }
     if update.run().session == update.env.session && update.run().phase == Phase::Open {
         let run = update.run_mut();
         std::rc::Rc::make_mut(&mut run.attempts).push(command);
@@ -198,6 +205,7 @@ fn answer_quiz(update: &mut Update<'_>, question: usize, option: u8) {
     if let Some(answer) = update.learning_mut().answers.get_mut(question) {
         answer.get_or_insert(option);
     }
+    save_answers(update);
     record_assigned_answers(update);
     let learning = update.learning();
     let Some(lesson) = learning.lesson.clone().filter(|_| learning.is_quiz_answered()) else {
@@ -208,6 +216,13 @@ fn answer_quiz(update: &mut Update<'_>, question: usize, option: u8) {
     save_progress(update, |it| it.record_quiz(&lesson.id, right, lesson.quiz.len() as u8));
     // Focusing the last reason would scroll the finish card out of view.
     update.push(Effect::RestoreFocus("[data-testid=lesson-finish]".into()));
+}
+
+/// Stores the answers to the quiz, in place of those of an earlier pass.
+pub(super) fn save_answers(update: &mut Update<'_>) {
+    let key = update.learning().attempt_key();
+    let answers = update.learning().answers.clone();
+    save_progress(update, |progress| progress.set_answers(&key, &answers));
 }
 
 fn import_progress(update: &mut Update<'_>, text: &str) {

@@ -4,6 +4,10 @@ use super::page::Page;
 use crate::activity::lesson::update::LessonEvent::*;
 use crate::activity::lesson::{Phase, Progress, StepOutcome};
 use crate::browser::storage::{MemoryStorage, Storage};
+use crate::explanation::{Question, asks_why};
+use crate::page::layout::Pane;
+use crate::state::Event;
+use frame::FromLab;
 use std::rc::Rc;
 
 fn at_step(step: usize) -> Page {
@@ -116,6 +120,7 @@ fn show_me_runs_on_a_copy_and_counts_as_help() {
     page.send(ShowSolution);
     page.wait();
     assert_eq!(page.terminal(), ["put b", "get b"]);
+    assert_eq!(page.state.page.pane, Pane::Console);
     assert_eq!((page.run().predicted, page.evidence()), (Some(0), Some("$ get b".into())));
     assert_eq!(outcome(&page, "b"), None);
     page.send(EndSolution);
@@ -161,6 +166,19 @@ fn only_the_first_answer_to_a_quiz_question_counts() {
 }
 
 #[test]
+fn quiz_answers_survive_a_reload_but_not_a_second_pass() {
+    let mut page = at_step(3);
+    page.send(Answer(1, 0));
+    page.reload();
+    assert_eq!(page.learning().answers, [None, Some(0)]);
+    page.open_lesson(2);
+    solve(&mut page, "c");
+    page.send(Continue);
+    page.reload();
+    assert_eq!((page.run().step_index, &page.learning().answers[..]), (3, &[None, None][..]));
+}
+
+#[test]
 fn a_progress_file_is_merged_and_another_file_is_refused() {
     let mut page = at_step(0);
     solve(&mut page, "a");
@@ -186,4 +204,35 @@ fn full_storage_is_reported_once_and_loses_nothing() {
     assert_eq!((page.state.page.notices.len(), shared.read("etcd-lab.lessons")), (1, saved));
     page.reload();
     assert_eq!(["a", "b"].map(|id| outcome(&page, id)), [Some(StepOutcome::Unaided); 2]);
+}
+
+#[test]
+fn an_explanation_waits_for_its_own_facts_and_ends_with_the_step() {
+    let mut page = at_step(0);
+    page.send(Question::Leader);
+    let call = page.state.diagram.question.as_ref().expect("it was asked").call;
+    let answer = |call| Event::FromLab(FromLab::Timeline { call, answer: Vec::new() });
+    page.state.reduce(answer(call + 1));
+    assert!(!page.state.is_explaining());
+    page.state.reduce(answer(call));
+    assert!(page.state.is_explaining());
+    solve(&mut page, "a");
+    page.send(NextStep);
+    assert!(!page.state.is_explaining());
+}
+
+#[test]
+fn an_exam_is_never_explained_and_an_incident_only_once_it_is_resolved() {
+    for (id, offers) in
+        [("v1", [true; 2]), ("incident.quota.1", [false, true]), ("exam.cka.1", [false; 2])]
+    {
+        let mut page = at_step(0);
+        let learning = Rc::make_mut(&mut page.state.activities.learning);
+        Rc::make_mut(learning.lesson.as_mut().expect("a lesson")).id = id.into();
+        page.send(Question::Leader);
+        let is_open = page.state.diagram.question.is_some();
+        solve(&mut page, "a");
+        assert_eq!([is_open, page.state.offers_explanations()], offers, "{id}");
+    }
+    assert_eq!(["sleep 1;lab  why leader", "echo why lab"].map(asks_why), [true, false]);
 }

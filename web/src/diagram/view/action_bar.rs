@@ -1,6 +1,8 @@
 //! Action buttons for the selected member or, without a selection, for the whole cluster.
 
 use crate::diagram::replay::repeat_replay;
+use crate::explanation::Question;
+use crate::explanation::view::render_why_button;
 use crate::page::language::{fill, say};
 use crate::page::layout::Tab;
 use crate::page::lazy::with_second_module;
@@ -157,6 +159,7 @@ fn render_member_actions(member: &MemberView, props: &Props) -> Html {
                     { fill("Isolate {0}", &[&member.name]) }
                 </button>
             }) }
+            <span key="why" class="why-slot">{ render_why_button(&props.controller, Question::Member(member.name.clone()), "why-member", true) }</span>
             <button
                 key="all"
                 class="quiet"

@@ -2,6 +2,8 @@
 //! Also the caption bar of a replay.
 
 use crate::diagram::replay::{Caption, ReplayEvent};
+use crate::explanation::Question;
+use crate::explanation::view::render_why_button;
 use crate::page::language::{current_language, fill, say};
 use crate::state::Event;
 use crate::widgets::ControllerHandle;
@@ -44,6 +46,7 @@ pub(crate) fn Headline(props: &Props) -> Html {
     };
     let is_ready = props.started && !props.is_setting_up;
     let quorum = is_ready.then(|| draw::gauge(&props.frame, &current_language())).flatten();
+    let question = if props.alarms.is_empty() { Question::Leader } else { Question::Alarm };
     html! {
         <div class={classes!("summary", (summary.text.len() > 28).then_some("long-text"))}>
             <div class={classes!("headline", summary.is_bad.then_some("bad"))} data-testid="headline">
@@ -54,18 +57,19 @@ pub(crate) fn Headline(props: &Props) -> Html {
             </div>
             <div class="beside-headline">
                 { render_caption_bar(&props.controller, props.caption.as_ref(), None) }
-                { for quorum.map(render_gauge) }
+                { for quorum.map(|gauge| render_gauge(gauge, render_why_button(&props.controller, question, "why-cluster", true))) }
             </div>
         </div>
     }
 }
 
-fn render_gauge(gauge: Gauge) -> Html {
+fn render_gauge(gauge: Gauge, why: Html) -> Html {
     let segment = |(index, state): (usize, &&'static str)| {
         html! { <i class={classes!(*state, (index + 1 == gauge.needed).then_some("threshold"))} /> }
     };
     html! {
         <div class={classes!("gauge", gauge.level)} title={gauge.text.clone()} data-testid="quorum">
+            { why }
             <span class="segments">{ for gauge.segments.iter().enumerate().map(segment) }</span>
             <span class={classes!("chip", "long", gauge.level)}>{ &gauge.text }</span>
             <span class={classes!("chip", "short", gauge.level)}>{ &gauge.short_text }</span>

@@ -3,6 +3,8 @@
 //! Cells have the colours of the log tails in the diagram. A tick marks applied entries, and a
 //! triangle the leader's match index for that member.
 
+use crate::explanation::Question;
+use crate::explanation::view::ask_callback;
 use crate::page::language::{fill, say};
 use crate::widgets::ControllerHandle;
 use crate::widgets::auto_scroll::{AutoScroll, GrowthDirection, follow_on_resize, scroll_handler};
@@ -14,7 +16,6 @@ use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    /// Only used to re-render when the language changes.
     pub(crate) controller: ControllerHandle,
     pub(crate) frame: Rc<Frame>,
     pub(crate) started: bool,
@@ -87,7 +88,7 @@ pub(crate) fn RaftLogTab(props: &Props) -> Html {
                     </p>
                 } else {
                     { for clusters.iter().zip(&columns).zip(&folds).map(|((cluster, at), folded)| {
-                        render_table(cluster, at, several, *folded, &unfold)
+                        render_table(&props.controller, cluster, at, several, *folded, &unfold)
                     }) }
                 }
             </div>
@@ -113,6 +114,7 @@ fn newest_indexes(cluster: &Cluster) -> Vec<u64> {
 /// The logs of one cluster; indexes of different clusters are unrelated. If there are several
 /// clusters, `several` is the column count of the widest table.
 fn render_table(
+    controller: &ControllerHandle,
     cluster: &Cluster,
     columns: &[u64],
     several: Option<usize>,
@@ -123,10 +125,15 @@ fn render_table(
     let head = |index: &u64| {
         let cells = cluster.members.iter().flat_map(|member| &member.cells);
         let is_narrow = cells.filter(|cell| cell.index == *index).all(is_publish);
-        html! { <th key={*index} scope="col" class={is_narrow.then_some("narrow")}>{ *index }</th> }
+        let onclick = ask_callback(controller, Question::Entry { index: *index, term: None });
+        html! {
+            <th key={*index} scope="col" class={is_narrow.then_some("narrow")}>
+                <button class="why-entry" title={fill("Why is entry {0} in the log?", &[index])} data-testid="why-entry" {onclick}>{ *index }</button>
+            </th>
+        }
     };
     let (early, columns) = columns.split_at(folded);
-    let row = |member: &&MemberView| render_row(member, early, columns, cluster);
+    let row = |member: &&MemberView| render_row(controller, member, early, columns, cluster);
     let title = match several {
         Some(_) => fill("Raft log of cluster {0}", &[&format!("{:x}", cluster.id)]),
         None => fill("Raft log", &[]),
@@ -184,7 +191,13 @@ fn shorten_label(label: &str) -> String {
     format!("{start}\u{2026}{end}")
 }
 
-fn render_row(member: &MemberView, early: &[u64], columns: &[u64], cluster: &Cluster) -> Html {
+fn render_row(
+    controller: &ControllerHandle,
+    member: &MemberView,
+    early: &[u64],
+    columns: &[u64],
+    cluster: &Cluster,
+) -> Html {
     let matched = cluster
         .leader()
         .and_then(|l| l.matches.iter().find(|(name, _)| *name == member.name))
@@ -192,8 +205,10 @@ fn render_row(member: &MemberView, early: &[u64], columns: &[u64], cluster: &Clu
     let is_leader = cluster.leader_with_quorum().is_some_and(|leader| leader.name == member.name);
     let cell = |index: &u64| {
         let cell = member.cells.iter().find(|c| c.index == *index);
+        let question = cell.map(|it| Question::Entry { index: it.index, term: Some(it.term) });
+        let onclick = question.map(|question| ask_callback(controller, question));
         html! {
-            <td key={*index} class={cell_classes(member, cell, cluster, matched == Some(*index))} title={cell_tooltip(member, cell)}>
+            <td key={*index} {onclick} class={cell_classes(member, cell, cluster, matched == Some(*index))} title={cell_tooltip(member, cell)}>
                 <span class="entry-term" translate="no">{ cell.map(|c| format!("t{}", c.term)).unwrap_or_default() }</span>
                 <span class="entry-label" lang="en">{ cell.map(|c| if is_publish(c) { "start".into() } else { shorten_label(&c.label) }).unwrap_or_default() }</span>
                 <span class="unseen">{ say(cell.map_or(texts("none"), |c| cell_state(member, c))) }</span>

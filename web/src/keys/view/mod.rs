@@ -4,6 +4,8 @@
 pub(crate) mod row;
 
 use super::{KeyResults, KeysEvent, Keyspace, Kind, Row, Viewport};
+use crate::explanation::Question;
+use crate::explanation::view::render_why_button;
 use crate::page::keyboard;
 use crate::page::language::{fill, say};
 use crate::state::Event;
@@ -73,6 +75,7 @@ pub(crate) fn KeyPanel(props: &Props) -> Html {
                 <div class="keys-tools" hidden={is_open}>{ render_toolbar(controller, keys) }</div>
                 <div class="keys-tools" hidden={!is_open}>
                     { render_button(controller, BACK, "key-back", None, KeysEvent::Detail(None)) }
+                    <span key="why" class="why-slot">{ for keys.detail.iter().map(|key| render_why_button(controller, Question::Key(key.to_vec()), "why-key", true)) }</span>
                 </div>
                 <p class="hint" hidden={is_open} data-testid="keys-status">{ format_status(keys) }</p>
             </div>

@@ -83,6 +83,8 @@ pub(crate) fn App(props: &AppProps) -> Html {
             data-pane={state.page.pane.as_str()}
             data-drilling={state.activities.drill.open.to_string()}
             data-comparing={state.timeline.comparison.is_some().to_string()}
+            data-explaining={state.is_explaining().to_string()}
+            data-explains={state.offers_explanations().to_string()}
             data-lanes={state.lane_count().to_string()}
             data-presenting={state.page.is_presenting.to_string()}
             data-learning={has_task.to_string()}
@@ -123,6 +125,7 @@ pub(crate) fn App(props: &AppProps) -> Html {
                 { render_lazy(controller, &state, LazyComponent::LessonPane) }
                 { render_lazy(controller, &state, LazyComponent::DrillPanel) }
                 { render_main_pane(controller, &state) }
+                { render_lazy(controller, &state, LazyComponent::Explanation) }
                 <section class="pane console" aria-label={say("Terminal")} data-testid="terminal">
                     { render_lazy(controller, &state, LazyComponent::StepBar) }
                     { render_lazy(controller, &state, LazyComponent::SetupNotice) }

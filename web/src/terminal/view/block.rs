@@ -1,5 +1,7 @@
 //! One command in the terminal: its line, its output and its exit status.
 
+use crate::explanation::Question;
+use crate::explanation::view::render_why_button;
 use crate::page::language::{current_language, fill, say};
 use crate::terminal::TerminalEvent;
 use crate::terminal::console::{Block, Kind, Piece, binary, has_failed, status_items};
@@ -200,9 +202,24 @@ fn render_status(props: &Props) -> Html {
                 { for facts.iter().map(|(class, text)| html! {
                     <span class={*class}>{ text }</span>
                 }) }
+                { for question_about(&props.block).map(|it| render_why_button(&props.controller, it, "why-command", props.is_newest)) }
             </div>
         </div>
     }
+}
+
+/// The question for a command that called etcd, or for a failed etcdctl or kubectl.
+fn question_about(block: &Block) -> Option<Question> {
+    let after = block.after.as_ref()?;
+    let names = |program| block.line.contains(program);
+    let is_kubectl = names("kubectl") || block.line.starts_with("k ");
+    let is_offered = match block.exit_code? {
+        0 => names("etcdctl") && after.last_call.is_some(),
+        _ => names("etcdctl") || is_kubectl || (after.last_call.is_some() && !names("curl")),
+    };
+    let began_us = after.time_us.saturating_sub(after.took_us);
+    let text = block.line.clone();
+    is_offered.then_some(Question::Command { text, began_us, ended_us: after.time_us })
 }
 
 fn render_copy_button(props: &Props, pre: NodeRef) -> Html {

@@ -104,9 +104,11 @@ pub(crate) fn handshake<'c>(
         let eof = || HandshakeError::Failed("EOF".to_string());
         let server = greeting.read_server_hello(&answer).ok_or_else(eof)?;
         let now_s = i64::try_from(system.wall_us() / 1_000_000).unwrap_or(i64::MAX);
-        server
-            .verify(tls, server_name(host), now_s)
-            .map_err(|error| HandshakeError::Failed(error.to_string()))?;
+        server.verify(tls, server_name(host), now_s).map_err(|error| {
+            let text = error.to_string();
+            system.on_certificate_rejected(&text, matches!(error, pki::Error::Expired(_)));
+            HandshakeError::Failed(text)
+        })?;
         let finished = server.finished_message(tls);
         system.call(address, FINISHED, plain(), finished.into()).await.map_err(handshake_error)?;
         Ok(server.session)

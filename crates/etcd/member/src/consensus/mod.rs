@@ -12,6 +12,7 @@
 //! snapshot transfer, which is a single message here.
 
 mod conf_changes;
+mod decisions;
 mod election_log;
 mod log_files;
 mod log_store;
@@ -50,7 +51,7 @@ pub(crate) use raft::eraftpb::Entry;
 pub(crate) use log_files::{Log, read_log, snapshot_write_op};
 pub(crate) use raft_view::RaftView;
 pub(crate) use recovery::{RecoveredLog, restored_log_files};
-pub(crate) use report::message_contents;
+pub(crate) use report::{change_digest, digest, message_contents, request_digest};
 pub(crate) use snapshot::ReceivedSnapshot;
 
 /// raft's node and its log, in memory and on the disk.
@@ -149,6 +150,11 @@ impl Consensus {
         {
             out.log(message, &[&text]);
         }
+    }
+
+    /// Reports raft's new decisions.
+    pub(crate) fn report_decisions(&mut self, out: &mut Outbox) {
+        self.node.decisions.drain(..).for_each(|decision| out.decide(decision));
     }
 
     /// The connection to a peer broke.

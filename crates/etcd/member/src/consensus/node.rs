@@ -31,6 +31,8 @@ pub(super) struct Node {
     final_heartbeat_targets: Vec<(u64, u64)>,
     /// `None` for a member without a log.
     pub(super) election_log: Option<ElectionLog>,
+    /// Those that the member has not taken yet.
+    pub(super) decisions: Vec<raft_rules::Decision>,
 }
 
 /// The data that raft needs written, sent and applied.
@@ -88,6 +90,7 @@ impl Node {
             pinned_timeout: (u64::MAX, StateRole::Follower, 0),
             final_heartbeat_targets: Vec::new(),
             election_log: flags.options.logs.then(ElectionLog::default),
+            decisions: Vec::new(),
         };
         node.after_raft_call();
         Ok(node)
@@ -127,7 +130,7 @@ impl Node {
 
     pub(super) fn tick(&mut self) {
         if self.can_campaign() {
-            self.raw.tick();
+            self.tick_raft();
             self.after_raft_call();
         }
     }
@@ -226,7 +229,7 @@ impl Node {
             .filter(|(_, progress)| progress.state == ProgressState::Snapshot)
             .map(|(id, _)| *id)
             .collect();
-        waiting.sort_unstable();
+        primitives::sort_by(&mut waiting, Ord::cmp);
         waiting
     }
 
@@ -238,8 +241,8 @@ impl Node {
     pub(super) fn apply_conf_change(&mut self, change: &ConfChange) -> Result<(), String> {
         let mut state: ConfState = self.raw.apply_conf_change(change).map_err(|e| e.to_string())?;
         // Hash-map order must not reach anything that is stored or compared.
-        state.mut_voters().sort_unstable();
-        state.mut_learners().sort_unstable();
+        primitives::sort_by(state.mut_voters(), Ord::cmp);
+        primitives::sort_by(state.mut_learners(), Ord::cmp);
         self.raw.mut_store().set_conf_state(state);
         // After a leader has removed itself, raft-rs 0.7 panics at the next acknowledgement because
         // it looks up its own progress. etcd's leader stays leader until the process exits; this
@@ -376,7 +379,7 @@ impl Node {
         let pick = |granted: bool| {
             let mut ids: Vec<u64> =
                 votes.iter().filter(|(_, v)| **v == granted).map(|(id, _)| *id).collect();
-            ids.sort_unstable();
+            primitives::sort_by(&mut ids, Ord::cmp);
             ids
         };
         match self.raw.raft.state {

@@ -228,7 +228,7 @@ fn force_new_cluster_entries(
             _ => {}
         }
     }
-    ids.sort_unstable();
+    primitives::sort_by(&mut ids, Ord::cmp);
     // Raft must always have a voter, so add this member first.
     let mut changes: Vec<Change> = Vec::new();
     if !ids.contains(&own) {

@@ -2,10 +2,11 @@
 
 use bytes::Bytes;
 use protobuf::Message as _;
-use raft::eraftpb::{Entry, Message, MessageType};
+use raft::eraftpb::{Entry, EntryType, Message, MessageType};
 use raft_rules::{LogEntry, MessageContents};
 
 use super::{Consensus, conf_changes, is_conf_change};
+use crate::conf_change::Change;
 use crate::io::LogDigest;
 use crate::{MemberStatus, StatusCell};
 
@@ -66,7 +67,17 @@ fn entry_label(entry: &Entry, label: impl Fn(&Bytes) -> String) -> String {
 }
 
 /// The digest by which checkers compare entries.
-pub(super) fn digest(entry: &Entry) -> LogDigest {
+pub(crate) fn digest(entry: &Entry) -> LogDigest {
     let kind = entry.get_entry_type() as u64;
     LogDigest { term: entry.term, digest: xxhash_rust::xxh3::xxh3_64_with_seed(&entry.data, kind) }
+}
+
+/// The digest of the entry that a request becomes.
+pub(crate) fn request_digest(data: &[u8]) -> u64 {
+    xxhash_rust::xxh3::xxh3_64_with_seed(data, EntryType::EntryNormal as u64)
+}
+
+pub(crate) fn change_digest(change: &Change) -> u64 {
+    let data = conf_changes::encode(change);
+    digest(&Entry { entry_type: EntryType::EntryConfChange, data, ..Entry::default() }).digest
 }

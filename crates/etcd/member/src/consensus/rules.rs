@@ -86,8 +86,7 @@ impl Node {
     /// Passes a peer's message to raft, bypassing the rules that are off.
     pub(super) fn step_with_switches(&mut self, mut message: Message) {
         if self.switches.rules_off.is_empty() && !self.switches.is_manual {
-            let _ = self.raw.step(message);
-            return;
+            return self.step_raft(message);
         }
         let mut first_vote = None;
         match message.get_msg_type() {
@@ -101,7 +100,7 @@ impl Node {
         }
         let is_append_reply = message.get_msg_type() == MessageType::MsgAppendResponse;
         let queued = self.raw.raft.msgs.len();
-        let _ = self.raw.step(message);
+        self.step_raft(message);
         let is_accepted = self.raw.raft.msgs.get(queued).map(|reply| !reply.reject);
         self.switches.notes.is_accepted = is_accepted;
         if let Some(vote) = first_vote.filter(|_| is_accepted != Some(true)) {

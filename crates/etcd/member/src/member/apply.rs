@@ -4,9 +4,10 @@
 
 use bytes::Bytes;
 use proto::Profile;
-use raft_rules::Rule;
+use raft_rules::{Decision, Rule};
 
 use super::MemberProcess;
+use super::writes::REPORTED_ENTRIES_MAX;
 use crate::conf_change::{Change, Kind};
 use crate::consensus::{self, Entry, EntryPayload, ReceivedSnapshot};
 use crate::effect::FatalKind;
@@ -74,6 +75,11 @@ impl MemberProcess {
         // Entries already in the backend were traced by an earlier process.
         let first_index = self.state.applied_index().max(self.state.backend_index()) + 1;
         let mut applied_entries = Vec::new();
+        let is_observed = self.out.decisions.is_some() && self.consensus.raft_view().is_leader();
+        let reports = is_observed && entries.len() <= REPORTED_ENTRIES_MAX;
+        if is_observed && !reports {
+            self.out.decide(Decision::SkippedWrites);
+        }
         for entry in entries {
             let raft = self.consensus.raft_view();
             if !self.services.is_primary_lessor() && raft.is_leader() && entry.term == raft.term() {
@@ -81,7 +87,7 @@ impl MemberProcess {
                 services.promote_lessor(&mut ctx);
             }
             self.state.advance_to(entry.index);
-            let applied = match self.apply_entry(now, &entry) {
+            let applied = match self.apply_entry(now, &entry, reports) {
                 Ok(applied) => applied,
                 Err(reason) => return self.out.fail(FatalKind::Apply, reason),
             };
@@ -141,7 +147,12 @@ impl MemberProcess {
     }
 
     /// Applies an entry and returns its record for the checkers, which understand only v3 requests.
-    fn apply_entry(&mut self, now: Micros, entry: &Entry) -> Result<AppliedEntry, String> {
+    fn apply_entry(
+        &mut self,
+        now: Micros,
+        entry: &Entry,
+        reports: bool,
+    ) -> Result<AppliedEntry, String> {
         let nothing = AppliedEntry { data: Bytes::new(), refused: false };
         let data = match consensus::decode_payload(entry)? {
             EntryPayload::Empty if self.manual.is_some() => return Ok(nothing),
@@ -151,7 +162,9 @@ impl MemberProcess {
                 return Ok(nothing);
             }
             EntryPayload::Change(change) => {
-                self.apply_conf_change(now, &change)?;
+                if self.apply_conf_change(now, &change)? && reports {
+                    self.report_conf_change(entry, &change);
+                }
                 return Ok(nothing);
             }
             EntryPayload::Request(data) => data,
@@ -162,6 +175,9 @@ impl MemberProcess {
         if let Some(v2) = &request.v2 {
             state::check_v2_request(&self.config, v2)?;
             let applied = self.state.apply_v2(v2, unix_ns);
+            if reports && applied.is_ok() {
+                self.report_request(entry, &request, &[]);
+            }
             if member_id_from_path(&v2.path).is_some() && v2.method == "PUT" {
                 self.trace_membership();
             }
@@ -184,6 +200,9 @@ impl MemberProcess {
         if let Ok(response) = &outcome.reply {
             self.counters.record_applied(&request, &outcome.changes);
             self.log_applied(&request, response);
+            if reports {
+                self.report_request(entry, &request, &outcome.changes);
+            }
         }
         let is_replayed = entry.index <= self.replayed_to;
         let (services, mut ctx) = self.services(now);
@@ -191,8 +210,9 @@ impl MemberProcess {
         Ok(AppliedEntry { data: data.clone(), refused })
     }
 
-    /// Applies or rejects a membership change; raft is notified in both cases.
-    fn apply_conf_change(&mut self, now: Micros, change: &Change) -> Result<(), String> {
+    /// Applies or rejects a membership change; raft is notified in both cases. Returns whether it
+    /// was valid.
+    fn apply_conf_change(&mut self, now: Micros, change: &Change) -> Result<bool, String> {
         // Bootstrap entries (id 0) are the same on every member and need no validation.
         let checked = if change.id == 0 {
             Ok(())
@@ -211,9 +231,10 @@ impl MemberProcess {
             }
             self.trace_membership();
         }
+        let is_valid = checked.is_ok();
         let (services, mut ctx) = self.services(now);
         services.on_conf_change(&mut ctx, change, checked);
-        Ok(())
+        Ok(is_valid)
     }
 }
 

@@ -13,6 +13,7 @@ mod events;
 mod history;
 pub(crate) mod manual;
 pub(crate) mod sample;
+mod writes;
 
 use std::sync::Arc;
 
@@ -20,9 +21,10 @@ use auth::TokenProvider;
 use bytes::Bytes;
 use primitives::MessageKind;
 use proto::Profile;
+use raft_rules::Decision;
 
 use crate::DiskFile;
-use crate::consensus::{Consensus, RecoveredLog};
+use crate::consensus::{self, Consensus, RecoveredLog};
 use crate::counters::Counters;
 use crate::data_dir::{DataDir, WalMetadata};
 use crate::effect::{Effect, FatalError, FatalKind};
@@ -45,6 +47,8 @@ pub struct Member {
     fatal_error: Option<FatalError>,
     token_provider: Option<Arc<dyn TokenProvider>>,
     bug: Option<EtcdBug>,
+    /// The decisions of the last turn; `None` unless the owner wants them.
+    decisions: Option<Vec<Decision>>,
 }
 
 impl Member {
@@ -72,6 +76,9 @@ impl Member {
     /// [`Output::Fatal`] it does nothing until it is started again.
     pub fn step(&mut self, now: Micros, inputs: Vec<Input>) -> Vec<Effect> {
         let mut out = Vec::new();
+        if let Some(running) = &mut self.running {
+            running.out.decisions = self.decisions.take();
+        }
         for input in inputs {
             match (input, &mut self.running) {
                 (Input::Start { config, disk }, _) => {
@@ -106,6 +113,8 @@ impl Member {
         running.counters.record_outputs(now, &out[before..], &running.peers);
         running.log_slow_calls();
         running.out.drain_into(&mut out);
+        running.consensus.report_decisions(&mut running.out);
+        self.decisions = running.out.decisions.take();
         if running.manual.is_some() {
             out.push(Effect::Report(Box::new(running.report())));
         }
@@ -117,6 +126,18 @@ impl Member {
             self.running = None;
         }
         out
+    }
+
+    /// Like [`Member::turn`], with the decisions of the turn. Not part of the stable API.
+    #[doc(hidden)]
+    pub fn observed_turn(
+        &mut self,
+        now: Micros,
+        inputs: Vec<Input>,
+    ) -> (Vec<Output>, Vec<Decision>) {
+        self.decisions = Some(Vec::new());
+        let outputs = self.turn(now, inputs);
+        (outputs, self.decisions.take().unwrap_or_default())
     }
 
     /// The cause of the latest [`Output::Fatal`], until the member starts again.
@@ -580,16 +601,27 @@ impl MemberProcess {
             return;
         }
         let unsent = proposals.take_unsent();
+        let leader = self.consensus.raft_view().leader().unwrap_or(0);
         if !unsent.is_empty()
             && !self.consensus.propose(unsent.iter().map(|(_, data)| data.clone()))
         {
             proposals.requeue(unsent);
+        } else if self.out.decisions.is_some() {
+            for (id, data) in &unsent {
+                let Some(call) = proposals.call_of(*id) else { continue };
+                let digest = consensus::request_digest(data);
+                self.out.decide(Decision::Proposed { call, leader, digest });
+            }
         }
         let mut changes = proposals.take_unsent_changes().into_iter();
         while let Some(change) = changes.next() {
             if !self.consensus.propose_change(&change) {
                 let left = std::iter::once(change).chain(changes).collect();
                 return proposals.requeue_changes(left);
+            }
+            if let Some(call) = proposals.call_of(change.id) {
+                let digest = consensus::change_digest(&change);
+                self.out.decide(Decision::Proposed { call, leader, digest });
             }
         }
     }

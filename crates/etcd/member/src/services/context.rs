@@ -89,6 +89,11 @@ impl ServiceContext<'_> {
         if self.state.alarms().is_raised(AlarmType::Nospace) {
             return Err(error::no_space());
         }
+        self.out.decide(raft_rules::Decision::QuotaExceeded {
+            call: to.and_then(Recipient::call_id),
+            size_bytes: self.state.store().size_bytes(),
+            quota_bytes: self.flags.quota_bytes().unwrap_or(0),
+        });
         let alarm = AlarmRequest {
             action: AlarmAction::Activate as i32,
             member_id: self.member_id,

@@ -173,6 +173,7 @@ pub(super) fn expire_and_checkpoint(ctx: &mut ServiceContext<'_>) {
     }
     for id in ctx.state.expired_leases(now) {
         ctx.counters.leases.expired += 1;
+        ctx.out.decide(raft_rules::Decision::LeaseExpired { lease: id });
         let request = InternalRaftRequest {
             lease_revoke: Some(LeaseRevokeRequest { id }),
             ..InternalRaftRequest::default()

@@ -123,6 +123,11 @@ impl Proposals {
         self.pending.len()
     }
 
+    /// The client's call that waits for a request.
+    pub(crate) fn call_of(&self, id: u64) -> Option<CallId> {
+        self.pending.get(&id)?.waiter.call_id()
+    }
+
     pub(crate) fn has_unsent(&self) -> bool {
         !self.unsent.is_empty() || !self.unsent_changes.is_empty()
     }

@@ -11,6 +11,7 @@ use mvcc_report::{
     KEYS_MAX, Key, LEASE_KEYS_MAX, LIST_MAX, Lease, PREVIEW_BYTES, Query, REVISIONS_MAX, Report,
     VALUE_BYTES, Version,
 };
+use primitives::collect_ordered;
 
 use super::State;
 use crate::Micros;
@@ -110,9 +111,10 @@ fn choose_keys(store: &Store, report: &mut Report) -> BTreeSet<Bytes> {
         store.keys_changed_at(rev.number).filter(|key| key.starts_with(&report.prefix)).collect()
     };
     let changed: Vec<Vec<&Bytes>> = report.revisions.iter().rev().map(changed_at).collect();
-    report.changed_count = changed.iter().flatten().collect::<BTreeSet<_>>().len() as u64;
+    report.changed_count =
+        collect_ordered::<BTreeSet<&Bytes>, _>(changed.iter().flatten().copied()).len() as u64;
     if report.key_count <= KEYS_MAX as u64 {
-        return store.key_indexes(&report.prefix).map(|(key, _)| key.clone()).collect();
+        return collect_ordered(store.key_indexes(&report.prefix).map(|(key, _)| key.clone()));
     }
     // The revisions take turns, so that one large delete does not crowd out the others.
     let turns = (0..KEYS_MAX).flat_map(|n| changed.iter().filter_map(move |keys| keys.get(n)));

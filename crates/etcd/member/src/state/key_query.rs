@@ -92,7 +92,7 @@ impl State {
     fn query_leases(&self) -> Vec<LeaseView> {
         let lessor = &self.lessor;
         let mut ids = lessor.lease_ids();
-        ids.sort_unstable();
+        primitives::sort_by(&mut ids, Ord::cmp);
         let view = |id: i64| LeaseView {
             id,
             // Only the leader knows the remaining TTL; every member knows the granted one.

@@ -44,7 +44,8 @@ pub struct Membership {
 impl Membership {
     /// A cluster of these members, with no removed ids.
     pub fn new(members: impl IntoIterator<Item = MemberInfo>) -> Self {
-        let members = members.into_iter().map(|member| (member.id, member)).collect();
+        let members =
+            primitives::collect_ordered(members.into_iter().map(|member| (member.id, member)));
         Membership { members, ..Membership::default() }
     }
 
@@ -238,8 +239,11 @@ impl Membership {
             };
             this.members.insert(id, MemberInfo { id, peer_urls, is_learner, name, client_urls });
         }
-        this.removed =
-            v2.child_names(attributes::REMOVED_MEMBERS).map(parse_id).collect::<Result<_, _>>()?;
+        this.removed = primitives::collect_ordered(
+            v2.child_names(attributes::REMOVED_MEMBERS)
+                .map(parse_id)
+                .collect::<Result<Vec<_>, _>>()?,
+        );
         this.cluster_version = v2.value(attributes::VERSION).map(str::to_owned);
         Ok(this)
     }

@@ -138,6 +138,7 @@ const LAB_COMMANDS: &[(&str, &str)] = &[
     ("wait", "wait until a member is healthy"),
     ("settle", "wait until all running members are healthy"),
     ("status", "show members, partitions and the time"),
+    ("why", "explain the last command, the leader, a member or a key"),
     ("speed", "set the speed of virtual time"),
     ("hold", "pause virtual time"),
     ("play", "resume virtual time"),
@@ -159,13 +160,15 @@ pub(super) fn complete_lab(
             LAB_COMMANDS.iter().for_each(|(verb, about)| offers.add(verb, about, Suffix::Space));
             return Some(offers);
         }
-        ["kill" | "stop" | "start" | "pause" | "resume" | "wipe" | "trap" | "disk" | "wait"] => {
+        ["kill" | "stop" | "start" | "pause" | "resume" | "wipe" | "trap" | "disk" | "wait"]
+        | ["why", "member"] => {
             let key_reply = lookup.get_or_request(KeyQuery::default)?;
             add_members(&mut offers, state, key_reply);
             return Some(offers);
         }
         ["download", ..] => return Some(complete_path(typed, state, EntryFilter::Files)),
         ["disk", _] => &["slow", "full", "rot", "heal"],
+        ["why"] => &["leader", "member", "key", "entry", "alarm"],
         ["speed"] => &["0.05", "1", "max", "auto"],
         ["step"] => &["event", "message", "commit", "role"],
         _ => return None,
@@ -276,7 +279,11 @@ mod tests {
         {
             let answer = session_input::parse_lab_words(&[verb.to_string()]);
             let unknown = answer.is_err_and(|text| text.starts_with("unknown command"));
-            assert!(!unknown || session_input::MANUAL_VERBS.contains(verb), "{verb}");
+            let is_question = session_input::is_question(&[verb.to_string()]);
+            assert!(
+                !unknown || is_question || session_input::MANUAL_VERBS.contains(verb),
+                "{verb}"
+            );
             assert!(session_input::LAB_USAGE.contains(verb), "{verb}");
         }
         for fault in [["slow", "2ms"], ["full", "1"], ["rot", "1"]] {

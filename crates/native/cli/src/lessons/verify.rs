@@ -15,6 +15,7 @@ use super::fork;
 use crate::session::{LEADER_TIMEOUT_US, PUBLISH_US, SECOND_US};
 use crate::start_script;
 
+const ANSWER_US: u64 = 1_000_000;
 /// How often the goals are checked while waiting for them.
 const CHECK_INTERVAL_US: Micros = 500_000;
 
@@ -240,6 +241,10 @@ impl Verifier<'_> {
             }));
         } else {
             problems.extend(self.check_prediction(at, &outcome).err().map(problem));
+        }
+        if let Some(words) = &self.guidance[at].question {
+            let check = |copy: &mut InProcess| check_answer(copy, words).err().map(problem);
+            problems.extend(self.check_on_copy(session, at + 1, check));
         }
         if depth == Depth::AllWays && !self.ways[at].run_blocks.is_empty() {
             problems.extend(self.check_on_copy(session, at + 1, |it| self.check_examples(it, at)));
@@ -575,4 +580,15 @@ fn format_unmet_goals(evaluation: &StepEvaluation) -> String {
 
 fn join_lines(lines: &[String]) -> String {
     lines.join(" ⏎ ")
+}
+
+/// Checks that the lab can answer a step's question, in more than one step.
+fn check_answer(session: &mut InProcess, words: &str) -> Result<(), String> {
+    let until = session.lab().now() + ANSWER_US;
+    let (_, text) = session.exec(&format!("lab why --json {words}"), until).unwrap_or_default();
+    let answer: serde_json::Value = serde_json::from_str(&text).unwrap_or_default();
+    if answer["is_known"] == true && answer["steps"].as_array().is_some_and(|it| it.len() > 1) {
+        return Ok(());
+    }
+    Err(format!("after the solution, `lab why {words}` has nothing to show: {}", answer["summary"]))
 }

@@ -11,6 +11,8 @@ use crate::lang::ast::List;
 use crate::lang::{Parser, SyntaxError};
 use crate::shell::{Flow, RunResult, Shell};
 
+type LineHook<'h> = &'h dyn Fn(&Shell, &str);
+
 /// The reserved words, as `type` reports them.
 const KEYWORDS: [&str; 22] = [
     "!", "[[", "]]", "case", "coproc", "do", "done", "elif", "else", "esac", "fi", "for",
@@ -27,15 +29,31 @@ pub(super) async fn eval(shell: &mut Shell, call: Invocation, io: &Io) -> RunRes
 impl Shell {
     /// Runs a text line by line as part of the current command. An error aborts that command too.
     pub async fn run_text(&mut self, text: &str, io: &Io) -> RunResult {
-        self.run_lines(text, io, false).await
+        self.run_lines(text, io, false, None).await
     }
 
     /// Runs a standalone script, in which an error aborts only the current line.
     pub async fn run_script(&mut self, text: &str, io: &Io) -> RunResult {
-        self.run_lines(text, io, true).await
+        self.run_lines(text, io, true, None).await
     }
 
-    async fn run_lines(&mut self, text: &str, io: &Io, is_whole: bool) -> RunResult {
+    /// Like [`Shell::run_script`], and passes the text of each command line to `on_line` first.
+    pub async fn run_observed_script(
+        &mut self,
+        text: &str,
+        io: &Io,
+        on_line: LineHook<'_>,
+    ) -> RunResult {
+        self.run_lines(text, io, true, Some(on_line)).await
+    }
+
+    async fn run_lines(
+        &mut self,
+        text: &str,
+        io: &Io,
+        is_whole: bool,
+        on_line: Option<LineHook<'_>>,
+    ) -> RunResult {
         let mut parser = Parser::for_script(text);
         let mut status = 0;
         let exec = self.exec;
@@ -51,6 +69,9 @@ impl Shell {
                 Ok(None) => return Ok(status),
                 Err(error) => return Ok(self.report_syntax_error(&error, io).await),
             };
+            if let Some(on_line) = on_line {
+                on_line(self, &parser.text_from(start));
+            }
             self.exec = exec && parser.is_at_end();
             status = match self.run_list(&list, io).await {
                 Err(Flow::Abort(status)) if is_whole => status,

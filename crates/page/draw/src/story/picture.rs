@@ -82,7 +82,7 @@ fn plan(members: usize, is_tall: bool, has_keys: bool) -> Plan {
         }
     } else {
         Plan {
-            size: (740.0, if members > 3 { 316.0 } else { 290.0 }),
+            size: if members > 3 { (752.0, 316.0) } else { (740.0, 290.0) },
             reader: if x > 100.0 {
                 Point { x: 240.0, y: 140.0 }
             } else {
@@ -138,7 +138,7 @@ pub fn draw(
     for (row, key) in keys.iter().enumerate() {
         let at =
             Point { y: plan.keys.y + row as f64 * if is_tall { 27.0 } else { 31.0 }, ..plan.keys };
-        let class = if key.contains("/default/") { "key east ok" } else { "key east" };
+        let class = if key.contains("/default/") { "key ok east" } else { "key east" };
         items.push(text_item(class, at.x, at.y, key));
     }
     let place =

@@ -23,6 +23,10 @@ impl Checker for AcknowledgedWrites {
         "acknowledged writes survive"
     }
 
+    fn property(&self) -> board::Property {
+        board::Property::CommittedEntriesSurvive
+    }
+
     fn trim(&mut self, kept: usize) {
         super::keep_last(&mut self.acknowledged, kept);
     }

@@ -18,6 +18,10 @@ impl Checker for EqualStates {
         "equal states"
     }
 
+    fn property(&self) -> board::Property {
+        board::Property::EqualData
+    }
+
     fn trim(&mut self, kept: usize) {
         super::keep_last(&mut self.digests, kept);
     }

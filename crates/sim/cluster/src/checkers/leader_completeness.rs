@@ -20,6 +20,10 @@ impl Checker for LeaderCompleteness {
         "leader completeness"
     }
 
+    fn property(&self) -> board::Property {
+        board::Property::CommittedEntriesSurvive
+    }
+
     fn trim(&mut self, kept: usize) {
         let excess = self.committed.len().saturating_sub(kept);
         self.committed.drain(..excess);

@@ -23,6 +23,10 @@ impl Checker for LogMatching {
         "log matching"
     }
 
+    fn property(&self) -> board::Property {
+        board::Property::LogsMatch
+    }
+
     fn trim(&mut self, kept: usize) {
         super::keep_last(&mut self.entries, kept);
     }

@@ -107,6 +107,8 @@ pub struct EventCounts {
 /// One property. A violation is one sentence.
 pub(crate) trait Checker {
     fn name(&self) -> &'static str;
+    /// The property of manual mode's board that it checks.
+    fn property(&self) -> board::Property;
     fn check_step(&mut self, step: &Step<'_>) -> Result<(), String>;
     /// Forgets all but the newest `kept` log entries.
     fn trim(&mut self, _kept: usize) {}
@@ -131,6 +133,8 @@ pub(crate) struct Checkers {
     violations: Vec<String>,
     /// Times of the most recent violations, which have not been reported yet.
     unreported: Vec<Micros>,
+    /// The violations of the board's properties, each with its sentence.
+    pub(crate) violated: Vec<(board::Property, String)>,
     /// Unchecked observations, oldest first.
     backlog: Vec<(Micros, Observation)>,
     now: Micros,
@@ -167,6 +171,7 @@ impl Checkers {
             lost: Vec::new(),
             violations: Vec::new(),
             unreported: Vec::new(),
+            violated: Vec::new(),
             backlog: Vec::new(),
             now: 0,
         }
@@ -355,6 +360,7 @@ impl Checkers {
             | HostInput::DataDirs { .. }
             | HostInput::Sockets { .. }
             | HostInput::LabReply { .. }
+            | HostInput::Facts { .. }
             | HostInput::EndOfInput
             | HostInput::Edited { .. }
             | HostInput::Editor { .. }
@@ -406,7 +412,7 @@ impl Checkers {
         let mut check = |checkers: &mut Properties| {
             for checker in checkers {
                 if let Err(text) = checker.check_step(&step) {
-                    found.push((checker.name(), text));
+                    found.push((checker.name(), checker.property(), text));
                 }
             }
         };
@@ -416,8 +422,11 @@ impl Checkers {
             }
             None => self.clusters.values_mut().for_each(check),
         }
-        for (name, text) in found {
+        for (name, property, text) in found {
             self.report_violation(name, &text);
+            if self.violated.len() < VIOLATIONS_MAX {
+                self.violated.push((property, text));
+            }
         }
     }
 

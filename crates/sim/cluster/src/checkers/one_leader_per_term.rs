@@ -17,6 +17,10 @@ impl Checker for OneLeaderPerTerm {
         "one leader per term"
     }
 
+    fn property(&self) -> board::Property {
+        board::Property::OneLeaderPerTerm
+    }
+
     fn check_step(&mut self, step: &Step<'_>) -> Result<(), String> {
         let StepEvent::Trace(Trace::Role { role: Role::Leader, term, .. }) = step.event else {
             return Ok(());

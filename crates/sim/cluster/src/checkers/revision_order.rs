@@ -31,6 +31,10 @@ impl Checker for RevisionOrder {
         "revision order"
     }
 
+    fn property(&self) -> board::Property {
+        board::Property::ReadsAreCurrent
+    }
+
     fn check_step(&mut self, step: &Step<'_>) -> Result<(), String> {
         match step.event {
             StepEvent::Called { host, call, method, request } => {

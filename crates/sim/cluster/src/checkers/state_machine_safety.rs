@@ -19,6 +19,10 @@ impl Checker for StateMachineSafety {
         "state machine safety"
     }
 
+    fn property(&self) -> board::Property {
+        board::Property::CommittedEntriesSurvive
+    }
+
     fn trim(&mut self, kept: usize) {
         super::keep_last(&mut self.applied, kept);
     }

@@ -24,6 +24,8 @@ pub(super) struct Turn {
     pub(super) cause: Option<(u16, Cause)>,
     pub(super) sent: Vec<MessageKind>,
     pub(super) answers: Vec<Event>,
+    /// The member's reason for refusing the vote request of this turn.
+    pub(super) refusal: Option<raft_rules::VoteRefusal>,
 }
 
 struct Change<'a> {
@@ -38,6 +40,20 @@ fn last_entry(report: &Report) -> (u64, u64) {
 
 fn quorum(report: &Report) -> usize {
     report.voters.len() / 2 + 1
+}
+
+/// The highest index that a quorum has stored, as far as a leader knows.
+fn quorum_index(report: &Report) -> u64 {
+    let indexes =
+        || report.matches.iter().filter(|it| report.voters.contains(&it.0)).map(|it| it.1);
+    let is_stored = |index: &u64| indexes().filter(|it| it >= index).count() >= quorum(report);
+    indexes().filter(is_stored).max().unwrap_or(0)
+}
+
+impl super::Manual {
+    pub(crate) fn note_vote(&mut self, refusal: Option<raft_rules::VoteRefusal>) {
+        self.turn.refusal = refusal;
+    }
 }
 
 impl World {
@@ -124,13 +140,18 @@ impl World {
                 Event::Voted { candidate: from, term: label.term, is_pre_vote }
             }
             MessageKind::Vote | MessageKind::PreVote => {
-                let is_same_term = label.term == before.term;
-                let reason = match self.name_of(before.vote).filter(|vote| *vote != from) {
-                    _ if is_accepted.is_none() => VoteRefusal::LeaderLease,
-                    Some(candidate) if is_same_term => VoteRefusal::AlreadyVoted { candidate },
-                    _ if is_same_term && before.leader != 0 => VoteRefusal::HasLeader,
-                    _ if label.log_term < last_entry(before).0 => VoteRefusal::OlderLastTerm,
-                    _ => VoteRefusal::ShorterLog,
+                use raft_rules::VoteRefusal as Decided;
+                let reason = match self.manual.as_ref()?.turn.refusal? {
+                    Decided::StaleTerm => {
+                        return Some(Event::StaleMessage { from, term: label.term });
+                    }
+                    Decided::LeaderLease => VoteRefusal::LeaderLease,
+                    Decided::AlreadyVoted { candidate } => {
+                        VoteRefusal::AlreadyVoted { candidate: self.name_of(candidate)? }
+                    }
+                    Decided::HasLeader => VoteRefusal::HasLeader,
+                    Decided::OlderLastTerm => VoteRefusal::OlderLastTerm,
+                    Decided::ShorterLog => VoteRefusal::ShorterLog,
                 };
                 Event::VoteRefused { candidate: from, reason }
             }
@@ -158,10 +179,10 @@ impl World {
                 if before.matches != after.matches && after.role == Role::Leader =>
             {
                 let index = label.index;
-                let copies =
-                    after.matches.iter().filter(|it| it.1 >= index && after.voters.contains(&it.0));
-                if index > after.commit && copies.count() >= quorum(after) {
-                    Event::EarlierTermNotCommitted { index }
+                // The acknowledgement may complete a quorum for an entry below the acknowledged one.
+                let stored = quorum_index(after);
+                if stored > after.commit && (index <= stored || stored > quorum_index(before)) {
+                    Event::EarlierTermNotCommitted { index: stored.min(index) }
                 } else {
                     Event::Acknowledged { follower: from, index }
                 }

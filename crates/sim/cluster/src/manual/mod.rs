@@ -172,7 +172,7 @@ impl World {
     fn apply_setting(&mut self, time: Micros, command: &Command) -> Vec<Step> {
         match (command, &mut self.manual) {
             (Command::Manual { is_on: true }, None) => {
-                let violations_seen = self.checkers.violations().len();
+                let violations_seen = self.checkers.violated.len();
                 let mut manual = Manual { violations_seen, ..Manual::default() };
                 self.members.iter().for_each(|_| manual.add_member());
                 self.manual = Some(Box::new(manual));

@@ -1,6 +1,6 @@
 //! Plays a command, one step at a time.
 
-use board::{COMMAND_US, Event, Move, Outcome, Property, Request, RequestState};
+use board::{COMMAND_US, Event, Move, Outcome, Request, RequestState};
 use bytes::Bytes;
 use member::{CallId, Input};
 use primitives::{MessageKind, Role};
@@ -289,12 +289,11 @@ impl World {
     fn finish_command(&mut self, time: Micros) {
         self.catch_up();
         let Some(manual) = &mut self.manual else { return };
-        let violations = self.checkers.violations();
-        for text in &violations[std::mem::replace(&mut manual.violations_seen, violations.len())..]
+        let violated = &self.checkers.violated;
+        for (property, detail) in
+            &violated[std::mem::replace(&mut manual.violations_seen, violated.len())..]
         {
-            let (checker, rest) = text.split_once(" at ").unwrap_or_default();
-            let detail = rest.split_once(": ").map_or(rest, |(_, detail)| detail);
-            manual.record_violation(property_of(checker), detail.into());
+            manual.record_violation(*property, detail.clone());
         }
         let Some(playing) = manual.playing.take() else { return };
         let mut text = String::new();
@@ -315,16 +314,5 @@ impl Manual {
     fn take_message(&mut self, id: u32) -> Option<HeldMessage> {
         let at = self.messages.iter().position(|message| message.id == id)?;
         Some(self.messages.remove(at))
-    }
-}
-
-/// The property of the board that a checker belongs to.
-fn property_of(checker: &str) -> Property {
-    match checker {
-        "one leader per term" => Property::OneLeaderPerTerm,
-        "log matching" => Property::LogsMatch,
-        "revision order" => Property::ReadsAreCurrent,
-        "equal states" => Property::EqualData,
-        _ => Property::CommittedEntriesSurvive,
     }
 }

@@ -1,7 +1,9 @@
 //! Absorbs the results of a window: handles the actors' outputs in (time, actor) order.
 
 use member::{Effect, Input, Output};
+use raft_rules::{Decision, RaftDecision};
 use session_input::StepTarget;
+use timeline::sequence::ProcessState;
 use world_view::{LogKind, Outcome};
 
 use super::{HostAnswer, HostTurn, MemberAnswer, Window, World, WorldEvent};
@@ -97,7 +99,7 @@ impl World {
             }
             return;
         }
-        let TurnResult { outputs, digest } = done;
+        let TurnResult { outputs, digest, decisions } = done;
         slot.trace.add(digest);
         self.events += inputs.len() as u64;
         for input in &inputs {
@@ -109,6 +111,17 @@ impl World {
         if starts && !self.survives_start(time, actor, &outputs) {
             return;
         }
+        for decision in &decisions {
+            match *decision {
+                Decision::Proposed { call, leader, digest } => {
+                    self.record_proposal(time, call, leader, digest);
+                }
+                Decision::Raft(RaftDecision::Voted { refusal, .. }) => {
+                    self.manual.iter_mut().for_each(|manual| manual.note_vote(refusal));
+                }
+                _ => {}
+            }
+        }
         for output in outputs {
             let is_first_write = starts && matches!(output, Output::Disk { op: 0, .. });
             self.handle_member_output(time, actor, output);
@@ -117,6 +130,7 @@ impl World {
                 self.members[usize::from(actor)].disk.complete_all();
             }
         }
+        decisions.into_iter().for_each(|decision| self.record_decision(time, actor, decision));
         let slot = &mut self.members[usize::from(actor)];
         if starts && slot.started_on_corrupt_disk && slot.process.is_alive() {
             slot.started_on_corrupt_disk = false;
@@ -141,7 +155,12 @@ impl World {
         };
         let outputs = vec![Output::Fatal { reason: text }];
         let digest = TurnTrace::begin(time, &inputs).end(&outputs);
-        self.absorb_member_turn(time, actor, inputs, TurnResult { outputs, digest });
+        self.absorb_member_turn(
+            time,
+            actor,
+            inputs,
+            TurnResult { outputs, digest, decisions: Vec::new() },
+        );
     }
 
     fn handle_member_output(&mut self, time: Micros, actor: u16, output: Output) {
@@ -175,17 +194,20 @@ impl World {
                 self.issue_disk_ops(time, actor, op, ops);
             }
             Output::Trace(trace) => {
+                self.record_replaced_entries(time, actor, &trace);
                 self.handle_trace(time, actor, &trace);
+                self.record_trace(time, actor, &trace);
                 self.checkers.enqueue(time, Observation::Trace { member: actor, trace });
             }
-            Output::Exited => self.handle_member_stop(time, actor, "stopped"),
-            Output::Removed => self.handle_member_stop(time, actor, "removed from the cluster"),
+            Output::Exited => {
+                self.end_process(time, actor, MemberEnd::Stopped { reason: "stopped".into() })
+            }
+            Output::Removed => {
+                let end = MemberEnd::Stopped { reason: "removed from the cluster".into() };
+                self.end_process_as(time, actor, end, ProcessState::Removed);
+            }
             Output::Fatal { reason } => self.end_process(time, actor, MemberEnd::Failed { reason }),
         }
-    }
-
-    fn handle_member_stop(&mut self, time: Micros, actor: u16, reason: &str) {
-        self.end_process(time, actor, MemberEnd::Stopped { reason: reason.into() });
     }
 
     fn absorb_host_turn(&mut self, actor: u16, turn: HostTurn) {
@@ -212,8 +234,15 @@ impl World {
             }
         }
         self.checkers.enqueue(time, Observation::HostInputs { host: actor, inputs });
+        let mut observed_calls = Vec::new();
         for output in outputs {
             match output {
+                HostOutput::Observed(observation) => {
+                    if let host_query::Observation::Called { call, .. } = *observation {
+                        observed_calls.push(call);
+                    }
+                    self.record_observation(time, actor, *observation);
+                }
                 HostOutput::Call { call, address, method, metadata, request } => {
                     let metadata = without_listener_metadata(metadata);
                     let method_name = method.clone();
@@ -221,6 +250,9 @@ impl World {
                     let request = self.tamper_request((actor, call), &method, request);
                     let question = CallStart { method, metadata, request: Some(request) };
                     let member = self.route_call(time, actor, call, &address, question, None);
+                    if observed_calls.contains(&call) {
+                        self.record_route(actor, call, &address);
+                    }
                     let call = (actor, call);
                     let observation =
                         Observation::Called { call, member, method: method_name, request: sent };
@@ -233,6 +265,9 @@ impl World {
                     self.checkers.enqueue(time, observation);
                     let question = CallStart { method, metadata, request: None };
                     self.route_call(time, actor, call, &address, question, None);
+                    if observed_calls.contains(&call) {
+                        self.record_route(actor, call, &address);
+                    }
                 }
                 HostOutput::LineCall { exec, call } => {
                     self.hosts[usize::from(actor)].line_calls.register_call(exec, call);
@@ -253,10 +288,14 @@ impl World {
                     self.cancel_call(time, actor, call);
                 }
                 HostOutput::StartMember { process, start } => {
-                    self.start_member(time, actor, process, *start);
+                    self.with_host_input(time, actor, |world| {
+                        world.start_member(time, actor, process, *start)
+                    });
                 }
                 HostOutput::SignalMember { process, kill } => {
-                    self.signal_member(time, actor, process, kill);
+                    self.with_host_input(time, actor, |world| {
+                        world.signal_member(time, actor, process, kill)
+                    });
                 }
                 HostOutput::PauseMember { process, is_paused } => {
                     self.pause_member(time, actor, process, is_paused);
@@ -270,7 +309,9 @@ impl World {
                 }
                 HostOutput::ReadSockets { call } => self.reply_sockets(time, actor, call),
                 HostOutput::EditDataDir { path, edit } => self.edit_data_dir(actor, path, *edit),
-                HostOutput::Firewall { firewall } => self.set_firewall(time, actor, firewall),
+                HostOutput::Firewall { firewall } => self.with_host_input(time, actor, |world| {
+                    world.set_firewall(time, actor, firewall)
+                }),
                 HostOutput::Clock { epoch_us } => self.sync_member_clocks(time, actor, epoch_us),
                 HostOutput::Serve { call, message } => {
                     self.send_stream_response(time, ActorId::Host(actor), call, message);
@@ -282,6 +323,7 @@ impl World {
                     self.hosts[usize::from(actor)].set_listening(at, is_open);
                 }
                 HostOutput::Lab { call, action } => {
+                    self.note_requested_action(time, actor, &action);
                     let at = time + self.options.network.latency_us;
                     let event = Event::Act { action, origin: Some((actor, call)) };
                     self.queue.push(at, None, event);

@@ -48,6 +48,9 @@ impl World {
             {
                 return self.pass_to_owner(start, OwnerCommand::Words(words), origin);
             }
+            Some(Event::ManualCommand { words, origin }) if session_input::is_question(&words) => {
+                return self.send_facts(start, words, origin);
+            }
             Some(Event::ManualCommand { words, origin }) => {
                 return self.run_host_command(start, &words, origin);
             }
@@ -95,7 +98,7 @@ impl World {
                 Some(ActorId::Host(to)) => {
                     let input = |event| match event {
                         Event::Host(input) => input,
-                        event => unreachable!("{event:?} for a host"),
+                        _ => unreachable!("a member's event for a host"),
                     };
                     let mut items = events.into_iter().map(input).collect();
                     if let Some(outside) = &mut self.external_clients {
@@ -134,7 +137,7 @@ impl World {
                 self.queue.push(time + TICK_US, actor, Event::Tick { incarnation });
                 runs.then_some(Input::Tick)
             }
-            event => unreachable!("{event:?} for a member"),
+            _ => unreachable!("a host's event for a member"),
         }
     }
 

@@ -15,6 +15,7 @@ use crate::activity::drill::DrillState;
 use crate::activity::effects::send;
 use crate::activity::incident;
 use crate::activity::setup_progress::render_progress_bar;
+use crate::explanation::view::ask_callback;
 use crate::library::view::LibraryPage;
 use crate::library::{Library, with_library};
 use crate::page::Dialog;
@@ -206,7 +207,7 @@ pub(crate) fn render_status(props: &Props, run: &Run) -> Html {
         <div class="lesson-status">
             { render_progress_bar(props.setup) }
             <p class="callout" role="status" hidden={props.learning.demo_run.is_none()}>
-                <span>{ say("The solution runs on a copy of the cluster.") }</span>
+                <span>{ say("The solution runs on a fresh copy of the cluster, without your changes. The next step goes on from there.") }</span>
                 { render_send_button(&props.controller, say("Back to my cluster"), "", "lesson-back", LessonEvent::EndSolution) }
             </p>
             <p class="callout bad" role="alert" hidden={error.is_none()}>
@@ -432,10 +433,15 @@ fn render_explanation(props: &Props, lang: &AttrValue, step: &LessonStep, run: &
     let was_entered =
         |line: &String| run.attempts.iter().any(|it| unquoted(it).contains(&unquoted(line)));
     let differs = is_passed && !run.attempts.is_empty() && !step.solution.iter().all(was_entered);
+    let is_current = class == "after" && props.learning.reading.is_none();
+    let question = props.learning.question(run).filter(|_| is_current);
     html! {
         <div {class} hidden={!is_passed} data-testid="lesson-after">
             <h3>{ say("\u{2713} Step complete") }</h3>
             { render_blocks(&props.controller, lang, &step.after) }
+            { for question.map(|question| html! {
+                <button class="show-why" data-testid="lesson-why" onclick={ask_callback(&props.controller, question)}>{ say("Show why, step by step") }</button>
+            }) }
             <div class="model-solution" hidden={!differs}>
                 <h3>{ say("Model solution") }</h3>
                 <pre translate="no">{ for step.solution.iter().filter(|_| differs).map(|line| html! { <div>{ render_command_line(line) }</div> }) }</pre>

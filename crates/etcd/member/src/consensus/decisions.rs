@@ -1,0 +1,136 @@
+//! Records raft's decisions about leadership, with their reasons.
+//!
+//! raft-rs does not report why it refuses a vote. The reason is taken from the message and the state
+//! that raft is about to check, after any switched-off rule has edited them.
+
+use raft::eraftpb::{Message, MessageType};
+use raft::{INVALID_ID, Raft, StateRole};
+use raft_rules::{CampaignTrigger, Decision, RaftDecision, VoteRefusal};
+
+use super::log_store::LogStore;
+use super::node::Node;
+
+/// A heartbeat resets a follower's timer within this many ticks.
+const HEARTBEAT_GAP_TICKS: usize = 1;
+
+/// Raft's state before a call.
+#[derive(Clone, Copy)]
+struct Before {
+    role: StateRole,
+    term: u64,
+    queued: usize,
+}
+
+impl Before {
+    fn of(raft: &Raft<LogStore>) -> Before {
+        Before { role: raft.state, term: raft.term, queued: raft.msgs.len() }
+    }
+}
+
+impl Node {
+    pub(super) fn tick_raft(&mut self) {
+        let raft = &self.raw.raft;
+        let before = Before::of(raft);
+        let timeout_ticks = raft.randomized_election_timeout() as u32;
+        let trigger = CampaignTrigger::Timer { timeout_ticks, leader: raft.leader_id };
+        self.raw.tick();
+        let raft = &self.raw.raft;
+        if before.role == StateRole::Leader {
+            if raft.state != StateRole::Leader {
+                self.decide(RaftDecision::LostQuorum);
+            }
+        } else if raft.msgs.len() > before.queued || raft.term > before.term {
+            self.record_campaign(before, trigger, Vec::new());
+        } else if raft.election_elapsed > HEARTBEAT_GAP_TICKS && raft.promotable() {
+            let elapsed_ticks = raft.election_elapsed as u32;
+            self.decisions.push(Decision::Waiting { elapsed_ticks, timeout_ticks });
+        }
+    }
+
+    /// Passes a peer's message to raft. Errors mean that raft ignored it.
+    pub(super) fn step_raft(&mut self, message: Message) {
+        use MessageType::{MsgRequestPreVote, MsgRequestVote, MsgTimeoutNow};
+        let raft = &self.raw.raft;
+        let kind = message.get_msg_type();
+        let is_settled = matches!(raft.state, StateRole::Follower | StateRole::Leader);
+        let is_request = matches!(kind, MsgRequestVote | MsgRequestPreVote);
+        if is_settled && !is_request && kind != MsgTimeoutNow && message.term <= raft.term {
+            let _ = self.raw.step(message);
+        } else {
+            self.step_and_record(message, is_request);
+        }
+    }
+
+    #[cold]
+    fn step_and_record(&mut self, message: Message, is_request: bool) {
+        let Message { from, term, .. } = message;
+        let kind = message.get_msg_type();
+        let before = Before::of(&self.raw.raft);
+        let reason = is_request.then(|| reason_to_refuse(&self.raw.raft, &message));
+        let (mut votes, _) = self.votes();
+        votes.push(from);
+        let _ = self.raw.step(message);
+        if before.role == StateRole::Leader && !self.is_leader() {
+            self.decide(RaftDecision::Deposed { by: from, term });
+        }
+        if let Some(reason) = reason {
+            let reply = self.raw.raft.msgs.get(before.queued);
+            let refusal = match reply {
+                Some(reply) if !reply.reject => None,
+                None if term > before.term => Some(VoteRefusal::LeaderLease),
+                _ => Some(reason),
+            };
+            let is_pre_vote = kind == MessageType::MsgRequestPreVote;
+            return self.decide(RaftDecision::Voted {
+                candidate: from,
+                term,
+                is_pre_vote,
+                refusal,
+            });
+        }
+        let trigger = match kind {
+            MessageType::MsgTimeoutNow => CampaignTrigger::Transfer { from },
+            _ => CampaignTrigger::PreVote,
+        };
+        let is_elected = before.role != StateRole::Leader && self.is_leader();
+        if is_elected || (self.raw.raft.state == StateRole::Candidate && self.term() > before.term)
+        {
+            self.record_campaign(before, trigger, votes);
+        }
+    }
+
+    /// Records a new campaign, a won one, or both for a sole voter.
+    #[cold]
+    fn record_campaign(&mut self, before: Before, trigger: CampaignTrigger, votes: Vec<u64>) {
+        let is_pre_vote = self.raw.raft.state == StateRole::PreCandidate;
+        let term = self.term() + u64::from(is_pre_vote);
+        let is_new = term > before.term;
+        if is_new {
+            self.decide(RaftDecision::Campaigned { term, is_pre_vote, trigger });
+        }
+        if self.is_leader() {
+            let votes = if is_new { vec![self.raw.raft.id] } else { votes };
+            self.decide(RaftDecision::Elected { term, votes });
+        }
+    }
+
+    fn decide(&mut self, decision: RaftDecision) {
+        self.decisions.push(Decision::Raft(decision));
+    }
+}
+
+/// The first check that the request fails, if raft refuses it.
+fn reason_to_refuse(raft: &Raft<LogStore>, request: &Message) -> VoteRefusal {
+    let is_undecided = request.term > raft.term || raft.vote == request.from;
+    if request.term < raft.term {
+        VoteRefusal::StaleTerm
+    } else if !is_undecided && raft.vote != INVALID_ID {
+        VoteRefusal::AlreadyVoted { candidate: raft.vote }
+    } else if !is_undecided && raft.leader_id != INVALID_ID {
+        VoteRefusal::HasLeader
+    } else if request.log_term < raft.raft_log.last_term() {
+        VoteRefusal::OlderLastTerm
+    } else {
+        VoteRefusal::ShorterLog
+    }
+}

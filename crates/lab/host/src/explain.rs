@@ -1,0 +1,35 @@
+//! The output of `lab why`, as text or as JSON.
+
+use serde_json::{Value, json};
+use why::{Explanation, Facts, Question};
+
+/// `words` begin with `why`. The error is one line.
+pub(crate) fn answer(words: &[String], facts: &[u8]) -> Result<String, String> {
+    let (flags, words): (Vec<&str>, Vec<&str>) =
+        words[1..].iter().map(String::as_str).partition(|word| *word == "--json");
+    let question = Question::parse(&words)?;
+    let facts: Facts = primitives::decode(facts)?;
+    let explanation = why::explain(&facts, &question);
+    Ok(if flags.is_empty() { explanation.to_string() } else { to_json(&explanation).to_string() })
+}
+
+fn to_json(explanation: &Explanation) -> Value {
+    let steps = explanation.steps.iter().map(|step| {
+        json!({
+            "time_ms": step.state.time_us / 1000,
+            "text": step.text.to_string(),
+            "detail": step.detail.as_ref().map(ToString::to_string),
+        })
+    });
+    let causes = explanation.causes.iter();
+    let causes = causes.map(|it| json!({ "command": it.command, "time_ms": it.time_us / 1000 }));
+    json!({
+        "question": explanation.question.to_string(),
+        "summary": explanation.summary_text(ToString::to_string),
+        "is_known": explanation.is_known,
+        "steps": Value::from_iter(steps),
+        "causes": Value::from_iter(causes),
+        "written": explanation.effect.as_ref().map(|(effect, _)| effect.as_str()),
+        "check": explanation.check.as_ref().map(|it| it.command),
+    })
+}

@@ -1,0 +1,100 @@
+//! One session for each kind of cause, from `cases.txt`.
+
+use std::fs;
+
+use frame::MachineOptions;
+use lab::SessionOptions;
+
+use super::{Line, Lines, Script};
+
+const PAUSE_US: u64 = 4_000_000;
+
+#[derive(Default)]
+struct Case {
+    script: Script,
+    causes: Lines,
+    /// The causes, and the faults that do no harm.
+    optional: Lines,
+    phrases: Vec<String>,
+}
+
+/// Takes the machines and the commands from a scene of the course.
+fn load_scene(script: &mut Script, name: &str) {
+    let path = format!("{}/../../../lessons/scenes/{name}.toml", env!("CARGO_MANIFEST_DIR"));
+    let scene = fs::read_to_string(path).expect("a scene");
+    script.setup = scene.split("\"\"\"").nth(1).expect("a script").replace("\\\\", "\\");
+    let machine = |table: &str| {
+        let values: Vec<&str> = table.split('"').collect();
+        MachineOptions { name: values[1].into(), address: values[3].into(), has_etcd: true }
+    };
+    script.options.machines = scene.split("[[machine]]").skip(1).map(machine).collect();
+}
+
+fn parse(text: &str) -> Case {
+    let mut case = Case::default();
+    let script = &mut case.script;
+    script.options = SessionOptions { profile: "3.7".into(), ..SessionOptions::default() };
+    for line in text.lines().skip(1).filter(|line| !line.is_empty()) {
+        let (word, rest) = line.split_once(' ').expect("a word and its text");
+        match word {
+            "members" => script.options.members = rest.parse().expect("a number"),
+            "seed" => script.options.seed = rest.parse().expect("a number"),
+            "quota" => script.options.quota_backend_bytes = rest.parse().expect("a number"),
+            "profile" => script.options.profile = rest.into(),
+            "scene" => load_scene(script, rest),
+            "probe" => script.probe = rest.into(),
+            "ask" => script.question = rest.into(),
+            "says" => case.phrases.push(rest.into()),
+            "now" => script.lines.last_mut().expect("a line before").pause_us = 0,
+            "cause" | "harmless" | "run" => {
+                case.causes |= u32::from(word == "cause") << script.lines.len();
+                case.optional |= u32::from(word != "run") << script.lines.len();
+                script.lines.push(Line { text: rest.into(), pause_us: PAUSE_US });
+            }
+            _ => panic!("unknown word: {line}"),
+        }
+    }
+    case
+}
+
+fn test_case(case: &Case) -> Result<(), String> {
+    let script = &case.script;
+    let mut run = script.run(script.all_lines());
+    let answer = run.ask(&script.question);
+    let text = run.exec(&format!("lab why {}", script.question)).1;
+    let description = script.describe(&mut run);
+    println!("{description}");
+    let test = || {
+        if script.blamed(&run, &answer)? != case.causes {
+            return Err(format!("it blames {}", answer["causes"]));
+        }
+        if let Some(phrase) = case.phrases.iter().find(|phrase| !text.contains(*phrase)) {
+            return Err(format!("it does not say: {phrase}"));
+        }
+        script.test_blame(&run.outcome, case.causes, case.optional)
+    };
+    test().map_err(|error| format!("{error}\n{description}"))
+}
+
+#[test]
+fn each_kind_of_cause_is_named_and_proved() {
+    let text = fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/why/cases.txt"));
+    let text = text.expect("the cases");
+    let errors = Vec::from_iter(text.split("\n## ").skip(1).filter_map(|text| {
+        let error = test_case(&parse(text)).err()?;
+        Some(format!("## {}: {error}", text.lines().next()?))
+    }));
+    assert!(errors.is_empty(), "{}", errors.join("\n"));
+}
+
+#[test]
+fn a_question_that_has_no_answer_says_so() {
+    let mut run = Script::default().run(0);
+    for question in ["", "key nothing", "member m9", "entry 999", "alarm"] {
+        let answer = run.ask(question);
+        assert_eq!(answer["causes"].as_array().map(Vec::len), Some(0), "{answer}");
+        assert!(answer["summary"].as_str().is_some_and(|text| text.len() > 10), "{answer}");
+    }
+    let (code, text) = run.exec("lab why not");
+    assert!(code != 0 && text.contains("not 'not'"), "{text}");
+}

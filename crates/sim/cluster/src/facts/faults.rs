@@ -1,0 +1,347 @@
+//! Records the beginning and the end of each fault, with the inputs that caused them.
+
+use core::net::Ipv4Addr;
+
+use actor::Socket;
+use actor::firewall::Verdict;
+use host_query::{Program, TypedLine};
+use primitives::Micros;
+use session_input::{Action, DiskFault, ProcessAction};
+use timeline::facts::{Fault, FaultKind, Link, Repair, WriteKind};
+use timeline::sequence::ProcessState;
+
+use super::push_bounded;
+use crate::{ActorId, LabError, MemberEnd, World};
+
+const FAULTS_MAX: usize = 256;
+const REQUESTED_MAX: usize = 32;
+/// A signal takes effect this soon after the program that sent it has ended.
+const SIGNAL_DELAY_US_MAX: Micros = 200_000;
+/// etcd's client port and the API server's. Firewalls are also tested on the members' own.
+const USUAL_PORTS: [u16; 2] = [2379, 6443];
+
+impl World {
+    /// Remembers the input behind an action that a host has requested.
+    #[cold]
+    pub(crate) fn note_requested_action(&mut self, time: Micros, host: u16, action: &Action) {
+        let mut programs = self.recorder.programs.iter().rev().filter(|it| it.host == host);
+        let lab = programs.find(|it| {
+            it.ended_us.is_none() && matches!(&it.program, Program::Lab(own) if own == action)
+        });
+        let input = lab.map(|it| it.line.clone()).or_else(|| self.controlling_line(time, host));
+        if !action.is_about_time() && !matches!(action, Action::Wait { .. } | Action::Settle) {
+            push_bounded(&mut self.recorder.requested, (action.clone(), input), REQUESTED_MAX);
+        }
+    }
+
+    /// The line of the program that is signalling members or changing the firewall on a host.
+    #[cold]
+    fn controlling_line(&self, time: Micros, host: u16) -> Option<TypedLine> {
+        let found = self.recorder.programs.iter().rfind(|it| {
+            it.host == host
+                && matches!(it.program, Program::Control)
+                && it.ended_us.is_none_or(|ended_us| time <= ended_us + SIGNAL_DELAY_US_MAX)
+        });
+        found.map(|it| it.line.clone())
+    }
+
+    /// Attributes the faults that `change` causes to the host's controlling program.
+    pub(crate) fn with_host_input(
+        &mut self,
+        time: Micros,
+        host: u16,
+        change: impl FnOnce(&mut World),
+    ) {
+        self.recorder.input = self.controlling_line(time, host);
+        change(self);
+        self.recorder.input = None;
+    }
+
+    /// Runs an action that is due at `time`, and records its faults and repairs.
+    #[cold]
+    pub(crate) fn apply_action_at(
+        &mut self,
+        time: Micros,
+        action: &Action,
+    ) -> Result<String, LabError> {
+        let requested = &mut self.recorder.requested;
+        let at = requested.iter().position(|(own, _)| own == action);
+        self.recorder.input = match at.and_then(|at| requested.remove(at)) {
+            Some((_, input)) => input,
+            None => Some(TypedLine { time_us: time, command: action.as_command() }),
+        };
+        let member = match action {
+            Action::Member { member, .. }
+            | Action::Disk { member, .. }
+            | Action::Corrupt { member } => self.find_member(member).ok(),
+            _ => None,
+        };
+        let result = self.perform_action(time, action);
+        match (&result, action, member) {
+            (Ok(_), ..) => self.record_action(time, action, member.unwrap_or(0)),
+            (Err(error), Action::Member { kind: ProcessAction::Start, .. }, Some(member))
+                if error.kind == crate::LabErrorKind::StartFailed =>
+            {
+                self.record_failed_start(member, &error.message);
+            }
+            _ => {}
+        }
+        self.recorder.input = None;
+        result
+    }
+
+    #[cold]
+    fn record_action(&mut self, time: Micros, action: &Action, member: u16) {
+        let kind = match *action {
+            Action::Member { kind: ProcessAction::Pause, .. } => FaultKind::Paused { member },
+            Action::Member { kind: ProcessAction::Wipe, .. }
+            | Action::Disk { fault: DiskFault::Rot { .. }, .. } => {
+                FaultKind::DamagedData { member }
+            }
+            Action::Member { kind: ProcessAction::Resume, .. } => {
+                return self.repair(
+                    time,
+                    &|it| matches!(it, FaultKind::Paused { member: own } if *own == member),
+                );
+            }
+            Action::Disk { fault, .. } => {
+                self.repair(time, &|it| match (it, fault) {
+                    (
+                        FaultKind::SlowDisk { member: own, .. },
+                        DiskFault::Slow { .. } | DiskFault::Heal,
+                    )
+                    | (
+                        FaultKind::FullDisk { member: own, .. },
+                        DiskFault::Full { .. } | DiskFault::Heal,
+                    ) => *own == member,
+                    _ => false,
+                });
+                match fault {
+                    DiskFault::Slow { latency_ms } => {
+                        FaultKind::SlowDisk { member, latency_us: Micros::from(latency_ms) * 1000 }
+                    }
+                    DiskFault::Full { room_bytes } => FaultKind::FullDisk { member, room_bytes },
+                    _ => return,
+                }
+            }
+            Action::Corrupt { .. } => FaultKind::Corruption { member },
+            Action::Heal => {
+                return self.repair(time, &|it| matches!(it, FaultKind::Partition { .. }));
+            }
+            Action::Clock { ref machine, .. } => {
+                let machine = self.hosts.iter().position(|host| host.name == *machine);
+                FaultKind::Clock { machine: machine.unwrap_or(0) as u16 }
+            }
+            _ => return,
+        };
+        self.begin_fault(time, kind);
+    }
+
+    /// Records a partition between each two sides, or only from the first to the second.
+    #[cold]
+    pub(crate) fn record_cut(&mut self, time: Micros, sides: &[Vec<ActorId>], is_one_way: bool) {
+        let mut links = Vec::new();
+        let mut machines = Vec::new();
+        for (at, side) in sides.iter().enumerate().take(if is_one_way { 1 } else { sides.len() }) {
+            for (_, other) in sides.iter().enumerate().filter(|(other, _)| *other != at) {
+                for pair in side.iter().flat_map(|from| other.iter().map(move |to| (*from, *to))) {
+                    match pair {
+                        (ActorId::Member(from), ActorId::Member(to)) => links.push((from, to)),
+                        (ActorId::Host(from), ActorId::Host(to)) => machines.push((from, to)),
+                        _ => {}
+                    }
+                }
+            }
+        }
+        self.begin_fault(time, FaultKind::Partition { links, machines });
+    }
+
+    #[cold]
+    pub(crate) fn begin_fault(&mut self, time: Micros, kind: FaultKind) {
+        self.push_fault(time, kind, Vec::from_iter(self.recorder.input.clone()));
+    }
+
+    #[cold]
+    pub(super) fn push_fault(&mut self, time: Micros, kind: FaultKind, inputs: Vec<TypedLine>) {
+        let state = self.cluster_state(time);
+        let faults = &mut self.recorder.facts.faults;
+        if faults.len() >= FAULTS_MAX {
+            faults.remove(faults.iter().position(|it| it.repair.is_some()).unwrap_or(0));
+        }
+        faults.push_back(Fault { kind, inputs, state, repair: None });
+    }
+
+    /// Ends the matching faults.
+    #[cold]
+    pub(crate) fn repair(&mut self, time: Micros, is_repaired: &dyn Fn(&FaultKind) -> bool) {
+        for at in 0..self.recorder.facts.faults.len() {
+            let fault = &self.recorder.facts.faults[at];
+            if fault.repair.is_none() && is_repaired(&fault.kind) {
+                let input = self.recorder.input.clone();
+                let state = self.cluster_state(time);
+                self.recorder.facts.faults[at].repair = Some(Repair { input, state });
+            }
+        }
+    }
+
+    pub(crate) fn note_signal(&mut self, actor: u16) {
+        self.members[usize::from(actor)].notes.signalled_by.clone_from(&self.recorder.input);
+    }
+
+    #[cold]
+    pub(crate) fn record_exit(&mut self, time: Micros, actor: u16, end: &MemberEnd) {
+        let slot = &mut self.members[usize::from(actor)];
+        let signalled_by = slot.notes.signalled_by.take();
+        let id = slot.id;
+        let state = slot.process_state();
+        let inputs = match self.recorder.input.clone().or(signalled_by) {
+            _ if state == ProcessState::Removed => {
+                let mut writes = self.recorder.facts.writes.iter();
+                let removal = writes.rfind(
+                    |it| matches!(it.write.kind, WriteKind::MemberRemove { id: own } if own == id),
+                );
+                Vec::from_iter(removal.and_then(|it| it.line()).cloned())
+            }
+            Some(input) => vec![input],
+            None => self.latent_inputs(actor, state == ProcessState::Crashed),
+        };
+        let error =
+            if state == ProcessState::Crashed { end.reason().into() } else { String::new() };
+        self.push_fault(time, FaultKind::Down { member: actor, end: state, error }, inputs);
+    }
+
+    /// The inputs that have changed a member's files or, if it failed, its disk, since it last ran well.
+    #[cold]
+    fn latent_inputs(&self, actor: u16, has_failed: bool) -> Vec<TypedLine> {
+        let slot = &self.members[usize::from(actor)];
+        let mut inputs = Vec::new();
+        for fault in self.recorder.facts.faults.iter().filter(|it| it.repair.is_none()) {
+            let is_cause = match fault.kind {
+                FaultKind::FullDisk { member, .. } => {
+                    member == actor && has_failed && slot.disk.is_full()
+                }
+                FaultKind::DamagedData { member } => {
+                    member == actor && has_failed && !slot.is_serving
+                }
+                FaultKind::Edit { machine, is_api_server: false, .. } => machine == slot.machine,
+                _ => false,
+            };
+            if is_cause {
+                inputs.extend_from_slice(&fault.inputs);
+            }
+        }
+        inputs
+    }
+
+    /// Adds the error and its causes to the fault of a member that is still down.
+    #[cold]
+    pub(crate) fn record_failed_start(&mut self, actor: u16, reason: &str) {
+        let latent = self.latent_inputs(actor, true);
+        for fault in self.recorder.facts.faults.iter_mut().filter(|it| it.repair.is_none()) {
+            if let FaultKind::Down { member, error, .. } = &mut fault.kind
+                && *member == actor
+            {
+                if !reason.is_empty() {
+                    *error = reason.into();
+                }
+                fault.inputs.retain(|input| !latent.contains(input));
+                fault.inputs.extend_from_slice(&latent);
+            }
+        }
+    }
+
+    #[cold]
+    pub(crate) fn record_start(&mut self, time: Micros, actor: u16) {
+        let own_id = self.members[usize::from(actor)].id;
+        self.repair(time, &|kind| match *kind {
+            FaultKind::Down { member, .. } | FaultKind::Paused { member } => member == actor,
+            FaultKind::PeerTls { link: (one, other), .. } => one == actor || other == actor,
+            FaultKind::Unstarted { id, .. } => id == own_id,
+            _ => false,
+        });
+    }
+
+    /// A member that applies entries has started well, so earlier changes to its files did no harm.
+    #[cold]
+    pub(super) fn record_serving(&mut self, time: Micros, actor: u16) {
+        let own_machine = self.members[usize::from(actor)].machine;
+        self.repair(time, &|kind| match *kind {
+            FaultKind::DamagedData { member } => member == actor,
+            FaultKind::Edit { machine, is_api_server: false, .. } => machine == own_machine,
+            _ => false,
+        });
+    }
+
+    #[cold]
+    pub(crate) fn record_peer_tls(&mut self, time: Micros, link: Link, error: Option<&str>) {
+        let is_own =
+            |kind: &FaultKind| matches!(kind, FaultKind::PeerTls { link: own, .. } if *own == link);
+        let is_known =
+            self.recorder.facts.faults.iter().any(|it| it.repair.is_none() && is_own(&it.kind));
+        match error {
+            None => self.repair(time, &is_own),
+            Some(error) if !is_known => {
+                self.push_fault(time, FaultKind::PeerTls { link, error: error.into() }, Vec::new());
+            }
+            Some(_) => {}
+        }
+    }
+
+    /// Compares what the firewalls block with the recorded faults. A fault that has partly ended is
+    /// replaced by its rest, and whatever is new belongs to the rules of `changed`.
+    #[cold]
+    pub(crate) fn record_firewalls(&mut self, time: Micros, changed: u16) {
+        let (mut new_links, mut new_ports) = self.filtered_connections();
+        let mut rests = Vec::new();
+        for at in 0..self.recorder.facts.faults.len() {
+            let Fault { kind, inputs, repair: None, .. } = self.recorder.facts.faults[at].clone()
+            else {
+                continue;
+            };
+            let FaultKind::Firewall { machine, mut links, mut ports } = kind.clone() else {
+                continue;
+            };
+            let count = links.len() + ports.len();
+            links.retain(|it| new_links.contains(it));
+            ports.retain(|it| new_ports.contains(it));
+            new_links.retain(|it| !links.contains(it));
+            new_ports.retain(|it| !ports.contains(it));
+            if links.len() + ports.len() < count {
+                self.repair(time, &|it| *it == kind);
+                rests.push((machine, links, ports, inputs));
+            }
+        }
+        rests.push((changed, new_links, new_ports, Vec::from_iter(self.recorder.input.clone())));
+        for (machine, links, ports, inputs) in rests {
+            if links.len() + ports.len() > 0 {
+                self.push_fault(time, FaultKind::Firewall { machine, links, ports }, inputs);
+            }
+        }
+    }
+
+    #[cold]
+    fn filtered_connections(&self) -> (Vec<Link>, Vec<(Link, u16)>) {
+        let pairs = |count: usize| {
+            (0..count * count).map(move |at| ((at / count) as u16, (at % count) as u16))
+        };
+        let mut links = Vec::new();
+        for (from, to) in pairs(self.members.len()) {
+            if self.network.filter(ActorId::Member(from), ActorId::Member(to)).is_cut() {
+                links.push((from, to));
+            }
+        }
+        let mut ports = Vec::new();
+        for (from, to) in pairs(self.hosts.len()) {
+            let own = self.members.iter().filter(|it| it.machine == to).map(|it| it.client_port());
+            for port in own.chain(USUAL_PORTS) {
+                let ip = self.address(to).filter(|_| from != to).unwrap_or(Ipv4Addr::LOCALHOST);
+                let is_blocked =
+                    self.connection_verdict(from, to, Socket { ip, port }) != Verdict::Accept;
+                if is_blocked && !ports.contains(&((from, to), port)) {
+                    ports.push(((from, to), port));
+                }
+            }
+        }
+        (links, ports)
+    }
+}

@@ -1,0 +1,136 @@
+//! Records the facts from which crate `why` explains a run.
+//!
+//! The members report their decisions, and the hosts the user's programs. The world adds the faults,
+//! and links each fact to the input that caused it. Nothing here changes the run.
+//!
+//! Most functions are `#[cold]`, which optimises them for size: they are part of the page's first
+//! download, and a healthy cluster hardly calls them.
+
+mod faults;
+mod raft;
+mod runs;
+
+use std::collections::VecDeque;
+
+use host_query::{Program, TypedLine};
+use primitives::Micros;
+use session_input::Action;
+use timeline::facts::{ClusterState, Facts, Member, MemberState, Timer, WriteOrigin};
+
+use crate::queue::Event;
+use crate::{ActorId, HostInput, World};
+
+#[derive(Default)]
+pub(crate) struct Recorder {
+    facts: Facts,
+    /// The user's recent programs, other than clients.
+    programs: VecDeque<ProgramRun>,
+    /// The input whose action is being carried out.
+    input: Option<TypedLine>,
+    /// Actions that a host has requested and that are not due yet, with their inputs.
+    requested: VecDeque<(Action, Option<TypedLine>)>,
+    /// The leases that a leader is revoking, and the origin of the next alarm.
+    expired_leases: VecDeque<i64>,
+    alarm_origin: Option<WriteOrigin>,
+    /// The world's numbers for the user's latest calls.
+    world_calls: VecDeque<u64>,
+    /// Whether any of the user's requests is in a log and undecided, or on its way there.
+    has_open_proposals: bool,
+}
+
+struct ProgramRun {
+    host: u16,
+    pid: u32,
+    line: TypedLine,
+    program: Program,
+    ended_us: Option<Micros>,
+}
+
+/// The part of a member's state that only facts need.
+#[derive(Default)]
+pub(crate) struct MemberNotes {
+    /// As in [`MemberState`].
+    terms: Vec<(u64, u64)>,
+    /// The timer, and when it was last reported.
+    timer: Option<(Timer, Micros)>,
+    /// The input that told it to stop.
+    signalled_by: Option<TypedLine>,
+}
+
+fn push_bounded<T>(list: &mut VecDeque<T>, item: T, length_max: usize) {
+    if list.len() >= length_max {
+        list.pop_front();
+    }
+    list.push_back(item);
+}
+
+impl World {
+    /// The encoded [`Facts`] up to this time.
+    #[cold]
+    pub(crate) fn encode_facts(&self, time: Micros) -> Vec<u8> {
+        let mut facts = self.recorder.facts.clone();
+        facts.now = self.cluster_state(time);
+        for slot in &self.members {
+            facts.members.push(Member {
+                name: slot.name.clone(),
+                machine: slot.machine,
+                is_before_3_6: slot.config.profile < proto::Profile::V3_6,
+                serves_v2: slot.config.enable_v2,
+                tick_us: slot.tick_us(),
+            });
+        }
+        for host in &self.hosts {
+            facts.machines.push(host.name.clone());
+        }
+        facts.encode()
+    }
+
+    /// Answers `lab why`. The host builds the explanation.
+    #[cold]
+    pub(crate) fn send_facts(&mut self, time: Micros, words: Vec<String>, origin: (u16, u64)) {
+        let (host, call) = origin;
+        let input = HostInput::Facts { call, words, facts: self.encode_facts(time).into() };
+        let at = time + self.options.network.latency_us;
+        self.queue.push(at, Some(ActorId::Host(host)), Event::Host(input));
+    }
+
+    #[cold]
+    fn cluster_state(&self, time_us: Micros) -> ClusterState {
+        let mut state = ClusterState { time_us, ..ClusterState::default() };
+        for (at, slot) in (0..).zip(&self.members) {
+            // A timer that was not reported at the last tick has been reset.
+            let is_running = |(_, reported_us): &(Timer, Micros)| {
+                reported_us + member::TICK_US.max(slot.tick_us()) >= time_us
+            };
+            let mut member = MemberState {
+                id: slot.id,
+                cluster_id: slot.cluster_id,
+                process: slot.process_state(),
+                role: slot.facts.role,
+                term: slot.facts.term,
+                leader: slot.facts.leader,
+                last_index: slot.facts.last_index,
+                commit: slot.facts.commit,
+                synced_us: slot.disk_free_us,
+                terms: slot.notes.terms.clone(),
+                timer: slot.notes.timer.filter(is_running).map(|(timer, _)| timer),
+                ..MemberState::default()
+            };
+            for voter in slot.membership.iter().filter(|it| !it.is_learner) {
+                let index =
+                    if voter.id == slot.id { Some(at) } else { self.member_by_id(voter.id) };
+                match index.and_then(|index| 1_u64.checked_shl(index.into())) {
+                    Some(bit) => member.voters |= bit,
+                    None => member.unstarted_voters = member.unstarted_voters.saturating_add(1),
+                }
+            }
+            state.members.push(member);
+        }
+        for link in self.network.cut_links() {
+            if let (ActorId::Member(from), ActorId::Member(to)) = link {
+                state.cuts.push((from, to));
+            }
+        }
+        state
+    }
+}

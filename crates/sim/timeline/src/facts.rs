@@ -1,0 +1,301 @@
+//! The facts from which explanations are built: faults, Raft's decisions, the user's requests and
+//! the writes, each with the input that caused it.
+//!
+//! Members and machines are named by their index in the world. Every list is bounded, and is in
+//! order of time.
+
+use std::collections::VecDeque;
+
+pub use host_query::{
+    Answer, CertificateError, Client, Comparison, ComparisonTarget, ErrorKind, Request, TypedLine,
+};
+use primitives::{Micros, Role};
+pub use raft_rules::{CampaignTrigger, KeyChange, RaftDecision, VoteRefusal, Write, WriteKind};
+use serde::{Deserialize, Serialize};
+
+use crate::sequence::ProcessState;
+
+/// The sender and the receiver.
+pub type Link = (u16, u16);
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Facts {
+    pub now: ClusterState,
+    pub members: Vec<Member>,
+    pub machines: Vec<String>,
+    pub faults: VecDeque<Fault>,
+    pub raft: VecDeque<RaftFact>,
+    pub runs: VecDeque<Run>,
+    /// The writes of the user's commands, and all that do more than change keys.
+    pub writes: VecDeque<WriteFact>,
+    /// The latest writes of other clients.
+    pub other_writes: VecDeque<WriteFact>,
+    /// Changes of keys up to this time may be missing.
+    pub writes_complete_us: Micros,
+}
+
+impl Facts {
+    /// This is not generic, so that its code is optimised for size with this crate.
+    pub fn encode(&self) -> Vec<u8> {
+        primitives::encode(self)
+    }
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Member {
+    pub name: String,
+    pub machine: u16,
+    pub is_before_3_6: bool,
+    pub serves_v2: bool,
+    pub tick_us: Micros,
+}
+
+/// All members at one time.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct ClusterState {
+    pub time_us: Micros,
+    pub members: Vec<MemberState>,
+    /// The links between members that carry no messages.
+    pub cuts: Vec<Link>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct MemberState {
+    pub id: u64,
+    pub cluster_id: u64,
+    pub process: ProcessState,
+    pub role: Role,
+    pub term: u64,
+    /// The id of the leader that it knows, or 0.
+    pub leader: u64,
+    pub last_index: u64,
+    pub commit: u64,
+    /// When its disk completes, or completed, the last write so far.
+    pub synced_us: Micros,
+    /// The first index of each of the newest terms in its log, and that term.
+    pub terms: Vec<(u64, u64)>,
+    /// The voters that it knows, one bit for each member's index.
+    pub voters: u64,
+    /// The number of its voters that have never run.
+    pub unstarted_voters: u8,
+    /// Its election timer, while no heartbeats reset it.
+    pub timer: Option<Timer>,
+}
+
+impl MemberState {
+    /// `None` beyond its log, and for old entries.
+    pub fn term_at(&self, index: u64) -> Option<u64> {
+        let run = self.terms.iter().rfind(|(first, _)| *first <= index);
+        run.filter(|_| index <= self.last_index).map(|(_, term)| *term)
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Timer {
+    pub due_us: Micros,
+    pub timeout_us: Micros,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Fault {
+    pub kind: FaultKind,
+    /// Empty if no input is known to have caused it.
+    pub inputs: Vec<TypedLine>,
+    /// Just after it began.
+    pub state: ClusterState,
+    pub repair: Option<Repair>,
+}
+
+impl Fault {
+    /// Whether it was in effect at any time of a span.
+    pub fn overlaps(&self, start_us: Micros, end_us: Micros) -> bool {
+        self.state.time_us <= end_us
+            && self.repair.as_ref().is_none_or(|repair| repair.state.time_us > start_us)
+    }
+
+    /// Whether it keeps a member from handling some messages.
+    pub fn can_lose_messages_to(&self, to: u16) -> bool {
+        match &self.kind {
+            FaultKind::Down { member, .. } | FaultKind::Paused { member } => *member == to,
+            FaultKind::Partition { links, .. } | FaultKind::Firewall { links, .. } => {
+                links.iter().any(|link| link.1 == to)
+            }
+            _ => false,
+        }
+    }
+}
+
+/// The end of a fault.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Repair {
+    pub input: Option<TypedLine>,
+    pub state: ClusterState,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub enum FaultKind {
+    /// `error` is its last log line, if it crashed or has failed to start since.
+    Down {
+        member: u16,
+        end: ProcessState,
+        error: String,
+    },
+    Paused {
+        member: u16,
+    },
+    /// `machines` is empty where all members share one.
+    Partition {
+        links: Vec<Link>,
+        machines: Vec<Link>,
+    },
+    /// `ports` are the client's machine, the server's, and the port that it cannot reach.
+    Firewall {
+        machine: u16,
+        links: Vec<Link>,
+        ports: Vec<(Link, u16)>,
+    },
+    /// Two members' TLS handshake fails.
+    PeerTls {
+        link: Link,
+        error: String,
+    },
+    SlowDisk {
+        member: u16,
+        latency_us: Micros,
+    },
+    FullDisk {
+        member: u16,
+        room_bytes: u64,
+    },
+    /// A flipped bit or a deleted data directory, which shows at the next start.
+    DamagedData {
+        member: u16,
+    },
+    /// A changed value, which only the corruption checks find.
+    Corruption {
+        member: u16,
+    },
+    /// It was added, and has not run yet.
+    Unstarted {
+        id: u64,
+        is_learner: bool,
+    },
+    Clock {
+        machine: u16,
+    },
+    /// The file from which etcd or the API server is started has changed.
+    Edit {
+        machine: u16,
+        path: String,
+        is_api_server: bool,
+    },
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct RaftFact {
+    pub member: u16,
+    pub event: RaftEvent,
+    /// Just after it, but for an overwritten entry just before.
+    pub state: ClusterState,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub enum RaftEvent {
+    Decided(RaftDecision),
+    /// It received entries that were committed without it.
+    CaughtUp {
+        first_index: u64,
+        last_index: u64,
+    },
+    /// It deleted these entries, which conflicted with the leader's.
+    Overwritten {
+        first_index: u64,
+        last_index: u64,
+    },
+    Snapshot {
+        index: u64,
+    },
+}
+
+/// One invocation of etcdctl or kubectl by the user.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Run {
+    pub line: TypedLine,
+    pub machine: u16,
+    pub pid: u32,
+    pub client: Client,
+    pub began_us: Micros,
+    /// `None` while it runs.
+    pub ended_us: Option<Micros>,
+    /// `None` after a signal.
+    pub code: Option<i32>,
+    pub certificate_error: Option<CertificateError>,
+    /// The newest. A retry with the same result is not listed again.
+    pub calls: VecDeque<Call>,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Call {
+    /// The host's number for it, and the world's.
+    pub host_call: u64,
+    pub world_call: u64,
+    pub request: Request,
+    pub address: String,
+    /// The machine and the port that the address stands for.
+    pub socket: Option<(u16, u16)>,
+    /// The member that listens there, or did until it ended.
+    pub member: Option<u16>,
+    /// When it was sent.
+    pub state: ClusterState,
+    pub answer: Option<Answer>,
+    pub answered_us: Micros,
+    pub proposal: Option<Proposal>,
+}
+
+/// A request on its way through the log.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Proposal {
+    pub digest: u64,
+    /// The id of the leader that it was passed to.
+    pub leader: u64,
+    pub proposed: ClusterState,
+    /// The index and the term of its entry, once a leader has appended it.
+    pub entry: Option<(u64, u64)>,
+    /// When the last member so far appended it.
+    pub copied: Option<ClusterState>,
+    /// When it was committed or, with `false`, when another entry was committed in its place.
+    pub decided: Option<(bool, u16, ClusterState)>,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct WriteFact {
+    pub write: Write,
+    pub leader: u16,
+    pub origin: WriteOrigin,
+    pub state: ClusterState,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub enum WriteOrigin {
+    Command(TypedLine),
+    /// The leader revoked a lease that had not been renewed.
+    Expiry,
+    /// A member raised the alarm, because the request of `line` did not fit.
+    Quota {
+        member: u16,
+        line: Option<TypedLine>,
+        size_bytes: u64,
+        quota_bytes: u64,
+    },
+    /// Another client, or etcd itself.
+    Other,
+}
+
+impl WriteFact {
+    pub fn line(&self) -> Option<&TypedLine> {
+        match &self.origin {
+            WriteOrigin::Command(line) => Some(line),
+            _ => None,
+        }
+    }
+}

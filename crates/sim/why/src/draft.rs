@@ -1,0 +1,362 @@
+//! An explanation while it is being built, and the steps that tell of faults.
+
+use primitives::Micros;
+use timeline::facts::{ClusterState, Facts, Fault, FaultKind, Link, TypedLine};
+use timeline::sequence::ProcessState;
+
+use crate::{Check, Explanation, Mark, Sentence, Step, Tone, fill, format_seconds};
+
+/// With more faults than this, those that took members down in the same way share a step.
+const SEPARATE_FAULTS_MAX: usize = 3;
+const QUOTE_CHARS_MAX: usize = 72;
+
+pub(crate) struct Draft<'f> {
+    pub(crate) facts: &'f Facts,
+    pub(crate) out: Explanation,
+}
+
+/// The real commands that show a cause.
+#[derive(Clone, Copy)]
+pub(crate) enum Probe {
+    Status,
+    Health,
+    Disk,
+    Journal,
+    Firewall,
+    Members,
+    Alarms,
+    Revision,
+    Lease,
+    Key,
+    User,
+    Certificate,
+    Version,
+    Containers,
+}
+
+impl Step {
+    pub(crate) fn detail(&mut self, detail: Sentence) -> &mut Step {
+        self.detail = Some(detail);
+        self
+    }
+
+    pub(crate) fn mark(&mut self, mark: Mark) -> &mut Step {
+        self.marks.push(mark);
+        self
+    }
+
+    /// A message, which is drawn as lost if its link is cut or its receiver is not running.
+    pub(crate) fn message(
+        &mut self,
+        (from, to): Link,
+        tone: Tone,
+        label: Option<Sentence>,
+    ) -> &mut Step {
+        let is_running = self
+            .state
+            .members
+            .get(usize::from(to))
+            .is_some_and(|it| it.process == ProcessState::Running);
+        let is_lost = !is_running || self.state.cuts.contains(&(from, to));
+        let tone = if is_lost { Tone::Lost } else { tone };
+        if from != to {
+            self.marks.push(Mark::Message { from, to, tone, label: label.filter(|_| !is_lost) });
+        }
+        self
+    }
+
+    pub(crate) fn typed(&mut self, line: Option<&TypedLine>) -> &mut Step {
+        self.detail = line
+            .map(|line| fill("By `{0}`", &[&quote(line.command.as_bytes())]))
+            .or(self.detail.take());
+        self
+    }
+}
+
+/// A user's text on one line, shortened, and without the backquotes that would end a code span.
+pub(crate) fn quote(bytes: &[u8]) -> String {
+    let text = String::from_utf8_lossy(bytes).replace('`', "'").replace(char::is_control, " ");
+    match text.char_indices().nth(QUOTE_CHARS_MAX) {
+        Some((end, _)) => format!("{}\u{2026}", &text[..end]),
+        None => text,
+    }
+}
+
+impl<'f> Draft<'f> {
+    pub(crate) fn new(facts: &'f Facts) -> Draft<'f> {
+        let out = Explanation {
+            question: fill("Why?", &[]),
+            summary: Vec::new(),
+            is_known: true,
+            steps: Vec::new(),
+            causes: Vec::new(),
+            effect: None,
+            check: None,
+            names: facts.members.iter().map(|member| member.name.clone()).collect(),
+        };
+        Draft { facts, out }
+    }
+
+    pub(crate) fn finish(mut self) -> Explanation {
+        self.out.steps.sort_by_key(|step| step.state.time_us);
+        self.out.causes.sort_by_key(|cause| cause.time_us);
+        self.out
+    }
+
+    pub(crate) fn name(&self, member: u16) -> &'f str {
+        self.facts.members.get(usize::from(member)).map_or("?", |it| &it.name)
+    }
+
+    pub(crate) fn names(&self, members: &[u16]) -> String {
+        Vec::from_iter(members.iter().map(|member| self.name(*member))).join(", ")
+    }
+
+    pub(crate) fn machine(&self, machine: u16) -> &'f str {
+        self.facts.machines.get(usize::from(machine)).map_or("?", String::as_str)
+    }
+
+    pub(crate) fn step(&mut self, state: &ClusterState, text: Sentence) -> &mut Step {
+        self.out.steps.push(Step { text, detail: None, state: state.clone(), marks: Vec::new() });
+        self.out.steps.last_mut().expect("it was just pushed")
+    }
+
+    /// A step that is also part of the summary.
+    pub(crate) fn main_step(&mut self, state: &ClusterState, text: Sentence) -> &mut Step {
+        self.conclude(text.clone());
+        self.step(state, text)
+    }
+
+    pub(crate) fn conclude(&mut self, text: Sentence) {
+        if !self.out.summary.contains(&text) {
+            self.out.summary.push(text);
+        }
+    }
+
+    pub(crate) fn cannot_tell(&mut self, text: Sentence) {
+        self.out.is_known = false;
+        self.conclude(text);
+    }
+
+    pub(crate) fn blame_line(&mut self, line: Option<&TypedLine>) {
+        self.out.causes.extend(line.filter(|line| !self.out.causes.contains(line)).cloned());
+    }
+
+    /// The latest recorded state up to a time. Every change of a role or a fault records one.
+    pub(crate) fn state_at(&self, time_us: Micros) -> ClusterState {
+        let Facts { faults, raft, runs, writes, now, .. } = self.facts;
+        let repairs = faults.iter().filter_map(|it| Some(&it.repair.as_ref()?.state));
+        let calls = runs.iter().flat_map(|run| &run.calls);
+        let copies = calls.clone().filter_map(|call| call.proposal.as_ref()?.copied.as_ref());
+        let states = (faults.iter().map(|it| &it.state).chain(repairs).chain(copies))
+            .chain(raft.iter().map(|it| &it.state))
+            .chain(calls.map(|it| &it.state))
+            .chain(writes.iter().map(|it| &it.state))
+            .chain([now]);
+        let latest = states.filter(|it| it.time_us <= time_us).max_by_key(|it| it.time_us);
+        ClusterState { time_us, ..latest.unwrap_or(now).clone() }
+    }
+
+    /// Blames the faults' inputs, and begins the summary and the steps with them.
+    pub(crate) fn blame(&mut self, faults: &[&'f Fault]) {
+        let end_of = |fault: &Fault| match fault.kind {
+            FaultKind::Down { member, end, .. } if end != ProcessState::Crashed => {
+                Some((end, member))
+            }
+            _ => None,
+        };
+        for (at, fault) in faults.iter().enumerate() {
+            fault.inputs.iter().for_each(|line| self.blame_line(Some(line)));
+            let mut group = Vec::new();
+            if let Some((end, _)) = end_of(fault).filter(|_| faults.len() > SEPARATE_FAULTS_MAX) {
+                let alike = |it: &&Fault| end_of(it).filter(|it| it.0 == end).map(|it| it.1);
+                if faults[at + 1..].iter().any(|it| alike(it).is_some()) {
+                    continue;
+                }
+                group.extend(faults.iter().filter_map(alike));
+            }
+            let (text, detail) = self.describe_fault(fault, &group);
+            let step = self.main_step(&fault.state, text);
+            step.typed(fault.inputs.last().filter(|_| group.len() < 2));
+            step.detail = detail.or(step.detail.take());
+            // A member exits at the end of the turn that failed, so after its other steps.
+            if matches!(fault.kind, FaultKind::Down { end: ProcessState::Crashed, .. }) {
+                step.state.time_us += 1;
+            }
+        }
+        let probe = faults.iter().find_map(|fault| match fault.kind {
+            FaultKind::Down { end: ProcessState::Crashed, .. } | FaultKind::PeerTls { .. } => {
+                Some(Probe::Journal)
+            }
+            FaultKind::Firewall { .. } => Some(Probe::Firewall),
+            FaultKind::SlowDisk { .. } => Some(Probe::Disk),
+            FaultKind::Unstarted { .. } => Some(Probe::Members),
+            _ => None,
+        });
+        let has_partition = faults.iter().any(|it| matches!(it.kind, FaultKind::Partition { .. }));
+        self.probe(probe.unwrap_or(if has_partition { Probe::Status } else { Probe::Health }));
+    }
+
+    /// `group` holds all members that went down in the same way, if they share the step.
+    fn describe_fault(&self, fault: &Fault, group: &[u16]) -> (Sentence, Option<Sentence>) {
+        let text = match &fault.kind {
+            FaultKind::Down { member, end, error } => {
+                let name =
+                    if group.is_empty() { self.name(*member).into() } else { self.names(group) };
+                let text = match end {
+                    ProcessState::Crashed => fill("{0} exited with an error", &[&name]),
+                    ProcessState::Removed => {
+                        fill("{0} was removed from the cluster, and exited", &[&name])
+                    }
+                    _ if fault.inputs.is_empty() => {
+                        fill("{0} was stopped by another program", &[&name])
+                    }
+                    ProcessState::Killed => fill("You killed {0}", &[&name]),
+                    _ => fill("You stopped {0}", &[&name]),
+                };
+                let error = error.replace('`', "'");
+                let detail = match end {
+                    _ if error.is_empty() => None,
+                    ProcessState::Crashed => Some(fill("Its last log line: `{0}`", &[&error])),
+                    _ => Some(fill("It has failed to start since: `{0}`", &[&error])),
+                };
+                return (text, detail);
+            }
+            FaultKind::Paused { member } => fill("You paused {0}", &[&self.name(*member)]),
+            FaultKind::Partition { links, machines } if machines.is_empty() => {
+                self.describe_partition(links, &|at| self.name(at))
+            }
+            FaultKind::Partition { machines, .. } => {
+                self.describe_partition(machines, &|at| self.machine(at))
+            }
+            FaultKind::Firewall { machine, .. } => {
+                fill("You blocked traffic with the firewall of {0}", &[&self.machine(*machine)])
+            }
+            FaultKind::PeerTls { link: (one, other), error } => {
+                let text = fill(
+                    "The TLS handshake between {0} and {1} failed",
+                    &[&self.name(*one), &self.name(*other)],
+                );
+                return (text, Some(fill("The error: `{0}`", &[error])));
+            }
+            FaultKind::SlowDisk { member, latency_us } => fill(
+                "You slowed the disk of {0} to up to {1} for each write",
+                &[&self.name(*member), &format_seconds(*latency_us)],
+            ),
+            FaultKind::FullDisk { member, .. } => {
+                fill("You filled the disk of {0}", &[&self.name(*member)])
+            }
+            FaultKind::DamagedData { member } => {
+                fill("You damaged or deleted the data of {0}", &[&self.name(*member)])
+            }
+            FaultKind::Corruption { member } => {
+                fill("You corrupted the database of {0}", &[&self.name(*member)])
+            }
+            FaultKind::Unstarted { is_learner: true, .. } => {
+                fill("You added a learner that has not started", &[])
+            }
+            FaultKind::Unstarted { .. } => {
+                fill("You added a member that has not started, but counts for the quorum", &[])
+            }
+            FaultKind::Clock { machine } => {
+                fill("You moved the clock of {0}", &[&self.machine(*machine)])
+            }
+            FaultKind::Edit { machine, path, .. } => {
+                fill("You changed or moved `{0}` on {1}", &[path, &self.machine(*machine)])
+            }
+        };
+        (text, None)
+    }
+
+    fn describe_partition(&self, links: &[Link], name: &dyn Fn(u16) -> &'f str) -> Sentence {
+        let Some(&(first, second)) = links.first() else {
+            return fill("You partitioned the network", &[]);
+        };
+        let far: Vec<u16> = links.iter().filter(|it| it.0 == first).map(|it| it.1).collect();
+        let near: Vec<u16> = links.iter().filter(|it| it.1 == second).map(|it| it.0).collect();
+        let names = |side: &[u16]| Vec::from_iter(side.iter().map(|at| name(*at))).join(", ");
+        if !links.contains(&(second, first)) {
+            fill("You cut the messages from {0} to {1}", &[&names(&near), &names(&far)])
+        } else if near.iter().any(|it| far.contains(it)) {
+            fill("You partitioned the network into several groups", &[])
+        } else {
+            fill("You partitioned {0} from {1}", &[&names(&near), &names(&far)])
+        }
+    }
+
+    /// Adds a step for each repair of these faults up to a time. Returns their inputs.
+    pub(crate) fn tell_repairs(
+        &mut self,
+        faults: &[&'f Fault],
+        until_us: Micros,
+    ) -> Vec<&'f TypedLine> {
+        let mut inputs = Vec::new();
+        for fault in faults {
+            let Some(repair) = fault.repair.as_ref().filter(|it| it.state.time_us <= until_us)
+            else {
+                continue;
+            };
+            let text = match fault.kind {
+                FaultKind::Down { member, .. } => fill("{0} started again", &[&self.name(member)]),
+                FaultKind::Paused { member } => fill("{0} ran again", &[&self.name(member)]),
+                FaultKind::Partition { .. } | FaultKind::Firewall { .. } => {
+                    fill("The network healed", &[])
+                }
+                _ => continue,
+            };
+            if self.out.steps.iter().all(|step| step.text != text) {
+                self.step(&repair.state, text).typed(repair.input.as_ref());
+            }
+            inputs.extend(&repair.input);
+        }
+        inputs
+    }
+
+    pub(crate) fn probe(&mut self, probe: Probe) {
+        let command = match probe {
+            Probe::Status | Probe::Revision => "etcdctl endpoint status --cluster -w json",
+            Probe::Health => "etcdctl endpoint health --cluster",
+            Probe::Disk => "curl -s http://127.0.0.1:2379/metrics | grep wal_fsync",
+            Probe::Journal => "journalctl -u etcd",
+            Probe::Firewall => "iptables -S",
+            Probe::Members => "etcdctl member list",
+            Probe::Alarms => "etcdctl alarm list",
+            Probe::Lease => "etcdctl lease timetolive ID",
+            Probe::Key => "etcdctl get KEY -w json",
+            Probe::User => "etcdctl --user root user get NAME --detail",
+            Probe::Certificate => "openssl s_client -connect HOST:PORT",
+            Probe::Version => "echo $ETCDCTL_API",
+            Probe::Containers => "crictl ps -a",
+        };
+        let command = if let Probe::Status = probe {
+            "etcdctl endpoint status --cluster -w table"
+        } else {
+            command
+        };
+        let values: &[&dyn std::fmt::Display] = &[&command];
+        let text = match probe {
+            Probe::Status => {
+                fill("`{0}` shows each member's term and log index, and which one leads", values)
+            }
+            Probe::Health => fill("`{0}` shows which members do not answer", values),
+            Probe::Disk => fill("`{0}` shows how long a member's disk takes", values),
+            Probe::Journal => fill("`{0}` shows the error in the member's log", values),
+            Probe::Firewall => fill("`{0}` lists the firewall's rules", values),
+            Probe::Members => {
+                fill("`{0}` shows the learners, and the members that have not started", values)
+            }
+            Probe::Alarms => fill("`{0}` shows the alarm, and the member that it is about", values),
+            Probe::Revision => fill("`{0}` shows each member's revision", values),
+            Probe::Lease => fill("`{0}` shows whether a lease still exists", values),
+            Probe::Key => fill("`{0}` shows the key's revisions, version and lease", values),
+            Probe::User => fill("`{0}` shows a user's roles and permissions", values),
+            Probe::Certificate => {
+                fill("`{0}` shows the certificate that a server presents", values)
+            }
+            Probe::Version => fill("`{0}` shows the API version that etcdctl is set to", values),
+            Probe::Containers => {
+                fill("`{0}` on the control plane shows whether etcd and the API server run", values)
+            }
+        };
+        self.out.check = Some(Check { command, text });
+    }
+}

@@ -1,0 +1,577 @@
+//! Explains the leadership: why the last leader lost it, and each round of the election after it.
+
+use primitives::{Micros, Role};
+use timeline::facts::{
+    CampaignTrigger, ClusterState, Facts, Fault, FaultKind, RaftDecision, RaftEvent, RaftFact,
+    Request, VoteRefusal,
+};
+use timeline::sequence::ProcessState;
+
+use crate::draft::{Draft, Probe};
+use crate::model::{Model, faults_between, member_with_id, quorum_of, voters_of};
+use crate::{Mark, Sentence, Tone, fill, format_seconds, member};
+
+/// A disk that takes this long can silence a leader for an election timeout.
+const SLOW_DISK_US: Micros = 1_000_000;
+/// A new leader repairs its followers' logs within this time.
+const REPAIR_US: Micros = 1_000_000;
+
+/// One request for votes or pre-votes, and its answers.
+struct Round<'f> {
+    campaign: &'f RaftFact,
+    term: u64,
+    is_pre_vote: bool,
+    trigger: CampaignTrigger,
+    answers: Vec<(&'f RaftFact, Option<VoteRefusal>)>,
+}
+
+impl Round<'_> {
+    fn candidate(&self) -> u16 {
+        self.campaign.member
+    }
+
+    fn time_us(&self) -> Micros {
+        self.campaign.state.time_us
+    }
+
+    /// The candidate and the members that gave it their vote up to a time.
+    fn votes(&self, until_us: Micros) -> Mark {
+        let candidate = self.candidate();
+        let granted = self.answers.iter().filter(|(fact, refusal)| {
+            refusal.is_none()
+                && fact.state.time_us <= until_us
+                && !fact.state.cuts.contains(&(fact.member, candidate))
+        });
+        let granted = [candidate].into_iter().chain(granted.map(|(fact, _)| fact.member)).collect();
+        let needed = quorum_of(&self.campaign.state.members[usize::from(candidate)]);
+        Mark::Votes { candidate, granted, needed, is_pre_vote: self.is_pre_vote }
+    }
+}
+
+fn is_win(fact: &RaftFact) -> bool {
+    matches!(fact.event, RaftEvent::Decided(RaftDecision::Elected { .. }))
+}
+
+fn cluster_of(fact: &RaftFact) -> u64 {
+    fact.state.members[usize::from(fact.member)].cluster_id
+}
+
+fn rounds<'f>(facts: &[&'f RaftFact]) -> Vec<Round<'f>> {
+    let mut rounds: Vec<Round<'f>> = Vec::new();
+    for fact in facts {
+        match fact.event {
+            RaftEvent::Decided(RaftDecision::Campaigned { term, is_pre_vote, trigger }) => {
+                rounds.push(Round {
+                    campaign: fact,
+                    term,
+                    is_pre_vote,
+                    trigger,
+                    answers: Vec::new(),
+                });
+            }
+            RaftEvent::Decided(RaftDecision::Voted { candidate, term, is_pre_vote, refusal }) => {
+                let wanted = (member_with_id(&fact.state, candidate), term, is_pre_vote);
+                let round = rounds
+                    .iter_mut()
+                    .rfind(|it| (Some(it.candidate()), it.term, it.is_pre_vote) == wanted);
+                round.into_iter().for_each(|round| round.answers.push((fact, refusal)));
+            }
+            _ => {}
+        }
+    }
+    rounds
+}
+
+/// The leader with the highest term, unless it is paused or about to step down.
+pub(crate) fn current_leader(facts: &Facts) -> Option<u16> {
+    let now = &facts.now;
+    let leaders = (0..)
+        .zip(&now.members)
+        .filter(|(_, it)| it.role == Role::Leader && it.process == ProcessState::Running);
+    leaders.max_by_key(|(_, it)| it.term).map(|(at, _)| at)
+}
+
+pub(crate) fn explain(draft: &mut Draft<'_>) {
+    let facts = draft.facts;
+    match current_leader(facts) {
+        Some(leader) => explain_leader(draft, leader),
+        None => explain_no_leader(draft),
+    }
+    if draft.out.check.is_none() {
+        draft.probe(Probe::Status);
+    }
+}
+
+pub(crate) fn explain_leader(draft: &mut Draft<'_>, leader: u16) {
+    let facts = draft.facts;
+    let name = draft.name(leader);
+    draft.out.question = fill("Why is {0} the leader?", &[&name]);
+    let Some(end) = facts.raft.iter().rposition(|it| it.member == leader && is_win(it)) else {
+        return draft.cannot_tell(fill("Its election is too long ago for the lab's record", &[]));
+    };
+    let win = &facts.raft[end];
+    let RaftEvent::Decided(RaftDecision::Elected { term, votes }) = &win.event else { return };
+    let votes: Vec<u16> = votes.iter().filter_map(|id| member_with_id(&win.state, *id)).collect();
+    let earlier: Vec<&RaftFact> =
+        facts.raft.range(..end).filter(|it| cluster_of(it) == cluster_of(win)).collect();
+    let previous = earlier.iter().rposition(|it| is_win(it));
+    let old_leader = previous.map(|at| earlier[at].member);
+    let since = &earlier[previous.map_or(0, |at| at + 1)..];
+    let rounds = rounds(since);
+    let deposition = since.iter().find_map(|fact| match fact.event {
+        RaftEvent::Decided(RaftDecision::Deposed { by, .. }) => {
+            Some((*fact, member_with_id(&fact.state, by)?))
+        }
+        _ => None,
+    });
+    // The campaign that began this change is the one with which a member gave up on the old leader.
+    let gave_up = |member: &u16| {
+        let own = |it: &Round<'_>| it.candidate() == *member;
+        let had_leader = |it: &Round<'_>| {
+            !matches!(
+                it.trigger,
+                CampaignTrigger::Timer { leader: 0, .. } | CampaignTrigger::PreVote
+            )
+        };
+        rounds.iter().rposition(|it| own(it) && had_leader(it)).or(rounds.iter().position(own))
+    };
+    let first = votes.iter().chain(deposition.iter().map(|it| &it.1)).filter_map(gave_up).min();
+    let rounds = &rounds[first.unwrap_or(0)..];
+    let Some(root) = rounds.first() else {
+        return draft.cannot_tell(fill("Its election is too long ago for the lab's record", &[]));
+    };
+    tell_root_cause(draft, root, old_leader, win.state.time_us);
+    tell_rounds(draft, rounds, Some((leader, *term)));
+    let by_vote = |fact: &RaftFact| {
+        rounds.iter().any(|it| {
+            it.answers.iter().any(|(answer, _)| {
+                answer.member == fact.member && answer.state.time_us == fact.state.time_us
+            })
+        })
+    };
+    if let Some((fact, _)) = deposition.filter(|(fact, _)| !by_vote(fact)) {
+        let inputs = draft.tell_repairs(
+            &faults_between(facts, root.time_us(), root.time_us(), SLOW_DISK_US),
+            fact.state.time_us,
+        );
+        inputs.into_iter().for_each(|line| draft.blame_line(Some(line)));
+        tell_step_down(draft, fact);
+        draft.conclude(draft.out.steps[draft.out.steps.len() - 1].text.clone());
+    }
+    let voters: Vec<u16> = votes.iter().copied().filter(|it| *it != leader).collect();
+    let needed = quorum_of(&win.state.members[usize::from(leader)]);
+    let text = match &voters[..] {
+        [] => fill("{0} was the only voter, so it won term {1} at once", &[&name, term]),
+        _ => fill(
+            "{0} won term {1} with its own vote and that of {2}",
+            &[&name, term, &draft.names(&voters)],
+        ),
+    };
+    let step = draft.main_step(&win.state, text);
+    voters
+        .iter()
+        .for_each(|voter| _ = step.message((*voter, leader), Tone::Reply, Some(fill("Yes", &[]))));
+    let granted = [leader].into_iter().chain(voters).collect();
+    step.mark(Mark::Votes { candidate: leader, granted, needed, is_pre_vote: false });
+    let is_repair = |it: &&RaftFact| {
+        it.state.time_us < win.state.time_us + REPAIR_US
+            && !matches!(it.event, RaftEvent::Decided(_))
+    };
+    let step_down = facts.raft.iter().rfind(|it| {
+        it.state.time_us >= root.time_us().saturating_sub(2 * SLOW_DISK_US)
+            && Some(it.member) == old_leader
+            && it.event == RaftEvent::Decided(RaftDecision::LostQuorum)
+    });
+    step_down.into_iter().for_each(|fact| tell_step_down(draft, fact));
+    facts
+        .raft
+        .range(end..)
+        .find(is_repair)
+        .into_iter()
+        .for_each(|fact| _ = member::tell_repair(draft, fact));
+}
+
+/// Tells why a member gave up on the old leader.
+fn tell_root_cause<'f>(
+    draft: &mut Draft<'f>,
+    root: &Round<'f>,
+    old_leader: Option<u16>,
+    end_us: Micros,
+) {
+    let facts = draft.facts;
+    let candidate = root.candidate();
+    let time_us = root.time_us();
+    let state = &root.campaign.state;
+    let Some(old_leader) = old_leader else {
+        return draft.conclude(fill("The cluster had just started, without a leader", &[]));
+    };
+    if let CampaignTrigger::Transfer { .. } = root.trigger {
+        let is_stop = |it: &&Fault| {
+            matches!(it.kind, FaultKind::Down { member, end: ProcessState::Stopped, .. } if member == old_leader)
+                && (time_us..=end_us + REPAIR_US).contains(&it.state.time_us)
+        };
+        let stop = facts.faults.iter().find(is_stop).and_then(|it| it.inputs.first());
+        let mut runs = facts.runs.iter().filter(|it| {
+            it.began_us < time_us && it.ended_us.is_none_or(|ended_us| ended_us >= time_us)
+        });
+        let request =
+            runs.rfind(|run| run.calls.iter().any(|it| it.request == Request::MoveLeader));
+        let line = request.map(|run| &run.line).or(stop);
+        draft.blame_line(line);
+        let text = fill(
+            "{0} handed its leadership to {1}",
+            &[&draft.name(old_leader), &draft.name(candidate)],
+        );
+        let before = draft.state_at(time_us - 1);
+        draft.main_step(&before, text).typed(line).message(
+            (old_leader, candidate),
+            Tone::Vote,
+            Some(fill("Campaign now", &[])),
+        );
+        return;
+    }
+    let silence_us = timeout_us(draft, root).unwrap_or(0) + REPAIR_US;
+    let find = |start_us| {
+        let model = Model::new(
+            facts,
+            state,
+            candidate,
+            faults_between(facts, start_us, time_us, SLOW_DISK_US),
+            time_us,
+        );
+        model.blame(&|it| !it.can_lead(old_leader) || it.is_cut((old_leader, candidate)))
+    };
+    match find(time_us).or_else(|| find(time_us.saturating_sub(silence_us))) {
+        Some(blamed) => {
+            draft.blame(&blamed);
+            draft.tell_repairs(&blamed, end_us);
+            draft.conclude(fill(
+                "{0} stopped getting heartbeats from {1}",
+                &[&draft.name(candidate), &draft.name(old_leader)],
+            ));
+        }
+        None => draft.cannot_tell(fill(
+            "{0} stopped getting heartbeats, and the lab cannot tell why",
+            &[&draft.name(candidate)],
+        )),
+    }
+}
+
+fn timeout_us(draft: &Draft<'_>, round: &Round<'_>) -> Option<Micros> {
+    let CampaignTrigger::Timer { timeout_ticks, .. } = round.trigger else { return None };
+    Some(Micros::from(timeout_ticks) * draft.facts.members[usize::from(round.candidate())].tick_us)
+}
+
+/// Tells the first round, the first that was refused, and the one that `won` a term. The others
+/// are only counted.
+fn tell_rounds<'f>(draft: &mut Draft<'f>, rounds: &[Round<'f>], won: Option<(u16, u64)>) {
+    let winning =
+        rounds.iter().rposition(|it| Some((it.candidate(), it.term)) == won && !it.is_pre_vote);
+    let last = winning.map(|at| {
+        let own_pre_vote =
+            rounds[..at].iter().rposition(|it| it.candidate() == rounds[at].candidate());
+        own_pre_vote.filter(|_| rounds[at].trigger == CampaignTrigger::PreVote).unwrap_or(at)
+    });
+    let failed = &rounds[..last.unwrap_or(rounds.len())];
+    if let Some(first) = failed.first() {
+        let rival = |round: &Round<'_>| {
+            let is_rival = |it: &&Round<'_>| {
+                !it.is_pre_vote && it.term == round.term && it.candidate() != round.candidate()
+            };
+            rounds
+                .iter()
+                .find(is_rival)
+                .filter(|it| !round.is_pre_vote && it.time_us().abs_diff(round.time_us()) < 50_000)
+        };
+        tell_timer(
+            draft,
+            first,
+            true,
+            rival(first).or(failed
+                .iter()
+                .find(|it| it.time_us() == first.time_us() && it.candidate() != first.candidate())),
+        );
+        let split = failed
+            .iter()
+            .filter(|it| Some(it.term) != won.map(|it| it.1))
+            .find_map(|it| Some((it, rival(it)?)));
+        let is_about_logs = |it: &&Round<'_>| {
+            it.answers.iter().any(|it| {
+                matches!(it.1, Some(VoteRefusal::OlderLastTerm | VoteRefusal::ShorterLog))
+            })
+        };
+        let told = failed.iter().find(is_about_logs).or(split.map(|it| it.0)).unwrap_or(first);
+        if last.is_none_or(|last| rounds[last].time_us() > told.time_us()) {
+            tell_request(draft, told);
+            match split.filter(|it| std::ptr::eq(it.0, told) && !is_about_logs(&told)) {
+                Some((one, other)) => tell_split(draft, one, other),
+                None => tell_refusal(draft, told),
+            }
+        }
+        let retries = || {
+            failed.iter().filter(|it| {
+                it.candidate() == told.candidate()
+                    && it.time_us() > told.time_us()
+                    && it.trigger != CampaignTrigger::PreVote
+            })
+        };
+        if let Some(retry) = retries().next_back() {
+            let name = draft.name(retry.candidate());
+            let text = if retry.is_pre_vote {
+                fill("{0} kept asking for pre-votes, which leaves its term as it is", &[&name])
+            } else {
+                fill("{0} kept campaigning, and its term rose to {1}", &[&name, &retry.term])
+            };
+            draft.step(&retry.campaign.state, text).mark(retry.votes(Micros::MAX));
+        }
+    }
+    let (Some(last), Some(winning)) = (last, winning) else { return };
+    let is_told = failed.first().is_some_and(|it| it.time_us() == rounds[last].time_us());
+    if !is_told {
+        let tied = rounds[last + 1..].iter().find(|it| it.time_us() == rounds[last].time_us());
+        tell_timer(draft, &rounds[last], failed.is_empty(), tied);
+    }
+    if last != winning && failed.is_empty() {
+        tell_request(draft, &rounds[last]);
+    }
+    tell_request(draft, &rounds[winning]);
+}
+
+/// `tied` is another member's round that began at the same tick.
+fn tell_timer(draft: &mut Draft<'_>, round: &Round<'_>, is_first: bool, tied: Option<&Round<'_>>) {
+    let Some(timeout_us) = timeout_us(draft, round) else { return };
+    let first = round.candidate();
+    let name = draft.name(first);
+    // The picture shows the instant before the campaign.
+    let mut state = round.campaign.state.clone();
+    let own = &mut state.members[usize::from(first)];
+    own.term = round.term - 1;
+    own.role = Role::Follower;
+    own.timer = Some(crate::Timer { due_us: round.time_us(), timeout_us });
+    if let Some(tied) = tied {
+        let timer = self::timeout_us(draft, tied)
+            .map(|timeout_us| crate::Timer { due_us: tied.time_us(), timeout_us });
+        state.members[usize::from(tied.candidate())].timer = timer;
+    }
+    let text = match tied {
+        Some(tied) => fill(
+            "The timers of {0} and {1} ran out at the same time",
+            &[&name, &draft.name(tied.candidate())],
+        ),
+        // A member that starts skips most of its first timeout.
+        None if is_first && round.time_us() < timeout_us => {
+            fill("The timer of {0} ran out first", &[&name])
+        }
+        None if is_first => {
+            fill("The timer of {0} ran out first, after {1}", &[&name, &format_seconds(timeout_us)])
+        }
+        None => fill("The timer of {0} ran out next", &[&name]),
+    };
+    let step = draft.step(&state, text).mark(Mark::Race { first, timeout_us });
+    step.detail(fill(
+        "Each member waits for a heartbeat for a time that it chooses at random",
+        &[],
+    ));
+}
+
+fn tell_request(draft: &mut Draft<'_>, round: &Round<'_>) {
+    let candidate = round.candidate();
+    let name = draft.name(candidate);
+    let state = &round.campaign.state;
+    let (text, label) = if round.is_pre_vote {
+        (
+            fill("{0} asked whether it could win term {1}", &[&name, &round.term]),
+            fill("Pre-vote?", &[]),
+        )
+    } else {
+        (
+            fill("{0} started term {1} and asked for votes", &[&name, &round.term]),
+            fill("Vote for me?", &[]),
+        )
+    };
+    let step = draft.step(state, text).mark(round.votes(0));
+    if round.is_pre_vote {
+        step.detail(fill(
+            "A pre-vote changes no term, so a member that cannot win disturbs no one",
+            &[],
+        ));
+    } else if round.trigger == CampaignTrigger::PreVote {
+        step.detail(fill("A quorum had granted its pre-vote", &[]));
+    }
+    for voter in voters_of(&state.members[usize::from(candidate)]) {
+        step.message((candidate, voter), Tone::Vote, Some(label.clone()));
+    }
+}
+
+fn tell_split(draft: &mut Draft<'_>, one: &Round<'_>, other: &Round<'_>) {
+    let answers = || one.answers.iter().chain(&other.answers);
+    let state = answers()
+        .map(|it| &it.0.state)
+        .max_by_key(|it| it.time_us)
+        .unwrap_or(&other.campaign.state);
+    let text = fill(
+        "{0} and {1} split the vote, so term {2} had no leader",
+        &[&draft.name(one.candidate()), &draft.name(other.candidate()), &one.term],
+    );
+    let step = draft.main_step(state, text).detail(fill(
+        "Each member has one vote in a term, and a candidate gives it to itself",
+        &[],
+    ));
+    step.mark(one.votes(Micros::MAX)).mark(other.votes(Micros::MAX));
+    step.message(
+        (other.candidate(), one.candidate()),
+        Tone::Refused,
+        Some(fill("No: I have voted", &[])),
+    );
+}
+
+fn tell_refusal(draft: &mut Draft<'_>, round: &Round<'_>) {
+    let candidate = round.candidate();
+    let refusals = round.answers.iter().filter_map(|(fact, refusal)| Some((*fact, (*refusal)?)));
+    let is_about_logs =
+        |refusal| matches!(refusal, VoteRefusal::OlderLastTerm | VoteRefusal::ShorterLog);
+    let Some((fact, refusal)) = refusals.min_by_key(|(_, refusal)| !is_about_logs(*refusal)) else {
+        return;
+    };
+    let voter = fact.member;
+    let names: [&dyn std::fmt::Display; 2] = [&draft.name(voter), &draft.name(candidate)];
+    let [own, other] = [voter, candidate].map(|at| &fact.state.members[usize::from(at)]);
+    let (text, label) = match refusal {
+        VoteRefusal::ShorterLog => (
+            fill("{0} refused its vote: the log of {1} is behind", &names),
+            fill("No: I have entry {0}, you do not", &[&own.last_index]),
+        ),
+        VoteRefusal::OlderLastTerm => (
+            fill("{0} refused its vote: the last entry of {1} is from an older term", &names),
+            fill("No: my log is newer", &[]),
+        ),
+        VoteRefusal::AlreadyVoted { .. } => (
+            fill("{0} refused {1}: it had already voted in this term", &names),
+            fill("No: I have voted", &[]),
+        ),
+        VoteRefusal::StaleTerm => (
+            fill("{0} refused {1}: it was already in a later term", &names),
+            fill("No: your term is old", &[]),
+        ),
+        VoteRefusal::LeaderLease | VoteRefusal::HasLeader => (
+            fill("{0} did not vote for {1}: it had recently heard from a leader", &names),
+            fill("I have a leader", &[]),
+        ),
+    };
+    let step = if is_about_logs(refusal) {
+        draft.main_step(&fact.state, text)
+    } else {
+        draft.step(&fact.state, text)
+    };
+    step.mark(round.votes(Micros::MAX));
+    if refusal != VoteRefusal::LeaderLease {
+        step.message((voter, candidate), Tone::Refused, Some(label));
+    }
+    if is_about_logs(refusal) {
+        step.detail(fill("A leader must have every committed entry: the election restriction, section 5.4.1 of the Raft paper", &[]));
+        step.mark(Mark::Entry {
+            member: voter,
+            index: own.last_index,
+            note: Some(fill("newer", &[])),
+        });
+        step.mark(match refusal {
+            VoteRefusal::ShorterLog => Mark::Entry {
+                member: candidate,
+                index: other.last_index + 1,
+                note: Some(fill("missing", &[])),
+            },
+            _ => Mark::Entry {
+                member: candidate,
+                index: other.last_index,
+                note: Some(fill("older", &[])),
+            },
+        });
+    }
+}
+
+pub(crate) fn tell_step_down(draft: &mut Draft<'_>, fact: &RaftFact) {
+    let name = draft.name(fact.member);
+    let RaftEvent::Decided(RaftDecision::Deposed { by, term }) = fact.event else {
+        let step =
+            draft.step(&fact.state, fill("{0} heard from no quorum, and stepped down", &[&name]));
+        step.detail(fill("A leader checks this once in every election timeout", &[]));
+        return;
+    };
+    let Some(by) = member_with_id(&fact.state, by) else { return };
+    let text =
+        fill("{0} learnt of term {1} from {2}, and stepped down", &[&name, &term, &draft.name(by)]);
+    let step = draft
+        .step(&fact.state, text)
+        .detail(fill("A higher term in any message ends a leadership", &[]));
+    step.message((by, fact.member), Tone::Refused, Some(fill("I am in term {0}", &[&term])));
+}
+
+/// Tells of a member's campaigns since it last had a leader, without an election.
+pub(crate) fn tell_vain_campaigns(draft: &mut Draft<'_>, member: Option<u16>, since_us: Micros) {
+    let facts: Vec<&RaftFact> =
+        draft.facts.raft.iter().filter(|it| it.state.time_us >= since_us).collect();
+    let is_own = |at: u16| member.is_none_or(|member| member == at);
+    let step_down = facts
+        .iter()
+        .rfind(|it| is_own(it.member) && it.event == RaftEvent::Decided(RaftDecision::LostQuorum));
+    step_down.into_iter().for_each(|fact| tell_step_down(draft, fact));
+    let mut rounds = rounds(&facts);
+    rounds.retain(|round| is_own(round.candidate()));
+    tell_rounds(draft, &rounds, None);
+}
+
+fn explain_no_leader(draft: &mut Draft<'_>) {
+    let facts = draft.facts;
+    let now: &ClusterState = &facts.now;
+    draft.out.question = fill("Why is there no leader?", &[]);
+    let Some(member) = (0..)
+        .zip(&now.members)
+        .max_by_key(|(_, it)| (it.process.is_alive(), it.commit))
+        .map(|it| it.0)
+    else {
+        return draft.conclude(fill("No member has been started", &[]));
+    };
+    let win = facts.raft.iter().rfind(|it| is_win(it));
+    let mut model = Model::new(
+        facts,
+        now,
+        member,
+        faults_between(facts, now.time_us, now.time_us, SLOW_DISK_US),
+        now.time_us,
+    );
+    let supporters = model
+        .voters
+        .iter()
+        .map(
+            |it| if model.actual().is_responsive(*it) { model.actual().supporters(*it) } else { 0 },
+        )
+        .max();
+    let counts = [supporters.unwrap_or(0), model.actual().voter_count(), model.actual().quorum()];
+    let mut result: Sentence = fill(
+        "So at most {0} of the {1} voters can vote for the same member, and a leader needs {2}",
+        &[&counts[0], &counts[1], &counts[2]],
+    );
+    let mut blamed = model.blame(&|it| !it.has_quorum());
+    if blamed.is_none() {
+        model.compares_logs = true;
+        result = fill(
+            "So no member that can reach a quorum has a log that is new enough to be elected",
+            &[],
+        );
+        blamed = model.blame(&|it| !it.has_quorum());
+    }
+    if blamed.is_none() {
+        model.compares_logs = false;
+        result = fill(
+            "A quorum is available, and its members have not finished their election yet",
+            &[],
+        );
+        blamed = win.and_then(|win| model.blame(&|it| !it.can_lead(win.member)));
+    }
+    let blamed = blamed.unwrap_or_default();
+    draft.blame(&blamed);
+    let since_us =
+        blamed.iter().map(|it| it.state.time_us).chain(win.map(|it| it.state.time_us + 1)).max();
+    tell_vain_campaigns(draft, None, since_us.unwrap_or(0));
+    draft.main_step(now, result);
+}

@@ -1,0 +1,481 @@
+//! Explains the stored data: a key's history, leases, comparisons, compaction and alarms.
+
+use std::cmp::Ordering;
+
+use primitives::Micros;
+use timeline::facts::{
+    Call, ClusterState, Comparison, ComparisonTarget, Facts, Fault, FaultKind, KeyChange, Request,
+    Run, WriteFact, WriteKind, WriteOrigin,
+};
+
+use crate::draft::{Draft, Probe, quote};
+use crate::model::{Model, faults_between};
+use crate::request::tell_api_choice;
+use crate::{Mark, Sentence, fill};
+
+const CHANGES_TOLD_MAX: usize = 4;
+
+type Change<'f> = (&'f WriteFact, &'f KeyChange);
+
+/// The recorded changes of a key before a time, the oldest first.
+pub(crate) fn history<'f>(facts: &'f Facts, key: &[u8], before_us: Micros) -> Vec<Change<'f>> {
+    let writes =
+        facts.writes.iter().chain(&facts.other_writes).filter(|it| it.state.time_us < before_us);
+    let mut changes: Vec<Change<'f>> = writes
+        .filter_map(|fact| Some((fact, fact.write.changes.iter().find(|it| it.key == key)?)))
+        .collect();
+    changes.sort_by_key(|(fact, _)| (fact.state.time_us, fact.write.index));
+    changes
+}
+
+/// Whether a later change of the key could be missing from the record.
+fn may_be_outdated(facts: &Facts, last: Option<&Change<'_>>, before_us: Micros) -> bool {
+    let since_us = last.map_or(0, |(fact, _)| fact.state.time_us);
+    let is_partial =
+        |it: &WriteFact| it.write.has_more && (since_us + 1..before_us).contains(&it.state.time_us);
+    since_us < facts.writes_complete_us
+        || facts.writes.iter().chain(&facts.other_writes).any(is_partial)
+}
+
+/// Other clients' writes are recorded without a state.
+fn state_of(draft: &Draft<'_>, fact: &WriteFact) -> ClusterState {
+    if fact.state.members.is_empty() {
+        draft.state_at(fact.state.time_us)
+    } else {
+        fact.state.clone()
+    }
+}
+
+/// Adds the step of a change, and returns its sentence.
+fn tell_change<'f>(draft: &mut Draft<'f>, (fact, change): Change<'f>) -> Sentence {
+    let key = quote(&change.key);
+    let revision = fact.write.revision;
+    let is_plain = change.value.len() as u32 == change.value_bytes
+        && !change.value.is_empty()
+        && std::str::from_utf8(&change.value).is_ok_and(|it| !it.contains(char::is_control));
+    let text = match fact.write.kind {
+        WriteKind::LeaseRevoke { lease } => {
+            tell_end_of_lease(draft, lease, fact);
+            fill("`{0}` was deleted with its lease, at revision {1}", &[&key, &revision])
+        }
+        _ if change.version == 0 => fill("`{0}` was deleted at revision {1}", &[&key, &revision]),
+        _ if is_plain => fill(
+            "`{0}` was set to `{1}` at revision {2}",
+            &[&key, &quote(&change.value), &revision],
+        ),
+        _ => fill(
+            "`{0}` was set to a value of {1} bytes at revision {2}",
+            &[&key, &change.value_bytes, &revision],
+        ),
+    };
+    let state = state_of(draft, fact);
+    let step = draft.step(&state, text.clone());
+    if fact.origin == WriteOrigin::Other {
+        step.detail(fill("By a client other than your etcdctl, such as an API server", &[]));
+    } else {
+        step.mark(Mark::Entry { member: fact.leader, index: fact.write.index, note: None });
+    }
+    step.typed(fact.line().filter(|_| fact.write.kind == WriteKind::Keys));
+    text
+}
+
+fn tell_end_of_lease<'f>(draft: &mut Draft<'f>, lease: i64, end: &'f WriteFact) {
+    let id = format!("{lease:016x}");
+    let grant =
+        draft.facts.writes.iter().rev().filter(|it| it.state.time_us < end.state.time_us).find_map(
+            |fact| match fact.write.kind {
+                WriteKind::LeaseGrant { lease: own, ttl_s } if own == lease => Some((fact, ttl_s)),
+                _ => None,
+            },
+        );
+    if let Some((grant, ttl_s)) = grant {
+        draft
+            .step(&grant.state, fill("Lease {0} was granted with a TTL of {1} s", &[&id, &ttl_s]))
+            .typed(grant.line());
+    }
+    if end.origin == WriteOrigin::Expiry {
+        draft.blame_line(grant.and_then(|(grant, _)| grant.line()));
+        let text = fill("Lease {0} was not renewed within its TTL, and expired", &[&id]);
+        let detail =
+            fill("The leader, {0}, revoked it through the log", &[&draft.name(end.leader)]);
+        draft.main_step(&end.state, text).detail(detail);
+    } else {
+        draft.blame_line(end.line());
+        draft.main_step(&end.state, fill("Lease {0} was revoked", &[&id])).typed(end.line());
+    }
+    draft.probe(Probe::Lease);
+}
+
+pub(crate) fn explain_key(draft: &mut Draft<'_>, key: &[u8]) {
+    let changes = history(draft.facts, key, Micros::MAX);
+    let name = quote(key);
+    let is_outdated = may_be_outdated(draft.facts, changes.last(), Micros::MAX);
+    draft.out.question = match changes.last() {
+        _ if is_outdated => fill("What happened to `{0}`?", &[&name]),
+        Some((_, change)) if change.version > 0 => {
+            fill("Why does `{0}` have this value?", &[&name])
+        }
+        Some(_) => fill("Why is `{0}` gone?", &[&name]),
+        None => fill("What happened to `{0}`?", &[&name]),
+    };
+    draft.probe(Probe::Key);
+    let Some((last, earlier)) = changes.split_last() else {
+        if !tell_other_attempts(draft, key, 0, Micros::MAX) {
+            draft.out.is_known = !is_outdated;
+            draft.conclude(fill("The lab has no record of a write to `{0}`", &[&name]));
+        }
+        return;
+    };
+    let is_told = |it: &&Change<'_>| it.0.write.kind == WriteKind::Keys;
+    let earlier: Vec<&Change<'_>> = earlier.iter().filter(is_told).collect();
+    earlier
+        .iter()
+        .rev()
+        .take(CHANGES_TOLD_MAX - 1)
+        .for_each(|change| _ = tell_change(draft, **change));
+    tell_last_change(draft, &changes);
+    tell_other_attempts(draft, key, last.0.state.time_us, Micros::MAX);
+    if is_outdated {
+        draft.cannot_tell(fill(
+            "There have been too many writes since to tell whether one of them changed it",
+            &[],
+        ));
+    }
+}
+
+/// Tells and blames the change that gave a key its state.
+fn tell_last_change<'f>(draft: &mut Draft<'f>, changes: &[Change<'f>]) {
+    let Some((last, earlier)) = changes.split_last() else { return };
+    if let (WriteKind::LeaseRevoke { .. }, Some(put)) = (&last.0.write.kind, earlier.last()) {
+        draft.blame_line(put.0.line());
+        draft.conclude(fill("`{0}` was attached to a lease", &[&quote(&last.1.key)]));
+    }
+    draft.blame_line(last.0.line());
+    let text = tell_change(draft, *last);
+    draft.conclude(text);
+}
+
+/// Tells of the latest put in a span that did not change the key, and of a v2 key with its name.
+/// Returns whether there was either.
+fn tell_other_attempts(
+    draft: &mut Draft<'_>,
+    key: &[u8],
+    after_us: Micros,
+    before_us: Micros,
+) -> bool {
+    let name = quote(key);
+    let is_lost = |call: &&Call| {
+        let is_own = matches!(&call.request, Request::Put { key: own, .. } if own == key);
+        let is_committed =
+            call.proposal.as_ref().is_some_and(|it| matches!(it.decided, Some((true, ..))));
+        is_own && !is_committed && (after_us..before_us).contains(&call.state.time_us)
+    };
+    let failed = draft.facts.runs.iter().filter(|run| run.code != Some(0));
+    let lost = failed.rev().find_map(|run| Some((run, run.calls.iter().rfind(is_lost)?)));
+    if let Some((run, call)) = lost {
+        draft
+            .main_step(
+                &call.state,
+                fill("A put of `{0}` failed, and has not been committed", &[&name]),
+            )
+            .typed(Some(&run.line));
+    }
+    let is_v2 = |it: &&WriteFact| matches!(&it.write.kind, WriteKind::V2 { path } if path.trim_start_matches('/').as_bytes() == key.strip_prefix(b"/").unwrap_or(key));
+    let v2 = draft
+        .facts
+        .writes
+        .iter()
+        .filter(|it| after_us == 0 && it.state.time_us < before_us)
+        .rfind(is_v2);
+    if let Some(fact) = v2 {
+        let text =
+            fill("`{0}` was written with the v2 API, whose keys the v3 API cannot see", &[&name]);
+        draft.main_step(&fact.state, text).typed(fact.line());
+        draft.probe(Probe::Version);
+    }
+    lost.is_some() || v2.is_some()
+}
+
+/// Tells why a read found no key.
+pub(crate) fn tell_absence(draft: &mut Draft<'_>, run: &Run, key: &[u8], time_us: Micros) {
+    let changes = history(draft.facts, key, time_us);
+    match changes.last() {
+        last if may_be_outdated(draft.facts, last, time_us) => {}
+        Some((_, change)) if change.version == 0 => tell_last_change(draft, &changes),
+        Some(_) => draft.cannot_tell(fill(
+            "`{0}` was written earlier, but not to the data that this member has now",
+            &[&quote(key)],
+        )),
+        None if tell_other_attempts(draft, key, 0, time_us) => {
+            if draft.out.check.is_some() {
+                tell_api_choice(draft, run);
+            }
+        }
+        None => draft.conclude(fill("The lab has no record of a write to `{0}`", &[&quote(key)])),
+    }
+}
+
+/// Returns whether the member lacked a committed change of the keys that were read.
+pub(crate) fn tell_stale_read<'f>(draft: &mut Draft<'f>, call: &'f Call, revision: i64) -> bool {
+    let (Request::Range { key, is_one_key, .. }, Some(member)) = (&call.request, call.member)
+    else {
+        return false;
+    };
+    let cluster_id = call.state.members[usize::from(member)].cluster_id;
+    let missed = draft.facts.writes.iter().rev().find_map(|fact| {
+        let is_peer = fact.state.members[usize::from(fact.leader)].cluster_id == cluster_id;
+        let is_read =
+            |it: &&KeyChange| if *is_one_key { it.key == *key } else { it.key.starts_with(key) };
+        let is_missed =
+            is_peer && fact.state.time_us < call.state.time_us && fact.write.revision > revision;
+        Some((fact, fact.write.changes.iter().find(is_read)?)).filter(|_| is_missed)
+    });
+    let Some(missed) = missed else { return false };
+    let written_us = missed.0.state.time_us;
+    let faults = faults_between(draft.facts, written_us, call.state.time_us, 50_000);
+    let mut model = Model::new(draft.facts, &missed.0.state, member, faults, written_us);
+    // A cut from the member to the leader does not keep entries from arriving.
+    let leader = missed.0.leader;
+    model.is_write = true;
+    let blamed = model.blame(&|it| {
+        !it.is_responsive(member) || it.has_slow_disk(member) || it.is_cut((leader, member))
+    });
+    let blamed = blamed.or_else(|| model.blame(&|it| !it.can_serve(member)));
+    draft.blame(&blamed.unwrap_or_default());
+    let text = tell_change(draft, missed);
+    draft.conclude(text);
+    let text = fill("{0} had not applied that write", &[&draft.name(member)]);
+    let note = Some(fill("missing", &[]));
+    draft.main_step(&call.state, text).mark(Mark::Entry {
+        member,
+        index: missed.0.write.index,
+        note,
+    });
+    draft.probe(Probe::Revision);
+    true
+}
+
+/// `None` if the record does not tell. A missing key has a version of 0.
+fn holds(comparison: &Comparison, key: Option<&Change<'_>>) -> Option<bool> {
+    let key = key.filter(|(_, change)| change.version > 0);
+    let number = |of: fn(&Change<'_>) -> i64| key.map_or(0, of);
+    let order = match &comparison.target {
+        ComparisonTarget::Version(wanted) => number(|it| it.1.version).cmp(wanted),
+        ComparisonTarget::Create(wanted) => number(|it| it.1.create_revision).cmp(wanted),
+        ComparisonTarget::Mod(wanted) => number(|it| it.0.write.revision).cmp(wanted),
+        ComparisonTarget::Lease(wanted) => number(|it| it.1.lease).cmp(wanted),
+        // The wanted value is shorter than the recorded beginning, so that decides.
+        ComparisonTarget::Value(wanted) => match key {
+            Some((_, change)) => change.value.cmp(wanted),
+            None => return Some(false),
+        },
+        ComparisonTarget::Unknown => return None,
+    };
+    Some(match comparison.operator {
+        b'=' => order == Ordering::Equal,
+        b'!' => order != Ordering::Equal,
+        b'<' => order == Ordering::Less,
+        _ => order == Ordering::Greater,
+    })
+}
+
+/// Tells the comparisons that failed, and blames the writes since each one last held.
+pub(crate) fn tell_comparisons<'f>(
+    draft: &mut Draft<'f>,
+    call: &'f Call,
+    comparisons: &[Comparison],
+) {
+    let digest = call.proposal.as_ref().map(|it| it.digest);
+    let mut count = 0;
+    for comparison in comparisons {
+        let mut changes = history(draft.facts, &comparison.key, call.answered_us);
+        changes.retain(|(fact, _)| Some(fact.write.digest) != digest);
+        if count == 2
+            || holds(comparison, changes.last()) != Some(false)
+            || may_be_outdated(draft.facts, changes.last(), call.answered_us)
+        {
+            continue;
+        }
+        count += 1;
+        let held = (0..changes.len())
+            .rfind(|length| holds(comparison, changes[..*length].last()) == Some(true));
+        let since = &changes[held.unwrap_or(changes.len().saturating_sub(1))..];
+        for (at, change) in since.iter().enumerate() {
+            draft.blame_line(change.0.line().filter(|_| held.is_some()));
+            if at == 0 || at + 1 == since.len() {
+                let text = tell_change(draft, *change);
+                draft.conclude(text);
+            }
+        }
+        let last = changes.last().filter(|(_, change)| change.version > 0);
+        let number = |name, wanted: &i64, of: fn(&Change<'_>) -> i64| {
+            (name, wanted.to_string(), last.map_or(0, of).to_string())
+        };
+        let (target, wanted, actual) = match &comparison.target {
+            ComparisonTarget::Version(wanted) => number("version", wanted, |it| it.1.version),
+            ComparisonTarget::Create(wanted) => number("create", wanted, |it| it.1.create_revision),
+            ComparisonTarget::Mod(wanted) => number("mod", wanted, |it| it.0.write.revision),
+            ComparisonTarget::Lease(wanted) => number("lease", wanted, |it| it.1.lease),
+            ComparisonTarget::Value(wanted) => {
+                ("value", quote(wanted), last.map(|it| quote(&it.1.value)).unwrap_or_default())
+            }
+            ComparisonTarget::Unknown => continue,
+        };
+        let operator = if comparison.operator == b'!' {
+            "!=".into()
+        } else {
+            char::from(comparison.operator).to_string()
+        };
+        let written = format!("{target}(\"{}\") {operator} \"{wanted}\"", quote(&comparison.key));
+        let text = match last {
+            Some(_) => fill("The comparison `{0}` failed: it was `{1}`", &[&written, &actual]),
+            None => fill("The comparison `{0}` failed: the key did not exist", &[&written]),
+        };
+        let state = draft.state_at(call.answered_us);
+        draft.main_step(&state, text);
+    }
+    if count == 0 {
+        draft.cannot_tell(fill("A comparison failed, but the lab cannot tell which", &[]));
+    }
+    draft.probe(Probe::Key);
+}
+
+pub(crate) fn tell_compaction<'f>(draft: &mut Draft<'f>, call: &Call) -> Option<Sentence> {
+    let (wanted, lowest_fatal) = match call.request {
+        Request::Range { revision, .. } | Request::Watch { revision } => (revision, revision + 1),
+        Request::Compact { revision } => (revision, revision),
+        _ => return None,
+    };
+    let fatal =
+        draft.facts.writes.iter().filter(|it| it.state.time_us < call.answered_us).filter_map(
+            |fact| match fact.write.kind {
+                WriteKind::Compaction { revision } if revision >= lowest_fatal => {
+                    Some((fact, revision))
+                }
+                _ => None,
+            },
+        );
+    let fatal: Vec<_> = fatal.collect();
+    for (at, (fact, revision)) in fatal.iter().enumerate() {
+        draft.blame_line(fact.line());
+        if at == 0 || at + 1 == fatal.len() {
+            let step = draft.main_step(
+                &fact.state,
+                fill("The history before revision {0} was compacted", &[revision]),
+            );
+            step.detail(fill("By etcd's automatic compaction, or by another client", &[]))
+                .typed(fact.line());
+        }
+    }
+    draft.probe(Probe::Revision);
+    Some(match call.request {
+        Request::Compact { .. } => {
+            fill("So there was nothing left to compact up to revision {0}", &[&wanted])
+        }
+        _ => fill("So revision {0} no longer exists", &[&wanted]),
+    })
+}
+
+pub(crate) fn tell_missing_lease(draft: &mut Draft<'_>, call: &Call) -> Option<Sentence> {
+    let (Request::Put { lease, .. } | Request::Lease { lease, .. }) = call.request else {
+        return None;
+    };
+    let mut writes = draft.facts.writes.iter().filter(|it| it.state.time_us < call.answered_us);
+    draft.probe(Probe::Lease);
+    Some(match writes.rfind(|it| it.write.kind == WriteKind::LeaseRevoke { lease }) {
+        Some(end) => {
+            tell_end_of_lease(draft, lease, end);
+            fill("So the lease no longer existed", &[])
+        }
+        None => {
+            let id = format!("{lease:016x}");
+            fill("The lab has no record of a lease with the ID {0}", &[&id])
+        }
+    })
+}
+
+/// The entry that raised an alarm that was still active at a time.
+pub(crate) fn active_alarm(
+    facts: &Facts,
+    about_space: bool,
+    time_us: Micros,
+) -> Option<&WriteFact> {
+    let mut raised = None;
+    for fact in facts.writes.iter().filter(|it| it.state.time_us <= time_us) {
+        match fact.write.kind {
+            WriteKind::Alarm { is_about_space, is_raised } if is_about_space == about_space => {
+                raised = raised.or(Some(fact)).filter(|_| is_raised);
+            }
+            _ => {}
+        }
+    }
+    raised
+}
+
+pub(crate) fn tell_quota(draft: &mut Draft<'_>, time_us: Micros) -> Option<Sentence> {
+    draft.probe(Probe::Alarms);
+    let alarm = active_alarm(draft.facts, true, time_us)?;
+    let mut step_text = fill("The NOSPACE alarm was raised", &[]);
+    let mut raiser = alarm.line();
+    if let WriteOrigin::Quota { member, line, size_bytes, quota_bytes } = &alarm.origin {
+        // The lines that wrote at least a tenth of the database, if it was nearly full.
+        let mut lines: Vec<(&WriteFact, u64)> = Vec::new();
+        for fact in draft
+            .facts
+            .writes
+            .iter()
+            .filter(|it| it.state.time_us < alarm.state.time_us && it.line().is_some())
+        {
+            match lines.iter_mut().find(|(first, _)| first.line() == fact.line()) {
+                Some((_, bytes)) => *bytes += u64::from(fact.write.size_bytes),
+                None => lines.push((fact, fact.write.size_bytes.into())),
+            }
+        }
+        let raising_bytes = draft
+            .facts
+            .runs
+            .iter()
+            .filter(|run| Some(&run.line) == line.as_ref())
+            .flat_map(|run| &run.calls);
+        let is_too_large = raising_bytes.into_iter().any(|it| matches!(it.request, Request::Put { size_bytes, .. } if u64::from(size_bytes) >= *quota_bytes));
+        lines.retain(|(_, bytes)| !is_too_large && bytes * 10 >= *size_bytes);
+        lines.iter().for_each(|(fact, _)| draft.blame_line(fact.line()));
+        if let Some((fact, _)) = lines.iter().max_by_key(|(_, bytes)| *bytes) {
+            draft
+                .main_step(&fact.state, fill("Your writes filled the database", &[]))
+                .typed(fact.line());
+        }
+        step_text = fill(
+            "A write did not fit: the database of {0} had {1} of its quota of {2} bytes, so it raised the NOSPACE alarm",
+            &[&draft.name(*member), size_bytes, quota_bytes],
+        );
+        raiser = line.as_ref();
+    }
+    draft.blame_line(raiser);
+    draft.main_step(&alarm.state, step_text).typed(raiser);
+    Some(fill("Until the alarm is disarmed, the cluster accepts only reads and deletes", &[]))
+}
+
+pub(crate) fn tell_corruption(draft: &mut Draft<'_>, time_us: Micros) -> Option<Sentence> {
+    let alarm = active_alarm(draft.facts, false, time_us)?;
+    let is_cause = |it: &&Fault| {
+        matches!(it.kind, FaultKind::Corruption { .. }) && it.state.time_us <= alarm.state.time_us
+    };
+    draft.blame(&Vec::from_iter(draft.facts.faults.iter().filter(is_cause)));
+    draft.probe(Probe::Alarms);
+    draft.main_step(
+        &alarm.state,
+        fill("The members' hashes differed, so the CORRUPT alarm was raised", &[]),
+    );
+    Some(fill("Until the alarm is disarmed, the cluster accepts no writes", &[]))
+}
+
+pub(crate) fn explain_alarm(draft: &mut Draft<'_>) {
+    draft.out.question = fill("Why is there an alarm?", &[]);
+    let now = &draft.facts.now;
+    let results = [tell_corruption(draft, now.time_us), tell_quota(draft, now.time_us)];
+    if results.iter().all(Option::is_none) {
+        draft.conclude(fill("The lab has no record of an active alarm", &[]));
+    }
+    results.into_iter().flatten().for_each(|result| _ = draft.main_step(now, result));
+}

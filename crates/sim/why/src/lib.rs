@@ -1,0 +1,228 @@
+//! Answers **Why?**: turns the recorded [`Facts`] of a run into a short chain of steps, and names
+//! the inputs that are to blame.
+//!
+//! An input is blamed only if the session would have gone differently without it. `model` decides
+//! that for faults, and `crates/lab/lab/tests/why` checks it by replaying sessions without them.
+//! Where the facts do not explain an outcome, the explanation says so.
+//!
+//! Every `Display` is English. The page translates each [`Sentence`], which has no final full stop.
+
+mod access;
+mod draft;
+mod election;
+mod keys;
+mod kubectl;
+mod member;
+mod membership;
+mod model;
+mod request;
+mod unavailable;
+
+use std::fmt::{self, Display};
+
+pub use board::Sentence;
+use primitives::Micros;
+pub use timeline::facts::{ClusterState, Facts, MemberState, Timer, TypedLine};
+pub use timeline::sequence::ProcessState;
+
+use draft::Draft;
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Question {
+    /// The latest etcdctl or kubectl command.
+    LastCommand,
+    /// The command that this text ran between these times.
+    Command {
+        text: String,
+        began_us: Micros,
+        ended_us: Micros,
+    },
+    Leader,
+    Member(String),
+    Key(Vec<u8>),
+    /// Without a term, the entry is the one in the most advanced log.
+    Entry {
+        index: u64,
+        term: Option<u64>,
+    },
+    Alarm,
+}
+
+impl Question {
+    /// Parses the words after `lab why`.
+    ///
+    /// # Errors
+    /// With the usage, in one line.
+    pub fn parse(words: &[&str]) -> Result<Question, String> {
+        Ok(match *words {
+            [] => Question::LastCommand,
+            ["leader"] => Question::Leader,
+            ["alarm"] => Question::Alarm,
+            ["member", name] => Question::Member(name.into()),
+            ["key", key] => Question::Key(key.into()),
+            ["entry", index] => {
+                let index = index.parse().map_err(|_| format!("'{index}' is not a log index"))?;
+                Question::Entry { index, term: None }
+            }
+            _ => {
+                return Err(format!(
+                    "why takes nothing, leader, alarm, member NAME, key KEY or entry INDEX, not '{}'",
+                    words.join(" ")
+                ));
+            }
+        })
+    }
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub struct Explanation {
+    pub question: Sentence,
+    /// The root causes, and then their result.
+    pub summary: Vec<Sentence>,
+    /// False if the facts do not tell.
+    pub is_known: bool,
+    /// In order of time.
+    pub steps: Vec<Step>,
+    /// The blamed inputs, in order of time.
+    pub causes: Vec<TypedLine>,
+    /// For a write.
+    pub effect: Option<(Effect, Sentence)>,
+    pub check: Option<Check>,
+    /// The members' names, by index.
+    pub names: Vec<String>,
+}
+
+/// Whether a write took effect.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Effect {
+    Yes,
+    /// It did not, and never will.
+    No,
+    /// It has not so far, but still may.
+    Undecided,
+}
+
+impl Effect {
+    pub fn as_str(self) -> &'static str {
+        match self {
+            Effect::Yes => "yes",
+            Effect::No => "no",
+            Effect::Undecided => "undecided",
+        }
+    }
+}
+
+/// The command that would show the cause on a real cluster.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Check {
+    pub command: &'static str,
+    /// With `{0}` for the command.
+    pub text: Sentence,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub struct Step {
+    pub text: Sentence,
+    pub detail: Option<Sentence>,
+    pub state: ClusterState,
+    pub marks: Vec<Mark>,
+}
+
+/// Something that a step's picture highlights. Members are named by index.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Mark {
+    Message {
+        from: u16,
+        to: u16,
+        tone: Tone,
+        label: Option<Sentence>,
+    },
+    /// The client's request, and the member that it is for.
+    Client {
+        program: &'static str,
+        request: String,
+        member: Option<u16>,
+        tone: Tone,
+    },
+    Votes {
+        candidate: u16,
+        granted: Vec<u16>,
+        needed: usize,
+        is_pre_vote: bool,
+    },
+    Entry {
+        member: u16,
+        index: u64,
+        note: Option<Sentence>,
+    },
+    /// This member's timer has just run out. The others' are in the step's state.
+    Race {
+        first: u16,
+        timeout_us: Micros,
+    },
+    Caption(Sentence),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Tone {
+    Request,
+    Reply,
+    Vote,
+    Refused,
+    Lost,
+}
+
+pub fn explain(facts: &Facts, question: &Question) -> Explanation {
+    let mut draft = Draft::new(facts);
+    match question {
+        Question::LastCommand => request::explain_last(&mut draft),
+        Question::Command { text, began_us, ended_us } => {
+            request::explain_line(&mut draft, text, *began_us, *ended_us);
+        }
+        Question::Leader => election::explain(&mut draft),
+        Question::Member(name) => member::explain(&mut draft, name),
+        Question::Key(key) => keys::explain_key(&mut draft, key),
+        Question::Entry { index, term } => member::explain_entry(&mut draft, *index, *term),
+        Question::Alarm => keys::explain_alarm(&mut draft),
+    }
+    draft.finish()
+}
+
+fn fill(template: &'static str, values: &[&dyn Display]) -> Sentence {
+    Sentence { template, values: values.iter().map(ToString::to_string).collect() }
+}
+
+/// `1.2 s`, or `40 ms` below a tenth of a second.
+pub fn format_seconds(us: Micros) -> String {
+    let tenths = (us + 50_000) / 100_000;
+    match us {
+        1..95_000 => format!("{} ms", us.div_ceil(1000)),
+        _ => format!("{}.{} s", tenths / 10, tenths % 10),
+    }
+}
+
+impl Explanation {
+    pub fn summary_text(&self, render: impl Fn(&Sentence) -> String) -> String {
+        Vec::from_iter(self.summary.iter().map(|sentence| render(sentence) + ".")).join(" ")
+    }
+}
+
+impl Display for Explanation {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        writeln!(f, "{}\n{}", self.question, self.summary_text(ToString::to_string))?;
+        for (at, step) in self.steps.iter().enumerate() {
+            let time = format!(
+                "{}.{:03}",
+                step.state.time_us / 1_000_000,
+                step.state.time_us / 1000 % 1000
+            );
+            writeln!(f, "{}{time:>9} s  {}", if at == 0 { "\n" } else { "" }, step.text)?;
+            step.detail.iter().try_for_each(|detail| writeln!(f, "{:15}{detail}", ""))?;
+        }
+        if self.effect.is_some() || self.check.is_some() {
+            writeln!(f)?;
+        }
+        self.effect.iter().try_for_each(|(_, text)| writeln!(f, "Was it written? {text}."))?;
+        self.check.iter().try_for_each(|check| writeln!(f, "On a real cluster, {}.", check.text))
+    }
+}

@@ -1,0 +1,341 @@
+//! Explains one member's state and its log: why it is down or behind, how it caught up, and what
+//! became of an entry.
+
+use primitives::{Micros, Role};
+use timeline::facts::{Fault, FaultKind, RaftDecision, RaftEvent, RaftFact};
+use timeline::sequence::ProcessState;
+
+use crate::draft::{Draft, Probe};
+use crate::model::{Model, faults_between, member_with_id, quorum_of, voters_of};
+use crate::request::{holders, tell_proposal, tell_sending};
+use crate::{Mark, Sentence, Tone, election, fill};
+
+/// A disk that takes this long keeps a member noticeably behind.
+const SLOW_DISK_US: Micros = 100_000;
+/// The steps of one repair of a log follow each other within this time.
+const REPAIR_US: Micros = 1_000_000;
+
+pub(crate) fn explain(draft: &mut Draft<'_>, name: &str) {
+    let facts = draft.facts;
+    let now = &facts.now;
+    let Some(member) = facts.members.iter().position(|it| it.name == name).map(|at| at as u16)
+    else {
+        return draft.cannot_tell(fill(
+            "There is no member named `{0}`",
+            &[&crate::draft::quote(name.as_bytes())],
+        ));
+    };
+    let own = &now.members[usize::from(member)];
+    if election::current_leader(facts) == Some(member) {
+        return election::explain(draft);
+    }
+    let mut model = Model::new(
+        facts,
+        now,
+        member,
+        faults_between(facts, now.time_us, now.time_us, SLOW_DISK_US),
+        now.time_us,
+    );
+    if own.process != ProcessState::Running {
+        draft.out.question = fill("Why is {0} not running?", &[&name]);
+        let blamed =
+            model.blame(&|it| it.is_down(member) || it.is_paused(member)).unwrap_or_default();
+        tell_damage(draft, &blamed);
+        draft.blame(&blamed);
+        if blamed.is_empty() {
+            draft.conclude(fill("{0} has not been started", &[&name]));
+        }
+        return;
+    }
+    let commit = now
+        .members
+        .iter()
+        .filter(|it| it.cluster_id == own.cluster_id)
+        .map(|it| it.commit)
+        .max()
+        .unwrap_or(0);
+    model.is_write = own.commit < commit || own.synced_us > now.time_us;
+    model.faults.retain(|it| !matches!(it.kind, FaultKind::FullDisk { .. }));
+    let Some(blamed) = model.blame(&|it| !it.can_serve(member)) else {
+        return explain_recovery(draft, member);
+    };
+    let actual = model.actual();
+    draft.out.question = fill("Why is {0} not keeping up with a leader?", &[&name]);
+    draft.blame(&blamed);
+    election::tell_vain_campaigns(
+        draft,
+        Some(member),
+        blamed.iter().map(|it| it.state.time_us).max().unwrap_or(0),
+    );
+    let text = match actual.leader() {
+        _ if actual.has_slow_disk(member) => fill("So {0} is still waiting for its disk", &[&name]),
+        Some(leader) => {
+            fill("So {0} is cut off from the leader, {1}", &[&name, &draft.name(leader)])
+        }
+        None => fill("So {0} cannot reach a leader that has a quorum", &[&name]),
+    };
+    let step = draft.main_step(now, text);
+    if own.last_index < commit {
+        step.detail(fill(
+            "Its log ends at entry {0}, and the cluster has committed entry {1}",
+            &[&own.last_index, &commit],
+        ));
+        step.mark(Mark::Entry {
+            member,
+            index: own.last_index + 1,
+            note: Some(fill("missing", &[])),
+        });
+    }
+}
+
+/// Tells of the faults that share an input with a member's exit, such as its full disk.
+fn tell_damage<'f>(draft: &mut Draft<'f>, exits: &[&'f Fault]) {
+    let is_cause = |it: &&Fault| {
+        matches!(
+            it.kind,
+            FaultKind::FullDisk { .. } | FaultKind::DamagedData { .. } | FaultKind::Edit { .. }
+        ) && exits.iter().any(|exit| it.inputs.iter().any(|line| exit.inputs.contains(line)))
+    };
+    draft.blame(&Vec::from_iter(draft.facts.faults.iter().filter(is_cause)));
+}
+
+/// Explains a healthy follower: the last repair of its log, or else the leader that it follows.
+fn explain_recovery(draft: &mut Draft<'_>, member: u16) {
+    let facts = draft.facts;
+    let name = draft.name(member);
+    let repairs = || {
+        facts
+            .raft
+            .iter()
+            .filter(|it| it.member == member && !matches!(it.event, RaftEvent::Decided(_)))
+    };
+    let Some(last) = repairs().next_back() else {
+        draft.out.question = fill("Why is {0} a follower?", &[&name]);
+        let own = &facts.now.members[usize::from(member)];
+        let text = match member_with_id(&facts.now, own.leader) {
+            Some(leader) => fill(
+                "{0} gets heartbeats from {1}, the leader of term {2}, so it does not campaign",
+                &[&name, &draft.name(leader), &own.term],
+            ),
+            None => fill(
+                "A quorum is available, and its members have not finished their election yet",
+                &[],
+            ),
+        };
+        draft.main_step(&facts.now, text);
+        return draft.probe(Probe::Status);
+    };
+    draft.out.question = fill("Why did {0} have to catch up?", &[&name]);
+    let repairs: Vec<&RaftFact> =
+        repairs().filter(|it| it.state.time_us + REPAIR_US > last.state.time_us).collect();
+    let start_us = repairs[0].state.time_us;
+    // The latest repairs that brought it back, and the faults just before them.
+    let ends = facts.faults.iter().filter_map(|it| Some(it.repair.as_ref()?.state.time_us));
+    let mut ends: Vec<Micros> = ends.filter(|end_us| (1..=start_us).contains(end_us)).collect();
+    ends.sort_unstable();
+    let absence = ends.iter().rev().take(4).find_map(|end_us| {
+        let state = draft.state_at(end_us - 1);
+        let model = Model::new(
+            facts,
+            &state,
+            member,
+            faults_between(facts, end_us - 1, end_us - 1, SLOW_DISK_US),
+            end_us - 1,
+        );
+        model
+            .blame(&|it| !it.can_serve(member))
+            .filter(|it| !it.is_empty())
+            .map(|blamed| (blamed, state.clone()))
+    });
+    if let Some((blamed, state)) = absence {
+        draft.blame(&blamed);
+        for fact in &repairs {
+            if let RaftEvent::Overwritten { first_index, .. } = fact.event {
+                tell_origin(
+                    draft,
+                    first_index,
+                    fact.state.members[usize::from(member)].term_at(first_index),
+                    false,
+                );
+            }
+        }
+        let ahead =
+            (0..).zip(&state.members).max_by_key(|(_, it)| (it.commit, it.role == Role::Leader));
+        if let Some((at, ahead)) =
+            ahead.filter(|(_, it)| it.commit > state.members[usize::from(member)].commit)
+        {
+            let text =
+                fill("The others committed entries up to {0} without {1}", &[&ahead.commit, &name]);
+            draft.main_step(&state, text).mark(Mark::Entry {
+                member: at,
+                index: ahead.commit,
+                note: None,
+            });
+        }
+        draft.tell_repairs(&blamed, start_us);
+    }
+    for fact in repairs.into_iter().rev().take(2).rev() {
+        let text = tell_repair(draft, fact);
+        draft.conclude(text);
+    }
+    draft.probe(Probe::Status);
+}
+
+/// Adds the step of a repair of a member's log, and returns its sentence.
+pub(crate) fn tell_repair(draft: &mut Draft<'_>, fact: &RaftFact) -> Sentence {
+    let member = fact.member;
+    let name = draft.name(member);
+    let leader = member_with_id(&fact.state, fact.state.members[usize::from(member)].leader)
+        .unwrap_or(member);
+    let leader_name = draft.name(leader);
+    let range = |first: u64, last: u64| {
+        if first == last { first.to_string() } else { format!("{first}\u{2013}{last}") }
+    };
+    let (text, detail, label, mark) = match fact.event {
+        RaftEvent::Overwritten { first_index, last_index } => (
+            fill(
+                "{0} deleted its uncommitted log from index {1} on, and took the entries of {2}",
+                &[&name, &first_index, &leader_name],
+            ),
+            fill(
+                "Where two logs conflict, the leader's wins. Only uncommitted entries can conflict",
+                &[],
+            ),
+            fill("entry {0}", &[&first_index]),
+            (last_index.min(first_index), Some(fill("overwritten", &[]))),
+        ),
+        RaftEvent::CaughtUp { first_index, last_index } => (
+            fill(
+                "{0} sent {1} what its log lacked: {2}",
+                &[&leader_name, &name, &range(first_index, last_index)],
+            ),
+            fill(
+                "The leader finds the last entry that both have, and sends everything after it",
+                &[],
+            ),
+            fill("entry {0}", &[&range(first_index, last_index)]),
+            (last_index, Some(fill("caught up", &[]))),
+        ),
+        RaftEvent::Snapshot { index } => (
+            fill("{0} sent {1} a snapshot up to entry {2}", &[&leader_name, &name, &index]),
+            fill("The leader had already discarded the entries that were missing", &[]),
+            fill("snapshot", &[]),
+            (index, Some(fill("caught up", &[]))),
+        ),
+        RaftEvent::Decided(_) => unreachable!("a decision repairs no log"),
+    };
+    let step = draft.step(&fact.state, text.clone()).detail(detail);
+    step.message((leader, member), Tone::Request, Some(label)).mark(Mark::Entry {
+        member,
+        index: mark.0,
+        note: mark.1,
+    });
+    text
+}
+
+/// Tells where an entry came from, and with `has_all_steps` its way to a quorum. Returns false if
+/// the record does not have it.
+fn tell_origin(draft: &mut Draft<'_>, index: u64, term: Option<u64>, has_all_steps: bool) -> bool {
+    let facts = draft.facts;
+    let entry = term.map(|term| (index, term));
+    let calls = facts.runs.iter().flat_map(|run| run.calls.iter().map(move |call| (run, call)));
+    if let Some((run, call)) = calls.into_iter().rfind(|(_, call)| {
+        entry.is_some() && call.proposal.as_ref().is_some_and(|it| it.entry == entry)
+    }) {
+        let state = call.proposal.as_ref().and_then(|it| it.copied.as_ref()).unwrap_or(&call.state);
+        let text = fill("Your request became entry {0} of term {1}", &[&index, &term.unwrap_or(0)]);
+        if has_all_steps {
+            draft.blame_line(Some(&run.line));
+            draft.conclude(text);
+            tell_sending(draft, run, call);
+            draft.out.steps.last_mut().into_iter().for_each(|step| _ = step.typed(Some(&run.line)));
+            tell_proposal(draft, run, call);
+        } else {
+            let step = draft.step(state, text).typed(Some(&run.line));
+            step.marks.extend(
+                holders(state, (index, term.unwrap_or(0))).into_iter().map(|member| Mark::Entry {
+                    member,
+                    index,
+                    note: None,
+                }),
+            );
+        }
+        return true;
+    }
+    let is_first_entry = |fact: &&RaftFact| {
+        let own = &fact.state.members[usize::from(fact.member)];
+        matches!(fact.event, RaftEvent::Decided(RaftDecision::Elected { .. }))
+            && own.terms.last().copied() == entry
+    };
+    let Some(win) = facts.raft.iter().rfind(is_first_entry).filter(|_| has_all_steps) else {
+        return false;
+    };
+    let text = fill(
+        "{0} won an election, and began its term with the empty entry {1}",
+        &[&draft.name(win.member), &index],
+    );
+    let step = draft.main_step(&win.state, text).mark(Mark::Entry {
+        member: win.member,
+        index,
+        note: None,
+    });
+    step.detail(fill("Committing it also commits the entries of earlier terms before it", &[]));
+    true
+}
+
+pub(crate) fn explain_entry(draft: &mut Draft<'_>, index: u64, term: Option<u64>) {
+    let facts = draft.facts;
+    let now = &facts.now;
+    draft.out.question = fill("Why is entry {0} in the log?", &[&index]);
+    draft.probe(Probe::Status);
+    let newest = (0..)
+        .zip(&now.members)
+        .max_by_key(|(_, it)| (it.term_at(it.last_index), it.last_index, it.commit));
+    let Some(((member, best), term)) =
+        newest.zip(term.or(newest.and_then(|(_, it)| it.term_at(index))))
+    else {
+        return draft.cannot_tell(fill("The lab has no record of entry {0}", &[&index]));
+    };
+    if !tell_origin(draft, index, Some(term), true) {
+        draft.conclude(fill("Entry {0} is from term {1}, and from none of your recent commands. Members also write entries of their own", &[&index, &term]));
+    }
+    let copies = holders(now, (index, term));
+    let committed = now
+        .members
+        .iter()
+        .find(|it| it.commit >= index && it.cluster_id == best.cluster_id)
+        .and_then(|it| it.term_at(index));
+    let text = match committed {
+        Some(own) if own == term => {
+            fill("It is committed, so every future leader will have it", &[])
+        }
+        Some(own) => {
+            fill("It will be overwritten: an entry of term {0} is committed in its place", &[&own])
+        }
+        None => {
+            let mut model = Model::new(
+                facts,
+                now,
+                member,
+                faults_between(facts, now.time_us, now.time_us, REPAIR_US),
+                now.time_us,
+            );
+            model.is_write = true;
+            draft.blame(
+                &model
+                    .blame(&|it| !copies.iter().any(|copy| it.can_serve(*copy)))
+                    .unwrap_or_default(),
+            );
+            let count = copies.iter().filter(|it| voters_of(best).contains(it)).count();
+            fill(
+                "It is not committed yet: {0} voters have it, and {1} must have stored it",
+                &[&count, &quorum_of(best)],
+            )
+        }
+    };
+    draft.main_step(now, text).marks.extend(copies.into_iter().map(|member| Mark::Entry {
+        member,
+        index,
+        note: None,
+    }));
+}

@@ -1,0 +1,147 @@
+//! Explains refused membership changes, with the same checks as a member makes.
+
+use primitives::Micros;
+use reconfig::{Connection, Peer};
+use timeline::facts::{Call, ErrorKind, Fault, FaultKind, Request, WriteFact, WriteKind};
+
+use crate::draft::{Draft, Probe};
+use crate::model::{Hypothesis, Model, faults_between, member_with_id};
+use crate::{Sentence, fill};
+
+/// etcd notices a silent peer after this time, and trusts a new connection after it.
+const HEALTH_INTERVAL_US: Micros = 5_000_000;
+
+pub(crate) fn tell_unsafe_change<'f>(
+    draft: &mut Draft<'f>,
+    call: &'f Call,
+    kind: ErrorKind,
+) -> Option<Sentence> {
+    let member = call.member?;
+    let time_us = call.state.time_us;
+    let mut faults = faults_between(
+        draft.facts,
+        time_us.saturating_sub(HEALTH_INTERVAL_US),
+        time_us,
+        Micros::MAX,
+    );
+    faults.retain(|fault| {
+        let lasted_us = fault.repair.as_ref().map_or(time_us, |it| it.state.time_us.min(time_us))
+            - fault.state.time_us;
+        match fault.kind {
+            FaultKind::Down { .. } => true,
+            FaultKind::Unstarted { .. } => fault.overlaps(time_us, time_us),
+            _ => lasted_us >= HEALTH_INTERVAL_US - 1_500_000,
+        }
+    });
+    let model = Model::new(draft.facts, &call.state, member, faults, time_us);
+    let needs_all = draft.facts.members[usize::from(member)].is_before_3_6;
+    let fails = |hypothesis: Hypothesis<'_, '_, '_>| {
+        let peer = |at: &u16| {
+            let is_gone = hypothesis.is_down(*at)
+                || hypothesis.is_paused(*at)
+                || hypothesis.is_cut((*at, member));
+            let is_back = !hypothesis.has(false, &|it: &Fault| {
+                it.overlaps(time_us, time_us) && it.can_lose_messages_to(*at)
+            });
+            let connection = match is_gone && *at != member {
+                false => Connection::Stable,
+                true if is_back => Connection::Recent,
+                true => Connection::Inactive,
+            };
+            Peer {
+                id: call.state.members[usize::from(*at)].id,
+                is_learner: false,
+                is_started: true,
+                connection,
+            }
+        };
+        let unstarted =
+            Peer { id: 0, is_learner: false, is_started: false, connection: Connection::Inactive };
+        let mut peers: Vec<Peer> = model.voters.iter().map(peer).collect();
+        peers.extend(std::iter::repeat_n(unstarted, hypothesis.unstarted_voters()));
+        match call.request {
+            Request::MemberAdd { is_learner } => {
+                reconfig::check_add(&peers, is_learner, needs_all).is_err()
+            }
+            Request::MemberRemove { id } => reconfig::check_remove(&peers, id).is_err(),
+            _ => hypothesis.unstarted_voters() > 0,
+        }
+    };
+    let name = draft.name(member);
+    let Some(blamed) = model.blame(&fails).filter(|it| !it.is_empty()) else {
+        draft.probe(Probe::Members);
+        return Some(match kind {
+            ErrorKind::NotEnoughStarted => {
+                fill("After this change, too few started members would be left for a quorum", &[])
+            }
+            _ => fill(
+                "{0} had not been connected to enough members for five seconds, which etcd requires for a change",
+                &[&name],
+            ),
+        });
+    };
+    draft.blame(&blamed);
+    draft.tell_repairs(&blamed, time_us);
+    Some(match kind {
+        ErrorKind::NotEnoughStarted => {
+            fill("After this change, too few started members would be left for a quorum", &[])
+        }
+        _ => fill(
+            "{0} had not been connected to enough members for five seconds, which etcd requires for a change",
+            &[&name],
+        ),
+    })
+}
+
+pub(crate) fn tell_learners<'f>(
+    draft: &mut Draft<'f>,
+    call: &Call,
+    kind: ErrorKind,
+) -> Option<Sentence> {
+    let mut learners: Vec<(u64, &WriteFact)> = Vec::new();
+    for fact in draft.facts.writes.iter().filter(|it| it.state.time_us < call.answered_us) {
+        match fact.write.kind {
+            WriteKind::MemberAdd { id, is_learner: true } => learners.push((id, fact)),
+            WriteKind::MemberPromote { id } | WriteKind::MemberRemove { id } => {
+                learners.retain(|it| it.0 != id)
+            }
+            _ => {}
+        }
+    }
+    draft.probe(Probe::Members);
+    if kind == ErrorKind::NotForLearner {
+        return Some(fill(
+            "{0} is a learner, which serves only serializable reads",
+            &[&draft.name(call.member?)],
+        ));
+    }
+    for (_, added) in learners {
+        draft.blame_line(added.line());
+        draft
+            .main_step(&added.state, fill("A learner was added, and is still a learner", &[]))
+            .typed(added.line());
+    }
+    Some(fill("The cluster allows no further learner until one is promoted or removed", &[]))
+}
+
+pub(crate) fn tell_lagging_learner<'f>(draft: &mut Draft<'f>, call: &'f Call) -> Option<Sentence> {
+    let Request::MemberPromote { id } = call.request else { return None };
+    let time_us = call.state.time_us;
+    let mut faults = faults_between(draft.facts, time_us, time_us, 1_000_000);
+    let blamed = match member_with_id(&call.state, id) {
+        Some(learner) => {
+            let model = Model::new(draft.facts, &call.state, learner, faults, time_us);
+            model.blame(&|hypothesis| !hypothesis.can_serve(learner)).unwrap_or_default()
+        }
+        None => {
+            faults
+                .retain(|it| matches!(it.kind, FaultKind::Unstarted { id: own, .. } if own == id));
+            faults
+        }
+    };
+    draft.blame(&blamed);
+    Some(fill(
+        "The learner had less than nine tenths of the leader's log, which a promotion requires",
+        &[],
+    ))
+}

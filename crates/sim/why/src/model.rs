@@ -1,0 +1,301 @@
+//! Decides which faults are to blame, by asking what would have worked without them.
+//!
+//! A fault is blamed if it belongs to a smallest set of faults that is enough for the failure. So
+//! two sufficient causes are both named, and a fault that changes nothing never is.
+
+use primitives::Micros;
+use timeline::facts::{
+    ClusterState, Facts, Fault, FaultKind, Link, MemberState, RaftDecision, RaftEvent,
+};
+use timeline::sequence::ProcessState;
+
+/// All subsets of this many faults are tried. Older ones are taken as given.
+const FAULTS_MAX: usize = 12;
+/// A member stalls when a sync takes longer than this.
+const STALL_US: Micros = 100_000;
+
+/// The cluster around one member at one time, and the faults that may matter.
+pub(crate) struct Model<'f, 's> {
+    pub(crate) state: &'s ClusterState,
+    pub(crate) faults: Vec<&'f Fault>,
+    pub(crate) voters: Vec<u16>,
+    unstarted_voters: usize,
+    /// The leaders that followed each other because of these faults, the oldest first.
+    pub(crate) leaders: Vec<u16>,
+    /// The first of those was elected for another reason, but during one of these faults.
+    pub(crate) has_leader_by_chance: bool,
+    /// Whether the request in question needs the members' disks.
+    pub(crate) is_write: bool,
+    /// Whether a candidate needs an up-to-date log. Without the faults the logs would differ, so this
+    /// is only a last resort.
+    pub(crate) compares_logs: bool,
+}
+
+/// A model with only some of its faults.
+#[derive(Clone, Copy)]
+pub(crate) struct Hypothesis<'m, 'f, 's> {
+    pub(crate) model: &'m Model<'f, 's>,
+    /// One bit for each of the model's faults.
+    present: u32,
+}
+
+/// The index of the member with an id. A running one is preferred.
+pub(crate) fn member_with_id(state: &ClusterState, id: u64) -> Option<u16> {
+    let all = || (0..).zip(&state.members).filter(|(_, it)| it.id == id && id != 0);
+    all().find(|(_, it)| it.process.is_alive()).or(all().next()).map(|(at, _)| at)
+}
+
+pub(crate) fn voters_of(member: &MemberState) -> Vec<u16> {
+    (0..64).filter(|at| member.voters >> at & 1 == 1).collect()
+}
+
+pub(crate) fn quorum_of(member: &MemberState) -> usize {
+    (member.voters.count_ones() as usize + usize::from(member.unstarted_voters)) / 2 + 1
+}
+
+/// The faults that can keep members from working together during a span. A slow disk counts from
+/// `slow_us` on.
+pub(crate) fn faults_between(
+    facts: &Facts,
+    start_us: Micros,
+    end_us: Micros,
+    slow_us: Micros,
+) -> Vec<&Fault> {
+    let can_matter = |fault: &&Fault| match fault.kind {
+        FaultKind::SlowDisk { latency_us, .. } => latency_us >= slow_us,
+        // With more room, only a crash shows that the disk was full.
+        FaultKind::FullDisk { room_bytes, .. } => room_bytes < 32,
+        FaultKind::DamagedData { .. }
+        | FaultKind::Corruption { .. }
+        | FaultKind::Clock { .. }
+        | FaultKind::Edit { .. } => false,
+        _ => true,
+    };
+    facts.faults.iter().filter(|it| it.overlaps(start_us, end_us)).filter(can_matter).collect()
+}
+
+impl<'f, 's> Model<'f, 's> {
+    /// The model of `member`'s cluster. Elections count up to `end_us`.
+    pub(crate) fn new(
+        facts: &'f Facts,
+        state: &'s ClusterState,
+        member: u16,
+        mut faults: Vec<&'f Fault>,
+        end_us: Micros,
+    ) -> Model<'f, 's> {
+        faults.drain(..faults.len().saturating_sub(FAULTS_MAX));
+        let cluster_id = state.members.get(usize::from(member)).map_or(0, |it| it.cluster_id);
+        let is_peer = |it: &&MemberState| cluster_id == 0 || it.cluster_id == cluster_id;
+        let informed =
+            state.members.iter().filter(is_peer).max_by_key(|it| (it.voters != 0, it.commit));
+        let mut model = Model {
+            state,
+            faults,
+            voters: informed.map(voters_of).unwrap_or_default(),
+            unstarted_voters: informed.map_or(0, |it| it.unstarted_voters.into()),
+            leaders: Vec::new(),
+            has_leader_by_chance: false,
+            is_write: false,
+            compares_logs: false,
+        };
+        let mut successor_us = None;
+        for fact in facts.raft.iter().rev().filter(|it| it.state.time_us <= end_us) {
+            let is_win = matches!(fact.event, RaftEvent::Decided(RaftDecision::Elected { .. }));
+            if !is_win || !is_peer(&&fact.state.members[usize::from(fact.member)]) {
+                continue;
+            }
+            if successor_us.is_some_and(|time_us| model.until(time_us).can_lead(fact.member)) {
+                model.has_leader_by_chance =
+                    model.faults.iter().any(|it| Some(it.state.time_us) < successor_us);
+                break;
+            }
+            model.leaders.insert(0, fact.member);
+            successor_us = Some(fact.state.time_us);
+        }
+        model
+    }
+
+    /// The hypothesis with all faults, which is what happened.
+    pub(crate) fn actual(&self) -> Hypothesis<'_, 'f, 's> {
+        Hypothesis { model: self, present: (1 << self.faults.len()) - 1 }
+    }
+
+    pub(crate) fn only(&self, faults: &[&Fault]) -> Hypothesis<'_, 'f, 's> {
+        let bit = |(at, own): (usize, &&Fault)| {
+            u32::from(faults.iter().any(|it| std::ptr::eq(*it, *own))) << at
+        };
+        Hypothesis { model: self, present: self.faults.iter().enumerate().map(bit).sum() }
+    }
+
+    fn until(&self, time_us: Micros) -> Hypothesis<'_, 'f, 's> {
+        let count = self.faults.partition_point(|fault| fault.state.time_us <= time_us);
+        Hypothesis { model: self, present: (1 << count) - 1 }
+    }
+
+    /// The faults to blame for a failure. `None` if all of them together do not explain it.
+    pub(crate) fn blame(
+        &self,
+        fails: &dyn Fn(Hypothesis<'_, 'f, 's>) -> bool,
+    ) -> Option<Vec<&'f Fault>> {
+        if !fails(self.actual()) {
+            return None;
+        }
+        // Every subset of a set has a lower number, so it has been tried before.
+        let mut smallest: Vec<u32> = Vec::new();
+        for present in 0..=self.actual().present {
+            if smallest.iter().all(|set| set & present != *set)
+                && fails(Hypothesis { model: self, present })
+            {
+                smallest.push(present);
+            }
+        }
+        let blamed = smallest.into_iter().fold(0, |all, set| all | set);
+        Some(
+            self.faults
+                .iter()
+                .enumerate()
+                .filter(|(at, _)| blamed >> at & 1 == 1)
+                .map(|it| *it.1)
+                .collect(),
+        )
+    }
+}
+
+impl Hypothesis<'_, '_, '_> {
+    /// Whether a matching fault is present. `is_observed` counts if no fault accounts for it.
+    pub(crate) fn has(self, is_observed: bool, matches: &dyn Fn(&Fault) -> bool) -> bool {
+        let mut found =
+            self.model.faults.iter().enumerate().filter(|(_, it)| matches(it)).peekable();
+        (is_observed && found.peek().is_none()) || found.any(|(at, _)| self.present >> at & 1 == 1)
+    }
+
+    fn process(self, member: u16) -> ProcessState {
+        self.model
+            .state
+            .members
+            .get(usize::from(member))
+            .map_or(ProcessState::Stopped, |it| it.process)
+    }
+
+    pub(crate) fn is_down(self, at: u16) -> bool {
+        self.has(
+            !self.process(at).is_alive(),
+            &|it| matches!(it.kind, FaultKind::Down { member, .. } if member == at),
+        )
+    }
+
+    pub(crate) fn is_paused(self, at: u16) -> bool {
+        self.has(self.process(at) == ProcessState::Paused, &|it| {
+            it.kind == FaultKind::Paused { member: at }
+        })
+    }
+
+    pub(crate) fn has_slow_disk(self, at: u16) -> bool {
+        self.has(false, &|it| matches!(it.kind, FaultKind::SlowDisk { member, .. } if member == at))
+    }
+
+    /// Whether it handles messages. A member that waits for its disk does not.
+    pub(crate) fn is_responsive(self, at: u16) -> bool {
+        let state = self.model.state;
+        let is_syncing = state
+            .members
+            .get(usize::from(at))
+            .is_some_and(|it| it.synced_us > state.time_us + STALL_US);
+        let has_full_disk = self.has(
+            false,
+            &|it| matches!(it.kind, FaultKind::FullDisk { member, .. } if member == at),
+        );
+        !(self.is_down(at)
+            || self.is_paused(at)
+            || (is_syncing && self.has_slow_disk(at))
+            || (self.model.is_write && has_full_disk))
+    }
+
+    /// Whether it does its part for the request in question.
+    fn can_help(self, at: u16) -> bool {
+        self.is_responsive(at) && !(self.model.is_write && self.has_slow_disk(at))
+    }
+
+    pub(crate) fn is_cut(self, link: Link) -> bool {
+        self.has(self.model.state.cuts.contains(&link), &|it| match &it.kind {
+            FaultKind::Partition { links, .. } | FaultKind::Firewall { links, .. } => {
+                links.contains(&link)
+            }
+            FaultKind::PeerTls { link: own, .. } => *own == link || *own == (link.1, link.0),
+            _ => false,
+        })
+    }
+
+    pub(crate) fn are_linked(self, one: u16, other: u16) -> bool {
+        one == other || !(self.is_cut((one, other)) || self.is_cut((other, one)))
+    }
+
+    /// Whether a client's machine can connect to a port of another.
+    pub(crate) fn can_connect(self, (from, to): Link, port: u16) -> bool {
+        !self.has(false, &|it| match &it.kind {
+            FaultKind::Partition { machines, .. } => {
+                machines.contains(&(from, to)) || machines.contains(&(to, from))
+            }
+            FaultKind::Firewall { ports, .. } => ports.contains(&((from, to), port)),
+            _ => false,
+        })
+    }
+
+    pub(crate) fn unstarted_voters(self) -> usize {
+        let is_left_out = |(at, fault): &(usize, &&Fault)| {
+            matches!(fault.kind, FaultKind::Unstarted { is_learner: false, .. })
+                && self.present >> at & 1 == 0
+        };
+        let left_out = self.model.faults.iter().enumerate().filter(is_left_out).count();
+        self.model.unstarted_voters.saturating_sub(left_out)
+    }
+
+    pub(crate) fn voter_count(self) -> usize {
+        self.model.voters.len() + self.unstarted_voters()
+    }
+
+    pub(crate) fn quorum(self) -> usize {
+        self.voter_count() / 2 + 1
+    }
+
+    /// The voters that would support a member as their leader, including itself.
+    pub(crate) fn supporters(self, leader: u16) -> usize {
+        let log = |at: u16| {
+            self.model
+                .state
+                .members
+                .get(usize::from(at))
+                .map(|it| (it.term_at(it.last_index), it.last_index))
+        };
+        let supports = |voter: &&u16| {
+            self.can_help(**voter)
+                && self.are_linked(leader, **voter)
+                && (!self.model.compares_logs || log(**voter) <= log(leader))
+        };
+        self.model.voters.iter().filter(supports).count()
+    }
+
+    pub(crate) fn can_lead(self, member: u16) -> bool {
+        self.model.voters.contains(&member)
+            && self.is_responsive(member)
+            && self.supporters(member) >= self.quorum()
+    }
+
+    /// The member that leads, as far as the past tells.
+    pub(crate) fn leader(self) -> Option<u16> {
+        self.model.leaders.iter().copied().find(|leader| self.can_lead(*leader))
+    }
+
+    pub(crate) fn has_quorum(self) -> bool {
+        self.model.voters.iter().any(|voter| self.can_lead(*voter))
+    }
+
+    /// Whether a member can serve a request that needs a quorum.
+    pub(crate) fn can_serve(self, member: u16) -> bool {
+        let serves_it = |leader: &u16| self.can_lead(*leader) && self.are_linked(member, *leader);
+        self.can_help(member)
+            && self
+                .leader()
+                .map_or_else(|| self.model.voters.iter().any(serves_it), |it| serves_it(&it))
+    }
+}

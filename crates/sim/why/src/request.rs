@@ -1,0 +1,496 @@
+//! Explains one invocation of etcdctl: picks the call that decided it, and tells its way.
+
+use primitives::Micros;
+use timeline::facts::{
+    Answer, Call, ClusterState, ErrorKind, FaultKind, Request, Run, WriteFact, WriteKind,
+};
+use timeline::sequence::ProcessState;
+
+use crate::draft::{Draft, Probe, quote};
+use crate::model::{member_with_id, quorum_of, voters_of};
+use crate::{Effect, Mark, Step, Tone, access, fill, keys, kubectl, membership, unavailable};
+
+pub(crate) fn explain_last(draft: &mut Draft<'_>) {
+    let runs = draft.facts.runs.iter().filter(|run| run.ended_us.is_some());
+    // `kubectl exec` ends after the etcdctl that it started, which is the one to explain.
+    let last = runs.clone().max_by_key(|run| run.ended_us);
+    let inner = last.filter(|it| it.client.verb == "exec").and_then(|outer| {
+        runs.clone().rfind(|it| {
+            it.line == outer.line && it.began_us > outer.began_us && !it.client.is_kubectl
+        })
+    });
+    explain_run(draft, inner.or(last));
+}
+
+/// Of several invocations in one line, the last that failed is explained.
+pub(crate) fn explain_line(draft: &mut Draft<'_>, text: &str, began_us: Micros, ended_us: Micros) {
+    let runs = draft.facts.runs.iter().filter(|it| (began_us..=ended_us).contains(&it.began_us));
+    let runs: Vec<&Run> = runs.filter(|it| it.line.time_us >= began_us).collect();
+    let is_named = |run: &Run| text.contains(run.line.command.lines().next().unwrap_or_default());
+    let best =
+        runs.into_iter().max_by_key(|run| (is_named(run), run.code != Some(0), run.began_us));
+    explain_run(draft, best);
+}
+
+fn explain_run<'f>(draft: &mut Draft<'f>, run: Option<&'f Run>) {
+    let Some(run) = run else {
+        return draft.cannot_tell(fill(
+            "The lab has no record of an etcdctl or kubectl command to explain",
+            &[],
+        ));
+    };
+    let command = command_name(run);
+    draft.out.question = match run.code {
+        Some(0) => fill("Why did `{0}` give this answer?", &[&command]),
+        _ => fill("Why did `{0}` fail?", &[&command]),
+    };
+    if run.client.is_kubectl {
+        return kubectl::explain(draft, run);
+    }
+    let Some(last) = run.calls.back() else { return explain_without_call(draft, run) };
+    let failed = failed_calls(run);
+    let call = failed.iter().copied().max_by_key(|call| call.answered_us).unwrap_or(last);
+    if access::explain_tls(draft, run, &failed) {
+        return tell_effect(draft, run, call);
+    }
+    match &call.answer {
+        Some(
+            Answer::Error { kind: ErrorKind::Unavailable, .. }
+            | Answer::ConnectionRefused
+            | Answer::ConnectionLost
+            | Answer::GaveUp,
+        )
+        | None => {
+            unavailable::explain(
+                draft,
+                run,
+                if failed.is_empty() { std::slice::from_ref(&call) } else { &failed },
+            );
+        }
+        Some(Answer::Error { kind, text }) => explain_refusal(draft, run, call, *kind, text),
+        Some(Answer::Http { status }) => explain_v2(draft, run, call, *status),
+        Some(Answer::Ok { revision, is_negative }) => {
+            explain_answer(draft, run, call, *revision, *is_negative)
+        }
+    }
+    tell_effect(draft, run, call);
+}
+
+fn command_name(run: &Run) -> String {
+    format!("{} {}", program_name(run), run.client.verb).trim_end().into()
+}
+
+fn program_name(run: &Run) -> &'static str {
+    if run.client.is_kubectl { "kubectl" } else { "etcdctl" }
+}
+
+pub(crate) fn is_handshake(call: &Call) -> bool {
+    matches!(call.request, Request::TlsHello | Request::TlsFinished { .. })
+}
+
+/// Whether the command calls each of its endpoints, and not just one that answers.
+pub(crate) fn needs_all_endpoints(run: &Run) -> bool {
+    run.client.verb.starts_with("endpoint") || run.client.verb == "defrag"
+}
+
+/// The calls that failed and that no later success made up for.
+pub(crate) fn failed_calls(run: &Run) -> Vec<&Call> {
+    let has_failed = |call: &&Call| match call.answer {
+        Some(Answer::Ok { .. }) => false,
+        Some(Answer::Http { status }) => status >= 500,
+        _ => true,
+    };
+    let success = run.calls.iter().rposition(|call| !has_failed(&call) && !is_handshake(call));
+    let start =
+        success.filter(|_| !needs_all_endpoints(run) || run.code == Some(0)).map_or(0, |at| at + 1);
+    run.calls.iter().skip(start).filter(has_failed).collect()
+}
+
+pub(crate) fn is_write(run: &Run, call: &Call) -> bool {
+    match call.request {
+        Request::Put { .. }
+        | Request::Delete { .. }
+        | Request::Compact { .. }
+        | Request::OtherWrite => true,
+        Request::MemberAdd { .. }
+        | Request::MemberRemove { .. }
+        | Request::MemberPromote { .. } => true,
+        Request::Txn { can_write: is_write, .. }
+        | Request::Lease { is_write, .. }
+        | Request::Http { is_write }
+            if is_write =>
+        {
+            true
+        }
+        // The command did not get as far as its request.
+        Request::TlsHello
+        | Request::TlsFinished { .. }
+        | Request::Login { .. }
+        | Request::Http { .. } => ["put", "del", "set", "rm", "mk", "update", "lease grant"]
+            .contains(&run.client.verb.as_str()),
+        _ => false,
+    }
+}
+
+pub(crate) fn member_name<'f>(draft: &Draft<'f>, call: &'f Call) -> &'f str {
+    call.member.map_or(&call.address, |member| draft.name(member))
+}
+
+impl Step {
+    /// Draws the client with its request.
+    pub(crate) fn client(&mut self, run: &Run, call: &Call, tone: Tone) -> &mut Step {
+        let request = match &call.request {
+            Request::Range { key, .. } | Request::Put { key, .. } | Request::Delete { key } => {
+                format!("{} {}", run.client.verb, quote(key))
+            }
+            _ => run.client.verb.clone(),
+        };
+        self.mark(Mark::Client { program: program_name(run), request, member: call.member, tone })
+    }
+}
+
+pub(crate) fn tell_sending<'f>(draft: &mut Draft<'f>, run: &Run, call: &'f Call) {
+    let text =
+        fill("{0} sent the request to {1}", &[&program_name(run), &member_name(draft, call)]);
+    draft.step(&call.state, text).client(run, call, Tone::Request);
+}
+
+/// The members whose logs hold an entry.
+pub(crate) fn holders(state: &ClusterState, (index, term): (u64, u64)) -> Vec<u16> {
+    (0..)
+        .zip(&state.members)
+        .filter(|(_, it)| it.term_at(index) == Some(term))
+        .map(|it| it.0)
+        .collect()
+}
+
+/// The steps of a request from the member that proposed it to its commit, as far as it got.
+pub(crate) fn tell_proposal<'f>(draft: &mut Draft<'f>, run: &Run, call: &'f Call) {
+    let (Some(member), Some(proposal)) = (call.member, &call.proposal) else { return };
+    let Some(leader) = member_with_id(&proposal.proposed, proposal.leader) else { return };
+    let name = draft.name(member);
+    let leader_name = draft.name(leader);
+    if leader != member {
+        let text = fill("{0} forwarded it to {1}, the leader that it knew", &[&name, &leader_name]);
+        let step = draft.step(&proposal.proposed, text).client(run, call, Tone::Request);
+        step.message((member, leader), Tone::Request, Some(fill("proposal", &[])));
+        if proposal.entry.is_none() {
+            step.detail(fill(
+                "It did not get into the log there, and etcd does not send a write twice",
+                &[],
+            ));
+        }
+    }
+    let (Some(entry), Some(copied)) = (proposal.entry, &proposal.copied) else { return };
+    let index = entry.0;
+    let own = &proposal.proposed.members[usize::from(leader)];
+    let commit = proposal.decided.as_ref().filter(|it| it.0 && it.2.time_us <= call.answered_us);
+    // Copies that were made after the answer belong to another story.
+    let copied = if copied.time_us <= call.answered_us {
+        copied.clone()
+    } else {
+        draft.state_at(call.answered_us)
+    };
+    let copies = holders(&copied, entry);
+    let voters = voters_of(own);
+    let text = fill(
+        "{0} appended it as entry {1}, and sent it to the other members",
+        &[&leader_name, &index],
+    );
+    let is_alone = voters.len() == 1;
+    let text =
+        if is_alone { fill("{0} appended it as entry {1}", &[&leader_name, &index]) } else { text };
+    let step = draft.step(&copied, text).client(run, call, Tone::Request);
+    for voter in &voters {
+        step.message((leader, *voter), Tone::Request, Some(fill("entry {0}", &[&index])));
+    }
+    let count = copies.iter().filter(|it| voters.contains(it)).count();
+    let needed = quorum_of(own);
+    let total = voters.len() + usize::from(own.unstarted_voters);
+    let rule =
+        fill("An entry is committed once {0} of the {1} voters have stored it", &[&needed, &total]);
+    let names = draft.names(&copies);
+    let step = match commit {
+        Some((_, by, state)) => {
+            let step =
+                draft.step(state, fill("A quorum stored entry {0}, which committed it", &[&index]));
+            copies.iter().for_each(|copy| {
+                _ = step.message((*copy, *by), Tone::Reply, Some(fill("stored", &[])))
+            });
+            step
+        }
+        None if count < needed => {
+            let step = draft.step(&copied, fill("Entry {0} reached only {1}", &[&index, &names]));
+            for voter in &voters {
+                let tone = if copies.contains(voter) { Tone::Request } else { Tone::Lost };
+                step.message((leader, *voter), tone, None);
+            }
+            step.mark(Mark::Caption(fill(
+                "Entry {0}: {1} of the {2} copies that it needs",
+                &[&index, &count, &needed],
+            )))
+        }
+        None => draft
+            .step(&copied, fill("{0} did not hear that a quorum had stored it", &[&leader_name])),
+    };
+    step.detail(rule).client(run, call, Tone::Request);
+    step.marks.extend(copies.into_iter().map(|member| Mark::Entry { member, index, note: None }));
+}
+
+/// The applied entry of a call, if it changed something.
+pub(crate) fn write_of<'f>(draft: &Draft<'f>, call: &Call) -> Option<&'f WriteFact> {
+    let digest = call.proposal.as_ref()?.digest;
+    draft.facts.writes.iter().rfind(|it| it.write.digest == digest)
+}
+
+fn tell_effect<'f>(draft: &mut Draft<'f>, run: &Run, call: &'f Call) {
+    if !is_write(run, call) {
+        return;
+    }
+    let is_answered =
+        matches!(call.answer, Some(Answer::Ok { .. } | Answer::Http { status: ..300 }));
+    let is_refused = matches!(call.answer, Some(Answer::Http { status: 300..500 }))
+        || matches!(call.answer, Some(Answer::Error { kind, .. }) if kind != ErrorKind::Unavailable);
+    let proposal =
+        call.proposal.as_ref().filter(|_| !matches!(call.request, Request::Login { .. }));
+    let index = proposal.and_then(|it| it.entry).map_or(0, |(index, _)| index);
+    let write =
+        write_of(draft, call).filter(|it| !matches!(it.write.kind, WriteKind::Alarm { .. }));
+    let is_about_keys = matches!(call.request, Request::Txn { .. } | Request::Delete { .. });
+    let now = &draft.facts.now;
+    let is_waiting = |id| {
+        member_with_id(now, id).is_some_and(|at| {
+            let member = &now.members[usize::from(at)];
+            member.process == ProcessState::Paused
+                || (member.process.is_alive() && member.synced_us > now.time_us)
+        })
+    };
+    draft.out.effect = Some(match proposal.map(|it| (it, &it.decided)) {
+        _ if is_answered
+            && is_about_keys
+            && write.is_none()
+            && call.answered_us > draft.facts.writes_complete_us =>
+        {
+            (Effect::No, fill("No: it changed no key", &[]))
+        }
+        _ if is_answered => {
+            (Effect::Yes, fill("Yes: it was committed before the answer was sent", &[]))
+        }
+        _ if is_refused && write.is_none() => (Effect::No, fill("No: it was refused", &[])),
+        Some((_, Some((true, ..)))) => (
+            Effect::Yes,
+            fill("Yes, in spite of the error: it was committed as entry {0}", &[&index]),
+        ),
+        Some((_, Some((false, by, _)))) => (
+            Effect::No,
+            fill(
+                "The client cannot know. Here it never will be: {0} has committed another log, without this entry {1}",
+                &[&draft.name(*by), &index],
+            ),
+        ),
+        Some((proposal, None)) if proposal.entry.is_some() => (
+            Effect::Undecided,
+            fill(
+                "Not yet, but it still may be: a later leader that has entry {0} will commit it",
+                &[&index],
+            ),
+        ),
+        Some((proposal, None)) if is_waiting(proposal.leader) => (
+            Effect::Undecided,
+            fill("Not yet, but it still may be: it waits at a leader that is not running now", &[]),
+        ),
+        // The leader proposes a promotion itself, so the call does not lead to its entry.
+        None if matches!(call.request, Request::MemberPromote { .. })
+            && call.answer != Some(Answer::ConnectionRefused) =>
+        {
+            (Effect::Undecided, fill("The lab cannot tell", &[]))
+        }
+        _ => (Effect::No, fill("No: it never got into a log", &[])),
+    });
+}
+
+fn explain_without_call(draft: &mut Draft<'_>, run: &Run) {
+    let state = draft.state_at(run.began_us);
+    if run.client.is_for_other_api && run.code != Some(0) {
+        tell_api_choice(draft, run);
+        let command = command_name(run);
+        let text = if run.client.uses_v2 {
+            fill("etcdctl used the v2 API, but this form of `{0}` belongs to v3", &[&command])
+        } else {
+            fill("etcdctl used the v3 API, but this form of `{0}` belongs to v2", &[&command])
+        };
+        draft
+            .main_step(&state, text)
+            .detail(fill("Each API version has its own commands and its own keys", &[]));
+        return draft.probe(Probe::Version);
+    }
+    let has_waited = run.ended_us.is_some_and(|ended_us| ended_us > run.began_us + 1_000_000);
+    if run.code == Some(0) {
+        draft.main_step(&state, fill("etcdctl needed no member for this command", &[]));
+    } else if has_waited {
+        draft.cannot_tell(fill(
+            "etcdctl waited, but never called a member. Check the host names of its endpoints",
+            &[],
+        ));
+    } else {
+        draft.main_step(&state, fill("etcdctl itself rejected the command, and called no member. Its error names the reason", &[]));
+    }
+}
+
+/// Blames the line that chose the API version, if one did.
+pub(crate) fn tell_api_choice(draft: &mut Draft<'_>, run: &Run) {
+    if let Some(line) = &run.client.api_line {
+        draft.blame_line(Some(line));
+        let state = draft.state_at(line.time_us);
+        draft
+            .main_step(&state, fill("You chose the API version with `ETCDCTL_API`", &[]))
+            .typed(Some(line));
+    }
+}
+
+fn explain_v2<'f>(draft: &mut Draft<'f>, run: &'f Run, call: &'f Call, status: u32) {
+    if status >= 500 {
+        return unavailable::explain(draft, run, &failed_calls(run));
+    }
+    let name = member_name(draft, call);
+    let serves_v2 = call.member.is_none_or(|at| draft.facts.members[usize::from(at)].serves_v2);
+    let operand = run.client.operand.as_bytes();
+    let is_in_v3 = keys::history(draft.facts, operand, call.state.time_us)
+        .last()
+        .is_some_and(|it| it.1.version > 0);
+    let state = draft.state_at(call.answered_us);
+    let text = match status {
+        404 if !serves_v2 => fill(
+            "etcdctl used the v2 API, which {0} does not serve without `--enable-v2`",
+            &[&name],
+        ),
+        404 if is_in_v3 => fill(
+            "`{0}` was written with the v3 API, whose keys the v2 API cannot see",
+            &[&quote(operand)],
+        ),
+        ..400 => fill("{0} served the request with the v2 API", &[&name]),
+        _ => fill(
+            "{0} refused the v2 request with HTTP status {1}. The error names the reason",
+            &[&name, &status],
+        ),
+    };
+    if status == 404 && (is_in_v3 || !serves_v2) {
+        tell_api_choice(draft, run);
+        draft.probe(Probe::Version);
+    }
+    tell_sending(draft, run, call);
+    tell_proposal(draft, run, call);
+    draft.main_step(&state, text).client(
+        run,
+        call,
+        if status < 400 { Tone::Reply } else { Tone::Refused },
+    );
+}
+
+fn explain_answer<'f>(
+    draft: &mut Draft<'f>,
+    run: &'f Run,
+    call: &'f Call,
+    revision: i64,
+    is_negative: bool,
+) {
+    let name = member_name(draft, call);
+    let mut detail = None;
+    let text = match &call.request {
+        Request::Txn { comparisons, .. } if is_negative => {
+            keys::tell_comparisons(draft, call, comparisons);
+            fill("So {0} ran the transaction's failure branch", &[&name])
+        }
+        Request::Range { key, is_one_key, revision: wanted, is_serializable } => {
+            let is_stale =
+                *is_serializable && *wanted == 0 && keys::tell_stale_read(draft, call, revision);
+            if is_negative && *is_one_key && *wanted == 0 && !is_stale {
+                keys::tell_absence(draft, run, key, call.state.time_us);
+            }
+            if *is_serializable {
+                detail = Some(fill(
+                    "A serializable read asks no other member, so it can be out of date",
+                    &[],
+                ));
+                fill("{0} answered from its own data, at revision {1}", &[&name, &revision])
+            } else {
+                detail = Some(fill(
+                    "A linearizable read first has a quorum confirm the leader's commit index",
+                    &[],
+                ));
+                fill("{0} answered with up-to-date data, at revision {1}", &[&name, &revision])
+            }
+        }
+        _ if call.proposal.is_some() => {
+            fill("{0} applied the committed entry, and answered", &[&name])
+        }
+        _ => fill("{0} answered the request", &[&name]),
+    };
+    tell_sending(draft, run, call);
+    tell_proposal(draft, run, call);
+    let state = draft.state_at(call.answered_us);
+    draft.main_step(&state, text).client(run, call, Tone::Reply).detail = detail;
+    if run.code.is_some_and(|code| code != 0) {
+        draft.cannot_tell(fill(
+            "The error arose in etcdctl after that, and its message names the reason",
+            &[],
+        ));
+    }
+}
+
+fn explain_refusal<'f>(
+    draft: &mut Draft<'f>,
+    run: &'f Run,
+    call: &'f Call,
+    kind: ErrorKind,
+    error: &str,
+) {
+    let name = member_name(draft, call);
+    let time_us = call.answered_us;
+    let reason = match kind {
+        ErrorKind::Compacted => keys::tell_compaction(draft, call),
+        ErrorKind::FutureRevision => {
+            draft.probe(Probe::Revision);
+            Some(fill("The store of {0} had not reached that revision", &[&name]))
+        }
+        ErrorKind::LeaseNotFound => keys::tell_missing_lease(draft, call),
+        ErrorKind::NoSpace => keys::tell_quota(draft, time_us),
+        ErrorKind::Corrupt => keys::tell_corruption(draft, time_us),
+        ErrorKind::UserEmpty | ErrorKind::WrongPassword | ErrorKind::PermissionDenied => {
+            access::tell_denial(draft, run, call, kind)
+        }
+        ErrorKind::UnhealthyCluster | ErrorKind::NotEnoughStarted => {
+            membership::tell_unsafe_change(draft, call, kind)
+        }
+        ErrorKind::TooManyLearners | ErrorKind::NotForLearner => {
+            membership::tell_learners(draft, call, kind)
+        }
+        ErrorKind::LearnerNotReady => membership::tell_lagging_learner(draft, call),
+        _ => None,
+    };
+    tell_sending(draft, run, call);
+    let state = draft.state_at(time_us);
+    let error = error.replace('`', "'");
+    let step = match reason {
+        Some(reason) => draft.main_step(&state, reason).detail(fill("The error: `{0}`", &[&error])),
+        None => {
+            draft.main_step(&state, fill("{0} refused the request itself: `{1}`", &[&name, &error]))
+        }
+    };
+    step.client(run, call, Tone::Refused);
+}
+
+/// The moved clocks of two machines.
+pub(crate) fn clock_faults<'f>(
+    draft: &Draft<'f>,
+    machines: [u16; 2],
+    time_us: Micros,
+) -> Vec<&'f timeline::facts::Fault> {
+    let is_own = |kind: &FaultKind| matches!(kind, FaultKind::Clock { machine } if machines.contains(machine));
+    draft
+        .facts
+        .faults
+        .iter()
+        .filter(|it| it.overlaps(time_us, time_us) && is_own(&it.kind))
+        .collect()
+}

@@ -1,0 +1,277 @@
+//! Explains a request that got no answer, or only a timeout.
+
+use std::cell::Cell;
+
+use primitives::Micros;
+use timeline::facts::{Answer, Call, Fault, FaultKind, RaftDecision, RaftEvent, Request, Run};
+
+use crate::draft::{Draft, Probe};
+use crate::model::{Hypothesis, Model, faults_between, member_with_id};
+use crate::request::{
+    is_handshake, is_write, member_name, needs_all_endpoints, tell_proposal, tell_sending,
+};
+use crate::{ProcessState, Sentence, Tone, election, fill, format_seconds};
+
+/// No follower campaigns sooner after its leader has failed.
+const ELECTION_TIMEOUT_US: Micros = 1_000_000;
+/// A cluster may need this long to recover after a repair.
+const RECOVERY_US: Micros = 4_000_000;
+/// A request reaches the leader within this time.
+const FORWARDING_US: Micros = 20_000;
+
+/// The reasons that are tried in turn, from certain ones to those that are only possible.
+#[derive(Clone, Copy, PartialEq, PartialOrd)]
+enum Scope {
+    Certain,
+    /// Disks that may have been slow enough, and a failed leader that was not replaced yet.
+    Likely,
+    /// Logs that let no candidate win, and a member that is not serving yet after its start.
+    Stuck,
+    /// Faults that had just been repaired.
+    Recovering,
+}
+
+fn needs_quorum(run: &Run, call: &Call) -> bool {
+    let verb = run.client.verb.as_str();
+    match call.request {
+        Request::Range { is_serializable, .. } => !is_serializable,
+        Request::Http { .. } => is_write(run, call),
+        Request::Watch { .. } | Request::Other => false,
+        _ if is_handshake(call) => ![
+            "endpoint status",
+            "endpoint hashkv",
+            "member list",
+            "defrag",
+            "snapshot save",
+            "watch",
+        ]
+        .contains(&verb),
+        _ => true,
+    }
+}
+
+pub(crate) fn can_connect(hypothesis: Hypothesis<'_, '_, '_>, run: &Run, call: &Call) -> bool {
+    call.socket.is_some_and(|(machine, port)| hypothesis.can_connect((run.machine, machine), port))
+}
+
+/// `calls` are the failed ones, in the order in which their endpoints were tried.
+pub(crate) fn explain<'f>(draft: &mut Draft<'f>, run: &'f Run, calls: &[&'f Call]) {
+    let Some(&last) = calls.iter().max_by_key(|call| (call.answered_us, call.member.is_some()))
+    else {
+        return;
+    };
+    let end_us = last.answered_us.max(run.ended_us.unwrap_or(0));
+    if calls.iter().all(|call| call.member.is_none()) {
+        return explain_wrong_address(draft, run, last);
+    }
+    let found = [Scope::Certain, Scope::Likely, Scope::Stuck, Scope::Recovering]
+        .into_iter()
+        .find_map(|scope| find_causes(draft, run, calls, scope, end_us));
+    if let Some((faults, _)) = &found {
+        draft.blame(faults);
+        draft.tell_repairs(faults, end_us);
+    }
+    for call in calls.iter().take(3) {
+        tell_call(draft, run, call);
+    }
+    let start_us =
+        found.iter().flat_map(|it| &it.0).map(|it| it.state.time_us).min().unwrap_or(run.began_us);
+    let step_down = draft.facts.raft.iter().rfind(|it| {
+        (start_us..=end_us).contains(&it.state.time_us)
+            && it.event == RaftEvent::Decided(RaftDecision::LostQuorum)
+    });
+    step_down.into_iter().for_each(|fact| election::tell_step_down(draft, fact));
+    let state = draft.state_at(end_us);
+    let waited = format_seconds(end_us - run.began_us);
+    let text = match &last.answer {
+        Some(Answer::Error { text, .. }) if end_us < last.answered_us + FORWARDING_US => {
+            fill("{0} answered after {1}: `{2}`", &[&member_name(draft, last), &waited, text])
+        }
+        Some(Answer::ConnectionLost) => {
+            fill("The connection to {0} broke", &[&member_name(draft, last)])
+        }
+        _ if run.code.is_none() => fill("etcdctl was interrupted after {0}", &[&waited]),
+        _ => fill("etcdctl gave up after {0}", &[&waited]),
+    };
+    let ending = draft.step(&state, text).client(run, last, Tone::Refused).text.clone();
+    match found {
+        Some((_, result)) => draft.conclude(result),
+        None => {
+            draft.conclude(ending);
+            draft.cannot_tell(fill("No fault accounts for that, so the lab cannot tell why", &[]));
+        }
+    }
+}
+
+/// The faults to blame, and what they led to.
+fn find_causes<'f>(
+    draft: &Draft<'f>,
+    run: &Run,
+    calls: &[&'f Call],
+    scope: Scope,
+    end_us: Micros,
+) -> Option<(Vec<&'f Fault>, Sentence)> {
+    let first = calls.iter().find(|call| call.member.is_some())?;
+    let last = calls.iter().rfind(|call| call.member.is_some())?;
+    let member = last.member?;
+    let sent_us = first.state.time_us;
+    let start_us =
+        if scope == Scope::Recovering { sent_us.saturating_sub(RECOVERY_US) } else { sent_us };
+    let waited_us = end_us - sent_us;
+    let slow_us = if scope == Scope::Certain {
+        2 * waited_us.max(ELECTION_TIMEOUT_US)
+    } else {
+        waited_us / 8
+    };
+    let faults = faults_between(draft.facts, start_us, end_us, slow_us);
+    let mut model = Model::new(draft.facts, &last.state, member, faults, end_us);
+    model.is_write =
+        is_write(run, last) || matches!(last.request, Request::Login { .. } | Request::OtherRead);
+    model.compares_logs = scope == Scope::Stuck;
+    // A write that is passed to a failed leader is lost, even if another is elected in time.
+    let known_leader = last.proposal.as_ref().and_then(|it| member_with_id(&last.state, it.leader));
+    let old_leader = known_leader.or(model.leaders.first().copied());
+    let is_recent = |it: &Fault| {
+        it.state.time_us + ELECTION_TIMEOUT_US > sent_us
+            && it.state.time_us < sent_us + FORWARDING_US
+    };
+    let counts_lost_requests = Cell::new(false);
+    let is_lost_at_leader = |hypothesis: Hypothesis<'_, '_, '_>, member: u16| {
+        let Some(leader) = old_leader.filter(|_| counts_lost_requests.get()) else { return false };
+        // Without some of the faults, an earlier leader would never have been replaced by this one.
+        let mut earlier = model.leaders.iter().rev().skip_while(|it| **it != leader).skip(1);
+        // A leader that is stopped hands over first, which takes a quorum and usually works.
+        let is_stop = |it: &Fault| matches!(it.kind, FaultKind::Down { member, end: ProcessState::Stopped, .. } if member == leader);
+        let hands_over =
+            scope == Scope::Certain && known_leader.is_none() && hypothesis.has(false, &is_stop);
+        if hands_over || earlier.any(|it| hypothesis.can_lead(*it)) {
+            return false;
+        }
+        let is_appended = last.proposal.as_ref().is_some_and(|it| it.entry.is_some());
+        let loses = !hypothesis.is_responsive(leader) || hypothesis.is_cut((member, leader));
+        let was_noticed = known_leader.is_none()
+            && !hypothesis.has(false, &|it| is_recent(it) && it.can_lose_messages_to(leader));
+        (model.is_write || scope >= Scope::Likely) && loses && !is_appended && !was_noticed
+    };
+    let serves = |hypothesis: Hypothesis<'_, '_, '_>, call: &Call, member: u16| {
+        if needs_quorum(run, call) || scope >= Scope::Stuck {
+            hypothesis.can_serve(member) && !is_lost_at_leader(hypothesis, member)
+        } else {
+            !hypothesis.is_paused(member)
+        }
+    };
+    let fails = |hypothesis: Hypothesis<'_, '_, '_>| {
+        // etcdctl goes on to its next endpoint only if one refuses the connection.
+        let mut outcomes =
+            calls.iter().filter_map(|call| Some((call, call.member?))).map(|(call, member)| {
+                if !can_connect(hypothesis, run, call) {
+                    (call.answer != Some(Answer::ConnectionRefused)).then_some(false)
+                } else {
+                    (!hypothesis.is_down(member)).then(|| serves(hypothesis, call, member))
+                }
+            });
+        if needs_all_endpoints(run) {
+            outcomes.any(|outcome| outcome != Some(true))
+        } else {
+            outcomes.flatten().next() != Some(true)
+        }
+    };
+    // If the model cannot tell who would lead without a fault, a reason that holds for any leader is safer.
+    let for_any_leader = model.blame(&fails).filter(|_| model.has_leader_by_chance);
+    counts_lost_requests.set(true);
+    let blamed = for_any_leader.or_else(|| model.blame(&fails))?;
+    let actual = model.actual();
+    let name = draft.name(member);
+    let result = match actual.leader() {
+        _ if scope == Scope::Recovering => {
+            fill("The cluster had not recovered yet when the request was sent", &[])
+        }
+        _ if !can_connect(actual, run, last) => fill("So the request never reached {0}", &[&name]),
+        _ if actual.is_down(member) && last.answer == Some(Answer::ConnectionRefused) => fill(
+            "So nothing listened at {0}, and etcdctl had no working endpoint",
+            &[&last.address],
+        ),
+        _ if actual.is_down(member) => fill("So {0} ended before it could answer", &[&name]),
+        _ if actual.is_paused(member) => {
+            fill("So {0} accepted the connection, but never read the request", &[&name])
+        }
+        _ if actual.has_slow_disk(member) => {
+            fill("So {0} was still waiting for its disk", &[&name])
+        }
+        _ if !actual.has_quorum() && scope == Scope::Stuck => fill(
+            "So no member that could reach a quorum had a log that was new enough to be elected",
+            &[],
+        ),
+        _ if actual.supporters(member) < actual.quorum()
+            && !model.only(&blamed).can_serve(member) =>
+        {
+            fill(
+                "So {0} had only {1} of the {2} voters on its side, and a quorum needs {3}",
+                &[&name, &actual.supporters(member), &actual.voter_count(), &actual.quorum()],
+            )
+        }
+        Some(leader) if !actual.are_linked(member, leader) => {
+            fill("So {0} was cut off from the leader, {1}", &[&name, &draft.name(leader)])
+        }
+        _ => fill(
+            "So the request was lost with the old leader, before {0} knew of a new one",
+            &[&name],
+        ),
+    };
+    Some((blamed, result))
+}
+
+/// The steps of one call, up to where it got stuck.
+fn tell_call<'f>(draft: &mut Draft<'f>, run: &Run, call: &'f Call) {
+    let name = member_name(draft, call);
+    if call.answer == Some(Answer::ConnectionRefused) {
+        let text = fill("The connection to {0} was refused", &[&call.address]);
+        let step = draft.step(&call.state, text).client(run, call, Tone::Lost);
+        step.detail(fill(
+            "etcdctl tries only the endpoints that it is given, by default 127.0.0.1:2379",
+            &[],
+        ));
+        return;
+    }
+    tell_sending(draft, run, call);
+    tell_proposal(draft, run, call);
+    let Some(member) = call.member.filter(|_| call.proposal.is_none()) else { return };
+    let faults = faults_between(draft.facts, call.state.time_us, call.state.time_us, Micros::MAX);
+    let model = Model::new(draft.facts, &call.state, member, faults, call.state.time_us);
+    let own = &call.state.members[usize::from(member)];
+    let text = if !can_connect(model.actual(), run, call) {
+        let step = draft.out.steps.last_mut().expect("the request was sent");
+        step.marks.clear();
+        step.client(run, call, Tone::Lost).detail(fill("The network dropped its packets", &[]));
+        return;
+    } else if model.actual().is_paused(member) {
+        fill("{0} was paused, and did not read it", &[&name])
+    } else if own.leader == 0 {
+        fill("{0} knew no leader, so the request waited there", &[&name])
+    } else if needs_quorum(run, call) && !is_write(run, call) && !model.actual().can_serve(member) {
+        fill("{0} could not have a quorum confirm that its data was current", &[&name])
+    } else {
+        return;
+    };
+    draft.step(&call.state, text).client(run, call, Tone::Request);
+}
+
+fn explain_wrong_address(draft: &mut Draft<'_>, run: &Run, call: &Call) {
+    if let Some(line) = &run.client.endpoints_line {
+        draft.blame_line(Some(line));
+        let state = draft.state_at(line.time_us);
+        draft
+            .main_step(&state, fill("You chose the endpoints with `ETCDCTL_ENDPOINTS`", &[]))
+            .typed(Some(line));
+    }
+    let text =
+        fill("No member serves clients at {0}, where etcdctl tried to connect", &[&call.address]);
+    draft.main_step(&call.state, text).client(run, call, Tone::Lost);
+    draft.probe(Probe::Members);
+    if let Some(check) = &mut draft.out.check {
+        check.text = fill(
+            "`{0}`, sent to a working endpoint, shows each member's client URLs",
+            &[&check.command],
+        );
+    }
+}

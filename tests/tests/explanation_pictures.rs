@@ -1,0 +1,59 @@
+//! Checks the pictures of explanations, for several cluster sizes, panes and languages.
+
+use draw::Language;
+use lab::{InProcess, Lab, SessionOptions};
+use why::{Explanation, Question};
+
+use crate::story::{find_overlaps, german};
+
+/// The picture's area on a phone, beside a lesson, on a laptop and on a projector.
+const PANES: [(f64, f64); 4] = [(372.0, 330.0), (560.0, 520.0), (840.0, 520.0), (1180.0, 800.0)];
+
+fn explain(members: u32, line: &str, question: &Question) -> Explanation {
+    let options = SessionOptions { members, ..SessionOptions::default() };
+    let mut session = InProcess::new(Lab::new(options).expect("good options"));
+    session.run_to_first_leader(10_000_000).expect("a leader");
+    session.exec(&format!("sleep 1; {line}"), 60_000_000).expect("it ends");
+    let facts = session.lab().ask_timeline(&frame::encode(&timeline::Query::Facts));
+    why::explain(&frame::decode(&facts).expect("facts"), question)
+}
+
+#[test]
+fn no_label_of_an_explanation_overlaps_with_three_five_or_seven_members() {
+    let languages = [Language::ENGLISH, german()];
+    let mut found = Vec::new();
+    for (members, cut) in [(3, "m1|m2,m3"), (5, "m1,m2|m3,m4,m5"), (7, "m1,m2,m3|m4,m5,m6,m7")] {
+        let partition = format!("lab cut '{cut}'; etcdctl put colour blue");
+        let refusal = "lab kill m3; etcdctl put a 1; lab kill leader; lab start m3; sleep 8";
+        for (line, question) in [
+            ("etcdctl --endpoints=127.0.0.1:22379 put colour blue", Question::LastCommand),
+            (refusal, Question::Leader),
+            (&partition, Question::LastCommand),
+            (&partition, Question::Leader),
+            (&format!("{partition}; lab heal; sleep 5"), Question::Member("m1".into())),
+        ] {
+            let explanation = explain(members, line, &question);
+            assert!(!explanation.steps.is_empty(), "{line}");
+            let views = PANES.iter().flat_map(|pane| languages.iter().map(|it| (*pane, it)));
+            for (pane, language) in views {
+                for at in 0..explanation.steps.len() {
+                    let picture = draw::explanation::draw(&explanation, at, pane, language);
+                    let overlaps = find_overlaps(&picture.groups, picture.width, picture.height);
+                    found.extend(
+                        overlaps
+                            .iter()
+                            .map(|it| format!("{members}, {line}, {at}, {pane:?}: {it}")),
+                    );
+                    let discs =
+                        picture.groups.iter().flatten().filter(|it| it.class.starts_with("disc "));
+                    assert_eq!(discs.count(), members as usize);
+                    assert!(
+                        pane.0 / picture.width > 0.7,
+                        "{members}, {line}: too small in {pane:?}"
+                    );
+                }
+            }
+        }
+    }
+    assert!(found.is_empty(), "{found:#?}");
+}

@@ -26,6 +26,7 @@ pub(crate) enum Probe {
     Members,
     Alarms,
     Revision,
+    Hashes,
     Lease,
     Key,
     User,
@@ -79,6 +80,20 @@ pub(crate) fn quote(bytes: &[u8]) -> String {
     match text.char_indices().nth(QUOTE_CHARS_MAX) {
         Some((end, _)) => format!("{}\u{2026}", &text[..end]),
         None => text,
+    }
+}
+
+/// Whether a fault in a member's files or disk made it exit, or keeps it from starting again.
+fn leads_to_exit(fault: &Fault, exit: &Fault) -> bool {
+    let FaultKind::Down { member: down, end, error } = &exit.kind else { return false };
+    let shares_input = fault.inputs.iter().any(|line| exit.inputs.contains(line));
+    let has_failed_to_start = !error.is_empty() && *end != ProcessState::Crashed;
+    match fault.kind {
+        FaultKind::DamagedData { member } => {
+            member == *down && (shares_input || (has_failed_to_start && fault.repair.is_none()))
+        }
+        FaultKind::FullDisk { .. } | FaultKind::Edit { .. } => shares_input,
+        _ => false,
     }
 }
 
@@ -158,6 +173,20 @@ impl<'f> Draft<'f> {
 
     /// Blames the faults' inputs, and begins the summary and the steps with them.
     pub(crate) fn blame(&mut self, faults: &[&'f Fault]) {
+        let is_behind = |it: &&Fault| {
+            faults.iter().any(|exit| leads_to_exit(it, exit))
+                && !faults.iter().any(|own| std::ptr::eq(*own, *it))
+        };
+        let mut faults = faults.to_vec();
+        faults.extend(self.facts.faults.iter().filter(is_behind));
+        // An edit is recorded when its program ends, which can be after the exit that it causes.
+        faults.sort_by_key(|it| {
+            (
+                it.inputs.first().map_or(it.state.time_us, |line| line.time_us),
+                matches!(it.kind, FaultKind::Down { .. }),
+            )
+        });
+        let faults = &faults[..];
         let end_of = |fault: &Fault| match fault.kind {
             FaultKind::Down { member, end, .. } if end != ProcessState::Crashed => {
                 Some((end, member))
@@ -175,6 +204,7 @@ impl<'f> Draft<'f> {
                 group.extend(faults.iter().filter_map(alike));
             }
             let (text, detail) = self.describe_fault(fault, &group);
+            self.out.is_known &= !fault.inputs.is_empty() || end_of(fault).is_none();
             let step = self.main_step(&fault.state, text);
             step.typed(fault.inputs.last().filter(|_| group.len() < 2));
             step.detail = detail.or(step.detail.take());
@@ -208,7 +238,13 @@ impl<'f> Draft<'f> {
                         fill("{0} was removed from the cluster, and exited", &[&name])
                     }
                     _ if fault.inputs.is_empty() => {
-                        fill("{0} was stopped by another program", &[&name])
+                        fill("{0} exited, and the lab cannot tell why", &[&name])
+                    }
+                    _ if self.facts.faults.iter().any(|it| {
+                        matches!(it.kind, FaultKind::Edit { .. }) && it.inputs == fault.inputs
+                    }) =>
+                    {
+                        fill("So the member {0} was stopped", &[&name])
                     }
                     ProcessState::Killed => fill("You killed {0}", &[&name]),
                     _ => fill("You stopped {0}", &[&name]),
@@ -313,8 +349,11 @@ impl<'f> Draft<'f> {
 
     pub(crate) fn probe(&mut self, probe: Probe) {
         let command = match probe {
-            Probe::Status | Probe::Revision => "etcdctl endpoint status --cluster -w json",
-            Probe::Health => "etcdctl endpoint health --cluster",
+            // `--cluster` would first need a working member, and often a quorum.
+            Probe::Status => "etcdctl endpoint status --endpoints=URL1,URL2,URL3 -w table",
+            Probe::Health => "etcdctl endpoint health --endpoints=URL1,URL2,URL3",
+            Probe::Revision => "etcdctl endpoint status --endpoints=URL1,URL2,URL3 -w json",
+            Probe::Hashes => "etcdctl endpoint hashkv --cluster",
             Probe::Disk => "curl -s http://127.0.0.1:2379/metrics | grep wal_fsync",
             Probe::Journal => "journalctl -u etcd",
             Probe::Firewall => "iptables -S",
@@ -326,11 +365,6 @@ impl<'f> Draft<'f> {
             Probe::Certificate => "openssl s_client -connect HOST:PORT",
             Probe::Version => "echo $ETCDCTL_API",
             Probe::Containers => "crictl ps -a",
-        };
-        let command = if let Probe::Status = probe {
-            "etcdctl endpoint status --cluster -w table"
-        } else {
-            command
         };
         let values: &[&dyn std::fmt::Display] = &[&command];
         let text = match probe {
@@ -346,6 +380,7 @@ impl<'f> Draft<'f> {
             }
             Probe::Alarms => fill("`{0}` shows the alarm, and the member that it is about", values),
             Probe::Revision => fill("`{0}` shows each member's revision", values),
+            Probe::Hashes => fill("`{0}` shows which member's data differs", values),
             Probe::Lease => fill("`{0}` shows whether a lease still exists", values),
             Probe::Key => fill("`{0}` shows the key's revisions, version and lease", values),
             Probe::User => fill("`{0}` shows a user's roles and permissions", values),

@@ -245,10 +245,13 @@ fn tell_root_cause<'f>(
         Some(blamed) => {
             draft.blame(&blamed);
             draft.tell_repairs(&blamed, end_us);
-            draft.conclude(fill(
-                "{0} stopped getting heartbeats from {1}",
-                &[&draft.name(candidate), &draft.name(old_leader)],
-            ));
+            let names: [&dyn std::fmt::Display; 2] =
+                [&draft.name(candidate), &draft.name(old_leader)];
+            draft.conclude(if candidate == old_leader {
+                fill("So {0} lost its leadership, and had to campaign again", &names)
+            } else {
+                fill("{0} stopped getting heartbeats from {1}", &names)
+            });
         }
         None => draft.cannot_tell(fill(
             "{0} stopped getting heartbeats, and the lab cannot tell why",

@@ -173,12 +173,12 @@ fn tell_other_attempts(
     let failed = draft.facts.runs.iter().filter(|run| run.code != Some(0));
     let lost = failed.rev().find_map(|run| Some((run, run.calls.iter().rfind(is_lost)?)));
     if let Some((run, call)) = lost {
-        draft
-            .main_step(
-                &call.state,
-                fill("A put of `{0}` failed, and has not been committed", &[&name]),
-            )
-            .typed(Some(&run.line));
+        let text = if call.proposal.as_ref().is_some_and(|it| it.decided.is_none()) {
+            fill("A put of `{0}` failed, and has not been committed", &[&name])
+        } else {
+            fill("A put of `{0}` failed, and will never be committed", &[&name])
+        };
+        draft.main_step(&call.state, text).typed(Some(&run.line));
     }
     let is_v2 = |it: &&WriteFact| matches!(&it.write.kind, WriteKind::V2 { path } if path.trim_start_matches('/').as_bytes() == key.strip_prefix(b"/").unwrap_or(key));
     let v2 = draft
@@ -468,6 +468,35 @@ pub(crate) fn tell_corruption(draft: &mut Draft<'_>, time_us: Micros) -> Option<
         fill("The members' hashes differed, so the CORRUPT alarm was raised", &[]),
     );
     Some(fill("Until the alarm is disarmed, the cluster accepts no writes", &[]))
+}
+
+/// Returns whether a read may have got the value that `lab corrupt` changed, the newest at that time.
+pub(crate) fn tell_corrupted_read(
+    draft: &mut Draft<'_>,
+    call: &Call,
+    key: &[u8],
+    is_one_key: bool,
+) -> bool {
+    let facts = draft.facts;
+    let written_us = history(facts, key, call.state.time_us).last().map(|it| it.0.state.time_us);
+    let is_read = |fault: &&Fault| {
+        let puts = facts
+            .writes
+            .iter()
+            .chain(&facts.other_writes)
+            .filter(|it| it.write.changes.iter().any(|it| it.version > 0));
+        let newest_us =
+            puts.map(|it| it.state.time_us).filter(|it| *it < fault.state.time_us).max();
+        matches!(fault.kind, FaultKind::Corruption { member } if Some(member) == call.member)
+            && fault.state.time_us < call.state.time_us
+            && (!is_one_key || (written_us.is_some() && written_us == newest_us))
+    };
+    let faults = Vec::from_iter(facts.faults.iter().filter(is_read));
+    if is_one_key && !faults.is_empty() {
+        draft.blame(&faults);
+        draft.probe(Probe::Hashes);
+    }
+    !faults.is_empty()
 }
 
 pub(crate) fn explain_alarm(draft: &mut Draft<'_>) {

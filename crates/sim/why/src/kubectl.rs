@@ -1,13 +1,13 @@
 //! Explains a kubectl command, as far as etcd is the cause.
 
 use primitives::Micros;
-use timeline::facts::{Answer, Call, Fault, FaultKind, Run};
+use timeline::facts::{Answer, Call, Fault, FaultKind, Request, Run};
 
 use crate::draft::{Draft, Probe};
 use crate::model::{Hypothesis, Model, faults_between};
 use crate::request::{failed_calls, is_handshake};
 use crate::unavailable::can_connect;
-use crate::{Sentence, Tone, access, fill, keys};
+use crate::{Effect, Sentence, Tone, access, fill, keys};
 
 /// The kubelet waits up to five minutes before it restarts a container that keeps failing.
 const BACK_OFF_US: Micros = 300_000_000;
@@ -45,6 +45,13 @@ pub(crate) fn explain<'f>(draft: &mut Draft<'f>, run: &'f Run) {
             "No fault of etcd accounts for that, so the lab cannot tell why",
             &[],
         ));
+    }
+    let may_write = |it: &&Call| {
+        it.request == Request::Http { is_write: true }
+            && it.answer != Some(Answer::ConnectionRefused)
+    };
+    if failed.iter().any(may_write) {
+        draft.out.effect = Some((Effect::Undecided, fill("The lab cannot tell", &[])));
     }
     if is_refused || result.is_none() {
         draft.probe(Probe::Containers);

@@ -2,7 +2,7 @@
 //! became of an entry.
 
 use primitives::{Micros, Role};
-use timeline::facts::{Fault, FaultKind, RaftDecision, RaftEvent, RaftFact};
+use timeline::facts::{FaultKind, RaftDecision, RaftEvent, RaftFact};
 use timeline::sequence::ProcessState;
 
 use crate::draft::{Draft, Probe};
@@ -40,7 +40,6 @@ pub(crate) fn explain(draft: &mut Draft<'_>, name: &str) {
         draft.out.question = fill("Why is {0} not running?", &[&name]);
         let blamed =
             model.blame(&|it| it.is_down(member) || it.is_paused(member)).unwrap_or_default();
-        tell_damage(draft, &blamed);
         draft.blame(&blamed);
         if blamed.is_empty() {
             draft.conclude(fill("{0} has not been started", &[&name]));
@@ -86,17 +85,6 @@ pub(crate) fn explain(draft: &mut Draft<'_>, name: &str) {
             note: Some(fill("missing", &[])),
         });
     }
-}
-
-/// Tells of the faults that share an input with a member's exit, such as its full disk.
-fn tell_damage<'f>(draft: &mut Draft<'f>, exits: &[&'f Fault]) {
-    let is_cause = |it: &&Fault| {
-        matches!(
-            it.kind,
-            FaultKind::FullDisk { .. } | FaultKind::DamagedData { .. } | FaultKind::Edit { .. }
-        ) && exits.iter().any(|exit| it.inputs.iter().any(|line| exit.inputs.contains(line)))
-    };
-    draft.blame(&Vec::from_iter(draft.facts.faults.iter().filter(is_cause)));
 }
 
 /// Explains a healthy follower: the last repair of its log, or else the leader that it follows.
@@ -333,6 +321,22 @@ pub(crate) fn explain_entry(draft: &mut Draft<'_>, index: u64, term: Option<u64>
             )
         }
     };
+    let is_rival = |it: &crate::MemberState| {
+        it.cluster_id == best.cluster_id && it.term_at(index).is_some_and(|own| own != term)
+    };
+    let rivals = Vec::from_iter((0..).zip(&now.members).filter(|it| is_rival(it.1)).map(|it| it.0));
+    if committed == Some(term) && !rivals.is_empty() {
+        draft.conclude(text.clone());
+        let text = fill(
+            "Another entry {0}, on {1}, will be overwritten",
+            &[&index, &draft.names(&rivals)],
+        );
+        draft.main_step(now, text).marks.extend(rivals.into_iter().map(|member| Mark::Entry {
+            member,
+            index,
+            note: None,
+        }));
+    }
     draft.main_step(now, text).marks.extend(copies.into_iter().map(|member| Mark::Entry {
         member,
         index,

@@ -75,7 +75,7 @@ pub(crate) fn tell_unsafe_change<'f>(
                 fill("After this change, too few started members would be left for a quorum", &[])
             }
             _ => fill(
-                "{0} had not been connected to enough members for five seconds, which etcd requires for a change",
+                "etcd allows this change only if {0} is connected to enough members, and has been for five seconds",
                 &[&name],
             ),
         });
@@ -87,7 +87,7 @@ pub(crate) fn tell_unsafe_change<'f>(
             fill("After this change, too few started members would be left for a quorum", &[])
         }
         _ => fill(
-            "{0} had not been connected to enough members for five seconds, which etcd requires for a change",
+            "etcd allows this change only if {0} is connected to enough members, and has been for five seconds",
             &[&name],
         ),
     })

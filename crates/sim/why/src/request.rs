@@ -7,8 +7,12 @@ use timeline::facts::{
 use timeline::sequence::ProcessState;
 
 use crate::draft::{Draft, Probe, quote};
-use crate::model::{member_with_id, quorum_of, voters_of};
-use crate::{Effect, Mark, Step, Tone, access, fill, keys, kubectl, membership, unavailable};
+use crate::model::{faults_between, member_with_id, quorum_of, voters_of};
+use crate::{
+    Effect, Mark, Step, Tone, access, fill, format_seconds, keys, kubectl, membership, unavailable,
+};
+
+const NOTICEABLE_US: Micros = 300_000;
 
 pub(crate) fn explain_last(draft: &mut Draft<'_>) {
     let runs = draft.facts.runs.iter().filter(|run| run.ended_us.is_some());
@@ -103,7 +107,17 @@ pub(crate) fn failed_calls(run: &Run) -> Vec<&Call> {
     let success = run.calls.iter().rposition(|call| !has_failed(&call) && !is_handshake(call));
     let start =
         success.filter(|_| !needs_all_endpoints(run) || run.code == Some(0)).map_or(0, |at| at + 1);
-    run.calls.iter().skip(start).filter(has_failed).collect()
+    // kubectl goes on without TLS where the lab's API server has none.
+    let was_bypassed = |call: &Call| {
+        is_handshake(call)
+            && run.calls.iter().any(|it| !is_handshake(it) && it.address == call.address)
+    };
+    run.calls
+        .iter()
+        .skip(start)
+        .filter(has_failed)
+        .filter(|it| !(run.client.is_kubectl && was_bypassed(it)))
+        .collect()
 }
 
 pub(crate) fn is_write(run: &Run, call: &Call) -> bool {
@@ -247,8 +261,10 @@ fn tell_effect<'f>(draft: &mut Draft<'f>, run: &Run, call: &'f Call) {
     if !is_write(run, call) {
         return;
     }
-    let is_answered =
-        matches!(call.answer, Some(Answer::Ok { .. } | Answer::Http { status: ..300 }));
+    let is_preparation = is_handshake(call)
+        || matches!(call.request, Request::Login { .. } | Request::Http { is_write: false });
+    let is_answered = !is_preparation
+        && matches!(call.answer, Some(Answer::Ok { .. } | Answer::Http { status: ..300 }));
     let is_refused = matches!(call.answer, Some(Answer::Http { status: 300..500 }))
         || matches!(call.answer, Some(Answer::Error { kind, .. }) if kind != ErrorKind::Unavailable);
     let proposal =
@@ -407,7 +423,12 @@ fn explain_answer<'f>(
             if is_negative && *is_one_key && *wanted == 0 && !is_stale {
                 keys::tell_absence(draft, run, key, call.state.time_us);
             }
-            if *is_serializable {
+            if keys::tell_corrupted_read(draft, call, key, *is_one_key) {
+                fill(
+                    "{0} answered from its corrupted database, at revision {1}",
+                    &[&name, &revision],
+                )
+            } else if *is_serializable {
                 detail = Some(fill(
                     "A serializable read asks no other member, so it can be out of date",
                     &[],
@@ -422,6 +443,7 @@ fn explain_answer<'f>(
             }
         }
         _ if call.proposal.is_some() => {
+            tell_slow_disks(draft, call);
             fill("{0} applied the committed entry, and answered", &[&name])
         }
         _ => fill("{0} answered the request", &[&name]),
@@ -435,6 +457,20 @@ fn explain_answer<'f>(
             "The error arose in etcdctl after that, and its message names the reason",
             &[],
         ));
+    }
+}
+
+/// Tells why a write that worked took long, if the disk of its member or its leader can account for it.
+fn tell_slow_disks(draft: &mut Draft<'_>, call: &Call) {
+    let took_us = call.answered_us.saturating_sub(call.state.time_us);
+    let leader = call.proposal.as_ref().and_then(|it| member_with_id(&call.state, it.leader));
+    let mut faults = faults_between(draft.facts, call.state.time_us, call.answered_us, took_us / 3);
+    faults.retain(|it| matches!(it.kind, FaultKind::SlowDisk { member, .. } if [call.member, leader].contains(&Some(member))));
+    if took_us >= NOTICEABLE_US && !faults.is_empty() {
+        draft.blame(&faults);
+        // They changed the time, and not the result.
+        draft.out.causes.clear();
+        draft.conclude(fill("The write took {0}", &[&format_seconds(took_us)]));
     }
 }
 

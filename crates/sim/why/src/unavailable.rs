@@ -176,10 +176,13 @@ fn find_causes<'f>(
             outcomes.flatten().next() != Some(true)
         }
     };
-    // If the model cannot tell who would lead without a fault, a reason that holds for any leader is safer.
-    let for_any_leader = model.blame(&fails).filter(|_| model.has_leader_by_chance);
+    // If the model cannot tell who would lead without a fault, the reasons that hold for any leader count too.
+    let for_any_leader =
+        model.blame(&fails).filter(|_| model.has_leader_by_chance).unwrap_or_default();
     counts_lost_requests.set(true);
-    let blamed = for_any_leader.or_else(|| model.blame(&fails))?;
+    let mut blamed = model.blame(&fails)?;
+    blamed.retain(|it| !for_any_leader.contains(it));
+    blamed.extend(for_any_leader);
     let actual = model.actual();
     let name = draft.name(member);
     let result = match actual.leader() {

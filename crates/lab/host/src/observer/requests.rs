@@ -138,6 +138,8 @@ pub(super) fn parse_reply(request: &Request, bytes: &[u8]) -> Answer {
         Request::TlsHello | Request::TlsFinished { .. } => {
             return Answer::Ok { revision: 0, is_negative: false };
         }
+        // A server that exits before it answers sends nothing.
+        Request::Http { .. } if bytes.is_empty() => return Answer::ConnectionLost,
         Request::Http { .. } => {
             return Answer::Http { status: decode::<http::Response>(bytes).status };
         }

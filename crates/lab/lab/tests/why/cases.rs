@@ -98,3 +98,14 @@ fn a_question_that_has_no_answer_says_so() {
     let (code, text) = run.exec("lab why not");
     assert!(code != 0 && text.contains("not 'not'"), "{text}");
 }
+
+#[test]
+fn a_wiped_member_that_cannot_start_is_blamed_on_the_wipe_too() {
+    let mut run = Script::default().run(0);
+    for line in ["lab kill m2", "lab wipe m2", "lab start m2"] {
+        run.exec(line);
+    }
+    let answer = run.ask("member m2");
+    let causes = answer["causes"].as_array().expect("a list").iter().map(|it| &it["command"]);
+    assert_eq!(Vec::from_iter(causes), ["lab kill m2", "lab wipe m2"]);
+}

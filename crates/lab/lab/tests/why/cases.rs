@@ -1,7 +1,5 @@
 //! One session for each kind of cause, from `cases.txt`.
 
-use std::fs;
-
 use frame::MachineOptions;
 use lab::SessionOptions;
 
@@ -20,8 +18,11 @@ struct Case {
 
 /// Takes the machines and the commands from a scene of the course.
 fn load_scene(script: &mut Script, name: &str) {
-    let path = format!("{}/../../../lessons/scenes/{name}.toml", env!("CARGO_MANIFEST_DIR"));
-    let scene = fs::read_to_string(path).expect("a scene");
+    let scene = match name {
+        "certificates" => include_str!("../../../../../lessons/scenes/certificates.toml"),
+        "systemd-cluster" => include_str!("../../../../../lessons/scenes/systemd-cluster.toml"),
+        _ => panic!("unknown scene: {name}"),
+    };
     script.setup = scene.split("\"\"\"").nth(1).expect("a script").replace("\\\\", "\\");
     let machine = |table: &str| {
         let values: Vec<&str> = table.split('"').collect();
@@ -63,7 +64,6 @@ fn test_case(case: &Case) -> Result<(), String> {
     let answer = run.ask(&script.question);
     let text = run.exec(&format!("lab why {}", script.question)).1;
     let description = script.describe(&mut run);
-    println!("{description}");
     let test = || {
         if script.blamed(&run, &answer)? != case.causes {
             return Err(format!("it blames {}", answer["causes"]));
@@ -78,8 +78,7 @@ fn test_case(case: &Case) -> Result<(), String> {
 
 #[test]
 fn each_kind_of_cause_is_named_and_proved() {
-    let text = fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/why/cases.txt"));
-    let text = text.expect("the cases");
+    let text = include_str!("cases.txt");
     let errors = Vec::from_iter(text.split("\n## ").skip(1).filter_map(|text| {
         let error = test_case(&parse(text)).err()?;
         Some(format!("## {}: {error}", text.lines().next()?))

@@ -125,6 +125,7 @@ fn test_session(seed: u64, tally: &mut Tally) -> Result<(), String> {
 
 #[test]
 fn random_failures_are_blamed_on_exactly_their_causes() {
+    #[expect(clippy::disallowed_methods, reason = "the soak run chooses more seeds")]
     let seeds = std::env::var(SEEDS_VARIABLE).unwrap_or("1..40".into());
     let (first, last) = seeds.split_once("..").expect("FIRST..LAST");
     let mut tally = Tally::default();

@@ -84,6 +84,8 @@ pub(crate) struct Environment<'e> {
     pub(crate) last_call: &'e Cell<u64>,
     /// The user has entered commands that wait for a set-up.
     pub(crate) has_queued_input: bool,
+    /// The page shows the lesson and the main pane side by side.
+    pub(crate) is_screen_large: bool,
     pub(crate) now_ms: u64,
     /// Days since 1970 in the local time zone.
     pub(crate) today: u32,

@@ -347,9 +347,10 @@ fn on_step_passed(update: &mut Update<'_>) {
     // The first check is delayed too, because a replay only starts with the frame after its command.
     let check = LessonEvent::CheckReplay(run.session, run.step_index);
     update.push(Effect::After(REPLAY_POLL_MS, check));
-    // A class first bets, and an open prediction must not be given away.
+    // A class first bets, and an open prediction must not be given away. On a small screen
+    // the explanation would hide the lesson.
     let learning = update.learning();
-    let is_due = !run.is_skipped && !update.state.page.is_presenting;
+    let is_due = !run.is_skipped && !update.state.page.is_presenting && update.env.is_screen_large;
     let question = learning.question(&run).filter(|_| learning.pending_experiment(&run).is_none());
     if let Some(question) = question.filter(|_| is_due) {
         crate::explanation::open(update, question);

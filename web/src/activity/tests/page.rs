@@ -246,6 +246,7 @@ impl Page {
             owner: self.owner.clone(),
             last_call: &self.last_call,
             has_queued_input: false,
+            is_screen_large: true,
             now_ms: self.now_ms,
             today: 100,
         };

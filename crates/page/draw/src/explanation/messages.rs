@@ -39,7 +39,8 @@ fn route(layout: &Layout, from: &Slot, to: &Slot, label_width: f64) -> Route {
         other.node != from.node && other.node != to.node && (1..16).any(is_near)
     };
     let is_level = (from.at.y - to.at.y).abs() < 1.0;
-    let bends = layout.slots.iter().any(is_between) || (is_level && gap < label_width + 24.0);
+    let bends = layout.slots.iter().any(is_between)
+        || (is_level && label_width > 0.0 && gap < label_width + 24.0);
     if bends {
         via.y = 2.0 * layout.middle_y - via.y;
     }
@@ -52,7 +53,7 @@ fn route(layout: &Layout, from: &Slot, to: &Slot, label_width: f64) -> Route {
 }
 
 /// A lost message ends at the partition, at a height of its own, or else part of the way.
-fn lost_route(context: &Context, route: Route, to: Node) -> (Route, f64) {
+fn lost_route(context: &Context, route: Route, (from, to): (Node, Node)) -> (Route, f64) {
     let sides = if context.is_partitioned() { &context.layout.sides[..] } else { &[] };
     let own = sides.iter().find(|side| side.touches_circle(route.from, 1.0));
     let Some(own) = own.filter(|side| !side.touches_circle(route.to, 1.0)) else {
@@ -63,12 +64,15 @@ fn lost_route(context: &Context, route: Route, to: Node) -> (Route, f64) {
     let pitch = 0.6 * context.layout.size.radius;
     let y = context.layout.middle_y + (place - (beyond.count() as f64 - 1.0) / 2.0) * pitch;
     let to = own.inset(6.0).nearest_point(Point { y, ..route.to });
-    (Route { via: route.from.lerp(to, 0.5), to, ..route }, 1.0)
+    let rim =
+        |slot: &Slot| slot.at.offset_polar(slot.at.angle_to(to), context.layout.size.radius + 3.0);
+    let from = context.layout.slot(from).filter(|_| from != Node::Client).map_or(route.from, rim);
+    (Route { from, via: from.lerp(to, 0.5), to }, 1.0)
 }
 
-fn draw_arrow(context: &Context, route: Route, to: Node, tone: Tone) -> [Item; 2] {
+fn draw_arrow(context: &Context, route: Route, ends: (Node, Node), tone: Tone) -> [Item; 2] {
     if tone == Tone::Lost {
-        let (route, part) = lost_route(context, route, to);
+        let (route, part) = lost_route(context, route, ends);
         let cross = path_item("cut-mark", cross_path(route.point_at(part), 5.0));
         return [path_item("arrow lost", route.svg_path(part)), cross];
     }
@@ -138,7 +142,7 @@ pub(super) fn draw(context: &Context, taken: &mut Vec<Rect>) -> (Vec<Item>, Vec<
         let label = label.filter(|label| written.iter().filter(|it| *it == label).count() < 2);
         let width = label.as_deref().map_or(0.0, pill_width);
         let Some(route) = route_between(from, to, width) else { continue };
-        arrows.extend(draw_arrow(context, route, to, tone));
+        arrows.extend(draw_arrow(context, route, (from, to), tone));
         let Some((label, pill)) = label.zip(place_label(layout, route, width, taken)) else {
             continue;
         };

@@ -34,7 +34,11 @@ fn a_failed_put_is_explained_step_by_step_and_then_the_new_leader() {
 
     lab.click("[data-testid=why-cluster]");
     wait_for_text(&lab, "explanation-question", "the leader?");
-    lab.click("[data-testid=explanation-next]");
+    // Whether the old leader steps down before that depends on when the partition began.
+    lab.eval(
+        "[...document.querySelectorAll('[data-testid=explanation-step]')]
+             .find((step) => step.textContent.includes('timer')).click()",
+    );
     wait_for_text(&lab, "explanation", "Election timers");
     let (_, text) = lab.exec_api("lab why leader");
     wait_until_closed(&lab);

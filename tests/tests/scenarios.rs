@@ -42,6 +42,8 @@ fn an_incident_is_resolved_and_its_debrief_survives_a_reload() {
         until_shown(&lab, "[data-testid=lesson-goals] [data-met=false]");
         assert_eq!(lab.text("[data-testid=incident-alert]"), lesson.steps[0].title);
         assert_eq!(lab.count("[data-testid=incident-debrief]"), 0);
+        let refusal = lab.try_await_promise("etcdlab.exec('lab why alarm')", vec![]);
+        assert!(refusal.is_err_and(|text| text.contains("does not explain this task")));
         solve(&lab, lesson);
         for is_reloaded in [false, true] {
             if is_reloaded {

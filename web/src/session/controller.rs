@@ -286,13 +286,6 @@ impl Controller {
 
     /// Runs a console line for the user.
     pub(crate) fn exec(self: &Rc<Self>, host: &str, line: String) -> Deferred {
-        if !self.state().offers_explanations() && crate::explanation::asks_why(&line) {
-            let text = fill("The lab does not explain this task while you work on it.", &[]);
-            let refused = Deferred::new();
-            refused.reject(&text);
-            self.show_notice(text);
-            return refused;
-        }
         let deferred = submit_input(self, Input::Line { host: host.into(), line: line.clone() });
         submit_input(self, Input::ResumeAfterSeek);
         notify(self, LessonEvent::LineEntered(line));
@@ -328,6 +321,13 @@ impl Controller {
     }
 
     fn exec_now(self: &Rc<Self>, host: &str, line: String) -> Deferred {
+        if !self.state().offers_explanations() && crate::explanation::asks_why(&line) {
+            let text = fill("The lab does not explain this task while you work on it.", &[]);
+            let refused = Deferred::new();
+            refused.reject(&text);
+            self.show_notice(text);
+            return refused;
+        }
         record_activity(self);
         self.dispatch(Event::Replay(ReplayEvent::UserActed));
         let (call, deferred) = self.register_call();

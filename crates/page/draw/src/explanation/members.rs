@@ -26,8 +26,8 @@ fn appearance(context: &Context, member: &MemberState) -> Appearance {
     };
     match (member.process, member.role) {
         (ProcessState::Removed, _) => Appearance::Removed,
-        (ProcessState::Stopped, _) => Appearance::Stopped,
-        (ProcessState::Killed | ProcessState::Crashed, _) => Appearance::Crashed,
+        (ProcessState::Stopped | ProcessState::Killed, _) => Appearance::Stopped,
+        (ProcessState::Crashed, _) => Appearance::Crashed,
         (ProcessState::Paused, _) => Appearance::Paused,
         (_, Role::Leader) if context.step.state.members.iter().any(is_successor) => {
             Appearance::StaleLeader

@@ -8,11 +8,9 @@ use timeline::facts::{
 use timeline::sequence::ProcessState;
 
 use crate::draft::{Draft, Probe};
-use crate::model::{Model, faults_between, member_with_id, quorum_of, voters_of};
+use crate::model::{Model, SLOW_DISK_US, faults_between, member_with_id, quorum_of, voters_of};
 use crate::{Mark, Sentence, Tone, fill, format_seconds, member};
 
-/// A disk that takes this long can silence a leader for an election timeout.
-const SLOW_DISK_US: Micros = 1_000_000;
 /// A new leader repairs its followers' logs within this time.
 const REPAIR_US: Micros = 1_000_000;
 
@@ -510,7 +508,7 @@ pub(crate) fn tell_step_down(draft: &mut Draft<'_>, fact: &RaftFact) {
 }
 
 /// Tells of a member's campaigns since it last had a leader, without an election.
-pub(crate) fn tell_vain_campaigns(draft: &mut Draft<'_>, member: Option<u16>, since_us: Micros) {
+pub(crate) fn tell_failed_campaigns(draft: &mut Draft<'_>, member: Option<u16>, since_us: Micros) {
     let facts: Vec<&RaftFact> =
         draft.facts.raft.iter().filter(|it| it.state.time_us >= since_us).collect();
     let is_own = |at: u16| member.is_none_or(|member| member == at);
@@ -535,13 +533,7 @@ fn explain_no_leader(draft: &mut Draft<'_>) {
         return draft.conclude(fill("No member has been started", &[]));
     };
     let win = facts.raft.iter().rfind(|it| is_win(it));
-    let mut model = Model::new(
-        facts,
-        now,
-        member,
-        faults_between(facts, now.time_us, now.time_us, SLOW_DISK_US),
-        now.time_us,
-    );
+    let mut model = Model::at_present(facts, member, SLOW_DISK_US);
     let supporters = model
         .voters
         .iter()
@@ -575,6 +567,6 @@ fn explain_no_leader(draft: &mut Draft<'_>) {
     draft.blame(&blamed);
     let since_us =
         blamed.iter().map(|it| it.state.time_us).chain(win.map(|it| it.state.time_us + 1)).max();
-    tell_vain_campaigns(draft, None, since_us.unwrap_or(0));
+    tell_failed_campaigns(draft, None, since_us.unwrap_or(0));
     draft.main_step(now, result);
 }

@@ -6,12 +6,12 @@ use timeline::facts::{FaultKind, RaftDecision, RaftEvent, RaftFact};
 use timeline::sequence::ProcessState;
 
 use crate::draft::{Draft, Probe};
-use crate::model::{Model, faults_between, member_with_id, quorum_of, voters_of};
+use crate::model::{Model, SLOW_DISK_US, faults_between, member_with_id, quorum_of, voters_of};
 use crate::request::{holders, tell_proposal, tell_sending};
 use crate::{Mark, Sentence, Tone, election, fill};
 
-/// A disk that takes this long keeps a member noticeably behind.
-const SLOW_DISK_US: Micros = 100_000;
+/// A disk that takes this long makes its member fall behind.
+const LAGGING_DISK_US: Micros = 100_000;
 /// The steps of one repair of a log follow each other within this time.
 const REPAIR_US: Micros = 1_000_000;
 
@@ -29,13 +29,7 @@ pub(crate) fn explain(draft: &mut Draft<'_>, name: &str) {
     if election::current_leader(facts) == Some(member) {
         return election::explain(draft);
     }
-    let mut model = Model::new(
-        facts,
-        now,
-        member,
-        faults_between(facts, now.time_us, now.time_us, SLOW_DISK_US),
-        now.time_us,
-    );
+    let mut model = Model::at_present(facts, member, LAGGING_DISK_US);
     if own.process != ProcessState::Running {
         draft.out.question = fill("Why is {0} not running?", &[&name]);
         let blamed =
@@ -61,7 +55,7 @@ pub(crate) fn explain(draft: &mut Draft<'_>, name: &str) {
     let actual = model.actual();
     draft.out.question = fill("Why is {0} not keeping up with a leader?", &[&name]);
     draft.blame(&blamed);
-    election::tell_vain_campaigns(
+    election::tell_failed_campaigns(
         draft,
         Some(member),
         blamed.iter().map(|it| it.state.time_us).max().unwrap_or(0),
@@ -127,7 +121,7 @@ fn explain_recovery(draft: &mut Draft<'_>, member: u16) {
             facts,
             &state,
             member,
-            faults_between(facts, end_us - 1, end_us - 1, SLOW_DISK_US),
+            faults_between(facts, end_us - 1, end_us - 1, LAGGING_DISK_US),
             end_us - 1,
         );
         model
@@ -301,13 +295,7 @@ pub(crate) fn explain_entry(draft: &mut Draft<'_>, index: u64, term: Option<u64>
             fill("It will be overwritten: an entry of term {0} is committed in its place", &[&own])
         }
         None => {
-            let mut model = Model::new(
-                facts,
-                now,
-                member,
-                faults_between(facts, now.time_us, now.time_us, REPAIR_US),
-                now.time_us,
-            );
+            let mut model = Model::at_present(facts, member, SLOW_DISK_US);
             model.is_write = true;
             draft.blame(
                 &model

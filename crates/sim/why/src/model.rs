@@ -11,6 +11,8 @@ use timeline::sequence::ProcessState;
 
 /// All subsets of this many faults are tried. Older ones are taken as given.
 const FAULTS_MAX: usize = 12;
+/// A disk that takes this long can silence a leader for an election timeout.
+pub(crate) const SLOW_DISK_US: Micros = 1_000_000;
 /// A member stalls when a sync takes longer than this.
 const STALL_US: Micros = 100_000;
 
@@ -113,6 +115,19 @@ impl<'f, 's> Model<'f, 's> {
             successor_us = Some(fact.state.time_us);
         }
         model
+    }
+
+    /// The model of `member`'s cluster with the faults that are in effect now. A slow disk counts
+    /// from `slow_us` on.
+    pub(crate) fn at_present(facts: &'f Facts, member: u16, slow_us: Micros) -> Model<'f, 'f> {
+        let now_us = facts.now.time_us;
+        Model::new(
+            facts,
+            &facts.now,
+            member,
+            faults_between(facts, now_us, now_us, slow_us),
+            now_us,
+        )
     }
 
     /// The hypothesis with all faults, which is what happened.

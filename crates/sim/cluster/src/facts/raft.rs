@@ -50,7 +50,7 @@ impl World {
     fn push_raft_fact(&mut self, time: Micros, member: u16, event: RaftEvent) {
         let fact = RaftFact { member, event, state: self.cluster_state(time) };
         let facts = &mut self.recorder.facts.raft;
-        // A member that campaigns in vain for hours must not displace the last election.
+        // A member that keeps losing elections for hours must not displace the last election.
         if facts.len() >= RAFT_FACTS_MAX {
             let is_win = |it: &RaftFact| {
                 matches!(it.event, RaftEvent::Decided(RaftDecision::Elected { .. }))

@@ -13,6 +13,9 @@ use serde_json::json;
 use crate::lessons::{course, has_passed, type_lines, wait_for_step};
 
 const SAMPLING_STEP: usize = 55;
+/// Lessons spend much of their time waiting, so a long list is shared between a few browsers.
+const LESSONS_PER_BROWSER: usize = 40;
+const EXPLAIN: &str = "[data-testid=lesson-explain]";
 const SIZES: [(u32, u32); 4] = [(390, 844), (1280, 720), (1920, 1080), (1366, 768)];
 
 /// Lists the visible texts that leave the window, or a painted box around them. An element that
@@ -64,6 +67,8 @@ fn check_all_sizes(lab: &LabPage, place: &str, found: &mut BTreeSet<String>) {
 /// Checks each step with its hints, and again with its explanation or the caption of a replay.
 fn check_lesson(lab: &LabPage, lesson: &Lesson, found: &mut BTreeSet<String>) {
     lab.open(&format!("?lesson={}&language={}&view=simple", lesson.id, lesson.language));
+    // Only the layout is checked, and painting each new size would take as long again.
+    lab.eval("document.documentElement.style.clipPath = 'inset(50%)'");
     for step in &lesson.steps {
         let place = format!("{} {} ({})", lesson.id, step.id, lesson.language);
         wait_for_step(lab, &step.id);
@@ -75,31 +80,43 @@ fn check_lesson(lab: &LabPage, lesson: &Lesson, found: &mut BTreeSet<String>) {
         type_lines(lab, &step.solution);
         lab.wait_until(&place, || has_passed(lab));
         check_all_sizes(lab, &place, found);
-        lab.eval("document.querySelector('[data-testid=lesson-explain]')?.click()");
-        check_all_sizes(lab, &place, found);
+        if lab.count(EXPLAIN) > 0 {
+            dispatch_click(lab, EXPLAIN);
+            check_all_sizes(lab, &place, found);
+        }
         lab.click("[data-testid=lesson-next]");
     }
     wait_for_step(lab, "end");
     check_all_sizes(lab, &format!("{} end ({})", lesson.id, lesson.language), found);
 }
 
-#[test]
-fn no_text_of_a_lesson_leaves_its_box() {
+fn check_lessons(lessons: &[&Lesson]) -> BTreeSet<String> {
     let lab = LabPage::start_animated();
     let mut found = BTreeSet::new();
+    for lesson in lessons {
+        check_lesson(&lab, lesson, &mut found);
+    }
+    lab.eval(
+        "const box = document.querySelector('.page').appendChild(document.createElement('p'));
+         box.textContent = 'overflowing';
+         Object.assign(box.style, { width: '20px', background: 'red' })",
+    );
+    assert_ne!(json!(find_overflows(&lab)), json!([]), "the check finds an injected overflow");
+    found
+}
+
+#[test]
+fn no_text_of_a_lesson_leaves_its_box() {
     let lessons = course().lessons.iter().flat_map(|compiled| &compiled.lessons);
     // The sample begins with v3 in German, where the longest captions meet the lowest bar.
     let mut lessons: Vec<&Lesson> = lessons.collect();
     let first = lessons.iter().position(|it| it.id == "v3" && it.language == "de");
     lessons.rotate_left(first.expect("there is one"));
-    for lesson in lessons.into_iter().step_by(sampling_step(SAMPLING_STEP)) {
-        check_lesson(&lab, lesson, &mut found);
-    }
+    let lessons = Vec::from_iter(lessons.into_iter().step_by(sampling_step(SAMPLING_STEP)));
+    let found: Vec<String> = std::thread::scope(|scope| {
+        let shares = lessons.chunks(LESSONS_PER_BROWSER);
+        let browsers = Vec::from_iter(shares.map(|share| scope.spawn(|| check_lessons(share))));
+        browsers.into_iter().flat_map(|browser| browser.join().expect("no failure")).collect()
+    });
     assert!(found.is_empty(), "{found:#?}");
-
-    lab.eval(
-        "Object.assign(document.querySelector('.predict button').style,
-             { width: '20px', whiteSpace: 'nowrap' })",
-    );
-    assert_ne!(json!(find_overflows(&lab)), json!([]), "the check finds an injected overflow");
 }

@@ -14,8 +14,7 @@ fn explain(members: u32, line: &str, question: &Question) -> Explanation {
     let mut session = InProcess::new(Lab::new(options).expect("good options"));
     session.run_to_first_leader(10_000_000).expect("a leader");
     session.exec(&format!("sleep 1; {line}"), 60_000_000).expect("it ends");
-    let facts = session.lab().ask_timeline(&frame::encode(&timeline::Query::Facts));
-    why::explain(&frame::decode(&facts).expect("facts"), question)
+    why::explain(&crate::facts(&session, 0), question)
 }
 
 #[test]

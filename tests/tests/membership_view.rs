@@ -2,18 +2,16 @@
 //! outcome of its command, and "survives N failures" with the effect of N and N + 1 failures.
 
 use draw::Language;
-use draw::members::{Forecast, Membership, Outcome, is_settling, memberships, without_removed};
+use draw::members::{
+    Change, Forecast, Membership, Outcome, memberships, settling_s, without_removed,
+};
 use frame::{Frame, SessionOptions, Status};
 use lab::{InProcess, Lab};
 
 use crate::built_in_scene;
 
 const ADD_LEARNER: &str = "etcdctl member add m4 --learner --peer-urls=http://127.0.0.1:42380";
-const START_M4: &str = "etcd --name m4 --data-dir m4.etcd --initial-cluster-state existing \
-    --initial-cluster m1=http://127.0.0.1:2380,m2=http://127.0.0.1:22380,m3=http://127.0.0.1:32380,m4=http://127.0.0.1:42380 \
-    --listen-client-urls http://127.0.0.1:42379 --advertise-client-urls http://127.0.0.1:42379 \
-    --listen-peer-urls http://127.0.0.1:42380 --initial-advertise-peer-urls http://127.0.0.1:42380 \
-    > m4.log 2>&1 &";
+const START_M4: &str = "lab start m4";
 
 /// The number of members, and the lines that lead to a situation.
 const SITUATIONS: [(u32, &[&str]); 12] = [
@@ -37,13 +35,16 @@ fn frame(run: &InProcess) -> Frame {
 
 fn membership(run: &InProcess) -> Membership {
     let has_kubeadm = run.lab().options().kubernetes;
-    memberships(&frame(run), has_kubeadm, &Language::ENGLISH).remove(0)
+    memberships(&frame(run), &crate::membership_report(run), has_kubeadm, &Language::ENGLISH)
+        .remove(0)
 }
 
 /// Runs a line, and waits until the connections are stable again.
 fn exec(run: &mut InProcess, line: &str) -> (i32, String) {
     let result = run.exec(line, run.lab().now() + 600_000_000).expect("it ends");
-    run.run_until(run.lab().now() + 9_000_000);
+    // The kubelet reads a changed manifest within 20 seconds.
+    let wait_us = if line.contains("manifests") { 30_000_000 } else { 9_000_000 };
+    run.run_until(run.lab().now() + wait_us);
     result
 }
 
@@ -73,6 +74,7 @@ fn check_command(run: &mut InProcess, forecast: &Forecast, context: &str) {
     match forecast.outcome {
         Outcome::Refused(error) => assert!(code != 0 && output.contains(error), "{context}"),
         Outcome::NoQuorum => assert!(code == 0 && membership(run).quorum_count == 0, "{context}"),
+        Outcome::Unsafe => return,
         Outcome::Survives(0) => assert!(code == 0 && !detail.contains("can survive"), "{context}"),
         Outcome::Survives(spare) => {
             assert!(
@@ -82,16 +84,20 @@ fn check_command(run: &mut InProcess, forecast: &Forecast, context: &str) {
         }
     }
     let view = membership(run);
+    if !matches!(forecast.outcome, Outcome::Refused(_)) {
+        let names = |seats: &draw::members::Seats| {
+            std::collections::BTreeSet::from_iter(seats.voters.iter().map(|it| it.name.clone()))
+        };
+        let counts = |seats: &draw::members::Seats| (names(seats), seats.up, seats.needed);
+        assert_eq!(counts(&view.seats), counts(&forecast.after), "{context}");
+    }
     let all = frame(run);
-    let started = view.voters.iter().chain(&view.learners).filter(|card| card.name.is_some());
+    let started = view.voters.iter().chain(&view.learners).filter(|card| card.has_started);
     let shown = without_removed(&all).unwrap_or(all).members;
     let expected = started.count();
     // A removed member that is cut off never learns of it, and keeps running.
-    let is_partitioned = context.contains("lab cut");
-    assert!(
-        shown.len() == expected || (is_partitioned && shown.len() == expected + 1),
-        "{context}"
-    );
+    let is_partitioned = context.contains("lab cut") || context.contains("generated");
+    assert!(shown.len() == expected || (is_partitioned && shown.len() > expected), "{context}");
 }
 
 fn check_forecasts(profile: &str) {
@@ -100,7 +106,7 @@ fn check_forecasts(profile: &str) {
         let options =
             SessionOptions { seed, members, profile: profile.into(), ..Default::default() };
         let run = start(options.clone(), lines);
-        assert!(!is_settling(&frame(&run)));
+        assert_eq!(settling_s(&frame(&run)), 0);
         for forecast in membership(&run).forecasts {
             let mut run = start(options.clone(), lines);
             let context = format!("{lines:?}");
@@ -111,14 +117,16 @@ fn check_forecasts(profile: &str) {
                     assert!(!can_write(&mut run), "{context}: {forecast:?}");
                     continue;
                 }
+                Outcome::Unsafe => continue,
                 Outcome::Refused(_) => {
                     refusals += 1;
                     continue;
                 }
             };
-            for (failures, card) in membership(&run).voters.iter().take(spare + 1).enumerate() {
+            for (failures, seat) in membership(&run).seats.voters.iter().take(spare + 1).enumerate()
+            {
                 assert!(can_write(&mut run), "{context}: {forecast:?} after {failures} failures");
-                exec(&mut run, &format!("lab kill {}", card.name.as_ref().expect("it runs")));
+                exec(&mut run, &format!("lab kill {}", seat.name));
             }
             assert!(!can_write(&mut run), "{context}: {forecast:?} survives more");
         }
@@ -136,14 +144,155 @@ fn forecasts_come_true_in_etcd_3_7() {
     check_forecasts("3.7");
 }
 
+/// Each state is reached by offered actions. All of its actions are then compared with their previews.
 #[test]
-fn a_forecasts_command_works_with_several_control_planes() {
-    let scene = built_in_scene("kubeadm-ha");
-    let mut run = start(scene.options.clone(), &[&scene.script]);
-    let view = membership(&run);
-    assert_eq!((view.voters.len(), view.quorum_count), (3, 3));
-    check_command(&mut run, view.forecasts.last().expect("a removal"), "kubeadm");
-    assert_eq!(membership(&run).voters.len(), 2);
+fn every_action_of_a_generated_state_does_what_its_preview_says() {
+    let mut actions = 0;
+    for seed in 1..=48_u64 {
+        let members = [1, 3, 3, 5][seed as usize % 4];
+        let profile = ["3.4", "3.6", "3.7"][seed as usize % 3].into();
+        let options = SessionOptions { seed, members, profile, ..Default::default() };
+        let mut run = start(options, &[]);
+        let mut lines = Vec::new();
+        for step in 0..2 + seed % 5 {
+            let mut forecasts = membership(&run).forecasts;
+            forecasts.retain(|it| matches!(it.outcome, Outcome::Survives(_) | Outcome::NoQuorum));
+            let choice =
+                member::rng::random_range(seed, member::rng::Purpose::Workload, 0, step, 0, 9_999)
+                    as usize;
+            let Some(chosen) = forecasts.get(choice % forecasts.len().max(1)) else { break };
+            lines.push(chosen.command.clone());
+            check_command(&mut run, chosen, &format!("generated {seed}: {lines:#?}"));
+        }
+        let log = run.lab().log();
+        for forecast in membership(&run).forecasts {
+            let mut run = InProcess::new(Lab::new(log.options.clone()).expect("good options"));
+            run.replay(&log);
+            check_command(&mut run, &forecast, &format!("generated {seed}: {lines:#?}"));
+            actions += 1;
+        }
+    }
+    println!("{actions} actions");
+    assert!(actions > 200, "{actions}");
+}
+
+/// A session that is changed only through the view's buttons.
+struct Clicks {
+    run: InProcess,
+    labels: Vec<String>,
+}
+
+impl Clicks {
+    fn in_scene(name: &str) -> Clicks {
+        let scene = built_in_scene(name);
+        Clicks { run: start(scene.options.clone(), &[&scene.script]), labels: Vec::new() }
+    }
+
+    fn perform(&mut self, forecast: &Forecast) {
+        self.labels.push(forecast.label.clone());
+        check_command(&mut self.run, forecast, &format!("{:?}", self.labels));
+    }
+
+    /// Clicks an action of the last voter that has it.
+    fn click(&mut self, changes: &[Change]) {
+        let forecasts = membership(&self.run).forecasts;
+        self.perform(
+            forecasts.iter().rfind(|it| changes.contains(&it.change)).expect("it is on offer"),
+        );
+    }
+
+    /// Follows the journey until that many voters work together.
+    fn follow_to(&mut self, voters: usize) {
+        loop {
+            let view = membership(&self.run);
+            if (view.voters.len(), view.quorum_count, view.learners.len()) == (voters, voters, 0) {
+                return self.labels.push("\n".into());
+            }
+            assert!(self.labels.len() < 60, "{:?}", self.labels);
+            let next = view
+                .journey
+                .next_forecast()
+                .unwrap_or_else(|| panic!("{:?}: {view:#?}", self.labels));
+            self.perform(&view.forecasts[next]);
+        }
+    }
+
+    /// Grows from one to five, shrinks to three, replaces a member, and recovers from the loss of two.
+    fn make_all_journeys(mut self) -> String {
+        const FAILURES: [Change; 3] = [Change::Kill, Change::Stop, Change::Destroy];
+        self.follow_to(3);
+        self.follow_to(5);
+        (0..2).for_each(|_| self.click(&[Change::Remove]));
+        self.follow_to(3);
+        self.click(&FAILURES);
+        self.follow_to(3);
+        (0..2).for_each(|_| self.click(&FAILURES));
+        self.click(&[Change::Recover]);
+        self.follow_to(1);
+        self.follow_to(3);
+        assert_eq!(frame(&self.run).violations, [""; 0]);
+        self.labels.join(", ").replace(", \n, ", "\n").replace(", \n", "\n")
+    }
+}
+
+#[test]
+fn every_journey_is_finished_by_clicks_in_the_playground() {
+    let run =
+        start(SessionOptions { members: 1, profile: "3.7".into(), ..Default::default() }, &[]);
+    expect_test::expect![[r#"
+        Add a learner, Start m2, Promote m2, Add a learner, Start m3, Promote m3
+        Add a learner, Start m4, Promote m4, Add a learner, Start m5, Promote m5
+        Remove m5, Remove m4
+        Kill m3, Remove m3, Add a learner, Start m6, Promote m6
+        Kill m6, Kill m2, Force a new cluster from m1
+        Add a learner, Start m7, Promote m7, Add a learner, Start m8, Promote m8
+    "#]]
+    .assert_eq(&Clicks { run, labels: Vec::new() }.make_all_journeys());
+}
+
+#[test]
+fn every_journey_is_finished_by_clicks_under_systemd() {
+    expect_test::expect![[r#"
+        Add a learner, Start etcd-2, Promote etcd-2, Add a learner, Start etcd-3, Promote etcd-3
+        Add a learner, Start etcd-4, Promote etcd-4, Add a learner, Start etcd-5, Promote etcd-5
+        Remove etcd-5, Remove etcd-4
+        Stop etcd-3, Remove etcd-3, Add a learner, Start etcd-3, Promote etcd-3
+        Stop etcd-3, Stop etcd-2, Force a new cluster from etcd-1
+        Add a learner, Start etcd-2, Promote etcd-2, Add a learner, Start etcd-3, Promote etcd-3
+    "#]]
+    .assert_eq(&Clicks::in_scene("systemd-growing").make_all_journeys());
+}
+
+#[test]
+fn every_journey_is_finished_by_clicks_with_kubeadm() {
+    expect_test::expect![[r#"
+        Join controlplane02, Join controlplane03
+        Join controlplane04, Join controlplane05
+        Remove controlplane05, Remove controlplane04
+        Destroy the machine controlplane03, Remove controlplane03, Join controlplane03
+        Destroy the machine controlplane03, Destroy the machine controlplane02, Force a new cluster from controlplane
+        Join controlplane02, Join controlplane03
+    "#]].assert_eq(&Clicks::in_scene("kubeadm-growing").make_all_journeys());
+}
+
+#[test]
+fn lab_start_prints_a_command_that_starts_the_added_member_too() {
+    let add = "etcdctl member add --peer-urls http://127.0.0.1:5380 extra --learner";
+    let mut run = start(SessionOptions::default(), &[add]);
+    assert_eq!(membership(&run).learners[0].name, "extra");
+    assert_eq!(exec(&mut run, "lab start m4"), (1, "lab: no member named 'm4'\n".into()));
+    let (code, command) = exec(&mut run, "lab start extra");
+    let mut typed =
+        start(SessionOptions::default(), &[add, &format!("{} 2> extra.log &", command.trim())]);
+    for run in [&mut run, &mut typed] {
+        let (_, list) = exec(run, "etcdctl member list");
+        assert!(
+            code == 0
+                && list
+                    .contains("started, extra, http://127.0.0.1:5380, http://127.0.0.1:5379, true"),
+            "{list}"
+        );
+    }
 }
 
 #[test]

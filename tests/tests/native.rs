@@ -12,6 +12,8 @@ mod program_6282570;
 mod program_aee4e1aa;
 mod real_etcd;
 mod real_files;
+mod registry_views;
+mod replays;
 mod story;
 mod transfers;
 mod v2_expectations;
@@ -34,4 +36,14 @@ fn a_rust_program_written_against_6282570_still_compiles_and_runs() {
 #[test]
 fn a_rust_program_written_against_aee4e1aa_still_compiles_and_runs() {
     program_aee4e1aa::main();
+}
+
+fn facts(run: &lab::InProcess, since_us: u64) -> why::Facts {
+    let query = frame::encode(&timeline::Query::Facts { since_us });
+    frame::decode(&run.lab().ask_timeline(&query)).expect("facts")
+}
+
+fn membership_report(run: &lab::InProcess) -> draw::members::Report {
+    let query = frame::encode(&timeline::Query::Membership);
+    frame::decode(&run.lab().ask_timeline(&query)).expect("a report")
 }

@@ -58,17 +58,19 @@ fn find_overflows(lab: &LabPage) -> Vec<String> {
 }
 
 fn check_all_sizes(lab: &LabPage, place: &str, found: &mut BTreeSet<String>) {
+    // Only the layout is checked, and painting each new size would take as long again.
+    lab.eval("document.documentElement.style.clipPath = 'inset(50%)'");
     for (width, height) in SIZES {
         lab.resize(width, height);
         found.extend(find_overflows(lab).iter().map(|text| format!("{place}, {width} px: {text}")));
     }
+    lab.eval("document.documentElement.style.clipPath = ''");
 }
 
 /// Checks each step with its hints, and again with its explanation or the caption of a replay.
 fn check_lesson(lab: &LabPage, lesson: &Lesson, found: &mut BTreeSet<String>) {
     lab.open(&format!("?lesson={}&language={}&view=simple", lesson.id, lesson.language));
-    // Only the layout is checked, and painting each new size would take as long again.
-    lab.eval("document.documentElement.style.clipPath = 'inset(50%)'");
+
     for step in &lesson.steps {
         let place = format!("{} {} ({})", lesson.id, step.id, lesson.language);
         wait_for_step(lab, &step.id);

@@ -103,7 +103,7 @@ fn a_replay_can_be_paused_and_stepped_through() {
     }
     wait_for_caption("1/4");
     assert!(lab.text(&testid("headline")).contains("Replay"));
-    for step in ["2/4", "3/4", "Only then did m1 answer"] {
+    for step in ["2/4", "3/4", "m1 applied the committed entry"] {
         press("replay-next");
         wait_for_caption(step);
     }
@@ -161,8 +161,52 @@ fn a_forecast_puts_its_command_into_the_terminal_and_the_removed_member_leaves()
     lab.type_keys(Key::Enter);
     wait_for(&lab, "[data-testid=removed]:not([hidden])");
     lab.wait_until("the count", || lab.text(&testid("door-button")) == "4 members");
-    lab.wait_until("the caption", || lab.text(".stage-head").contains("survives no failure"));
+    lab.wait_until("the headline", || {
+        lab.text(".membership-head").contains("One more failure loses quorum")
+    });
     assert_eq!(lab.count(&user::member_selector("m4")), 0);
+    lab.assert_clean();
+}
+
+#[test]
+fn a_dead_member_is_replaced_by_clicks_and_keeps_one_name() {
+    let lab = LabPage::start();
+    lab.resize(1366, 768);
+    lab.open("?seed=1&view=simple");
+    lab.exec_api("lab speed 10");
+    lab.click(&testid("side-members"));
+    lab.click("[data-name=m3] [data-action=kill]");
+    for label in ["Remove m3", "Add a learner", "Start m4", "Promote m4"] {
+        let next = format!("{}[aria-label='{label}']", testid("journey-next"));
+        wait_for(&lab, &next);
+        assert_eq!(lab.count("[data-testid=learners] [data-name=m4]") == 1, label.contains("m4"));
+        lab.click(&next);
+    }
+    wait_for(&lab, "[data-testid=voters] [data-name=m4]");
+    lab.eval("document.querySelector('[data-name=m4] [data-action=remove]').focus()");
+    lab.wait_until("the preview", || lab.text(&testid("member-preview")).contains("2 of 2 up"));
+    lab.assert_clean();
+}
+
+#[test]
+fn the_other_stories_lead_to_their_lessons() {
+    let lab = LabPage::start();
+    lab.resize(390, 844);
+    for (story, scenes, last, lesson) in
+        [("membership", 6, "m4: Follower", "h3"), ("registry", 5, "5 deleted", "k3")]
+    {
+        lab.open(&format!("?story={story}"));
+        for scene in 1..=scenes {
+            wait_for_scene(&lab, scene, "before");
+            lab.click(&testid("story-next"));
+            wait_for_scene(&lab, scene, "after");
+            if scene == scenes {
+                wait_for_picture(&lab, last);
+            }
+            lab.click(&testid("story-next"));
+        }
+        wait_for(&lab, &format!("[data-lesson={lesson}]"));
+    }
     lab.assert_clean();
 }
 

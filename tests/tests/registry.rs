@@ -198,3 +198,34 @@ until kubectl get --raw /readyz > /dev/null 2>&1; do sleep 0.2; done",
     assert!(lab.text("[data-testid=letter]").contains("Encrypted with aescbc"));
     lab.assert_clean();
 }
+
+#[test]
+fn the_squares_follow_a_command_step_by_step() {
+    let lab = LabPage::start();
+    lab.resize(1366, 768);
+    lab.open("?scene=kubeadm&view=simple");
+    lab.click("[data-testid=registry-map]");
+    let square = |key: &str| format!("[data-testid=registry-square][data-key^='/registry/{key}']");
+    let wait_for_text = |testid: &str, text: &str| {
+        let css = format!("[data-testid={testid}]");
+        lab.wait_until(text, || lab.count(&css) > 0 && lab.text(&css).contains(text));
+    };
+    lab.wait_until("a lit lease", || lab.count(&format!("{}.lit", square("leases/"))) > 0);
+    lab.exec_api("kubectl create deployment web --image=nginx --replicas=3");
+    wait_for_text("follow", "reported 3 Pods as ready");
+    for _ in 0..3 {
+        lab.click("[data-testid=follow-next]");
+    }
+    wait_for_text("squares-title", "The ReplicaSet controller created 3 Pods");
+    assert_eq!(lab.count(&format!("{}.lit", square("pods/"))), 3);
+    lab.click("[data-testid=follow-next]");
+    lab.wait_until("the changed line", || lab.count("[data-testid=follow-yaml] mark") > 0);
+    wait_for_text("follow-yaml", "nodeName: node0");
+    lab.click("[data-testid=follow-close]");
+    lab.click(&square("deployments/default/web"));
+    wait_for_text("letter-yaml", "readyReplicas: 3");
+    assert!(!lab.text("[data-testid=letter-yaml]").contains("fieldsV1"), "it is folded");
+    lab.exec_api("kubectl delete deployment web");
+    lab.wait_until("no pods", || lab.count(&square("pods/default/")) == 0);
+    lab.assert_clean();
+}

@@ -309,7 +309,7 @@ fn a_write_is_replayed_in_order_without_blocking_the_console() {
     lab.eval(
         "new MutationObserver(() => {
              const text = (css) => document.querySelector(css).textContent;
-             if (text('[data-testid=caption]').includes('the membership')) window.early ??= text('.gauge .long');
+             if (text('[data-testid=caption]').includes('sent the request')) window.early ??= text('.gauge .long');
          }).observe(document.querySelector('[data-testid=stage]'), {subtree: true, childList: true, characterData: true})",
     );
     enter_ok(&lab, "etcdctl member add m4 --peer-urls=http://127.0.0.1:42380");

@@ -2,11 +2,15 @@
 
 use std::iter::repeat;
 
-use draw::story::{KUBERNETES_SCENE, Request, SCENES, Scene, describe, draw, key_query};
+use draw::story::{
+    KUBERNETES_SCENE, KeyHistory, Moment, Place, Request, STORIES, Scene, Subject, describe, draw,
+    key_query,
+};
 use draw::{Item, Language, Shape};
 use expect_test::expect;
-use frame::{Frame, MessageKind};
+use frame::{Frame, MessageKind, PairView};
 use lab::{InProcess, Lab};
+use why::Facts;
 
 use crate::built_in_scene;
 
@@ -19,26 +23,54 @@ fn run_until(scene: &Scene, time_ms: u64) -> InProcess {
     run
 }
 
-/// What a picture is drawn from: the frame, the reader's request and the keys.
-fn moment(scene: &Scene, time_ms: u64) -> (Frame, Option<Request<'static>>, Vec<String>) {
-    let run = run_until(scene, time_ms);
-    let log = run.lab().log();
-    let request = scene.request().map(|line| {
-        let sent =
-            (0..).zip(&log.inputs).find(|(_, it)| it.what.command().as_deref() == Some(line));
-        let exit_code = sent.and_then(|(index, _)| log.results.get(&index)).map(|it| it.code);
-        Request { line, is_sent: sent.is_some(), exit_code }
-    });
-    let ranges = run.look(&key_query()).into_iter().flat_map(|reply| reply.ranges);
-    let keys =
-        ranges.flat_map(|it| it.pairs).map(|it| String::from_utf8_lossy(&it.key).into_owned());
-    (run.lab().frame(&run.statuses(), 0), request, keys.collect())
+/// What a picture is drawn from.
+struct Sources {
+    subject: Subject,
+    frame: Frame,
+    facts: Facts,
+    request: Option<Request<'static>>,
+    pairs: Vec<PairView>,
+    keys: Vec<String>,
 }
 
-/// The picture at a moment, in words.
-fn picture(scene: &Scene, time_ms: u64) -> String {
-    let (frame, request, keys) = moment(scene, time_ms);
-    describe(&frame, request, &keys, &Language::ENGLISH)
+impl Sources {
+    fn read(run: &InProcess, scene: &Scene) -> Sources {
+        let log = run.lab().log();
+        let facts = crate::facts(run, 0);
+        let request = scene.request().map(|line| {
+            let sent =
+                (0..).zip(&log.inputs).find(|(_, it)| it.what.command().as_deref() == Some(line));
+            Request::new(
+                line,
+                sent.map(|(index, _)| log.results.get(&index).map(|it| it.code)),
+                &facts,
+            )
+        });
+        let subject = scene.run.subject;
+        let ranges = key_query(subject)
+            .and_then(|it| run.look(&it))
+            .into_iter()
+            .flat_map(|reply| reply.ranges);
+        let pairs: Vec<PairView> = ranges.flat_map(|it| it.pairs).collect();
+        let keys = pairs.iter().map(|it| String::from_utf8_lossy(&it.key).into_owned()).collect();
+        let mut frame = run.lab().frame(&run.statuses(), 0);
+        draw::members::name_added_members(&mut frame, &crate::membership_report(run));
+        Sources { subject, frame, facts, request, pairs, keys }
+    }
+
+    fn at(scene: &Scene, time_ms: u64) -> Sources {
+        Sources::read(&run_until(scene, time_ms), scene)
+    }
+
+    fn moment(&self) -> Moment<'_> {
+        let Sources { subject, frame, facts, request, keys, .. } = self;
+        Moment { subject: *subject, frame, facts, request: *request, keys }
+    }
+}
+
+/// The scenes of the two stories that draw members.
+fn member_scenes() -> impl Iterator<Item = &'static Scene> {
+    STORIES[..2].iter().flat_map(|story| story.scenes)
 }
 
 /// Finds the labels that leave the picture, or cover another label or another member.
@@ -75,13 +107,13 @@ pub(crate) fn german() -> Language {
 fn no_label_of_a_picture_overlaps_on_a_laptop_or_a_phone() {
     let german = german();
     let mut found = Vec::new();
-    for (number, scene) in (1..).zip(&SCENES) {
+    for (number, scene) in (1..).zip(member_scenes()) {
         for time_ms in [scene.start_ms, scene.start_ms.midpoint(scene.end_ms), scene.end_ms] {
-            let (frame, request, keys) = moment(scene, time_ms);
+            let sources = Sources::at(scene, time_ms);
             for (is_tall, language) in
                 [false, true].into_iter().flat_map(|it| [(it, Language::ENGLISH), (it, german)])
             {
-                let picture = draw(&frame, request, &keys, (is_tall, false), &language);
+                let picture = draw(sources.moment(), (is_tall, false), &language);
                 found.extend(
                     find_overlaps(&picture.groups, picture.width, picture.height)
                         .iter()
@@ -97,10 +129,13 @@ fn no_label_of_a_picture_overlaps_on_a_laptop_or_a_phone() {
 #[test]
 fn each_sentence_is_true_of_its_picture() {
     let mut all = String::new();
-    for scene in &SCENES {
+    for scene in member_scenes() {
         for (text, time_ms) in scene.texts.iter().zip([scene.start_ms, scene.end_ms]) {
             assert!(text.split_inclusive(['.', '?']).count() <= 2, "{text}");
-            all += &format!("{text}\n    {}\n", picture(scene, time_ms));
+            all += &format!(
+                "{text}\n    {}\n",
+                describe(Sources::at(scene, time_ms).moment(), &Language::ENGLISH)
+            );
         }
         all.extend(scene.options.get(scene.correct_option).map(|it| format!("    Bet: {it}\n")));
     }
@@ -146,6 +181,33 @@ fn each_sentence_is_true_of_its_picture() {
             controlplane: Leader. You (create deployment web). /registry/minions/controlplane. /registry/minions/node01. /registry/minions/node02
         Every Kubernetes object is a key under /registry. If etcd loses its quorum, the web servers keep running, but nothing can be changed.
             controlplane: Leader. You got OK (create deployment web). /registry/minions/controlplane. /registry/minions/node01. /registry/minions/node02. /registry/deployments/default/web. /registry/replicasets/default/web-7957885594. /registry/pods/default/web-7957885594-vjjp9. /registry/pods/default/web-7957885594-vl4xr
+        This cluster has three voters, and two of them are a quorum. Now m3 fails for good, together with its disk.
+            m1: Leader, colour: blue. m2: Follower, colour: blue. m3: Follower, colour: blue. Quorum: 3 of 3 up, 2 needed
+        The cluster still works, but m3 stays in its member list. One more failure would stop it, so m3 needs a replacement.
+            m1: Leader, colour: blue. m2: Follower, colour: blue. m3: Stopped. Quorum: 2 of 3 up, 2 needed
+        You try to add the replacement, m4, while m3 is still in the list. What does etcd do?
+            m1: Leader, colour: blue. m2: Follower, colour: blue. m3: Stopped. Quorum: 2 of 3 up, 2 needed. You (member add m4)
+        Four voters need a quorum of three, and only two would be running. etcd refuses, because that change would stop the cluster.
+            m1: Leader, colour: blue. m2: Follower, colour: blue. m3: Stopped. Quorum: 2 of 3 up, 2 needed. Refused (member add m4)
+            Bet: It refuses
+        So the failed member has to go first. You ask the leader to remove m3.
+            m1: Leader, colour: blue. m2: Follower, colour: blue. m3: Stopped. Quorum: 2 of 3 up, 2 needed. You (member remove m3)
+        A change of the members is committed like any write, so it needs a quorum too. Two voters are left, and both are needed.
+            m1: Leader, colour: blue. m2: Follower, colour: blue. m3: Removed. Quorum: 2 of 2 up, 2 needed. You got OK (member remove m3)
+        Now you add m4 as a learner, which is a member without a vote. How many members does the quorum need then?
+            m1: Leader, colour: blue. m2: Follower, colour: blue. m3: Removed. Quorum: 2 of 2 up, 2 needed. You (member add m4)
+        A learner does not count for the quorum. If m4 never starts, you can simply remove it again.
+            m1: Leader, colour: blue. m2: Follower, colour: blue. m3: Removed. Quorum: 2 of 2 up, 2 needed. You got OK (member add m4)
+            Bet: Still two
+        Adding a member only changes the list. Now m4 is started, with an empty disk.
+            m1: Leader, colour: blue. m2: Follower, colour: blue. m3: Removed. Quorum: 2 of 2 up, 2 needed
+        The leader has sent m4 its log, so m4 has the colour too. With a large database, that can take minutes.
+            m1: Leader, colour: blue. m2: Follower, colour: blue. m3: Removed. m4: Learner, colour: blue. Quorum: 2 of 2 up, 2 needed
+        m4 has caught up, so you promote it to a voter. How many failures does the cluster then survive?
+            m1: Leader, colour: blue. m2: Follower, colour: blue. m3: Removed. m4: Learner, colour: blue. Quorum: 2 of 2 up, 2 needed. You (member promote m4)
+        There are three voters again, and two are a quorum. The same steps grow a cluster from three members to five.
+            m1: Leader, colour: blue. m2: Follower, colour: blue. m3: Removed. m4: Follower, colour: blue. Quorum: 3 of 3 up, 2 needed. You got OK (member promote m4)
+            Bet: One
     "#]].assert_eq(&all);
 }
 
@@ -158,10 +220,124 @@ fn the_slow_scenes_show_the_messages_that_they_are_about() {
         (7, MessageKind::Append),
         (8, MessageKind::AppendReply),
     ] {
-        let scene = &SCENES[number - 1];
+        let scene = &STORIES[0].scenes[number - 1];
         let run = run_until(scene, scene.end_ms);
         let frame = run.lab().frame(&run.statuses(), (scene.end_ms - scene.start_ms) * 1000);
         let mut shown = frame.flights.iter().filter(|it| it.sent_us >= scene.start_ms * 1000);
         assert!(shown.any(|it| it.kind == kind && !it.lost), "scene {number}");
     }
+}
+
+#[test]
+fn a_heartbeat_visibly_refills_the_rings_of_the_second_scene() {
+    let scene = &STORIES[0].scenes[1];
+    let elapsed = |time_ms| {
+        let followers = Sources::at(scene, time_ms).frame.members.split_off(1);
+        Vec::from_iter(
+            followers.iter().map(|it| 100 * it.election_elapsed_ticks / it.election_timeout_ticks),
+        )
+    };
+    assert!(elapsed(scene.start_ms).iter().all(|percent| (33..100).contains(percent)));
+    assert_eq!(elapsed(scene.end_ms), [0, 0]);
+}
+
+/// If this changes, compare the captions with the sentences of the test above.
+#[test]
+fn a_running_scene_says_what_has_just_happened() {
+    let mut all = String::new();
+    for (number, scene) in (1..).zip(member_scenes()).filter(|it| !it.1.run.needs_kubernetes()) {
+        let step_ms = (scene.end_ms - scene.start_ms).div_ceil(40) as usize;
+        let news = (scene.start_ms..=scene.end_ms).step_by(step_ms).filter_map(|time_ms| {
+            why::narrate(&crate::facts(&run_until(scene, time_ms), 0), scene.start_ms * 1000)
+        });
+        let mut news: Vec<String> = news.map(|it| it.to_string()).collect();
+        news.dedup();
+        all += &format!("{number}: {}.\n", news.join(" / "));
+    }
+    expect![[r#"
+        1: m1 has failed / m1 does not answer.
+        2: .
+        3: Your request is on its way to m1 / m1 sends the write to the other members / A quorum has stored the write, so it is committed / m1 has answered you.
+        4: m1 has failed.
+        5: The election timeout of m2 has run out, and it asks for votes / m3 gives its vote / m2 has a quorum of votes, and is the leader.
+        6: m1 sends the write to the other members / m2 has a quorum of votes, and is the leader / m1 hears from no quorum, and steps down / Your request has failed.
+        7: m1 discards its uncommitted write.
+        8: Your request is on its way to m1 / m1 sends the write to the other members / A quorum has stored the write, so it is committed / m1 has answered you.
+        10: m3 has failed.
+        11: Your request is on its way to m1 / Your request has failed.
+        12: Your request is on its way to m1 / m1 sends the write to the other members / The member leaves the cluster / m1 has answered you.
+        13: Your request is on its way to m1 / m1 sends the write to the other members / The cluster has a learner now / m1 has answered you.
+        14: m4 copies the writes that it lacks from the leader.
+        15: Your request is on its way to m1 / m1 sends the write to the other members / The learner becomes a voter / m1 has answered you.
+    "#]].assert_eq(&all);
+}
+
+#[test]
+fn each_sentence_about_the_registry_is_true_of_its_keys() {
+    let scenes = STORIES[2].scenes;
+    let log = scenes[0].run.log(Some(&built_in_scene(KUBERNETES_SCENE)));
+    let mut run = run_until(&scenes[0], scenes[0].start_ms);
+    let mut inputs = log.inputs.iter().filter(|it| it.time_us > 0).peekable();
+    let mut read_at = |scene: &Scene, time_ms: u64| {
+        while let Some(input) = inputs.next_if(|it| it.time_us < time_ms * 1000) {
+            run.run_until(input.time_us);
+            run.lab_mut().apply(input.what.clone()).expect("it is accepted");
+        }
+        run.run_until(time_ms * 1000);
+        Sources::read(&run, scene)
+    };
+    let mut history = KeyHistory::default();
+    let mut all = String::new();
+    for scene in scenes {
+        let [before, after] = [scene.start_ms, scene.end_ms].map(|time_ms| read_at(scene, time_ms));
+        history.update(&before.pairs, true);
+        history.update(&after.pairs, false);
+        let resources = |pairs: &[PairView], is_chosen: &dyn Fn(&PairView) -> bool| {
+            let keys =
+                pairs.iter().filter(|it| is_chosen(it)).map(|it| String::from_utf8_lossy(&it.key));
+            let mut names =
+                Vec::from_iter(keys.filter_map(|it| Some(it.split('/').nth(2)?.to_string())));
+            names.dedup_by(|next, kept| next == kept && next != "pods");
+            names.join(" ")
+        };
+        let has =
+            |sources: &Sources, pair: &PairView| sources.pairs.iter().any(|it| it.key == pair.key);
+        all += &format!(
+            "{}\n    {}\n    new: {}; changed: {}; deleted: {}.\n",
+            scene.texts[1],
+            history.describe(&Language::ENGLISH),
+            resources(&after.pairs, &|it| !has(&before, it)),
+            resources(&after.pairs, &|it| has(&before, it) && !before.pairs.contains(it)),
+            resources(&before.pairs, &|it| !has(&after, it)),
+        );
+    }
+    expect![[r#"
+        Only leases are written, which are the heartbeats of the nodes and the control plane. So etcd is never idle.
+            Keys: 0 new, 5 changed, 0 deleted
+            new: ; changed: leases masterleases peerserverleases; deleted: .
+        Your command wrote one key, and controllers added a ReplicaSet and two Pods. All other new keys are Events, which report each step.
+            Keys: 17 new, 4 changed, 0 deleted
+            new: deployments events pods pods replicasets; changed: leases; deleted: .
+        The controllers saw that a Pod was missing, and created it. The lines lead from each owner to the objects that it owns.
+            Keys: 7 new, 7 changed, 0 deleted
+            new: events pods; changed: deployments leases masterleases peerserverleases replicasets; deleted: .
+        Its key is gone, but the ReplicaSet still asks for three. So its controller has created a new Pod, under a new key.
+            Keys: 7 new, 4 changed, 1 deleted
+            new: events pods; changed: deployments leases replicasets; deleted: pods.
+        The ReplicaSet and the Pods were deleted with their owner. The Events stay for an hour, and then etcd deletes them.
+            Keys: 3 new, 5 changed, 5 deleted
+            new: events; changed: leases; deleted: deployments pods pods pods replicasets.
+    "#]].assert_eq(&all);
+}
+
+#[test]
+fn every_scene_has_a_link() {
+    for (story, scenes) in STORIES.iter().map(|it| it.scenes).enumerate() {
+        for place in (0..scenes.len()).map(|scene| Place { story, scene }) {
+            assert_eq!(Place::parse(&place.link()), Some(place));
+        }
+    }
+    assert_eq!(Place::parse("membership"), Some(Place { story: 1, scene: 0 }));
+    assert_eq!(Place::parse("99"), Some(Place { story: 0, scene: 8 }));
+    assert_eq!(["0", "x", "registry-0", "registry2", "-1", ""].map(Place::parse), [None; 6]);
 }

@@ -1,6 +1,7 @@
 //! The Requests tab of an attached page: the requests of the real clients, newest first.
 
 use crate::page::language::{fill, say};
+use crate::session::poll::Poll;
 use crate::widgets::ControllerHandle;
 use crate::widgets::goals::render_code_spans;
 use draw::wording::{format_duration, format_time};
@@ -10,8 +11,6 @@ use timeline::requests::{Query, Report, Request};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-/// The call id of every query.
-pub(crate) const CALL: u64 = (1 << 61) + 0x5251;
 const IDLE_POLL_STRIDE: u32 = 2;
 
 #[derive(Properties, PartialEq)]
@@ -28,7 +27,10 @@ pub(crate) fn RequestsTab(Props { controller, answer }: &Props) -> Html {
         let controller = Rc::clone(controller);
         move |query| {
             let question = frame::encode(&timeline::Query::Requests(query.clone()));
-            let ask = move |_| ToLab::Timeline { call: CALL, question: question.clone() };
+            let ask = move |_| ToLab::Timeline {
+                call: Poll::Requests.call(),
+                question: question.clone(),
+            };
             let interval = crate::sequence::poll(controller, IDLE_POLL_STRIDE, ask);
             move || drop(interval)
         }

@@ -1,12 +1,12 @@
 //! Queries the cluster's alarms for the headline. Frames do not carry them.
 
 use crate::session::controller::Controller;
+use crate::session::poll::Poll;
 use frame::{KeyQuery, ToLab};
 use gloo::timers::callback::Interval;
 use std::rc::Rc;
 use yew::prelude::*;
 
-pub(crate) const CALL: u64 = u64::MAX - 170;
 const POLL_MS: u32 = 700;
 
 /// Each alarm's member id and type.
@@ -24,7 +24,10 @@ pub(crate) fn use_alarm_polling(controller: &Rc<Controller>) {
             let now = Some((controller.epoch(), applied));
             if state.ready && state.seeking.is_none() && std::mem::replace(&mut queried, now) != now
             {
-                controller.send(&ToLab::KeyQuery { call: CALL, query: KeyQuery::default() });
+                controller.send(&ToLab::KeyQuery {
+                    call: Poll::Alarms.call(),
+                    query: KeyQuery::default(),
+                });
             }
         });
         move || drop(interval)

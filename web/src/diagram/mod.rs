@@ -1,5 +1,6 @@
 //! The diagram and the tables beside it: the frames that they show, the selection and replays.
 
+pub(crate) mod added_members;
 pub(crate) mod alarms;
 pub(crate) mod replay;
 pub(crate) mod stable_frame;
@@ -16,6 +17,7 @@ pub(crate) struct DiagramState {
     /// Like `shown_frame`, but only updated when more than the timing has changed.
     pub(crate) stable_frame: Rc<Frame>,
     pub(crate) replays: ReplayState,
+    pub(crate) membership: Rc<draw::members::Report>,
     pub(crate) selected: Option<String>,
     /// Its explanation is shown in place of the diagram.
     pub(crate) question: Option<crate::explanation::OpenQuestion>,
@@ -29,6 +31,7 @@ impl DiagramState {
             shown_frame: Rc::clone(frame),
             stable_frame: Rc::clone(frame),
             replays: ReplayState::default(),
+            membership: Rc::default(),
             selected: None,
             question: None,
             announcement: String::new(),
@@ -39,6 +42,12 @@ impl DiagramState {
     pub(crate) fn show(&mut self, frame: &Rc<Frame>) {
         self.shown_frame =
             draw::members::without_removed(frame).map_or_else(|| Rc::clone(frame), Rc::new);
+        if !self.membership.added.is_empty() {
+            draw::members::name_added_members(
+                Rc::make_mut(&mut self.shown_frame),
+                &self.membership,
+            );
+        }
         // A frame has the last status of a stopped member, also after its data was deleted.
         let is_wiped =
             |it: &MemberView| it.can_start() && it.disk_bytes == 0 && !it.cells.is_empty();

@@ -1,14 +1,16 @@
 //! Decides when a [`Replay`] starts and ends, and holds the caption beside the diagram.
 //!
-//! The terminal and the page API do not wait for a replay. One starts when a call returns, or when
-//! a user action has led to a new leader; the next command or click ends it at once. It can be
-//! paused, stepped through, and repeated more slowly until the next command or action.
+//! The terminal and the page API do not wait for a replay. When a call returns, or a user's action
+//! has led to a new leader or a repaired log, the page asks for the facts, from which `why::replay`
+//! chooses the steps. The next command or click ends a replay at once. It can be paused, stepped
+//! through, and repeated more slowly until the next command or action.
 
 use crate::page::language::{current_language, fill};
 use crate::session::controller::Controller;
+use crate::session::poll::Poll;
 use crate::state::{Event, State};
-use draw::{MembershipChange, Replay};
-use frame::{CallView, CommandEnd, Flight, Frame, Micros, Speed, Status};
+use draw::{MembershipChange, Replay, ReplayContext};
+use frame::{CommandEnd, Frame, MemberView, Micros, Speed, Status, ToLab};
 use gloo::events::EventListener;
 use gloo::timers::callback::Timeout;
 use js_sys::Date;
@@ -22,8 +24,7 @@ const REPEAT_SLOWDOWN: f64 = 2.0;
 const TICK_MS: u32 = 300;
 /// An election later than this after a user action is not attributed to it.
 const CAUSE_WINDOW_US: Micros = 10_000_000;
-/// How long messages are kept.
-const RETENTION_US: Micros = 2_000_000;
+
 /// How long the diagram may freeze while it waits for a replay: longer than a write takes, but too
 /// short to notice.
 const FREEZE_US: Micros = 100_000;
@@ -33,10 +34,11 @@ const CHANGE_CAPTION_US: Micros = 30_000_000;
 /// The current or most recent replay.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct ReplayState {
-    /// The messages seen in the frames of the last few seconds, newest last.
-    flights: Rc<Vec<Flight>>,
-    /// A finished call, to be replayed once a frame has all its messages.
-    finished: Option<CallView>,
+    /// The frame at the last user action.
+    action: Option<Rc<Frame>>,
+    /// That action may still lead to an election, or to the repair of a log.
+    awaits_recovery: bool,
+    facts: FactsQuery,
     /// The replay of the last command or action, if it has one.
     pub(crate) last: Option<Rc<Replay>>,
     /// The slowdown factor; `None` while no replay is playing.
@@ -52,14 +54,27 @@ pub(crate) struct ReplayState {
     /// The frame at which a command was entered. The diagram freezes on it while a replay may
     /// follow, so that the outcome is not shown before the replay starts.
     frozen: Option<Rc<Frame>>,
-    /// The virtual time of the last user action, and the leader at that time.
-    action: Option<(Micros, Option<String>)>,
+
     /// The latest membership change, and the virtual time at which it was seen.
     change: Option<Rc<(MembershipChange, Micros)>>,
 }
 
+/// The query for the facts of the next replay.
+#[derive(Clone, Debug, Default, PartialEq)]
+enum FactsQuery {
+    #[default]
+    None,
+    /// To be sent once a frame has reached this time.
+    Due(Micros),
+    Sent,
+    Answered(Rc<Vec<u8>>),
+}
+
 #[derive(Clone, Debug)]
 pub(crate) enum ReplayEvent {
+    FactsRequested,
+    /// The facts have given this replay, or none.
+    Built(Option<Rc<Replay>>),
     /// The user entered a command or clicked an action.
     UserActed,
     /// The current wall-clock time, in milliseconds.
@@ -120,8 +135,9 @@ impl ReplayState {
 
     /// Handles a finished command.
     pub(crate) fn command_finished(&mut self, after: &CommandEnd, now: &Frame) {
-        self.finished = after.last_call.clone().filter(|_| is_real_time(now));
-        if self.finished.is_none() {
+        if after.last_call.is_some() && is_real_time(now) {
+            self.facts = FactsQuery::Due(after.time_us);
+        } else {
             self.frozen = None;
         }
     }
@@ -130,41 +146,23 @@ impl ReplayState {
     pub(crate) fn receive_frame(&mut self, previous: &Frame, now: &Frame) {
         self.track_membership(previous, now);
         let is_late = |frozen: &Rc<Frame>| now.time_us > frozen.time_us + FREEZE_US;
-        if !is_real_time(now) || self.frozen.as_ref().is_some_and(is_late) {
-            self.frozen = None;
-        }
         if !is_real_time(now) {
-            self.finished = None;
-            return;
-        }
-        let seen = self.flights.last().map_or(0, |last| last.id);
-        let flights = Rc::make_mut(&mut self.flights);
-        flights.retain(|flight| flight.arrives_us + RETENTION_US > now.time_us);
-        // A real client's request must not be taken for that of the user's command.
-        let is_own = |flight: &&Flight| {
-            draw::external_clients::clients(now).all(|it| it.name != flight.from)
-        };
-        flights
-            .extend(now.flights.iter().filter(|flight| flight.id > seen).filter(is_own).cloned());
-        let mut replay = None;
-        if let Some((acted_us, before)) = &self.action
-            && now.time_us < acted_us + CAUSE_WINDOW_US
-            && let Some((winner, term)) =
-                leader(now).filter(|(name, _)| Some(name) != before.as_ref())
-        {
-            replay = Replay::for_election(flights, &winner, term, now);
-            // Replay this election only once, and instead of the call that caused it.
-            (self.action, self.finished) = (None, None);
-        }
-        if let Some(call) = self.finished.take_if(|call| call.sent_us + call.took_us <= now.time_us)
-        {
-            let change = self.change.as_deref().filter(|(_, seen_us)| *seen_us > call.sent_us);
-            replay = Replay::for_call(flights, &call, change.map(|(change, _)| change), now);
             self.frozen = None;
+        } else if self.facts == FactsQuery::None {
+            self.frozen.take_if(|frozen| is_late(frozen));
         }
-        if let Some(replay) = replay {
-            self.last = Some(Rc::new(replay));
-            self.begin(1.0);
+        let Some(before) = self.action.as_ref().filter(|_| self.awaits_recovery) else { return };
+        if now.time_us > before.time_us + CAUSE_WINDOW_US {
+            self.awaits_recovery = false;
+        } else if is_real_time(now) && has_recovered(before, now) {
+            self.awaits_recovery = false;
+            self.facts = FactsQuery::Due(0);
+        }
+    }
+
+    pub(crate) fn receive_facts(&mut self, facts: Vec<u8>) {
+        if self.facts == FactsQuery::Sent {
+            self.facts = FactsQuery::Answered(Rc::new(facts));
         }
     }
 
@@ -178,7 +176,8 @@ impl ReplayState {
         let has_failed = pairs().any(|(was, is)| {
             was.status == Status::Running
                 && is.status != was.status
-                && !is.reason.contains("removed")
+                && draw::cluster_of(now, is)
+                    .is_none_or(|it| it.config_role(is) != draw::ConfigRole::Removed)
         });
         self.change.take_if(|change| has_failed || now.time_us > change.1 + CHANGE_CAPTION_US);
         if pairs().any(|(was, is)| was.peers != is.peers)
@@ -206,12 +205,20 @@ impl ReplayState {
         })
     }
 
-    pub(crate) fn reduce(&mut self, event: ReplayEvent, now: &Frame, in_steps: bool) {
+    pub(crate) fn reduce(&mut self, event: ReplayEvent, now: &Rc<Frame>, in_steps: bool) {
         match event {
+            ReplayEvent::FactsRequested => self.facts = FactsQuery::Sent,
+            ReplayEvent::Built(replay) => {
+                (self.facts, self.frozen) = (FactsQuery::None, None);
+                if replay.is_some() {
+                    self.last = replay;
+                    self.begin(1.0);
+                }
+            }
             ReplayEvent::UserActed => {
                 self.end();
-                (self.finished, self.last) = (None, None);
-                self.action = Some((now.time_us, leader(now).map(|(name, _)| name)));
+                (self.facts, self.last) = (FactsQuery::None, None);
+                (self.action, self.awaits_recovery) = (Some(Rc::clone(now)), true);
             }
             ReplayEvent::Tick(now_ms) => {
                 let (Some(replay), Some(slower)) = (&self.last, self.slowdown) else { return };
@@ -253,11 +260,38 @@ pub(crate) fn install(controller: &Rc<Controller>) {
     .forget();
 }
 
-/// The name and term of the first cluster's leader, if it has a quorum.
-fn leader(frame: &Frame) -> Option<(String, u64)> {
-    let clusters = draw::clusters(frame);
-    let leader = clusters.first().and_then(draw::Cluster::leader_with_quorum);
-    leader.map(|leader| (leader.name.clone(), leader.term))
+/// The first cluster's leader, if it has a quorum.
+fn leader(frame: &Frame) -> Option<&MemberView> {
+    draw::clusters(frame).first().and_then(draw::Cluster::leader_with_quorum)
+}
+
+/// Whether there is a new leader, or a member that was behind has caught up.
+fn has_recovered(before: &Frame, now: &Frame) -> bool {
+    let Some(new) = leader(now) else { return false };
+    let Some(old) = leader(before).filter(|old| old.name == new.name) else { return true };
+    let has_caught_up = |member: &MemberView| {
+        let was = before.members.iter().find(|it| it.name == member.name);
+        member.status == Status::Running
+            && member.commit >= new.commit
+            && was.is_none_or(|was| {
+                was.commit < old.commit && was.last_index != old.last_index || was.term < old.term
+            })
+    };
+    now.members.iter().any(has_caught_up)
+}
+
+/// Only the second module may call this, or the explanations move into the first.
+pub(crate) fn build_replay(state: &State) -> Option<Replay> {
+    let replays = &state.diagram.replays;
+    let (FactsQuery::Answered(facts), Some(before)) = (&replays.facts, &replays.action) else {
+        return None;
+    };
+    let explanation = why::replay(&frame::decode(facts).ok()?, before.time_us)?;
+    let change = replays.change.as_deref().filter(|(_, seen_us)| *seen_us > before.time_us);
+    let change = change.map(|(change, _)| change);
+    let mut now = (*state.frame).clone();
+    draw::members::name_added_members(&mut now, &state.diagram.membership);
+    Some(Replay::new(&explanation, ReplayContext { before, now: &now, change }))
 }
 
 /// Whether the simulation runs in real time. At lower speeds a replay adds nothing, and at higher
@@ -280,8 +314,30 @@ pub(crate) struct ReplayTimer {
     is_set: Cell<bool>,
 }
 
+/// Asks for the facts of a replay that is due, and builds it when they have arrived.
+fn prepare_replay(controller: &Rc<Controller>) {
+    let state = controller.state();
+    let replays = &state.diagram.replays;
+    let event = match (&replays.facts, controller.lazy_functions.get()) {
+        (FactsQuery::Due(_), None) => ReplayEvent::Built(None),
+        (FactsQuery::Due(time_us), _) if *time_us <= state.frame.time_us => {
+            let since_us = replays.action.as_ref().map_or(0, |it| it.time_us).max(1);
+            let question = frame::encode(&timeline::Query::Facts { since_us });
+            controller.send(&ToLab::Timeline { call: Poll::ReplayFacts.call(), question });
+            ReplayEvent::FactsRequested
+        }
+        (FactsQuery::Answered(_), Some(code)) => {
+            ReplayEvent::Built((code.build_replay)(&state).map(Rc::new))
+        }
+        _ => return,
+    };
+    drop(state);
+    controller.dispatch(Event::Replay(event));
+}
+
 /// Advances the replay, if one is playing. Called after every render.
 pub(crate) fn advance_replay(controller: &Rc<Controller>) {
+    prepare_replay(controller);
     if !controller.state().diagram.replays.is_playing()
         || controller.state().diagram.replays.is_paused
     {
@@ -312,49 +368,90 @@ pub(crate) fn repeat_replay(controller: &Rc<Controller>) {
 mod tests {
     use super::*;
     use crate::terminal::TerminalEvent;
-    use frame::{FromLab, MessageKind};
+    use frame::{CallView, FromLab};
+    use timeline::facts::{Answer, Call, Facts, Member, Request, Run};
 
-    fn get_request_messages() -> Vec<Flight> {
-        let flight = |kind, from: &str, to: &str, sent_us| Flight {
-            kind,
-            id: sent_us + 1,
-            from: from.into(),
-            to: to.into(),
-            sent_us,
-            arrives_us: sent_us + 5,
-            ..Flight::default()
+    fn at(time_us: Micros) -> Event {
+        Event::FromLab(FromLab::Frame(Box::new(Frame { time_us, ..Frame::default() })))
+    }
+
+    /// The facts of a serializable read, whose replay has two steps.
+    fn facts_of_read() -> Vec<u8> {
+        let mut facts = Facts { members: vec![Member::default()], ..Facts::default() };
+        facts.now.members.push(why::MemberState::default());
+        facts.now.time_us = 1_000;
+        let call = Call {
+            request: Request::Range {
+                key: "a".into(),
+                is_one_key: true,
+                revision: 0,
+                is_serializable: true,
+            },
+            member: Some(0),
+            state: facts.now.clone(),
+            answer: Some(Answer::Ok { revision: 1, is_negative: false }),
+            answered_us: 2_000,
+            host_call: 1,
+            world_call: 1,
+            address: String::new(),
+            socket: None,
+            proposal: None,
+            read_index: None,
         };
-        vec![
-            flight(MessageKind::Call, "client", "m1", 0),
-            flight(MessageKind::Reply, "m1", "client", 10),
-        ]
+        let calls = [call].into();
+        facts.runs.push_back(Run {
+            began_us: 1_000,
+            ended_us: Some(2_000),
+            code: Some(0),
+            calls,
+            ..Run::default()
+        });
+        facts.encode()
     }
 
-    fn command_outcome() -> CommandEnd {
-        let call = CallView { method: "Range".into(), took_us: 15, ..CallView::default() };
-        CommandEnd { last_call: Some(call), ..CommandEnd::default() }
+    /// A page on which a command has been entered, and its call has returned.
+    fn state_after_call() -> State {
+        let mut state = State::new(crate::session::params::parse("?members=3"));
+        state.reduce(Event::FromLab(FromLab::Ready));
+        state.reduce(at(500));
+        state.reduce(Event::Replay(ReplayEvent::UserActed));
+        state.reduce(TerminalEvent::LineSent {
+            call: 1,
+            host: "client".into(),
+            line: "etcdctl get a".into(),
+        });
+        state.reduce(at(26_000));
+        state
     }
 
-    fn frame(commit: u64, flights: Vec<Flight>) -> Frame {
-        let members = vec![frame::MemberView { commit, ..frame::MemberView::default() }];
-        Frame { time_us: 100, flights, members, ..Frame::default() }
+    /// Ends the command, and does what [`prepare_replay`] does.
+    fn finish_command(state: &mut State) {
+        let after = CommandEnd { last_call: Some(CallView::default()), ..CommandEnd::default() };
+        state.reduce(Event::FromLab(FromLab::Done {
+            call: 1,
+            code: 0,
+            output: String::new(),
+            after,
+        }));
+        state.reduce(Event::Replay(ReplayEvent::FactsRequested));
+        state.reduce(at(300_000));
+        assert_eq!(state.diagram_frame().time_us, 500, "the result is not shown meanwhile");
+        let call = Poll::ReplayFacts.call();
+        state.reduce(Event::FromLab(FromLab::Timeline { call, answer: facts_of_read() }));
+        state.reduce(Event::Replay(ReplayEvent::Built(build_replay(state).map(Rc::new))));
     }
 
     /// A replay of two steps that has just begun.
     fn playing_replay() -> ReplayState {
-        let mut replays = ReplayState::default();
-        let now = frame(5, get_request_messages());
-        replays.receive_frame(&now, &now);
-        assert!(!replays.is_playing(), "no command has finished");
-        replays.command_finished(&command_outcome(), &now);
-        replays.receive_frame(&now, &frame(5, Vec::new()));
-        replays
+        let mut state = state_after_call();
+        finish_command(&mut state);
+        state.diagram.replays
     }
 
     #[test]
     fn a_replay_runs_until_its_end_or_the_next_click() {
         let mut replays = playing_replay();
-        let now = frame(5, Vec::new());
+        let now = Rc::new(Frame::default());
         let mut label = |event| {
             replays.reduce(event, &now, false);
             replays.caption(&now).map(|caption| caption.label).unwrap_or_default()
@@ -371,7 +468,7 @@ mod tests {
     #[test]
     fn a_paused_replay_stays_and_can_be_stepped_through() {
         let mut replays = playing_replay();
-        let now = frame(5, Vec::new());
+        let now = Rc::new(Frame::default());
         for (event, label) in [
             (ReplayEvent::Tick(1_000.0), "Replay 1/2"),
             (ReplayEvent::Pause, "Replay 1/2"),
@@ -396,7 +493,7 @@ mod tests {
     #[test]
     fn a_command_without_a_replay_does_not_repeat_an_older_one() {
         let mut replays = playing_replay();
-        let now = frame(5, Vec::new());
+        let now = Rc::new(Frame::default());
         replays.reduce(ReplayEvent::UserActed, &now, false);
         replays.command_finished(&CommandEnd::default(), &now);
         replays.receive_frame(&now, &now);
@@ -405,40 +502,24 @@ mod tests {
     }
 
     #[test]
-    fn later_frames_are_not_part_of_a_replay() {
-        let mut replays = playing_replay();
-        replays.reduce(ReplayEvent::Tick(1_000.0), &frame(9, Vec::new()), false);
-        assert_eq!(replays.frame.map(|frame| frame.members[0].commit), Some(5));
+    fn the_diagram_shows_no_result_before_its_replay() {
+        let mut state = state_after_call();
+        assert_eq!((state.frame.time_us, state.diagram_frame().time_us), (26_000, 500));
+        finish_command(&mut state);
+        state.reduce(at(400_000));
+        assert_eq!(state.diagram_frame().flights.len(), 1, "only the request");
+        let mut state = state_after_call();
+        state.reduce(at(110_000));
+        assert_eq!(state.diagram_frame().time_us, 110_000, "a slow command is shown live");
     }
 
     #[test]
-    fn the_diagram_shows_no_result_before_its_replay() {
-        let at = |time_us, flights| {
-            let frame = Frame { time_us, flights, ..Frame::default() };
-            Event::FromLab(FromLab::Frame(Box::new(frame)))
-        };
-        for has_replay in [true, false] {
-            let mut state = State::new(crate::session::params::parse("?members=3"));
-            state.reduce(Event::FromLab(FromLab::Ready));
-            state.reduce(at(500, Vec::new()));
-            let host = "client".into();
-            let line = "etcdctl get a".into();
-            state.reduce(TerminalEvent::LineSent { call: 1, host, line });
-            // The call is in flight, and then completes before its command finishes.
-            state.reduce(at(10_000, get_request_messages()[..1].to_vec()));
-            state.reduce(at(26_000, get_request_messages()));
-            assert_eq!((state.frame.time_us, state.diagram_frame().time_us), (26_000, 500));
-            if has_replay {
-                let code = 0;
-                let output = String::new();
-                let after = command_outcome();
-                state.reduce(Event::FromLab(FromLab::Done { call: 1, code, output, after }));
-                state.reduce(at(30_000, Vec::new()));
-                assert_eq!(state.diagram_frame().flights.len(), 1, "only the request");
-            } else {
-                state.reduce(at(110_000, Vec::new()));
-                assert_eq!(state.diagram_frame().time_us, 110_000, "a slow command is shown live");
-            }
-        }
+    fn facts_that_arrive_after_the_next_command_start_no_replay() {
+        let mut replays = playing_replay();
+        let now = Rc::new(Frame::default());
+        replays.reduce(ReplayEvent::FactsRequested, &now, false);
+        replays.reduce(ReplayEvent::UserActed, &now, false);
+        replays.receive_facts(facts_of_read());
+        assert_eq!(replays.facts, FactsQuery::None);
     }
 }

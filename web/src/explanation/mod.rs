@@ -67,5 +67,8 @@ pub(crate) fn open(update: &mut Update<'_>, question: Question) {
     update.state.reduce(Event::Replay(ReplayEvent::Stop));
     update.state.diagram.question =
         Some(OpenQuestion { question: question.into(), call, facts: None });
-    update.send(ToLab::Timeline { call, question: frame::encode(&timeline::Query::Facts) });
+    update.send(ToLab::Timeline {
+        call,
+        question: frame::encode(&timeline::Query::Facts { since_us: 0 }),
+    });
 }

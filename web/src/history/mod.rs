@@ -6,14 +6,13 @@ pub(crate) mod view;
 
 use crate::page::layout::Tab;
 use crate::session::controller::Controller;
+use crate::session::poll::Poll;
 use crate::state::Event;
 use frame::ToLab;
 use mvcc_report::Query;
 use std::rc::Rc;
 use yew::prelude::*;
 
-/// The call id of every query. Answers arrive in order, so the last one to arrive is the newest.
-pub(crate) const CALL: u64 = (1 << 61) + 0x4849;
 /// An idle page queries once a second, so that leases still count down second by second.
 const IDLE_POLL_STRIDE: u32 = 5;
 
@@ -39,7 +38,7 @@ pub(crate) fn use_polling(controller: &Rc<Controller>, epoch: u64, query: Option
         let interval = query.clone().map(|query| {
             let question = frame::encode(&timeline::Query::History(query));
             crate::sequence::poll(controller, IDLE_POLL_STRIDE, move |_| ToLab::Timeline {
-                call: CALL,
+                call: Poll::KeyHistory.call(),
                 question: question.clone(),
             })
         });

@@ -7,6 +7,7 @@ pub(crate) mod view;
 
 use crate::page::language::current_language;
 use crate::session::controller::Controller;
+use crate::session::poll::Poll;
 use draw::kubernetes::{Model, Reports};
 use frame::kubernetes::KubeQuery;
 use frame::{Frame, ToLab};
@@ -14,9 +15,6 @@ use gloo::timers::callback::Interval;
 use std::rc::Rc;
 use yew::prelude::*;
 
-/// The call id of every query about the control plane. Replies arrive in order, so the last one to
-/// arrive is the newest.
-pub(crate) const CALL: u64 = u64::MAX;
 const POLL_MS: u32 = 500;
 
 /// The newest replies. They are replaced only when they differ.
@@ -35,7 +33,7 @@ pub(crate) fn use_polling(controller: &Rc<Controller>, session: u64) {
             if now != queried_at && !document.is_some_and(|document| document.hidden()) {
                 queried_at = now;
                 let question = frame::encode(&KubeQuery::ControlPlane);
-                controller.send(&ToLab::Kubernetes { call: CALL, question });
+                controller.send(&ToLab::Kubernetes { call: Poll::ControlPlane.call(), question });
             }
         };
         poll();

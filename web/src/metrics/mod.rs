@@ -6,6 +6,7 @@ mod chart;
 use crate::page::language::say;
 use crate::page::layout::Tab;
 use crate::sequence::poll;
+use crate::session::poll::Poll;
 use crate::state::State;
 use crate::widgets::ControllerHandle;
 use alerts::{render_alert_list, render_alert_toggle};
@@ -18,8 +19,6 @@ use timeline::metrics::{Metrics, TimeRange};
 use web_sys::HtmlSelectElement;
 use yew::prelude::*;
 
-/// The call id of every query. Answers arrive in order, so the last one to arrive is the newest.
-pub(crate) const CALL: u64 = u64::MAX - 150;
 /// An idle page queries at every this many polls.
 const IDLE_POLL_STRIDE: u32 = 10;
 
@@ -53,7 +52,10 @@ pub(crate) fn MetricsTab(props: &Props) -> Html {
     let controller = Rc::clone(&props.controller);
     use_effect_with((props.epoch, props.is_shown, *range), move |&(_, is_shown, range)| {
         let query = timeline::Query::Metrics(range);
-        let question = move |_| ToLab::Timeline { call: CALL, question: frame::encode(&query) };
+        let question = move |_| ToLab::Timeline {
+            call: Poll::Metrics.call(),
+            question: frame::encode(&query),
+        };
         let interval = is_shown.then(|| poll(controller, IDLE_POLL_STRIDE, question));
         move || drop(interval)
     });

@@ -115,6 +115,8 @@ impl View {
     pub(crate) fn for_highlights(spots: &[HighlightTarget]) -> View {
         match spots {
             _ if spots.contains(&HighlightTarget::RegistryKeys) => View::Registry,
+            _ if spots.contains(&HighlightTarget::RegistrySquares) => View::Registry,
+            _ if spots.contains(&HighlightTarget::Membership) => View::Members,
             _ if spots.contains(&HighlightTarget::Registry) => View::Writes,
             _ if spots.iter().any(is_about_raft) => View::Members,
             _ => View::Kubernetes,
@@ -156,6 +158,7 @@ impl Tab {
             HighlightTarget::Log => self == Tab::Log,
             HighlightTarget::Keys(_) | HighlightTarget::Revision => self == Tab::Keys,
             HighlightTarget::History(_) => self == Tab::History,
+            HighlightTarget::Membership => self == Tab::Members,
             HighlightTarget::Metrics => self == Tab::Metrics,
             _ => false,
         };

@@ -226,7 +226,7 @@ fn render_component(part: LazyComponent, controller: &ControllerHandle, state: &
             let view = state.view();
             let revision = crate::registry::newest_revision(&state.frame)
                 .filter(|_| view.shows_kubernetes_data());
-            html! { <RegistryPanel session={controller.epoch()} {controller} {view} {revision} is_presenting={state.page.is_presenting} /> }
+            html! { <RegistryPanel session={controller.epoch()} {controller} {view} {revision} has_squares={state.page.chose_squares.unwrap_or(state.page.is_simple)} is_presenting={state.page.is_presenting} /> }
         }
         LazyComponent::Sequence => {
             html! { <SequenceTab ..SequenceProps::from_state(controller, state) /> }
@@ -252,6 +252,7 @@ pub(crate) struct LazyFunctions {
     pub(crate) set_manual_mode: fn(&Rc<Controller>, bool),
     /// Restores what was active at the last page load.
     restore: fn(&Rc<Controller>),
+    pub(crate) build_replay: fn(&State) -> Option<draw::Replay>,
     pub(crate) draw_attached: fn(&frame::Frame, &draw::View) -> draw::Drawing,
 }
 
@@ -275,6 +276,7 @@ impl LazyFunctions {
                 exam::run::find_running_exam(controller);
                 crate::presenting::restore_presentation(controller);
             },
+            build_replay: crate::diagram::replay::build_replay,
             draw_attached: draw::external_clients::draw,
         }
     }

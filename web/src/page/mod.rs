@@ -35,6 +35,8 @@ pub(crate) struct PageState {
     pub(crate) tab: Option<Tab>,
     /// See [`crate::state::State::view`].
     pub(crate) chosen_view: View,
+    /// The choice of how `/registry` is shown. Without one, the simple view has squares.
+    pub(crate) chose_squares: Option<bool>,
     pub(crate) keepalives: bool,
     pub(crate) hides_heartbeats: bool,
     /// Presenter mode is on.
@@ -84,6 +86,8 @@ pub(crate) enum PageEvent {
     CheatSheet(CheatSheetState),
     Library(Library),
     View(View),
+    /// Shows `/registry` as squares, or else as the tree and the treemap.
+    Squares(bool),
     Keepalives(bool),
     Heartbeats(bool),
     Present(bool),
@@ -132,6 +136,7 @@ impl PageState {
             PageEvent::CheatSheet(cheats) => self.cheat_sheet = Rc::new(cheats),
             PageEvent::Library(library) => self.library = Rc::new(library),
             PageEvent::View(view) => self.chosen_view = view,
+            PageEvent::Squares(on) => self.chose_squares = Some(on),
             PageEvent::Keepalives(on) => self.keepalives = on,
             PageEvent::Heartbeats(on) => self.hides_heartbeats = !on,
             PageEvent::Present(on) => self.is_presenting = on,

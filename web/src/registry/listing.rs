@@ -31,7 +31,7 @@ impl Listing {
     pub(super) fn start_round(&mut self, now_ms: f64) -> bool {
         let pause_ms = ((self.ended_ms - self.started_ms) * PAUSE_FACTOR).min(PAUSE_MAX_MS);
         let is_pausing = (self.ended_ms..self.ended_ms + pause_ms).contains(&now_ms);
-        if is_pausing || !self.queue.is_empty() || !self.pending.is_empty() {
+        if is_pausing || self.is_reading() {
             return false;
         }
         self.started_ms = now_ms;
@@ -40,6 +40,10 @@ impl Listing {
             PAGE_KEYS,
         ));
         true
+    }
+
+    pub(super) fn is_reading(&self) -> bool {
+        !self.queue.is_empty() || !self.pending.is_empty()
     }
 
     /// The ranges of the next query; empty if there is nothing to read.

@@ -4,19 +4,25 @@
 //! at a time. Nothing is queried while the store does not change or the views are hidden.
 
 mod commands;
+mod follow;
 mod listing;
 mod put;
 pub(crate) mod view;
 
+use crate::page::language::current_language;
 use crate::page::layout::View;
 use crate::state::State;
+use draw::registry::follow::{chains, is_break, owners};
+use follow::Follow;
+use frame::Micros;
 use listing::Listing;
 pub(crate) use put::{build_command as put_line, connection_flags};
+use std::collections::BTreeMap;
 
 use draw::registry::causes::{Command, WriteGroup, group_writes};
 use draw::registry::explorer::{Action, Explorer, Node};
 use draw::registry::writes::{is_lease, merge_views};
-use frame::kubernetes::{DecodedValue, KubeQuery, KubeReply, ServerView, WriteView};
+use frame::kubernetes::{DecodedValue, KubeQuery, KubeReply, ServerView, Versions, WriteView};
 use frame::{Frame, FromLab, KeyQuery, KeyQueryRange, PairView, Status, ToLab};
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -51,6 +57,14 @@ pub(crate) struct Registry {
     pub(crate) value: SelectedValue,
     /// The program selected in the API clients view.
     pub(crate) client: Option<String>,
+    /// `/registry` is shown as squares, which need the write log too.
+    has_squares: bool,
+    pub(crate) follow: Follow,
+    pub(crate) owners: Rc<BTreeMap<Vec<u8>, Vec<u8>>>,
+    /// The key and the revision of the last write whose object was asked for, and the answer.
+    versions: Option<((String, i64), Versions)>,
+    /// The write log has changed since the chains were built.
+    has_stale_chains: bool,
     commands: Vec<Command>,
     listing: Listing,
     /// The store's revision at the last [`Registry::tick`]; `None` before the first.
@@ -77,6 +91,7 @@ enum Query {
     Keys,
     Value,
     Decode,
+    Versions,
 }
 
 impl Registry {
@@ -87,6 +102,41 @@ impl Registry {
             self.apply_action(Action::Deselect);
         }
         self.regroup_writes();
+    }
+
+    pub(crate) fn set_squares(&mut self, has_squares: bool) {
+        self.has_squares = has_squares;
+        self.regroup_writes();
+    }
+
+    pub(crate) fn follow_chain(&mut self, start_us: Option<Micros>) {
+        self.follow.choose(start_us);
+    }
+
+    /// `None` returns to the present.
+    pub(crate) fn show_step(&mut self, position: Option<usize>) {
+        self.apply_action(Action::Deselect);
+        self.follow.show(position);
+    }
+
+    pub(crate) fn versions_of(&self, key: &str, revision: i64) -> Option<&Versions> {
+        self.versions
+            .as_ref()
+            .filter(|((own, at), _)| (own.as_str(), *at) == (key, revision))
+            .map(|it| &it.1)
+    }
+
+    /// The write whose object is on show: that of the selected value, or of the followed step.
+    fn shown_write(&self) -> Option<(String, i64)> {
+        match (self.selected_key(), &self.value) {
+            (Some(key), SelectedValue::Loaded(it)) => {
+                Some((String::from_utf8(key).ok()?, it.0.mod_revision))
+            }
+            (Some(_), _) => None,
+            (None, _) => {
+                self.follow.step().map(|it| (it.writes[0].key.clone(), it.writes[0].revision))
+            }
+        }
     }
 
     /// Whether the keys have been read once.
@@ -149,12 +199,17 @@ impl Registry {
             |ranges| ToLab::KeyQuery { call, query: KeyQuery { ranges, ..KeyQuery::default() } };
         let request = |request| ToLab::Kubernetes { call, question: frame::encode(&request) };
         let key = self.selected_key();
-        let needs_server = self.view != View::Registry || key.is_some();
+        let needs_server = self.view != View::Registry || self.has_squares || key.is_some();
         let (query, message) = if let Some(pair) = &self.undecoded {
             (Query::Decode, request(KubeQuery::Decode { value: pair.value.clone() }))
         } else if let Some(key) = key.filter(|_| self.stale.value) {
             self.stale.value = false;
             (Query::Value, look(vec![KeyQueryRange { key, ..KeyQueryRange::default() }]))
+        } else if let Some((key, revision)) =
+            self.shown_write().filter(|it| self.versions_of(&it.0, it.1).is_none())
+        {
+            self.versions = Some(((key.clone(), revision), Versions::default()));
+            (Query::Versions, request(KubeQuery::Versions { key, revision }))
         } else if self.stale.server && needs_server {
             self.stale.server = false;
             (Query::Server, request(KubeQuery::Server))
@@ -169,6 +224,10 @@ impl Registry {
     /// Updates the commands from the terminals. `message` is one that `state` has not seen yet.
     pub(crate) fn collect_commands(&mut self, state: &State, message: Option<&FromLab>) {
         commands::collect(&mut self.commands, state, message);
+        // Only now is its start known, and so whether the log has all of its writes.
+        if matches!(message, Some(FromLab::Done { .. })) && self.view.shows_kubernetes_data() {
+            self.regroup_writes();
+        }
     }
 
     /// Handles a message. Returns true if it answered the pending query.
@@ -190,11 +249,20 @@ impl Registry {
                     merge_views(reply.iter().filter_map(view).collect()),
                 );
                 let is_shown = |write: &&WriteView| self.has_leases || !is_lease(&write.key);
-                if before.writes.iter().filter(is_shown).ne(self
+                // After a restore the leases may be all that is written.
+                let has_break = self
                     .server
                     .writes
-                    .iter()
-                    .filter(is_shown))
+                    .last()
+                    .map(|it| it.revision)
+                    .zip(before.writes.last())
+                    .is_some_and(|(new, old)| is_break(old.revision, new));
+                if has_break
+                    || before.writes.iter().filter(is_shown).ne(self
+                        .server
+                        .writes
+                        .iter()
+                        .filter(is_shown))
                 {
                     self.regroup_writes();
                 }
@@ -209,8 +277,22 @@ impl Registry {
                         SelectedValue::Loaded(Rc::new((pair, decoded.unwrap_or_default())));
                 }
             }
+            (Query::Versions, FromLab::Kubernetes { told: replies, .. }) => {
+                let all = replies.iter().filter_map(|reply| match frame::decode(reply) {
+                    Ok(KubeReply::Versions(versions)) => Some(versions),
+                    _ => None,
+                });
+                if let Some(((_, own), best)) =
+                    self.versions.as_mut().zip(all.max_by_key(|it| it.before.len()))
+                {
+                    *own = best;
+                }
+            }
             (Query::Keys, FromLab::Looked { looked: Some(key_reply), .. }) => {
                 self.listing.receive(&key_reply.ranges, &mut self.explorer.borrow_mut(), now_ms);
+                if !self.listing.is_reading() && std::mem::take(&mut self.has_stale_chains) {
+                    self.rebuild_chains();
+                }
             }
             (Query::Value, FromLab::Looked { looked: Some(key_reply), .. }) => {
                 match (key_reply.ranges.first().and_then(|view| view.pairs.first()), &self.value) {
@@ -229,7 +311,22 @@ impl Registry {
         true
     }
 
+    fn rebuild_chains(&mut self) {
+        let writes = &self.server.writes;
+        let groups = group_writes(writes, &self.commands, false);
+        let explorer = self.explorer.borrow();
+        self.follow.set_chains(chains(writes, &groups, explorer.all_keys(), &current_language()));
+        let all = Rc::make_mut(&mut self.owners);
+        all.retain(|key, _| explorer.all_keys().get(key).is_some());
+        all.extend(owners(writes));
+    }
+
     fn regroup_writes(&mut self) {
+        // A restore's chain compares the writes with the keys, so it waits for those.
+        self.has_stale_chains = self.has_squares;
+        if self.has_squares && self.has_keys() && !self.listing.is_reading() && !self.stale.keys {
+            self.rebuild_chains();
+        }
         if self.view == View::Writes {
             let groups = group_writes(&self.server.writes, &self.commands, self.has_leases);
             // Keeping an unchanged group saves rendering it.

@@ -6,14 +6,13 @@ pub(crate) mod experiment;
 pub(crate) mod view;
 
 use crate::session::controller::Controller;
+use crate::session::poll::Poll;
 use frame::{Micros, ToLab};
 use gloo::timers::callback::Interval;
 use std::rc::Rc;
 use timeline::sequence::Query;
 use yew::prelude::*;
 
-/// The call id of every query. Answers arrive in order, so the last one to arrive is the newest.
-pub(crate) const CALL: u64 = 1 << 61;
 const POLL_MS: u32 = 200;
 /// An idle page queries at every this many polls.
 const IDLE_POLL_STRIDE: u32 = 10;
@@ -36,7 +35,7 @@ pub(crate) fn use_polling(
     use_effect_with((epoch, is_shown, elections_only), move |_| {
         let interval = is_shown.then(|| {
             poll(controller, IDLE_POLL_STRIDE, move |now_us| {
-                build_query(CALL, now_us, elections_only)
+                build_query(Poll::Sequence.call(), now_us, elections_only)
             })
         });
         move || drop(interval)

@@ -73,6 +73,8 @@ pub(crate) struct Controller {
     throttle: RenderThrottle,
     /// A save of the history is scheduled.
     is_save_scheduled: Cell<bool>,
+    /// Of the members at the last query for their names.
+    pub(crate) membership_hash: Cell<u64>,
     pub(crate) replay_timer: crate::diagram::replay::ReplayTimer,
     pub(crate) key_query_timer: crate::keys::KeyQueryTimer,
     pub(crate) idle_clock: crate::page::idle::IdleClock,
@@ -118,6 +120,7 @@ impl Controller {
             next_draw: RefCell::default(),
             throttle: RenderThrottle::default(),
             is_save_scheduled: Cell::new(false),
+            membership_hash: Cell::default(),
             replay_timer: Default::default(),
             key_query_timer: Default::default(),
             idle_clock: Default::default(),
@@ -633,6 +636,7 @@ impl Controller {
                 drawn.throttle.record_render_time(js_sys::Date::now() - start_ms)
             });
             query_keys_if_due(&controller);
+            crate::diagram::added_members::query_membership_if_due(&controller);
             advance_replay(&controller);
             enter_idle_if_due(&controller);
             drop(done);

@@ -7,5 +7,6 @@ pub(crate) mod input_queue;
 pub(crate) mod new_cluster;
 pub(crate) mod pace;
 pub(crate) mod params;
+pub(crate) mod poll;
 pub(crate) mod settlement;
 pub(crate) mod throttle;

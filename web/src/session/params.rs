@@ -26,8 +26,8 @@ pub(crate) struct Params {
     pub(crate) drill: Option<String>,
     /// A lesson to begin with.
     pub(crate) lesson: Option<LessonLink>,
-    /// The index of the story's scene to begin with.
-    pub(crate) story: Option<usize>,
+    /// The story's scene to begin with.
+    pub(crate) story: Option<draw::story::Place>,
     /// The puzzle to begin with.
     pub(crate) puzzle: Option<String>,
     /// The simple view, which shows fewer controls.
@@ -154,8 +154,8 @@ fn apply_param(params: &mut Params, name: &str, value: &str) -> Result<(), Strin
             };
         }
         "story" => {
-            let scene = value.parse::<usize>().ok().and_then(|number| number.checked_sub(1));
-            params.story = scene.or(Some(0));
+            let scene = draw::story::Place::parse(value);
+            params.story = Some(scene.unwrap_or_default());
             scene.ok_or_else(|| {
                 fill("story={0} is not the number of a scene; using 1.", &[&shown])
             })?;
@@ -219,7 +219,7 @@ pub(crate) fn to_query_string(params: &Params) -> String {
         rest = rest + "&language=" + &params.language;
     }
     if let Some(scene) = params.story {
-        return format!("?story={}{rest}", scene + 1);
+        return format!("?story={}{rest}", scene.link());
     }
     if params.is_simple {
         rest += "&view=simple";

@@ -1,5 +1,6 @@
 //! The part of the reducer that handles messages from the conductor: frames and command results.
 
+use crate::session::poll::Poll;
 use std::rc::Rc;
 
 use frame::{CommandEnd, Frame, FromLab};
@@ -13,6 +14,9 @@ use crate::widgets::ByIdentity;
 impl State {
     pub(super) fn receive(&mut self, message: FromLab) {
         self.observe_for_timeline(&message);
+        if let Some(poll) = Poll::answered_by(&message) {
+            return self.receive_report(poll, message);
+        }
         match message {
             FromLab::Ready => {
                 self.ready = true;
@@ -60,26 +64,10 @@ impl State {
             FromLab::Completed { call, completion } => {
                 self.terminal.completion_reply = Some(Rc::new((call, completion)));
             }
-            FromLab::Looked { call: crate::diagram::alarms::CALL, looked } => {
-                self.reports.alarms = Rc::new(looked.map(|reply| reply.alarms).unwrap_or_default());
-            }
-            FromLab::Looked { call: crate::activity::story::CALL, looked } => {
-                let pairs = looked.iter().flat_map(|reply| &reply.ranges).flat_map(|it| &it.pairs);
-                self.reports.story_keys = Rc::new(pairs.map(|it| crate::keys::display_key(&it.key)).collect());
-            }
             FromLab::Looked { call, looked } => {
                 let keyspace = Rc::make_mut(&mut self.keyspace);
                 keyspace.receive_reply(call, looked.as_deref(), &self.frame);
             }
-            FromLab::Kubernetes { call: crate::kubernetes::CALL, told } => {
-                if *self.reports.control_plane != told {
-                    self.reports.control_plane = Rc::new(told);
-                }
-            }
-            FromLab::Timeline { call: crate::history::CALL, answer } => self.reports.key_history.answer = Rc::new(answer),
-            FromLab::Timeline { call: crate::metrics::CALL, answer } => self.reports.metrics = Rc::new(answer),
-            FromLab::Timeline { call: crate::requests::CALL, answer } => self.reports.requests = Rc::new(answer),
-            FromLab::Timeline { call: crate::sequence::CALL, answer } => self.reports.sequence = Rc::new(answer),
             FromLab::Timeline { call, answer } => {
                 if let Some(open) = self.diagram.question.as_mut().filter(|open| open.call == call) {
                     open.facts = Some(Rc::new(answer));
@@ -101,6 +89,36 @@ impl State {
             | FromLab::Judged { .. }
             // Responses for the second module.
             | FromLab::Kubernetes { .. } => {}
+        }
+    }
+
+    fn receive_report(&mut self, poll: Poll, message: FromLab) {
+        let reports = &mut self.reports;
+        match (poll, message) {
+            (Poll::Alarms, FromLab::Looked { looked, .. }) => {
+                reports.alarms = Rc::new(looked.map(|reply| reply.alarms).unwrap_or_default());
+            }
+            (Poll::StoryKeys, FromLab::Looked { looked, .. }) => {
+                let ranges = looked.into_iter().flat_map(|reply| reply.ranges);
+                reports.story_keys = Rc::new(ranges.flat_map(|it| it.pairs).collect());
+            }
+            (_, FromLab::Kubernetes { told, .. }) if *reports.control_plane != told => {
+                reports.control_plane = Rc::new(told);
+            }
+            (_, FromLab::Timeline { answer, .. }) => match poll {
+                Poll::KeyHistory => reports.key_history.answer = Rc::new(answer),
+                Poll::Metrics => reports.metrics = Rc::new(answer),
+                Poll::Requests => reports.requests = Rc::new(answer),
+                Poll::Sequence => reports.sequence = Rc::new(answer),
+                Poll::StoryFacts => reports.story_facts = Rc::new(answer),
+                Poll::Membership => {
+                    self.diagram.membership = Rc::new(frame::decode(&answer).unwrap_or_default());
+                    self.diagram.show(&self.frame);
+                }
+                Poll::ReplayFacts => self.diagram.replays.receive_facts(answer),
+                _ => {}
+            },
+            _ => {}
         }
     }
 

@@ -57,7 +57,8 @@ pub(crate) struct State {
 pub(crate) struct Reports {
     pub(crate) control_plane: crate::kubernetes::Replies,
     pub(crate) alarms: crate::diagram::alarms::Alarms,
-    pub(crate) story_keys: Rc<Vec<String>>,
+    pub(crate) story_keys: Rc<Vec<frame::PairView>>,
+    pub(crate) story_facts: Rc<Vec<u8>>,
     pub(crate) key_history: crate::history::KeyHistory,
     /// The newest encoded data of the Metrics tab.
     pub(crate) metrics: Rc<Vec<u8>>,
@@ -240,7 +241,12 @@ impl State {
             Event::Benchmark(measure) => self.benchmark = measure,
             Event::Replay(event) => {
                 self.diagram.question.take_if(|_| matches!(event, ReplayEvent::UserActed));
+                let is_hidden =
+                    matches!(event, ReplayEvent::Built(_)) && self.diagram.question.is_some();
                 self.diagram.replays.reduce(event, &self.frame, self.page.reduced_motion);
+                if is_hidden {
+                    self.reduce(Event::Replay(ReplayEvent::Stop));
+                }
             }
             Event::Fatal(text) => self.fatal = Some(text),
             Event::Resized(width, height) => {

@@ -10,6 +10,7 @@ pub(crate) mod seek;
 pub(crate) mod view;
 
 use crate::session::pace::RequestedPace;
+use crate::session::poll::Poll;
 use crate::state::State;
 pub(crate) use dividers::Divider;
 pub(crate) use run::{Stepper, overview_query};
@@ -17,13 +18,6 @@ pub(crate) use run::{Stepper, overview_query};
 use frame::session::Moment;
 use frame::{Frame, FromLab, LogKind, Micros};
 use std::rc::Rc;
-
-/// The call id of every query for an overview. Replies arrive in order.
-pub(crate) const OVERVIEW_CALL: u64 = u64::MAX - 100;
-/// The call id of the query for the target of a backward step.
-const STEP_BACK_CALL: u64 = u64::MAX - 101;
-/// The call id of the queries of a comparison's open tab.
-pub(crate) const COMPARISON_CALL: u64 = u64::MAX - 102;
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Timeline {
@@ -58,7 +52,7 @@ pub(crate) struct Comparison {
     pub(crate) other: usize,
     /// The other branch's newest frame.
     pub(crate) frame: Option<Rc<Frame>>,
-    /// The newest replies to [`COMPARISON_CALL`].
+    /// The newest replies to [`Poll::Comparison`].
     pub(crate) current_reply: Option<Rc<FromLab>>,
     pub(crate) other_reply: Option<Rc<FromLab>>,
     /// Why the second conductor stopped.
@@ -141,18 +135,18 @@ impl State {
         let branch = self.branches.current;
         let moment = self.moment();
         let timeline = &mut self.timeline;
+        let poll = Poll::answered_by(message);
         match message {
             FromLab::Frame(frame) if self.seeking.is_none() => {
                 timeline.is_stale |= has_overview_changes(&self.frame, frame);
                 timeline.record_overview(branch, Moment { time_us: frame.time_us, ..moment }, None);
             }
             // No query is sent during a seek, so this is about the branch from before it.
-            FromLab::Timeline { call: OVERVIEW_CALL, answer } => {
+            FromLab::Timeline { answer, .. } if poll == Some(Poll::Overview) => {
                 timeline.record_overview(branch, moment, Some(answer.clone()));
             }
-            FromLab::Timeline { call: STEP_BACK_CALL, .. } => timeline.is_stepping_back = false,
-            FromLab::Timeline { call: COMPARISON_CALL, .. }
-            | FromLab::Looked { call: COMPARISON_CALL, .. } => {
+            _ if poll == Some(Poll::StepBack) => timeline.is_stepping_back = false,
+            _ if poll == Some(Poll::Comparison) => {
                 if let Some(comparison) = &mut timeline.comparison {
                     comparison.current_reply = Some(Rc::new(message.clone()));
                 }
@@ -243,7 +237,10 @@ mod tests {
         let input = Input { time_us: 2_000, what: SessionInput::Act(frame::Action::Heal) };
         state.reduce(Event::FromLab(FromLab::Session(Recorded { index: 0, input })));
         assert!(state.timeline.is_stale);
-        state.reduce(Event::FromLab(FromLab::Timeline { call: OVERVIEW_CALL, answer: vec![2] }));
+        state.reduce(Event::FromLab(FromLab::Timeline {
+            call: Poll::Overview.call(),
+            answer: vec![2],
+        }));
         assert_eq!(*state.timeline.overviews[0].encoded, [2]);
     }
 
@@ -253,7 +250,7 @@ mod tests {
         for (time_us, byte, kept) in [(5_000, 1, 1), (2_000, 2, 1), (9_000, 3, 3)] {
             state.reduce(Event::FromLab(FromLab::Frame(Box::new(frame(time_us, &[])))));
             let answer = vec![byte];
-            state.reduce(Event::FromLab(FromLab::Timeline { call: OVERVIEW_CALL, answer }));
+            state.reduce(Event::FromLab(FromLab::Timeline { call: Poll::Overview.call(), answer }));
             assert_eq!(*state.timeline.overviews[0].encoded, [kept], "at {time_us}");
         }
     }

@@ -1,13 +1,14 @@
 //! Sends the timeline's queries, steps backwards, and seeks on behalf of the user.
 
+use super::TimelineEvent;
 use super::branches::SeekTarget;
 use super::seek::{seek, seek_time};
-use super::{OVERVIEW_CALL, STEP_BACK_CALL, TimelineEvent};
 use crate::browser::promise::Deferred;
 use crate::page::PageEvent;
 use crate::page::language::fill;
 use crate::session::controller::Controller;
 use crate::session::input_queue::{Input, submit_input};
+use crate::session::poll::Poll;
 use crate::state::Event;
 use draw::texts;
 use frame::session::Moment;
@@ -39,7 +40,7 @@ pub(crate) fn overview_query(call: u64, query: overview::Query) -> ToLab {
 pub(crate) fn refresh_overview(controller: &Rc<Controller>) {
     if controller.state().timeline.is_stale && controller.state().seeking.is_none() {
         controller.dispatch(Event::Timeline(TimelineEvent::OverviewRequested));
-        controller.send(&overview_query(OVERVIEW_CALL, overview::Query::All));
+        controller.send(&overview_query(Poll::Overview.call(), overview::Query::All));
     }
 }
 
@@ -65,13 +66,18 @@ pub(crate) fn begin_step_back(
         deferred: deferred.clone(),
     }));
     controller.dispatch(Event::Timeline(TimelineEvent::StepBackRequested));
-    controller.send(&overview_query(STEP_BACK_CALL, overview::Query::PreviousStep(step_kind)));
+    controller
+        .send(&overview_query(Poll::StepBack.call(), overview::Query::PreviousStep(step_kind)));
     deferred
 }
 
 /// Continues a backward step if the message holds its target.
 pub(crate) fn continue_step_back(controller: &Rc<Controller>, message: &FromLab) {
-    let FromLab::Timeline { call: STEP_BACK_CALL, answer } = message else { return };
+    let (FromLab::Timeline { answer, .. }, Some(Poll::StepBack)) =
+        (message, Poll::answered_by(message))
+    else {
+        return;
+    };
     let Some(StepBack { step_kind, is_by_user, deferred }) = controller.stepper.pending.take()
     else {
         return;

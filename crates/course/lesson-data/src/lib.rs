@@ -294,6 +294,10 @@ pub enum HighlightTarget {
     Metrics,
     /// `registry keys`: the tree and the treemap of `/registry`.
     RegistryKeys,
+    /// `registry squares`: one square for each key of `/registry`.
+    RegistrySquares,
+    /// `members`: the membership view.
+    Membership,
 }
 
 impl HighlightTarget {
@@ -315,6 +319,8 @@ impl HighlightTarget {
             ["clock"] => HighlightTarget::Clock,
             ["registry"] => HighlightTarget::Registry,
             ["registry", "keys"] => HighlightTarget::RegistryKeys,
+            ["registry", "squares"] => HighlightTarget::RegistrySquares,
+            ["members"] => HighlightTarget::Membership,
             ["history"] => HighlightTarget::History(String::new()),
             ["history", prefix] => HighlightTarget::History(prefix.into()),
             ["metrics"] => HighlightTarget::Metrics,

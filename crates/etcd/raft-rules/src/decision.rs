@@ -18,6 +18,12 @@ pub enum Decision {
         leader: u64,
         digest: u64,
     },
+    /// The leader, which may be itself, has confirmed its commit index for a client's read.
+    ReadIndex {
+        call: u64,
+        leader: u64,
+        index: u64,
+    },
     /// As the leader, it applied an entry.
     Applied(Box<Write>),
     /// As the leader, it applied too many entries at once to report them.
@@ -116,6 +122,7 @@ pub enum WriteKind {
     /// A user's password was set, or the user was deleted.
     Password {
         user: String,
+        exists: bool,
     },
     /// An empty `user` stands for all users: the role was deleted.
     Role {

@@ -6,12 +6,15 @@
 //! `etcdctl`; such writes go unnoticed for unwatched resources. The log belongs to the machine, so
 //! it survives server restarts.
 
-use std::cell::RefCell;
+use std::cell::{OnceCell, RefCell};
 use std::collections::VecDeque;
 use std::pin::pin;
 use std::rc::Rc;
 
-use kube_report::{CallerView, ServerView, WRITES_MAX, WriteKind, WriteView, is_lease};
+use bytes::Bytes;
+use kube_report::{
+    CallerView, ObjectSummary, ServerView, Versions, WRITES_MAX, WriteKind, WriteView, is_lease,
+};
 use posix::Kernel;
 use primitives::Micros;
 use proto::etcdserverpb::compare::TargetUnion;
@@ -19,6 +22,7 @@ use proto::etcdserverpb::request_op::Request as Operation;
 use proto::etcdserverpb::{TxnRequest, TxnResponse};
 
 use crate::authz::User;
+use crate::inspect::{decode_value, summarise};
 use crate::request::Request;
 
 /// How long to wait for etcd's response to a write, which may arrive after its watch event.
@@ -30,9 +34,26 @@ const UNKNOWN_CLIENT: &str = "unknown";
 pub(crate) struct Audit {
     /// The origin of the request currently being polled.
     current_origin: RefCell<Option<Rc<RequestOrigin>>>,
-    writes: RefCell<VecDeque<WriteView>>,
-    leases: RefCell<VecDeque<WriteView>>,
+    writes: RefCell<VecDeque<Record>>,
+    leases: RefCell<VecDeque<Record>>,
     callers: RefCell<Vec<CallerView>>,
+}
+
+struct Record {
+    write: WriteView,
+    /// Empty for a lease.
+    value: Bytes,
+    /// Decoded when it is first asked for.
+    object: OnceCell<ObjectSummary>,
+}
+
+impl Record {
+    fn view(&self) -> WriteView {
+        let is_event = self.write.key.contains("/events/");
+        let object =
+            self.object.get_or_init(|| summarise(if is_event { &[] } else { &self.value }));
+        WriteView { object: object.clone(), ..self.write.clone() }
+    }
 }
 
 /// A request and its sender.
@@ -171,12 +192,14 @@ impl Audit {
         let is_new = request.compare.iter().any(|it| is_new(&it.target_union));
         let by = self.current_origin.borrow();
         for operation in &request.success {
-            let (key, write_kind, bytes) = match &operation.request {
+            let (key, write_kind, value) = match &operation.request {
                 Some(Operation::RequestPut(put)) => {
                     let write_kind = if is_new { WriteKind::Create } else { WriteKind::Update };
-                    (&put.key, write_kind, put.value.len())
+                    (&put.key, write_kind, put.value.clone())
                 }
-                Some(Operation::RequestDeleteRange(range)) => (&range.key, WriteKind::Delete, 0),
+                Some(Operation::RequestDeleteRange(range)) => {
+                    (&range.key, WriteKind::Delete, Bytes::new())
+                }
                 _ => continue,
             };
             let text = |of: fn(&RequestOrigin) -> &str| {
@@ -192,47 +215,61 @@ impl Audit {
                 user: text(|by| &by.user),
                 machine: text(|by| &by.machine),
                 request: text(|by| &by.request),
-                bytes: bytes as u64,
+                bytes: value.len() as u64,
                 received_us: by.as_deref().map_or(sent_us, |by| by.requested_us),
                 sent_us,
                 written_us,
+                object: ObjectSummary::default(),
             };
-            self.add_write(prefix, write);
+            self.add_write(prefix, write, value);
         }
     }
 
     /// Records a write seen by the watch cache.
-    pub(crate) fn record_watched_write(&self, prefix: &str, write: WriteView) {
-        let is_known = |known: &RefCell<VecDeque<WriteView>>| {
-            known.borrow().iter().rev().any(|own| is_same_write(own, &write))
+    pub(crate) fn record_watched_write(&self, prefix: &str, write: WriteView, value: Bytes) {
+        let is_known = |known: &RefCell<VecDeque<Record>>| {
+            known.borrow().iter().rev().any(|own| is_same_write(&own.write, &write))
         };
         if !is_known(&self.writes) && !is_known(&self.leases) {
-            self.add_write(prefix, write);
+            self.add_write(prefix, write, value);
         }
     }
 
-    fn add_write(&self, prefix: &str, write: WriteView) {
+    fn add_write(&self, prefix: &str, write: WriteView, value: Bytes) {
         let below = write.key.strip_prefix(prefix).and_then(|rest| rest.strip_prefix('/'));
         let is_lease = below.is_some_and(is_lease);
         let mut writes = if is_lease { &self.leases } else { &self.writes }.borrow_mut();
         // Its watch event may have arrived first.
-        if let Some(at) = writes.iter().rposition(|own| is_same_write(own, &write)) {
+        if let Some(at) = writes.iter().rposition(|own| is_same_write(&own.write, &write)) {
             writes.remove(at);
         }
-        writes.push_back(write);
+        let value = if is_lease { Bytes::new() } else { value };
+        writes.push_back(Record { write, value, object: OnceCell::new() });
         if writes.len() > WRITES_MAX {
             writes.pop_front();
         }
     }
 
+    /// `None` if the log does not have this write.
+    pub(crate) fn versions(&self, key: &str, revision: i64) -> Option<Versions> {
+        let writes = self.writes.borrow();
+        let own = writes.iter().rev().filter(|it| it.write.key == key);
+        let own = own.skip_while(|it| it.write.revision != revision);
+        let mut yamls =
+            own.map(
+                |it| if it.value.is_empty() { String::new() } else { decode_value(&it.value).yaml },
+            );
+        Some(Versions { after: yamls.next()?, before: yamls.next().unwrap_or_default() })
+    }
+
     pub(crate) fn view(&self, now_us: Micros) -> ServerView {
-        let is_settled = |write: &&WriteView| {
+        let is_settled = |Record { write, .. }: &&Record| {
             !write.program.is_empty() || write.written_us + ATTRIBUTION_DELAY_US <= now_us
         };
         let writes = self.writes.borrow();
         let leases = self.leases.borrow();
         let all = writes.iter().chain(leases.iter()).filter(is_settled);
-        let mut writes: Vec<WriteView> = all.cloned().collect();
+        let mut writes: Vec<WriteView> = all.map(Record::view).collect();
         writes.sort_by_key(|write| (write.written_us, write.revision));
         ServerView { writes, callers: self.callers.borrow().clone() }
     }
@@ -249,7 +286,7 @@ mod tests {
 
     fn record_watched_write(audit: &Audit, revision: i64, key: &str) {
         let write = WriteView { revision, key: key.into(), ..WriteView::default() };
-        audit.record_watched_write("/registry", write);
+        audit.record_watched_write("/registry", write, Bytes::new());
     }
 
     #[test]

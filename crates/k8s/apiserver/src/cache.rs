@@ -222,7 +222,10 @@ impl Cache {
         for event in &response.events {
             if let Some(kv) = &event.kv {
                 let is_put = event.r#type() == EventType::Put;
-                etcd.record_watched_write(unattributed_write(kv, is_put, etcd.kernel.now_us()));
+                etcd.record_watched_write(
+                    unattributed_write(kv, is_put, etcd.kernel.now_us()),
+                    kv.value.clone(),
+                );
                 self.apply_change(
                     String::from_utf8_lossy(&kv.key).into_owned(),
                     kv.mod_revision,

@@ -2,6 +2,7 @@
 
 use apimachinery::{protobuf, yaml};
 use key_query::{DecodedValue, ValueSegment};
+use kube_report::ObjectSummary;
 
 use crate::encryption::provider_prefix_len;
 
@@ -34,6 +35,23 @@ pub(crate) fn decode_value(value: &[u8]) -> DecodedValue {
         None => byte_layout([(ValueSegment::Unknown, all)]),
     };
     DecodedValue { segments, yaml, error }
+}
+
+/// Empty if the value cannot be decoded.
+pub(crate) fn summarise(value: &[u8]) -> ObjectSummary {
+    let Ok(object) = protobuf::decode(value).or_else(|_| protobuf::decode_custom(value)) else {
+        return ObjectSummary::default();
+    };
+    let owner = &object["metadata"]["ownerReferences"][0];
+    let owner = owner["kind"].as_str().zip(owner["name"].as_str());
+    let mut conditions = object["status"]["conditions"].as_array().into_iter().flatten();
+    ObjectSummary {
+        owner: owner.map(|(kind, name)| (kind.into(), name.into())),
+        node: object["spec"]["nodeName"].as_str().unwrap_or_default().into(),
+        is_ready: conditions.find(|it| it["type"] == "Ready").map(|it| it["status"] == "True"),
+        is_terminating: object["metadata"]["deletionTimestamp"].is_string(),
+        replicas: object["spec"]["replicas"].as_i64(),
+    }
 }
 
 fn byte_layout(all: impl IntoIterator<Item = (ValueSegment, usize)>) -> Vec<(ValueSegment, u32)> {

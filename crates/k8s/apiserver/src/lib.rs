@@ -72,6 +72,12 @@ pub fn handle_query(kernel: &dyn Kernel, question: KubeQuery) -> KubeReply {
             Some(audit) => KubeReply::Server(audit.view(kernel.now_us())),
             None => KubeReply::NoApiServer,
         },
+        KubeQuery::Versions { key, revision } => {
+            let audit = kernel.extensions().get::<audit::Audit>();
+            audit
+                .and_then(|it| it.versions(&key, revision))
+                .map_or(KubeReply::NoApiServer, KubeReply::Versions)
+        }
         KubeQuery::Decode { value } => KubeReply::Value(inspect::decode_value(&value)),
     }
 }

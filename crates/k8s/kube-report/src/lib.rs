@@ -18,6 +18,8 @@ pub enum KubeQuery {
     Server,
     /// Decodes a value stored in etcd. Answered with [`KubeReply::Value`].
     Decode { value: Vec<u8> },
+    /// Asks for an object around one of the reported writes. Answered with [`KubeReply::Versions`].
+    Versions { key: String, revision: i64 },
     /// Asks for the state of the components. Answered with [`KubeReply::ControlPlane`].
     ControlPlane,
 }
@@ -28,6 +30,7 @@ pub enum KubeReply {
     NoApiServer,
     Server(ServerView),
     Value(DecodedValue),
+    Versions(Versions),
     ControlPlane(crate::control_plane::MachineReport),
 }
 
@@ -71,6 +74,28 @@ pub struct WriteView {
     pub received_us: Micros,
     pub sent_us: Micros,
     pub written_us: Micros,
+    /// Empty for a deletion, an Event, a lease and an encrypted object.
+    pub object: ObjectSummary,
+}
+
+/// The fields of a written object that tell what the write was for.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ObjectSummary {
+    /// The kind and the name of its first owner.
+    pub owner: Option<(String, String)>,
+    /// A Pod's node.
+    pub node: String,
+    /// Its condition `Ready`, if it has one.
+    pub is_ready: Option<bool>,
+    pub is_terminating: bool,
+    pub replicas: Option<i64>,
+}
+
+/// An object's YAML before and after a write. Each is empty if there was none, or it is unknown.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Versions {
+    pub before: String,
+    pub after: String,
 }
 
 /// Whether a key, relative to the API server's prefix, is a lease that only signals liveness.

@@ -2,6 +2,7 @@
 //! text.
 
 use cluster::{Console, HostOptions};
+use frame::board::Command;
 use member::MemberConfig;
 
 use crate::{
@@ -24,6 +25,13 @@ pub type After = crate::CommandEnd;
 pub type Log = crate::SessionLog;
 #[deprecated(note = "renamed to `RecordedInput`")]
 pub type Recorded = crate::RecordedInput;
+
+/// The command of manual mode that an input holds. [`SessionInput`] is frozen and stored, so it
+/// carries one as a hidden line.
+pub(crate) fn manual_command(input: &SessionInput) -> Option<Command> {
+    let SessionInput::HiddenExec { line, .. } = input else { return None };
+    Command::parse_line(line).ok()
+}
 
 impl Lab {
     /// A new session with its members starting. The error names the invalid option.

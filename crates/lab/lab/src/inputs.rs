@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 
 use cluster::HostInput;
-use frame::board::Command;
 use frame::session::{LineResult, RecordedInput, SessionInput, SessionLog};
 use frame::{Action, Role};
 use xxhash_rust::xxh3::xxh3_64;
 
+use crate::compat::manual_command;
 use crate::consoles::ConsoleId;
 use crate::{Lab, LabError, LabErrorKind, Micros};
 
@@ -50,12 +50,6 @@ impl Applied {
             Applied::Started(_) => String::new(),
         }
     }
-}
-
-/// The command of manual mode that a hidden line holds. Like an action, it has its result at once.
-fn manual_command(input: &SessionInput) -> Option<Command> {
-    let SessionInput::HiddenExec { line, .. } = input else { return None };
-    Command::parse_line(line).ok()
 }
 
 impl Lab {

@@ -46,7 +46,7 @@ fn parse_rows(text: &str, before_mode: &str) -> Vec<Row> {
 type MeasureFn = fn(&Workspace) -> Result<Vec<Row>>;
 
 /// Every benchmark's name, description and function.
-const BENCHMARKS: [(&str, &str, MeasureFn); 12] = [
+const BENCHMARKS: [(&str, &str, MeasureFn); 13] = [
     ("native", "throughput and simulation in one process", measure_native),
     ("browser", "the built page in headless Chromium", measure_browser),
     (
@@ -55,6 +55,7 @@ const BENCHMARKS: [(&str, &str, MeasureFn); 12] = [
         measure_kubernetes,
     ),
     ("idle", "the CPU use of an untouched page and of a hidden tab", measure_idle),
+    ("registry", "the frame times of the squares of /registry", measure_registry),
     ("seeking", "seeks, checkpoint memory, reloads, links and Reset step", measure_seeking),
     (
         "beside-etcd",
@@ -179,6 +180,11 @@ fn measure_kubernetes(workspace: &Workspace) -> Result<Vec<Row>> {
 fn measure_idle(workspace: &Workspace) -> Result<Vec<Row>> {
     crate::browser::ensure_installed()?;
     collect_browser_rows(workspace, &build_release_page(workspace)?, &["idle"])
+}
+
+fn measure_registry(workspace: &Workspace) -> Result<Vec<Row>> {
+    crate::browser::ensure_installed()?;
+    collect_browser_rows(workspace, &build_release_page(workspace)?, &["registry"])
 }
 
 fn measure_seeking(workspace: &Workspace) -> Result<Vec<Row>> {

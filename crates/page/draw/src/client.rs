@@ -1,6 +1,5 @@
 //! The client: a box with the state of its last call, and a dashed line to the member it called.
 
-use crate::flight::request_text;
 use crate::geometry::{Rect, rounded_rect_path};
 use crate::measure::Style;
 use crate::{
@@ -25,9 +24,9 @@ pub(crate) fn draw(context: &Context) -> Option<Group> {
         // While a replayed request waits for its response, it labels a straight, level line.
         let is_open = call.is_some_and(|call| call.outcome == Outcome::Open);
         let sent = frame.flights.iter().find(|flight| flight.kind == MessageKind::Call);
-        let sent = sent.filter(|sent| is_open && sent.arrives_us < frame.time_us);
+        let sent = sent.filter(|sent| view.replaying && is_open && sent.arrives_us < frame.time_us);
         if let Some(label) =
-            sent.and_then(request_text).filter(|_| (route.via.y - route.from.y).abs() < 1.0)
+            sent.map(|sent| &sent.text).filter(|_| (route.via.y - route.from.y).abs() < 1.0)
         {
             let width = route.from.distance(route.to) - 24.0;
             items.extend(fitted_text(

@@ -140,7 +140,8 @@ fn draw_message(
         );
         items.extend(draw_pill(tone, label_class, &label, cell.centre()));
     }
-    let title = language.fill("{0} to {1}: {2}", &[&flight.from, &flight.to, &flight.text]);
+    let text = if flight.text.is_empty() { &label } else { &flight.text };
+    let title = language.fill("{0} to {1}: {2}", &[&flight.from, &flight.to, text]);
     let entity = Entity::Flight { id: flight.id, kind: flight.kind };
     Some(Group { entity, title, opacity: (opacity * 100.0).round() / 100.0, items })
 }
@@ -157,13 +158,10 @@ pub(crate) fn draw_pill(tone: &str, class: &str, label: &str, at: Point) -> [Ite
 fn label(flight: &Flight, context: &Context) -> (&'static str, &'static str, String) {
     let Context { frame, language, .. } = context;
     let data = match flight.kind {
+        // In a replay, a message's text is the data that it carries.
+        _ if context.view.replaying => Some(entry_name(&flight.text)).filter(|it| !it.is_empty()),
         K::Append if flight.entries == 1 => entry_label(flight, frame),
-        K::Propose => request_text(flight),
-        K::Call => request_text(flight).or(frame
-            .hosts
-            .first()
-            .and_then(|h| h.last_call.as_ref())
-            .map(etcdctl_verb)),
+        K::Call => frame.hosts.first().and_then(|h| h.last_call.as_ref()).map(etcdctl_verb),
         _ => None,
     };
     if let Some(data) = data {
@@ -194,13 +192,8 @@ fn label(flight: &Flight, context: &Context) -> (&'static str, &'static str, Str
     (tone, "label", language.fill(text, &[&flight.entries]))
 }
 
-/// The request that a replay has appended to a message's text.
-pub(crate) fn request_text(flight: &Flight) -> Option<&str> {
-    flight.text.split_once(": ").map(|(_, request)| request)
-}
-
 /// The index of the first entry of an append, whose text is `MsgApp term 2 after index 8 …`.
-pub(crate) fn first_index(append: &Flight) -> Option<u64> {
+fn first_index(append: &Flight) -> Option<u64> {
     let (_, rest) = append.text.split_once("after index ")?;
     Some(rest.split(' ').next()?.parse::<u64>().ok()? + 1)
 }
@@ -209,9 +202,12 @@ pub(crate) fn first_index(append: &Flight) -> Option<u64> {
 pub(crate) fn entry_label<'f>(append: &Flight, frame: &'f Frame) -> Option<&'f str> {
     let index = first_index(append)?;
     let sender = frame.members.iter().find(|m| m.name == append.from)?;
-    let label = sender.cells.iter().find(|cell| cell.index == index)?.label.as_str();
-    // A new leader's first entry has no data. Raft calls it a no-op.
-    Some(if label == "empty" { "no-op" } else { label })
+    Some(entry_name(&sender.cells.iter().find(|cell| cell.index == index)?.label))
+}
+
+/// A new leader's first entry has no data. Raft calls it a no-op.
+fn entry_name(label: &str) -> &str {
+    if label == "empty" { "no-op" } else { label }
 }
 
 /// Whether flights take their real time. At automatic speed, time slows down for them.

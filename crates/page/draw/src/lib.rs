@@ -55,7 +55,7 @@ pub use log::entry_class;
 pub use measure::TextBox;
 pub use membership::MembershipChange;
 pub use quorum::{Gauge, gauge};
-pub use replay::{Caption, Replay};
+pub use replay::{Caption, Replay, ReplayContext};
 
 use frame::{Frame, MemberView, MessageKind, Role, Status};
 use geometry::Point;

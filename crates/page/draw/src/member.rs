@@ -91,7 +91,7 @@ pub(crate) fn draw(member: &MemberView, cluster: &Cluster, context: &Context) ->
         if view.starting { Appearance::Unstarted } else { Appearance::for_member(member, cluster) };
     let mut items = vec![circle("focus-mark", at, size.outer_radius() + 2.0)];
     if look.has_timer() && member.election_timeout_ticks > 0 {
-        items.extend(draw_timer(at, size, timeout_fraction_left(member, cluster, context)));
+        items.extend(draw_timer(at, size, timeout_fraction_left(member, context)));
     }
     items.extend(draw_disc(look, at, size, cluster.votes_for(member), cluster.voter_names().len()));
     // The machine's box already shows a name that is too long for the disc.
@@ -245,18 +245,16 @@ fn draw_labels(
     name.into_iter().chain(label).collect()
 }
 
-/// The time until the member's election timeout, as a part of the longest possible timeout. All
-/// rings have this one scale, so the member with the shortest arc times out first.
-fn timeout_fraction_left(member: &MemberView, cluster: &Cluster, context: &Context) -> f64 {
-    let timeouts = cluster.members.iter().map(|m| m.election_timeout_ticks);
-    // etcd randomises its timeout of 10 ticks to between 10 and 19.
-    let longest = timeouts.max().unwrap_or(0).max(20);
+/// The part of its election timeout that is left. A heartbeat fills the ring, and a shorter timeout
+/// drains it faster.
+fn timeout_fraction_left(member: &MemberView, context: &Context) -> f64 {
+    let timeout = member.election_timeout_ticks;
     // Heartbeats reset the timer every tick or two. A still diagram does not show that jitter.
     let elapsed = match member.election_elapsed_ticks {
         0..=2 if context.view.still && !is_slow_motion(context.frame) => 0,
         elapsed => elapsed,
     };
-    f64::from(member.election_timeout_ticks.saturating_sub(elapsed)) / f64::from(longest)
+    f64::from(timeout.saturating_sub(elapsed)) / f64::from(timeout)
 }
 
 pub(crate) fn draw_timer(at: Point, size: MemberSize, left: f64) -> [Item; 2] {

@@ -3,7 +3,7 @@
 use crate::cluster::clusters;
 use crate::member::peer_name;
 use crate::{Language, plural, texts};
-use frame::{Frame, PeerView, Role, Status};
+use frame::{Frame, PeerView};
 
 /// One member that was added, promoted or removed.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -45,7 +45,10 @@ impl MembershipChange {
         let [old, new] =
             [&self.before, &self.after].map(|peers| peers.iter().find(|p| p.id == self.id));
         let started = frame.members.iter().find(|member| member.id == self.id);
-        let name = started.map(|member| member.name.clone()).or(new.or(old).map(peer_name));
+        // The frame's peers have the name with which a member was added.
+        let listed = frame.members.iter().flat_map(|it| &it.peers).find(|peer| peer.id == self.id);
+        let name =
+            started.map(|member| member.name.clone()).or(listed.or(new).or(old).map(peer_name));
         let action = texts(match (old, new) {
             (None, Some(peer)) if peer.learner => "Added learner {0}",
             (None, _) => "Added member {0}",
@@ -86,22 +89,10 @@ impl MembershipChange {
         language.fill(effect, &[&action, &voters, &old_quorum, &quorum, &tolerance])
     }
 
-    /// The number of voters that had to agree to the change.
-    pub(crate) fn voters_before(&self) -> usize {
-        self.before.iter().filter(|peer| !peer.learner).count()
-    }
-
     /// Takes the change back in a frame of its replay.
     pub(crate) fn undo(&self, frame: &mut Frame) {
-        let old = self.before.iter().find(|peer| peer.id == self.id);
         for member in frame.members.iter_mut().filter(|member| member.cluster_id == self.cluster) {
             member.peers.clone_from(&self.before);
-            if member.id == self.id && member.reason.contains("removed") {
-                (member.status, member.reason) = (Status::Running, String::new());
-            }
-            if member.id == self.id && old.is_some_and(|peer| peer.learner) {
-                member.role = Role::Learner;
-            }
         }
     }
 }

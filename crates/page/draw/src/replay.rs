@@ -1,17 +1,15 @@
-//! A slow, captioned replay of the messages that one request or election caused.
+//! The steps of an explanation as a slow animation of the diagram.
 //!
 //! At real speed a write takes 25 ms, so the request, appends, acknowledgements and response appear
-//! at once. A replay consists only of recorded messages. It groups them into the protocol's steps,
-//! which all take equally long. [`Replay::frame_at`] is one moment of it: the final state with
-//! every effect of a later message taken back. It is drawn like any other frame.
-//!
-//! Left out: unrelated heartbeats, concurrent requests, and lost messages.
+//! at once. A replay gives each step the same time. Its frames are the present one with the members'
+//! recorded states, and are drawn like any other.
 
-use crate::client::etcdctl_verb;
-use crate::cluster::clusters;
-use crate::flight::{FADE_US, first_index};
-use crate::{Language, MembershipChange, texts};
-use frame::{CallView, Flight, Frame, MemberView, MessageKind as K, Micros, Outcome, Role};
+use frame::{Flight, Frame, LogCell, MemberView, MessageKind, Micros, Outcome, Status};
+use why::{ClusterState, Explanation, Mark, MemberState, Message, ProcessState, Sentence, Tone};
+
+use crate::explanation::translate;
+use crate::flight::FADE_US;
+use crate::{Language, MembershipChange};
 
 /// The real duration of a step, which is long enough to read its caption.
 const STEP_MS: f64 = 1_600.0;
@@ -19,27 +17,21 @@ const STEP_MS: f64 = 1_600.0;
 /// effect is shown for the rest of the step.
 const STEP_US: Micros = TRAVEL_US + FADE_US;
 const TRAVEL_US: Micros = 14_000;
+/// The unit of the timers in a replay's frames, which is fine enough for a smooth ring.
+const TIMER_TICK_US: Micros = 10_000;
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct Replay {
-    /// The caption of each step. `{0}` is `member`, `{1}` is `leader`, `{2}` the quorum size and
-    /// `{3}` the number of voters.
-    captions: Vec<&'static str>,
-    /// The messages, with the replay's times.
-    flights: Vec<Flight>,
-    /// The member that the client called, or the winner of the election.
-    member: String,
-    leader: String,
-    subject: Subject,
-    /// The state after the last step.
-    end: Frame,
+    steps: Vec<Step>,
 }
 
 #[derive(Clone, Debug, PartialEq)]
-enum Subject {
-    Read,
-    Write { index: u64, change: Option<MembershipChange> },
-    Election { term: u64 },
+struct Step {
+    caption: Sentence,
+    /// While the messages travel, and after they have arrived.
+    frames: [Frame; 2],
+    /// In a race of the timers, the ticks that pass during the step.
+    race_ticks: u32,
 }
 
 /// The caption of a replay's current step.
@@ -51,368 +43,295 @@ pub struct Caption {
     pub text: String,
 }
 
-/// For each of `causes`, the first message of a kind that its receiver sent back afterwards.
-fn find_responses<'f>(flights: &'f [Flight], causes: &[&Flight], kind: K) -> Vec<&'f Flight> {
-    let response = |cause: &&Flight| {
-        let is_back = |f: &&Flight| f.from == cause.to && f.to == cause.from && f.kind == kind;
-        flights.iter().filter(is_back).find(|f| f.sent_us >= cause.arrives_us && !f.lost)
-    };
-    causes.iter().filter_map(response).collect()
-}
-
-/// The first of the messages to each receiver.
-fn first_per_receiver<'f>(flights: &mut dyn Iterator<Item = &'f Flight>) -> Vec<&'f Flight> {
-    let mut first: Vec<&Flight> = Vec::new();
-    for flight in flights.filter(|flight| !flight.lost) {
-        if first.iter().all(|other| other.to != flight.to) {
-            first.push(flight);
-        }
-    }
-    first
+/// The frames around a replay, which supply everything that the facts leave out.
+#[derive(Clone, Copy)]
+pub struct ReplayContext<'a> {
+    /// At the user's input. It has the entries that were overwritten since.
+    pub before: &'a Frame,
+    pub now: &'a Frame,
+    /// The membership change that the input made.
+    pub change: Option<&'a MembershipChange>,
 }
 
 impl Replay {
-    fn new(member: &str, leader: &str, subject: Subject, end: &Frame) -> Replay {
-        let member = member.into();
-        let leader = leader.into();
-        let end = end.clone();
-        // The subject of a removal stays for its replay.
-        let is_change = matches!(subject, Subject::Write { change: Some(_), .. });
-        let end = crate::members::without_removed(&end).filter(|_| !is_change).unwrap_or(end);
-        Replay { captions: Vec::new(), flights: Vec::new(), member, leader, subject, end }
-    }
-
-    /// Adds a step, unless it has no messages.
-    fn add_step(&mut self, flights: &[&Flight], caption: &'static str) {
-        let sent_us = self.captions.len() as u64 * STEP_US;
-        for flight in flights {
-            self.flights.push(Flight {
-                sent_us,
-                arrives_us: sent_us + TRAVEL_US,
-                ..(*flight).clone()
+    pub fn new(explanation: &Explanation, context: ReplayContext) -> Replay {
+        let builder = Builder::new(explanation, context);
+        let mut steps: Vec<Step> = Vec::new();
+        for step in &explanation.steps {
+            let sent_us = steps.len() as u64 * STEP_US;
+            let mut arrived = builder.frame(step);
+            let previous = steps.last().map(|it| &it.frames[1]);
+            let mut flights = builder.flights(step, previous);
+            for (id, flight) in (sent_us + 1..).zip(&mut flights) {
+                (flight.id, flight.sent_us, flight.arrives_us) = (id, sent_us, sent_us + TRAVEL_US);
+            }
+            // The request stays, because it labels the client's connection.
+            let earlier = previous.iter().flat_map(|it| &it.flights);
+            arrived.flights = earlier.filter(|it| it.kind == MessageKind::Call).cloned().collect();
+            arrived.flights.extend(flights.iter().cloned());
+            let mut travelling = arrived.clone();
+            for flight in &flights {
+                let is_receiver = |it: &MemberView| it.name == flight.to;
+                let old =
+                    previous.unwrap_or(context.before).members.iter().find(|it| is_receiver(it));
+                if let Some((new, old)) =
+                    travelling.members.iter_mut().find(|it| is_receiver(it)).zip(old)
+                {
+                    *new =
+                        MemberView { status: new.status, peers: new.peers.clone(), ..old.clone() };
+                }
+            }
+            let is_answered = flights.iter().any(|it| it.kind == MessageKind::Reply);
+            if step.marks.iter().any(|it| matches!(it, Mark::Client { .. })) {
+                reopen_call(&mut travelling);
+                if !is_answered && steps.len() + 1 < explanation.steps.len() {
+                    reopen_call(&mut arrived);
+                }
+            }
+            let race_us = step.marks.iter().find_map(|mark| match mark {
+                Mark::Race { timeout_us, .. } => Some(timeout_us),
+                _ => None,
+            });
+            let race_ticks = race_us.map_or(0, |us| (us / TIMER_TICK_US) as u32);
+            steps.push(Step {
+                caption: step.text.clone(),
+                frames: [travelling, arrived],
+                race_ticks,
             });
         }
-        self.captions.extend(flights.first().map(|_| caption));
-    }
-
-    /// The replay of a finished call, or `None` if it was neither a read nor a write. `flights` are
-    /// the recent messages in send order, and `change` is a membership change made during the call.
-    pub fn for_call(
-        flights: &[Flight],
-        call: &CallView,
-        change: Option<&MembershipChange>,
-        end: &Frame,
-    ) -> Option<Replay> {
-        let during =
-            |f: &&Flight| f.sent_us >= call.sent_us && f.sent_us <= call.sent_us + call.took_us;
-        let find = |is: &dyn Fn(&Flight) -> bool| flights.iter().filter(during).find(|f| is(f));
-        let request = find(&|f| f.kind == K::Call)?;
-        let member = &request.to;
-        let is_reply =
-            |f: &&Flight| f.kind == K::Reply && f.from == *member && f.to == request.from;
-        let reply = flights.iter().filter(during).rfind(is_reply)?;
-        let forward = find(&|f| {
-            matches!(f.kind, K::Propose | K::ReadIndex)
-                && f.from == *member
-                && f.sent_us >= request.arrives_us
-        });
-        let Flight { to: leader, arrives_us: reached_us, .. } = forward.unwrap_or(request);
-        let from_leader = |is: &dyn Fn(&Flight) -> bool| {
-            let is_caused = |f: &&Flight| f.from == *leader && f.sent_us >= *reached_us && is(f);
-            first_per_receiver(&mut flights.iter().filter(during).filter(is_caused))
-        };
-        // A linearizable read makes the leader send heartbeats at once, not at its next tick.
-        let checks = from_leader(&|f| f.kind == K::Heartbeat && f.sent_us == *reached_us);
-        let appends = from_leader(&|f| f.kind == K::Append && f.entries > 0);
-        let is_write = matches!(call.method.as_str(), "Put" | "DeleteRange") || change.is_some();
-        let is_read =
-            call.method == "Range" || (!is_write && appends.is_empty() && !checks.is_empty());
-        let forward = forward.as_slice();
-        let mut replay = Replay::new(member, leader, Subject::Read, end);
-        let mut label = etcdctl_verb(call);
-        if is_read {
-            // The frame would show a value that the read did not see.
-            if end
-                .members
-                .iter()
-                .any(|m| m.name == *member && m.revision > call.revision && call.revision > 0)
-            {
-                return None;
-            }
-            let confirmations = find_responses(flights, &checks, K::HeartbeatReply);
-            replay.add_step(&[request], texts("The client sent a read to {0}."));
-            replay.add_step(forward, texts("{0} asked the leader, {1}, for its commit index."));
-            replay.add_step(&checks, texts("{1} checked that it was still the leader."));
-            replay.add_step(
-                &confirmations,
-                texts("The followers confirmed it. {1} needed {2} of {3}."),
-            );
-            replay.add_step(
-                &find_responses(flights, forward, K::ReadIndexReply),
-                texts("{1} sent its commit index to {0}."),
-            );
-            replay.add_step(
-                &[reply],
-                texts(match checks.is_empty() && forward.is_empty() {
-                    _ if reply.rejected => "{0} answered with an error.",
-                    true if reply.sent_us > request.arrives_us => "{0} answered the client.",
-                    true => "{0} answered from its own data, without asking the others.",
-                    false => "{0} answered with up-to-date data.",
-                }),
-            );
-        } else {
-            let own = end.members.iter().find(|m| m.name == *leader)?;
-            // A single voter commits without sending anything.
-            let is_alone = own.peers.iter().filter(|peer| !peer.learner).count() == 1;
-            let single_member_index =
-                Some(own.last_index).filter(|_| is_alone && is_write && !reply.rejected);
-            let index =
-                appends.first().and_then(|append| first_index(append)).or(single_member_index)?;
-            label =
-                own.cells.iter().find(|cell| cell.index == index).map_or(label, |cell| &cell.label);
-            let acks = find_responses(flights, &appends, K::AppendReply);
-            let mut commits = find_responses(flights, &acks, K::Append);
-            commits.retain(|commit| commit.entries == 0);
-            replay =
-                Replay::new(member, leader, Subject::Write { index, change: change.cloned() }, end);
-            replay.add_step(
-                &[request],
-                texts(match change {
-                    Some(_) => "The client asked {0} to change the membership.",
-                    None => "The client sent a write to {0}.",
-                }),
-            );
-            replay.add_step(forward, texts("{0} forwarded it to the leader, {1}."));
-            replay.add_step(&appends, texts("{1} sent the new entry to its followers."));
-            replay.add_step(&acks, texts("The followers confirmed. The commit needed {2} of {3}."));
-            if forward.is_empty() {
-                commits.push(reply);
-                replay.add_step(
-                    &commits,
-                    texts(if acks.is_empty() {
-                        "{0} was the only voter, so it committed and answered at once."
-                    } else {
-                        "The entry was committed. Only then did {0} answer."
-                    }),
-                );
-            } else {
-                replay
-                    .add_step(&commits, texts("The entry was committed. {1} told its followers."));
-                replay.add_step(&[reply], texts("{0} applied the entry and answered the client."));
-            }
-        }
-        for flight in replay.flights.iter_mut().filter(|f| matches!(f.kind, K::Call | K::Propose)) {
-            flight.text = format!("{}: {label}", flight.text);
-        }
-        if let Some(host) = replay.end.hosts.first_mut() {
-            host.last_call = Some(call.clone());
-        }
-        Some(replay)
-    }
-
-    /// The replay of a member's election in a term, or `None` if no other member voted for it.
-    pub fn for_election(
-        flights: &[Flight],
-        winner: &str,
-        term: u64,
-        end: &Frame,
-    ) -> Option<Replay> {
-        // Pre-votes are repeated with the same term, so take the last round.
-        let sent = |kind: K| {
-            let is_own = |f: &&Flight| f.kind == kind && f.from == winner && f.term == term;
-            let mut own = flights.iter().filter(is_own);
-            if kind == K::Append {
-                first_per_receiver(&mut own)
-            } else {
-                first_per_receiver(&mut own.rev())
-            }
-        };
-        let pre_votes = sent(K::PreVote);
-        let requests = sent(K::Vote);
-        let votes = find_responses(flights, &requests, K::VoteReply);
-        votes.iter().find(|vote| !vote.rejected)?;
-        let is_transfer =
-            |f: &&Flight| f.kind == K::TimeoutNow && f.to == winner && f.term + 1 == term;
-        let transfer = flights.iter().rfind(is_transfer);
-        let old = transfer.map_or("", |transfer| &transfer.from);
-        let mut replay = Replay::new(winner, old, Subject::Election { term }, end);
-        replay.add_step(transfer.as_slice(), texts("{1} transferred its leadership to {0}."));
-        replay.add_step(&pre_votes, texts("{0} timed out and asked whether it could win."));
-        replay.add_step(
-            &find_responses(flights, &pre_votes, K::PreVoteReply),
-            texts("{0} needed {2} of {3} pre-votes to start an election."),
-        );
-        replay.add_step(
-            &requests,
-            texts(if replay.captions.is_empty() {
-                "{0} timed out, started a new term and asked for votes."
-            } else {
-                "{0} started a new term and asked for votes."
-            }),
-        );
-        replay.add_step(&votes, texts("The votes came back. {0} needed {2} of {3}."));
-        replay.add_step(&sent(K::Append), texts("{0} was elected and sent an empty first entry."));
-        Some(replay)
+        Replay { steps }
     }
 
     /// The replay's duration in real time.
     pub fn duration_ms(&self) -> f64 {
-        self.captions.len() as f64 * STEP_MS
+        self.steps.len() as f64 * STEP_MS
     }
 
     /// The middle of the step that is `offset` steps from the one that `part` is in. It is outside
     /// 0 to 1 if there is no such step.
     pub fn middle_of_step(&self, part: f64, offset: i8) -> f64 {
-        let steps = self.captions.len() as f64;
+        let steps = self.steps.len() as f64;
         ((part * steps).floor() + f64::from(offset) + 0.4) / steps
     }
 
     /// Whether a frame of this replay is in the step that answers the client.
     pub fn shows_reply(&self, frame: &Frame) -> bool {
-        frame.flights.iter().any(|flight| flight.kind == K::Reply)
+        frame.flights.iter().any(|flight| flight.kind == MessageKind::Reply)
+    }
+
+    fn index_at(&self, time_us: Micros) -> usize {
+        ((time_us / STEP_US) as usize).min(self.steps.len() - 1)
     }
 
     /// The caption for a frame of this replay.
     pub fn caption(&self, frame: &Frame, language: &Language) -> Caption {
-        let steps = self.captions.len();
-        let step = ((frame.time_us / STEP_US) as usize + 1).min(steps);
-        let (needed, voters) = self.quorum();
-        let text =
-            language.fill(self.captions[step - 1], &[&self.member, &self.leader, &needed, &voters]);
-        Caption { step, steps, text }
-    }
-
-    /// The quorum size and the number of voters that decided the outcome.
-    fn quorum(&self) -> (usize, usize) {
-        if let Subject::Write { change: Some(change), .. } = &self.subject {
-            let voters = change.voters_before();
-            return (voters / 2 + 1, voters);
-        }
-        let clusters = clusters(&self.end);
-        let own = clusters.iter().find(|c| c.members.iter().any(|m| m.name == self.member));
-        own.map_or((1, 1), |cluster| (cluster.quorum(), cluster.voter_names().len()))
+        let at = self.index_at(frame.time_us);
+        let text = translate(&self.steps[at].caption, language).replace('`', "") + ".";
+        Caption { step: at + 1, steps: self.steps.len(), text }
     }
 
     /// The frame at `part` of the replay, from 0 to 1.
     pub fn frame_at(&self, part: f64) -> Frame {
-        let time_us = (part * (self.captions.len() as u64 * STEP_US) as f64) as Micros;
-        let flights = self.flights.iter().filter(|flight| flight.sent_us <= time_us);
-        let mut frame =
-            Frame { held: true, time_us, flights: flights.cloned().collect(), ..self.end.clone() };
+        let time_us = (part * (self.steps.len() as u64 * STEP_US) as f64) as Micros;
+        let at = self.index_at(time_us);
+        let step = &self.steps[at];
+        let left_us = (at as u64 * STEP_US + TRAVEL_US).saturating_sub(time_us);
+        let mut frame = step.frames[usize::from(left_us == 0)].clone();
+        frame.time_us = time_us;
+        let early_ticks = (u64::from(step.race_ticks) * left_us / TRAVEL_US) as u32;
+        for member in &mut frame.members {
+            member.election_elapsed_ticks =
+                member.election_elapsed_ticks.saturating_sub(early_ticks);
+        }
+        frame
+    }
+}
+
+fn reopen_call(frame: &mut Frame) {
+    if let Some(call) = frame.hosts.first_mut().and_then(|host| host.last_call.as_mut()) {
+        (call.outcome, call.took_us) = (Outcome::Open, 0);
+    }
+}
+
+struct Builder<'a> {
+    names: &'a [String],
+    context: ReplayContext<'a>,
+    /// The index of the entry that the client's request became.
+    entry: Option<u64>,
+}
+
+impl<'a> Builder<'a> {
+    fn new(explanation: &'a Explanation, context: ReplayContext<'a>) -> Builder<'a> {
+        let has_client =
+            |it: &&why::Step| it.marks.iter().any(|it| matches!(it, Mark::Client { .. }));
+        let mut marks = explanation.steps.iter().filter(has_client).flat_map(|step| &step.marks);
+        let entry = marks.find_map(|mark| match mark {
+            Mark::Entry { index, .. } => Some(*index),
+            _ => None,
+        });
+        Builder { names: &explanation.names, context, entry }
+    }
+
+    fn name(&self, member: u16) -> String {
+        self.names.get(usize::from(member)).cloned().unwrap_or_default()
+    }
+
+    fn cell(&self, index: u64, term: u64) -> Option<&'a LogCell> {
+        let members = self.context.now.members.iter().chain(&self.context.before.members);
+        members.flat_map(|it| &it.cells).find(|cell| (cell.index, cell.term) == (index, term))
+    }
+
+    /// The label of an entry in a member's log.
+    fn label(&self, state: &ClusterState, member: u16, index: u64) -> Option<String> {
+        let term = state.members.get(usize::from(member))?.term_at(index)?;
+        Some(self.cell(index, term)?.label.clone())
+    }
+
+    /// The step's state, without messages.
+    fn frame(&self, step: &why::Step) -> Frame {
+        let state = &step.state;
+        let mut frame = Frame { held: true, ..self.context.now.clone() };
         // The headline finds recent losses by time, which a replay does not keep.
         frame.losses.clear();
-        let arrived: Vec<&Flight> =
-            self.flights.iter().filter(|f| f.arrives_us <= time_us).collect();
-        let is_open = self.flights.iter().any(|f| f.kind == K::Reply && f.arrives_us > time_us);
-        if let Some(call) =
-            frame.hosts.first_mut().and_then(|host| host.last_call.as_mut()).filter(|_| is_open)
-        {
-            (call.outcome, call.took_us) = (Outcome::Open, 0);
+        let index_of = |name: &String| (0..).zip(self.names).find(|it| it.1 == name).map(|it| it.0);
+        for link in &mut frame.links {
+            link.cut = index_of(&link.from)
+                .zip(index_of(&link.to))
+                .is_some_and(|it| state.cuts.contains(&it));
         }
-        match &self.subject {
-            Subject::Write { index, change } if part < 1.0 => {
-                let is_committed = self.rewind_write(*index, &arrived, &mut frame);
-                if let Some(change) = change.as_ref().filter(|_| !is_committed) {
-                    change.undo(&mut frame);
-                }
+        for member in &mut frame.members {
+            let index: Option<u16> = index_of(&member.name);
+            if let Some((index, own)) =
+                index.and_then(|at| Some((at, state.members.get(usize::from(at))?)))
+            {
+                self.rewind(member, index, own, step);
             }
-            Subject::Election { term } => self.rewind_election(*term, &arrived, &mut frame),
-            _ => {}
+        }
+        let is_committed = state.members.iter().any(|it| Some(it.commit) >= self.entry);
+        match self.context.change {
+            Some(change) if !is_committed => change.undo(&mut frame),
+            // The subject of a removal stays for its replay.
+            Some(_) => {}
+            None => frame = crate::members::without_removed(&frame).unwrap_or(frame),
         }
         frame
     }
 
-    /// Shows the entry, and that it is committed, only where those messages have arrived. Returns
-    /// whether the leader has committed it.
-    fn rewind_write(&self, index: u64, arrived: &[&Flight], frame: &mut Frame) -> bool {
-        let cluster = self.end.members.iter().find(|m| m.name == self.leader);
-        let peers = cluster.map_or(&[][..], |leader| &leader.peers);
-        let has_acked =
-            |name: &str| arrived.iter().any(|f| f.kind == K::AppendReply && f.from == name);
-        let votes = |m: &&MemberView| {
-            has_acked(&m.name) && !peers.iter().any(|p| p.id == m.id && p.learner)
+    fn rewind(&self, member: &mut MemberView, index: u16, own: &MemberState, step: &why::Step) {
+        let state = &step.state;
+        member.status = match own.process {
+            ProcessState::Running => Status::Running,
+            ProcessState::Paused => Status::Paused,
+            ProcessState::Crashed => Status::Crashed,
+            _ => Status::Stopped,
         };
-        let has_received = |name: &str, has_entries: bool| {
-            arrived
-                .iter()
-                .any(|f| f.kind == K::Append && f.to == name && (f.entries > 0) == has_entries)
+        // A member reports its log only once it has started.
+        if own.term == 0 {
+            return;
+        }
+        let leader = (0..).zip(&state.members).find(|(_, it)| it.id == own.leader);
+        member.leader = leader.map(|(at, _)| self.name(at)).unwrap_or_default();
+        member.role = own.role;
+        member.term = own.term;
+        member.last_index = own.last_index;
+        member.commit = own.commit;
+        member.applied = member.applied.min(own.commit);
+        let first = member.cells.first().map_or(1, |cell| cell.index);
+        let cell = |index: u64| {
+            let term = own.term_at(index)?;
+            Some(self.cell(index, term).cloned().unwrap_or(LogCell {
+                index,
+                term,
+                label: String::new(),
+            }))
         };
-        let is_appended = arrived.iter().any(|f| f.to == self.leader);
-        let copies = usize::from(is_appended) + self.end.members.iter().filter(votes).count();
-        let is_committed = copies >= self.quorum().0;
-        let until = |has: bool| index.saturating_sub(u64::from(!has));
-        for member in frame
-            .members
-            .iter_mut()
-            .filter(|m| cluster.is_some_and(|l| l.cluster_id == m.cluster_id))
-        {
-            if member.name == self.leader {
-                truncate_log(member, until(is_appended), until(is_committed));
-                for (name, matched) in &mut member.matches {
-                    *matched = until(has_acked(name)).min(*matched);
-                }
-            } else {
-                let has = has_received(&member.name, true);
-                let knows_commit = has_received(&member.name, false);
-                truncate_log(member, until(has), until(knows_commit));
+        member.cells = (first.min(own.last_index)..=own.last_index).filter_map(cell).collect();
+        // A leader learns of the copies through the acknowledgements that commit the entry.
+        let matched = |it: &MemberState| {
+            if it.id == own.id { it.last_index } else { it.last_index.min(own.commit) }
+        };
+        member.matches =
+            (0..).zip(&state.members).map(|(at, it)| (self.name(at), matched(it))).collect();
+        member.votes_granted.clear();
+        for mark in &step.marks {
+            if let Mark::Votes { candidate, granted, .. } = mark
+                && *candidate == index
+            {
+                member.votes_granted = granted.iter().map(|voter| self.name(*voter)).collect();
             }
         }
-        is_committed
-    }
-
-    /// Shows no leader until a quorum's votes have arrived, and no entry of the new term before it
-    /// was sent.
-    fn rewind_election(&self, term: u64, arrived: &[&Flight], frame: &mut Frame) {
-        let winner = &self.member;
-        let grants = |kind| {
-            let granted = arrived.iter().filter(|f| f.kind == kind && !f.rejected);
-            granted.map(|f| f.from.clone()).chain([winner.clone()]).collect::<Vec<String>>()
-        };
-        let was_sent = |kind| frame.flights.iter().any(|f| f.kind == kind);
-        let (role, votes) = match grants(K::VoteReply) {
-            votes if votes.len() >= self.quorum().0 => (Role::Leader, votes),
-            votes if was_sent(K::Vote) => (Role::Candidate, votes),
-            _ if was_sent(K::PreVote) => (Role::PreCandidate, grants(K::PreVoteReply)),
-            _ => (Role::Follower, Vec::new()),
-        };
-        let has_received =
-            |kind, name: &str| arrived.iter().any(|f| f.kind == kind && f.to == name);
-        for member in frame.members.iter_mut().filter(|member| member.term == term) {
-            let is_winner = member.name == *winner;
-            let has_entry = if is_winner {
-                role == Role::Leader
-            } else {
-                has_received(K::Append, &member.name)
-            };
-            // The replay ends before the new term's first entry is committed.
-            let last =
-                member.cells.iter().rfind(|cell| cell.term < term).map_or(0, |cell| cell.index);
-            truncate_log(member, last + u64::from(has_entry), last);
-            if !has_entry {
-                member.leader.clear();
-            }
-            let has_term = if is_winner {
-                matches!(role, Role::Candidate | Role::Leader)
-            } else {
-                has_entry || has_received(K::Vote, &member.name)
-            };
-            if !has_term {
-                member.term = term - 1;
-                member.vote.clear();
-            }
-            if is_winner {
-                (member.role, member.votes_granted) = (role, votes.clone());
-            } else if member.name == self.leader && role == Role::Follower {
-                member.role = Role::Leader;
-            }
+        member.election_elapsed_ticks = 0;
+        if let Some(timer) = own.timer {
+            let elapsed_us =
+                timer.timeout_us.saturating_sub(timer.due_us.saturating_sub(state.time_us));
+            member.election_timeout_ticks = (timer.timeout_us / TIMER_TICK_US) as u32;
+            member.election_elapsed_ticks = (elapsed_us / TIMER_TICK_US) as u32;
         }
     }
-}
 
-/// Hides a member's entries after `last`, and its commits after `commit`.
-fn truncate_log(member: &mut MemberView, last: u64, commit: u64) {
-    member.cells.retain(|cell| cell.index <= last);
-    member.last_index = member.last_index.min(last);
-    member.commit = member.commit.min(commit);
-    member.applied = member.applied.min(commit);
+    /// The step's messages, without their times. The text of each is the data that it carries.
+    fn flights(&self, step: &why::Step, previous: Option<&Frame>) -> Vec<Flight> {
+        let state = &step.state;
+        let client =
+            self.context.now.hosts.first().map(|host| host.name.clone()).unwrap_or_default();
+        let is_sent =
+            previous.is_some_and(|it| it.flights.iter().any(|it| it.kind == MessageKind::Call));
+        let request = || {
+            let cells = self.context.now.members.iter().flat_map(|it| &it.cells);
+            let entry =
+                cells.filter(|cell| Some(cell.index) == self.entry).min_by_key(|it| it.term);
+            let typed = step.marks.iter().find_map(|mark| match mark {
+                Mark::Client { request, .. } => Some(request.clone()),
+                _ => None,
+            });
+            entry.map(|cell| cell.label.clone()).or(typed).unwrap_or_default()
+        };
+        let flight =
+            |mark: &Mark| {
+                Some(match mark {
+                    Mark::Message { from, to, message, is_lost } => {
+                        let (entries, text) = match *message {
+                            Message::Entries(first, last) if first == last => {
+                                (1, self.label(state, *from, first))
+                            }
+                            Message::Entries(first, last) => ((last - first + 1) as u32, None),
+                            Message::Proposal => (1, Some(request())),
+                            _ => (0, None),
+                        };
+                        Flight {
+                            from: self.name(*from),
+                            to: self.name(*to),
+                            kind: message.kind(),
+                            entries,
+                            rejected: message.tone() == Tone::Refused,
+                            lost: *is_lost,
+                            text: text.unwrap_or_default(),
+                            ..Flight::default()
+                        }
+                    }
+                    Mark::Client {
+                        member: Some(member), tone: Tone::Request | Tone::Lost, ..
+                    } if !is_sent => Flight {
+                        from: client.clone(),
+                        to: self.name(*member),
+                        kind: MessageKind::Call,
+                        text: request(),
+                        ..Flight::default()
+                    },
+                    Mark::Client {
+                        member: Some(member),
+                        tone: tone @ (Tone::Reply | Tone::Refused),
+                        ..
+                    } => Flight {
+                        from: self.name(*member),
+                        to: client.clone(),
+                        kind: MessageKind::Reply,
+                        rejected: *tone == Tone::Refused,
+                        ..Flight::default()
+                    },
+                    _ => return None,
+                })
+            };
+        step.marks.iter().filter_map(flight).collect()
+    }
 }

@@ -8,6 +8,5 @@ mod layout;
 mod machines;
 mod metrics;
 mod picture;
-mod replay;
 mod sequence;
 mod timeline;

@@ -40,7 +40,16 @@ impl World {
         if *action != Action::Status && self.manual.as_ref().is_some_and(|it| it.is_puzzle()) {
             return Err(UnsupportedAction.error(board::Refusal::NotOnOffer.to_string()));
         }
+        let mut output = String::new();
         match action {
+            Action::Member { kind: ProcessAction::Start, member } => match self
+                .added_member_to_start(member)
+            {
+                Some(added) => output = self.start_added_member(time, &added)?,
+                None => {
+                    self.apply_member_action(time, self.find_member(member)?, ProcessAction::Start)?
+                }
+            },
             Action::Member { kind, member } => {
                 let actor = self.find_member(member)?;
                 self.apply_member_action(time, actor, *kind)?;
@@ -79,7 +88,7 @@ impl World {
         }
         self.record_partition(time);
         self.record_changes(time);
-        Ok(String::new())
+        Ok(output)
     }
 
     /// Replaces the seed of the network's randomness and of all election timeouts.
@@ -266,6 +275,10 @@ impl World {
             if let Some(id) = member::id_on_disk(&slot.disk.contents()) {
                 slot.id = id;
             }
+        }
+        // The flag drops uncommitted entries, and reuses their indexes in the same term.
+        if slot.config.force_new_cluster {
+            self.checkers.record_external_change(actor);
         }
         // Until the new process reports its members, peers that ask it must not get the old list.
         if !slot.disk.has_wal() {

@@ -218,7 +218,6 @@ impl World {
         // A write of the database has had time to finish, which makes no WAL record durable.
         self.members[usize::from(actor)].disk.complete_unawaited();
         self.end_process(time, actor, MemberEnd::Killed);
-        self.checkers.record_external_change(actor);
         self.members[usize::from(actor)].config.force_new_cluster = true;
         self.start_process(time, actor);
         self.members[usize::from(actor)].config.force_new_cluster = false;

@@ -2,6 +2,7 @@
 //! checkers.
 
 mod actions;
+mod added_members;
 mod address;
 mod bootstrap;
 mod checkers;

@@ -12,7 +12,8 @@ impl World {
             Ok(Query::Overview(query)) => self.query_overview(query),
             Ok(Query::Metrics(range)) => primitives::encode(&self.metrics.query_range(range)),
             Ok(Query::Sequence(query)) => primitives::encode(&self.sequence(&query)),
-            Ok(Query::Facts) => self.encode_facts(self.now()),
+            Ok(Query::Facts { since_us }) => self.encode_facts(since_us, self.now()),
+            Ok(Query::Membership) => self.encode_membership_report(),
             Ok(Query::History(_) | Query::Requests(_)) | Err(_) => Vec::new(),
         }
     }

@@ -157,6 +157,8 @@ pub struct World {
     pub(crate) recorder: crate::facts::Recorder,
     /// The seed of the last `lab reseed`, for members that start later.
     pub(crate) new_seed: Option<u64>,
+    /// The name in each `member add` command, by the id that it got.
+    pub(crate) given_names: Vec<(u64, String)>,
     pub(crate) log: EventLog,
     pub(crate) overview: crate::overview::Recorder,
     pub(crate) metrics: crate::metrics::Recorder,
@@ -206,6 +208,7 @@ impl World {
             sequence: Default::default(),
             recorder: Default::default(),
             new_seed: None,
+            given_names: Vec::new(),
             log: EventLog::default(),
             overview: Default::default(),
             metrics: Default::default(),

@@ -31,6 +31,11 @@ pub enum Observation {
         path: String,
         is_api_server: bool,
     },
+    /// `rm` or `mv` took a file or directory away. The path is absolute, and ends with `/`.
+    Removed {
+        line: Option<TypedLine>,
+        path: String,
+    },
     /// An `etcd` process exited with an error.
     EtcdFailed,
     Called {

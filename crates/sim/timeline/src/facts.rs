@@ -250,6 +250,8 @@ pub struct Call {
     pub answer: Option<Answer>,
     pub answered_us: Micros,
     pub proposal: Option<Proposal>,
+    /// For a linearizable read: the id of the leader, and the commit index that it confirmed.
+    pub read_index: Option<(u64, u64)>,
 }
 
 /// A request on its way through the log.

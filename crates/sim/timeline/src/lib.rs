@@ -6,6 +6,8 @@
 
 pub mod facts;
 
+pub mod membership;
+
 pub mod metrics;
 
 pub mod overview;
@@ -26,6 +28,10 @@ pub enum Query {
     Metrics(metrics::TimeRange),
     /// Answered by `etcd-lab up`.
     Requests(requests::Query),
-    /// Answered with [`facts::Facts`].
-    Facts,
+    /// Answered with [`facts::Facts`], without the commands and the writes that ended earlier.
+    Facts {
+        since_us: primitives::Micros,
+    },
+    /// Answered with [`membership::Report`].
+    Membership,
 }

@@ -95,13 +95,24 @@ pub(crate) fn tell_denial<'f>(
     if kind == ErrorKind::UserEmpty {
         return Some(fill("The request named no user", &[]));
     } else if kind == ErrorKind::WrongPassword {
-        let is_own = |it: &&&WriteFact| matches!(&it.write.kind, WriteKind::Password { user: own } if Some(own.as_str()) == user);
-        if let Some(change) = writes.iter().rfind(is_own) {
-            draft
-                .step(&change.state, fill("The user `{0}` or its password last changed", &[&name]))
-                .typed(change.line());
-        }
-        return Some(fill("The user `{0}` does not exist, or has another password", &[&name]));
+        let is_own = |it: &&&WriteFact| matches!(&it.write.kind, WriteKind::Password { user: own, .. } if Some(own.as_str()) == user);
+        return Some(match writes.iter().rfind(is_own) {
+            Some(change)
+                if matches!(change.write.kind, WriteKind::Password { exists: false, .. }) =>
+            {
+                draft.blame_line(change.line());
+                draft
+                    .step(&change.state, fill("The user `{0}` was deleted", &[&name]))
+                    .typed(change.line());
+                fill("The user `{0}` does not exist", &[&name])
+            }
+            Some(change) => {
+                let text = fill("The password of `{0}` was last set", &[&name]);
+                draft.step(&change.state, text).typed(change.line());
+                fill("The user `{0}` exists, but has another password", &[&name])
+            }
+            None => fill("The user `{0}` does not exist, or has another password", &[&name]),
+        });
     }
     let (key, is_write) = match &call.request {
         Request::Range { key, .. } => (key, false),

@@ -4,7 +4,7 @@ use primitives::Micros;
 use timeline::facts::{ClusterState, Facts, Fault, FaultKind, Link, TypedLine};
 use timeline::sequence::ProcessState;
 
-use crate::{Check, Explanation, Mark, Sentence, Step, Tone, fill, format_seconds};
+use crate::{Check, Explanation, Mark, Message, Sentence, Step, fill, format_seconds};
 
 /// With more faults than this, those that took members down in the same way share a step.
 const SEPARATE_FAULTS_MAX: usize = 3;
@@ -47,23 +47,17 @@ impl Step {
     }
 
     /// A message, which is drawn as lost if its link is cut or its receiver is not running.
-    pub(crate) fn message(
-        &mut self,
-        (from, to): Link,
-        tone: Tone,
-        label: Option<Sentence>,
-    ) -> &mut Step {
-        let is_running = self
-            .state
-            .members
-            .get(usize::from(to))
-            .is_some_and(|it| it.process == ProcessState::Running);
-        let is_lost = !is_running || self.state.cuts.contains(&(from, to));
-        let tone = if is_lost { Tone::Lost } else { tone };
+    pub(crate) fn message(&mut self, (from, to): Link, message: Message) -> &mut Step {
+        let is_lost = !self.is_running(to) || self.state.cuts.contains(&(from, to));
         if from != to {
-            self.marks.push(Mark::Message { from, to, tone, label: label.filter(|_| !is_lost) });
+            self.marks.push(Mark::Message { from, to, message, is_lost });
         }
         self
+    }
+
+    pub(crate) fn is_running(&self, member: u16) -> bool {
+        let member = self.state.members.get(usize::from(member));
+        member.is_some_and(|it| it.process == ProcessState::Running)
     }
 
     pub(crate) fn typed(&mut self, line: Option<&TypedLine>) -> &mut Step {
@@ -144,6 +138,17 @@ impl<'f> Draft<'f> {
     pub(crate) fn conclude(&mut self, text: Sentence) {
         if !self.out.summary.contains(&text) {
             self.out.summary.push(text);
+        }
+    }
+
+    /// Adds the note for a cluster that has lost its quorum with exactly half of its voters.
+    pub(crate) fn note_even_size(&mut self, supporters: usize, voters: usize) {
+        if 2 * supporters == voters && voters > 2 {
+            let text = fill(
+                "Half is not enough, so {0} voters survive no more failures than {1}",
+                &[&voters, &(voters - 1)],
+            );
+            self.conclude(text);
         }
     }
 

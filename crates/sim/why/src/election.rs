@@ -9,7 +9,7 @@ use timeline::sequence::ProcessState;
 
 use crate::draft::{Draft, Probe};
 use crate::model::{Model, SLOW_DISK_US, faults_between, member_with_id, quorum_of, voters_of};
-use crate::{Mark, Sentence, Tone, fill, format_seconds, member};
+use crate::{Mark, Message, Sentence, fill, format_seconds, member};
 
 /// A new leader repairs its followers' logs within this time.
 const REPAIR_US: Micros = 1_000_000;
@@ -46,7 +46,7 @@ impl Round<'_> {
     }
 }
 
-fn is_win(fact: &RaftFact) -> bool {
+pub(crate) fn is_win(fact: &RaftFact) -> bool {
     matches!(fact.event, RaftEvent::Decided(RaftDecision::Elected { .. }))
 }
 
@@ -166,9 +166,7 @@ pub(crate) fn explain_leader(draft: &mut Draft<'_>, leader: u16) {
         ),
     };
     let step = draft.main_step(&win.state, text);
-    voters
-        .iter()
-        .for_each(|voter| _ = step.message((*voter, leader), Tone::Reply, Some(fill("Yes", &[]))));
+    voters.iter().for_each(|voter| _ = step.message((*voter, leader), Message::Vote));
     let granted = [leader].into_iter().chain(voters).collect();
     step.mark(Mark::Votes { candidate: leader, granted, needed, is_pre_vote: false });
     let is_repair = |it: &&RaftFact| {
@@ -221,11 +219,10 @@ fn tell_root_cause<'f>(
             &[&draft.name(old_leader), &draft.name(candidate)],
         );
         let before = draft.state_at(time_us - 1);
-        draft.main_step(&before, text).typed(line).message(
-            (old_leader, candidate),
-            Tone::Vote,
-            Some(fill("Campaign now", &[])),
-        );
+        draft
+            .main_step(&before, text)
+            .typed(line)
+            .message((old_leader, candidate), Message::Transfer);
         return;
     }
     let silence_us = timeout_us(draft, root).unwrap_or(0) + REPAIR_US;
@@ -379,16 +376,10 @@ fn tell_request(draft: &mut Draft<'_>, round: &Round<'_>) {
     let candidate = round.candidate();
     let name = draft.name(candidate);
     let state = &round.campaign.state;
-    let (text, label) = if round.is_pre_vote {
-        (
-            fill("{0} asked whether it could win term {1}", &[&name, &round.term]),
-            fill("Pre-vote?", &[]),
-        )
+    let text = if round.is_pre_vote {
+        fill("{0} asked whether it could win term {1}", &[&name, &round.term])
     } else {
-        (
-            fill("{0} started term {1} and asked for votes", &[&name, &round.term]),
-            fill("Vote for me?", &[]),
-        )
+        fill("{0} started term {1} and asked for votes", &[&name, &round.term])
     };
     let step = draft.step(state, text).mark(round.votes(0));
     if round.is_pre_vote {
@@ -400,7 +391,7 @@ fn tell_request(draft: &mut Draft<'_>, round: &Round<'_>) {
         step.detail(fill("A quorum had granted its pre-vote", &[]));
     }
     for voter in voters_of(&state.members[usize::from(candidate)]) {
-        step.message((candidate, voter), Tone::Vote, Some(label.clone()));
+        step.message((candidate, voter), Message::VoteRequest { is_pre_vote: round.is_pre_vote });
     }
 }
 
@@ -421,8 +412,7 @@ fn tell_split(draft: &mut Draft<'_>, one: &Round<'_>, other: &Round<'_>) {
     step.mark(one.votes(Micros::MAX)).mark(other.votes(Micros::MAX));
     step.message(
         (other.candidate(), one.candidate()),
-        Tone::Refused,
-        Some(fill("No: I have voted", &[])),
+        Message::Refusal(fill("No: I have voted", &[])),
     );
 }
 
@@ -466,7 +456,7 @@ fn tell_refusal(draft: &mut Draft<'_>, round: &Round<'_>) {
     };
     step.mark(round.votes(Micros::MAX));
     if refusal != VoteRefusal::LeaderLease {
-        step.message((voter, candidate), Tone::Refused, Some(label));
+        step.message((voter, candidate), Message::Refusal(label));
     }
     if is_about_logs(refusal) {
         step.detail(fill("A leader must have every committed entry: the election restriction, section 5.4.1 of the Raft paper", &[]));
@@ -504,7 +494,7 @@ pub(crate) fn tell_step_down(draft: &mut Draft<'_>, fact: &RaftFact) {
     let step = draft
         .step(&fact.state, text)
         .detail(fill("A higher term in any message ends a leadership", &[]));
-    step.message((by, fact.member), Tone::Refused, Some(fill("I am in term {0}", &[&term])));
+    step.message((by, fact.member), Message::HigherTerm(term));
 }
 
 /// Tells of a member's campaigns since it last had a leader, without an election.
@@ -569,4 +559,5 @@ fn explain_no_leader(draft: &mut Draft<'_>) {
         blamed.iter().map(|it| it.state.time_us).chain(win.map(|it| it.state.time_us + 1)).max();
     tell_failed_campaigns(draft, None, since_us.unwrap_or(0));
     draft.main_step(now, result);
+    draft.note_even_size(counts[0], counts[1]);
 }

@@ -121,8 +121,11 @@ pub(crate) fn explain_key(draft: &mut Draft<'_>, key: &[u8]) {
     draft.probe(Probe::Key);
     let Some((last, earlier)) = changes.split_last() else {
         if !tell_other_attempts(draft, key, 0, Micros::MAX) {
-            draft.out.is_known = !is_outdated;
-            draft.conclude(fill("The lab has no record of a write to `{0}`", &[&name]));
+            if is_outdated {
+                draft.cannot_tell(fill("`{0}` has not been written recently, and the record does not reach back further", &[&name]));
+            } else {
+                draft.conclude(fill("The lab has no record of a write to `{0}`", &[&name]));
+            }
         }
         return;
     };

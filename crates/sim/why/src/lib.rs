@@ -14,7 +14,10 @@ mod keys;
 mod kubectl;
 mod member;
 mod membership;
+mod message;
 mod model;
+mod narration;
+mod replay;
 mod request;
 mod unavailable;
 
@@ -26,6 +29,9 @@ pub use timeline::facts::{ClusterState, Facts, MemberState, Timer, TypedLine};
 pub use timeline::sequence::ProcessState;
 
 use draft::Draft;
+pub use message::Message;
+pub use narration::{has_slow_disk, narrate, was_refused};
+pub use replay::replay;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Question {
@@ -134,8 +140,8 @@ pub enum Mark {
     Message {
         from: u16,
         to: u16,
-        tone: Tone,
-        label: Option<Sentence>,
+        message: Message,
+        is_lost: bool,
     },
     /// The client's request, and the member that it is for.
     Client {

@@ -6,9 +6,10 @@ use timeline::facts::{FaultKind, RaftDecision, RaftEvent, RaftFact};
 use timeline::sequence::ProcessState;
 
 use crate::draft::{Draft, Probe};
+use crate::message::format_range;
 use crate::model::{Model, SLOW_DISK_US, faults_between, member_with_id, quorum_of, voters_of};
 use crate::request::{holders, tell_proposal, tell_sending};
-use crate::{Mark, Sentence, Tone, election, fill};
+use crate::{Mark, Message, Sentence, election, fill};
 
 /// A disk that takes this long makes its member fall behind.
 const LAGGING_DISK_US: Micros = 100_000;
@@ -82,7 +83,7 @@ pub(crate) fn explain(draft: &mut Draft<'_>, name: &str) {
 }
 
 /// Explains a healthy follower: the last repair of its log, or else the leader that it follows.
-fn explain_recovery(draft: &mut Draft<'_>, member: u16) {
+pub(crate) fn explain_recovery(draft: &mut Draft<'_>, member: u16) {
     let facts = draft.facts;
     let name = draft.name(member);
     let repairs = || {
@@ -170,10 +171,7 @@ pub(crate) fn tell_repair(draft: &mut Draft<'_>, fact: &RaftFact) -> Sentence {
     let leader = member_with_id(&fact.state, fact.state.members[usize::from(member)].leader)
         .unwrap_or(member);
     let leader_name = draft.name(leader);
-    let range = |first: u64, last: u64| {
-        if first == last { first.to_string() } else { format!("{first}\u{2013}{last}") }
-    };
-    let (text, detail, label, mark) = match fact.event {
+    let (text, detail, message, mark) = match fact.event {
         RaftEvent::Overwritten { first_index, last_index } => (
             fill(
                 "{0} deleted its uncommitted log from index {1} on, and took the entries of {2}",
@@ -183,31 +181,31 @@ pub(crate) fn tell_repair(draft: &mut Draft<'_>, fact: &RaftFact) -> Sentence {
                 "Where two logs conflict, the leader's wins. Only uncommitted entries can conflict",
                 &[],
             ),
-            fill("entry {0}", &[&first_index]),
+            Message::Entries(first_index, first_index),
             (last_index.min(first_index), Some(fill("overwritten", &[]))),
         ),
         RaftEvent::CaughtUp { first_index, last_index } => (
             fill(
                 "{0} sent {1} what its log lacked: {2}",
-                &[&leader_name, &name, &range(first_index, last_index)],
+                &[&leader_name, &name, &format_range(first_index, last_index)],
             ),
             fill(
                 "The leader finds the last entry that both have, and sends everything after it",
                 &[],
             ),
-            fill("entry {0}", &[&range(first_index, last_index)]),
+            Message::Entries(first_index, last_index),
             (last_index, Some(fill("caught up", &[]))),
         ),
         RaftEvent::Snapshot { index } => (
             fill("{0} sent {1} a snapshot up to entry {2}", &[&leader_name, &name, &index]),
             fill("The leader had already discarded the entries that were missing", &[]),
-            fill("snapshot", &[]),
+            Message::Snapshot,
             (index, Some(fill("caught up", &[]))),
         ),
         RaftEvent::Decided(_) => unreachable!("a decision repairs no log"),
     };
     let step = draft.step(&fact.state, text.clone()).detail(detail);
-    step.message((leader, member), Tone::Request, Some(label)).mark(Mark::Entry {
+    step.message((leader, member), message).mark(Mark::Entry {
         member,
         index: mark.0,
         note: mark.1,

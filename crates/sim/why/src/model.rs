@@ -3,9 +3,12 @@
 //! A fault is blamed if it belongs to a smallest set of faults that is enough for the failure. So
 //! two sufficient causes are both named, and a fault that changes nothing never is.
 
+use std::ops::Range;
+
 use primitives::Micros;
 use timeline::facts::{
-    ClusterState, Facts, Fault, FaultKind, Link, MemberState, RaftDecision, RaftEvent,
+    CampaignTrigger, ClusterState, Facts, Fault, FaultKind, Link, MemberState, RaftDecision,
+    RaftEvent, RaftFact,
 };
 use timeline::sequence::ProcessState;
 
@@ -26,6 +29,9 @@ pub(crate) struct Model<'f, 's> {
     pub(crate) leaders: Vec<u16>,
     /// The first of those was elected for another reason, but during one of these faults.
     pub(crate) has_leader_by_chance: bool,
+    /// The leader before that one was stopped, and could not hand over. Without the faults, its
+    /// chosen successor would lead.
+    pub(crate) has_failed_handover: bool,
     /// Whether the request in question needs the members' disks.
     pub(crate) is_write: bool,
     /// Whether a candidate needs an up-to-date log. Without the faults the logs would differ, so this
@@ -76,6 +82,25 @@ pub(crate) fn faults_between(
     facts.faults.iter().filter(|it| it.overlaps(start_us, end_us)).filter(can_matter).collect()
 }
 
+/// Whether a leader was stopped in a span, and no member campaigned at its request.
+fn has_failed_handover(facts: &Facts, leader: u16, span: &Range<Micros>) -> bool {
+    let is_stop = |it: &Fault| {
+        span.contains(&it.state.time_us)
+            && matches!(it.kind, FaultKind::Down { member, end: ProcessState::Stopped, .. } if member == leader)
+    };
+    let is_transfer = |it: &RaftFact| {
+        span.contains(&it.state.time_us)
+            && matches!(
+                it.event,
+                RaftEvent::Decided(RaftDecision::Campaigned {
+                    trigger: CampaignTrigger::Transfer { .. },
+                    ..
+                })
+            )
+    };
+    facts.faults.iter().any(is_stop) && !facts.raft.iter().any(is_transfer)
+}
+
 impl<'f, 's> Model<'f, 's> {
     /// The model of `member`'s cluster. Elections count up to `end_us`.
     pub(crate) fn new(
@@ -97,6 +122,7 @@ impl<'f, 's> Model<'f, 's> {
             unstarted_voters: informed.map_or(0, |it| it.unstarted_voters.into()),
             leaders: Vec::new(),
             has_leader_by_chance: false,
+            has_failed_handover: false,
             is_write: false,
             compares_logs: false,
         };
@@ -109,6 +135,8 @@ impl<'f, 's> Model<'f, 's> {
             if successor_us.is_some_and(|time_us| model.until(time_us).can_lead(fact.member)) {
                 model.has_leader_by_chance =
                     model.faults.iter().any(|it| Some(it.state.time_us) < successor_us);
+                let span = fact.state.time_us..successor_us.unwrap_or(0);
+                model.has_failed_handover = has_failed_handover(facts, fact.member, &span);
                 break;
             }
             model.leaders.insert(0, fact.member);

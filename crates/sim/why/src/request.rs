@@ -2,14 +2,15 @@
 
 use primitives::Micros;
 use timeline::facts::{
-    Answer, Call, ClusterState, ErrorKind, FaultKind, Request, Run, WriteFact, WriteKind,
+    Answer, Call, ClusterState, ErrorKind, FaultKind, Proposal, Request, Run, WriteFact, WriteKind,
 };
 use timeline::sequence::ProcessState;
 
 use crate::draft::{Draft, Probe, quote};
 use crate::model::{faults_between, member_with_id, quorum_of, voters_of};
 use crate::{
-    Effect, Mark, Step, Tone, access, fill, format_seconds, keys, kubectl, membership, unavailable,
+    Effect, Mark, Message, Step, Tone, access, fill, format_seconds, keys, kubectl, membership,
+    unavailable,
 };
 
 const NOTICEABLE_US: Micros = 300_000;
@@ -36,7 +37,7 @@ pub(crate) fn explain_line(draft: &mut Draft<'_>, text: &str, began_us: Micros, 
     explain_run(draft, best);
 }
 
-fn explain_run<'f>(draft: &mut Draft<'f>, run: Option<&'f Run>) {
+pub(crate) fn explain_run<'f>(draft: &mut Draft<'f>, run: Option<&'f Run>) {
     let Some(run) = run else {
         return draft.cannot_tell(fill(
             "The lab has no record of an etcdctl or kubectl command to explain",
@@ -187,7 +188,7 @@ pub(crate) fn tell_proposal<'f>(draft: &mut Draft<'f>, run: &Run, call: &'f Call
     if leader != member {
         let text = fill("{0} forwarded it to {1}, the leader that it knew", &[&name, &leader_name]);
         let step = draft.step(&proposal.proposed, text).client(run, call, Tone::Request);
-        step.message((member, leader), Tone::Request, Some(fill("proposal", &[])));
+        step.message((member, leader), Message::Proposal);
         if proposal.entry.is_none() {
             step.detail(fill(
                 "It did not get into the log there, and etcd does not send a write twice",
@@ -216,7 +217,7 @@ pub(crate) fn tell_proposal<'f>(draft: &mut Draft<'f>, run: &Run, call: &'f Call
         if is_alone { fill("{0} appended it as entry {1}", &[&leader_name, &index]) } else { text };
     let step = draft.step(&copied, text).client(run, call, Tone::Request);
     for voter in &voters {
-        step.message((leader, *voter), Tone::Request, Some(fill("entry {0}", &[&index])));
+        step.message((leader, *voter), Message::Entries(index, index));
     }
     let count = copies.iter().filter(|it| voters.contains(it)).count();
     let needed = quorum_of(own);
@@ -228,16 +229,14 @@ pub(crate) fn tell_proposal<'f>(draft: &mut Draft<'f>, run: &Run, call: &'f Call
         Some((_, by, state)) => {
             let step =
                 draft.step(state, fill("A quorum stored entry {0}, which committed it", &[&index]));
-            copies.iter().for_each(|copy| {
-                _ = step.message((*copy, *by), Tone::Reply, Some(fill("stored", &[])))
-            });
+            copies.iter().for_each(|copy| _ = step.message((*copy, *by), Message::Stored));
             step
         }
         None if count < needed => {
             let step = draft.step(&copied, fill("Entry {0} reached only {1}", &[&index, &names]));
-            for voter in &voters {
-                let tone = if copies.contains(voter) { Tone::Request } else { Tone::Lost };
-                step.message((leader, *voter), tone, None);
+            for to in voters.iter().copied().filter(|voter| !copies.contains(voter)) {
+                let message = Message::Entries(index, index);
+                step.mark(Mark::Message { from: leader, to, message, is_lost: true });
             }
             step.mark(Mark::Caption(fill(
                 "Entry {0}: {1} of the {2} copies that it needs",
@@ -434,6 +433,8 @@ fn explain_answer<'f>(
                     &[],
                 ));
                 fill("{0} answered from its own data, at revision {1}", &[&name, &revision])
+            } else if call.read_index.is_none() {
+                fill("{0} answered from its own data, at revision {1}", &[&name, &revision])
             } else {
                 detail = Some(fill(
                     "A linearizable read first has a quorum confirm the leader's commit index",
@@ -450,7 +451,9 @@ fn explain_answer<'f>(
     };
     tell_sending(draft, run, call);
     tell_proposal(draft, run, call);
-    let state = draft.state_at(call.answered_us);
+    tell_read_index(draft, run, call);
+    let mut state = draft.state_at(call.answered_us);
+    tell_commit_notice(draft, run, call, &mut state);
     draft.main_step(&state, text).client(run, call, Tone::Reply).detail = detail;
     if run.code.is_some_and(|code| code != 0) {
         draft.cannot_tell(fill(
@@ -458,6 +461,64 @@ fn explain_answer<'f>(
             &[],
         ));
     }
+}
+
+/// The steps with which the leader confirmed its commit index for a linearizable read.
+fn tell_read_index<'f>(draft: &mut Draft<'f>, run: &Run, call: &'f Call) {
+    let (Some(member), Some((leader, index))) = (call.member, call.read_index) else { return };
+    // If the read had to wait for an election, the last attempt is the one that counts.
+    let state = draft.state_at(call.answered_us);
+    let Some(leader) = member_with_id(&state, leader) else { return };
+    let names: [&dyn std::fmt::Display; 3] = [&draft.name(member), &draft.name(leader), &index];
+    let own = &state.members[usize::from(leader)];
+    let voters = voters_of(own);
+    if leader != member {
+        let text = fill("{0} asked the leader, {1}, for its commit index", &names);
+        let step = draft.step(&state, text).client(run, call, Tone::Request);
+        step.message((member, leader), Message::ReadIndexRequest);
+    }
+    if voters.len() > 1 {
+        let text = fill("{0} checked that it was still the leader", &names[1..]);
+        let step = draft.step(&state, text).client(run, call, Tone::Request);
+        voters.iter().for_each(|voter| _ = step.message((leader, *voter), Message::Heartbeat));
+        let text =
+            fill("A quorum confirmed it: {0} of the {1} voters", &[&quorum_of(own), &voters.len()]);
+        let step = draft.step(&state, text).client(run, call, Tone::Request);
+        for voter in voters {
+            if step.is_running(voter) && !state.cuts.contains(&(leader, voter)) {
+                step.message((voter, leader), Message::HeartbeatReply);
+            }
+        }
+    }
+    if leader != member {
+        let text = fill("{1} told {0} to apply up to entry {2} first", &names);
+        let step = draft.step(&state, text).client(run, call, Tone::Request);
+        step.message((leader, member), Message::ReadIndex(index));
+    }
+}
+
+/// A follower answers a write only once it has heard of the commit. `state` is that of the answer.
+fn tell_commit_notice<'f>(
+    draft: &mut Draft<'f>,
+    run: &Run,
+    call: &'f Call,
+    state: &mut ClusterState,
+) {
+    let Some((member, Proposal { entry: Some((index, _)), decided: Some((true, leader, _)), .. })) =
+        call.member.zip(call.proposal.as_ref())
+    else {
+        return;
+    };
+    let Some(own) = state.members.get_mut(usize::from(member)).filter(|_| member != *leader) else {
+        return;
+    };
+    own.commit = own.commit.max(*index);
+    let text = fill(
+        "{0} told {1} that the entry was committed",
+        &[&draft.name(*leader), &draft.name(member)],
+    );
+    let step = draft.step(state, text).client(run, call, Tone::Request);
+    step.message((*leader, member), Message::Commit);
 }
 
 /// Tells why a write that worked took long, if the disk of its member or its leader can account for it.

@@ -67,7 +67,7 @@ pub(crate) fn explain<'f>(draft: &mut Draft<'f>, run: &'f Run, calls: &[&'f Call
     let found = [Scope::Certain, Scope::Likely, Scope::Stuck, Scope::Recovering]
         .into_iter()
         .find_map(|scope| find_causes(draft, run, calls, scope, end_us));
-    if let Some((faults, _)) = &found {
+    if let Some((faults, ..)) = &found {
         draft.blame(faults);
         draft.tell_repairs(faults, end_us);
     }
@@ -93,9 +93,16 @@ pub(crate) fn explain<'f>(draft: &mut Draft<'f>, run: &'f Run, calls: &[&'f Call
         _ if run.code.is_none() => fill("etcdctl was interrupted after {0}", &[&waited]),
         _ => fill("etcdctl gave up after {0}", &[&waited]),
     };
-    let ending = draft.step(&state, text).client(run, last, Tone::Refused).text.clone();
+    let ending = text.clone();
+    // Only an error is a message from the member.
+    let is_answered = matches!(last.answer, Some(Answer::Error { .. }));
+    let call = Call { member: last.member.filter(|_| is_answered), ..last.clone() };
+    draft.step(&state, text).client(run, &call, Tone::Refused);
     match found {
-        Some((_, result)) => draft.conclude(result),
+        Some((_, result, (supporters, voters))) => {
+            draft.conclude(result);
+            draft.note_even_size(supporters, voters);
+        }
         None => {
             draft.conclude(ending);
             draft.cannot_tell(fill("No fault accounts for that, so the lab cannot tell why", &[]));
@@ -103,14 +110,14 @@ pub(crate) fn explain<'f>(draft: &mut Draft<'f>, run: &'f Run, calls: &[&'f Call
     }
 }
 
-/// The faults to blame, and what they led to.
+/// The faults to blame, what they led to, and the voters that were available out of all.
 fn find_causes<'f>(
     draft: &Draft<'f>,
     run: &Run,
     calls: &[&'f Call],
     scope: Scope,
     end_us: Micros,
-) -> Option<(Vec<&'f Fault>, Sentence)> {
+) -> Option<(Vec<&'f Fault>, Sentence, (usize, usize))> {
     let first = calls.iter().find(|call| call.member.is_some())?;
     let last = calls.iter().rfind(|call| call.member.is_some())?;
     let member = last.member?;
@@ -179,7 +186,7 @@ fn find_causes<'f>(
     // If the model cannot tell who would lead without a fault, the reasons that hold for any leader count too.
     let for_any_leader =
         model.blame(&fails).filter(|_| model.has_leader_by_chance).unwrap_or_default();
-    counts_lost_requests.set(true);
+    counts_lost_requests.set(for_any_leader.is_empty() || !model.has_failed_handover);
     let mut blamed = model.blame(&fails)?;
     blamed.retain(|it| !for_any_leader.contains(it));
     blamed.extend(for_any_leader);
@@ -221,7 +228,7 @@ fn find_causes<'f>(
             &[&name],
         ),
     };
-    Some((blamed, result))
+    Some((blamed, result, (actual.supporters(member), actual.voter_count())))
 }
 
 /// The steps of one call, up to where it got stuck.

@@ -16,11 +16,24 @@ const MEASURE_TIME: Duration = Duration::from_secs(15);
 const HIDE_TAB_SCRIPT: &str = "window.requestAnimationFrame = () => 0";
 
 pub(crate) fn measure() {
-    for (query, mode) in [("", "3 members"), ("?scene=kubeadm", "scene kubeadm")] {
+    for (query, mode, label, view) in [
+        ("", "3 members", "untouched membership view", &["side-members"][..]),
+        (
+            "?scene=kubeadm",
+            "scene kubeadm",
+            "untouched squares",
+            &["registry-map", "registry-squares"],
+        ),
+    ] {
         let lab = LabPage::start_as_visitor();
         lab.open(query);
         std::thread::sleep(SETTLE_TIME);
         print_row("untouched page", measure_cpu_share(&lab), mode);
+        for id in view {
+            lab.click(&format!("[data-testid={id}]"));
+        }
+        std::thread::sleep(SETTLE_TIME);
+        print_row(label, measure_cpu_share(&lab), mode);
         lab.eval(HIDE_TAB_SCRIPT);
         std::thread::sleep(Duration::from_secs(3));
         print_row("hidden tab", measure_cpu_share(&lab), mode);

@@ -3,6 +3,7 @@
 
 mod idle;
 mod kubernetes;
+mod registry;
 mod seeking;
 mod usage;
 
@@ -22,7 +23,8 @@ const MODES: [(&str, &str); 2] = [("?seed=1", "3 workers"), ("?seed=1&workers=0"
 /// Runs all benchmarks, or the one that the arguments select: `console`, `picture`, or a load and
 /// its number of requests in flight (`put 100`). `loads` lists the loads and needs no browser.
 /// `kubernetes` takes all measurements of the `kubeadm` scene, and `kubeadm` times one start of it.
-/// `idle` measures the CPU use of an untouched page, and `seeking` everything that uses checkpoints.
+/// `idle` measures the CPU use of an untouched page, `registry` the squares, and `seeking` everything
+/// that uses checkpoints.
 fn main() {
     let arguments: Vec<String> = std::env::args().skip(1).collect();
     if arguments == ["loads"] {
@@ -36,6 +38,9 @@ fn main() {
     }
     if arguments == ["seeking"] {
         return seeking::measure();
+    }
+    if arguments == ["registry"] {
+        return registry::measure();
     }
     if arguments == ["idle"] {
         return idle::measure();

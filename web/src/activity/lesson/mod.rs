@@ -360,7 +360,7 @@ impl LearningState {
             {
                 String::new()
             }
-            HighlightTarget::Metrics => String::new(),
+            HighlightTarget::Metrics | HighlightTarget::Membership => String::new(),
             HighlightTarget::Leader => "leader".into(),
             HighlightTarget::Member(name) => format!("member-{name}"),
             HighlightTarget::Link(from, to) => format!("member-{from} member-{to}"),
@@ -368,6 +368,7 @@ impl LearningState {
             | HighlightTarget::Timers
             | HighlightTarget::Quorum
             | HighlightTarget::RegistryKeys
+            | HighlightTarget::RegistrySquares
             | HighlightTarget::Registry => "picture".into(),
             HighlightTarget::Log => "log".into(),
             HighlightTarget::Revision | HighlightTarget::Keys(_) | HighlightTarget::History(_) => {

@@ -24,6 +24,7 @@ use crate::session::input_queue::Input;
 use crate::state::{Event, HOST};
 use crate::terminal::TerminalEvent;
 use draw::library::Category;
+use frame::HighlightTarget;
 use frame::session::SessionInput;
 use frame::{Action, CTRL_C, CTRL_D, Speed, StepEvaluation, ToLab};
 use practice::Experiment;
@@ -120,7 +121,7 @@ fn resume_recorded(update: &mut Update<'_>) {
         return restart_at(update, target);
     }
     if let Some(step) = update.learning().current_step() {
-        update.push(Effect::Highlight(step.highlights.clone()));
+        update.push(Effect::Highlight(opening_highlights(step)));
     }
 }
 
@@ -323,7 +324,7 @@ fn on_step_ready(update: &mut Update<'_>) {
         start_assignment_clock(update);
         restore_speed(update);
         update.push(Effect::RestoreFocus("[data-testid=lesson-title]".into()));
-        update.push(Effect::Highlight(step.highlights.clone()));
+        update.push(Effect::Highlight(opening_highlights(&step)));
         // A small screen shows only one pane, and the solution runs in the terminal.
         if shows_solution && !update.state.page.library.open {
             update.state.reduce(Event::Show(Pane::Console));
@@ -336,6 +337,14 @@ fn on_step_ready(update: &mut Update<'_>) {
         update.run_mut().player = Player::new(&solution_lines(&step), is_earlier);
         advance_player(update);
     }
+}
+
+/// The membership view previews each change, which would give a prediction away. So there it opens
+/// only once the step has passed.
+fn opening_highlights(step: &frame::LessonStep) -> Vec<HighlightTarget> {
+    let is_shown =
+        |it: &&HighlightTarget| **it != HighlightTarget::Membership || step.prediction.is_none();
+    step.highlights.iter().filter(is_shown).cloned().collect()
 }
 
 fn on_step_passed(update: &mut Update<'_>) {
@@ -352,6 +361,12 @@ fn on_step_passed(update: &mut Update<'_>) {
     let learning = update.learning();
     let is_due = !run.is_skipped && !update.state.page.is_presenting && update.env.is_screen_large;
     let question = learning.question(&run).filter(|_| learning.pending_experiment(&run).is_none());
+    let step = learning
+        .current_step()
+        .filter(|_| !run.is_skipped && learning.pending_experiment(&run).is_none());
+    if step.is_some_and(|step| step.highlights.contains(&HighlightTarget::Membership)) {
+        update.push(Effect::Highlight(vec![HighlightTarget::Membership]));
+    }
     if let Some(question) = question.filter(|_| is_due) {
         crate::explanation::open(update, question);
     }

@@ -442,12 +442,19 @@ pub(crate) fn run_lesson_lines(controller: &Rc<Controller>, lines: &[String]) {
 /// Opens the tab that a step or a scene is about.
 pub(crate) fn open_highlighted_tab(controller: &Rc<Controller>, highlights: &[HighlightTarget]) {
     controller.dispatch(PageEvent::View(View::for_highlights(highlights)));
+    let has_squares = highlights.contains(&HighlightTarget::RegistrySquares);
+    if has_squares || highlights.contains(&HighlightTarget::RegistryKeys) {
+        controller.dispatch(PageEvent::Squares(has_squares));
+    }
     if let Some(HighlightTarget::History(prefix)) =
         highlights.iter().find(|it| matches!(it, HighlightTarget::History(_)))
     {
         show_history(controller, prefix);
     } else if let Some(prefix) = highlighted_prefix(highlights) {
         show_keys_tab(controller, prefix);
+    } else if highlights.contains(&HighlightTarget::Membership) {
+        controller.dispatch(Event::Select(None));
+        controller.dispatch(Event::Tab(Some(Tab::Members)));
     } else if highlights.contains(&HighlightTarget::Log) {
         controller.dispatch(Event::Tab(Some(Tab::Log)));
     } else {

@@ -4,6 +4,7 @@
 //! seek, and only [`run`] and [`view`] are in the second wasm module.
 
 pub(crate) mod run;
+mod squares;
 pub(crate) mod update;
 pub(crate) mod view;
 
@@ -12,20 +13,17 @@ use super::sessions::Presence;
 use crate::page::lazy::with_second_module;
 use crate::session::controller::Controller;
 use crate::state::Event;
+use draw::story::Place;
 use std::rc::Rc;
-
-/// The call id of the query for the Kubernetes scene's keys.
-pub(crate) const CALL: u64 = u64::MAX - 160;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Story {
-    /// An index into [`draw::story::SCENES`].
-    pub(crate) scene: usize,
+    pub(crate) place: Place,
     pub(crate) phase: Phase,
     /// The option that the reader has bet on.
     pub(crate) bet: Option<usize>,
     /// The last session that was opened for the story, and a scene of its run.
-    opened: Option<(u64, usize)>,
+    opened: Option<(u64, Place)>,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -38,7 +36,7 @@ pub(crate) enum Phase {
 
 pub(crate) static HOOKS: Hooks = Hooks {
     parameters: &["story"],
-    add_to_link: |state, _, params| params.story = state.activities.story.map(|it| it.scene),
+    add_to_link: |state, _, params| params.story = state.activities.story.map(|it| it.place),
     // Its link starts it again.
     can_suspend: |_| false,
     on_transition: |controller, presence| {
@@ -51,16 +49,21 @@ pub(crate) static HOOKS: Hooks = Hooks {
 
 /// Opens the story from another part of the page, to which the browser's Back button then returns.
 pub(crate) fn begin_story(controller: &Rc<Controller>) {
+    begin_story_number(controller, 0);
+}
+
+/// The same for any of [`draw::story::STORIES`].
+pub(crate) fn begin_story_number(controller: &Rc<Controller>, story: usize) {
     super::lesson::run::push_history_entry();
-    open_story(controller, 0);
+    open_story(controller, Place { story, scene: 0 });
 }
 
 /// Shows the story at the beginning of a scene.
-pub(crate) fn open_story(controller: &Rc<Controller>, scene: usize) {
+pub(crate) fn open_story(controller: &Rc<Controller>, place: Place) {
     if controller.refuse_if_attached() {
         return;
     }
     let opened = controller.state().activities.story.and_then(|story| story.opened);
-    controller.dispatch(Event::Story(Some(Story { scene, opened, ..Story::default() })));
+    controller.dispatch(Event::Story(Some(Story { place, opened, ..Story::default() })));
     with_second_module(controller, |controller, code| (code.show_story_moment)(controller));
 }

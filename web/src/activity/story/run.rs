@@ -15,20 +15,20 @@ use crate::session::params::Params;
 use crate::state::Event;
 use crate::timeline::branches::{Branches, SeekTarget};
 use crate::timeline::seek::{Recording, open_recording, seek_now};
-use draw::story::{SCENES, Scene};
+use draw::story::{STORIES, Scene};
 use frame::session::SessionLog;
 use frame::{Action, Micros, Speed};
 use std::rc::Rc;
 
 impl Story {
     pub(super) fn scene(self) -> &'static Scene {
-        &SCENES[self.scene.min(SCENES.len() - 1)]
+        self.place.scene()
     }
 
     /// Whether the shown session is the run of this scene.
     pub(super) fn has_session(self, controller: &Controller) -> bool {
-        self.opened.is_some_and(|(session, scene)| {
-            session == controller.session_number() && SCENES[scene].run == self.scene().run
+        self.opened.is_some_and(|(session, place)| {
+            session == controller.session_number() && place.scene().run == self.scene().run
         })
     }
 
@@ -47,7 +47,15 @@ pub(crate) fn show_story_moment(controller: &Rc<Controller>) {
     let handle = Rc::clone(controller);
     with_lesson_index(controller, move |_| {
         let Some(mut story) = current(&handle) else { return };
-        story.scene = story.scene.min(scene_count(&handle.state()) - 1);
+        if scene_count(&handle.state(), story.place.story) == 0 {
+            handle.show_notice(fill(
+                "This site does not have the Kubernetes cluster that this story needs.",
+                &[],
+            ));
+            story.place.story = 0;
+        }
+        story.place.scene =
+            story.place.scene.min(scene_count(&handle.state(), story.place.story) - 1);
         let run = story.scene().run;
         let log = run.log(kubernetes_setup(&handle.state()).filter(|_| run.needs_kubernetes()));
         let target = SeekTarget { branch: 0, moment: log.moment_at(story.time_us()), plays: false };
@@ -56,7 +64,7 @@ pub(crate) fn show_story_moment(controller: &Rc<Controller>) {
         } else {
             open_log(&handle, log, target, ActivityKind::Story)
         };
-        story.opened = Some((handle.session_number(), story.scene));
+        story.opened = Some((handle.session_number(), story.place));
         handle.dispatch(Event::Story(Some(story)));
         update_url(&handle);
         let handle = Rc::clone(&handle);
@@ -120,12 +128,14 @@ pub(super) fn take_over(controller: &Rc<Controller>) {
     update_url(controller);
 }
 
-/// Leaves the story for the learner's next lesson.
+/// Leaves the story for its lesson, or the learner's next one.
 pub(crate) fn start_lessons(controller: &Rc<Controller>) {
     with_library(controller, |controller| {
-        if current(controller).is_some() {
-            skip_story(controller);
-            continue_learning(controller);
+        let Some(story) = current(controller) else { return };
+        skip_story(controller);
+        match STORIES[story.place.story].lesson {
+            Some(id) => crate::activity::lesson::run::begin_lesson(controller, id.into()),
+            None => continue_learning(controller),
         }
     });
 }

@@ -4,7 +4,7 @@ use super::{Phase, Story};
 use crate::activity::lesson::IndexState;
 use crate::activity::update::{Effect, Update};
 use crate::state::State;
-use draw::story::{KUBERNETES_SCENE, SCENES};
+use draw::story::{KUBERNETES_SCENE, Place, STORIES};
 
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum StoryEvent {
@@ -21,7 +21,8 @@ pub(crate) enum StoryEvent {
 pub(crate) fn update(update: &mut Update<'_>, event: StoryEvent) {
     let Some(story) = update.state.activities.story else { return };
     let running = if update.state.page.reduced_motion { Phase::After } else { Phase::Running };
-    let at = |scene, phase| Story { scene, phase, bet: None, ..story };
+    let at =
+        |scene, phase| Story { place: Place { scene, ..story.place }, phase, bet: None, ..story };
     let next = match (event, story.phase) {
         (StoryEvent::Bet(option), Phase::Before) => {
             Story { phase: running, bet: Some(option), ..story }
@@ -30,12 +31,16 @@ pub(crate) fn update(update: &mut Update<'_>, event: StoryEvent) {
         (StoryEvent::Forward | StoryEvent::Ended, Phase::Running) => {
             Story { phase: Phase::After, ..story }
         }
-        (StoryEvent::Forward, Phase::After) if story.scene + 1 < scene_count(update.state) => {
-            at(story.scene + 1, Phase::Before)
+        (StoryEvent::Forward, Phase::After)
+            if story.place.scene + 1 < scene_count(update.state, story.place.story) =>
+        {
+            at(story.place.scene + 1, Phase::Before)
         }
         (StoryEvent::Forward, Phase::After) => return update.push(Effect::FinishStory),
-        (StoryEvent::Back, Phase::Running | Phase::After) => at(story.scene, Phase::Before),
-        (StoryEvent::Back, Phase::Before) if story.scene > 0 => at(story.scene - 1, Phase::After),
+        (StoryEvent::Back, Phase::Running | Phase::After) => at(story.place.scene, Phase::Before),
+        (StoryEvent::Back, Phase::Before) if story.place.scene > 0 => {
+            at(story.place.scene - 1, Phase::After)
+        }
         _ => return,
     };
     update.state.activities.story = Some(next);
@@ -47,9 +52,10 @@ pub(super) fn kubernetes_setup(state: &State) -> Option<&frame::Scene> {
     index.scenes.iter().find(|scene| scene.name == KUBERNETES_SCENE)
 }
 
-/// A site with only its own lessons cannot set Kubernetes up, and ends one scene earlier.
-pub(super) fn scene_count(state: &State) -> usize {
+/// A site with only its own lessons cannot set Kubernetes up, and lacks those scenes.
+pub(super) fn scene_count(state: &State, story: usize) -> usize {
     let is_known =
         matches!(state.activities.learning.index, IndexState::Loaded(_) | IndexState::Failed(_));
-    SCENES.len() - usize::from(is_known && kubernetes_setup(state).is_none())
+    let has_kubernetes = !is_known || kubernetes_setup(state).is_some();
+    STORIES[story].scenes.iter().filter(|it| has_kubernetes || !it.run.needs_kubernetes()).count()
 }

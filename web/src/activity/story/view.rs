@@ -1,11 +1,13 @@
 //! The story's page: one diagram, two sentences, and Back and Next.
 
 use super::run::{skip_story, take_over};
+use super::squares::StorySquares;
 use super::update::{StoryEvent, scene_count};
-use super::{CALL, Phase, Story, open_story};
+use super::{Phase, Story, open_story};
 use crate::activity::effects::send;
 use crate::page::language::{current_language, fill, say};
 use crate::page::view::header::{PRODUCT_NAME, render_language_select};
+use crate::session::poll::Poll;
 use crate::state::State;
 use crate::widgets::ControllerHandle;
 use crate::widgets::goals::{render_button, send_callback};
@@ -14,15 +16,23 @@ use crate::widgets::shapes::render_shapes;
 use crate::widgets::size::use_size;
 use draw::format_coordinate;
 use draw::story::Request;
+use draw::story::{Place, STORIES, Subject};
+use frame::PairView;
 use frame::{Frame, ToLab};
 use gloo::events::EventListener;
 use std::rc::Rc;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
+use why::Facts;
 use yew::prelude::*;
 
 /// Above this speed a message is in flight for too short a time to see it.
 const MESSAGES_PPM_MAX: u64 = 50_000;
+
+/// A longer list is the last answer of another story.
+const KEYS_MAX: usize = 12;
+/// The facts may be this much newer than the frame.
+const AHEAD_US_MAX: u64 = 200_000;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
@@ -38,8 +48,10 @@ pub(crate) struct Props {
 #[derive(Clone, PartialEq)]
 struct Moment {
     frame: Rc<Frame>,
+    facts: Rc<Facts>,
     request: Option<Request<'static>>,
-    keys: Rc<Vec<String>>,
+    keys: Rc<Vec<PairView>>,
+    subject: Subject,
 }
 
 pub(crate) fn render_story(controller: ControllerHandle, state: &State) -> Html {
@@ -48,24 +60,25 @@ pub(crate) fn render_story(controller: ControllerHandle, state: &State) -> Html 
     let time_us = state.frame.time_us;
     let has_arrived = story.has_session(&controller) && state.seeking.is_none();
     let is_inside = (scene.start_ms * 1000..=scene.end_ms * 1000).contains(&time_us);
+    let facts: Facts = frame::decode(&state.reports.story_facts).unwrap_or_default();
+    // After a seek backwards, the last answer is about the future.
+    let facts =
+        Rc::new(if facts.now.time_us <= time_us + AHEAD_US_MAX { facts } else { Facts::default() });
     let request = scene.request().map(|line| {
         let block = state.terminal.console.blocks.iter().rfind(|block| block.line == line);
-        Request {
-            line,
-            is_sent: block.is_some(),
-            exit_code: block.and_then(|block| block.exit_code),
-        }
+        Request::new(line, block.map(|block| block.exit_code), &facts)
     });
     let keys = if scene.run.needs_kubernetes() {
         Rc::clone(&state.reports.story_keys)
     } else {
         Rc::default()
     };
-    let moment = Moment { frame: Rc::clone(&state.frame), request, keys };
+    let moment =
+        Moment { frame: Rc::clone(&state.frame), facts, request, keys, subject: scene.run.subject };
     let props = Props {
         controller,
         story,
-        scene_count: scene_count(state),
+        scene_count: scene_count(state, story.place.story),
         moment: (has_arrived && is_inside).then_some(moment),
         has_overrun: has_arrived && story.phase == Phase::Running && time_us >= scene.end_ms * 1000,
     };
@@ -78,14 +91,14 @@ fn StoryPage(props: &Props) -> Html {
     use_story_effects(props);
     let next_button = use_node_ref();
     // A bet disables its buttons, and the focus would be lost with them.
-    use_effect_with((story.scene, story.bet), {
+    use_effect_with((story.place.scene, story.bet), {
         let next_button = next_button.clone();
         move |_| _ = next_button.cast::<HtmlElement>().map(|button| button.focus())
     });
     let next = say(match story.phase {
         Phase::Before => "Run it",
         Phase::Running => "Skip ahead",
-        Phase::After if story.scene + 1 < *scene_count => "Next",
+        Phase::After if story.place.scene + 1 < *scene_count => "Next",
         Phase::After => "Start the lessons",
     });
     let phase = match story.phase {
@@ -93,11 +106,11 @@ fn StoryPage(props: &Props) -> Html {
         Phase::Running => "running",
         Phase::After => "after",
     };
-    let is_at_start = story.scene == 0 && story.phase == Phase::Before;
+    let is_at_start = story.place.scene == 0 && story.phase == Phase::Before;
     html! {
-        <div class="story" data-testid="story" data-scene={(story.scene + 1).to_string()} data-phase={phase} data-ready={props.moment.is_some().to_string()}>
+        <div class="story" data-testid="story" data-scene={(story.place.scene + 1).to_string()} data-phase={phase} data-ready={props.moment.is_some().to_string()}>
             <div class="story-head" role="banner">
-                <h1><span translate="no">{ render_logo() }{ PRODUCT_NAME }</span><span>{ say("How etcd works, in five minutes") }</span></h1>
+                <h1><span translate="no">{ render_logo() }{ PRODUCT_NAME }</span><span>{ say(STORIES[story.place.story].title) }</span></h1>
                 { render_progress(props) }
                 <div>
                     { render_language_select(controller, "story-language") }
@@ -105,8 +118,12 @@ fn StoryPage(props: &Props) -> Html {
                 </div>
             </div>
             <div class="story-main" role="main">
-                <Diagram controller={controller.clone()} moment={props.moment.clone()} shows_messages={story.phase == Phase::Running && story.scene().speed_ppm <= MESSAGES_PPM_MAX} />
-                { render_words(controller, *story, story.scene + 1 >= *scene_count) }
+                if story.scene().run.subject == Subject::Squares {
+                    <StorySquares controller={controller.clone()} story={*story} keys={props.moment.as_ref().map(|it| Rc::clone(&it.keys))} request={props.moment.as_ref().and_then(|it| it.request)} />
+                } else {
+                    <Diagram controller={controller.clone()} moment={props.moment.clone()} shows_messages={story.phase == Phase::Running && story.scene().speed_ppm <= MESSAGES_PPM_MAX} />
+                }
+                { render_words(props) }
                 <div class="story-foot">
                     <button disabled={is_at_start} data-testid="story-back" onclick={send_callback(controller, StoryEvent::Back)}>
                         <span aria-hidden="true">{ "\u{2190} " }</span>{ say("Back") }
@@ -121,7 +138,7 @@ fn StoryPage(props: &Props) -> Html {
     }
 }
 
-/// Ends an experiment at its last moment, queries the keys, and listens to the arrow keys.
+/// Ends an experiment at its last moment, queries the keys or the facts, and listens to the arrow keys.
 #[hook]
 fn use_story_effects(props: &Props) {
     let controller = &props.controller;
@@ -130,13 +147,26 @@ fn use_story_effects(props: &Props) {
             send(controller, StoryEvent::Ended);
         }
     });
-    let moment = props.moment.as_ref().filter(|_| props.story.scene().run.needs_kubernetes());
-    let revision = moment.and_then(|it| Some(it.frame.members.first()?.revision));
-    use_effect_with((revision, controller.clone()), |(revision, controller)| {
-        if revision.is_some() {
-            controller.send(&ToLab::KeyQuery { call: CALL, query: draw::story::key_query() });
-        }
+    let subject = props.story.scene().run.subject;
+    let frame = props.moment.as_ref().map(|it| &it.frame);
+    // Keys change with the revision, and facts with any event.
+    let progress = frame.map(|it| match draw::story::key_query(subject) {
+        Some(_) => it.members.first().map_or(0, |it| it.revision.unsigned_abs()),
+        None => it.events,
     });
+    use_effect_with(
+        (progress, props.story.place, controller.clone()),
+        move |(progress, _, controller)| {
+            let facts = || ToLab::Timeline {
+                call: Poll::StoryFacts.call(),
+                question: frame::encode(&timeline::Query::Facts { since_us: 0 }),
+            };
+            let keys = |query| ToLab::KeyQuery { call: Poll::StoryKeys.call(), query };
+            if progress.is_some() {
+                controller.send(&draw::story::key_query(subject).map_or_else(facts, keys));
+            }
+        },
+    );
     use_effect_with(controller.clone(), |controller| {
         let controller = controller.clone();
         let listener = web_sys::window().map(|window| {
@@ -160,19 +190,20 @@ fn use_story_effects(props: &Props) {
 fn render_progress(props: &Props) -> Html {
     let link = |scene: usize| {
         let controller = props.controller.clone();
+        let place = Place { scene, ..props.story.place };
         let onclick = Callback::from(move |event: MouseEvent| {
             if !event.ctrl_key() && !event.meta_key() {
                 event.prevent_default();
-                open_story(&controller, scene);
+                open_story(&controller, place);
             }
         });
         let label = fill("Scene {0} of {1}", &[&(scene + 1), &props.scene_count]);
         html! {
             <a
                 key={scene}
-                href={format!("?story={}", scene + 1)}
-                class={(scene <= props.story.scene).then_some("reached")}
-                aria-current={(scene == props.story.scene).then_some("step")}
+                href={format!("?story={}", place.link())}
+                class={(scene <= props.story.place.scene).then_some("reached")}
+                aria-current={(scene == props.story.place.scene).then_some("step")}
                 aria-label={label.clone()}
                 title={label}
                 {onclick}
@@ -182,7 +213,8 @@ fn render_progress(props: &Props) -> Html {
     html! { <nav class="story-progress" aria-label={say("Scenes")}>{ for (0..props.scene_count).map(link) }</nav> }
 }
 
-fn render_words(controller: &ControllerHandle, story: Story, is_last: bool) -> Html {
+fn render_words(Props { controller, story, scene_count, moment, .. }: &Props) -> Html {
+    let is_last = story.place.scene + 1 >= *scene_count;
     let scene = story.scene();
     let is_over = story.phase == Phase::After;
     let option = |(index, text): (usize, &&'static str)| {
@@ -214,11 +246,22 @@ fn render_words(controller: &ControllerHandle, story: Story, is_last: bool) -> H
         }),
         _ => AttrValue::default(),
     };
-    let sentences = say(match story.phase {
-        Phase::Before => scene.texts[0],
-        Phase::Running => scene.running_text,
-        Phase::After => scene.texts[1],
-    });
+    let is_narrated = story.phase == Phase::Running && !scene.run.needs_kubernetes();
+    let news = moment
+        .as_ref()
+        .filter(|_| is_narrated)
+        .and_then(|it| why::narrate(&it.facts, scene.start_ms * 1000));
+    let sentences = match (story.phase, news) {
+        (Phase::Before, _) => say(scene.texts[0]),
+        (Phase::Running, None) => say(scene.running_text),
+        (Phase::Running, Some(news)) => format!(
+            "{}. {}",
+            draw::explanation::translate(&news, &current_language()),
+            say(scene.running_text)
+        )
+        .into(),
+        (Phase::After, _) => say(scene.texts[1]),
+    };
     let name = |(name, meaning): &(&'static str, &'static str)| {
         html! { <div><dt>{ say(name) }</dt><dd>{ say(meaning) }</dd></div> }
     };
@@ -228,7 +271,7 @@ fn render_words(controller: &ControllerHandle, story: Story, is_last: bool) -> H
                 { for sentences.split_inclusive(". ").map(|sentence| html! { <span>{ sentence.to_owned() }</span> }) }
             </p>
             <div class="story-options">{ for scene.options.iter().enumerate().map(option) }</div>
-            <dl class="story-ending" hidden={!(is_last && is_over)} data-testid="story-ending">{ for draw::story::ENDING.iter().map(name) }</dl>
+            <dl class="story-ending" hidden={!(is_last && is_over)} data-testid="story-ending">{ for STORIES[story.place.story].ending.iter().map(name) }</dl>
             <p class="story-note" role="status">{ note }</p>
         </div>
     }
@@ -236,7 +279,6 @@ fn render_words(controller: &ControllerHandle, story: Story, is_last: bool) -> H
 
 #[derive(Properties, PartialEq)]
 struct DiagramProps {
-    /// Only used to re-render when the language changes.
     controller: ControllerHandle,
     moment: Option<Moment>,
     shows_messages: bool,
@@ -252,14 +294,33 @@ fn Diagram(props: &DiagramProps) -> Html {
         last.borrow_mut().clone_from(&props.moment);
     }
     let language = current_language();
-    let (picture, label) =
-        last.borrow().as_ref().map_or_else(Default::default, |Moment { frame, request, keys }| {
+    let (picture, label) = last.borrow().as_ref().map_or_else(
+        Default::default,
+        |Moment { frame, facts, request, keys, subject }| {
             let options = (2 * width < 3 * height, props.shows_messages);
+            let keys = Vec::from_iter(
+                keys.iter()
+                    .filter(|_| keys.len() <= KEYS_MAX)
+                    .map(|it| crate::keys::display_key(&it.key)),
+            );
+            let mut frame = (**frame).clone();
+            draw::members::name_added_members(
+                &mut frame,
+                &props.controller.state().diagram.membership,
+            );
+            let moment = draw::story::Moment {
+                subject: *subject,
+                frame: &frame,
+                facts,
+                request: *request,
+                keys: &keys,
+            };
             (
-                draw::story::draw(frame, *request, keys, options, &language),
-                draw::story::describe(frame, *request, keys, &language),
+                draw::story::draw(moment, options, &language),
+                draw::story::describe(moment, &language),
             )
-        });
+        },
+    );
     let size =
         format!("0 0 {} {}", format_coordinate(picture.width), format_coordinate(picture.height));
     html! {

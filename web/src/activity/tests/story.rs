@@ -4,11 +4,11 @@ use super::page::Page;
 use crate::activity::story::update::StoryEvent::{Back, Bet, Ended, Forward};
 use crate::activity::story::{Phase, Story};
 use crate::activity::update::Effect;
-use draw::story::SCENES;
+use draw::story::STORIES;
 
 fn place(page: &Page) -> (usize, Phase, Option<usize>) {
     let story = page.state.activities.story.expect("it is open");
-    (story.scene, story.phase, story.bet)
+    (story.place.scene, story.phase, story.bet)
 }
 
 #[test]
@@ -30,7 +30,7 @@ fn the_story_leads_into_the_lessons_after_its_last_scene() {
         let mut page = Page::new();
         page.state.page.reduced_motion = reduced_motion;
         page.state.activities.story = Some(Story::default());
-        (0..SCENES.len() * clicks_per_scene).for_each(|_| page.send(Forward));
+        (0..STORIES[0].scenes.len() * clicks_per_scene).for_each(|_| page.send(Forward));
         let finished = page.effects.iter().position(|it| matches!(it, Effect::FinishStory));
         assert_eq!(finished, Some(page.effects.len() - 1));
     }

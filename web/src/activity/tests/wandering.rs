@@ -72,7 +72,7 @@ impl Visit {
                 page.send([StoryEvent::Forward, StoryEvent::Back, StoryEvent::Bet(1)][detail]);
                 let after = page.state.activities.story.expect("it stays open");
                 assert!(after.bet.is_none() || after.phase != story::Phase::Before);
-                assert!(after.scene.abs_diff(before.scene) <= 1);
+                assert!(after.place.scene.abs_diff(before.place.scene) <= 1);
             }
             (_, ActivityKind::Lesson) => match (kind % 11, step) {
                 (0 | 1, Some(id)) if !page.learning().is_showing_solution() => {

@@ -6,7 +6,7 @@ use crate::activity::drill::run::open_drill_panel;
 use crate::activity::lesson::run::{push_history_entry, update_url};
 use crate::activity::puzzle::shown_puzzle;
 use crate::activity::sessions::Presence;
-use crate::activity::story::begin_story;
+use crate::activity::story::{begin_story, begin_story_number};
 use crate::activity::switch::{presence_of, show_activity};
 use crate::library::{close_library, open_library, toggle_lesson_list};
 use crate::page::language::say;
@@ -86,6 +86,8 @@ pub(crate) fn render_other_links(
     html! {
         <>
             { for is_simple.then(|| render_link(controller, (say("How etcd works"), None), "story-button", false, begin_story)) }
+            { for is_simple.then(|| render_link(controller, (say("Growing and repairing a cluster"), None), "story-membership-button", false, |it| begin_story_number(it, 1))) }
+            { for is_simple.then(|| render_link(controller, (say("What Kubernetes keeps in etcd"), None), "story-registry-button", false, |it| begin_story_number(it, 2))) }
             { for is_simple.then(|| render_link(controller, (say("Puzzles"), None), "puzzles-button", false, |it| open_library(it, Category::Puzzles, None))) }
             { render_link(controller, (say("Incidents"), None), "incidents-button", current == Section::Incidents, |it| open_library(it, Category::Incidents, None)) }
             { link(say("Snapshots"), say("See what fills a real etcd snapshot"), "snapshot-button", |it| it.dispatch(PageEvent::Open(Dialog::Snapshot))) }

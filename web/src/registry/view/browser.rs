@@ -2,8 +2,10 @@
 
 use super::directory::Directory;
 use super::key_tree::KeyTree;
+use super::squares::SquaresView;
 use super::treemap::Treemap;
 use super::{ExplorerHandle, render_inspector_pane, use_focus_keeper};
+use draw::registry::squares::Emphasis;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
@@ -22,15 +24,22 @@ pub(crate) fn KeyBrowser(Props { explorer, status, no_match, inspector }: &Props
     // On a small screen, the tree and the treemap take turns.
     let shows_tree = use_state(|| false);
     let on_switch = use_callback(shows_tree.clone(), |_: MouseEvent, it| it.set(!**it));
+    let has_squares = use_state(|| false);
+    let on_squares = use_callback(has_squares.clone(), |_: MouseEvent, it| it.set(!**it));
     let has_key = inspector.is_some();
     let panel = use_focus_keeper(has_key);
     let content =
         inspector.clone().unwrap_or_else(|| html! { <Directory explorer={explorer.clone()} /> });
     html! {
         <div ref={panel} class={classes!("registry", has_key.then_some("has-key"), shows_tree.then_some("shows-tree"))}>
-            <div class="registry-explorer">
+            if *has_squares {
+                <div class="squares-slot">
+                    <SquaresView explorer={explorer.clone()} emphasis={Emphasis::default()} title={status.clone()} subject={None::<String>} on_map={&on_squares}><></></SquaresView>
+                </div>
+            }
+            <div class="registry-explorer" hidden={*has_squares}>
                 <KeyTree explorer={explorer.clone()} on_switch={on_switch.clone()} no_match={no_match.clone()} />
-                <Treemap explorer={explorer.clone()} {status} {on_switch} is_large=false />
+                <Treemap explorer={explorer.clone()} {status} {on_switch} {on_squares} is_large=false />
             </div>
             { render_inspector_pane(explorer, has_key, false, content) }
         </div>

@@ -10,6 +10,8 @@ use draw::registry::{ROOT, format_count};
 use draw::{plural, texts, wording};
 use yew::prelude::*;
 
+const EXAMPLE: &str = "kubectl create deployment web \\\n  --image=nginx --replicas=3";
+
 /// Directories that show each form of key, with an explanation.
 const KEY_FORMS: [(&str, &str); 5] = [
     ("pods", texts("Most objects belong to a namespace.")),
@@ -22,12 +24,16 @@ const KEY_FORMS: [(&str, &str); 5] = [
 #[derive(Properties, PartialEq)]
 pub(super) struct Props {
     pub(super) explorer: ExplorerHandle,
+    /// The squares of a running cluster are shown.
+    #[prop_or_default]
+    pub(super) has_squares: bool,
 }
 
 #[component]
-pub(super) fn Directory(Props { explorer: handle }: &Props) -> Html {
+pub(super) fn Directory(Props { explorer: handle, has_squares }: &Props) -> Html {
     let explorer = handle.state.borrow();
     match explorer.selected.as_ref().filter(|node| node.path != ROOT.as_bytes()) {
+        _ if *has_squares => render_invitation(),
         Some(node) => render_facts(node, &explorer),
         None if explorer.all_keys().entries_with_prefix(ROOT.as_bytes()).is_empty()
             && explorer.has_all_keys() =>
@@ -35,6 +41,18 @@ pub(super) fn Directory(Props { explorer: handle }: &Props) -> Html {
             render_facts(&Node::directory(b""), &explorer)
         }
         None => render_key_layout(&explorer, handle),
+    }
+}
+
+fn render_invitation() -> Html {
+    html! {
+        <div class="inspected" data-testid="registry-invitation">
+            <h2 class="plain">{ say("Follow one command") }</h2>
+            <p>{ render_code_spans(&say("Each object is one key under `/registry`. Select a key to see its value.")) }</p>
+            <p>{ say("Run a command that changes something, and its writes are listed here, step by step. For example:") }</p>
+            <pre class="range-request" translate="no">{ EXAMPLE }</pre>
+            <p class="hint">{ say("The squares that light up by themselves are leases: the heartbeats of the nodes and the control plane.") }</p>
+        </div>
     }
 }
 

@@ -1,25 +1,32 @@
 //! The views of Kubernetes' data: `/registry`, the write log and the API clients.
 //!
-//! [`key_tree`], [`treemap`], [`directory`] and [`value_inspector`] show an `Explorer` and a value
+//! [`squares`], [`key_tree`], [`treemap`], [`directory`] and [`value_inspector`] show an `Explorer` and a value
 //! from any source. This module connects them to the running cluster.
 
 mod browser;
 mod clients;
 mod directory;
+mod follow;
 mod history;
 mod key_tree;
+mod squares;
 mod treemap;
 mod value_inspector;
 mod write_log;
+mod yaml;
 
 use super::{Registry, SelectedValue, newest_revision, put_line};
+use crate::page::PageEvent;
 use crate::page::language::{current_language, say};
 use crate::page::layout::View;
 use crate::state::HOST;
 use crate::terminal::TerminalEvent;
 use crate::widgets::ControllerHandle;
 pub(crate) use browser::KeyBrowser;
+use draw::registry::squares::Emphasis;
 use key_tree::KeyTree;
+pub(crate) use squares::SquareLayer;
+use squares::SquaresView;
 use treemap::Treemap;
 use value_inspector::Edit;
 pub(crate) use value_inspector::ValueInspector;
@@ -46,6 +53,7 @@ pub(crate) struct Props {
     pub(crate) view: View,
     /// See [`newest_revision`]. It is `None` while these views are hidden.
     pub(crate) revision: Option<i64>,
+    pub(crate) has_squares: bool,
     pub(crate) is_presenting: bool,
 }
 
@@ -54,12 +62,15 @@ pub(crate) struct Props {
 pub(crate) struct ExplorerHandle {
     pub(crate) state: Rc<RefCell<Explorer>>,
     pub(crate) version: u64,
+    /// All keys have been read once.
+    pub(crate) is_complete: bool,
     pub(crate) on_action: Callback<Action>,
 }
 
 impl PartialEq for ExplorerHandle {
     fn eq(&self, other: &ExplorerHandle) -> bool {
-        Rc::ptr_eq(&self.state, &other.state) && self.version == other.version
+        Rc::ptr_eq(&self.state, &other.state)
+            && (self.version, self.is_complete) == (other.version, other.is_complete)
     }
 }
 
@@ -127,7 +138,8 @@ impl RegistryController {
         if matches!(message, FromLab::Done { .. } | FromLab::Kubernetes { .. }) {
             registry.collect_commands(&self.controller.state(), Some(message));
         }
-        if registry.receive(message, js_sys::Date::now()) {
+        if registry.receive(message, js_sys::Date::now()) || matches!(message, FromLab::Done { .. })
+        {
             drop(registry);
             self.send_due_query();
             self.redraw.force_update();
@@ -153,9 +165,10 @@ pub(crate) fn RegistryPanel(props: &Props) -> Html {
             move || drop(panel.registry.take())
         }
     });
-    use_effect_with((props.session, props.view), {
+    use_effect_with((props.session, props.view, props.has_squares), {
         let panel = panel.clone();
-        move |(_, view)| {
+        move |(_, view, has_squares)| {
+            panel.registry.borrow_mut().set_squares(*has_squares);
             panel.registry.borrow_mut().set_view(*view);
             panel.tick();
             panel.redraw.force_update();
@@ -172,6 +185,7 @@ pub(crate) fn RegistryPanel(props: &Props) -> Html {
     let explorer = ExplorerHandle {
         state: Rc::clone(&registry.explorer),
         version: registry.explorer.borrow().version,
+        is_complete: registry.has_keys(),
         on_action: panel.update_callback(Registry::apply_action),
     };
     let view = props.view;
@@ -180,7 +194,8 @@ pub(crate) fn RegistryPanel(props: &Props) -> Html {
     let pane = use_focus_keeper(has_key);
     let content = match key {
         Some(key) => render_inspector(key, &registry, &panel),
-        None => html! { <directory::Directory explorer={explorer.clone()} /> },
+        None => (props.has_squares.then(|| follow::render_steps(&registry, &panel)).flatten())
+            .unwrap_or_else(|| html! { <directory::Directory explorer={explorer.clone()} has_squares={props.has_squares} /> }),
     };
     let status = match props.revision {
         None if view.shows_kubernetes_data() => Some(say("No etcd member is running.")),
@@ -190,9 +205,12 @@ pub(crate) fn RegistryPanel(props: &Props) -> Html {
         classes!("registry", has_key.then_some("has-key"), shows_tree.then_some("shows-tree"));
     html! {
         <div ref={pane} class={classes} data-open={view.shows_kubernetes_data().to_string()} data-testid="registry">
-            <div class="registry-explorer" hidden={view != View::Registry}>
+            if props.has_squares {
+                <div class="squares-slot" hidden={view != View::Registry}>{ render_squares(&explorer, &registry, &panel, status.clone()) }</div>
+            }
+            <div class="registry-explorer" hidden={view != View::Registry || props.has_squares}>
                 <KeyTree explorer={explorer.clone()} on_switch={on_switch.clone()} />
-                <Treemap explorer={explorer.clone()} {status} {on_switch} is_large={props.is_presenting} />
+                <Treemap explorer={explorer.clone()} {status} {on_switch} on_squares={props.controller.event_callback(PageEvent::Squares(true))} is_large={props.is_presenting} />
             </div>
             <WriteLog
                 panel={panel.clone()}
@@ -204,6 +222,31 @@ pub(crate) fn RegistryPanel(props: &Props) -> Html {
             { clients::render_clients(&registry, &panel, view == View::Clients) }
             { render_inspector_pane(&explorer, has_key, !has_key && view != View::Registry, content) }
         </div>
+    }
+}
+
+fn render_squares(
+    explorer: &ExplorerHandle,
+    registry: &Registry,
+    panel: &RegistryController,
+    status: Option<AttrValue>,
+) -> Html {
+    let follow = &registry.follow;
+    let marks = follow
+        .chain()
+        .zip(follow.position())
+        .map(|(chain, at)| chain.marks(at))
+        .unwrap_or_default();
+    html! {
+        <SquaresView
+            explorer={explorer.clone()}
+            emphasis={Emphasis { marks, owners: Rc::clone(&registry.owners), ..Emphasis::default() }}
+            title={follow.step().map(|step| AttrValue::from(step.title.clone())).or(status)}
+            subject={follow.step().map(|step| step.writes[0].key.clone())}
+            on_map={panel.controller.event_callback(PageEvent::Squares(false))}
+        >
+            <follow::Controls panel={panel.clone()} position={follow.position()} steps={follow.chain().map_or(0, |it| it.steps.len())} />
+        </SquaresView>
     }
 }
 
@@ -247,8 +290,8 @@ fn use_focus_keeper(has_key: bool) -> NodeRef {
 /// Moves the focus to a visible part of the views when the inspector's opening or closing has
 /// hidden the focused element.
 fn keep_focus(panel: &Element) -> Option<()> {
-    const TARGETS: [&str; 4] =
-        [".registry-close", ".write-groups", ".key-tree-rows", ".treemap-pane"];
+    const TARGETS: [&str; 5] =
+        [".registry-close", ".write-groups", ".squares-pane", ".key-tree-rows", ".treemap-pane"];
     let is_visible = |element: &Element| element.get_bounding_client_rect().width() > 0.0;
     // The browser may already have moved the focus to the body.
     panel
@@ -268,6 +311,10 @@ fn render_inspector(key: Vec<u8>, registry: &Registry, panel: &RegistryControlle
         }
         _ => None,
     };
+    let previous = match &registry.value {
+        SelectedValue::Loaded(loaded) => registry.versions_of(&name, loaded.0.mod_revision),
+        _ => None,
+    };
     let on_put = {
         let controller = panel.controller.clone();
         let name = name.clone();
@@ -279,6 +326,7 @@ fn render_inspector(key: Vec<u8>, registry: &Registry, panel: &RegistryControlle
             name={crate::keys::display_key(&key)}
             value={registry.value.clone()}
             writer={writer.map(|write| writer_label(write, &current_language()))}
+            previous={previous.map(|it| it.before.clone()).unwrap_or_default()}
             history={history::render_history(&name, registry, panel)}
             prefers_history={registry.write.is_some()}
             {on_put}

@@ -5,9 +5,10 @@ use crate::page::language::{current_language, fill, say};
 use crate::widgets::size::use_size;
 use draw::registry::explorer::{Action, Explorer, Metric, Node};
 use draw::registry::resources::Category;
-use draw::registry::treemap::{LINE_HEIGHT, PADDING, Tile, aggregate_children};
+use draw::registry::treemap::{Arrangement, LINE_HEIGHT, PADDING, Tile, aggregate_children};
 use draw::registry::{ROOT, format_count};
 use draw::{format_coordinate, plural, texts, wording};
+use std::cell::RefCell;
 use std::rc::Rc;
 use web_sys::HtmlElement;
 use yew::prelude::*;
@@ -29,11 +30,14 @@ pub(super) struct Props {
     pub(super) status: Option<AttrValue>,
     /// Shows the tree instead, on a small screen.
     pub(super) on_switch: Callback<MouseEvent>,
+    pub(super) on_squares: Callback<MouseEvent>,
     pub(super) is_large: bool,
 }
 
 #[component]
-pub(super) fn Treemap(Props { explorer: handle, status, on_switch, is_large }: &Props) -> Html {
+pub(super) fn Treemap(
+    Props { explorer: handle, status, on_switch, on_squares, is_large }: &Props,
+) -> Html {
     let pane = use_node_ref();
     let (width, height) = use_size(&pane);
     let is_large = *is_large || width >= LARGE_FROM_PX.0 && height >= LARGE_FROM_PX.1;
@@ -44,9 +48,24 @@ pub(super) fn Treemap(Props { explorer: handle, status, on_switch, is_large }: &
     let aggregated = use_memo((Rc::as_ptr(&handle.state), explorer.map_version), |_| {
         aggregate_children(&explorer)
     });
+    let subject = (
+        explorer.zoomed_dir().to_vec(),
+        explorer.filter.clone(),
+        explorer.metric,
+        explorer.skipped.len(),
+    );
+    let arrangement = use_memo((subject, width, height, handle.is_complete), |_| {
+        RefCell::<Arrangement>::default()
+    });
     let tiles = use_memo(
-        (aggregated.0.clone(), width, height, current_language()),
-        |(shares, .., language)| shares.layout_tiles(width.into(), height.into(), language),
+        (aggregated.0.clone(), Rc::as_ptr(&arrangement), current_language()),
+        |(shares, _, language)| {
+            shares.layout_tiles(
+                &mut arrangement.borrow_mut(),
+                (width.into(), height.into()),
+                language,
+            )
+        },
     );
     let totals = aggregated.1;
     let summary = fill(
@@ -109,6 +128,7 @@ pub(super) fn Treemap(Props { explorer: handle, status, on_switch, is_large }: &
     html! {
         <div class="treemap">
             { render_breadcrumb(&explorer, handle) }
+            <button class="link-like to-squares" data-testid="registry-squares" onclick={on_squares}>{ say("One square per key") }</button>
             <button class="registry-switch" onclick={on_switch}>{ say("Tree") }</button>
             <p class="hint treemap-summary">
                 { summary }{ " " }<span class={status.is_none().then_some("advice")}>{ status.clone().unwrap_or(advice) }</span>
@@ -215,11 +235,12 @@ fn render_tile(
             {onclick}
             {onkeydown}
         >
-            <rect x={format_coordinate(tile.x + 1.0)} y={format_coordinate(tile.y + 1.0)} width={format_coordinate((tile.width - 2.0).max(0.0))} height={format_coordinate((tile.height - 2.0).max(0.0))} rx="5" />
+            <title>{ format!("{} {}", share.label, share.amount) }</title>
+            <rect x={format_coordinate(tile.x + 1.0)} y={format_coordinate(tile.y + 1.0)} width={format_coordinate((tile.width - 2.0).max(0.5))} height={format_coordinate((tile.height - 2.0).max(0.5))} rx="5" />
             <text>
                 { for tile.lines.iter().enumerate().map(line) }
                 <tspan class="amount" x={(!tile.is_inline).then(|| left.clone())} y={(!tile.is_inline).then(|| baseline(tile.lines.len()))} dx={tile.is_inline.then_some("6")}>
-                    { &share.amount }
+                    { tile.has_amount.then(|| share.amount.clone()) }
                 </tspan>
             </text>
         </g>

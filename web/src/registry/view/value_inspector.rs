@@ -1,6 +1,7 @@
 //! The value inspector: a key's value as YAML and as bytes, its history, and an editor that puts a
 //! changed object into etcd. Hidden tabs stay in the document, because programs read them.
 
+use super::yaml::Yaml;
 use crate::page::language::{fill, say};
 use crate::registry::SelectedValue;
 use crate::widgets::goals::render_code_spans;
@@ -46,6 +47,9 @@ pub(crate) struct Props {
     pub(crate) value: SelectedValue,
     /// The program that wrote this value, if it is known.
     pub(crate) writer: Option<String>,
+    /// The YAML before that write, if it is known.
+    #[prop_or_default]
+    pub(crate) previous: AttrValue,
     /// The content of the History tab.
     pub(crate) history: Html,
     /// Opens on the History tab, unless the bytes are the more interesting part.
@@ -148,7 +152,7 @@ pub(crate) fn ValueInspector(props: &Props) -> Html {
                 </button>
             </div>
             <div class="value-tab" hidden={tab != Tab::Yaml || *is_editing} tabindex="0" role="group" aria-label={say("YAML")}>
-                <pre class="value-yaml" translate="no" data-testid="letter-yaml">{ &shown }</pre>
+                <Yaml yaml={shown.clone()} previous={&props.previous} testid="letter-yaml" is_shown={tab == Tab::Yaml} />
                 <p class="hint" hidden={shown == yaml}>{ say("The rest is too long to show here.") }</p>
                 <p class="hint" hidden={loaded.is_none() || !yaml.is_empty()}>{ say("This value cannot be decoded into an object.") }</p>
             </div>

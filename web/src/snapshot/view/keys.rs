@@ -23,6 +23,7 @@ pub(super) fn render_keys(
     let explorer = ExplorerHandle {
         state: Rc::clone(&snapshot.explorer),
         version: snapshot.explorer.borrow().version,
+        is_complete: !snapshot.explorer.borrow().all_keys().entries_with_prefix(b"").is_empty(),
         on_action: inspection.update_callback(Snapshot::apply_action),
     };
     let total = summary.keys + if snapshot.with_history { summary.deleted_keys } else { 0 };

@@ -3,10 +3,9 @@
 use crate::session::conductor;
 use crate::session::conductor::Conductor;
 use crate::session::controller::Controller;
+use crate::session::poll::Poll;
 use crate::state::Event;
-use crate::timeline::{
-    COMPARISON_CALL, OVERVIEW_CALL, TimelineEvent, has_overview_changes, overview_query,
-};
+use crate::timeline::{TimelineEvent, has_overview_changes, overview_query};
 use crate::widgets::ByIdentity;
 use frame::session::{self, Moment, Seek, SessionLog};
 use frame::{Action, Frame, FromLab, Micros, ToLab};
@@ -126,16 +125,15 @@ impl Follower {
             Ok(FromLab::Session(session::Event::Arrived(arrival))) => {
                 self.finish_call(arrival.call)
             }
-            Ok(FromLab::Timeline { call: OVERVIEW_CALL, answer }) => {
+            Ok(FromLab::Timeline { call, answer }) if call == Poll::Overview.call() => {
                 if !self.pending_overviews.is_empty() {
                     let (branch, moment) = self.pending_overviews.remove(0);
                     self.report(TimelineEvent::OtherOverview(branch, moment, Some(answer)));
                 }
             }
-            Ok(
-                reply @ (FromLab::Timeline { call: COMPARISON_CALL, .. }
-                | FromLab::Looked { call: COMPARISON_CALL, .. }),
-            ) => self.report(TimelineEvent::OtherReply(Rc::new(reply))),
+            Ok(reply) if Poll::answered_by(&reply) == Some(Poll::Comparison) => {
+                self.report(TimelineEvent::OtherReply(Rc::new(reply)))
+            }
             Ok(FromLab::Fatal(text) | FromLab::Session(session::Event::Trapped { text }))
             | Err(text) => self.report(TimelineEvent::OtherFailed(text)),
             Ok(_) => {}
@@ -153,7 +151,7 @@ impl Follower {
         self.report(TimelineEvent::OtherFrame(branch, Rc::clone(&self.frame)));
         if std::mem::take(&mut self.is_overview_stale) {
             self.pending_overviews.push((branch, moment));
-            self.send(&overview_query(OVERVIEW_CALL, Query::All));
+            self.send(&overview_query(Poll::Overview.call(), Query::All));
         } else if self.pending_overviews.is_empty() {
             self.report(TimelineEvent::OtherOverview(branch, moment, None));
         }

@@ -5,7 +5,7 @@ use crate::diagram::view::headline::Headline;
 use crate::diagram::view::raft_log::RaftLogTab;
 use crate::page::language::{current_language, fill, say};
 use crate::sequence::view::SequenceView;
-use crate::timeline::COMPARISON_CALL;
+use crate::session::poll::Poll;
 use crate::timeline::branches::branch_label;
 use crate::timeline::run::switch_branch;
 use crate::widgets::ControllerHandle;
@@ -49,10 +49,10 @@ impl SideTab {
             SideTab::Sequence => {
                 let grain_us = if frame.held { 1 } else { SEQUENCE_REFRESH_US };
                 let end_us = frame.time_us / grain_us * grain_us;
-                Some((crate::sequence::build_query(COMPARISON_CALL, end_us, false), 0))
+                Some((crate::sequence::build_query(Poll::Comparison.call(), end_us, false), 0))
             }
             SideTab::Keys => Some((
-                ToLab::KeyQuery { call: COMPARISON_CALL, query: keys::key_query() },
+                ToLab::KeyQuery { call: Poll::Comparison.call(), query: keys::key_query() },
                 keys::keys_version(frame),
             )),
         }

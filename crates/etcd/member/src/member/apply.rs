@@ -26,7 +26,11 @@ impl MemberProcess {
             self.trace_role(now);
             let (entries, read_states) = self.consensus.save_ready(ready, &mut self.out);
             for read_state in read_states {
-                self.requests.confirm_reads(&read_state.request_ctx, read_state.index);
+                let index = read_state.index;
+                let leader = self.consensus.raft_view().leader().unwrap_or(0);
+                for call in self.requests.confirm_reads(&read_state.request_ctx, index) {
+                    self.out.decide(Decision::ReadIndex { call, leader, index });
+                }
             }
             self.apply_entries(now, entries);
             let (services, mut ctx) = self.services(now);

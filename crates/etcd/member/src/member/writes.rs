@@ -105,11 +105,11 @@ fn request_kind(request: &InternalRaftRequest) -> Option<WriteKind> {
     } else if request.auth_enable.is_some() || request.auth_disable.is_some() {
         WriteKind::Auth { is_enabled: request.auth_enable.is_some() }
     } else if let Some(add) = &request.auth_user_add {
-        WriteKind::Password { user: add.name.clone() }
+        WriteKind::Password { user: add.name.clone(), exists: true }
     } else if let Some(change) = &request.auth_user_change_password {
-        WriteKind::Password { user: change.name.clone() }
+        WriteKind::Password { user: change.name.clone(), exists: true }
     } else if let Some(delete) = &request.auth_user_delete {
-        WriteKind::Password { user: delete.name.clone() }
+        WriteKind::Password { user: delete.name.clone(), exists: false }
     } else if let Some(grant) = &request.auth_user_grant_role {
         role(&grant.user, &grant.role, true)
     } else if let Some(revoke) = &request.auth_user_revoke_role {

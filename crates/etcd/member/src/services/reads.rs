@@ -150,13 +150,15 @@ impl Reads {
         Some(ReadIndexRequest { context, unanswered: None })
     }
 
-    /// Raft's answer to any attempt of the round; answers to older rounds are ignored.
-    pub(super) fn confirm(&mut self, context: &[u8], index: u64) {
+    /// Raft's answer to any attempt of the round; answers to older rounds are ignored. Returns the
+    /// reads that it confirms.
+    pub(super) fn confirm(&mut self, context: &[u8], index: u64) -> &[PendingRead] {
         let is_answered = |sent: &u64| sent.to_be_bytes() == *context;
         let Some(round) = self.round.take_if(|round| round.contexts.iter().any(is_answered)) else {
-            return;
+            return &[];
         };
         self.confirmed.push_back((index, round.reads));
+        self.confirmed.back().map_or(&[], |(_, reads)| reads)
     }
 
     /// Reads that may be answered now that `applied` is reached.

@@ -43,9 +43,13 @@ impl Requests {
         self.reads.next_round(now, || ids.random_u64())
     }
 
-    /// Raft's answer to a round.
-    pub(crate) fn confirm_reads(&mut self, context: &[u8], index: u64) {
-        self.reads.confirm(context, index);
+    /// Raft's answer to a round. Returns the calls whose reads it confirms.
+    pub(crate) fn confirm_reads(
+        &mut self,
+        context: &[u8],
+        index: u64,
+    ) -> impl Iterator<Item = CallId> {
+        self.reads.confirm(context, index).iter().filter_map(|read| read.to.call_id())
     }
 
     /// The leadership is to go to this member.

@@ -282,8 +282,8 @@ impl Etcd {
     }
 
     /// Records a write seen by a watch.
-    pub(crate) fn record_watched_write(&self, write: WriteView) {
-        self.audit.record_watched_write(&self.settings.prefix, write);
+    pub(crate) fn record_watched_write(&self, write: WriteView, value: Bytes) {
+        self.audit.record_watched_write(&self.settings.prefix, write, value);
     }
 
     /// Grants a lease in the cluster that holds `key`.

@@ -12,7 +12,7 @@ use actor::{HostInput, HostOutput};
 use bash::{RunObserver, Shell};
 use host_query::{Answer, Observation, Program, Request, TypedLine};
 use machine::Machine;
-use posix::{Kernel, Process, ProcessGroup};
+use posix::{ByteString, Kernel, Process, ProcessGroup};
 
 use programs::START_FILES;
 
@@ -139,7 +139,11 @@ impl Observer {
                 self.push(Observation::Began { pid, line, program });
                 RunKind::Reported
             }
-            None if can_edit => RunKind::Editor(line, programs::start_file_times(&*process.kernel)),
+            None if can_edit => RunKind::Editor {
+                line,
+                times: programs::start_file_times(&*process.kernel),
+                removable: programs::removable_paths(&name, process),
+            },
             None => RunKind::Etcd,
         };
         let kernel = process.kernel.clone();
@@ -216,8 +220,12 @@ struct Run {
 
 enum RunKind {
     Reported,
-    /// With its line, and the times of [`START_FILES`] before it.
-    Editor(Option<TypedLine>, Vec<Option<u64>>),
+    /// `times` are those of [`START_FILES`] before it.
+    Editor {
+        line: Option<TypedLine>,
+        times: Vec<Option<u64>>,
+        removable: Vec<ByteString>,
+    },
     Etcd,
 }
 
@@ -225,7 +233,11 @@ impl RunObserver for Run {
     fn on_exit(&mut self, status: i32) {
         self.code = Some(status);
         match &self.kind {
-            RunKind::Editor(line, before) => {
+            RunKind::Editor { line, times: before, removable } => {
+                for path in removable.iter().filter(|it| self.kernel.files().node(it).is_err()) {
+                    let path = format!("{}/", path.text().trim_end_matches('/'));
+                    self.observer.push(Observation::Removed { line: line.clone(), path });
+                }
                 let after = programs::start_file_times(&*self.kernel);
                 for (at, (path, is_api_server)) in START_FILES.into_iter().enumerate() {
                     if after[at] != before[at] {

@@ -2,7 +2,10 @@
 
 use etcdctl::outline::{self, Api};
 use host_query::{Client, Program};
-use posix::{Kernel, Process};
+use posix::{ByteString, Kernel, Process};
+
+/// Later operands of a long list are not observed.
+const REMOVALS_MAX: usize = 16;
 
 /// The files from which etcd is started and, with `true`, the API server.
 pub(super) const START_FILES: [(&str, bool); 4] = [
@@ -45,7 +48,13 @@ fn etcdctl_client(process: &Process) -> Client {
     let own = verb(if uses_v2 { Api::V2 } else { Api::V3 });
     let other =
         if own.is_empty() { verb(if uses_v2 { Api::V3 } else { Api::V2 }) } else { String::new() };
-    let operand = words.iter().rfind(|word| !word.starts_with('-'));
+    let mut operands = words.iter().filter(|word| !word.starts_with('-'));
+    let operand = if own == "member add" {
+        // The name may come after a flag's value, which is a URL or a path.
+        operands.skip_while(|word| *word != "add").skip(1).find(|word| !word.contains([':', '/']))
+    } else {
+        operands.next_back()
+    };
     Client {
         operand: operand.map(|word| word.chars().take(256).collect()).unwrap_or_default(),
         uses_v2,
@@ -63,4 +72,11 @@ pub(super) fn can_edit(name: &str) -> bool {
 pub(super) fn start_file_times(kernel: &dyn Kernel) -> Vec<Option<u64>> {
     let time = |path: &str| kernel.files().node(path.as_bytes()).ok().map(|it| it.modified_us());
     START_FILES.iter().map(|(path, _)| time(path)).collect()
+}
+
+/// The existing files and directories that `rm` or `mv` is about to be given.
+pub(super) fn removable_paths(name: &str, process: &Process) -> Vec<ByteString> {
+    let operands = process.arguments().iter().filter(|_| matches!(name, "rm" | "mv"));
+    let paths = operands.take(REMOVALS_MAX).map(|operand| process.absolute_path(operand));
+    paths.filter(|path| process.files().node(path).is_ok()).collect()
 }

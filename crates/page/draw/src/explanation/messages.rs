@@ -124,8 +124,11 @@ pub(super) fn draw(context: &Context, taken: &mut Vec<Rect>) -> (Vec<Item>, Vec<
     let mut written: Vec<String> = Vec::new();
     for mark in &context.step.marks {
         let (from, to, tone, label) = match mark {
-            Mark::Message { from, to, tone, label } => {
-                (Node::Member(*from), Node::Member(*to), *tone, label.as_ref())
+            Mark::Message { from, to, is_lost: true, .. } => {
+                (Node::Member(*from), Node::Member(*to), Tone::Lost, None)
+            }
+            Mark::Message { from, to, message, .. } => {
+                (Node::Member(*from), Node::Member(*to), message.tone(), Some(message.label()))
             }
             Mark::Client {
                 member: Some(member),
@@ -138,7 +141,7 @@ pub(super) fn draw(context: &Context, taken: &mut Vec<Rect>) -> (Vec<Item>, Vec<
             _ => continue,
         };
         // The same words on more than two arrows would only crowd the picture.
-        let label = label.map(|it| translate(it, context.language));
+        let label = label.map(|it| translate(&it, context.language));
         let label = label.filter(|label| written.iter().filter(|it| *it == label).count() < 2);
         let width = label.as_deref().map_or(0.0, pill_width);
         let Some(route) = route_between(from, to, width) else { continue };

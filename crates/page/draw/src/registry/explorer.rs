@@ -78,15 +78,9 @@ impl Metric {
 
     pub fn explanation(self) -> &'static str {
         texts(match self {
-            Metric::Keys => {
-                "Area shows the number of keys. Small tiles are enlarged to fit their names."
-            }
-            Metric::Bytes => {
-                "Area shows the size of keys and values. Small tiles are enlarged to fit their names."
-            }
-            Metric::Revisions => {
-                "Area shows how often the current keys were written. Small tiles are enlarged to fit their names."
-            }
+            Metric::Keys => "Area shows the number of keys.",
+            Metric::Bytes => "Area shows the size of keys and values.",
+            Metric::Revisions => "Area shows how often the current keys were written.",
         })
     }
 }
@@ -133,7 +127,7 @@ pub struct Explorer {
     /// The treemap's directory, if it is not the root.
     zoom: Option<Node>,
     /// The children of that directory that the treemap leaves out.
-    pub(super) skipped: Vec<Node>,
+    pub skipped: Vec<Node>,
     /// The directories that the user has opened or closed.
     toggled: Vec<(Vec<u8>, bool)>,
     /// The visible rows with their depth.

@@ -71,7 +71,7 @@ impl KeyIndex {
     }
 
     /// `entries` must be sorted.
-    pub(super) fn new(entries: Vec<Entry>) -> KeyIndex {
+    pub fn new(entries: Vec<Entry>) -> KeyIndex {
         KeyIndex { entries }
     }
 
@@ -140,9 +140,17 @@ impl KeyIndex {
         }
     }
 
+    pub fn entries(&self, child: Child) -> &[Entry] {
+        &self.entries[child.start..child.start + child.keys]
+    }
+
+    pub fn get(&self, key: &[u8]) -> Option<&Entry> {
+        self.entries.get(self.position(key)).filter(|entry| *entry.key == *key)
+    }
+
     pub fn totals(&self, child: Child) -> Totals {
         let mut totals = Totals { keys: child.keys as u64, ..Totals::default() };
-        for entry in &self.entries[child.start..child.start + child.keys] {
+        for entry in self.entries(child) {
             totals.bytes += entry.bytes;
             totals.versions += entry.version;
         }

@@ -1,17 +1,20 @@
 //! Views of Kubernetes' data in etcd.
 //!
-//! [`explorer`], [`treemap`] and [`value`] show a set of keys from any source. [`writes`],
-//! [`causes`] and [`clients`] show the API servers' reports ([`frame::kubernetes`]).
+//! [`explorer`], [`squares`], [`treemap`] and [`value`] show a set of keys from any source. [`writes`],
+//! [`causes`], [`follow`] and [`clients`] show the API servers' reports ([`frame::kubernetes`]).
 
 pub mod causes;
 pub mod clients;
 pub mod explorer;
+pub mod follow;
 pub mod index;
 pub mod resources;
-mod squarify;
+mod split;
+pub mod squares;
 pub mod treemap;
 pub mod value;
 pub mod writes;
+pub mod yaml;
 
 /// Where an API server keeps its objects: the default of its `--etcd-prefix`.
 pub const ROOT: &str = "/registry/";

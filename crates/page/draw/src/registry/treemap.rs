@@ -1,23 +1,18 @@
 //! The treemap of a directory: one tile for each key or directory in it, grouped by category.
 //!
-//! Every tile shows its full name. A tile that is too small for its name is enlarged, and so
-//! are the tiles with a greater weight, so that areas keep their order. When that would distort the
-//! map too much, the least important tiles are merged into one.
+//! Areas are true, and tiles keep their places while the store changes. A tile that is too small for
+//! its name shows a part of it or none, and the smallest ones are merged into one.
 
 use super::explorer::{Explorer, Metric, Node};
 use super::index::{Child, Totals};
 use super::resources::{Category, has_subdirectories, kubectl_name};
-use super::squarify::{Area, layout};
+use super::split::{Area, Split};
 use super::{ROOT, format_count};
 use crate::{Language, plural, wording};
 
-/// The maximum number of tiles, and the pane area in square pixels that each one needs.
 const TILES_MAX: usize = 36;
-const AREA_PER_TILE: f64 = 8_000.0;
-/// Enlarging tiles may add this fraction to the sum of the true areas.
-const ENLARGEMENT_MAX: f64 = 0.6;
-/// The preferred ratios of width to height, in the order they are tried. Names are wide.
-const ASPECTS: [f64; 2] = [2.0, 3.2];
+/// The least area of a tile of its own, in square pixels.
+const AREA_MIN: u64 = 1_800;
 /// People look for these resources first, so they are merged later than their size suggests.
 const PROMINENT: [&str; 7] =
     ["pods", "deployments", "secrets", "configmaps", "minions", "services/specs", "leases"];
@@ -40,6 +35,7 @@ pub struct TileContent {
     /// The weight, formatted.
     pub amount: String,
     weight: u64,
+    priority: u64,
 }
 
 /// The children of the zoomed directory, before the layout.
@@ -72,10 +68,19 @@ pub struct Tile {
     pub y: f64,
     pub width: f64,
     pub height: f64,
-    /// The label, wrapped.
+    /// The label, wrapped, or as much of it as fits.
     pub lines: Vec<String>,
     /// The amount follows the label on the same line, because the tile is low.
     pub is_inline: bool,
+    pub has_amount: bool,
+}
+
+/// The arrangement of a directory's tiles, which is kept from one change of the store to the next.
+#[derive(Clone, Debug, Default)]
+pub struct Arrangement {
+    /// By leaf. `None` is the merged tile.
+    nodes: Vec<(Option<Node>, Category)>,
+    split: Option<Split>,
 }
 
 /// Aggregates the zoomed directory in one pass over its keys. Also returns its totals.
@@ -117,11 +122,7 @@ pub fn aggregate_children(explorer: &Explorer) -> (TileCandidates, Totals) {
             _ => metric.value_in(keys.totals(*child)).max(1),
         };
         let is_prominent = is_root && PROMINENT.contains(&text(*child).trim_end_matches('/'));
-        let mut priority = if is_prominent { weight * PROMINENCE } else { weight };
-        if is_root {
-            // A long name needs more enlargement.
-            priority = 1 + priority * 100 / text(*child).len().max(10) as u64;
-        }
+        let priority = if is_prominent { weight * PROMINENCE } else { weight };
         if priority <= threshold {
             largest_other = largest_other.max(weight);
             continue;
@@ -132,7 +133,7 @@ pub fn aggregate_children(explorer: &Explorer) -> (TileCandidates, Totals) {
             threshold = first[TILES_MAX - 1].0;
         }
     }
-    let share = |(_, weight, child): (u64, u64, Child)| {
+    let share = |(priority, weight, child): (u64, u64, Child)| {
         let node = node(child);
         let path = text(child);
         let name = node.name();
@@ -148,7 +149,7 @@ pub fn aggregate_children(explorer: &Explorer) -> (TileCandidates, Totals) {
             _ => format_amount(metric, weight),
         };
         let category = Category::for_path(&String::from_utf8_lossy(&node.path));
-        TileContent { node: Some(node), label, category, amount, weight }
+        TileContent { node: Some(node), label, category, amount, weight, priority }
     };
     let child_kind = match explorer.key_placeholders(zoom).first().copied() {
         Some("resource") => ChildKind::Resources,
@@ -167,11 +168,15 @@ fn format_amount(metric: Metric, weight: u64) -> String {
 }
 
 impl TileCandidates {
-    /// The first `own` children, and one share for all others.
-    fn merge_rest(&self, own: usize, language: &Language) -> Vec<TileContent> {
-        let (shown, rest) = self.first.split_at(own);
-        let mut shares = shown.to_vec();
-        let others = (self.children - own) as u64;
+    /// The chosen children, and one share for all others.
+    fn merge_rest(
+        &self,
+        is_chosen: impl Fn(&&TileContent) -> bool,
+        language: &Language,
+    ) -> Vec<TileContent> {
+        let (shown, rest): (Vec<&TileContent>, Vec<_>) = self.first.iter().partition(is_chosen);
+        let mut shares: Vec<TileContent> = shown.iter().copied().cloned().collect();
+        let others = (self.children - shown.len()) as u64;
         if others > 0 {
             let largest = rest.iter().map(|it| it.weight).fold(self.largest_other, u64::max);
             let are_smaller = shown.iter().all(|it| it.weight >= largest);
@@ -201,110 +206,61 @@ impl TileCandidates {
                 category: Category::Other,
                 amount,
                 weight,
+                priority: 0,
             });
         }
         shares
     }
 
-    /// Lays the tiles out in a pane of that size.
-    pub fn layout_tiles(&self, width: f64, height: f64, language: &Language) -> Vec<Tile> {
+    /// Lays the tiles out in a pane of that size. `arrangement` must be a new one for another size,
+    /// directory, filter or metric.
+    pub fn layout_tiles(
+        &self,
+        arrangement: &mut Arrangement,
+        (width, height): (f64, f64),
+        language: &Language,
+    ) -> Vec<Tile> {
         if self.first.is_empty() || width < 1.0 || height < 1.0 {
             return Vec::new();
         }
-        let size = (width + GAP, height + GAP);
-        let tiles_max = ((width * height / AREA_PER_TILE) as usize).clamp(1, self.first.len());
+        let whole = (0.0, 0.0, width + GAP, height + GAP);
+        let Arrangement { nodes, split } = arrangement;
+        let is_chosen = |it: &&TileContent| {
+            let is_large =
+                it.priority as f64 * width * height >= AREA_MIN as f64 * self.weight as f64;
+            is_large
+                || it.node == self.first[0].node
+                || nodes.iter().any(|(node, _)| *node == it.node)
+        };
         // Merging a single child would only hide its name.
-        let counts = (1..=tiles_max).rev().filter(|own| own + 1 != self.children);
-        for own in counts {
-            if let Some(tiles) = fit_labels(&self.merge_rest(own, language), size, ENLARGEMENT_MAX)
-            {
-                return tiles;
-            }
+        let has_room = self.first.iter().filter(is_chosen).count() + 1 >= self.children;
+        let mut shares = self.merge_rest(|it| has_room || is_chosen(it), language);
+        shares.sort_by_key(|it| (it.category, it.node.is_none(), u64::MAX - it.weight));
+        let mut weights = vec![0.0; nodes.len()];
+        let mut leaves = Vec::new();
+        for share in &shares {
+            let leaf =
+                nodes.iter().position(|(node, _)| *node == share.node).unwrap_or_else(|| {
+                    let neighbour =
+                        nodes.iter().rposition(|it| it.1 == share.category).unwrap_or(0);
+                    split.iter_mut().for_each(|split| split.insert(nodes.len(), neighbour));
+                    nodes.push((share.node.clone(), share.category));
+                    weights.push(0.0);
+                    nodes.len() - 1
+                });
+            weights[leaf] = share.weight as f64;
+            leaves.push((leaf, share.category as u8));
         }
-        let shares = self.merge_rest(if self.children == 2 { 2 } else { 1 }, language);
-        fit_labels(&shares, size, 4.0).unwrap_or_else(|| {
-            let areas = layout(&vec![1.0; shares.len()], (0.0, 0.0, size.0, size.1));
-            shares
-                .iter()
-                .zip(areas)
-                .map(|(share, area)| Label::measure(share).to_tile(area))
-                .collect()
-        })
+        let mut areas = vec![Area::default(); nodes.len()];
+        split
+            .get_or_insert_with(|| Split::new(&leaves, &weights, whole))
+            .place(&weights, whole, &mut areas);
+        shares
+            .iter()
+            .zip(leaves)
+            .map(|(share, (leaf, _))| Label::measure(share).to_tile(areas[leaf]))
+            .collect()
     }
-}
-
-/// Enlarges tiles until every label fits. `None` if that needs more than `enlargement_max`.
-fn fit_labels(shares: &[TileContent], size: (f64, f64), enlargement_max: f64) -> Option<Vec<Tile>> {
-    let labels: Vec<Label> = shares.iter().map(Label::measure).collect();
-    let whole = size.0 * size.1;
-    let scale = whole / shares.iter().map(|it| it.weight as f64).sum::<f64>();
-    let mut ascending: Vec<(usize, &TileContent)> = shares.iter().enumerate().collect();
-    ascending.sort_by_key(|(_, share)| share.weight);
-    for aspect in ASPECTS {
-        let start = |label: &Label| (label.content.weight as f64 * scale).max(label.area_min());
-        let mut weights: Vec<f64> = labels.iter().map(start).collect();
-        while preserve_area_order(&mut weights, &ascending) <= whole * (1.0 + enlargement_max) {
-            let areas = layout_by_category(shares, &weights, size, aspect);
-            let mut all_fit = true;
-            for at in (0..labels.len()).filter(|at| !labels[*at].fits(areas[*at])) {
-                weights[at] *= 1.2;
-                all_fit = false;
-            }
-            if all_fit {
-                return Some(
-                    labels.iter().zip(areas).map(|(label, it)| label.to_tile(it)).collect(),
-                );
-            }
-        }
-    }
-    None
-}
-
-/// Raises each area above that of the largest tile with a lower weight, and returns their sum.
-///
-/// Twice the weight gets at least 9% more area. Equal areas would not do, because the gaps take
-/// more from a narrow tile than from a square one.
-fn preserve_area_order(areas: &mut [f64], ascending: &[(usize, &TileContent)]) -> f64 {
-    let mut largest = 0.0_f64;
-    let mut previous_weight = 1.0;
-    for equals in ascending.chunk_by(|a, b| a.1.weight == b.1.weight) {
-        let weight = equals[0].1.weight as f64;
-        // The cap keeps one huge tile from using up the allowed enlargement.
-        let floor = largest * (weight / previous_weight).min(4.0).sqrt().sqrt().sqrt();
-        previous_weight = weight;
-        for (at, _) in equals {
-            areas[*at] = areas[*at].max(floor);
-            largest = largest.max(areas[*at]);
-        }
-    }
-    areas.iter().sum()
-}
-
-/// Lays out the categories, then the tiles in each.
-fn layout_by_category(
-    shares: &[TileContent],
-    weights: &[f64],
-    size: (f64, f64),
-    aspect: f64,
-) -> Vec<Area> {
-    let mut order: Vec<usize> = (0..shares.len()).collect();
-    order.sort_by(|a, b| {
-        shares[*a].category.cmp(&shares[*b].category).then(weights[*b].total_cmp(&weights[*a]))
-    });
-    let groups = order.chunk_by(|a, b| shares[*a].category == shares[*b].category);
-    let mut groups: Vec<(f64, &[usize])> =
-        groups.map(|group| (group.iter().map(|at| weights[*at]).sum(), group)).collect();
-    groups.sort_by(|a, b| b.0.total_cmp(&a.0));
-    let sums: Vec<f64> = groups.iter().map(|group| group.0).collect();
-    let mut areas = vec![Area::default(); shares.len()];
-    for ((_, group), area) in groups.iter().zip(layout(&sums, (0.0, 0.0, size.0 / aspect, size.1)))
-    {
-        let own: Vec<f64> = group.iter().map(|at| weights[*at]).collect();
-        for (at, (x, y, width, height)) in group.iter().zip(layout(&own, area)) {
-            areas[*at] = (x * aspect, y, width * aspect, height);
-        }
-    }
-    areas
 }
 
 /// A tile's text, measured.
@@ -330,11 +286,6 @@ impl<'s> Label<'s> {
         Label { content, words, width, amount_width: text_width(&content.amount) }
     }
 
-    /// The least area that the text can fit in.
-    fn area_min(&self) -> f64 {
-        (self.width + self.amount_width + 3.0 * PADDING + GAP) * (LINE_HEIGHT + 2.0 * PADDING + GAP)
-    }
-
     /// The number of words on each line.
     fn wrap(&self, width: f64) -> Vec<usize> {
         let mut lines = Vec::new();
@@ -357,24 +308,35 @@ impl<'s> Label<'s> {
             && (self.wrap(width).len() + 1) as f64 * LINE_HEIGHT <= height
     }
 
-    fn fits(&self, area: Area) -> bool {
-        let (width, height) = inner_size(area);
-        LINE_HEIGHT <= height && self.width + PADDING + self.amount_width <= width
-            || self.fits_stacked((width, height))
-    }
-
     fn to_tile(&self, area: Area) -> Tile {
+        let (room, lines_height) = inner_size(area);
+        let is_stacked = self.fits_stacked((room, lines_height));
         let mut words = self.words.iter().map(|word| word.0);
-        let lines: Vec<String> = self
-            .wrap(inner_size(area).0)
-            .into_iter()
-            .map(|count| words.by_ref().take(count).collect())
-            .collect();
-        let is_inline = lines.len() == 1 && !self.fits_stacked(inner_size(area));
+        let mut lines: Vec<String> =
+            self.wrap(room).into_iter().map(|count| words.by_ref().take(count).collect()).collect();
+        if !is_stacked {
+            let label = &self.content.label;
+            let shortened =
+                (4..=label.chars().count()).rev().map(|length| wording::ellipsise(label, length));
+            let fits =
+                |it: &String| text_width(it) <= room && LINE_HEIGHT <= lines_height + PADDING;
+            lines = shortened.filter(fits).take(1).collect();
+        }
+        let has_amount =
+            is_stacked || (!lines.is_empty() && self.width + PADDING + self.amount_width <= room);
         let (x, y, width, height) = area;
         let width = (width - GAP).max(0.0);
         let height = (height - GAP).max(0.0);
-        Tile { content: self.content.clone(), x, y, width, height, lines, is_inline }
+        Tile {
+            content: self.content.clone(),
+            x,
+            y,
+            width,
+            height,
+            lines,
+            is_inline: !is_stacked,
+            has_amount,
+        }
     }
 }
 
@@ -431,11 +393,15 @@ mod tests {
     }
 
     fn tiles(explorer: &Explorer, size: (f64, f64)) -> Vec<Tile> {
-        aggregate_children(explorer).0.layout_tiles(size.0, size.1, &Language::ENGLISH)
+        aggregate_children(explorer).0.layout_tiles(
+            &mut Arrangement::default(),
+            size,
+            &Language::ENGLISH,
+        )
     }
 
     #[test]
-    fn every_tile_has_its_full_name_and_every_key_is_counted() {
+    fn areas_are_true_labels_fit_and_every_key_is_counted() {
         for events in [56, 50_000] {
             let mut explorer = cluster(events);
             for zoom in ["/registry/", "/registry/events/default/", "/registry/minions/"] {
@@ -450,32 +416,54 @@ mod tests {
                     let tiles = tiles(&explorer, size);
                     for tile in &tiles {
                         let case = format!("{tile:?} in {size:?}");
-                        assert_eq!(tile.lines.concat(), tile.content.label);
                         assert!(
                             tile.lines.iter().all(|it| text_width(it) + PADDING < tile.width),
                             "{case}"
                         );
                         let lines = tile.lines.len() + usize::from(!tile.is_inline);
-                        assert!(lines as f64 * LINE_HEIGHT + PADDING <= tile.height, "{case}");
+                        assert!(lines as f64 * LINE_HEIGHT <= tile.height, "{case}");
                         assert!(
-                            tile.x + tile.width < size.0 + 0.01
-                                && tile.y + tile.height < size.1 + 0.01
+                            tile.x + tile.width < size.0 + GAP + 0.01
+                                && tile.y + tile.height < size.1 + GAP + 0.01
                         );
                     }
-                    let area = |tile: &Tile| (tile.width + GAP) * (tile.height + GAP);
-                    for (a, b) in tiles.iter().flat_map(|a| tiles.iter().map(move |b| (a, b))) {
-                        assert!(a.content.weight <= b.content.weight || area(a) + 0.01 > area(b));
-                        if a.content.weight >= 2 * b.content.weight {
-                            assert!(a.width * a.height > b.width * b.height, "{a:?} {b:?}");
-                        }
-                    }
                     let keys: u64 = tiles.iter().map(|tile| tile.content.weight).sum();
+                    for tile in tiles.iter().filter(|it| it.width * it.height > 0.0) {
+                        let part = (tile.width + GAP) * (tile.height + GAP)
+                            / ((size.0 + GAP) * (size.1 + GAP));
+                        assert!(
+                            (part - tile.content.weight as f64 / keys as f64).abs() < 1e-9,
+                            "{tile:?}"
+                        );
+                    }
                     assert_eq!(
                         keys,
                         explorer.matching_keys().entries_with_prefix(zoom.as_bytes()).len() as u64
                     );
                 }
             }
+        }
+    }
+
+    #[test]
+    fn no_tile_jumps_while_a_resource_grows() {
+        let mut arrangement = Arrangement::default();
+        let mut layout = |events| {
+            aggregate_children(&cluster(events)).0.layout_tiles(
+                &mut arrangement,
+                (660.0, 320.0),
+                &Language::ENGLISH,
+            )
+        };
+        let mut before = layout(20);
+        for events in (25..200).step_by(5) {
+            let after = layout(events);
+            for old in &before {
+                let new =
+                    after.iter().find(|it| it.content.node == old.content.node).expect("it stays");
+                assert!((new.x - old.x).hypot(new.y - old.y) < 30.0, "{events}: {old:?} {new:?}");
+            }
+            before = after;
         }
     }
 

@@ -1,12 +1,16 @@
-//! The story: a short introduction to etcd that needs no typing.
+//! The stories: short introductions that need no typing.
 //!
 //! Each [`Scene`] is a span of virtual time in a scripted session, a [`Run`]. The page replays that
 //! session like a link, so every picture is a frame of a real cluster. `tests/tests/story.rs` checks
 //! each scene's sentences against its run.
 
+mod keys;
+mod membership;
 mod picture;
+mod registry;
 
-pub use picture::{Picture, Request, describe, draw, draw_members};
+pub use keys::KeyHistory;
+pub use picture::{Moment, Picture, Request, describe, draw, draw_members};
 
 use crate::texts;
 use frame::session::{RecordedInput, SessionInput, SessionLog};
@@ -15,9 +19,69 @@ use frame::{KeyQuery, KeyQueryRange, SessionOptions, parse_lab_words};
 /// The built-in scene in which [`KUBERNETES`] runs.
 pub const KUBERNETES_SCENE: &str = "kubeadm";
 
+/// The name of each story in a link, and its number of scenes. The first has no name. Links need only
+/// this, which keeps the scenes out of the page's first download.
+const LINKS: [(&str, usize); 3] = [("", 9), ("membership", 6), ("registry", 5)];
+
+pub struct Story {
+    pub title: &'static str,
+    pub scenes: &'static [Scene],
+    /// The names for what the reader has seen, which the lab and the lessons use.
+    pub ending: [(&'static str, &'static str); 3],
+    /// The lesson that it leads into, unless that is the learner's next one.
+    pub lesson: Option<&'static str>,
+}
+
+pub static STORIES: [&Story; 3] = [&INTRODUCTION, &membership::STORY, &registry::STORY];
+
+/// A scene of a story, by their indexes.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Place {
+    pub story: usize,
+    pub scene: usize,
+}
+
+impl Place {
+    /// Reads `4`, `membership` or `membership-4`. A scene beyond the end is the last one.
+    pub fn parse(text: &str) -> Option<Place> {
+        let (story, rest) =
+            (0..LINKS.len()).rev().find_map(|at| Some((at, text.strip_prefix(LINKS[at].0)?)))?;
+        let number = match rest.strip_prefix('-') {
+            _ if story == 0 => rest,
+            None if rest.is_empty() => "1",
+            number => number?,
+        };
+        let scene = number.parse::<usize>().ok()?.checked_sub(1)?;
+        Some(Place { story, scene: scene.min(LINKS[story].1 - 1) })
+    }
+
+    /// The value of the parameter `story`.
+    pub fn link(self) -> String {
+        let name = LINKS[self.story].0;
+        format!("{name}{}{}", if name.is_empty() { "" } else { "-" }, self.scene + 1)
+    }
+
+    pub fn scene(self) -> &'static Scene {
+        &STORIES[self.story].scenes[self.scene]
+    }
+}
+
+/// What a run's picture shows.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Subject {
+    Values,
+    /// The members with their quorum, and room for one more.
+    Membership,
+    /// A few keys, as a list.
+    Keys,
+    /// All keys, as squares.
+    Squares,
+}
+
 /// A scripted session.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Run {
+    pub subject: Subject,
     /// 0 for the cluster of [`KUBERNETES_SCENE`].
     members: u32,
     profile: &'static str,
@@ -47,6 +111,7 @@ const SEED: u64 = 4;
 const STORE_BLUE: (u64, &str) = (3_000, "etcdctl put colour blue");
 
 static SINGLE: Run = Run {
+    subject: Subject::Values,
     members: 1,
     profile: "3.4",
     lines: &[
@@ -58,6 +123,7 @@ static SINGLE: Run = Run {
 
 /// 3.4 has no pre-vote, so an election is a single round.
 static FAILOVER: Run = Run {
+    subject: Subject::Values,
     members: 3,
     profile: "3.4",
     lines: &[
@@ -69,8 +135,17 @@ static FAILOVER: Run = Run {
     ],
 };
 
+/// The heartbeats of 0.7 s are lost, so that the next one has something to refill.
+static HICCUP: Run = Run {
+    subject: Subject::Values,
+    members: 3,
+    profile: "3.4",
+    lines: &[STORE_BLUE, (3_250, "lab cut m1|m2,m3"), (3_950, "lab heal")],
+};
+
 /// With 3.7's pre-vote, the isolated member does not disrupt the others when it returns.
 static PARTITION: Run = Run {
+    subject: Subject::Values,
     members: 3,
     profile: "3.7",
     lines: &[
@@ -83,6 +158,7 @@ static PARTITION: Run = Run {
 };
 
 static FIVE: Run = Run {
+    subject: Subject::Values,
     members: 5,
     profile: "3.4",
     lines: &[
@@ -94,12 +170,13 @@ static FIVE: Run = Run {
 };
 
 static KUBERNETES: Run = Run {
+    subject: Subject::Keys,
     members: 0,
     profile: "",
     lines: &[(20_200, "kubectl create deployment web --image=nginx --replicas=2")],
 };
 
-pub static SCENES: [Scene; 9] = [
+static SCENES: [Scene; LINKS[0].1] = [
     Scene {
         run: &SINGLE,
         start_ms: 4_000,
@@ -114,15 +191,15 @@ pub static SCENES: [Scene; 9] = [
         correct_option: 0,
     },
     Scene {
-        run: &FAILOVER,
+        run: &HICCUP,
         start_ms: 3_999,
-        end_ms: 4_006,
+        end_ms: 4_008,
         speed_ppm: 2_500,
         texts: texts([
             "So etcd runs as a cluster, in which each member keeps a copy. One member is the leader, and the others follow it.",
             "Ten times a second, the leader sends a heartbeat to show that it is alive. Each heartbeat refills a follower's ring, its election timeout.",
         ]),
-        running_text: texts("Watch the messages between the members."),
+        running_text: texts("Watch the messages, and the rings around the followers."),
         options: &[],
         correct_option: 0,
     },
@@ -227,12 +304,22 @@ pub static SCENES: [Scene; 9] = [
     },
 ];
 
-/// The names for what the reader has seen, which the lab and the lessons use.
-pub static ENDING: [(&str, &str); 3] = texts([
-    ("Raft", "The rules that you have watched: elect a leader, and commit a write on a quorum."),
-    ("Term", "The number of an election. It rises with each one, so an old leader is recognised."),
-    ("Log", "Each member's list of writes, in order. The leader copies its log to the others."),
-]);
+static INTRODUCTION: Story = Story {
+    title: texts("How etcd works, in five minutes"),
+    scenes: &SCENES,
+    lesson: None,
+    ending: texts([
+        (
+            "Raft",
+            "The rules that you have watched: elect a leader, and commit a write on a quorum.",
+        ),
+        (
+            "Term",
+            "The number of an election. It rises with each one, so an old leader is recognised.",
+        ),
+        ("Log", "Each member's list of writes, in order. The leader copies its log to the others."),
+    ]),
+};
 
 impl Run {
     pub fn needs_kubernetes(&self) -> bool {
@@ -256,7 +343,8 @@ impl Run {
         let members = self.members;
         let profile = self.profile.into();
         let own = SessionOptions { seed: SEED, members, profile, ..SessionOptions::default() };
-        let ends = SCENES.iter().filter(|scene| scene.run == self).map(|scene| scene.end_ms);
+        let scenes = STORIES.iter().flat_map(|story| story.scenes);
+        let ends = scenes.filter(|scene| scene.run == self).map(|scene| scene.end_ms);
         SessionLog {
             options: setup.map_or(own, |scene| scene.options.clone()),
             inputs: opening.into_iter().chain(self.lines.iter().map(input)).collect(),
@@ -270,13 +358,19 @@ impl Scene {
     /// The command that the reader sends in this scene, if any.
     pub fn request(&self) -> Option<&'static str> {
         let own = self.run.lines.iter().filter(|(at, _)| (self.start_ms..self.end_ms).contains(at));
-        own.map(|(_, line)| *line).find(|line| !line.starts_with("lab "))
+        own.map(|(_, line)| *line)
+            .find(|line| line.starts_with("etcdctl ") || line.starts_with("kubectl "))
     }
 }
 
-/// The query for the keys that the Kubernetes scene lists.
-pub fn key_query() -> KeyQuery {
+/// The query for the keys that a picture shows, if it shows any.
+pub fn key_query(subject: Subject) -> Option<KeyQuery> {
     let kinds = ["minions", "deployments/default", "replicasets/default", "pods/default"];
     let range = |kind| KeyQueryRange::prefix(format!("/registry/{kind}/").as_bytes(), 3);
-    KeyQuery { ranges: kinds.map(range).into(), ..KeyQuery::default() }
+    let ranges = match subject {
+        Subject::Keys => kinds.map(range).into(),
+        Subject::Squares => vec![KeyQueryRange::prefix(crate::registry::ROOT.as_bytes(), 0)],
+        _ => return None,
+    };
+    Some(KeyQuery { ranges, ..KeyQuery::default() })
 }

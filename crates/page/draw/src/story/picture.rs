@@ -3,6 +3,7 @@
 //! Members have fixed places, so that nothing moves from one scene to the next. Left out: terms, log
 //! indexes and everything else that the story does not explain.
 
+use super::Subject;
 use crate::cluster::{Cluster, clusters};
 use crate::flight::{draw_pill, entry_label};
 use crate::geometry::{Point, Rect, polyline_path, rounded_rect_path};
@@ -10,6 +11,7 @@ use crate::measure::Style;
 use crate::member::{Appearance, PORTRAIT, draw_portrait, draw_timer};
 use crate::{Item, Language, circle, path_item, text_item, texts};
 use frame::{Flight, Frame, MemberView, MessageKind as K};
+use why::Facts;
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Picture {
@@ -25,6 +27,18 @@ pub struct Request<'a> {
     pub line: &'a str,
     pub is_sent: bool,
     pub exit_code: Option<i32>,
+    pub is_refused: bool,
+}
+
+/// What a picture is drawn from.
+#[derive(Clone, Copy)]
+pub struct Moment<'a> {
+    pub subject: Subject,
+    pub frame: &'a Frame,
+    pub facts: &'a Facts,
+    pub request: Option<Request<'a>>,
+    /// They replace the member's value.
+    pub keys: &'a [String],
 }
 
 /// A member's centre, and the offset of its value.
@@ -56,6 +70,18 @@ fn plan(members: usize, is_tall: bool, has_keys: bool) -> Plan {
         (3, true) => {
             &[(165.0, 150.0, BESIDE, 0.0), (70.0, 320.0, 0.0, BELOW), (280.0, 320.0, 0.0, BELOW)]
         }
+        (4, false) => &[
+            (270.0, 160.0, 0.0, BELOW),
+            (500.0, 52.0, BESIDE, 0.0),
+            (420.0, 250.0, 0.0, BELOW),
+            (570.0, 175.0, BESIDE, 0.0),
+        ],
+        (4, true) => &[
+            (165.0, 140.0, BESIDE, 0.0),
+            (60.0, 255.0, 0.0, BELOW),
+            (175.0, 345.0, 0.0, BELOW),
+            (290.0, 255.0, 0.0, BELOW),
+        ],
         (_, false) => &[
             (240.0, 170.0, 0.0, BELOW),
             (420.0, 52.0, -BESIDE, -24.0),
@@ -82,7 +108,11 @@ fn plan(members: usize, is_tall: bool, has_keys: bool) -> Plan {
         }
     } else {
         Plan {
-            size: if members > 3 { (752.0, 316.0) } else { (740.0, 290.0) },
+            size: match members {
+                4 => (752.0, 326.0),
+                5.. => (752.0, 316.0),
+                _ => (740.0, 290.0),
+            },
             reader: if x > 100.0 {
                 Point { x: 240.0, y: 140.0 }
             } else {
@@ -95,16 +125,16 @@ fn plan(members: usize, is_tall: bool, has_keys: bool) -> Plan {
     }
 }
 
-/// Draws a frame of the story. Without `shows_messages`, time runs too fast to follow any. `keys`
-/// replace the member's value.
+/// Without `shows_messages`, time runs too fast to follow any.
 pub fn draw(
-    frame: &Frame,
-    request: Option<Request>,
-    keys: &[String],
+    moment: Moment,
     (is_tall, shows_messages): (bool, bool),
     language: &Language,
 ) -> Picture {
-    let plan = plan(frame.members.len(), is_tall, !keys.is_empty());
+    let Moment { subject, frame, facts, request, keys } = moment;
+    let is_about_members = subject == Subject::Membership;
+    let plan =
+        plan(if is_about_members { 4 } else { frame.members.len() }, is_tall, !keys.is_empty());
     let clusters = clusters(frame);
     let members: Vec<(&MemberView, Point, Point)> = (frame.members.iter().zip(plan.places))
         .map(|(member, &(x, y, dx, dy))| (member, Point { x, y }, Point { x: x + dx, y: y + dy }))
@@ -114,9 +144,11 @@ pub fn draw(
     if cluster.partition_sides().len() > 1 {
         draw_partition(plan.sides, &mut items);
     }
-    for (index, (one, from, _)) in members.iter().enumerate() {
-        let linked =
-            members[..index].iter().filter(|other| !cluster.is_cut(&one.name, &other.0.name));
+    let is_listed = |member| cluster.config_role(member) != crate::ConfigRole::Removed;
+    for (index, (one, from, _)) in members.iter().enumerate().filter(|(_, it)| is_listed(it.0)) {
+        let linked = members[..index]
+            .iter()
+            .filter(|other| is_listed(other.0) && !cluster.is_cut(&one.name, &other.0.name));
         items.extend(
             linked.map(|(_, to, _)| path_item("lane", polyline_path(&[*from, *to], false))),
         );
@@ -129,11 +161,24 @@ pub fn draw(
     for (member, at, value_at) in &members {
         groups.push(draw_member(member, cluster, *at, language));
         draw_values(member, *value_at, language, &mut items);
-        if has_slow_disk(member, frame) {
+        if why::has_slow_disk(facts, &member.name) {
             let (x, y) =
                 if is_tall { (at.x, at.y - 52.0) } else { (value_at.x, value_at.y - 20.0) };
             items.push(text_item("role warn", x, y, language.say("slow disk")));
         }
+    }
+    for (peer, &(x, y, ..)) in cluster.unstarted_peers().zip(&plan.places[members.len()..]) {
+        let look = if peer.learner { Appearance::Learner } else { Appearance::Unstarted };
+        groups.push(draw_portrait(&peer.name, look, Point { x, y }, language));
+        items.push(text_item("role warn", x, y + BELOW, language.say("not started")));
+    }
+    if let Some(gauge) = crate::quorum::gauge(frame, language).filter(|_| is_about_members) {
+        items.push(text_item(
+            &format!("side {} east", gauge.level),
+            4.0,
+            plan.size.1 - 12.0,
+            gauge.text,
+        ));
     }
     for (row, key) in keys.iter().enumerate() {
         let at =
@@ -179,11 +224,17 @@ fn draw_reader(request: Request, at: Point, language: &Language, items: &mut Vec
     items.push(text_item("payload value", at.x, at.y + 14.0, request.short_line()));
 }
 
-impl Request<'_> {
-    /// The command without its program and flags.
+impl<'a> Request<'a> {
+    /// `exit_code` is `None` before the line is entered, and `Some(None)` while it runs.
+    pub fn new(line: &'a str, exit_code: Option<Option<i32>>, facts: &Facts) -> Request<'a> {
+        let is_refused = why::was_refused(facts, line);
+        Request { line, is_sent: exit_code.is_some(), exit_code: exit_code.flatten(), is_refused }
+    }
+
+    /// The command without its program, its flags and the signs of its variables.
     fn short_line(&self) -> String {
         let words = self.line.split(' ').skip(1).filter(|word| !word.starts_with("--"));
-        words.collect::<Vec<_>>().join(" ")
+        words.collect::<Vec<_>>().join(" ").replace('$', "")
     }
 
     /// The CSS class and the text of the box's first line.
@@ -192,6 +243,7 @@ impl Request<'_> {
             None if !self.is_sent => ("side", texts("You")),
             None => ("side open", texts("You are waiting\u{2026}")),
             Some(0) => ("side ok", texts("You got OK")),
+            Some(_) if self.is_refused => ("side bad", texts("Refused")),
             Some(_) => ("side bad", texts("Timed out")),
         };
         (class, language.say(text))
@@ -225,16 +277,13 @@ fn draw_member(
     items
 }
 
-/// Only the event log tells of a disk's faults.
-fn has_slow_disk(member: &MemberView, frame: &Frame) -> bool {
-    let line = frame.log.iter().rfind(|it| it.actor == member.name && it.text.contains("disk"));
-    line.is_some_and(|line| line.text.contains("takes up to"))
-}
-
 /// The value that a member has applied, and a newer one that is only in its log.
 fn values(member: &MemberView) -> [Option<&str>; 2] {
     [true, false].map(|is_applied| {
-        let cells = member.cells.iter().filter(|cell| (cell.index <= member.applied) == is_applied);
+        let cells = member
+            .cells
+            .iter()
+            .filter(|cell| member.disk_bytes > 0 && (cell.index <= member.applied) == is_applied);
         cells.filter_map(|cell| cell.label.strip_prefix("put colour=")).next_back()
     })
 }
@@ -288,23 +337,27 @@ fn draw_message(
 }
 
 /// The picture in words, for screen readers.
-pub fn describe(
-    frame: &Frame,
-    request: Option<Request>,
-    keys: &[String],
-    language: &Language,
-) -> String {
+pub fn describe(moment: Moment, language: &Language) -> String {
+    let Moment { subject, frame, facts: recorded, request, keys } = moment;
     let mut parts = Vec::new();
     for cluster in clusters(frame) {
         for member in &cluster.members {
             let [applied, pending] = values(member);
             let mut facts = vec![appearance(member, &cluster).label(language).to_string()];
-            facts.extend(has_slow_disk(member, frame).then(|| language.say("slow disk").into()));
+            facts.extend(
+                why::has_slow_disk(recorded, &member.name)
+                    .then(|| language.say("slow disk").into()),
+            );
             facts.extend(applied.map(|value| format!("colour: {value}")));
             facts.extend(pending.map(|value| language.fill("pending: {0}", &[&value])));
             parts.push(format!("{}: {}", member.name, facts.join(", ")));
         }
     }
+    parts.extend(
+        crate::quorum::gauge(frame, language)
+            .filter(|_| subject == Subject::Membership)
+            .map(|it| it.text),
+    );
     parts.extend(request.map(|it| format!("{} ({})", it.state(language).1, it.short_line())));
     parts.extend(keys.iter().cloned());
     parts.join(". ")

@@ -193,8 +193,19 @@ impl World {
         let slot = &mut self.members[usize::from(actor)];
         let signalled_by = slot.notes.signalled_by.take();
         let id = slot.id;
-        let state = slot.process_state();
-        let inputs = match self.recorder.input.clone().or(signalled_by) {
+        let mut state = slot.process_state();
+        let input = self.recorder.input.clone().or(signalled_by);
+        // etcd exits when it cannot purge its files any more, which looks like a kill from here.
+        let is_damaged = |it: &Fault| {
+            it.repair.is_none()
+                && matches!(it.kind, FaultKind::DamagedData { member } if member == actor)
+        };
+        let damage = self.recorder.facts.faults.iter().rfind(|it| is_damaged(it));
+        let inputs = match input {
+            None if state == ProcessState::Killed && damage.is_some() => {
+                state = ProcessState::Crashed;
+                damage.map(|it| it.inputs.clone()).unwrap_or_default()
+            }
             _ if state == ProcessState::Removed => {
                 let mut writes = self.recorder.facts.writes.iter();
                 let removal = writes.rfind(
@@ -206,7 +217,7 @@ impl World {
             None => self.latent_inputs(actor, state == ProcessState::Crashed),
         };
         let error =
-            if state == ProcessState::Crashed { end.reason().into() } else { String::new() };
+            if let MemberEnd::Failed { reason } = end { reason.clone() } else { String::new() };
         self.push_fault(time, FaultKind::Down { member: actor, end: state, error }, inputs);
     }
 

@@ -15,10 +15,13 @@ use std::collections::VecDeque;
 use host_query::{Program, TypedLine};
 use primitives::Micros;
 use session_input::Action;
-use timeline::facts::{ClusterState, Facts, Member, MemberState, Timer, WriteOrigin};
+use timeline::facts::{ClusterState, Facts, Member, MemberState, Run, Timer, WriteOrigin};
 
 use crate::queue::Event;
 use crate::{ActorId, HostInput, World};
+
+/// Enough for an election with several rounds, and the one before it.
+const RECENT_RAFT_FACTS: usize = 96;
 
 #[derive(Default)]
 pub(crate) struct Recorder {
@@ -65,10 +68,25 @@ fn push_bounded<T>(list: &mut VecDeque<T>, item: T, length_max: usize) {
 }
 
 impl World {
-    /// The encoded [`Facts`] up to this time.
+    /// The encoded [`Facts`] up to `time`. A replay asks after each command, and needs only the
+    /// latest.
     #[cold]
-    pub(crate) fn encode_facts(&self, time: Micros) -> Vec<u8> {
+    pub(crate) fn encode_facts(&self, since_us: Micros, time: Micros) -> Vec<u8> {
         let mut facts = self.recorder.facts.clone();
+        if since_us > 0 {
+            let has_ended = |run: &Run| run.ended_us.is_some_and(|ended_us| ended_us < since_us);
+            while facts.runs.front().is_some_and(has_ended) {
+                facts.runs.pop_front();
+            }
+            while facts.writes.front().is_some_and(|it| it.state.time_us < since_us) {
+                facts.writes.pop_front();
+            }
+            while facts.raft.len() > RECENT_RAFT_FACTS {
+                facts.raft.pop_front();
+            }
+            facts.other_writes.clear();
+            facts.writes_complete_us = time;
+        }
         facts.now = self.cluster_state(time);
         for slot in &self.members {
             facts.members.push(Member {
@@ -89,7 +107,7 @@ impl World {
     #[cold]
     pub(crate) fn send_facts(&mut self, time: Micros, words: Vec<String>, origin: (u16, u64)) {
         let (host, call) = origin;
-        let input = HostInput::Facts { call, words, facts: self.encode_facts(time).into() };
+        let input = HostInput::Facts { call, words, facts: self.encode_facts(0, time).into() };
         let at = time + self.options.network.latency_us;
         self.queue.push(at, Some(ActorId::Host(host)), Event::Host(input));
     }

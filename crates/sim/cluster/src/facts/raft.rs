@@ -31,6 +31,11 @@ impl World {
                 self.push_raft_fact(time, actor, RaftEvent::Decided(decision));
             }
             Decision::Proposed { .. } => {}
+            Decision::ReadIndex { call, leader, index } => {
+                if let Some(call) = self.users_call_mut(call) {
+                    call.read_index = Some((leader, index));
+                }
+            }
             Decision::Applied(write) => self.record_write(time, actor, *write),
             Decision::SkippedWrites => self.recorder.facts.writes_complete_us = time,
             Decision::LeaseExpired { lease } => {

@@ -54,6 +54,17 @@ impl World {
                     inputs,
                 );
             }
+            Observation::Removed { line, path } => {
+                let inputs = Vec::from_iter(line.or_else(|| self.remote_line()));
+                for member in 0..self.members.len() as u16 {
+                    let slot = &self.members[usize::from(member)];
+                    let data = format!("{}/member/", slot.data_dir);
+                    if slot.machine == host && (data.starts_with(&path) || path.starts_with(&data))
+                    {
+                        self.push_fault(time, FaultKind::DamagedData { member }, inputs.clone());
+                    }
+                }
+            }
             Observation::EtcdFailed => {
                 for actor in 0..self.members.len() as u16 {
                     if self.has_network() && self.members[usize::from(actor)].machine == host {
@@ -80,6 +91,7 @@ impl World {
                     answer: None,
                     answered_us: 0,
                     proposal: None,
+                    read_index: None,
                 };
                 push_bounded(&mut run.calls, call, CALLS_MAX);
             }
@@ -152,13 +164,21 @@ impl World {
         push_bounded(&mut self.recorder.world_calls, world_call, CALLS_MAX);
     }
 
+    /// The call with this number in the world, if it is one of the user's.
+    pub(super) fn users_call_mut(&mut self, call: CallId) -> Option<&mut Call> {
+        if !self.recorder.world_calls.contains(&call) {
+            return None;
+        }
+        let mut calls = self.recorder.facts.runs.iter_mut().flat_map(|run| &mut run.calls);
+        calls.rfind(|it| it.world_call == call)
+    }
+
     pub(crate) fn record_proposal(&mut self, time: Micros, call: CallId, leader: u64, digest: u64) {
         if !self.recorder.world_calls.contains(&call) {
             return;
         }
         let proposed = self.cluster_state(time);
-        let mut calls = self.recorder.facts.runs.iter_mut().flat_map(|run| &mut run.calls);
-        if let Some(call) = calls.rfind(|it| it.world_call == call) {
+        if let Some(call) = self.users_call_mut(call) {
             call.proposal = Some(Proposal { digest, leader, proposed, ..Proposal::default() });
             self.recorder.has_open_proposals = true;
         }
@@ -237,6 +257,7 @@ impl World {
             }
             _ => WriteOrigin::Other,
         };
+        let given_name = run.map(|run| run.client.operand.clone()).unwrap_or_default();
         let mut fact = WriteFact { write, leader, origin, state: ClusterState::default() };
         fact.state.time_us = time;
         let facts = &mut recorder.facts;
@@ -257,6 +278,7 @@ impl World {
         fact.state = self.cluster_state(time);
         match fact.write.kind {
             WriteKind::MemberAdd { id, is_learner } => {
+                self.name_added_member(id, &given_name);
                 let inputs = Vec::from_iter(fact.line().cloned());
                 self.push_fault(time, FaultKind::Unstarted { id, is_learner }, inputs);
             }

@@ -1,0 +1,82 @@
+//! The messages between members that a step shows.
+
+use primitives::MessageKind;
+
+use crate::{Sentence, Tone, fill};
+
+#[derive(Clone, Debug, PartialEq)]
+pub enum Message {
+    Proposal,
+    /// With the first and the last index.
+    Entries(u64, u64),
+    Stored,
+    Commit,
+    Snapshot,
+    ReadIndexRequest,
+    Heartbeat,
+    HeartbeatReply,
+    ReadIndex(u64),
+    VoteRequest {
+        is_pre_vote: bool,
+    },
+    Vote,
+    /// A refused vote, with the reason.
+    Refusal(Sentence),
+    /// A reply that deposes a leader.
+    HigherTerm(u64),
+    Transfer,
+}
+
+impl Message {
+    pub fn kind(&self) -> MessageKind {
+        match self {
+            Message::Proposal => MessageKind::Propose,
+            Message::Entries(..) | Message::Commit => MessageKind::Append,
+            Message::Stored | Message::HigherTerm(_) => MessageKind::AppendReply,
+            Message::Snapshot => MessageKind::Snapshot,
+            Message::ReadIndexRequest => MessageKind::ReadIndex,
+            Message::Heartbeat => MessageKind::Heartbeat,
+            Message::HeartbeatReply => MessageKind::HeartbeatReply,
+            Message::ReadIndex(_) => MessageKind::ReadIndexReply,
+            Message::VoteRequest { is_pre_vote: true } => MessageKind::PreVote,
+            Message::VoteRequest { .. } => MessageKind::Vote,
+            Message::Vote | Message::Refusal(_) => MessageKind::VoteReply,
+            Message::Transfer => MessageKind::TimeoutNow,
+        }
+    }
+
+    pub fn tone(&self) -> Tone {
+        match self {
+            Message::Stored | Message::HeartbeatReply | Message::ReadIndex(_) | Message::Vote => {
+                Tone::Reply
+            }
+            Message::VoteRequest { .. } | Message::Transfer => Tone::Vote,
+            Message::Refusal(_) | Message::HigherTerm(_) => Tone::Refused,
+            _ => Tone::Request,
+        }
+    }
+
+    pub fn label(&self) -> Sentence {
+        match self {
+            Message::Proposal => fill("proposal", &[]),
+            Message::Entries(first, last) => fill("entry {0}", &[&format_range(*first, *last)]),
+            Message::Stored => fill("stored", &[]),
+            Message::Commit => fill("commit", &[]),
+            Message::Snapshot => fill("snapshot", &[]),
+            Message::ReadIndexRequest => fill("read index?", &[]),
+            Message::Heartbeat => fill("heartbeat", &[]),
+            Message::HeartbeatReply => fill("ack", &[]),
+            Message::ReadIndex(index) => fill("entry {0}", &[index]),
+            Message::VoteRequest { is_pre_vote: true } => fill("Pre-vote?", &[]),
+            Message::VoteRequest { .. } => fill("Vote for me?", &[]),
+            Message::Vote => fill("Yes", &[]),
+            Message::Refusal(reason) => reason.clone(),
+            Message::HigherTerm(term) => fill("I am in term {0}", &[term]),
+            Message::Transfer => fill("Campaign now", &[]),
+        }
+    }
+}
+
+pub(crate) fn format_range(first: u64, last: u64) -> String {
+    if first == last { first.to_string() } else { format!("{first}\u{2013}{last}") }
+}

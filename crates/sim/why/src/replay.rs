@@ -1,0 +1,45 @@
+//! Chooses what the page replays by itself after a command or a click.
+
+use primitives::Micros;
+use timeline::facts::{Answer, Facts, RaftEvent, Run};
+
+use crate::draft::Draft;
+use crate::{Explanation, Mark, election, member, request};
+
+/// A command that ended earlier is no longer what the user is looking at.
+const RECENT_US: Micros = 2_000_000;
+
+/// The steps since an input: of the election that it led to, or else of the repair of a log, or else
+/// of its last read or write. `None` if there was none of these.
+pub fn replay(facts: &Facts, input_us: Micros) -> Option<Explanation> {
+    let since = || facts.raft.iter().rev().take_while(|it| it.state.time_us >= input_us);
+    let is_recent = |time_us: Micros| time_us + RECENT_US > facts.now.time_us;
+    let run = facts.runs.iter().rfind(|it| it.began_us >= input_us && is_read_or_write(it));
+    let run = run.filter(|it| it.ended_us.is_some_and(is_recent));
+    let win = since().find(|it| election::is_win(it)).filter(|it| is_recent(it.state.time_us));
+    let win = win.filter(|it| run.is_none_or(|run| run.began_us < it.state.time_us));
+    let repair = since().find(|it| !matches!(it.event, RaftEvent::Decided(_)));
+    // A follower with a slow disk catches up after every write.
+    let repair = repair.filter(|it| is_recent(it.state.time_us) && run.is_none());
+    let mut draft = Draft::new(facts);
+    match (win, repair) {
+        (Some(win), _) => election::explain_leader(&mut draft, win.member),
+        (None, Some(repair)) => member::explain_recovery(&mut draft, repair.member),
+        (None, None) => request::explain_run(&mut draft, Some(run?)),
+    }
+    let mut explanation = draft.finish();
+    explanation.steps.retain(|step| step.state.time_us >= input_us);
+    // The user has just seen the input itself.
+    let moves = |mark: &Mark| !matches!(mark, Mark::Entry { .. } | Mark::Caption(_));
+    let first = explanation.steps.iter().position(|step| step.marks.iter().any(moves))?;
+    explanation.steps.drain(..first);
+    Some(explanation)
+}
+
+fn is_read_or_write(run: &Run) -> bool {
+    let has_way = |call: &timeline::facts::Call| match call.request {
+        timeline::facts::Request::Range { .. } => matches!(call.answer, Some(Answer::Ok { .. })),
+        _ => call.proposal.is_some() || call.read_index.is_some(),
+    };
+    !run.client.is_kubectl && run.calls.back().is_some_and(has_way)
+}

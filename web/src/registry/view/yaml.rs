@@ -1,0 +1,50 @@
+//! An object's YAML, scrolled to the lines that its last write changed.
+
+use crate::page::language::fill;
+use draw::registry::yaml::{Look, sections};
+use wasm_bindgen::JsCast;
+use web_sys::{Element, HtmlElement};
+use yew::prelude::*;
+
+/// The height of the lines that stay in view above a change, in pixels.
+const CONTEXT_PX: i32 = 40;
+
+#[derive(Properties, PartialEq)]
+pub(super) struct Props {
+    pub(super) yaml: AttrValue,
+    /// Empty if there was none, or it is unknown.
+    pub(super) previous: AttrValue,
+    pub(super) testid: &'static str,
+    /// Scrolling has no effect on a hidden element.
+    pub(super) is_shown: bool,
+}
+
+/// Its parent scrolls, and must be positioned.
+#[component]
+pub(super) fn Yaml(props: &Props) -> Html {
+    let node = use_node_ref();
+    let is_unfolded = use_state_eq(|| false);
+    let parts = use_memo((props.yaml.clone(), props.previous.clone()), |(yaml, previous)| {
+        sections(yaml, previous)
+    });
+    // Only once, so that an object that keeps changing can be read.
+    use_effect_with((node.clone(), props.is_shown && !props.previous.is_empty()), |(node, _)| {
+        let scroll = |text: Element| {
+            let change = text.query_selector("mark").ok()??.dyn_into::<HtmlElement>().ok()?;
+            text.parent_element()?.set_scroll_top(change.offset_top() - CONTEXT_PX);
+            Some(())
+        };
+        node.cast().and_then(scroll);
+    });
+    let section = |(look, text): &(Look, String)| match look {
+        Look::Changed => html! { <mark>{ text }</mark> },
+        Look::Folded if !*is_unfolded => {
+            let unfold = is_unfolded.setter();
+            // The style sheet draws the label, so that the element's text is the whole object.
+            let label = fill("{0} lines", &[&text.lines().count()]);
+            html! { <><button class="link-like yaml-fold" aria-label={label} onclick={move |_| unfold.set(true)}></button><span hidden=true>{ text }</span></> }
+        }
+        _ => html! { text },
+    };
+    html! { <pre ref={node} class="value-yaml" translate="no" data-testid={props.testid}>{ for parts.iter().map(section) }</pre> }
+}

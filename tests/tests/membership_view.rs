@@ -225,10 +225,15 @@ impl Clicks {
         (0..2).for_each(|_| self.click(&[Change::Remove]));
         self.follow_to(3);
         self.click(&FAILURES);
+        let view = membership(&self.run);
+        let removal = view.forecasts.iter().find(|it| it.change == Change::Remove);
+        self.perform(removal.expect("it is on offer"));
+        assert!(membership(&self.run).journey.title.starts_with("Replace"));
         self.follow_to(3);
         (0..2).for_each(|_| self.click(&FAILURES));
         self.click(&[Change::Recover]);
         self.follow_to(1);
+        assert_eq!(membership(&self.run).journey.title, "Grow to 3 voters");
         self.follow_to(3);
         assert_eq!(frame(&self.run).violations, [""; 0]);
         self.labels.join(", ").replace(", \n, ", "\n").replace(", \n", "\n")

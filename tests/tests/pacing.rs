@@ -176,7 +176,9 @@ fn a_dead_member_is_replaced_by_clicks_and_keeps_one_name() {
     lab.exec_api("lab speed 10");
     lab.click(&testid("side-members"));
     lab.click("[data-name=m3] [data-action=kill]");
-    for label in ["Remove m3", "Add a learner", "Start m4", "Promote m4"] {
+    wait_for(&lab, &format!("{}[aria-label='Start m3']", testid("journey-next")));
+    lab.click("[data-name=m3] [data-action=remove]");
+    for label in ["Add a learner", "Start m4", "Promote m4"] {
         let next = format!("{}[aria-label='{label}']", testid("journey-next"));
         wait_for(&lab, &next);
         assert_eq!(lab.count("[data-testid=learners] [data-name=m4]") == 1, label.contains("m4"));

@@ -188,7 +188,7 @@ fn a_command_a_failed_node_and_a_restore_are_followed_by_writer_and_reason() {
             The Deployment controller created ReplicaSet web-7957885594 (8)
             The ReplicaSet controller created 3 Pods (10)
             The scheduler chose a node for 3 Pods (6)
-            Each node's kubelet reported 3 Pods as ready (18)
+            The kubelets reported 3 Pods as ready (18)
         kubectl scale deployment web --replicas=2
             kubectl scaled Deployment web down (1)
             The Deployment controller scaled ReplicaSet web-7957885594 down (4)
@@ -199,11 +199,11 @@ fn a_command_a_failed_node_and_a_restore_are_followed_by_writer_and_reason() {
             The Deployment controller created ReplicaSet web-5545978884 (5)
             The ReplicaSet controller created 2 Pods (5)
             The scheduler chose a node for 2 Pods (4)
-            Each node's kubelet reported 2 Pods as ready (9)
+            The kubelets reported 2 Pods as ready (9)
             The Deployment controller scaled ReplicaSet web-7957885594 down (4)
             The ReplicaSet controller marked 2 Pods for deletion (9)
             The Deployment controller scaled ReplicaSet web-5545978884 up (7)
-            Each node's kubelet deleted 2 Pods (9)
+            The kubelets deleted 2 Pods (9)
         node01 stopped reporting
             The Node controller marked Node node01 as not ready (1)
             The Node controller marked 2 Pods as not ready (5)

@@ -14,6 +14,8 @@ pub(super) const PAGE_KEYS: u32 = 1_000;
 /// The pause after a round, as a multiple of its duration and at most in milliseconds.
 const PAUSE_FACTOR: f64 = 8.0;
 const PAUSE_MAX_MS: f64 = 3_000.0;
+/// A round with fewer pairs was slow only because the session was busy, and needs no pause.
+const PAUSE_PAIRS_MIN: usize = 500;
 
 #[derive(Debug, Default)]
 pub(super) struct Listing {
@@ -22,6 +24,7 @@ pub(super) struct Listing {
     pending: Vec<KeyQueryRange>,
     started_ms: f64,
     ended_ms: f64,
+    round_pairs: usize,
     /// A round has ended.
     pub(super) is_complete: bool,
 }
@@ -31,10 +34,10 @@ impl Listing {
     pub(super) fn start_round(&mut self, now_ms: f64) -> bool {
         let pause_ms = ((self.ended_ms - self.started_ms) * PAUSE_FACTOR).min(PAUSE_MAX_MS);
         let is_pausing = (self.ended_ms..self.ended_ms + pause_ms).contains(&now_ms);
-        if is_pausing || self.is_reading() {
+        if (is_pausing && self.round_pairs >= PAUSE_PAIRS_MIN) || self.is_reading() {
             return false;
         }
-        self.started_ms = now_ms;
+        (self.started_ms, self.round_pairs) = (now_ms, 0);
         self.queue.push((
             KeyQueryRange { as_tree: true, ..KeyQueryRange::prefix(ROOT.as_bytes(), PAGE_KEYS) },
             PAGE_KEYS,
@@ -64,6 +67,7 @@ impl Listing {
 
     pub(super) fn receive(&mut self, views: &[PairsView], explorer: &mut Explorer, now_ms: f64) {
         for (range, view) in std::mem::take(&mut self.pending).into_iter().zip(views) {
+            self.round_pairs += view.pairs.len();
             let last = view.pairs.last().filter(|_| view.pair_count > view.pairs.len() as u64);
             match last {
                 // A directory with too many children for a summary is read in full.
@@ -193,12 +197,16 @@ mod tests {
     }
 
     #[test]
-    fn a_slow_round_is_followed_by_a_longer_pause() {
-        let mut listing = Listing::default();
-        listing.start_round(1_000.0);
-        listing.next_ranges();
-        listing.receive(&[PairsView::default()], &mut Explorer::default(), 1_100.0);
-        assert!(!listing.start_round(1_800.0));
-        assert!(listing.start_round(1_900.0));
+    fn only_a_large_round_is_followed_by_a_pause() {
+        for keys in [1, 600] {
+            let store: Store =
+                (0..keys).map(|at| (format!("{ROOT}{at}").into_bytes(), 1)).collect();
+            let mut listing = Listing::default();
+            listing.start_round(1_000.0);
+            let view = answer_range(&store, &listing.next_ranges()[0]);
+            listing.receive(&[view], &mut Explorer::default(), 1_100.0);
+            assert_eq!(listing.start_round(1_800.0), keys == 1);
+            assert_eq!(listing.start_round(1_900.0), keys == 600);
+        }
     }
 }

@@ -80,7 +80,7 @@ fn a_follower_shows_its_timer_and_randomised_timeout() {
         member-m2 [1] m2 is a follower of m1 (term 2). Commit index 5, applied index 5
           focus-mark | o 487 267 r49
           timer-track | o 487 267 r45
-          timer | M487 222A45 45 0 0 1 532 267A45 45 0 0 1 487 312
+          timer | M487 222A45 45 0 0 1 525.9 289.5A45 45 0 0 1 448 289.5
           disc follower | o 487 267 r38
           name | "m2" 487 270
           disc-role | "Follower" 487 284
@@ -150,7 +150,7 @@ fn a_candidate_shows_its_votes_and_a_crashed_member_a_cross() {
         member-m2 [1] m2 is a candidate with 1 of 3 votes (term 3). Commit index 5, applied index 5
           focus-mark | o 487 267 r49
           timer-track | o 487 267 r45
-          timer | M487 222A45 45 0 0 1 532 267A45 45 0 0 1 487 312
+          timer | M487 222A45 45 0 0 1 525.9 289.5A45 45 0 0 1 448 289.5
           disc candidate | o 487 267 r38
           votes granted | M477 244.2h0
           votes | M487 244.2h0M497 244.2h0

@@ -44,6 +44,14 @@ pub(crate) fn explain_tls<'f>(draft: &mut Draft<'f>, run: &'f Run, failed: &[&'f
                     "{0} requires a client certificate, and the client presented none",
                     &[&name],
                 ),
+                Request::TlsFinished { .. } if error.contains("expired") => {
+                    let machine = call.socket.map_or(run.machine, |it| it.0);
+                    draft.blame(&clock_faults(draft, [machine; 2], call.state.time_us));
+                    fill(
+                        "The client's certificate was not valid at the time on the clock of {0}",
+                        &[&name],
+                    )
+                }
                 Request::TlsFinished { .. } => {
                     fill("{0} did not accept the client's certificate", &[&name])
                 }

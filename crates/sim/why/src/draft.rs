@@ -77,6 +77,10 @@ pub(crate) fn quote(bytes: &[u8]) -> String {
     }
 }
 
+fn has_error(fault: &Fault) -> bool {
+    matches!(&fault.kind, FaultKind::Down { error, .. } if !error.is_empty())
+}
+
 /// Whether a fault in a member's files or disk made it exit, or keeps it from starting again.
 fn leads_to_exit(fault: &Fault, exit: &Fault) -> bool {
     let FaultKind::Down { member: down, end, error } = &exit.kind else { return false };
@@ -186,9 +190,15 @@ impl<'f> Draft<'f> {
         faults.extend(self.facts.faults.iter().filter(is_behind));
         // An edit is recorded when its program ends, which can be after the exit that it causes.
         faults.sort_by_key(|it| {
+            let is_edit = matches!(it.kind, FaultKind::Edit { .. });
+            let is_crash = matches!(it.kind, FaultKind::Down { end: ProcessState::Crashed, .. });
+            let line_us = it.inputs.first().map_or(it.state.time_us, |line| line.time_us);
             (
-                it.inputs.first().map_or(it.state.time_us, |line| line.time_us),
-                matches!(it.kind, FaultKind::Down { .. }),
+                line_us,
+                !is_edit,
+                is_crash,
+                it.state.time_us,
+                !matches!(it.kind, FaultKind::Down { .. }),
             )
         });
         let faults = &faults[..];
@@ -218,7 +228,13 @@ impl<'f> Draft<'f> {
                 step.state.time_us += 1;
             }
         }
+        for fault in faults.iter().filter(|it| it.repair.is_none()) {
+            if let Some((_, member)) = end_of(fault).filter(|_| has_error(fault)) {
+                self.conclude(fill("{0} has failed to start since", &[&self.name(member)]));
+            }
+        }
         let probe = faults.iter().find_map(|fault| match fault.kind {
+            _ if has_error(fault) => Some(Probe::Journal),
             FaultKind::Down { end: ProcessState::Crashed, .. } | FaultKind::PeerTls { .. } => {
                 Some(Probe::Journal)
             }

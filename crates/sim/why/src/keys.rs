@@ -138,6 +138,11 @@ pub(crate) fn explain_key(draft: &mut Draft<'_>, key: &[u8]) {
         .for_each(|change| _ = tell_change(draft, **change));
     tell_last_change(draft, &changes);
     tell_other_attempts(draft, key, last.0.state.time_us, Micros::MAX);
+    for fault in corruptions_of(draft.facts, Some(key), Micros::MAX) {
+        draft.blame(&[fault]);
+        draft.conclude(fill("So that member may answer with another value", &[]));
+        draft.probe(Probe::Hashes);
+    }
     if is_outdated {
         draft.cannot_tell(fill(
             "There have been too many writes since to tell whether one of them changed it",
@@ -335,7 +340,10 @@ pub(crate) fn tell_comparisons<'f>(
             None => fill("The comparison `{0}` failed: the key did not exist", &[&written]),
         };
         let state = draft.state_at(call.answered_us);
-        draft.main_step(&state, text);
+        let is_ordered =
+            target == "value" && last.is_some() && b"<>".contains(&comparison.operator);
+        draft.main_step(&state, text).detail =
+            is_ordered.then(|| fill("Values are compared as bytes, and not as numbers", &[]));
     }
     if count == 0 {
         draft.cannot_tell(fill("A comparison failed, but the lab cannot tell which", &[]));
@@ -473,16 +481,11 @@ pub(crate) fn tell_corruption(draft: &mut Draft<'_>, time_us: Micros) -> Option<
     Some(fill("Until the alarm is disarmed, the cluster accepts no writes", &[]))
 }
 
-/// Returns whether a read may have got the value that `lab corrupt` changed, the newest at that time.
-pub(crate) fn tell_corrupted_read(
-    draft: &mut Draft<'_>,
-    call: &Call,
-    key: &[u8],
-    is_one_key: bool,
-) -> bool {
-    let facts = draft.facts;
-    let written_us = history(facts, key, call.state.time_us).last().map(|it| it.0.state.time_us);
-    let is_read = |fault: &&Fault| {
+/// The corruptions before a time that changed a key, or any. `lab corrupt` changes the newest value.
+fn corruptions_of<'f>(facts: &'f Facts, key: Option<&[u8]>, before_us: Micros) -> Vec<&'f Fault> {
+    let written_us =
+        key.map(|key| history(facts, key, before_us).last().map(|it| it.0.state.time_us));
+    let has_changed_it = |fault: &&Fault| {
         let puts = facts
             .writes
             .iter()
@@ -490,11 +493,24 @@ pub(crate) fn tell_corrupted_read(
             .filter(|it| it.write.changes.iter().any(|it| it.version > 0));
         let newest_us =
             puts.map(|it| it.state.time_us).filter(|it| *it < fault.state.time_us).max();
-        matches!(fault.kind, FaultKind::Corruption { member } if Some(member) == call.member)
-            && fault.state.time_us < call.state.time_us
-            && (!is_one_key || (written_us.is_some() && written_us == newest_us))
+        matches!(fault.kind, FaultKind::Corruption { .. })
+            && fault.state.time_us < before_us
+            && written_us.is_none_or(|it| it.is_some() && it == newest_us)
     };
-    let faults = Vec::from_iter(facts.faults.iter().filter(is_read));
+    facts.faults.iter().filter(has_changed_it).collect()
+}
+
+/// Returns whether a read may have got a value that `lab corrupt` changed.
+pub(crate) fn tell_corrupted_read(
+    draft: &mut Draft<'_>,
+    call: &Call,
+    key: &[u8],
+    is_one_key: bool,
+) -> bool {
+    let mut faults = corruptions_of(draft.facts, is_one_key.then_some(key), call.state.time_us);
+    faults.retain(
+        |it| matches!(it.kind, FaultKind::Corruption { member } if Some(member) == call.member),
+    );
     if is_one_key && !faults.is_empty() {
         draft.blame(&faults);
         draft.probe(Probe::Hashes);

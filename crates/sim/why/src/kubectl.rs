@@ -121,6 +121,9 @@ fn tell_faults<'f>(
     };
     draft.blame(&blamed);
     draft.tell_repairs(&blamed, end_us);
+    if look_back_us > 0 {
+        draft.conclude(fill("That has been repaired since", &[]));
+    }
     Some(result)
 }
 

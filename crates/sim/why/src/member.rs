@@ -22,7 +22,7 @@ pub(crate) fn explain(draft: &mut Draft<'_>, name: &str) {
     let Some(member) = facts.members.iter().position(|it| it.name == name).map(|at| at as u16)
     else {
         return draft.cannot_tell(fill(
-            "There is no member named `{0}`",
+            "No member named `{0}` has ever run",
             &[&crate::draft::quote(name.as_bytes())],
         ));
     };
@@ -186,7 +186,7 @@ pub(crate) fn tell_repair(draft: &mut Draft<'_>, fact: &RaftFact) -> Sentence {
         ),
         RaftEvent::CaughtUp { first_index, last_index } => (
             fill(
-                "{0} sent {1} what its log lacked: {2}",
+                "{0} sent {1} the entries that it lacked: {2}",
                 &[&leader_name, &name, &format_range(first_index, last_index)],
             ),
             fill(

@@ -222,8 +222,13 @@ pub(crate) fn tell_proposal<'f>(draft: &mut Draft<'f>, run: &Run, call: &'f Call
     let count = copies.iter().filter(|it| voters.contains(it)).count();
     let needed = quorum_of(own);
     let total = voters.len() + usize::from(own.unstarted_voters);
-    let rule =
-        fill("An entry is committed once {0} of the {1} voters have stored it", &[&needed, &total]);
+    let rule = match total {
+        1 => fill("The only voter is its own quorum", &[]),
+        _ => fill(
+            "An entry is committed once {0} of the {1} voters have stored it",
+            &[&needed, &total],
+        ),
+    };
     let names = draft.names(&copies);
     let step = match commit {
         Some((_, by, state)) => {
@@ -287,6 +292,14 @@ fn tell_effect<'f>(draft: &mut Draft<'f>, run: &Run, call: &'f Call) {
             && call.answered_us > draft.facts.writes_complete_us =>
         {
             (Effect::No, fill("No: it changed no key", &[]))
+        }
+        _ if is_answered
+            && matches!(
+                (&call.request, &call.answer),
+                (Request::Txn { .. }, Some(Answer::Ok { is_negative: true, .. }))
+            ) =>
+        {
+            (Effect::Yes, fill("Yes, but only its failure branch", &[]))
         }
         _ if is_answered => {
             (Effect::Yes, fill("Yes: it was committed before the answer was sent", &[]))

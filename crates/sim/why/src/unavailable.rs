@@ -67,6 +67,17 @@ pub(crate) fn explain<'f>(draft: &mut Draft<'f>, run: &'f Run, calls: &[&'f Call
     let found = [Scope::Certain, Scope::Likely, Scope::Stuck, Scope::Recovering]
         .into_iter()
         .find_map(|scope| find_causes(draft, run, calls, scope, end_us));
+    // A member that runs refuses a client only at an address where it serves none.
+    let is_running = |at: u16| {
+        last.state
+            .members
+            .get(usize::from(at))
+            .is_some_and(|it| it.process == ProcessState::Running)
+    };
+    let is_refused = last.answer == Some(Answer::ConnectionRefused);
+    if found.is_none() && is_refused && last.member.is_some_and(is_running) {
+        return explain_wrong_address(draft, run, last);
+    }
     if let Some((faults, ..)) = &found {
         draft.blame(faults);
         draft.tell_repairs(faults, end_us);

@@ -138,16 +138,21 @@ impl View<'_> {
         let leave = point(None);
         let controller = self.props.controller.clone();
         let command = self.command(forecast);
-        let onclick = leave.reform(move |_| {
-            controller.dispatch(TerminalEvent::SwitchConsole(HOST.into()));
-            controller.exec(HOST, command.clone());
+        let point = self.point.clone();
+        let onclick = Callback::from(move |event: MouseEvent| {
+            // A second click would hit the action that has taken this one's place.
+            if event.detail() <= 1 {
+                point.set(None);
+                controller.dispatch(TerminalEvent::SwitchConsole(HOST.into()));
+                controller.exec(HOST, command.clone());
+            }
         });
         html! {
             <button
                 key={format!("{testid} {}", forecast.change.labels()[0])}
                 aria-label={forecast.label.clone()}
                 data-testid={testid}
-                data-action={forecast.change.labels()[0].to_lowercase()}
+                data-action={forecast.change.labels()[0].to_lowercase().replace(' ', "-")}
                 onpointerenter={enter.reform(|_| ())}
                 onfocus={enter.reform(|_| ())}
                 onpointerleave={leave.reform(|_| ())}
@@ -218,7 +223,7 @@ impl View<'_> {
                 <div class="member-preview" data-testid="member-preview">
                     <h3>{ say("The quorum") }</h3>
                     { render_seats(say("Now"), &cluster.seats, &cluster.seats) }
-                    <p class="hint">{ say("Point at an action to see what it would do. A click types its command.") }</p>
+                    <p class="hint">{ say("Point at an action to see what it would do. A click runs its command.") }</p>
                 </div>
             };
         };
@@ -244,7 +249,7 @@ impl View<'_> {
                         { " " }{ say("etcd trusts a connection only after 5 seconds, so the command waits.") }
                     }
                 </p>
-                <p class="hint">{ say("A click types") }<code translate="no">{ self.command(forecast) }</code></p>
+                <p class="hint">{ say("A click runs") }<code translate="no">{ self.command(forecast) }</code></p>
             </div>
         }
     }

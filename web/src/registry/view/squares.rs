@@ -180,7 +180,7 @@ fn render_path(key: Option<&[u8]>, keys: usize) -> Html {
     html! {
         <p class="squares-path" role="status" data-testid="squares-path">
             if key.is_none() {
-                <span class="muted">{ say("Each square is a key, and lights up when it is written. Point at one to read it.") }</span>
+                <span class="muted">{ say("Each square is a key, and lights up when it is written. Point at one, or tap it.") }</span>
             } else if text.starts_with(ROOT) {
                 <code translate="no">{ ROOT.trim_end_matches('/') }{ for parts().map(|(class, value, _)| html! { <>{ "/" }<span class={*class}>{ value }</span></> }) }</code>
                 <span class="legend">{ for parts().map(|(class, _, name)| html! { <span class={*class}>{ name }</span> }) }</span>

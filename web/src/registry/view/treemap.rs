@@ -54,19 +54,16 @@ pub(super) fn Treemap(
         explorer.metric,
         explorer.skipped.len(),
     );
-    let arrangement = use_memo((subject, width, height, handle.is_complete), |_| {
-        RefCell::<Arrangement>::default()
-    });
-    let tiles = use_memo(
-        (aggregated.0.clone(), Rc::as_ptr(&arrangement), current_language()),
-        |(shares, _, language)| {
+    let scope = (subject, width, height, handle.is_complete);
+    let arrangement = use_memo(scope.clone(), |_| RefCell::<Arrangement>::default());
+    let tiles =
+        use_memo((aggregated.0.clone(), scope, current_language()), |(shares, _, language)| {
             shares.layout_tiles(
                 &mut arrangement.borrow_mut(),
                 (width.into(), height.into()),
                 language,
             )
-        },
-    );
+        });
     let totals = aggregated.1;
     let summary = fill(
         plural(totals.keys, "{0} key, {1}.", "{0} keys, {1}."),

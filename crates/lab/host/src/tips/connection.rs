@@ -192,7 +192,10 @@ fn refused_tip(case: &FinishedLine<'_>) -> Option<String> {
     let others = ports.iter().zip(&case.members).filter(|(_, member)| *member != name);
     let mut others: Vec<String> = others.map(|(port, _)| format!("127.0.0.1:{port}")).collect();
     if others.is_empty() {
-        return Some(fill("Member {0} is down. Start it with lab start {0}.", &[&name]));
+        return Some(fill(
+            "Member {0} is down. Unless it was removed, lab start {0} starts it.",
+            &[&name],
+        ));
     }
     if call.command() == "snapshot save" {
         // It accepts only one endpoint.
@@ -200,7 +203,7 @@ fn refused_tip(case: &FinishedLine<'_>) -> Option<String> {
     }
     let command = with_endpoints(case, call.typed, &others.join(","));
     Some(fill(
-        "Member {0} is down. Start it with lab start {0}, or connect to another member: {1}",
+        "Member {0} is down. Unless it was removed, lab start {0} starts it. Or connect to another member: {1}",
         &[&name, &command],
     ))
 }

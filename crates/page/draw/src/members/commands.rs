@@ -82,7 +82,7 @@ impl Context<'_> {
     }
 
     /// The machines without a member. The first has the terminal, and is usually a workstation.
-    fn free_machines(&self) -> impl Iterator<Item = &HostView> {
+    pub(super) fn free_machines(&self) -> impl Iterator<Item = &HostView> {
         let is_used = |host: &HostView| {
             let is_listed =
                 |it: &MemberView| self.cluster.peers.iter().any(|peer| peer.id == it.id);

@@ -60,7 +60,7 @@ impl Change {
             Change::Start => ["Start", "Start {0}"],
             Change::Resume => ["Resume", "Resume {0}"],
             Change::Heal => ["Heal", "Heal the network"],
-            Change::Recover => ["Recover", "Force a new cluster from {0}"],
+            Change::Recover => ["Force new cluster", "Force a new cluster from {0}"],
             Change::Promote => ["Promote", "Promote {0}"],
             Change::AddLearner => ["Add a learner", "Add a learner"],
             Change::AddVoter => ["Add a voter", "Add a voter"],
@@ -207,6 +207,9 @@ impl Context<'_> {
             Some(it) if is_wiped(it) => {
                 "It has forgotten its log and its votes, so it must not return under its old ID. Remove it, and add a new member."
             }
+            None if self.site() == Site::Systemd => {
+                "The command deletes any old data on its machine. It then copies the log from the leader."
+            }
             None if has_leader => {
                 "It joins with an empty data directory, and copies the log from the leader."
             }
@@ -245,7 +248,7 @@ impl Context<'_> {
         let best = best.filter(|_| alive < cluster.quorum())?;
         let peer = cluster.peers.iter().find(|peer| peer.id == best.id)?;
         let reason = texts(
-            "The last resort, if the others are gone for good. It drops them from its member list, and any write that only they had is lost.",
+            "The last resort, if the others are gone for good. With --force-new-cluster it drops them from its member list, and any write that only they had is lost.",
         );
         let keep = |frame: &mut Frame| {
             self.change_peers(frame, |peers| peers.retain(|it| it.id == peer.id))

@@ -1,6 +1,8 @@
 //! What the membership is in the middle of: its headline, and the steps to a healthy cluster of an
 //! odd size. Both follow from the present state alone, so typed commands advance them too.
 
+use std::collections::BTreeSet;
+
 use frame::{PeerView, Status};
 
 use super::commands::Site;
@@ -94,7 +96,7 @@ impl Context<'_> {
             (Some(peer), _) if self.failed_voter().is_some_and(|it| it.id == peer.id) => about(
                 peer,
                 texts("{0} is down, but still counts for the quorum"),
-                texts("Start it again, or replace it."),
+                texts("Start it again. To replace it, remove it first."),
             ),
             (Some(peer), _) => about(
                 peer,
@@ -138,16 +140,25 @@ impl Context<'_> {
                 .iter()
                 .position(|it| it.change == change && it.subject == subject && is_safe(it))
         };
-        if seats.up < seats.needed || find(Change::Heal, None).is_some() {
+        let failed = self.failed_voter();
+        let can_restart = failed.is_some_and(|it| find(Change::Start, Some(it.id)).is_some());
+        if seats.up < seats.needed || can_restart || find(Change::Heal, None).is_some() {
             return self.recovery(seats, forecasts);
         }
         let language = self.language;
         let voters = seats.voters.len();
-        let failed = self.failed_voter();
         let newcomer = self.newcomer();
         let old_voters = voters - usize::from(newcomer.is_some_and(|it| !it.learner));
         // A removal that left an even number is the beginning of a replacement.
-        let removed = removed_members(self.cluster).last().filter(|_| old_voters.is_multiple_of(2));
+        let voter_ids = |peers: &[PeerView], except: Option<u64>| {
+            BTreeSet::from_iter(
+                peers.iter().filter(|it| !it.learner && Some(it.id) != except).map(|it| it.id),
+            )
+        };
+        let remaining = voter_ids(self.cluster.peers, newcomer.map(|it| it.id));
+        let removed = removed_members(self.cluster).find(|it| {
+            old_voters.is_multiple_of(2) && voter_ids(&it.peers, Some(it.id)) == remaining
+        });
         let replaced = failed.map(|it| self.name(it)).or(removed.map(|it| it.name.clone()));
         let has_learners = newcomer
             .map_or(forecasts.iter().any(|it| it.change == Change::AddLearner), |it| it.learner);
@@ -157,9 +168,11 @@ impl Context<'_> {
             () if has_learners => Change::AddLearner,
             () => Change::AddVoter,
         };
+        let has_room = voters < VOTERS_MAX
+            && (self.site() == Site::Playground || self.free_machines().count() >= 2);
         if replaced.is_none()
             && newcomer.is_none()
-            && (find(add, None).is_none() || (voters >= VOTERS_MAX && voters % 2 == 1))
+            && (find(add, None).is_none() || (!has_room && voters % 2 == 1))
         {
             return Journey::default();
         }

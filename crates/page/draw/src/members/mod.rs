@@ -121,7 +121,10 @@ impl Context<'_> {
             voters: cards(false),
             quorum_count: if seats.up >= seats.needed { seats.up } else { 0 },
             learners: cards(true),
-            removed: removed_members(self.cluster).map(|member| member.name.clone()).collect(),
+            removed: removed_members(self.cluster)
+                .map(|member| member.name.clone())
+                .filter(|name| peers.iter().all(|it| self.name(it) != *name))
+                .collect(),
             journey: self.journey(&seats, &forecasts),
             seats,
             forecasts,

@@ -264,7 +264,7 @@ impl Log<'_> {
             Writer::Scheduler => language.fill("The scheduler", &[]),
             Writer::Server => language.fill("The API server", &[]),
             Writer::Kubelet if writes.iter().any(|it| it.machine != write.machine) => {
-                language.fill("Each node's kubelet", &[])
+                language.fill("The kubelets", &[])
             }
             Writer::Kubelet => language.fill("The kubelet on {0}", &[&write.machine]),
             Writer::Controller if write.part.contains("garbage-collector") => {

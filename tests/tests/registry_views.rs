@@ -1,6 +1,6 @@
 //! Compares the squares of `/registry` with etcdctl's listing, and follows commands through their writes.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use draw::Language;
 use draw::registry::causes::{Command, group_writes};
@@ -130,7 +130,10 @@ fn the_squares_are_the_keys_that_etcdctl_lists_and_keep_their_places() {
             }
         }
         let links = drawing.background.iter().filter(|it| it.class == "owner-link").count();
-        assert_eq!(links, [0, 4, 7, 7, 8, 0][at], "{line}");
+        // A key that has just been deleted keeps its link while it fades.
+        let mut owned = BTreeSet::from_iter(before.keys().chain(after.keys()));
+        owned.retain(|it| it.contains("/pods/default/") || it.contains("/replicasets/default/"));
+        assert_eq!(links, owned.len(), "{line}");
         for size in [(350.0, 400.0), (560.0, 300.0), LAPTOP, (1100.0, 500.0)] {
             let drawing = squares.clone().draw(size, &emphasis, now_ms, &german());
             assert_eq!(

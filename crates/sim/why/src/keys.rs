@@ -138,6 +138,16 @@ pub(crate) fn explain_key(draft: &mut Draft<'_>, key: &[u8]) {
         .for_each(|change| _ = tell_change(draft, **change));
     tell_last_change(draft, &changes);
     tell_other_attempts(draft, key, last.0.state.time_us, Micros::MAX);
+    if last.1.version > 0 && last.1.lease != 0 {
+        let id = format!("{:016x}", last.1.lease);
+        draft.conclude(fill("It is attached to lease {0}, and is deleted when that ends", &[&id]));
+        if crate::election::current_leader(draft.facts).is_none() {
+            draft.conclude(fill(
+                "Only a leader with a quorum lets a lease expire, and there is none now",
+                &[],
+            ));
+        }
+    }
     for fault in corruptions_of(draft.facts, Some(key), Micros::MAX) {
         draft.blame(&[fault]);
         draft.conclude(fill("So that member may answer with another value", &[]));

@@ -2,7 +2,7 @@
 //! became of an entry.
 
 use primitives::{Micros, Role};
-use timeline::facts::{FaultKind, RaftDecision, RaftEvent, RaftFact};
+use timeline::facts::{Fault, FaultKind, RaftDecision, RaftEvent, RaftFact};
 use timeline::sequence::ProcessState;
 
 use crate::draft::{Draft, Probe};
@@ -18,7 +18,6 @@ const REPAIR_US: Micros = 1_000_000;
 
 pub(crate) fn explain(draft: &mut Draft<'_>, name: &str) {
     let facts = draft.facts;
-    let now = &facts.now;
     let Some(member) = facts.members.iter().position(|it| it.name == name).map(|at| at as u16)
     else {
         return draft.cannot_tell(fill(
@@ -26,6 +25,18 @@ pub(crate) fn explain(draft: &mut Draft<'_>, name: &str) {
             &[&crate::draft::quote(name.as_bytes())],
         ));
     };
+    explain_state(draft, member);
+    let is_corrupted =
+        |it: &Fault| it.kind == FaultKind::Corruption { member } && it.repair.is_none();
+    if facts.faults.iter().any(is_corrupted) {
+        draft.conclude(fill("Apart from that, you corrupted the database of {0}", &[&name]));
+    }
+}
+
+fn explain_state(draft: &mut Draft<'_>, member: u16) {
+    let facts = draft.facts;
+    let now = &facts.now;
+    let name = draft.name(member);
     let own = &now.members[usize::from(member)];
     if election::current_leader(facts) == Some(member) {
         return election::explain(draft);

@@ -8,7 +8,7 @@ use std::ops::Range;
 use primitives::Micros;
 use timeline::facts::{
     CampaignTrigger, ClusterState, Facts, Fault, FaultKind, Link, MemberState, RaftDecision,
-    RaftEvent, RaftFact,
+    RaftEvent,
 };
 use timeline::sequence::ProcessState;
 
@@ -82,23 +82,21 @@ pub(crate) fn faults_between(
     facts.faults.iter().filter(|it| it.overlaps(start_us, end_us)).filter(can_matter).collect()
 }
 
-/// Whether a leader was stopped in a span, and no member campaigned at its request.
+/// Whether a leader was stopped in a span, which ends with a win that it had not asked for.
 fn has_failed_handover(facts: &Facts, leader: u16, span: &Range<Micros>) -> bool {
     let is_stop = |it: &Fault| {
         span.contains(&it.state.time_us)
             && matches!(it.kind, FaultKind::Down { member, end: ProcessState::Stopped, .. } if member == leader)
     };
-    let is_transfer = |it: &RaftFact| {
-        span.contains(&it.state.time_us)
-            && matches!(
-                it.event,
-                RaftEvent::Decided(RaftDecision::Campaigned {
-                    trigger: CampaignTrigger::Transfer { .. },
-                    ..
-                })
-            )
-    };
-    facts.faults.iter().any(is_stop) && !facts.raft.iter().any(is_transfer)
+    let campaign = facts.raft.iter().rev().find_map(|it| match it.event {
+        RaftEvent::Decided(RaftDecision::Campaigned { trigger, .. })
+            if span.contains(&it.state.time_us) =>
+        {
+            Some(trigger)
+        }
+        _ => None,
+    });
+    facts.faults.iter().any(is_stop) && !matches!(campaign, Some(CampaignTrigger::Transfer { .. }))
 }
 
 impl<'f, 's> Model<'f, 's> {

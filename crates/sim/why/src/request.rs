@@ -561,7 +561,12 @@ fn explain_refusal<'f>(
         ErrorKind::Compacted => keys::tell_compaction(draft, call),
         ErrorKind::FutureRevision => {
             draft.probe(Probe::Revision);
-            Some(fill("The store of {0} had not reached that revision", &[&name]))
+            Some(match call.request {
+                Request::Range { revision, .. } | Request::Compact { revision } => {
+                    fill("The store of {0} had not reached revision {1} yet", &[&name, &revision])
+                }
+                _ => fill("The store of {0} had not reached that revision", &[&name]),
+            })
         }
         ErrorKind::LeaseNotFound => keys::tell_missing_lease(draft, call),
         ErrorKind::NoSpace => keys::tell_quota(draft, time_us),

@@ -53,6 +53,9 @@ pub(super) fn render_steps(registry: &Registry, panel: &RegistryController) -> O
             <h2>{ title }</h2>
             <select aria-label={say("Cause")} data-testid="follow-cause" {onchange}>{ for follow.chains.iter().rev().map(option) }</select>
             <StepList position={follow.position()}>{ for chain.steps.iter().enumerate().map(item) }</StepList>
+            if chain.is_command && follow.step().is_none() {
+                <p class="hint">{ say("The counts include Events and updates of the status.") }</p>
+            }
             { for follow.step().map(|step| render_object(step, registry)) }
         </div>
     })

@@ -193,7 +193,7 @@ fn refused_tip(case: &FinishedLine<'_>) -> Option<String> {
     let mut others: Vec<String> = others.map(|(port, _)| format!("127.0.0.1:{port}")).collect();
     if others.is_empty() {
         return Some(fill(
-            "Member {0} is down. Unless it was removed, lab start {0} starts it.",
+            "Member {0} is down. Unless it was removed, start it with lab start {0}.",
             &[&name],
         ));
     }
@@ -203,7 +203,7 @@ fn refused_tip(case: &FinishedLine<'_>) -> Option<String> {
     }
     let command = with_endpoints(case, call.typed, &others.join(","));
     Some(fill(
-        "Member {0} is down. Unless it was removed, lab start {0} starts it. Or connect to another member: {1}",
+        "Member {0} is down. Unless it was removed, start it with lab start {0}, or connect to another member: {1}",
         &[&name, &command],
     ))
 }

@@ -108,3 +108,24 @@ fn a_wiped_member_that_cannot_start_is_blamed_on_the_wipe_too() {
     let causes = answer["causes"].as_array().expect("a list").iter().map(|it| &it["command"]);
     assert_eq!(Vec::from_iter(causes), ["lab kill m2", "lab wipe m2"]);
 }
+
+#[test]
+fn an_answer_mentions_what_else_is_wrong_with_its_subject() {
+    let lease = "etcdctl put a 1 --lease=$(etcdctl lease grant 5 | cut -d' ' -f2)";
+    let corruption = "etcdctl put a 1; sleep 1; lab corrupt m2";
+    let comparison =
+        r#"etcdctl put n 9; printf 'value("n") < "10"\n\n\nput b 1\n\n' | etcdctl txn"#;
+    for (line, question, phrase) in [
+        (format!("{lease}; lab kill m2; lab kill m3; sleep 9"), "key a", "there is none now"),
+        (corruption.into(), "key a", "You corrupted the database of m2"),
+        (corruption.into(), "member m2", "you corrupted the database of m2"),
+        (comparison.into(), "", "compared as bytes"),
+        (comparison.into(), "", "only its failure branch"),
+        ("etcdctl get a --rev 99".into(), "", "had not reached revision 99"),
+    ] {
+        let mut run = Script::default().run(0);
+        run.exec(&line);
+        let text = run.exec(&format!("lab why {question}")).1;
+        assert!(text.contains(phrase), "{line}: {text}");
+    }
+}

@@ -248,7 +248,7 @@ impl Context<'_> {
         let best = best.filter(|_| alive < cluster.quorum())?;
         let peer = cluster.peers.iter().find(|peer| peer.id == best.id)?;
         let reason = texts(
-            "The last resort, if the others are gone for good. With --force-new-cluster it drops them from its member list, and any write that only they had is lost.",
+            "--force-new-cluster is the last resort, if the others are gone for good. It drops them from the member list, and any write that only they had is lost.",
         );
         let keep = |frame: &mut Frame| {
             self.change_peers(frame, |peers| peers.retain(|it| it.id == peer.id))

@@ -30,6 +30,11 @@ const REVEAL_MAX: Duration = Duration::from_secs(6);
 
 static BROWSER_MUTEX: Mutex<()> = Mutex::new(());
 
+thread_local! {
+    /// The thread that started this one holds the lock for it.
+    static SHARES_LOCK: Cell<bool> = const { Cell::new(false) };
+}
+
 /// The lock that allows one browser at a time, within this process and across test processes.
 struct BrowserLock {
     _mutex_guard: MutexGuard<'static, ()>,
@@ -47,6 +52,21 @@ impl BrowserLock {
         file.lock().expect("a file lock");
         BrowserLock { _mutex_guard: guard, _file_lock: file }
     }
+}
+
+/// Runs a job on all inputs at once. The jobs' browsers take one turn together.
+pub fn in_parallel<I: Send, O: Send>(inputs: impl Iterator<Item = I>, job: fn(I) -> O) -> Vec<O> {
+    let _lock = BrowserLock::acquire();
+    std::thread::scope(|scope| {
+        let start = |input| {
+            scope.spawn(move || {
+                SHARES_LOCK.set(true);
+                job(input)
+            })
+        };
+        let threads = Vec::from_iter(inputs.map(start));
+        threads.into_iter().map(|thread| thread.join().expect("the job has not failed")).collect()
+    })
 }
 
 /// The directory of the built page: the one that xtask names, or else that of `cargo xtask build`.
@@ -92,7 +112,7 @@ pub struct LabPage {
     server: PageServer,
     /// The page may not have drawn the effect of the last key yet.
     has_undrawn_keys: Cell<bool>,
-    _lock: BrowserLock,
+    _lock: Option<BrowserLock>,
 }
 
 impl LabPage {
@@ -171,7 +191,7 @@ impl LabPage {
     }
 
     fn launch(page: impl FnOnce() -> PageServer, motion: Motion, bounds: BoundsChecks) -> LabPage {
-        let turn = BrowserLock::acquire();
+        let turn = (!SHARES_LOCK.get()).then(BrowserLock::acquire);
         let lab = LabPage {
             tab: Tab::open(motion, bounds),
             server: page(),

@@ -4,7 +4,7 @@
 
 use std::collections::BTreeSet;
 
-use etcd_lab_tests::browser::LabPage;
+use etcd_lab_tests::browser::{LabPage, in_parallel};
 use etcd_lab_tests::sampling::sampling_step;
 use etcd_lab_tests::user::dispatch_click;
 use frame::Lesson;
@@ -115,10 +115,7 @@ fn no_text_of_a_lesson_leaves_its_box() {
     let first = lessons.iter().position(|it| it.id == "v3" && it.language == "de");
     lessons.rotate_left(first.expect("there is one"));
     let lessons = Vec::from_iter(lessons.into_iter().step_by(sampling_step(SAMPLING_STEP)));
-    let found: Vec<String> = std::thread::scope(|scope| {
-        let shares = lessons.chunks(LESSONS_PER_BROWSER);
-        let browsers = Vec::from_iter(shares.map(|share| scope.spawn(|| check_lessons(share))));
-        browsers.into_iter().flat_map(|browser| browser.join().expect("no failure")).collect()
-    });
+    let found = in_parallel(lessons.chunks(LESSONS_PER_BROWSER), check_lessons);
+    let found = Vec::from_iter(found.into_iter().flatten());
     assert!(found.is_empty(), "{found:#?}");
 }

@@ -161,10 +161,9 @@ fn a_forecast_puts_its_command_into_the_terminal_and_the_removed_member_leaves()
     lab.type_keys(Key::Enter);
     wait_for(&lab, "[data-testid=removed]:not([hidden])");
     lab.wait_until("the count", || lab.text(&testid("door-button")) == "4 members");
-    lab.wait_until("the headline", || {
-        lab.text(".membership-head").contains("One more failure loses quorum")
-    });
-    assert_eq!(lab.count(&user::member_selector("m4")), 0);
+    assert!(lab.text(".membership-head").contains("3 of 4 up"));
+    // The replay of the removal still draws it.
+    lab.wait_until("the diagram", || lab.count(&user::member_selector("m4")) == 0);
     lab.assert_clean();
 }
 

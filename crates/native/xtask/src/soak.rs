@@ -177,13 +177,13 @@ fn run_kill_tests(workspace: &Workspace) -> Result<()> {
 }
 
 fn test_explanations(workspace: &Workspace) -> Result<()> {
-    run(test_command(workspace, "suite", 1)?
+    run(test_command(workspace, "suite")?
         .arg("why::generated")
         .env("ETCD_LAB_WHY_SEEDS", "1..2000"))
 }
 
 fn compare_with_kernel(workspace: &Workspace) -> Result<()> {
-    let mut command = test_command(workspace, "slow", 1)?;
+    let mut command = test_command(workspace, "slow")?;
     command.args(["--ignored", "real_kernel::"]);
     run(command
         .env("ETCD_LAB_SEQUENCES", "1..1000")
@@ -221,13 +221,12 @@ fn semver(workspace: &Workspace) -> Result<()> {
     run(check.current_dir(&workspace.root))
 }
 
-/// The command that runs the test targets of this name, that many tests at a time.
-fn test_command(workspace: &Workspace, target: &str, threads: usize) -> Result<Command> {
+/// The command that runs the test targets of this name, one test at a time.
+fn test_command(workspace: &Workspace, target: &str) -> Result<Command> {
     // A browser test runs the program.
     run(cargo(&workspace.root).args(["build", "--locked", "--bin=etcd-lab"]))?;
     let mut command = cargo(&workspace.root);
-    command.args(["test", "--locked", "--test", target, "--", "--nocapture"]);
-    command.arg(format!("--test-threads={threads}"));
+    command.args(["test", "--locked", "--test", target, "--", "--test-threads=1", "--nocapture"]);
     Ok(command)
 }
 
@@ -258,8 +257,7 @@ fn run_browser_tests(workspace: &Workspace) -> Result<()> {
     build(workspace, BuildMode::Release, &page)?;
     let mut env = vec![(DIST_VARIABLE, page.into_os_string()), (SAMPLE_STEP_VARIABLE, "1".into())];
     let axe = axe::find_or_fetch(&workspace.scratch_path("axe"))?;
-    // One at a time, they would take well over an hour.
-    let mut command = test_command(workspace, "browser", 2)?;
+    let mut command = test_command(workspace, "browser")?;
     match axe {
         Some(script) => {
             env.push((axe::VARIABLE, script.into_os_string()));
@@ -316,7 +314,7 @@ fn smoke_tests(workspace: &Workspace, driver: &str, variable: &str) -> Result<Op
     };
     let page = workspace.scratch_path("test");
     build(workspace, BuildMode::Test, &page)?;
-    let mut command = test_command(workspace, "browser", 1)?;
+    let mut command = test_command(workspace, "browser")?;
     command.args(SMOKE_TESTS).env(DIST_VARIABLE, page).env(variable, path);
     Ok(Some(command))
 }
@@ -334,7 +332,7 @@ fn compare_etcd_releases(workspace: &Workspace) -> Result<()> {
     for release in BUILT_RELEASES {
         let etcd = build_etcd(workspace, release)?;
         for (target, filter) in [("native", "real_"), ("slow", "ports::real_")] {
-            let mut command = test_command(workspace, target, 1)?;
+            let mut command = test_command(workspace, target)?;
             run(command.args(["--include-ignored", filter]).env(REAL_ETCD_VARIABLE, &etcd))?;
         }
     }
@@ -355,7 +353,7 @@ fn test_installation(workspace: &Workspace) -> Result<()> {
     fs::create_dir(&dir)?;
     println!("   installing into {}, which is kept if a check fails", dir.display());
     let test = |filters: &[&str]| {
-        run(test_command(workspace, "browser", 1)?
+        run(test_command(workspace, "browser")?
             .arg("--ignored")
             .args(filters)
             .env("ETCD_LAB_INSTALLED", &dir))

@@ -15,7 +15,11 @@ use crate::lessons::{course, has_passed, type_lines, wait_for_step};
 const SAMPLING_STEP: usize = 55;
 /// Lessons spend much of their time waiting, so a long list is shared between a few browsers.
 const LESSONS_PER_BROWSER: usize = 40;
-const EXPLAIN: &str = "[data-testid=lesson-explain]";
+/// One script, because the button goes away when the explanation opens by itself.
+const CLICK_EXPLAIN: &str = "
+    const button = document.querySelector('[data-testid=lesson-explain]');
+    button?.click();
+    return button !== null";
 const SIZES: [(u32, u32); 4] = [(390, 844), (1280, 720), (1920, 1080), (1366, 768)];
 
 /// Lists the visible texts that leave the window, or a painted box around them. An element that
@@ -82,8 +86,7 @@ fn check_lesson(lab: &LabPage, lesson: &Lesson, found: &mut BTreeSet<String>) {
         type_lines(lab, &step.solution);
         lab.wait_until(&place, || has_passed(lab));
         check_all_sizes(lab, &place, found);
-        if lab.count(EXPLAIN) > 0 {
-            dispatch_click(lab, EXPLAIN);
+        if lab.eval(CLICK_EXPLAIN) == json!(true) {
             check_all_sizes(lab, &place, found);
         }
         lab.click("[data-testid=lesson-next]");
@@ -96,7 +99,10 @@ fn check_lessons(lessons: &[&Lesson]) -> BTreeSet<String> {
     let lab = LabPage::start_animated();
     let mut found = BTreeSet::new();
     for lesson in lessons {
-        check_lesson(&lab, lesson, &mut found);
+        let mut own = BTreeSet::new();
+        check_lesson(&lab, lesson, &mut own);
+        println!("{} ({}): {own:?}", lesson.id, lesson.language);
+        found.extend(own);
     }
     lab.eval(
         "const box = document.querySelector('.page').appendChild(document.createElement('p'));

@@ -89,7 +89,7 @@ fn an_election_a_lost_write_and_an_overwritten_entry_are_replayed() {
         etcdctl gave up after 0.5 s. [(9, 8), (8, 8), (8, 8)]
 
         m1 deleted its uncommitted log from index 9 on, and took the entries of m3. [(9, 8), (9, 9), (9, 9)] m3>m1
-        m3 sent m1 the entries that it lacked: 9. [(9, 8), (9, 9), (9, 9)] m3>m1
+        m3 sent m1 the entries that it lacked, up to entry 9. [(9, 8), (9, 9), (9, 9)] m3>m1
     "#]].assert_eq(&all.join("\n"));
 }
 

@@ -226,17 +226,20 @@ fn tell_root_cause<'f>(
         return;
     }
     let silence_us = timeout_us(draft, root).unwrap_or(0) + REPAIR_US;
-    let find = |start_us| {
-        let model = Model::new(
+    let find = |start_us, is_write| {
+        let mut model = Model::new(
             facts,
             state,
             candidate,
             faults_between(facts, start_us, time_us, SLOW_DISK_US),
             time_us,
         );
+        model.is_write = is_write;
         model.blame(&|it| !it.can_lead(old_leader) || it.is_cut((old_leader, candidate)))
     };
-    match find(time_us).or_else(|| find(time_us.saturating_sub(silence_us))) {
+    let blamed = find(time_us, false).or_else(|| find(time_us.saturating_sub(silence_us), false));
+    // Followers that wait for their disks do not answer, so their leader steps down.
+    match blamed.or_else(|| find(time_us, true).filter(|_| candidate == old_leader)) {
         Some(blamed) => {
             draft.blame(&blamed);
             draft.tell_repairs(&blamed, end_us);
@@ -249,7 +252,7 @@ fn tell_root_cause<'f>(
             });
         }
         None => draft.cannot_tell(fill(
-            "{0} stopped getting heartbeats, and the lab cannot tell why",
+            "{0} started an election, and the lab cannot tell why",
             &[&draft.name(candidate)],
         )),
     }

@@ -6,7 +6,6 @@ use timeline::facts::{Fault, FaultKind, RaftDecision, RaftEvent, RaftFact};
 use timeline::sequence::ProcessState;
 
 use crate::draft::{Draft, Probe};
-use crate::message::format_range;
 use crate::model::{Model, SLOW_DISK_US, faults_between, member_with_id, quorum_of, voters_of};
 use crate::request::{holders, tell_proposal, tell_sending};
 use crate::{Mark, Message, Sentence, election, fill};
@@ -197,8 +196,8 @@ pub(crate) fn tell_repair(draft: &mut Draft<'_>, fact: &RaftFact) -> Sentence {
         ),
         RaftEvent::CaughtUp { first_index, last_index } => (
             fill(
-                "{0} sent {1} the entries that it lacked: {2}",
-                &[&leader_name, &name, &format_range(first_index, last_index)],
+                "{0} sent {1} the entries that it lacked, up to entry {2}",
+                &[&leader_name, &name, &last_index],
             ),
             fill(
                 "The leader finds the last entry that both have, and sends everything after it",

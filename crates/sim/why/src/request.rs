@@ -456,6 +456,7 @@ fn explain_answer<'f>(
                 fill("{0} answered with up-to-date data, at revision {1}", &[&name, &revision])
             }
         }
+        Request::MoveLeader => fill("{0} answered once the chosen member was the leader", &[&name]),
         _ if call.proposal.is_some() => {
             tell_slow_disks(draft, call);
             fill("{0} applied the committed entry, and answered", &[&name])

@@ -208,6 +208,9 @@ fn find_causes<'f>(
             fill("The cluster had not recovered yet when the request was sent", &[])
         }
         _ if !can_connect(actual, run, last) => fill("So the request never reached {0}", &[&name]),
+        _ if actual.is_down(member) && needs_all_endpoints(run) => {
+            fill("So {0} did not answer, and this command needs every endpoint", &[&name])
+        }
         _ if actual.is_down(member) && last.answer == Some(Answer::ConnectionRefused) => fill(
             "So nothing listened at {0}, and etcdctl had no working endpoint",
             &[&last.address],
@@ -248,10 +251,12 @@ fn tell_call<'f>(draft: &mut Draft<'f>, run: &Run, call: &'f Call) {
     if call.answer == Some(Answer::ConnectionRefused) {
         let text = fill("The connection to {0} was refused", &[&call.address]);
         let step = draft.step(&call.state, text).client(run, call, Tone::Lost);
-        step.detail(fill(
-            "etcdctl tries only the endpoints that it is given, by default 127.0.0.1:2379",
-            &[],
-        ));
+        step.detail = (!needs_all_endpoints(run)).then(|| {
+            fill(
+                "etcdctl tries only the endpoints that it is given, by default 127.0.0.1:2379",
+                &[],
+            )
+        });
         return;
     }
     tell_sending(draft, run, call);

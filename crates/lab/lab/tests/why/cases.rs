@@ -112,7 +112,7 @@ fn a_wiped_member_that_cannot_start_is_blamed_on_the_wipe_too() {
 #[test]
 fn an_answer_mentions_what_else_is_wrong_with_its_subject() {
     let lease = "etcdctl put a 1 --lease=$(etcdctl lease grant 5 | cut -d' ' -f2)";
-    let slow_disks = "lab disk m2 slow 6s; lab disk m3 slow 6s";
+    let slow_disks = "lab disk m2 slow 9s; lab disk m3 slow 9s";
     let corruption = "etcdctl put a 1; sleep 1; lab corrupt m2";
     let comparison =
         r#"etcdctl put n 9; printf 'value("n") < "10"\n\n\nput b 1\n\n' | etcdctl txn"#;
@@ -127,7 +127,7 @@ fn an_answer_mentions_what_else_is_wrong_with_its_subject() {
             "",
             "needs every endpoint",
         ),
-        (format!("{slow_disks}; etcdctl put a 1"), "leader", "You slowed the disk of m2"),
+        (format!("{slow_disks}; etcdctl put a 1; sleep 9"), "leader", "You slowed the disk of m2"),
         ("etcdctl get a --rev 99".into(), "", "had not reached revision 99"),
     ] {
         let mut run = Script::default().run(0);

@@ -7,8 +7,8 @@
 //!   the last [`REACTION_US`]. See [`is_reaction_to`] for what is related.
 //! - All other writes are background activity, and so are heartbeats.
 //!
-//! The log has keys but no objects, so ownership is recognised by the names that controllers
-//! generate and not by `ownerReferences`.
+//! A deletion carries no object, and so no `ownerReferences`. Related objects are therefore
+//! recognised by the names that controllers generate.
 
 use frame::Micros;
 use frame::kubernetes::{WRITES_MAX, WriteKind, WriteView};

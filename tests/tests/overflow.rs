@@ -95,7 +95,7 @@ fn check_lesson(lab: &LabPage, lesson: &Lesson, found: &mut BTreeSet<String>) {
     check_all_sizes(lab, &format!("{} end ({})", lesson.id, lesson.language), found);
 }
 
-fn check_lessons(lessons: &[&Lesson]) -> BTreeSet<String> {
+fn check_lessons(lessons: Vec<&Lesson>) -> BTreeSet<String> {
     let lab = LabPage::start_animated();
     let mut found = BTreeSet::new();
     for lesson in lessons {
@@ -121,7 +121,10 @@ fn no_text_of_a_lesson_leaves_its_box() {
     let first = lessons.iter().position(|it| it.id == "v3" && it.language == "de");
     lessons.rotate_left(first.expect("there is one"));
     let lessons = Vec::from_iter(lessons.into_iter().step_by(sampling_step(SAMPLING_STEP)));
-    let found = in_parallel(lessons.chunks(LESSONS_PER_BROWSER), check_lessons);
+    let browsers = lessons.len().div_ceil(LESSONS_PER_BROWSER);
+    // Dealt out in turn, because the slow lessons on Kubernetes are neighbours.
+    let share = |first| Vec::from_iter(lessons.iter().copied().skip(first).step_by(browsers));
+    let found = in_parallel((0..browsers).map(share), check_lessons);
     let found = Vec::from_iter(found.into_iter().flatten());
     assert!(found.is_empty(), "{found:#?}");
 }

@@ -73,9 +73,22 @@ pub fn check_add(peers: &[Peer], is_learner: bool, needs_all: bool) -> Result<()
     if !is_learner && !is_ready_to_add(peers) {
         return Err(Refusal::NotEnoughStarted);
     }
+    if connected_voters(peers) < needed_to_add(peers, needs_all) {
+        Err(Refusal::Unhealthy)
+    } else {
+        Ok(())
+    }
+}
+
+/// The connected voters that adding a member requires.
+pub fn needed_to_add(peers: &[Peer], needs_all: bool) -> usize {
     let voters = count_voters(peers, |_| true);
-    let needed = if needs_all || voters == 1 { voters } else { voters.div_ceil(2) + 1 };
-    if connected_voters(peers) < needed { Err(Refusal::Unhealthy) } else { Ok(()) }
+    if needs_all || voters == 1 { voters } else { voters.div_ceil(2) + 1 }
+}
+
+/// The connected voters that removing an active voter requires: itself, and a quorum of the others.
+pub fn needed_to_remove(peers: &[Peer]) -> usize {
+    count_voters(peers, |_| true).saturating_sub(1) / 2 + 2
 }
 
 /// A learner or an inactive member may be removed; an active voter only if a quorum of active
@@ -89,8 +102,7 @@ pub fn check_remove(peers: &[Peer], id: u64) -> Result<(), Refusal> {
         return Err(Refusal::NotEnoughStarted);
     }
     let is_active = target.is_some_and(|peer| peer.connection != Connection::Inactive);
-    let left = count_voters(peers, |_| true).saturating_sub(1);
-    if is_active && connected_voters(peers).saturating_sub(1) <= left / 2 {
+    if is_active && connected_voters(peers) < needed_to_remove(peers) {
         return Err(Refusal::Unhealthy);
     }
     Ok(())

@@ -42,7 +42,7 @@ impl World {
         let dir = (self.hosts[usize::from(host)].machine, start.data_dir.clone());
         if let Err(end) = self.try_start_member(time, host, process, start) {
             if let Some(actor) = self.members.iter().position(|slot| slot.uses_data_dir(&dir)) {
-                self.record_failed_start(actor as u16, end.reason());
+                self.record_failed_start(time, actor as u16, end.reason());
             }
             self.send_exit_notice(time, host, process, end);
         }

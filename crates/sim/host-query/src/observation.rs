@@ -164,7 +164,7 @@ pub enum ComparisonTarget {
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum Answer {
-    /// `is_negative`: a read found no key, or a transaction's comparison failed.
+    /// `is_negative`: a read or a delete found no key, or a transaction's comparison failed.
     Ok {
         revision: i64,
         is_negative: bool,

@@ -139,6 +139,7 @@ pub enum FaultKind {
         member: u16,
         end: ProcessState,
         error: String,
+        failed_start_us: Micros,
     },
     Paused {
         member: u16,
@@ -170,6 +171,7 @@ pub enum FaultKind {
     /// A flipped bit or a deleted data directory, which shows at the next start.
     DamagedData {
         member: u16,
+        is_removed: bool,
     },
     /// A changed value, which only the corruption checks find.
     Corruption {

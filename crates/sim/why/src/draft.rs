@@ -83,11 +83,11 @@ fn has_error(fault: &Fault) -> bool {
 
 /// Whether a fault in a member's files or disk made it exit, or keeps it from starting again.
 fn leads_to_exit(fault: &Fault, exit: &Fault) -> bool {
-    let FaultKind::Down { member: down, end, error } = &exit.kind else { return false };
+    let FaultKind::Down { member: down, end, error, .. } = &exit.kind else { return false };
     let shares_input = fault.inputs.iter().any(|line| exit.inputs.contains(line));
     let has_failed_to_start = !error.is_empty() && *end != ProcessState::Crashed;
     match fault.kind {
-        FaultKind::DamagedData { member } => {
+        FaultKind::DamagedData { member, .. } => {
             member == *down && (shares_input || (has_failed_to_start && fault.repair.is_none()))
         }
         FaultKind::FullDisk { .. } | FaultKind::Edit { .. } => shares_input,
@@ -228,11 +228,7 @@ impl<'f> Draft<'f> {
                 step.state.time_us += 1;
             }
         }
-        for fault in faults.iter().filter(|it| it.repair.is_none()) {
-            if let Some((_, member)) = end_of(fault).filter(|_| has_error(fault)) {
-                self.conclude(fill("{0} has failed to start since", &[&self.name(member)]));
-            }
-        }
+        faults.iter().for_each(|fault| self.tell_failed_start(fault, faults));
         let probe = faults.iter().find_map(|fault| match fault.kind {
             _ if has_error(fault) => Some(Probe::Journal),
             FaultKind::Down { end: ProcessState::Crashed, .. } | FaultKind::PeerTls { .. } => {
@@ -247,10 +243,31 @@ impl<'f> Draft<'f> {
         self.probe(probe.unwrap_or(if has_partition { Probe::Status } else { Probe::Health }));
     }
 
+    /// Adds a step for a member that is still down because its last start failed.
+    fn tell_failed_start(&mut self, down: &Fault, faults: &[&Fault]) {
+        let FaultKind::Down { member, end, error, failed_start_us } = &down.kind else { return };
+        if error.is_empty() || down.repair.is_some() {
+            return;
+        }
+        let name = self.name(*member);
+        let causes = || faults.iter().filter(|it| leads_to_exit(it, down));
+        // A crash has its error in its own step.
+        if *end != ProcessState::Crashed {
+            let state = self.state_at(*failed_start_us);
+            self.main_step(&state, fill("{0} failed to start again", &[&name]))
+                .detail(fill("The error: `{0}`", &[&error.replace('`', "'")]));
+        }
+        let is_removal =
+            |it: &&Fault| matches!(it.kind, FaultKind::DamagedData { is_removed: true, .. });
+        if causes().any(is_removal) && self.facts.members.len() > 1 {
+            self.conclude(fill("Without its data, {0} has forgotten its votes and its log, so it must be removed from the cluster and added again", &[&name]));
+        }
+    }
+
     /// `group` holds all members that went down in the same way, if they share the step.
     fn describe_fault(&self, fault: &Fault, group: &[u16]) -> (Sentence, Option<Sentence>) {
         let text = match &fault.kind {
-            FaultKind::Down { member, end, error } => {
+            FaultKind::Down { member, end, error, .. } => {
                 let name =
                     if group.is_empty() { self.name(*member).into() } else { self.names(group) };
                 let text = match end {
@@ -270,13 +287,12 @@ impl<'f> Draft<'f> {
                     ProcessState::Killed => fill("You killed {0}", &[&name]),
                     _ => fill("You stopped {0}", &[&name]),
                 };
-                let error = error.replace('`', "'");
-                let detail = match end {
-                    _ if error.is_empty() => None,
-                    ProcessState::Crashed => Some(fill("Its last log line: `{0}`", &[&error])),
-                    _ => Some(fill("It has failed to start since: `{0}`", &[&error])),
-                };
-                return (text, detail);
+                let has_crashed = *end == ProcessState::Crashed && !error.is_empty();
+                return (
+                    text,
+                    has_crashed
+                        .then(|| fill("Its last log line: `{0}`", &[&error.replace('`', "'")])),
+                );
             }
             FaultKind::Paused { member } => fill("You paused {0}", &[&self.name(*member)]),
             FaultKind::Partition { links, machines } if machines.is_empty() => {
@@ -302,8 +318,11 @@ impl<'f> Draft<'f> {
             FaultKind::FullDisk { member, .. } => {
                 fill("You filled the disk of {0}", &[&self.name(*member)])
             }
-            FaultKind::DamagedData { member } => {
-                fill("You damaged or deleted the data of {0}", &[&self.name(*member)])
+            FaultKind::DamagedData { member, is_removed: true } => {
+                fill("You removed the data of {0}", &[&self.name(*member)])
+            }
+            FaultKind::DamagedData { member, .. } => {
+                fill("You damaged a file of {0}", &[&self.name(*member)])
             }
             FaultKind::Corruption { member } => {
                 fill("You corrupted the database of {0}", &[&self.name(*member)])

@@ -3,7 +3,7 @@
 use primitives::{Micros, Role};
 use timeline::facts::{
     CampaignTrigger, ClusterState, Facts, Fault, FaultKind, RaftDecision, RaftEvent, RaftFact,
-    Request, VoteRefusal,
+    Request, VoteRefusal, WriteKind,
 };
 use timeline::sequence::ProcessState;
 
@@ -201,6 +201,15 @@ fn tell_root_cause<'f>(
     let Some(old_leader) = old_leader else {
         return draft.conclude(fill("The cluster had just started, without a leader", &[]));
     };
+    let removed = WriteKind::MemberRemove { id: state.members[usize::from(old_leader)].id };
+    let removal =
+        facts.writes.iter().rfind(|it| it.write.kind == removed && it.state.time_us <= time_us);
+    if let Some(removal) = removal {
+        draft.blame_line(removal.line());
+        let text =
+            fill("The leader, {0}, was removed from the cluster", &[&draft.name(old_leader)]);
+        draft.main_step(&removal.state, text).typed(removal.line());
+    }
     if let CampaignTrigger::Transfer { .. } = root.trigger {
         let is_stop = |it: &&Fault| {
             matches!(it.kind, FaultKind::Down { member, end: ProcessState::Stopped, .. } if member == old_leader)
@@ -239,7 +248,19 @@ fn tell_root_cause<'f>(
     };
     let blamed = find(time_us, false).or_else(|| find(time_us.saturating_sub(silence_us), false));
     // Followers that wait for their disks do not answer, so their leader steps down.
-    match blamed.or_else(|| find(time_us, true).filter(|_| candidate == old_leader)) {
+    let mut decisions = facts
+        .raft
+        .iter()
+        .filter(|it| it.member == old_leader && it.state.time_us <= time_us)
+        .filter_map(|it| match it.event {
+            RaftEvent::Decided(RaftDecision::LostQuorum) => Some(true),
+            RaftEvent::Decided(RaftDecision::Elected { .. }) => Some(false),
+            _ => None,
+        });
+    let has_stepped_down = candidate == old_leader || decisions.next_back() == Some(true);
+    let for_disks =
+        || find(time_us, true).or_else(|| find(time_us.saturating_sub(silence_us), true));
+    match blamed.or_else(|| for_disks().filter(|_| has_stepped_down)) {
         Some(blamed) => {
             draft.blame(&blamed);
             draft.tell_repairs(&blamed, end_us);

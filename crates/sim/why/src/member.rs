@@ -5,7 +5,7 @@ use primitives::{Micros, Role};
 use timeline::facts::{Fault, FaultKind, RaftDecision, RaftEvent, RaftFact};
 use timeline::sequence::ProcessState;
 
-use crate::draft::{Draft, Probe};
+use crate::draft::{Draft, Probe, quote};
 use crate::model::{Model, SLOW_DISK_US, faults_between, member_with_id, quorum_of, voters_of};
 use crate::request::{holders, tell_proposal, tell_sending};
 use crate::{Mark, Message, Sentence, election, fill};
@@ -19,10 +19,7 @@ pub(crate) fn explain(draft: &mut Draft<'_>, name: &str) {
     let facts = draft.facts;
     let Some(member) = facts.members.iter().position(|it| it.name == name).map(|at| at as u16)
     else {
-        return draft.cannot_tell(fill(
-            "No member named `{0}` has ever run",
-            &[&crate::draft::quote(name.as_bytes())],
-        ));
+        return explain_unstarted(draft, name);
     };
     explain_state(draft, member);
     let is_corrupted =
@@ -30,6 +27,28 @@ pub(crate) fn explain(draft: &mut Draft<'_>, name: &str) {
     if facts.faults.iter().any(is_corrupted) {
         draft.conclude(fill("Apart from that, you corrupted the database of {0}", &[&name]));
     }
+}
+
+/// Explains a name under which no member has run.
+fn explain_unstarted(draft: &mut Draft<'_>, name: &str) {
+    let facts = draft.facts;
+    let is_named = |fault: &Fault| {
+        facts.runs.iter().any(|run| run.client.operand == name && fault.inputs.contains(&run.line))
+    };
+    let added = facts.faults.iter().rfind(|it| {
+        matches!(it.kind, FaultKind::Unstarted { .. }) && it.repair.is_none() && is_named(it)
+    });
+    let name = quote(name.as_bytes());
+    draft.out.question = fill("Why is {0} not running?", &[&name]);
+    let Some(added) = added else {
+        return draft.cannot_tell(fill("No member named `{0}` has ever run", &[&name]));
+    };
+    draft.blame(&[added]);
+    let text = fill(
+        "`member add` only changes the list of members, and nothing has started etcd for {0}",
+        &[&name],
+    );
+    draft.main_step(&facts.now, text);
 }
 
 fn explain_state(draft: &mut Draft<'_>, member: u16) {
@@ -152,6 +171,18 @@ pub(crate) fn explain_recovery(draft: &mut Draft<'_>, member: u16) {
                 );
             }
         }
+        let left_us = blamed.iter().map(|it| it.state.time_us).min().unwrap_or(0);
+        let meanwhile =
+            || facts.raft.iter().filter(|it| (left_us..=start_us).contains(&it.state.time_us));
+        let win = meanwhile().rfind(|it| election::is_win(it) && it.member != member);
+        if let Some(win) = win {
+            let term = win.state.members[usize::from(win.member)].term;
+            let text = fill(
+                "Meanwhile, {0} became the leader of term {1}",
+                &[&draft.name(win.member), &term],
+            );
+            draft.main_step(&win.state, text);
+        }
         let ahead =
             (0..).zip(&state.members).max_by_key(|(_, it)| (it.commit, it.role == Role::Leader));
         if let Some((at, ahead)) =
@@ -159,13 +190,30 @@ pub(crate) fn explain_recovery(draft: &mut Draft<'_>, member: u16) {
         {
             let text =
                 fill("The others committed entries up to {0} without {1}", &[&ahead.commit, &name]);
-            draft.main_step(&state, text).mark(Mark::Entry {
+            // The picture is that of the last commit, which can be long before the member's return.
+            let write = facts
+                .writes
+                .iter()
+                .rfind(|it| it.write.index == ahead.commit && it.state.time_us <= state.time_us)
+                .map(|it| &it.state);
+            let committed = write.or(win
+                .map(|it| &it.state)
+                .filter(|it| it.members[usize::from(at)].last_index == ahead.commit));
+            draft.main_step(committed.unwrap_or(&state), text).mark(Mark::Entry {
                 member: at,
                 index: ahead.commit,
                 note: None,
             });
         }
         draft.tell_repairs(&blamed, start_us);
+        let is_step_down = |it: &&RaftFact| {
+            it.member == member
+                && matches!(
+                    it.event,
+                    RaftEvent::Decided(RaftDecision::Deposed { .. } | RaftDecision::LostQuorum)
+                )
+        };
+        meanwhile().filter(is_step_down).for_each(|fact| election::tell_step_down(draft, fact));
     }
     for fact in repairs.into_iter().rev().take(2).rev() {
         let text = tell_repair(draft, fact);

@@ -35,7 +35,7 @@ pub(crate) fn tell_unsafe_change<'f>(
     });
     let model = Model::new(draft.facts, &call.state, member, faults, time_us);
     let needs_all = draft.facts.members[usize::from(member)].is_before_3_6;
-    let fails = |hypothesis: Hypothesis<'_, '_, '_>| {
+    let peers = |hypothesis: Hypothesis<'_, '_, '_>| {
         let peer = |at: &u16| {
             let is_gone = hypothesis.is_down(*at)
                 || hypothesis.is_paused(*at)
@@ -59,36 +59,40 @@ pub(crate) fn tell_unsafe_change<'f>(
             Peer { id: 0, is_learner: false, is_started: false, connection: Connection::Inactive };
         let mut peers: Vec<Peer> = model.voters.iter().map(peer).collect();
         peers.extend(std::iter::repeat_n(unstarted, hypothesis.unstarted_voters()));
-        match call.request {
-            Request::MemberAdd { is_learner } => {
-                reconfig::check_add(&peers, is_learner, needs_all).is_err()
-            }
-            Request::MemberRemove { id } => reconfig::check_remove(&peers, id).is_err(),
-            _ => hypothesis.unstarted_voters() > 0,
+        peers
+    };
+    let fails = |hypothesis: Hypothesis<'_, '_, '_>| match call.request {
+        Request::MemberAdd { is_learner } => {
+            reconfig::check_add(&peers(hypothesis), is_learner, needs_all).is_err()
         }
+        Request::MemberRemove { id } => reconfig::check_remove(&peers(hypothesis), id).is_err(),
+        _ => hypothesis.unstarted_voters() > 0,
     };
     let name = draft.name(member);
-    let Some(blamed) = model.blame(&fails).filter(|it| !it.is_empty()) else {
-        draft.probe(Probe::Members);
-        return Some(match kind {
-            ErrorKind::NotEnoughStarted => {
-                fill("After this change, too few started members would be left for a quorum", &[])
-            }
-            _ => fill(
-                "etcd allows this change only if {0} is connected to enough members, and has been for five seconds",
-                &[&name],
-            ),
-        });
-    };
+    let blamed = model.blame(&fails).unwrap_or_default();
     draft.blame(&blamed);
     draft.tell_repairs(&blamed, time_us);
+    if blamed.is_empty() {
+        draft.probe(Probe::Members);
+    }
+    let peers = peers(model.actual());
+    let needed = match call.request {
+        Request::MemberRemove { .. } => reconfig::needed_to_remove(&peers),
+        _ => reconfig::needed_to_add(&peers, needs_all),
+    };
+    let values: [&dyn std::fmt::Display; 4] =
+        [&name, &needed, &peers.len(), &reconfig::connected_voters(&peers)];
     Some(match kind {
         ErrorKind::NotEnoughStarted => {
             fill("After this change, too few started members would be left for a quorum", &[])
         }
+        _ if blamed.is_empty() => fill(
+            "For this change, {1} of the {2} voters must have been connected to {0} for five seconds, counting itself",
+            &values[..3],
+        ),
         _ => fill(
-            "etcd allows this change only if {0} is connected to enough members, and has been for five seconds",
-            &[&name],
+            "For this change, {1} of the {2} voters must have been connected to {0} for five seconds, counting itself, and only {3} had",
+            &values,
         ),
     })
 }

@@ -277,6 +277,19 @@ fn tell_effect<'f>(draft: &mut Draft<'f>, run: &Run, call: &'f Call) {
     let write =
         write_of(draft, call).filter(|it| !matches!(it.write.kind, WriteKind::Alarm { .. }));
     let is_about_keys = matches!(call.request, Request::Txn { .. } | Request::Delete { .. });
+    if let Some((true, by, state)) = proposal.and_then(|it| it.decided.as_ref())
+        && state.time_us > call.answered_us
+        && !is_answered
+        && run.ended_us.is_some()
+    {
+        let values: [&dyn std::fmt::Display; 2] = [&draft.name(*by), &index];
+        let text = if proposal.is_some_and(|it| it.leader == state.members[usize::from(*by)].id) {
+            fill("Later, {0} committed entry {1}", &values)
+        } else {
+            fill("A later leader, {0}, had entry {1} too, and committed it", &values)
+        };
+        draft.step(state, text).mark(Mark::Entry { member: *by, index, note: None });
+    }
     let now = &draft.facts.now;
     let is_waiting = |id| {
         member_with_id(now, id).is_some_and(|at| {
@@ -455,6 +468,11 @@ fn explain_answer<'f>(
                 ));
                 fill("{0} answered with up-to-date data, at revision {1}", &[&name, &revision])
             }
+        }
+        Request::Delete { .. } if is_negative => {
+            detail =
+                Some(fill("The entry is in the log, but the revision stays at {0}", &[&revision]));
+            fill("{0} applied the committed entry, but found no key to delete", &[&name])
         }
         Request::MoveLeader => fill("{0} answered once the chosen member was the leader", &[&name]),
         _ if call.proposal.is_some() => {

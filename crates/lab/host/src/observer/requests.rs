@@ -144,6 +144,7 @@ pub(super) fn parse_reply(request: &Request, bytes: &[u8]) -> Answer {
             return Answer::Http { status: decode::<http::Response>(bytes).status };
         }
         Request::Range { .. } => decode::<RangeCount>(bytes).count == 0,
+        Request::Delete { .. } => decode::<pb::DeleteRangeResponse>(bytes).deleted == 0,
         Request::Txn { .. } => !decode::<pb::TxnResponse>(bytes).succeeded,
         Request::Watch { .. } => {
             let response: pb::WatchResponse = decode(bytes);

@@ -113,6 +113,8 @@ fn a_wiped_member_that_cannot_start_is_blamed_on_the_wipe_too() {
 fn an_answer_mentions_what_else_is_wrong_with_its_subject() {
     let lease = "etcdctl put a 1 --lease=$(etcdctl lease grant 5 | cut -d' ' -f2)";
     let slow_disks = "lab disk m2 slow 9s; lab disk m3 slow 9s";
+    let id_of = |name| format!("$(etcdctl member list | grep ' {name},' | cut -d, -f1)");
+    let addition = "etcdctl member add m4 --peer-urls=http://127.0.0.1:42380";
     let corruption = "etcdctl put a 1; sleep 1; lab corrupt m2";
     let comparison =
         r#"etcdctl put n 9; printf 'value("n") < "10"\n\n\nput b 1\n\n' | etcdctl txn"#;
@@ -129,6 +131,26 @@ fn an_answer_mentions_what_else_is_wrong_with_its_subject() {
         ),
         (format!("{slow_disks}; etcdctl put a 1; sleep 9"), "leader", "You slowed the disk of m2"),
         ("etcdctl get a --rev 99".into(), "", "had not reached revision 99"),
+        ("etcdctl del a".into(), "", "found no key to delete"),
+        (
+            format!("sleep 6; etcdctl member remove {}; sleep 6", id_of("m1")),
+            "leader",
+            "The leader, m1, was removed",
+        ),
+        (format!("sleep 6; {addition} --learner"), "member m4", "nothing has started etcd for m4"),
+        (
+            format!("sleep 6; lab kill m3; {addition}"),
+            "",
+            "3 of the 3 voters must have been connected to m1 for five seconds, counting itself, and only 2 had",
+        ),
+        ("lab pause m1; sleep 5; lab resume m1; sleep 2".into(), "member m1", "and stepped down"),
+        ("lab disk m1 full; etcdctl put a 1; sleep 5".into(), "", "A later leader"),
+        (
+            "lab disk m2 slow 6s; lab disk m3 slow 6s; etcdctl put a 1; etcdctl put a 2; sleep 30"
+                .into(),
+            "leader",
+            "You slowed the disk",
+        ),
     ] {
         let mut run = Script::default().run(0);
         run.exec(&line);

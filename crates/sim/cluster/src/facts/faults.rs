@@ -82,7 +82,7 @@ impl World {
             (Err(error), Action::Member { kind: ProcessAction::Start, .. }, Some(member))
                 if error.kind == crate::LabErrorKind::StartFailed =>
             {
-                self.record_failed_start(member, &error.message);
+                self.record_failed_start(time, member, &error.message);
             }
             _ => {}
         }
@@ -94,9 +94,11 @@ impl World {
     fn record_action(&mut self, time: Micros, action: &Action, member: u16) {
         let kind = match *action {
             Action::Member { kind: ProcessAction::Pause, .. } => FaultKind::Paused { member },
-            Action::Member { kind: ProcessAction::Wipe, .. }
-            | Action::Disk { fault: DiskFault::Rot { .. }, .. } => {
-                FaultKind::DamagedData { member }
+            Action::Member { kind: ProcessAction::Wipe, .. } => {
+                FaultKind::DamagedData { member, is_removed: true }
+            }
+            Action::Disk { fault: DiskFault::Rot { .. }, .. } => {
+                FaultKind::DamagedData { member, is_removed: false }
             }
             Action::Member { kind: ProcessAction::Resume, .. } => {
                 return self.repair(
@@ -198,7 +200,7 @@ impl World {
         // etcd exits when it cannot purge its files any more, which looks like a kill from here.
         let is_damaged = |it: &Fault| {
             it.repair.is_none()
-                && matches!(it.kind, FaultKind::DamagedData { member } if member == actor)
+                && matches!(it.kind, FaultKind::DamagedData { member, .. } if member == actor)
         };
         let damage = self.recorder.facts.faults.iter().rfind(|it| is_damaged(it));
         let inputs = match input {
@@ -218,7 +220,11 @@ impl World {
         };
         let error =
             if let MemberEnd::Failed { reason } = end { reason.clone() } else { String::new() };
-        self.push_fault(time, FaultKind::Down { member: actor, end: state, error }, inputs);
+        self.push_fault(
+            time,
+            FaultKind::Down { member: actor, end: state, error, failed_start_us: 0 },
+            inputs,
+        );
     }
 
     /// The inputs that have changed a member's files or, if it failed, its disk, since it last ran well.
@@ -231,7 +237,7 @@ impl World {
                 FaultKind::FullDisk { member, .. } => {
                     member == actor && has_failed && slot.disk.is_full()
                 }
-                FaultKind::DamagedData { member } => {
+                FaultKind::DamagedData { member, .. } => {
                     member == actor && has_failed && !slot.is_serving
                 }
                 FaultKind::Edit { machine, is_api_server: false, .. } => machine == slot.machine,
@@ -246,14 +252,15 @@ impl World {
 
     /// Adds the error and its causes to the fault of a member that is still down.
     #[cold]
-    pub(crate) fn record_failed_start(&mut self, actor: u16, reason: &str) {
+    pub(crate) fn record_failed_start(&mut self, time: Micros, actor: u16, reason: &str) {
         let latent = self.latent_inputs(actor, true);
         for fault in self.recorder.facts.faults.iter_mut().filter(|it| it.repair.is_none()) {
-            if let FaultKind::Down { member, error, .. } = &mut fault.kind
+            if let FaultKind::Down { member, error, failed_start_us, .. } = &mut fault.kind
                 && *member == actor
             {
                 if !reason.is_empty() {
                     *error = reason.into();
+                    *failed_start_us = time;
                 }
                 fault.inputs.retain(|input| !latent.contains(input));
                 fault.inputs.extend_from_slice(&latent);
@@ -277,7 +284,7 @@ impl World {
     pub(super) fn record_serving(&mut self, time: Micros, actor: u16) {
         let own_machine = self.members[usize::from(actor)].machine;
         self.repair(time, &|kind| match *kind {
-            FaultKind::DamagedData { member } => member == actor,
+            FaultKind::DamagedData { member, .. } => member == actor,
             FaultKind::Edit { machine, is_api_server: false, .. } => machine == own_machine,
             _ => false,
         });

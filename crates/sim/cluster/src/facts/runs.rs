@@ -61,14 +61,18 @@ impl World {
                     let data = format!("{}/member/", slot.data_dir);
                     if slot.machine == host && (data.starts_with(&path) || path.starts_with(&data))
                     {
-                        self.push_fault(time, FaultKind::DamagedData { member }, inputs.clone());
+                        self.push_fault(
+                            time,
+                            FaultKind::DamagedData { member, is_removed: true },
+                            inputs.clone(),
+                        );
                     }
                 }
             }
             Observation::EtcdFailed => {
                 for actor in 0..self.members.len() as u16 {
                     if self.has_network() && self.members[usize::from(actor)].machine == host {
-                        self.record_failed_start(actor, "");
+                        self.record_failed_start(time, actor, "");
                     }
                 }
             }

@@ -95,6 +95,11 @@ fn the_page_has_no_serious_violation_in_any_of_its_states() {
         lab.wait_until("what it is about", || lab.count("[data-testid=scene]") > 0);
         found.extend(audit_both_schemes(&lab, &axe, &at("scene")));
         lab.open("?seed=1");
+        lab.exec_api("etcdctl put a 1; etcdctl put a 2; etcdctl del a; etcdctl put b 3");
+        lab.click("[data-testid=side-inside]");
+        lab.wait_until("the inside", || lab.count("[data-testid=inside-subject]") > 0);
+        found.extend(audit_both_schemes(&lab, &axe, &at("inside")));
+        lab.open("?seed=1");
         found.extend(audit_both_schemes(&lab, &axe, &at("fresh")));
         lab.exec_api("etcdctl put name Alice; etcdctl get nothing --oops");
         lab.act(json!({"kind": "kill", "member": "m2"}));

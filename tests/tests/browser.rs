@@ -18,6 +18,7 @@ mod explanations;
 mod files;
 mod guidance;
 mod history;
+mod inside;
 mod installed;
 mod jq;
 mod keys;

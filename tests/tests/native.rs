@@ -3,6 +3,7 @@
 mod built_in_scenes;
 mod conformance;
 mod explanation_pictures;
+mod inside_view;
 mod membership_view;
 #[path = "../promises/6282570/program.rs"]
 #[allow(deprecated)]

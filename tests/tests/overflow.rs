@@ -55,7 +55,7 @@ const FIND_OVERFLOWS: &str = "
     }
     return found";
 
-fn find_overflows(lab: &LabPage) -> Vec<String> {
+pub(crate) fn find_overflows(lab: &LabPage) -> Vec<String> {
     // Views that measure themselves need a frame after a change of size.
     lab.await_promise("new Promise((done) => setTimeout(done, 80))", vec![]);
     serde_json::from_value(lab.eval(FIND_OVERFLOWS)).expect("a list of texts")

@@ -232,6 +232,9 @@ fn audit_key_panel(audit: &mut PageAudit) {
     audit.click("alerts-all");
     audit.wait_for_element("[data-testid=alert][data-state=not-evaluated]");
     audit.check_pane("metrics");
+    audit.click("side-inside");
+    audit.wait_for_element("[data-testid=inside-space]");
+    audit.check_pane("inside");
     audit.click("side-members");
 }
 

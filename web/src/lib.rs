@@ -23,6 +23,7 @@ mod diagram;
 mod editor;
 mod explanation;
 mod history;
+mod inside;
 mod keys;
 mod kubernetes;
 mod library;

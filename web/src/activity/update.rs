@@ -33,6 +33,8 @@ pub(crate) enum ActivityEvent {
     Puzzle(PuzzleEvent),
     Assignment(AssignmentEvent),
     Why(Question),
+    /// The learner has opened another kind of explanation.
+    Help,
 }
 
 pub(crate) enum Effect {
@@ -115,6 +117,7 @@ pub(crate) fn update(
         ActivityEvent::Puzzle(event) => puzzle::update::update(&mut update, event),
         ActivityEvent::Assignment(event) => crate::classroom::update::update(&mut update, event),
         ActivityEvent::Why(question) => crate::explanation::ask(&mut update, question),
+        ActivityEvent::Help => crate::explanation::count_as_help(&mut update),
     }
     update.effects
 }

@@ -145,13 +145,22 @@ pub(crate) enum Tab {
     Events,
     Sequence,
     Metrics,
+    Inside,
     /// Only in an attached page, and therefore not in [`Tab::ALL`].
     Requests,
 }
 
 impl Tab {
-    pub(crate) const ALL: [Tab; 7] =
-        [Tab::Sequence, Tab::Log, Tab::Keys, Tab::History, Tab::Members, Tab::Metrics, Tab::Events];
+    pub(crate) const ALL: [Tab; 8] = [
+        Tab::Sequence,
+        Tab::Log,
+        Tab::Keys,
+        Tab::History,
+        Tab::Inside,
+        Tab::Members,
+        Tab::Metrics,
+        Tab::Events,
+    ];
 
     fn is_used_by(self, step: &LessonStep) -> bool {
         let shows_it = |spot: &HighlightTarget| match spot {
@@ -159,6 +168,7 @@ impl Tab {
             HighlightTarget::Keys(_) | HighlightTarget::Revision => self == Tab::Keys,
             HighlightTarget::History(_) => self == Tab::History,
             HighlightTarget::Membership => self == Tab::Members,
+            HighlightTarget::Inside(_) => self == Tab::Inside,
             HighlightTarget::Metrics => self == Tab::Metrics,
             _ => false,
         };
@@ -173,6 +183,7 @@ impl Tab {
         match self {
             Tab::Members => "side-members",
             Tab::Metrics => "side-metrics",
+            Tab::Inside => "side-inside",
             Tab::Log => "side-log",
             Tab::Keys => "side-keys",
             Tab::History => "side-history",
@@ -186,6 +197,7 @@ impl Tab {
         say(match self {
             Tab::Members => "Members",
             Tab::Metrics => "Metrics",
+            Tab::Inside => "Inside",
             Tab::Log => "Raft log",
             Tab::Keys => "Keys",
             Tab::History => "History",
@@ -213,7 +225,7 @@ impl State {
             _ if self.timeline.comparison.is_some() => Layout::Diagram,
             Some(layout) => layout,
             None if has_machines
-                || self.page.tab == Some(Tab::Members)
+                || matches!(self.page.tab, Some(Tab::Members | Tab::Inside))
                 || self.view().shows_kubernetes_data()
                 || is_about_commands
                 || self.activities.drill.open =>
@@ -231,7 +243,8 @@ impl State {
 
     /// Whether the main pane needs more height than a strip above the terminal has.
     pub(crate) fn needs_tall_pane(&self) -> bool {
-        self.view().shows_kubernetes_data() || self.page.tab == Some(Tab::Members)
+        self.view().shows_kubernetes_data()
+            || matches!(self.page.tab, Some(Tab::Members | Tab::Inside))
     }
 
     /// In the simple view of a lesson, its steps up to the current one.
@@ -243,14 +256,15 @@ impl State {
     }
 
     /// The detail tabs that stand out. With the views and the menu of the others, there are at most
-    /// five.
+    /// six, and five in a lesson.
     pub(crate) fn main_tabs(&self) -> Vec<Tab> {
         if self.params.is_attached {
             return vec![Tab::Requests, Tab::History, Tab::Keys];
         }
         let room = if self.params.options.kubernetes { 1 } else { 3 };
         let Some(steps) = self.introduced_steps() else {
-            return [Tab::Members, Tab::Log, Tab::Keys][..room].into();
+            let count = if room == 1 { 1 } else { 4 };
+            return [Tab::Members, Tab::Log, Tab::Keys, Tab::Inside][..count].into();
         };
         // The newest step's tabs come first if there is no room for all.
         let mut used = Vec::new();

@@ -73,6 +73,7 @@ pub(crate) enum LazyComponent {
     Handout,
     Help,
     History,
+    Inside,
     WhatIsReal,
     KeyPanel,
     Kubernetes,
@@ -158,6 +159,7 @@ fn render_component(part: LazyComponent, controller: &ControllerHandle, state: &
         LazyComponent::History => {
             html! { <HistoryTab ..HistoryProps::from_state(controller, state) /> }
         }
+        LazyComponent::Inside => crate::inside::render_inside(controller, state),
         LazyComponent::WhatIsReal => {
             html! { <WhatIsRealDialog {controller} open={state.page.dialog == Dialog::WhatIsReal} measure={state.benchmark.clone()} frame={state.diagram.stable_frame.clone()} /> }
         }
@@ -294,9 +296,9 @@ pub(crate) fn with_second_module(
     spawn_local(async move { then(&controller, load_second_module(&controller).await) });
 }
 
-/// The second module could not be loaded.
+/// A module could not be loaded.
 #[derive(Debug)]
-struct ModuleLoadError;
+pub(crate) struct ModuleLoadError;
 
 /// Code that is reachable only from here goes into the second module.
 #[cfg(feature = "split")]

@@ -496,6 +496,9 @@ impl Controller {
         {
             session.is_frame_pending = false;
         }
+        if self.state.borrow_mut().skips_visit(&message) {
+            return;
+        }
         let answer = Settlement::from_message(&message);
         // Every line of a multi-line entry resolves with the result of the whole entry.
         let calls = match &message {

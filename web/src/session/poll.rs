@@ -20,10 +20,14 @@ pub(crate) enum Poll {
     ReplayFacts,
     StoryFacts,
     StoryKeys,
+    Inside,
+    InsideFacts,
+    /// The Inside view's report of an earlier moment.
+    InsideVisit,
 }
 
 impl Poll {
-    const ALL: [Poll; 13] = [
+    const ALL: [Poll; 16] = [
         Poll::ControlPlane,
         Poll::Alarms,
         Poll::KeyHistory,
@@ -37,6 +41,9 @@ impl Poll {
         Poll::ReplayFacts,
         Poll::StoryFacts,
         Poll::StoryKeys,
+        Poll::Inside,
+        Poll::InsideFacts,
+        Poll::InsideVisit,
     ];
 
     pub(crate) fn call(self) -> u64 {

@@ -107,6 +107,9 @@ impl State {
             }
             (_, FromLab::Timeline { answer, .. }) => match poll {
                 Poll::KeyHistory => reports.key_history.answer = Rc::new(answer),
+                Poll::Inside => reports.inside.report = Rc::new(answer),
+                Poll::InsideFacts => reports.inside.facts = Rc::new(answer),
+                Poll::InsideVisit => Rc::make_mut(&mut reports.inside.visited).push(answer),
                 Poll::Metrics => reports.metrics = Rc::new(answer),
                 Poll::Requests => reports.requests = Rc::new(answer),
                 Poll::Sequence => reports.sequence = Rc::new(answer),

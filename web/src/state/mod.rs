@@ -32,6 +32,8 @@ pub(crate) struct State {
     pub(crate) timeline: Timeline,
     pub(crate) branches: Rc<Branches>,
     pub(crate) seeking: Option<PendingSeek>,
+    /// The seeks of a [visit](crate::timeline::seek::visit) that have not arrived yet.
+    pub(crate) visits_left: usize,
     /// A recorded session is about to replace this one.
     pub(crate) is_opening: bool,
     /// The number of seeks that have arrived. Anything derived from earlier frames is then stale.
@@ -60,6 +62,7 @@ pub(crate) struct Reports {
     pub(crate) story_keys: Rc<Vec<frame::PairView>>,
     pub(crate) story_facts: Rc<Vec<u8>>,
     pub(crate) key_history: crate::history::KeyHistory,
+    pub(crate) inside: crate::inside::Inside,
     /// The newest encoded data of the Metrics tab.
     pub(crate) metrics: Rc<Vec<u8>>,
     /// The newest encoded data of the Requests tab.
@@ -140,6 +143,7 @@ impl State {
             ready: false,
             timeline: Timeline::default(),
             seeking: None,
+            visits_left: 0,
             is_opening: false,
             seek_count: 0,
             maximised: None,
@@ -259,6 +263,9 @@ impl State {
 
     fn switch_tab(&mut self, tab: Option<Tab>) {
         self.page.tab = tab;
+        if let (Some(Tab::Inside), Some(name)) = (tab, &self.diagram.selected) {
+            self.reports.inside.member.clone_from(name);
+        }
         let shows_keys = tab == Some(Tab::Keys);
         if self.keyspace.is_shown != shows_keys {
             Rc::make_mut(&mut self.keyspace).reduce(KeysEvent::Shown(shows_keys));

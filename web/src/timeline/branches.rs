@@ -208,6 +208,7 @@ impl State {
             session::Event::Arrived(arrival) => self.finish_seek(*arrival),
             // The conductor has abandoned any seek.
             session::Event::Trapped { .. } => {
+                self.visits_left = 0;
                 if let Some(seeking) = self.seeking.take() {
                     Rc::make_mut(&mut self.branches).current = seeking.target.branch;
                 }
@@ -241,6 +242,7 @@ impl State {
         }
         self.sync_timeline_branches();
         self.seek_count += 1;
+        (self.reports.inside.report, self.reports.inside.facts) = Default::default();
         self.diagram.question = None;
         self.diagram.replays = Default::default();
         self.keyspace = Rc::new(self.keyspace.without_results());

@@ -13,8 +13,8 @@ use crate::page::language::fill;
 use crate::session::controller::Controller;
 use crate::session::params::Params;
 use crate::state::{Event, State};
-use frame::session::{Moment, Seek, SessionInput};
-use frame::{Action, Micros, ToLab};
+use frame::session::{self, Moment, RecordedInput, Seek, SessionInput};
+use frame::{Action, FromLab, Micros, ToLab};
 use std::cell::RefCell;
 use std::rc::Rc;
 
@@ -75,13 +75,79 @@ pub(crate) fn seek_time(
 /// Goes to a moment. While another seek is running, only the newest request is kept, so a drag
 /// can call this for every movement. The promise resolves when the page has stopped seeking.
 pub(crate) fn seek(controller: &Rc<Controller>, target: SeekTarget) -> Deferred {
-    let is_refused = controller.state().is_scripted()
-        || controller.state().activities.learning.is_showing_solution();
-    if is_refused || !(controller.state().ready || controller.state().seek_count > 0) {
+    if !can_seek(controller) {
         let text = "the timeline is locked while a set-up or a solution is running";
         return Deferred::rejected(text);
     }
     seek_now(controller, target)
+}
+
+fn can_seek(controller: &Controller) -> bool {
+    let state = controller.state();
+    let is_refused = state.is_scripted() || state.activities.learning.is_showing_solution();
+    !is_refused && (state.ready || state.seek_count > 0)
+}
+
+/// Asks a question at earlier times, and returns to the present. The page shows none of those moments,
+/// and takes all of it for one seek. Returns false if the session cannot seek now.
+pub(crate) fn visit(controller: &Rc<Controller>, times_us: &[Micros], question: &ToLab) -> bool {
+    if !can_seek(controller) || controller.state().should_queue_input() {
+        return false;
+    }
+    let state = controller.state();
+    let branch = state.branches.current;
+    let present = SeekTarget { branch, moment: state.moment(), plays: !state.is_paused() };
+    let log = state.branch_log(branch);
+    let steps = state.step_goals();
+    drop(state);
+    refresh_overview(controller);
+    controller.change_state(|state| state.visits_left = times_us.len());
+    for time_us in times_us {
+        let to = log.moment_at(*time_us);
+        controller.send(&ToLab::Seek(Box::new(Seek {
+            call: 0,
+            inputs: log.inputs.clone(),
+            to,
+            steps: steps.clone(),
+        })));
+        controller.send(question);
+    }
+    seek_now(controller, present);
+    true
+}
+
+impl State {
+    /// Whether a message is about a moment of a [`visit`], and therefore not for the page.
+    pub(crate) fn skips_visit(&mut self, message: &FromLab) -> bool {
+        let has_arrived = matches!(message, FromLab::Session(session::Event::Arrived(_)));
+        let is_skipped =
+            self.visits_left > 0 && (has_arrived || matches!(message, FromLab::Frame(_)));
+        self.visits_left -= usize::from(is_skipped && has_arrived);
+        is_skipped
+    }
+}
+
+/// Starts a branch in which an action happens at an earlier time, and plays on. Returns the branch,
+/// unless the session cannot seek now.
+pub(crate) fn fork_with_action(
+    controller: &Rc<Controller>,
+    time_us: Micros,
+    action: Action,
+) -> Option<usize> {
+    if !can_seek(controller) || controller.state().should_queue_input() {
+        return None;
+    }
+    let parent = controller.state().branches.current;
+    let moment = controller.state().branch_log(parent).moment_at(time_us);
+    let mut fork = controller.state().branches.fork(parent, moment);
+    Rc::make_mut(&mut fork.log)
+        .inputs
+        .push(RecordedInput { time_us, what: SessionInput::Act(action) });
+    let moment = fork.log.end();
+    controller.dispatch(Event::Branches(BranchEvent::Add(fork)));
+    let branch = controller.state().branches.all.len() - 1;
+    seek_now(controller, SeekTarget { branch, moment, plays: true });
+    Some(branch)
 }
 
 /// Like `seek`, but also while a lesson is in control of the session.
@@ -220,7 +286,7 @@ pub(crate) fn recover_from_trap(controller: &Rc<Controller>, text: &str) {
     };
     let applied = (0..controller.state().branches.applied).zip(&log.inputs);
     let commands: Vec<_> = applied.filter(|(_, input)| input.what.command().is_some()).collect();
-    let is_running = |(index, input): &&(u32, &frame::session::RecordedInput)| {
+    let is_running = |(index, input): &&(u32, &RecordedInput)| {
         !matches!(input.what, SessionInput::Act(_)) && !log.results.contains_key(index)
     };
     let Some((index, input)) = commands.iter().rfind(is_running).or(commands.last()) else {

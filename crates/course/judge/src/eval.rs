@@ -305,6 +305,14 @@ impl Call {
             | Function::ApiServer
             | Function::Encryption
             | Function::Events => self.evaluate_host(facts),
+            // No member list can be read, but every member is down.
+            Function::Member
+                if self.field == "state"
+                    && situation.looked.is_none()
+                    && situation.members.iter().all(|it| member_state_name(it) == "down") =>
+            {
+                Value::Text("down".into())
+            }
             _ => {
                 let key_reply = situation.looked.as_ref().ok_or(NO_RUNNING_MEMBER)?;
                 self.evaluate_stored(facts, key_reply)

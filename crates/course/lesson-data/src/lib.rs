@@ -298,6 +298,8 @@ pub enum HighlightTarget {
     RegistrySquares,
     /// `members`: the membership view.
     Membership,
+    /// `inside NAME`, or `inside` for the first member: its memory and its disk.
+    Inside(String),
 }
 
 impl HighlightTarget {
@@ -323,6 +325,8 @@ impl HighlightTarget {
             ["members"] => HighlightTarget::Membership,
             ["history"] => HighlightTarget::History(String::new()),
             ["history", prefix] => HighlightTarget::History(prefix.into()),
+            ["inside"] => HighlightTarget::Inside(String::new()),
+            ["inside", name] => HighlightTarget::Inside(name.into()),
             ["metrics"] => HighlightTarget::Metrics,
             _ => return None,
         })

@@ -138,7 +138,7 @@ impl ManifestValidator<'_> {
         for spot in &row.picture {
             match HighlightTarget::parse(spot.get_ref()) {
                 Some(spot) => diagram.push(spot),
-                None => self.add_problem(spot, "unknown name in `picture`; use console, leader, member NAME, link FROM TO, messages, log, quorum, timers, revision, clock, registry, metrics, keys [PREFIX] or history [PREFIX]"),
+                None => self.add_problem(spot, "unknown name in `picture`; use console, leader, member NAME, link FROM TO, messages, log, quorum, timers, revision, clock, registry, metrics, inside [NAME], keys [PREFIX] or history [PREFIX]"),
             }
         }
         StepData {

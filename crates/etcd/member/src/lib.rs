@@ -77,6 +77,8 @@ pub use io::{AppliedEntry, CallId, DiskOp, Input, LogDigest, Output, PeerLabel, 
 pub use limits::SHARED_BYTES_MIN;
 pub use member::Member;
 #[doc(hidden)]
+pub use member::inside::read_disk;
+#[doc(hidden)]
 pub use member::manual::message_contents;
 pub use member::sample::{CounterId, MetricsSample};
 pub use member_config::defaults::TICK_US;

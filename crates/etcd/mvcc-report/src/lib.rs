@@ -3,6 +3,10 @@
 //! A report covers a window of revisions and a limited number of keys, so its size does not depend
 //! on the size of the store.
 
+/// Not part of the stable API.
+#[doc(hidden)]
+pub mod inside;
+
 use serde::{Deserialize, Serialize};
 
 /// The maximum number of revisions in a report.

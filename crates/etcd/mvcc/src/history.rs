@@ -25,6 +25,24 @@ impl Store {
         self.revs.get(&rev).filter(|stored| !stored.tombstone).map(|stored| &stored.kv)
     }
 
+    /// The bytes that would be in use after a compaction at the current revision, and the number of
+    /// pairs and tombstones that it would remove.
+    #[cold]
+    pub fn forecast_compaction(&self) -> (u64, u64) {
+        let mut size = self.size.clone();
+        let mut count = 0;
+        for (_, index) in self.index.iter() {
+            for rev in index.compactable(self.current_rev, self.rules.tombstone_at_compaction_stays)
+            {
+                if let Some(stored) = self.revs.get(rev) {
+                    size.remove(stored);
+                    count += 1;
+                }
+            }
+        }
+        (size.in_use_bytes(), count)
+    }
+
     /// The keys of the stored changes of one transaction.
     pub fn keys_changed_at(&self, main: i64) -> impl Iterator<Item = &Bytes> {
         let changes = self.revs.range(Revision::new(main, 0)..=Revision::new(main, i64::MAX));

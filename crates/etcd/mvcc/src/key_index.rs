@@ -160,6 +160,18 @@ impl KeyIndex {
         self.generations.drain(..which);
     }
 
+    /// The revisions that [`KeyIndex::compact`] would drop.
+    pub(crate) fn compactable(
+        &self,
+        at: i64,
+        tombstone_stays: bool,
+    ) -> impl Iterator<Item = &Revision> {
+        let (which, kept) =
+            self.find_retained(at, if tombstone_stays { at } else { at.saturating_add(1) });
+        let ended: usize = self.generations[..which].iter().map(|it| it.revs.len()).sum();
+        self.generations.iter().flat_map(|it| &it.revs).take(ended + kept.unwrap_or(0))
+    }
+
     /// Adds the revision that [`KeyIndex::compact`] at `at` would retain to `available`, unless it
     /// is a tombstone.
     pub fn keep(&self, at: i64, available: &mut BTreeSet<Revision>) {

@@ -249,6 +249,17 @@ impl InProcess {
         Some(report)
     }
 
+    /// The encoded memory and disk of one member, for the Inside view. Not part of the stable API.
+    #[doc(hidden)]
+    pub fn inside(&mut self, query: &member::history::inside::Query) -> Vec<u8> {
+        self.lab.catch_up();
+        let actor = self.lab.world().member_named(&query.member).ok();
+        let member = actor.and_then(|actor| self.members.get(usize::from(actor))?.as_ref());
+        let memory = member.and_then(|it| it.read_memory(&query.keys, self.lab.now()));
+        let memory = member::history::inside::Memory::encode(memory.as_ref());
+        self.lab.world().complete_inside_report(actor, memory)
+    }
+
     /// Tab completion for a position in a console line, as the page requests it.
     pub fn complete(&self, line: &str, cursor: u32) -> Completion {
         self.complete_at("client", line, cursor)

@@ -32,6 +32,10 @@ pub trait PageServer {
     fn on_complete(&mut self, call: u64, host: String, line: String, cursor: u32);
     fn on_key_query(&mut self, call: u64, query: &KeyQuery);
     fn on_history_query(&mut self, call: u64, query: &history::Query);
+    /// A server that cannot read its members' memory gives an empty answer.
+    fn on_inside_query(&mut self, call: u64, _: &history::inside::Query) {
+        self.send(&FromLab::Timeline { call, answer: Vec::new() });
+    }
     fn on_drill_query(&mut self, call: u64, query: DrillQuery);
     /// With an id, the step's beginning is recorded.
     fn on_begin_step(&mut self, call: u64, id: Option<String>, step: Step);
@@ -71,8 +75,14 @@ pub trait PageServer {
                 self.send(&FromLab::Kubernetes { call, told: replies });
             }
             ToLab::Timeline { call, question } => {
-                if let Ok(timeline::Query::History(query)) = frame::decode(&question) {
-                    return self.on_history_query(call, &query);
+                match frame::decode(&question) {
+                    Ok(timeline::Query::History(query)) => {
+                        return self.on_history_query(call, &query);
+                    }
+                    Ok(timeline::Query::Inside(query)) => {
+                        return self.on_inside_query(call, &query);
+                    }
+                    _ => {}
                 }
                 let answer = self.session().0.ask_timeline(&question);
                 self.send(&FromLab::Timeline { call, answer });

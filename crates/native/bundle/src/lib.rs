@@ -138,9 +138,7 @@ fn build_module(workspace: &Workspace, purpose: BuildMode, module: &Module) -> R
 /// Returns the part of the module needed for first paint, and adds the rest to `files`.
 #[cfg(feature = "optimised")]
 fn split_module(input: &Path, workspace: &Workspace, files: &mut Files) -> Result<PathBuf> {
-    let (first, second) = split::split(input, workspace)?;
-    files.insert(split::DEFERRED_MODULE.to_owned(), second);
-    Ok(first)
+    split::split(input, workspace, files)
 }
 
 #[cfg(feature = "optimised")]

@@ -12,7 +12,7 @@ use crate::sizes::{EMBEDDING, is_needed_to_start};
 pub(crate) const FILE: &str = "service-worker.js";
 
 /// The files that a plain cluster and its terminal need, besides those that start the cluster.
-const ALSO_REQUIRED: [&str; 9] = [
+const ALSO_REQUIRED: [&str; 10] = [
     "console.js",
     "console.wasm",
     "icon-192.png",
@@ -22,6 +22,7 @@ const ALSO_REQUIRED: [&str; 9] = [
     publish::LIBRARY_FILE,
     "manifest.webmanifest",
     "offline.js",
+    "shared.wasm",
 ];
 
 /// The manual's pages, script and styles, and what runs its examples. Its images are in subdirectories.

@@ -47,12 +47,13 @@ impl Size {
 pub type Sizes = BTreeMap<String, Size>;
 
 /// Files fetched once the cluster is running, or on first use.
-const ON_DEMAND: [&str; 14] = [
+const ON_DEMAND: [&str; 16] = [
     "attached.js",
     "cheats.tsv",
     "console.js",
     "console.wasm",
     "font-licence.txt",
+    "inside.wasm",
     "inspect-worker.js",
     "inspect.js",
     "inspect.wasm",
@@ -62,6 +63,7 @@ const ON_DEMAND: [&str; 14] = [
     "later.css",
     "later.wasm",
     "screenshot.png",
+    "shared.wasm",
 ];
 
 /// Files that only an embedding page and its frame fetch.
@@ -137,7 +139,7 @@ fn kubernetes_extra_size(sizes: &Sizes) -> Size {
 }
 
 /// The totals that have a budget: label, size and budget.
-fn budgeted_totals(sizes: &Sizes) -> [(&'static str, Size, usize); 8] {
+fn budgeted_totals(sizes: &Sizes) -> [(&'static str, Size, usize); 9] {
     let module = |name: &str| sizes.get(name).copied().unwrap_or_default();
     [
         ("to first paint", first_paint_size(sizes), PAINT_BUDGET_BYTES),
@@ -147,6 +149,7 @@ fn budgeted_totals(sizes: &Sizes) -> [(&'static str, Size, usize); 8] {
         ("added by Kubernetes", kubernetes_extra_size(sizes), KUBERNETES_BUDGET_BYTES),
         ("snapshot explorer", module("inspect.wasm"), MODULE_BUDGET_BYTES),
         ("lesson compiler", module("course-compiler.wasm"), MODULE_BUDGET_BYTES),
+        ("Inside view", module("inside.wasm"), MODULE_BUDGET_BYTES),
         ("jq", module("jq.wasm"), MODULE_BUDGET_BYTES),
     ]
 }

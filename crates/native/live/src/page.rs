@@ -260,6 +260,11 @@ impl PageServer for AttachedSession<'_> {
         });
     }
 
+    fn on_inside_query(&mut self, call: u64, query: &member::history::inside::Query) {
+        let answer = self.cluster.inside(query);
+        self.send(&FromLab::Timeline { call, answer });
+    }
+
     fn on_drill_query(&mut self, call: u64, _: DrillQuery) {
         self.send(&FromLab::Drill { call, reply: Err(NOT_ATTACHED.into()) });
     }

@@ -20,6 +20,7 @@ mod flight;
 mod geometry;
 mod headline;
 pub mod history;
+pub mod inside;
 pub mod kubernetes;
 mod language;
 mod layout;

@@ -67,6 +67,10 @@ pub(crate) enum Phase {
     },
     /// Waiting for the members' parts of the History view's report.
     History(Box<crate::history::PendingHistory>),
+    /// Waiting for a member's part of the Inside view's report.
+    Inside {
+        call: u64,
+    },
     /// Waiting for the instances' memories to be copied.
     Checkpoint {
         id: u32,
@@ -269,6 +273,10 @@ impl Conductor {
                 if pending.receive(actor, answer.history) {
                     self.phase = Phase::Idle;
                 }
+            }
+            &mut Phase::Inside { call } => {
+                self.phase = Phase::Idle;
+                self.post_inside(call, Some(actor), answer.memory);
             }
             Phase::KeyQuery { from, .. } if *from == actor => {
                 let phase = std::mem::replace(&mut self.phase, Phase::Idle);

@@ -484,6 +484,10 @@ impl PageServer for Conductor {
         self.request_history(call, query);
     }
 
+    fn on_inside_query(&mut self, call: u64, query: &mvcc_report::inside::Query) {
+        self.request_inside(call, query);
+    }
+
     fn on_drill_query(&mut self, call: u64, query: DrillQuery) {
         let reply = match self.lab.client().ask(HostQuery::Drill(query)) {
             HostReply::Drill(reply) => reply,

@@ -1,10 +1,10 @@
-//! Collects the History view's report from the members.
+//! Collects the reports of the History and Inside views from the members.
 //!
-//! Keys and leases come from the member that `ToLab::KeyQuery` would read. Watchers are not
+//! For the History view, keys and leases come from the member that `ToLab::KeyQuery` would read. Watchers are not
 //! replicated, so every running member is asked for its own.
 
 use frame::FromLab;
-use mvcc_report::{Query, Report};
+use mvcc_report::{Query, Report, inside};
 
 use crate::conductor::{Conductor, Phase, post};
 use crate::member_instance::BatchRef;
@@ -43,6 +43,25 @@ impl PendingHistory {
 }
 
 impl Conductor {
+    pub(crate) fn request_inside(&mut self, call: u64, query: &inside::Query) {
+        self.lab.catch_up();
+        let actor = self.lab.world().member_named(&query.member).ok();
+        let Some(actor) = actor.filter(|actor| self.has_live_instance(*actor)) else {
+            return self.post_inside(call, actor, Vec::new());
+        };
+        self.phase = Phase::Inside { call };
+        let history = Some((&query.keys, self.lab.now()));
+        self.send_query(actor, &BatchRef { history, wants_memory: true, ..BatchRef::default() });
+    }
+
+    /// `memory` is encoded, or empty if the member has no instance.
+    pub(crate) fn post_inside(&self, call: u64, actor: Option<u16>, memory: Vec<u8>) {
+        let memory = if memory.is_empty() { inside::Memory::encode(None) } else { memory };
+        post(&FromLab::Timeline {
+            call,
+            answer: self.lab.world().complete_inside_report(actor, memory),
+        });
+    }
     /// Answers with an encoded `Option<Report>`, which is `None` if no member is running.
     pub(crate) fn request_history(&mut self, call: u64, query: &Query) {
         self.lab.catch_up();

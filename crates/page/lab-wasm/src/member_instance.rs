@@ -18,6 +18,7 @@ pub(crate) struct BatchRef<'a> {
     pub(crate) want_status: bool,
     pub(crate) key_query: Option<&'a KeyQuery>,
     pub(crate) history: Option<(&'a mvcc_report::Query, member::Micros)>,
+    pub(crate) wants_memory: bool,
 }
 
 /// A batch for a member's instance.
@@ -30,6 +31,8 @@ pub(crate) struct Batch {
     pub(crate) key_query: Option<KeyQuery>,
     /// The History view's query, and the current time.
     pub(crate) history: Option<(mvcc_report::Query, member::Micros)>,
+    /// That query is the Inside view's.
+    pub(crate) wants_memory: bool,
 }
 
 /// The reply to a batch.
@@ -40,6 +43,8 @@ pub(crate) struct BatchReply {
     pub(crate) status: Option<MemberStatus>,
     pub(crate) key_reply: Option<KeyReply>,
     pub(crate) history: Option<mvcc_report::Report>,
+    /// Encoded, for the Inside view.
+    pub(crate) memory: Vec<u8>,
     /// The sender: the worker's name, the instance ID and its batch count.
     pub(crate) name: String,
     pub(crate) instance: u64,
@@ -113,7 +118,15 @@ pub fn seat_run(bytes: &[u8]) {
         }
         answer.status = batch.want_status.then(|| slot.member.status());
         answer.key_reply = batch.key_query.and_then(|look| slot.member.look(&look));
-        answer.history = batch.history.and_then(|(query, now)| slot.member.history(&query, now));
+        match batch.history {
+            Some((query, now)) if batch.wants_memory => {
+                answer.memory = mvcc_report::inside::Memory::encode(
+                    slot.member.read_memory(&query, now).as_ref(),
+                );
+            }
+            Some((query, now)) => answer.history = slot.member.history(&query, now),
+            None => {}
+        }
         answer.name = slot.name.clone();
         answer.instance = slot.instance;
         answer.batches = slot.batches;

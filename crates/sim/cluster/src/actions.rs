@@ -31,6 +31,7 @@ impl World {
     }
 
     /// Runs an action that is due at `time`. No later event has been processed yet.
+    #[cold]
     pub(crate) fn perform_action(
         &mut self,
         time: Micros,
@@ -381,6 +382,7 @@ impl World {
         self.end_process_as(time, actor, end, state);
     }
 
+    #[cold]
     pub(crate) fn end_process_as(
         &mut self,
         time: Micros,

@@ -23,6 +23,7 @@ impl World {
     ///
     /// # Errors
     /// Returns etcd's fatal message if the member cannot bootstrap or join.
+    #[cold]
     pub(crate) fn bootstrap_from_peers(&mut self, time: Micros, actor: u16) -> Result<(), String> {
         let slot = &self.members[usize::from(actor)];
         if slot.disk.has_wal() {

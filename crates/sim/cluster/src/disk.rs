@@ -314,6 +314,15 @@ impl Disk {
         self.files.values().any(|file| !file.corrupt_bits.is_empty())
     }
 
+    pub(crate) fn has_flipped_bit(&self, path: &str) -> bool {
+        self.files.get(path).is_some_and(|file| !file.corrupt_bits.is_empty())
+    }
+
+    /// Whether a sync has been issued, and has not finished.
+    pub(crate) fn is_syncing(&self) -> bool {
+        self.pending.range(self.finished..).any(|(_, op)| matches!(op, DiskOp::Sync { .. }))
+    }
+
     /// Repairs all corrupted bits, as a backup or mirror would.
     pub(crate) fn repair_corruption(&mut self) {
         for file in self.files.values_mut() {

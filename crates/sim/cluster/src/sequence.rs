@@ -262,6 +262,7 @@ impl World {
     }
 
     /// The newest part of the run, for the sequence diagram.
+    #[cold]
     pub fn sequence(&self, query: &Query) -> Sequence {
         let recorder = &self.sequence;
         let end_us = query.end_us.min(self.now());

@@ -30,6 +30,9 @@ pub struct Facts {
     pub writes: VecDeque<WriteFact>,
     /// The latest writes of other clients.
     pub other_writes: VecDeque<WriteFact>,
+    /// Each member's copy of the entries of the user's requests, and of expired leases.
+    pub copies: VecDeque<EntryCopy>,
+    pub snapshots: VecDeque<SnapshotFact>,
     /// Changes of keys up to this time may be missing.
     pub writes_complete_us: Micros,
 }
@@ -302,4 +305,24 @@ impl WriteFact {
             _ => None,
         }
     }
+}
+
+/// The way of one entry through one member. A time is 0 until it has come.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct EntryCopy {
+    pub member: u16,
+    pub index: u64,
+    pub term: u64,
+    pub appended_us: Micros,
+    /// When its sync is due. The member may end before.
+    pub synced_us: Micros,
+    pub applied_us: Micros,
+}
+
+/// A member wrote a Raft snapshot: its own, or one that it had received.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SnapshotFact {
+    pub member: u16,
+    pub began_us: Micros,
+    pub synced_us: Micros,
 }

@@ -34,4 +34,6 @@ pub enum Query {
     },
     /// Answered with [`membership::Report`].
     Membership,
+    /// Answered by one member and the world, with [`mvcc_report::inside::Report`].
+    Inside(mvcc_report::inside::Query),
 }

@@ -360,7 +360,9 @@ impl LearningState {
             {
                 String::new()
             }
-            HighlightTarget::Metrics | HighlightTarget::Membership => String::new(),
+            HighlightTarget::Metrics | HighlightTarget::Membership | HighlightTarget::Inside(_) => {
+                String::new()
+            }
             HighlightTarget::Leader => "leader".into(),
             HighlightTarget::Member(name) => format!("member-{name}"),
             HighlightTarget::Link(from, to) => format!("member-{from} member-{to}"),

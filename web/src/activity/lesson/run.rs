@@ -450,6 +450,11 @@ pub(crate) fn open_highlighted_tab(controller: &Rc<Controller>, highlights: &[Hi
         highlights.iter().find(|it| matches!(it, HighlightTarget::History(_)))
     {
         show_history(controller, prefix);
+    } else if let Some(HighlightTarget::Inside(member)) =
+        highlights.iter().find(|it| matches!(it, HighlightTarget::Inside(_)))
+    {
+        controller.change_state(|state| state.reports.inside.member.clone_from(member));
+        controller.dispatch(Event::Tab(Some(Tab::Inside)));
     } else if let Some(prefix) = highlighted_prefix(highlights) {
         show_keys_tab(controller, prefix);
     } else if highlights.contains(&HighlightTarget::Membership) {

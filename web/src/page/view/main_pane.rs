@@ -78,7 +78,9 @@ pub(crate) fn render_main_pane(controller: &ControllerHandle, state: &State) -> 
 fn render_views(controller: &ControllerHandle, state: &State) -> Html {
     let view = state.view();
     // A hidden diagram skips the message animation.
-    let is_covered = state.maximised == Some(Pane::Console) || state.timeline.comparison.is_some();
+    let is_covered = state.maximised == Some(Pane::Console)
+        || state.timeline.comparison.is_some()
+        || state.page.tab == Some(Tab::Inside);
     let is_hidden = view != View::Members || is_covered;
     let drawn = if is_hidden { state.diagram.stable_frame.clone() } else { state.diagram_frame() };
     html! {
@@ -128,6 +130,9 @@ fn render_detail_tabs(controller: &ControllerHandle, state: &State) -> Html {
             <div key="log" class="tab" hidden={is_hidden(Tab::Log)}>{ render_lazy(controller, state, LazyComponent::RaftLog) }</div>
             if !is_hidden(Tab::History) {
                 <div key="history" class="tab">{ render_lazy(controller, state, LazyComponent::History) }</div>
+            }
+            if !is_hidden(Tab::Inside) {
+                <div key="inside" class="tab inside-tab">{ render_lazy(controller, state, LazyComponent::Inside) }</div>
             }
             if !is_hidden(Tab::Requests) {
                 <div key="requests" class="tab">{ render_lazy(controller, state, LazyComponent::Requests) }</div>

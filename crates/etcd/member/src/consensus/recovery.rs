@@ -110,6 +110,10 @@ impl RecoveredLog {
         self.hard_state.commit
     }
 
+    pub(crate) fn last_index(&self) -> u64 {
+        self.log.last_entry_index()
+    }
+
     /// The startup trace event for the checkers.
     pub(crate) fn startup_trace(&self) -> Trace {
         Trace::Started {
@@ -255,7 +259,7 @@ fn force_new_cluster_entries(
     Ok(added)
 }
 
-fn to_raft_entry(logged: &wal::LoggedEntry) -> Result<Entry, String> {
+pub(super) fn to_raft_entry(logged: &wal::LoggedEntry) -> Result<Entry, String> {
     let entry = proto::raftpb::Entry::decode(logged.raw.clone())
         .map_err(|e| format!("failed to unmarshal entry {}: {e}", logged.index))?;
     let entry_type = match entry.r#type {

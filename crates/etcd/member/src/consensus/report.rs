@@ -1,12 +1,16 @@
 //! Reports the raft state to the checkers and in the member's status.
 
 use bytes::Bytes;
+use mvcc_report::inside;
 use protobuf::Message as _;
 use raft::eraftpb::{Entry, EntryType, Message, MessageType};
 use raft_rules::{LogEntry, MessageContents};
 
+use super::log_files::{Log, fatal_text, read_log};
+use super::recovery::to_raft_entry;
 use super::{Consensus, conf_changes, is_conf_change};
 use crate::conf_change::Change;
+use crate::data_dir::DataDir;
 use crate::io::LogDigest;
 use crate::{MemberStatus, StatusCell};
 
@@ -57,6 +61,28 @@ pub(crate) fn message_contents(bytes: &Bytes, label: impl Fn(&Bytes) -> String) 
     };
     contents.read_context = context[..].try_into().ok().map(u64::from_be_bytes);
     contents
+}
+
+/// Reads the end of the WAL into `wal`.
+///
+/// # Errors
+/// The text with which a member would refuse to start.
+#[cold]
+pub(crate) fn read_wal(
+    dir: &DataDir<'_>,
+    label: &dyn Fn(&Bytes) -> String,
+    wal: &mut inside::Wal,
+) -> Result<(), String> {
+    let Log { recovered, snapshot } = read_log(dir).map_err(|error| fatal_text(&error))?;
+    wal.snapshot_index = snapshot.map_or(0, |it| it.get_metadata().index);
+    wal.commit = recovered.hard_state.commit;
+    wal.last_index = wal.snapshot_index + recovered.entries.len() as u64;
+    wal.synced_index = wal.last_index;
+    for logged in &recovered.entries[recovered.entries.len().saturating_sub(inside::ROWS_MAX)..] {
+        let label = entry_label(&to_raft_entry(logged)?, label);
+        wal.entries.push(inside::Entry { index: logged.index, label });
+    }
+    Ok(())
 }
 
 fn entry_label(entry: &Entry, label: impl Fn(&Bytes) -> String) -> String {

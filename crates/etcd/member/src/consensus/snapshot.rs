@@ -89,6 +89,15 @@ impl Consensus {
             || (applied > latest_index && self.is_log_full() && state_bytes < data_bytes_max / 2)
     }
 
+    /// The first entry of the log in memory, and the entry whose application makes a snapshot due.
+    pub(crate) fn log_bounds(&self) -> (u64, u64) {
+        let Snapshots { latest_index, interval_entries, .. } = self.snapshots;
+        (
+            self.node.log().first_entry_index(),
+            latest_index.saturating_add(interval_entries).saturating_add(1),
+        )
+    }
+
     pub(crate) fn force_snapshot(&mut self) {
         self.snapshots.is_forced = true;
     }

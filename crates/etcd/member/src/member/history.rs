@@ -9,6 +9,7 @@ use crate::Micros;
 impl Member {
     /// Reads the key history, the leases at time `now`, and this member's watchers. `None` while
     /// the member is not running. Like [`Member::look`], this is not an input.
+    #[cold]
     pub fn history(&self, query: &Query, now: Micros) -> Option<Report> {
         let running = self.running.as_ref()?;
         let mut report = running.state.history(query, now);

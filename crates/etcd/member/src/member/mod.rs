@@ -11,6 +11,7 @@ mod apply;
 mod backlog;
 mod events;
 mod history;
+pub(crate) mod inside;
 pub(crate) mod manual;
 pub(crate) mod sample;
 mod writes;
@@ -19,6 +20,7 @@ use std::sync::Arc;
 
 use auth::TokenProvider;
 use bytes::Bytes;
+use mvcc_report::inside::Recovery;
 use primitives::MessageKind;
 use proto::Profile;
 use raft_rules::Decision;
@@ -184,6 +186,7 @@ struct MemberProcess {
     /// Entries up to this index are replayed after a restart, so their one-time effects (tokens and
     /// alarms) are not repeated.
     replayed_to: u64,
+    recovery: Option<Recovery>,
 
     /// `None` once clients are served.
     backlog: Option<Backlog>,
@@ -212,6 +215,7 @@ struct MemberProcess {
 }
 
 impl MemberProcess {
+    #[cold]
     fn start(
         config: MemberConfig,
         bug: Option<EtcdBug>,
@@ -247,6 +251,11 @@ impl MemberProcess {
         }
         let owner = found.owner;
         let replayed_to = found.commit_index();
+        let recovery = dir.has_log().then_some(Recovery {
+            database_index: state.backend_index(),
+            commit: replayed_to,
+            last_index: found.last_index(),
+        });
         let mut consensus = Consensus::new(&config, found, now).map_err(config_error)?;
         // 3.7 also takes Raft's configuration from the backend.
         if config.profile >= Profile::V3_7 {
@@ -267,6 +276,7 @@ impl MemberProcess {
             counters: Counters::new(&config),
             out: Outbox::new(config.options.logs),
             replayed_to,
+            recovery,
             bug,
             backlog: Backlog::for_start(&config, now),
             cluster_version: ClusterVersion::default(),

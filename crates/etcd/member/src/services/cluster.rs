@@ -17,6 +17,7 @@ use crate::conf_change::{Change, Kind};
 use crate::log::Id;
 use crate::{LogMessage, MemberInfo, id, limits};
 
+#[cold]
 pub(super) fn handle_call(
     ctx: &mut ServiceContext<'_>,
     caller: Caller<'_>,

@@ -154,6 +154,7 @@ impl CorruptionChecker {
     }
 
     /// Evaluates the check once all peers have answered or the time is up.
+    #[cold]
     fn finish_round(&mut self, ctx: &mut ServiceContext<'_>) {
         let is_over =
             |it: &mut Round| it.waiting.is_empty() || ctx.now >= it.start_us + ANSWER_TIMEOUT_US;

@@ -23,7 +23,7 @@ use crate::order;
 use crate::{MemberBug, MemberConfig, limits};
 
 /// The bucket of all revisions.
-const KEY_BUCKET: &str = "key";
+pub(super) const KEY_BUCKET: &str = "key";
 
 /// The index of the last log entry in this file; 0 if it records none.
 ///
@@ -63,7 +63,7 @@ pub(super) fn find_value(pairs: &[(Bytes, Bytes)], key: &[u8]) -> Option<Bytes> 
     pairs.iter().find(|(known, _)| known == key).map(|(_, value)| value.clone())
 }
 
-fn read_consistent_index(db: &Db) -> Result<u64, String> {
+pub(super) fn read_consistent_index(db: &Db) -> Result<u64, String> {
     let Some(value) = find_value(&read_bucket(db, "meta")?, CONSISTENT_INDEX) else { return Ok(0) };
     let bytes: [u8; 8] =
         value[..].try_into().map_err(|_| "the consistent index is not eight bytes".to_string())?;
@@ -142,6 +142,7 @@ impl State {
     ///
     /// # Errors
     /// The file is not a database, is corrupt, or contains data that etcd would not have written.
+    #[cold]
     pub(crate) fn from_db(file: &Bytes, config: &MemberConfig) -> Result<State, String> {
         let db = open(file, config.planted)?;
         let meta = read_bucket(&db, "meta")?;

@@ -1,4 +1,4 @@
-//! Reads a window of the key history, and the leases, for the History view.
+//! Reads a window of the key history, and the leases, for the History and Inside views.
 //!
 //! The cost is one pass over the index entries under the prefix. Only the values in the window are
 //! read.
@@ -9,11 +9,12 @@ use bytes::Bytes;
 use mvcc::{KeyIndex, Lessor, Revision, Store};
 use mvcc_report::{
     KEYS_MAX, Key, LEASE_KEYS_MAX, LIST_MAX, Lease, PREVIEW_BYTES, Query, REVISIONS_MAX, Report,
-    VALUE_BYTES, Version,
+    VALUE_BYTES, Version, inside,
 };
 use primitives::collect_ordered;
+use proto::mvccpb::KeyValue;
 
-use super::State;
+use super::{State, backend};
 use crate::Micros;
 
 impl State {
@@ -152,6 +153,27 @@ fn version_at(store: &Store, rev: Revision, value_bytes_max: usize) -> Version {
     let Some(kv) = store.kv_at(rev) else {
         return Version { mod_revision: rev.main, ..Version::default() };
     };
+    describe_pair(rev, kv, value_bytes_max)
+}
+
+/// Reads the end of a database file into `database`.
+///
+/// # Errors
+/// The text with which a member would refuse to start.
+#[cold]
+pub(crate) fn read_database(file: &Bytes, database: &mut inside::Database) -> Result<(), String> {
+    let db = backend::open(file, None)?;
+    database.index = backend::read_consistent_index(&db)?;
+    let pairs = backend::read_bucket(&db, backend::KEY_BUCKET)?;
+    for (key, value) in &pairs[pairs.len().saturating_sub(inside::ROWS_MAX)..] {
+        let mvcc::Entry { rev, kv, .. } =
+            mvcc::Entry::from_bucket(key, value.clone()).map_err(|e| e.to_string())?;
+        database.pairs.push((kv.key.to_vec(), describe_pair(rev, &kv, PREVIEW_BYTES)));
+    }
+    Ok(())
+}
+
+fn describe_pair(rev: Revision, kv: &KeyValue, value_bytes_max: usize) -> Version {
     Version {
         mod_revision: rev.main,
         create_revision: kv.create_revision,

@@ -15,6 +15,7 @@ use crate::MemberInfo;
 
 impl State {
     /// Returns the requested data, labelled with these member and cluster ids.
+    #[cold]
     pub(crate) fn query(&self, look: &KeyQuery, member_id: u64, cluster_id: u64) -> KeyReply {
         KeyReply {
             member_id,

@@ -265,6 +265,7 @@ impl Membership {
     }
 
     /// The reverse of [`Membership::buckets`].
+    #[cold]
     pub(super) fn from_buckets<'a>(
         find: impl Fn(&str) -> &'a [(Vec<u8>, Vec<u8>)],
     ) -> Result<Self, String> {

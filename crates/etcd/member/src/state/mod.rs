@@ -51,6 +51,7 @@ pub(crate) use apply_v2::{V2Result, check_v2_request, is_custom_v2_request};
 pub(crate) use attributes::{
     VERSION, cluster_version_request, json_strings, member_id_from_path, publish_request,
 };
+pub(crate) use history::read_database;
 pub(crate) use local::LocalState;
 pub use membership::Membership;
 pub(crate) use position::LogPosition;
@@ -186,6 +187,7 @@ impl State {
     ///
     /// # Errors
     /// The text of etcd's fatal log line.
+    #[cold]
     pub(crate) fn recover(
         config: &MemberConfig,
         dir: &DataDir<'_>,
@@ -270,6 +272,7 @@ impl State {
     /// The reverse of [`State::v2_image`]; an empty image is the state before the first entry. The
     /// backend, which may be ahead, supplies the data that the v2 store lacks: downgrades, and
     /// names that are not published yet.
+    #[cold]
     pub(crate) fn recover_v2(&mut self, image: &[u8]) -> Result<(), String> {
         let backend = std::mem::take(&mut self.membership);
         if !image.is_empty() {
@@ -343,6 +346,7 @@ impl State {
 /// The image.
 impl State {
     /// All buckets but that of the keys, which is large; in no order.
+    #[cold]
     fn small_buckets(&self) -> Vec<(&'static str, Pairs)> {
         let mut buckets = vec![
             ("lease", self.lessor.to_bucket()),

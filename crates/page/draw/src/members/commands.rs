@@ -33,6 +33,22 @@ pub fn has_etcd_service(machine: &str, frame: &Frame) -> bool {
     hosts.flat_map(|host| &host.services).any(|(unit, _)| unit == "etcd.service")
 }
 
+/// The line that runs etcdctl against one member, with the flags that its site needs.
+pub fn etcdctl_for(
+    frame: &Frame,
+    has_kubeadm: bool,
+    name: &str,
+    arguments: &str,
+) -> Option<String> {
+    let member = frame.members.iter().find(|it| it.name == name)?;
+    let clusters = crate::clusters(frame);
+    let cluster = clusters.iter().find(|it| it.member(member.id).is_some())?;
+    let report = &Default::default();
+    let context =
+        Context { frame, report, cluster, has_kubeadm, language: &crate::Language::ENGLISH };
+    Some(context.etcdctl_at(arguments, Some(member)))
+}
+
 /// `host:port` of a URL.
 fn authority(url: &str) -> &str {
     url.rsplit('/').next().unwrap_or(url)

@@ -6,6 +6,7 @@
 //! Most functions are `#[cold]`, which optimises them for size: they are part of the page's first
 //! download, and a healthy cluster hardly calls them.
 
+mod copies;
 mod faults;
 mod raft;
 mod runs;
@@ -16,6 +17,8 @@ use host_query::{Program, TypedLine};
 use primitives::Micros;
 use session_input::Action;
 use timeline::facts::{ClusterState, Facts, Member, MemberState, Run, Timer, WriteOrigin};
+
+pub(crate) use copies::writes_snapshot;
 
 use crate::queue::Event;
 use crate::{ActorId, HostInput, World};

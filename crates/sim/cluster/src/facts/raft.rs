@@ -39,6 +39,11 @@ impl World {
             Decision::Applied(write) => self.record_write(time, actor, *write),
             Decision::SkippedWrites => self.recorder.facts.writes_complete_us = time,
             Decision::LeaseExpired { lease } => {
+                // The leader has appended the revocation in this turn.
+                let entry = (slot.facts.last_index, slot.facts.term);
+                if self.recorder.facts.copies.back().is_none_or(|it| (it.index, it.term) != entry) {
+                    self.follow_entry(entry);
+                }
                 push_bounded(&mut self.recorder.expired_leases, lease, EXPIRED_LEASES_MAX);
             }
             Decision::QuotaExceeded { call, size_bytes, quota_bytes } => {

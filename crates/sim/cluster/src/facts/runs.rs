@@ -1,5 +1,7 @@
 //! Follows the user's programs: their calls, the entries that these become, and the writes.
 
+use std::cell::RefCell;
+
 use actor::Socket;
 use host_query::{Observation, Program, TypedLine};
 use member::{CallId, LogDigest};
@@ -209,14 +211,18 @@ impl World {
 
     #[cold]
     pub(super) fn record_copies(&mut self, time: Micros, first_index: u64, log: &[LogDigest]) {
+        let appended = RefCell::new(Vec::new());
         self.update_proposals(time, &|proposal, state| {
             if let Some((index, entry)) =
                 (first_index..).zip(log).find(|it| it.1.digest == proposal.digest)
             {
-                proposal.entry = Some((index, entry.term));
+                if proposal.entry.replace((index, entry.term)).is_none() {
+                    appended.borrow_mut().push((index, entry.term));
+                }
                 proposal.copied = Some(state());
             }
         });
+        appended.into_inner().into_iter().for_each(|entry| self.follow_entry(entry));
     }
 
     /// An entry is lost once another is committed at its index, or one of a later term before it.

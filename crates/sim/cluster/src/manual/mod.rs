@@ -142,6 +142,7 @@ impl World {
     }
 
     /// `command` has been checked.
+    #[cold]
     fn begin_command(&mut self, time: Micros, command: &Command, origin: Option<(u16, u64)>) {
         self.catch_up();
         if let Some(text) = self.show(command) {

@@ -48,6 +48,7 @@ impl World {
         }
     }
 
+    #[cold]
     pub(super) fn plan_move(&self, played: &Move) -> Result<Vec<Step>, Refusal> {
         let manual = self.manual.as_deref().ok_or(Refusal::NotManual)?;
         if manual.offers.as_ref().is_some_and(|offers| !offers.iter().any(|it| it.allows(played))) {

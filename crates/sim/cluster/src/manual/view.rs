@@ -9,6 +9,7 @@ use super::{HeldMessage, Manual};
 use crate::World;
 
 impl World {
+    #[cold]
     pub fn board(&self) -> Board {
         let mut board = self.position();
         if let Some(manual) = &self.manual {

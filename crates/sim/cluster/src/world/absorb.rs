@@ -131,6 +131,7 @@ impl World {
             }
         }
         decisions.into_iter().for_each(|decision| self.record_decision(time, actor, decision));
+        self.record_progress(time, actor);
         let slot = &mut self.members[usize::from(actor)];
         if starts && slot.started_on_corrupt_disk && slot.process.is_alive() {
             slot.started_on_corrupt_disk = false;
@@ -191,7 +192,11 @@ impl World {
                 self.send_reply(time, from, call, result);
             }
             Output::Disk { op, ops } => {
+                let is_snapshot = crate::facts::writes_snapshot(&ops);
                 self.issue_disk_ops(time, actor, op, ops);
+                if is_snapshot {
+                    self.record_snapshot(time, actor);
+                }
             }
             Output::Trace(trace) => {
                 self.record_replaced_entries(time, actor, &trace);

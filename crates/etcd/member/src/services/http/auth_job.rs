@@ -165,6 +165,7 @@ impl HttpService {
         self.advance_auth_job(ctx, call, job);
     }
 
+    #[cold]
     fn advance_auth_job(&mut self, ctx: &mut ServiceContext<'_>, call: CallId, mut job: AuthJob) {
         if let Stage::Reading { found } = &job.stage {
             if let Some(question) = job.op.next_read(found) {

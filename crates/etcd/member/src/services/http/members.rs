@@ -224,6 +224,7 @@ fn parse_member_id(http_call: &HttpCall<'_>) -> Result<u64, HttpResponse> {
 }
 
 /// The URLs in a request's JSON, as `types.NewURLs` takes them.
+#[cold]
 fn parse_peer_urls(http_call: &HttpCall<'_>) -> Result<Vec<String>, HttpResponse> {
     let full = http::header(&http_call.request.headers, "Content-Type").unwrap_or("");
     let content_type = match full.split_once(';') {

@@ -42,6 +42,7 @@ const CODES: [&str; 17] = [
     "Unauthenticated",
 ];
 
+#[cold]
 pub(super) fn handle_metrics(
     ctx: &ServiceContext<'_>,
     watches: &WatchHub,

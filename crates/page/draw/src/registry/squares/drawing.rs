@@ -17,6 +17,7 @@ const LIT_MS: f64 = 1_200.0;
 const COLUMN_WIDTH_MIN: f64 = 275.0;
 /// The distances between squares. The first with which all cards fit is chosen.
 const PITCHES: [f64; 7] = [24.0, 21.0, 18.0, 16.0, 14.0, 13.0, 12.0];
+const PADDINGS: [f64; 2] = [6.0, 0.0];
 /// In one column the drawing scrolls anyway, and a finger has to hit a square.
 const NARROW_PITCH: f64 = 18.0;
 const GAP: f64 = 8.0;
@@ -115,6 +116,8 @@ struct Painter<'a> {
     language: &'a Language,
     now_ms: f64,
     pitch: f64,
+    /// Spare height, above and below the squares of each card.
+    padding: f64,
     out: Drawing,
 }
 
@@ -138,29 +141,28 @@ impl Squares {
         language: &Language,
     ) -> Drawing {
         let (width, height) = size;
-        let paint = |pitch: f64| {
+        let paint = |(pitch, padding): (f64, f64)| {
             let out = Drawing { width, side: (pitch * 0.8).round(), ..Drawing::default() };
             let mut painter =
-                Painter { strips: &self.strips, emphasis, language, now_ms, pitch, out };
+                Painter { strips: &self.strips, emphasis, language, now_ms, pitch, padding, out };
             painter.draw_cards();
             painter
         };
         // It is kept while the size stays, because another pitch would move every square.
-        let kept = self.pitch.get().filter(|it| it.0 == size).map(|it| it.1);
-        let pitch = kept.unwrap_or_else(|| {
-            let fitting =
-                PITCHES.into_iter().find(|pitch| paint(*pitch).out.height + pitch <= height);
+        let kept = self.spacing.get().filter(|it| it[0] == size).map(|it| it[1]);
+        let spacing = kept.unwrap_or_else(|| {
             if width < 2.0 * COLUMN_WIDTH_MIN {
-                NARROW_PITCH
-            } else {
-                fitting.unwrap_or(PITCHES[6])
+                return (NARROW_PITCH, 0.0);
             }
+            let mut spacings =
+                PITCHES.into_iter().flat_map(|pitch| PADDINGS.map(|padding| (pitch, padding)));
+            spacings.find(|it| paint(*it).out.height + it.0 <= height).unwrap_or((PITCHES[6], 0.0))
         });
         // A hidden pane has no size.
         if self.is_loaded && width > 0.0 {
-            self.pitch.set(Some((size, pitch)));
+            self.spacing.set(Some([size, spacing]));
         }
-        let mut painter = paint(pitch);
+        let mut painter = paint(spacing);
         painter.draw_links();
         let keys = self.strips.iter().flat_map(|it| &it.squares).filter(|it| it.keys > 0);
         let names: BTreeSet<&str> = keys.filter_map(|it| namespace_of(&it.key)).collect();
@@ -177,30 +179,47 @@ impl Painter<'_> {
         let columns: &[&[Category]] = if count < 3.0 { &TWO_COLUMNS } else { &THREE_COLUMNS };
         let column_width = (width + GAP) / count - GAP;
         let mut bottom = 0.0_f64;
+        let mut cards: Vec<Rect> = Vec::new();
+        let mut last_cards = Vec::new();
         for (at, column) in (0..).zip(columns) {
             let x = f64::from(at) * (column_width + GAP);
-            let mut place =
-                if count > 1.0 { Point { x, y: 0.0 } } else { Point { x: 0.0, y: bottom } };
-            for category in *column {
-                place.y = self.draw_card(*category, place, column_width);
-            }
-            bottom = bottom.max(place.y);
+            let top = if count > 1.0 { Point { x, y: 0.0 } } else { Point { x: 0.0, y: bottom } };
+            let first = cards.len();
+            bottom = bottom.max(self.draw_column(column, top, column_width, &mut cards));
+            last_cards.extend((first..cards.len()).next_back().filter(|_| count > 1.0));
         }
-        for category in BOTTOM {
-            bottom = self.draw_card(category, Point { x: 0.0, y: bottom }, width);
-        }
+        // The columns end on one line.
+        last_cards.into_iter().for_each(|at| cards[at].height = bottom - GAP - cards[at].y);
+        bottom = self.draw_column(&BOTTOM, Point { x: 0.0, y: bottom }, width, &mut cards);
         self.out.height = (bottom - GAP).max(0.0);
+        let frame = |card: Rect| path_item("square-card", rounded_rect_path(card.inset(0.5), 10.0));
+        self.out.background.splice(..0, cards.into_iter().map(frame));
     }
 
-    /// Returns the top of the next card.
-    fn draw_card(&mut self, category: Category, at: Point, width: f64) -> f64 {
-        let strips = self.strips.iter().filter(|it| it.category == category);
-        if strips.clone().next().is_none() {
-            return at.y;
+    /// Returns the top of whatever follows.
+    fn draw_column(
+        &mut self,
+        categories: &[Category],
+        mut at: Point,
+        width: f64,
+        cards: &mut Vec<Rect>,
+    ) -> f64 {
+        for category in categories {
+            if let Some(card) = self.draw_card(*category, at, width) {
+                at.y = card.bottom() + GAP;
+                cards.push(card);
+            }
         }
+        at.y
+    }
+
+    /// Draws the contents of a card, if it has any, and returns its frame.
+    fn draw_card(&mut self, category: Category, at: Point, width: f64) -> Option<Rect> {
+        let strips = self.strips.iter().filter(|it| it.category == category);
+        strips.clone().next()?;
         let left = at.x + PADDING;
         let inner = width - 2.0 * PADDING;
-        let card_index = self.out.background.len();
+
         let title = match category {
             Category::Events => texts("Events, deleted after an hour"),
             Category::Access => texts("Access control: roles, bindings and service accounts"),
@@ -211,8 +230,14 @@ impl Painter<'_> {
         if let Some(strip) = strips.clone().next().filter(|_| is_one_strip) {
             titles = titles.map(|title| self.with_scale(&title, strip));
         }
-        self.out.background.extend(fitted_text("role east", left, at.y + 17.0, inner, &titles));
-        let mut y = at.y + TITLE_HEIGHT;
+        self.out.background.extend(fitted_text(
+            "role east",
+            left,
+            at.y + 17.0 + self.padding / 2.0,
+            inner,
+            &titles,
+        ));
+        let mut y = at.y + TITLE_HEIGHT + self.padding;
         let mut used = 0.0;
         let mut row_height = 0.0_f64;
         let named = strips.clone().filter(|it| !it.name.is_empty());
@@ -253,11 +278,8 @@ impl Painter<'_> {
             row_height = row_height.max(label_height + rows as f64 * self.pitch + spacing);
             used += own + 12.0;
         }
-        let card = Rect { x: at.x, y: at.y, width, height: y + row_height + 2.0 - at.y };
-        self.out
-            .background
-            .insert(card_index, path_item("square-card", rounded_rect_path(card.inset(0.5), 10.0)));
-        card.bottom() + GAP
+        let height = y + row_height + 2.0 + self.padding - at.y;
+        Some(Rect { x: at.x, y: at.y, width, height })
     }
 
     fn with_scale(&self, label: &str, strip: &Strip) -> String {

@@ -30,8 +30,8 @@ const NAMED: [&str; 7] =
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Squares {
-    /// The last size that was drawn for, and the distance between squares that was chosen for it.
-    pitch: Cell<Option<((f64, f64), f64)>>,
+    /// The last size that was drawn for, with the pitch and the padding that were chosen for it.
+    spacing: Cell<Option<[(f64, f64); 2]>>,
     strips: Vec<Strip>,
     /// Keys that appear from now on are new.
     is_loaded: bool,

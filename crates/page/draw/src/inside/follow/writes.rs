@@ -1,0 +1,211 @@
+//! The steps of a log entry in one member: appended, synced, committed, applied and answered.
+
+use frame::Micros;
+use mvcc_report::inside::Memory;
+use timeline::facts::{Answer, Call, EntryCopy, Request, WriteFact, WriteKind, WriteOrigin};
+
+use super::Teller;
+use crate::inside::space::format_size;
+use crate::inside::{Part, is_watching, key_text, pair_text};
+use crate::texts;
+
+pub(super) fn moments(call: Option<&Call>, copy: &EntryCopy) -> Vec<Micros> {
+    let before = |time_us: Micros| time_us.saturating_sub(1);
+    vec![
+        before(arrival_us(call, copy)),
+        copy.appended_us,
+        copy.synced_us,
+        before(copy.applied_us),
+        copy.applied_us,
+    ]
+}
+
+fn arrival_us(call: Option<&Call>, copy: &EntryCopy) -> Micros {
+    call.and_then(|it| it.proposal.as_ref()).map_or(copy.appended_us, |it| it.proposed.time_us)
+}
+
+impl Teller<'_> {
+    pub(super) fn tell_entry(
+        &mut self,
+        copy: &EntryCopy,
+        write: Option<&WriteFact>,
+        leader: &str,
+    ) -> Option<()> {
+        let call = self.subject.own_call();
+        let index = copy.index;
+        let is_leader = leader == self.name;
+        let (appended, memory) = self.at(copy.appended_us)?;
+        let before = self.at(arrival_us(call, copy) - 1).map_or(appended, |it| it.0);
+        if call.is_some() && is_leader {
+            self.step(
+                before,
+                &[Part::Request],
+                texts([
+                    "`{1}` arrives at {0}",
+                    "Nothing changes yet. Every write must first become an entry of the Raft log.",
+                ]),
+                &[&self.subject.label],
+            );
+        } else if call.is_some() {
+            let step = self.step(
+                before,
+                &[Part::Request],
+                texts([
+                    "`{1}` arrives at {0}, which forwards it to the leader, {2}",
+                    "Only the leader adds entries to the Raft log. {0} keeps the client waiting.",
+                ]),
+                &[&self.subject.label, &leader],
+            );
+            step.time_us += 1;
+        } else if is_leader && write.is_some_and(|it| it.origin == WriteOrigin::Expiry) {
+            self.step(before, &[Part::Request], texts([
+                "{0} notices that a lease was not renewed in time",
+                "Only the leader keeps the time of leases. It deletes no key yet, but proposes to revoke the lease.",
+            ]), &[]);
+        }
+        self.focus.index = index;
+        let wording = texts(if memory.is_leader {
+            [
+                "{0} appends it to its Raft log as entry {1}",
+                "It starts writing the entry to its WAL, and sends it to any followers at the same time. No key has changed.",
+            ]
+        } else {
+            [
+                "{0} receives entry {1} from the leader",
+                "It appends the entry to its Raft log, and starts writing it to its WAL. No key has changed.",
+            ]
+        });
+        self.step(appended, &[Part::Log], wording, &[&index]);
+        let (synced, _) = self
+            .at(copy.synced_us)
+            .filter(|it| self.reports[it.0].disk.wal.synced_index >= index)?;
+        let took = crate::wording::format_duration(copy.synced_us - copy.appended_us);
+        self.step(synced, &[Part::Wal], texts([
+            "{0} has synced entry {1} to its write-ahead log",
+            "That took {2}. From now on this copy survives a power cut, so it counts towards the quorum.",
+        ]), &[&index, &took]);
+        let (committed, old) = self.at(copy.applied_us.checked_sub(1)?)?;
+        let (applied, new) = self.at(copy.applied_us)?;
+        self.focus.is_committed = true;
+        // A sole member syncs, commits and applies in one instant.
+        let committed = if copy.synced_us == copy.applied_us { synced } else { committed };
+
+        let wording = texts(if new.is_leader {
+            [
+                "Entry {1} is committed",
+                "A quorum of members has it on disk, so every future leader will have it too.",
+            ]
+        } else {
+            [
+                "{0} knows that entry {1} is committed",
+                "The leader has reported that a quorum of members has it on disk. Only now may {0} apply it.",
+            ]
+        });
+        self.step(committed, &[Part::Log], wording, &[&index]).time_us = copy.applied_us;
+        self.tell_effect(applied, write, old, new);
+        if let Some(WriteFact { write, .. }) = write {
+            let is_told = |watcher: &&mvcc_report::Watcher| {
+                let is_current = watcher.start <= write.revision
+                    && watcher.reached >= write.revision
+                    && !watcher.is_cancelled;
+                is_current && write.changes.iter().any(|it| is_watching(watcher, &it.key))
+            };
+            if new.keys.watchers.iter().any(|it| is_told(&it)) {
+                self.step(
+                    applied,
+                    &[Part::Watchers],
+                    texts([
+                        "{0} sends revision {1} to the watchers of these keys",
+                        "Watchers see only applied changes, in the order of their revisions.",
+                    ]),
+                    &[&write.revision],
+                );
+            }
+        }
+        if matches!(call?.answer, Some(Answer::Ok { .. } | Answer::Http { .. })) {
+            self.note_answer();
+            self.step(applied, &[Part::Request], texts([
+                "{0} answers the client",
+                "It does not wait for the database file. The WAL is what makes the write durable.",
+            ]), &[]);
+        }
+        Some(())
+    }
+
+    /// The step in which the entry is applied. `old` and `new` are the memory before and after.
+    fn tell_effect(
+        &mut self,
+        report: usize,
+        write: Option<&WriteFact>,
+        old: &Memory,
+        new: &Memory,
+    ) {
+        const STORE: &[Part] = &[Part::Index, Part::Database];
+        let index = self.focus.index;
+        let call = self.subject.run.as_ref().and_then(|it| it.calls.front());
+        let write = write.map(|it| &it.write);
+        if let Some(WriteKind::Compaction { revision }) = write.map(|it| &it.kind) {
+            let freed = match old.space.in_use_bytes.saturating_sub(new.space.in_use_bytes) {
+                0 => self.language.say("less than a page").into(),
+                bytes => format_size(bytes),
+            };
+            self.step(report, STORE, texts([
+                "{0} applies entry {1}: the history before revision {2} is gone",
+                "That frees {3} inside the file, which does not shrink until you defragment it.",
+            ]), &[&index, revision, &freed]);
+            return;
+        }
+        let Some((write, first)) = write.and_then(|it| Some((it, it.changes.first()?))) else {
+            let wording = texts(if old.keys.revision == new.keys.revision {
+                [
+                    "{0} applies entry {1}, which changes no key",
+                    "The revision stays at {2}. That is why log indexes and revisions differ.",
+                ]
+            } else {
+                [
+                    "{0} applies entry {1}, together with others",
+                    "Afterwards the store is at revision {2}.",
+                ]
+            });
+            self.step(report, STORE, wording, &[&index, &new.keys.revision]);
+            return;
+        };
+        self.focus.revision = write.revision;
+        let changed = if first.version == 0 {
+            key_text(&first.key)
+        } else {
+            pair_text(&first.key, &first.value, first.value_bytes.into())
+        };
+        let wording = texts(match (&write.kind, call.map(|it| (&it.request, &it.answer))) {
+            (WriteKind::LeaseRevoke { .. }, _) => [
+                "{0} applies entry {1}: the lease's keys are deleted at revision {2}",
+                "Each key gets a tombstone. Every member does this at the same revision, whatever its own clock says.",
+            ],
+            (_, Some((Request::Txn { .. }, Some(Answer::Ok { is_negative: true, .. })))) => [
+                "{0} applies entry {1}: the transaction's failure branch becomes revision {2}",
+                "A comparison failed. Each member evaluates it only now, so no other write can come in between.",
+            ],
+            (_, Some((Request::Txn { .. }, _))) => [
+                "{0} applies entry {1}: the whole transaction becomes revision {2}",
+                "Each member evaluates the comparisons only now. All changes share one revision, so no reader sees half of them.",
+            ],
+            _ if write.changes.len() > 1 => [
+                "{0} applies entry {1}: each key gets a tombstone at revision {2}",
+                "A delete frees no space, but adds a record. The old values stay readable until you compact.",
+            ],
+            _ if first.version == 0 => [
+                "{0} applies entry {1}: `{3}` gets a tombstone at revision {2}",
+                "A delete frees no space, but adds a record. The old values stay readable until you compact.",
+            ],
+            _ if first.version > 1 => [
+                "{0} applies entry {1}: `{3}` is revision {2}",
+                "etcd overwrites nothing. The previous value stays readable until you compact.",
+            ],
+            _ => [
+                "{0} applies entry {1}: `{3}` is revision {2}",
+                "The database stores the pair under its revision, and the key index remembers that revision.",
+            ],
+        });
+        self.step(report, STORE, wording, &[&index, &write.revision, &changed]);
+    }
+}

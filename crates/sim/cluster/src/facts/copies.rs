@@ -1,0 +1,55 @@
+//! Records when each member appends, syncs and applies the entries that a user may want to follow.
+
+use member::DiskOp;
+use primitives::Micros;
+use timeline::facts::{EntryCopy, SnapshotFact};
+
+use super::push_bounded;
+use crate::World;
+
+const COPIES_MAX: usize = 384;
+const SNAPSHOTS_MAX: usize = 32;
+
+impl World {
+    /// Begins to record the copies of an entry that a leader is appending.
+    #[cold]
+    pub(super) fn follow_entry(&mut self, (index, term): (u64, u64)) {
+        for member in 0..self.members.len() as u16 {
+            let copy = EntryCopy { member, index, term, ..EntryCopy::default() };
+            push_bounded(&mut self.recorder.facts.copies, copy, COPIES_MAX);
+        }
+    }
+
+    /// Called after each turn of a member.
+    pub(crate) fn record_progress(&mut self, time: Micros, actor: u16) {
+        let slot = &self.members[usize::from(actor)];
+        for copy in self.recorder.facts.copies.iter_mut().rev().filter(|it| it.member == actor) {
+            if copy.applied_us > 0 {
+                break;
+            }
+            let term = slot.notes.terms.iter().rfind(|(first, _)| *first <= copy.index);
+            if copy.index > slot.facts.last_index || term.is_none_or(|it| it.1 != copy.term) {
+                continue;
+            }
+            if copy.appended_us == 0 {
+                (copy.appended_us, copy.synced_us) = (time, slot.disk_free_us);
+            }
+            if slot.facts.applied >= copy.index {
+                copy.applied_us = time;
+            }
+        }
+    }
+
+    /// Called when a member's disk operations have been scheduled.
+    #[cold]
+    pub(crate) fn record_snapshot(&mut self, began_us: Micros, member: u16) {
+        let synced_us = self.members[usize::from(member)].disk_free_us;
+        let fact = SnapshotFact { member, began_us, synced_us };
+        push_bounded(&mut self.recorder.facts.snapshots, fact, SNAPSHOTS_MAX);
+    }
+}
+
+/// A snapshot's file follows its database.
+pub(crate) fn writes_snapshot(ops: &[DiskOp]) -> bool {
+    matches!(ops.get(1), Some(DiskOp::Replace { path, .. }) if path.ends_with(".snap"))
+}

@@ -1,0 +1,321 @@
+//! Compares the Inside view with etcdctl and `etcd-lab inspect`, and its forecasts, steps and verdicts
+//! with what then happens.
+
+use std::fmt::Write;
+
+use draw::Language;
+use draw::inside::{
+    Caption, Focus, Maintenance, Picture, Report, Step, Subject, Tone, query, subjects,
+};
+use expect_test::expect_file;
+use frame::session::{RecordedInput, SessionInput, SessionLog};
+use frame::{Action, ProcessAction, SessionOptions};
+use lab::{InProcess, Lab, LabEvent};
+use test_support::XorShift64;
+use why::Effect;
+
+const ENGLISH: &Language = &Language::ENGLISH;
+const NAMES: [&str; 3] = ["m1", "m2", "m3"];
+
+fn exec(run: &mut InProcess, line: &str) -> (i32, String) {
+    let result = run.exec(line, run.lab().now() + 600_000_000).expect("it ends");
+    run.run_until(run.lab().now() + 300_000);
+    result
+}
+
+fn start(options: SessionOptions) -> InProcess {
+    let mut run = InProcess::new(Lab::new(options).expect("good options"));
+    exec(&mut run, "lab settle");
+    run
+}
+
+fn options(members: u32) -> SessionOptions {
+    SessionOptions { members, profile: "3.7".into(), ..SessionOptions::default() }
+}
+
+fn read(run: &mut InProcess, name: &str) -> Report {
+    frame::decode(&run.inside(&query(name))).expect("a report")
+}
+
+fn picture(report: &Report) -> Picture {
+    Picture::new(report, &Focus::default(), ENGLISH)
+}
+
+fn etcdctl(run: &mut InProcess, name: &str, arguments: &str) -> (i32, String) {
+    let frame = run.lab().frame(&run.statuses(), 0);
+    exec(run, &draw::members::etcdctl_for(&frame, false, name, arguments).expect("a member"))
+}
+
+fn json(run: &mut InProcess, name: &str, arguments: &str) -> serde_json::Value {
+    let (_, output) = etcdctl(run, name, &format!("{arguments} -w json"));
+    serde_json::from_str(&output).unwrap_or_else(|_| panic!("{arguments}: {output}"))
+}
+
+fn check_running_member(run: &mut InProcess, name: &str) {
+    let status = json(run, name, "endpoint status")[0]["Status"].clone();
+    let report = read(run, name);
+    let shown = picture(&report);
+    let [current, history, free] = shown.bar.expect("a bar").segments.map(|it| it.bytes);
+    assert_eq!(status["dbSize"], current + history + free);
+    assert_eq!(status["dbSizeInUse"], current + history);
+    assert_eq!(status["raftIndex"], shown.log.rows.last().expect("an entry").number);
+    assert_eq!(shown.wal.rows.last().map(|it| &it.text), shown.log.rows.last().map(|it| &it.text));
+    let keys = report.memory.expect("it runs").keys;
+    assert_eq!(status["header"]["revision"], keys.revision);
+    for key in shown.keys {
+        let now = json(run, name, &format!("get {} --consistency=s", key.key));
+        for row in key.revisions {
+            let is_current = now["kvs"][0]["mod_revision"] == row.number;
+            assert_eq!(row.tone == Tone::Current, is_current, "{}: {row:?}", key.key);
+            // Compaction keeps a key's last version, which is readable from its own revision on.
+            let revision = row.number.max(keys.compacted.unwrap_or(0) as u64);
+            let then =
+                json(run, name, &format!("get {} --consistency=s --rev={revision}", key.key));
+            let expected = (row.tone != Tone::Tombstone).then_some(row.number);
+            assert_eq!(then["kvs"][0]["mod_revision"].as_u64(), expected, "{}: {row:?}", key.key);
+        }
+    }
+    for row in shown.database.rows {
+        if let Some((key, value)) = row.text.split_once('=') {
+            let revision = row.number.max(keys.compacted.unwrap_or(0) as u64);
+            let arguments =
+                format!("get {key} --consistency=s --print-value-only --rev={revision}");
+            assert_eq!(etcdctl(run, name, &arguments).1.trim(), value);
+        }
+    }
+}
+
+/// Ends a member, compares its disk with `inspect`, and starts it again.
+fn check_restart(run: &mut InProcess, name: &str, verb: &str) {
+    exec(run, &format!("lab {verb} {name}"));
+    let report = read(run, name);
+    assert!(!picture(&report).has_memory);
+    let line = format!("lab download /var/lib/etcd/{name}.data/member/snap/db");
+    run.lab_mut().exec("client", &line).expect("a console");
+    run.run_until(run.lab().now() + 300_000);
+    let file = run.take_events().into_iter().find_map(|event| match event {
+        LabEvent::Download { content, .. } => Some(content),
+        _ => None,
+    });
+    let file = inspect::MemoryFile::from_stream(&mut &file.expect("a file")[..], u64::MAX)
+        .expect("it fits");
+    let database = inspect::Database::open(file).expect("a database");
+    let summary = database.summary();
+    let shown = &report.disk.database;
+    assert_eq!(shown.index, summary.consistent_index);
+    assert_eq!(shown.pairs.len() as u64, summary.revisions.min(12));
+    let newest = shown.pairs.last().map_or(1, |it| it.1.mod_revision);
+    assert_eq!(newest.max(summary.compacted_revision), summary.revision.max(1));
+    exec(run, &format!("lab start {name}; lab settle"));
+    assert_eq!(read(run, name).recovery(), report.recovery(), "the start finds what was forecast");
+}
+
+fn check_forecast(run: &mut InProcess, name: &str, action: Maintenance) {
+    let memory = read(run, name).memory.expect("it runs");
+    let (code, output) = etcdctl(run, name, &action.arguments(&memory));
+    let title = action.describe(&memory, ENGLISH).title;
+    assert_eq!(code != 0, title.contains("would refuse"), "{title}: {output}");
+    let forecast = action.forecast(&memory.space);
+    let space = read(run, name).memory.expect("it runs").space;
+    assert_eq!(
+        (space.in_use_bytes, space.history_count),
+        (forecast.in_use_bytes, forecast.history_count)
+    );
+    // The written file can be a little larger than the estimate, so the view says "about".
+    assert!(
+        space.size_bytes.abs_diff(forecast.size_bytes) <= 16_384 + space.size_bytes / 20,
+        "{space:?}, {forecast:?}"
+    );
+}
+
+#[test]
+fn the_view_agrees_with_etcdctl_and_inspect_in_generated_sessions() {
+    for seed in 1..=24 {
+        let mut rng = XorShift64(seed * 7919);
+        let profile = ["3.4", "3.5", "3.6", "3.7"][seed as usize % 4].into();
+        let mut run = start(SessionOptions { seed, profile, ..options(3) });
+        for step in 0..30 {
+            let [key, other] = [(); 2].map(|()| format!("k{}", rng.below(5)));
+            let name = NAMES[rng.below(3)];
+            println!("seed {seed}, step {step}");
+            match rng.below(12) {
+                0..4 => drop(etcdctl(&mut run, name, &format!("put {key} v{step}"))),
+                4 => drop(exec(
+                    &mut run,
+                    &format!(
+                        "head -c {} /dev/zero | tr '\\0' x | etcdctl put {key}",
+                        100 + rng.below(30_000)
+                    ),
+                )),
+                5 => drop(exec(&mut run, &format!("etcdctl del {key} {other}"))),
+                6 => drop(exec(
+                    &mut run,
+                    &format!("printf '\\ndel {key}\\nput t{other} t{step}\\n\\n\\n' | etcdctl txn"),
+                )),
+                7 => check_forecast(&mut run, name, Maintenance::Compact),
+                8 => check_forecast(&mut run, name, Maintenance::Defragment),
+                9 => check_restart(&mut run, name, if step % 2 == 0 { "kill" } else { "stop" }),
+                _ => check_running_member(&mut run, name),
+            }
+        }
+    }
+}
+
+fn replay_to(log: &SessionLog, time_us: u64) -> InProcess {
+    let mut run = InProcess::new(Lab::new(log.options.clone()).expect("good options"));
+    run.replay(&log.until(log.moment_at(time_us)));
+    run
+}
+
+/// Follows a member's newest subject, as the page does.
+fn follow(run: &mut InProcess, name: &str) -> (Subject, Vec<Step>, Vec<Report>) {
+    let subject = subjects(&crate::facts(run, 0), name, ENGLISH).remove(0);
+    let query = subject.query(&read(run, name));
+    let log = run.lab().log();
+    let visit =
+        |time_us| frame::decode(&replay_to(&log, time_us).inside(&query)).expect("a report");
+    let reports: Vec<Report> = subject.moments(run.lab().now()).into_iter().map(visit).collect();
+    let steps = subject.steps(&reports, ENGLISH);
+    (subject, steps, reports)
+}
+
+fn describe(run: &mut InProcess, name: &str, text: &mut String) {
+    let (subject, steps, reports) = follow(run, name);
+    writeln!(text, "## {name}: {}", subject.label).unwrap();
+    for step in steps {
+        let shown = Picture::new(&reports[step.report], &step.focus, ENGLISH);
+        let Caption { title, detail } = step.caption;
+        writeln!(
+            text,
+            "{title}\n    {detail}\n    {} | {} | {}",
+            shown.log.note, shown.wal.note, shown.keys_note
+        )
+        .unwrap();
+    }
+}
+
+#[test]
+fn each_kind_of_request_is_followed_step_by_step() {
+    let mut run = start(options(3));
+    let mut text = String::new();
+    for (line, name) in [
+        ("etcdctl put name Alice", "m1"),
+        ("etcdctl put name Bob --endpoints=127.0.0.1:22379", "m2"),
+        ("etcdctl get name --endpoints=127.0.0.1:22379", "m2"),
+        ("etcdctl get name --consistency=s --rev=2", "m1"),
+        (r#"printf 'value("name") = "Bob"\n\nput a 1\nput b 2\n\n\n' | etcdctl txn"#, "m3"),
+        ("etcdctl watch --rev=2 name &", "m1"),
+        ("etcdctl del name", "m1"),
+        ("etcdctl get name", "m1"),
+        ("etcdctl put c 3 --lease=$(etcdctl lease grant 2 | cut -d' ' -f2); sleep 4", "m1"),
+        ("etcdctl compact 4", "m1"),
+        ("etcdctl get name --rev=2", "m1"),
+        ("etcdctl snapshot save backup.db", "m1"),
+    ] {
+        exec(&mut run, line);
+        describe(&mut run, name, &mut text);
+    }
+    expect_file!["inside_view/requests.txt"].assert_eq(&text);
+}
+
+#[test]
+fn snapshots_are_followed_from_the_leader_to_a_lagging_follower() {
+    let mut run = start(options(3));
+    let flags = "--snapshot-count=10 --snapshot-catchup-entries=3 --max-wals=1";
+    exec(
+        &mut run,
+        &format!(
+            "lab kill m3; lab stop m1; etcd --name m1 --data-dir /var/lib/etcd/m1.data {flags} 2> m1.log &"
+        ),
+    );
+    exec(
+        &mut run,
+        "lab settle; etcdctl move-leader --endpoints=127.0.0.1:2379,127.0.0.1:22379 $(etcdctl member list | grep m1 | cut -d, -f1)",
+    );
+    exec(&mut run, "head -c 1400000 /dev/zero | tr '\\0' x > large");
+    let mut text = String::new();
+    let count_wals = |run: &mut InProcess| {
+        read(run, "m1")
+            .disk
+            .files
+            .iter()
+            .filter(|it| it.path.contains("0000000000000000-") && it.path.ends_with(".wal"))
+            .count()
+    };
+    exec(
+        &mut run,
+        "for i in $(seq 46); do etcdctl put large < large; etcdctl compact $((i + 1)); done",
+    );
+    while count_wals(&mut run) > 0 {
+        assert_eq!(exec(&mut run, "etcdctl put small 1").0, 0);
+        assert!(run.lab().now() < 60_000_000, "the first WAL file is removed");
+    }
+    describe(&mut run, "m1", &mut text);
+    exec(&mut run, "lab start m3; lab settle");
+    describe(&mut run, "m3", &mut text);
+    expect_file!["inside_view/snapshots.txt"].assert_eq(&text);
+}
+
+#[test]
+fn the_verdict_on_a_power_cut_at_any_step_matches_the_key() {
+    let mut effects = Vec::new();
+    for (members, called, name) in
+        [(1, "m1", "m1"), (3, "m1", "m1"), (3, "m2", "m2"), (3, "m2", "m1"), (3, "m1", "m3")]
+    {
+        let mut run = start(options(members));
+        etcdctl(&mut run, called, "put name Alice");
+        let (subject, steps, reports) = follow(&mut run, name);
+        assert!(steps.len() >= 4);
+        let index = read(&mut run, name).disk.wal.last_index;
+        let log = run.lab().log();
+        for step in steps {
+            let cut = subject.power_cut(&step, &reports[step.report]);
+            let mut branch = log.until(log.moment_at(cut.time_us));
+            let kill = Action::Member { kind: ProcessAction::Kill, member: name.into() };
+            branch
+                .inputs
+                .push(RecordedInput { time_us: cut.time_us, what: SessionInput::Act(kill) });
+            let mut run = InProcess::new(Lab::new(options(members)).expect("good options"));
+            run.replay(&branch);
+            run.run_until(cut.time_us + 10_000_000);
+            let stopped = read(&mut run, name);
+            let caption = cut.describe(&stopped, &crate::facts(&run, 0), ENGLISH);
+            let context =
+                format!("{members}, {called}, {name}, {}: {caption:?}", step.caption.title);
+            println!("{context}");
+            assert_eq!(
+                caption.detail.contains("its copy survived"),
+                stopped.disk.wal.last_index == index,
+                "{context}"
+            );
+            exec(&mut run, &format!("lab start {name}; lab settle; sleep 1"));
+            let (effect, code) = cut.outcome(&crate::facts(&run, 0)).expect("a write");
+            let is_written = exec(&mut run, "etcdctl get name").1.contains("Alice");
+            assert_eq!(effect, if is_written { Effect::Yes } else { Effect::No }, "{context}");
+            assert!(code.is_some() && (is_written || code != Some(0)), "{context}");
+            effects.push((is_written, code == Some(0)));
+        }
+    }
+    for outcome in [(true, true), (true, false), (false, false)] {
+        assert!(effects.contains(&outcome), "{outcome:?} never occurred");
+    }
+}
+
+#[test]
+fn a_damaged_file_is_named() {
+    let mut run = start(options(3));
+    exec(&mut run, "etcdctl put name Alice; etcdctl put name Bob; lab stop m2; lab stop m3");
+    exec(
+        &mut run,
+        "lab disk m2 rot 70000; sed -i s/Alice/Alica/ /var/lib/etcd/m3.data/member/wal/*.wal",
+    );
+    let named = |panel: &draw::inside::Panel| {
+        Vec::from_iter(
+            panel.rows.iter().filter(|it| it.tone == Tone::Damaged).map(|it| it.text.clone()),
+        )
+    };
+    let [flipped, edited] = ["m2", "m3"].map(|name| picture(&read(&mut run, name)));
+    assert_eq!((named(&flipped.database), named(&flipped.wal)), (vec!["db".into()], vec![]));
+    assert_eq!(named(&edited.wal), ["0000000000000000-0000000000000000.wal"]);
+    assert_eq!(edited.wal.note, "Damaged: walpb: crc mismatch");
+}

@@ -181,7 +181,7 @@ fn follow(run: &mut InProcess, name: &str) -> (Subject, Vec<Step>, Vec<Report>) 
 
 fn describe(run: &mut InProcess, name: &str, text: &mut String) {
     let (subject, steps, reports) = follow(run, name);
-    writeln!(text, "## {name}: {}", subject.label).unwrap();
+    writeln!(text, "## {name}: {}", subject.label).expect("a string takes any text");
     for step in steps {
         let shown = Picture::new(&reports[step.report], &step.focus, ENGLISH);
         let Caption { title, detail } = step.caption;

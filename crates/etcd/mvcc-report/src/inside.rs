@@ -27,6 +27,7 @@ pub struct Report {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Memory {
     pub is_leader: bool,
+    pub has_leader: bool,
     /// The oldest entry that the Raft log still has.
     pub first_index: u64,
     pub last_index: u64,
@@ -75,6 +76,8 @@ pub struct Disk {
     /// Empty if no member has the name in the query.
     pub member: String,
     pub time_us: u64,
+    /// Its process is stopped by a signal.
+    pub is_paused: bool,
     pub files: Vec<File>,
     pub wal: Wal,
     pub database: Database,

@@ -32,6 +32,7 @@ impl World {
             let files = slot.disk.visible_files();
             disk = member::read_disk(&files);
             disk.member.clone_from(&slot.name);
+            disk.is_paused = slot.process == crate::Process::Paused;
             for DiskFile { path, bytes } in files {
                 let is_damaged = slot.disk.has_flipped_bit(&path);
                 disk.files.push(File { path, size_bytes: bytes.len() as u64, is_damaged });

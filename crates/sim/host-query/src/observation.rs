@@ -105,6 +105,7 @@ pub enum Request {
     },
     Delete {
         key: Vec<u8>,
+        is_one_key: bool,
     },
     Txn {
         comparisons: Vec<Comparison>,
@@ -199,6 +200,7 @@ pub enum ErrorKind {
     NotEnoughStarted,
     TooManyLearners,
     LearnerNotReady,
+    MemberNotFound,
     NotForLearner,
     /// The listener closed the connection, because only one side spoke TLS.
     TlsMismatch,

@@ -124,7 +124,7 @@ pub(crate) fn tell_denial<'f>(
     }
     let (key, is_write) = match &call.request {
         Request::Range { key, .. } => (key, false),
-        Request::Put { key, .. } | Request::Delete { key } => (key, true),
+        Request::Put { key, .. } | Request::Delete { key, .. } => (key, true),
         Request::Txn { .. } | Request::Watch { .. } | Request::Lease { .. } => {
             return Some(fill("The user's roles do not cover all keys of the request", &[]));
         }

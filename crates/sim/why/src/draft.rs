@@ -271,6 +271,9 @@ impl<'f> Draft<'f> {
                 let name =
                     if group.is_empty() { self.name(*member).into() } else { self.names(group) };
                 let text = match end {
+                    ProcessState::Crashed if error.ends_with("told to trap") => {
+                        fill("You made {0} crash, with `lab trap`", &[&name])
+                    }
                     ProcessState::Crashed => fill("{0} exited with an error", &[&name]),
                     ProcessState::Removed => {
                         fill("{0} was removed from the cluster, and exited", &[&name])

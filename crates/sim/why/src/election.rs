@@ -33,16 +33,27 @@ impl Round<'_> {
     }
 
     /// The candidate and the members that gave it their vote up to a time.
-    fn votes(&self, until_us: Micros) -> Mark {
+    fn granted(&self, until_us: Micros) -> Vec<u16> {
         let candidate = self.candidate();
         let granted = self.answers.iter().filter(|(fact, refusal)| {
             refusal.is_none()
                 && fact.state.time_us <= until_us
                 && !fact.state.cuts.contains(&(fact.member, candidate))
         });
-        let granted = [candidate].into_iter().chain(granted.map(|(fact, _)| fact.member)).collect();
-        let needed = quorum_of(&self.campaign.state.members[usize::from(candidate)]);
-        Mark::Votes { candidate, granted, needed, is_pre_vote: self.is_pre_vote }
+        [candidate].into_iter().chain(granted.map(|(fact, _)| fact.member)).collect()
+    }
+
+    fn needed(&self) -> usize {
+        quorum_of(&self.campaign.state.members[usize::from(self.candidate())])
+    }
+
+    fn votes(&self, until_us: Micros) -> Mark {
+        Mark::Votes {
+            candidate: self.candidate(),
+            granted: self.granted(until_us),
+            needed: self.needed(),
+            is_pre_vote: self.is_pre_vote,
+        }
     }
 }
 
@@ -139,7 +150,7 @@ pub(crate) fn explain_leader(draft: &mut Draft<'_>, leader: u16) {
         return draft.cannot_tell(fill("Its election is too long ago for the lab's record", &[]));
     };
     tell_root_cause(draft, root, old_leader, win.state.time_us);
-    tell_rounds(draft, rounds, Some((leader, *term)));
+    tell_rounds(draft, rounds, Some((leader, *term)), TimerOrder::First);
     let by_vote = |fact: &RaftFact| {
         rounds.iter().any(|it| {
             it.answers.iter().any(|(answer, _)| {
@@ -285,8 +296,13 @@ fn timeout_us(draft: &Draft<'_>, round: &Round<'_>) -> Option<Micros> {
 }
 
 /// Tells the first round, the first that was refused, and the one that `won` a term. The others
-/// are only counted.
-fn tell_rounds<'f>(draft: &mut Draft<'f>, rounds: &[Round<'f>], won: Option<(u16, u64)>) {
+/// are only counted. `order` is that of the first round.
+fn tell_rounds<'f>(
+    draft: &mut Draft<'f>,
+    rounds: &[Round<'f>],
+    won: Option<(u16, u64)>,
+    order: TimerOrder,
+) {
     let winning =
         rounds.iter().rposition(|it| Some((it.candidate(), it.term)) == won && !it.is_pre_vote);
     let last = winning.map(|at| {
@@ -308,7 +324,7 @@ fn tell_rounds<'f>(draft: &mut Draft<'f>, rounds: &[Round<'f>], won: Option<(u16
         tell_timer(
             draft,
             first,
-            true,
+            order,
             rival(first).or(failed
                 .iter()
                 .find(|it| it.time_us() == first.time_us() && it.candidate() != first.candidate())),
@@ -326,6 +342,10 @@ fn tell_rounds<'f>(draft: &mut Draft<'f>, rounds: &[Round<'f>], won: Option<(u16
         if last.is_none_or(|last| rounds[last].time_us() > told.time_us()) {
             tell_request(draft, told);
             match split.filter(|it| std::ptr::eq(it.0, told) && !is_about_logs(&told)) {
+                // Two candidates whose votes together are no quorum have not cost each other anything.
+                Some((one, other))
+                    if one.granted(Micros::MAX).len() + other.granted(Micros::MAX).len()
+                        < one.needed() => {}
                 Some((one, other)) => tell_split(draft, one, other),
                 None => tell_refusal(draft, told),
             }
@@ -351,7 +371,12 @@ fn tell_rounds<'f>(draft: &mut Draft<'f>, rounds: &[Round<'f>], won: Option<(u16
     let is_told = failed.first().is_some_and(|it| it.time_us() == rounds[last].time_us());
     if !is_told {
         let tied = rounds[last + 1..].iter().find(|it| it.time_us() == rounds[last].time_us());
-        tell_timer(draft, &rounds[last], failed.is_empty(), tied);
+        tell_timer(
+            draft,
+            &rounds[last],
+            if failed.is_empty() { order } else { TimerOrder::Next },
+            tied,
+        );
     }
     if last != winning && failed.is_empty() {
         tell_request(draft, &rounds[last]);
@@ -359,8 +384,22 @@ fn tell_rounds<'f>(draft: &mut Draft<'f>, rounds: &[Round<'f>], won: Option<(u16
     tell_request(draft, &rounds[winning]);
 }
 
+/// When a timer ran out, compared with those of the other members.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum TimerOrder {
+    First,
+    Next,
+    /// Only one member's rounds are told.
+    Unknown,
+}
+
 /// `tied` is another member's round that began at the same tick.
-fn tell_timer(draft: &mut Draft<'_>, round: &Round<'_>, is_first: bool, tied: Option<&Round<'_>>) {
+fn tell_timer(
+    draft: &mut Draft<'_>,
+    round: &Round<'_>,
+    order: TimerOrder,
+    tied: Option<&Round<'_>>,
+) {
     let Some(timeout_us) = timeout_us(draft, round) else { return };
     let first = round.candidate();
     let name = draft.name(first);
@@ -381,13 +420,14 @@ fn tell_timer(draft: &mut Draft<'_>, round: &Round<'_>, is_first: bool, tied: Op
             &[&name, &draft.name(tied.candidate())],
         ),
         // A member that starts skips most of its first timeout.
-        None if is_first && round.time_us() < timeout_us => {
+        None if order == TimerOrder::First && round.time_us() < timeout_us => {
             fill("The timer of {0} ran out first", &[&name])
         }
-        None if is_first => {
+        None if order == TimerOrder::First => {
             fill("The timer of {0} ran out first, after {1}", &[&name, &format_seconds(timeout_us)])
         }
-        None => fill("The timer of {0} ran out next", &[&name]),
+        None if order == TimerOrder::Next => fill("The timer of {0} ran out next", &[&name]),
+        None => fill("The timer of {0} ran out", &[&name]),
     };
     let step = draft.step(&state, text).mark(Mark::Race { first, timeout_us });
     step.detail(fill(
@@ -532,7 +572,7 @@ pub(crate) fn tell_failed_campaigns(draft: &mut Draft<'_>, member: Option<u16>, 
     step_down.into_iter().for_each(|fact| tell_step_down(draft, fact));
     let mut rounds = rounds(&facts);
     rounds.retain(|round| is_own(round.candidate()));
-    tell_rounds(draft, &rounds, None);
+    tell_rounds(draft, &rounds, None, member.map_or(TimerOrder::First, |_| TimerOrder::Unknown));
 }
 
 fn explain_no_leader(draft: &mut Draft<'_>) {

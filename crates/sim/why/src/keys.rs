@@ -533,6 +533,7 @@ pub(crate) fn explain_alarm(draft: &mut Draft<'_>) {
     let now = &draft.facts.now;
     let results = [tell_corruption(draft, now.time_us), tell_quota(draft, now.time_us)];
     if results.iter().all(Option::is_none) {
+        draft.out.question = fill("Is there an alarm?", &[]);
         draft.conclude(fill("The lab has no record of an active alarm", &[]));
     }
     results.into_iter().flatten().for_each(|result| _ = draft.main_step(now, result));

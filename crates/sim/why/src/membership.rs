@@ -90,6 +90,14 @@ pub(crate) fn tell_unsafe_change<'f>(
             "For this change, {1} of the {2} voters must have been connected to {0} for five seconds, counting itself",
             &values[..3],
         ),
+        _ if matches!(call.request, Request::MemberRemove { .. }) => fill(
+            "After this removal, only {0} of the remaining {1} voters would be connected, and a quorum would be {2}",
+            &[
+                &reconfig::connected_voters(&peers).saturating_sub(1),
+                &(peers.len() - 1),
+                &(needed - 1),
+            ],
+        ),
         _ => fill(
             "For this change, {1} of the {2} voters must have been connected to {0} for five seconds, counting itself, and only {3} had",
             &values,

@@ -155,7 +155,7 @@ impl Step {
     /// Draws the client with its request.
     pub(crate) fn client(&mut self, run: &Run, call: &Call, tone: Tone) -> &mut Step {
         let request = match &call.request {
-            Request::Range { key, .. } | Request::Put { key, .. } | Request::Delete { key } => {
+            Request::Range { key, .. } | Request::Put { key, .. } | Request::Delete { key, .. } => {
                 format!("{} {}", run.client.verb, quote(key))
             }
             _ => run.client.verb.clone(),
@@ -488,6 +488,12 @@ fn explain_answer<'f>(
     tell_commit_notice(draft, run, call, &mut state);
     draft.main_step(&state, text).client(run, call, Tone::Reply).detail = detail;
     if run.code.is_some_and(|code| code != 0) {
+        let is_follower = call
+            .member
+            .is_some_and(|it| state.members[usize::from(it)].role != primitives::Role::Leader);
+        if run.client.verb == "move-leader" && is_follower {
+            return draft.conclude(fill("That was only a query of its status. {0} is not the leader, and this command needs the leader's endpoint", &[&name]));
+        }
         draft.cannot_tell(fill(
             "The error arose in etcdctl after that, and its message names the reason",
             &[],
@@ -600,6 +606,10 @@ fn explain_refusal<'f>(
             membership::tell_learners(draft, call, kind)
         }
         ErrorKind::LearnerNotReady => membership::tell_lagging_learner(draft, call),
+        ErrorKind::MemberNotFound => {
+            draft.probe(Probe::Members);
+            Some(fill("No member of the cluster has that ID", &[]))
+        }
         _ => None,
     };
     tell_sending(draft, run, call);
@@ -607,9 +617,7 @@ fn explain_refusal<'f>(
     let error = error.replace('`', "'");
     let step = match reason {
         Some(reason) => draft.main_step(&state, reason).detail(fill("The error: `{0}`", &[&error])),
-        None => {
-            draft.main_step(&state, fill("{0} refused the request itself: `{1}`", &[&name, &error]))
-        }
+        None => draft.main_step(&state, fill("{0} refused the request: `{1}`", &[&name, &error])),
     };
     step.client(run, call, Tone::Refused);
 }

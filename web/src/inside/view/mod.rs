@@ -14,7 +14,7 @@ use crate::timeline::branches::SeekTarget;
 use crate::timeline::seek::{fork_with_action, seek, visit};
 use crate::widgets::goals::{click_callback, render_code_spans};
 use crate::widgets::{ByIdentity, ControllerHandle};
-use draw::inside::{Caption, Picture, PowerCut, Report, Step, Subject, subjects};
+use draw::inside::{Caption, Picture, PowerCut, Report, Step, Subject, has_just_started, subjects};
 use frame::{Action, Micros, ProcessAction};
 use parts::{Parts, Pointed};
 use std::rc::Rc;
@@ -162,7 +162,7 @@ fn InsideView(props: &Props) -> Html {
             }
             _ if !is_current => waiting(fill("Reading {0}…", &[member]).into()),
             (None, Mode::AfterCut { cut, .. }) => cut.describe(present, facts, &language),
-            _ => Caption::headline(present, &language),
+            _ => Caption::headline(present, has_just_started(facts, offered.first()), &language),
         }
     });
     // A newer subject replaces the user's choice.
@@ -217,7 +217,7 @@ fn InsideView(props: &Props) -> Html {
 fn reveal_active_part(root: &NodeRef) -> Option<()> {
     let root = root.cast::<web_sys::Element>()?;
     let find = |css: &str| Some(root.query_selector(css).ok()??.get_bounding_client_rect());
-    let part = find(".active")?;
+    let part = find(".inside-disk .active").or_else(|| find(".active"))?;
     let below = (part.bottom() - find(".inside-controls")?.top()).max(0.0);
     let scroller = root.parent_element()?;
     scroller.set_scroll_top(
@@ -373,7 +373,7 @@ impl Controls<'_> {
                 <>
                     <span class="chip accent" hidden={self.steps.is_empty()} data-testid="inside-step">{ fill("Replay, step {0} of {1}", &[&(step + 1), &self.steps.len()]) }</span>
                     <button class="danger" hidden={self.steps.is_empty()} data-testid="inside-cut" title={say("Opens a branch of the timeline at this moment")} onclick={self.steps.get(*step).map(|step| self.cut_callback(subject, step))}>
-                        { say("Cut the power here") }
+                        { fill("Cut {0}'s power", &[member]) }
                     </button>
                     <button data-testid="inside-close" onclick={self.switch_to(Some(Mode::Present))}>{ say("Back to now") }</button>
                 </>

@@ -25,6 +25,7 @@ impl Member {
         }
         Some(Memory {
             is_leader: status.role == primitives::Role::Leader,
+            has_leader: status.leader != 0,
             first_index,
             last_index: status.last_index,
             commit: status.commit,

@@ -41,7 +41,7 @@ pub(crate) fn label(data: &Bytes) -> String {
     if let Some(put) = &request.put {
         words("put", &put.key) + &short_value(&put.value)
     } else if let Some(delete) = &request.delete_range {
-        words("del", &delete.key)
+        words("del", &delete.key) + if delete.range_end.is_empty() { "" } else { "\u{2026}" }
     } else if request.txn.is_some() {
         "txn".into()
     } else if let Some(compaction) = &request.compaction {

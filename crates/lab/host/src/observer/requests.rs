@@ -50,7 +50,8 @@ pub(super) fn parse_request(method: &str, bytes: &[u8]) -> Option<Request> {
             Request::Put { key: short_key(&key), lease, size_bytes: bytes.len() as u32 }
         }
         kv::DELETE_RANGE => {
-            Request::Delete { key: short_key(&decode::<pb::DeleteRangeRequest>(bytes).key) }
+            let delete = decode::<pb::DeleteRangeRequest>(bytes);
+            Request::Delete { key: short_key(&delete.key), is_one_key: delete.range_end.is_empty() }
         }
         kv::TXN => {
             let pb::TxnRequest { compare, success, failure } = decode(bytes);
@@ -185,6 +186,7 @@ pub(super) fn parse_error(request: &Request, status: &Status) -> Answer {
         (error::member_not_enough_started(), ErrorKind::NotEnoughStarted),
         (error::too_many_learners(), ErrorKind::TooManyLearners),
         (error::learner_not_ready(), ErrorKind::LearnerNotReady),
+        (error::member_not_found(), ErrorKind::MemberNotFound),
         (error::not_supported_for_learner(), ErrorKind::NotForLearner),
         (tls::closed(), ErrorKind::TlsMismatch),
     ];

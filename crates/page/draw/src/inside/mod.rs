@@ -16,7 +16,7 @@ use mvcc_report::{Version, Watcher};
 use crate::Language;
 use crate::byte_text::{display_bytes, display_key, truncate_line};
 use crate::wording::format_bytes;
-pub use follow::{Step, Subject, subjects};
+pub use follow::{Step, Subject, has_just_started, subjects};
 pub use restart::PowerCut;
 pub use space::{Bar, Maintenance, Segment};
 pub use topics::Topic;
@@ -345,7 +345,7 @@ impl Painter<'_> {
             _ if wal.synced_index < wal.last_index => {
                 self.language.fill("Entry {0} is not synced yet", &[&(wal.synced_index + 1)])
             }
-            1 => self.language.fill("Synced up to entry {0}, {1}", &[&wal.last_index, &size]),
+            1 => self.language.fill("Synced up to entry {0}. File: {1}", &[&wal.last_index, &size]),
             count => self.language.fill(
                 "Synced up to entry {0}, {1} in {2} files",
                 &[&wal.last_index, &size, &count],
@@ -392,14 +392,16 @@ impl Painter<'_> {
             }
         }
         keep_window(&mut rows);
+        let compacted = self.report.memory.as_ref().and_then(|it| it.keys.compacted);
         let note = match self.files("/db").next() {
             None => self.language.say("There is no database").into(),
+Some(_) if rows.iter().any(|row| row.tone == Tone::Tombstone && Some(row.number as i64) == compacted) => self.language.say("A compaction keeps the tombstones of its own revision").into(),
             Some(_) if rows.iter().any(|row| row.is_pending) => self
                 .language
-                .say("Dashed: not in the file yet. The lab writes it later than etcd.")
+                .say("Dashed: counted in the size, but not in the file yet. The lab writes later than etcd.")
                 .into(),
             Some(_) if database.index == 0 => {
-                self.language.say("The file has no entry's changes yet").into()
+                self.language.say("No write has reached the file yet").into()
             }
             Some(_) => {
                 self.language.fill("The file has all changes up to entry {0}", &[&database.index])

@@ -17,8 +17,8 @@ pub enum Topic {
 }
 
 impl Caption {
-    /// The most useful true sentence about a member.
-    pub fn headline(report: &Report, language: &Language) -> Caption {
+    /// The most useful true sentence about a member. Its recovery is news until its next request.
+    pub fn headline(report: &Report, has_just_started: bool, language: &Language) -> Caption {
         let disk = &report.disk;
         let name = &disk.member;
         let Some(memory) = &report.memory else {
@@ -34,12 +34,19 @@ impl Caption {
             };
         }
         let values: [&dyn std::fmt::Display; 3] = [name, &memory.applied, &memory.keys.revision];
-        let title = if memory.is_leader {
+        let title = if disk.is_paused {
+            language.fill("{0} is paused after entry {1}, and handles nothing", &values[..2])
+        } else if !memory.has_leader {
+            language.fill(
+                "{0} has no leader, so it commits nothing after entry {1}",
+                &[name, &memory.commit],
+            )
+        } else if memory.is_leader {
             language.fill("{0}, the leader, has applied entry {1}, and is at revision {2}", &values)
         } else {
             language.fill("{0} has applied entry {1}, and is at revision {2}", &values)
         };
-        let detail = match memory.recovery {
+        let detail = match memory.recovery.filter(|_| has_just_started) {
             Some(_) => restart::describe_replay(report, language),
             None => language.say("Run an etcdctl command, then follow it step by step. Point at a heading to learn what that part does.").into(),
         };
@@ -124,7 +131,7 @@ impl Topic {
             ],
             Topic::FreePages => [
                 "Free pages are unused space inside the file",
-                "New writes reuse them, but they count towards `DB SIZE` and the quota until you defragment.",
+                "A page is a block of 4 KiB. New writes reuse free ones, but they count towards `DB SIZE` and the quota until you defragment.",
             ],
         })
     }

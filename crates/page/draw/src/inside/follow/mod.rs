@@ -12,7 +12,8 @@ use std::fmt::Display;
 use frame::Micros;
 use mvcc_report::inside::{Memory, Query};
 use timeline::facts::{
-    Answer, Call, EntryCopy, Facts, RaftEvent, Request, Run, SnapshotFact, WriteFact, WriteOrigin,
+    Answer, Call, EntryCopy, ErrorKind, Facts, FaultKind, RaftEvent, Request, Run, SnapshotFact,
+    WriteFact, WriteOrigin,
 };
 
 use super::{Caption, Focus, Part, PowerCut, Report, key_text, pair_text};
@@ -23,6 +24,8 @@ const SUBJECTS_MAX: usize = 20;
 const LATENCY_US: Micros = 5_000;
 /// A watcher that is behind catches up at its member's next tick.
 const CATCH_UP_US: Micros = 110_000;
+/// The entries that a member gets this soon after its start belong to its recovery.
+const CATCH_UP_AFTER_START_US: Micros = 500_000;
 
 /// Something that happened in a member, and that can be followed.
 #[derive(Clone, Debug, PartialEq)]
@@ -46,6 +49,7 @@ enum Kind {
     Read,
     Watch,
     Backup,
+    Defragmentation,
     Snapshot {
         fact: SnapshotFact,
         is_received: bool,
@@ -116,10 +120,25 @@ pub fn subjects(facts: &Facts, name: &str, language: &Language) -> Vec<Subject> 
     all
 }
 
+/// Whether a member has started again since its newest subject.
+pub fn has_just_started(facts: &Facts, newest: Option<&Subject>) -> bool {
+    newest.is_none_or(|newest| {
+        facts.faults.iter().any(|fault| {
+            matches!(fault.kind, FaultKind::Down { member, .. } if member == newest.member)
+                && fault
+                    .repair
+                    .as_ref()
+                    .is_some_and(|it| it.state.time_us + CATCH_UP_AFTER_START_US > newest.time_us)
+        })
+    })
+}
+
 fn call_subject(facts: &Facts, member: u16, run: &Run, call: &Call) -> Option<Subject> {
     let verb = &run.client.verb;
     let mut label = match &call.request {
-        Request::Range { key, .. } | Request::Put { key, .. } | Request::Delete { key } => {
+        Request::Range { key, is_one_key: false, .. }
+        | Request::Delete { key, is_one_key: false } => format!("{verb} {}\u{2026}", key_text(key)),
+        Request::Range { key, .. } | Request::Put { key, .. } | Request::Delete { key, .. } => {
             format!("{verb} {}", key_text(key))
         }
         _ => verb.clone(),
@@ -164,6 +183,9 @@ fn call_subject(facts: &Facts, member: u16, run: &Run, call: &Call) -> Option<Su
             Kind::Watch
         }
         (Request::Other, _) if verb == "snapshot save" && run.code == Some(0) => Kind::Backup,
+        _ if verb == "defrag" && matches!(call.answer, Some(Answer::Ok { .. })) => {
+            Kind::Defragmentation
+        }
         _ => return None,
     };
     let run = Run { calls: [call.clone()].into(), ..run.clone() };
@@ -196,6 +218,7 @@ impl Subject {
             }
             Kind::Watch => vec![arrival_us, arrival_us + CATCH_UP_US],
             Kind::Backup => vec![arrival_us],
+            Kind::Defragmentation => Vec::from_iter(self.own_call().map(|it| it.answered_us)),
             Kind::Snapshot { fact, .. } => vec![fact.began_us - 1, fact.synced_us],
         };
         moments.retain(|time_us| (1..=now_us).contains(time_us));
@@ -245,6 +268,7 @@ impl Subject {
             Kind::Read => teller.tell_read(),
             Kind::Watch => teller.tell_watch(),
             Kind::Backup => teller.tell_backup(),
+            Kind::Defragmentation => teller.tell_defragmentation(),
             Kind::Snapshot { is_received: true, .. } => teller.tell_received_snapshot(),
             Kind::Snapshot { .. } => teller.tell_raft_snapshot(),
         };
@@ -253,9 +277,15 @@ impl Subject {
 
     /// The request as it stands now, if it went to this member.
     pub fn present_focus(&self, language: &Language) -> Option<Focus> {
-        let request_note = language.say(match self.own_call()?.answer {
+        let call = self.own_call()?;
+        let request_note = language.say(match call.answer {
             None => "Waits for its answer",
             Some(Answer::Ok { .. } | Answer::Http { .. }) => "Answered",
+            Some(
+                Answer::GaveUp
+                | Answer::ConnectionLost
+                | Answer::Error { kind: ErrorKind::Unavailable, .. },
+            ) if call.proposal.is_some() => "The client does not know the outcome",
             Some(_) => "Failed",
         });
         Some(Focus {

@@ -40,8 +40,8 @@ impl<'a> Teller<'a> {
         let is_gone = |path: &&str| {
             path.ends_with(".wal") && after.disk.files.iter().all(|it| it.path != *path)
         };
-        let paths = before.disk.files.iter().map(|it| it.path.as_str());
-        match paths.filter(is_gone).next_back() {
+        let mut paths = before.disk.files.iter().map(|it| it.path.as_str());
+        match paths.rfind(is_gone) {
             Some(path) => self.step(1, &[Part::Wal], texts([
                 "{0} removes its WAL files up to `{1}`",
                 "All their entries are before the snapshot. etcd does this in the background, within 30 seconds.",

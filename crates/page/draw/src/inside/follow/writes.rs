@@ -66,7 +66,7 @@ impl Teller<'_> {
         self.focus.index = index;
         let wording = texts(if memory.is_leader {
             [
-                "{0} appends it to its Raft log as entry {1}",
+                "{0} appends the write to its Raft log as entry {1}",
                 "It starts writing the entry to its WAL, and sends it to any followers at the same time. No key has changed.",
             ]
         } else {
@@ -84,7 +84,14 @@ impl Teller<'_> {
             "{0} has synced entry {1} to its write-ahead log",
             "That took {2}. From now on this copy survives a power cut, so it counts towards the quorum.",
         ]), &[&index, &took]);
-        let (committed, old) = self.at(copy.applied_us.checked_sub(1)?)?;
+        if copy.applied_us == 0 {
+            self.step(synced, &[Part::Log], texts([
+"{0} waits for the commit of entry {1}",
+"Until a quorum has synced it, no key changes and no client gets an OK. So far, {0} has not applied it.",
+]), &[&index]);
+            return None;
+        }
+        let (committed, old) = self.at(copy.applied_us - 1)?;
         let (applied, new) = self.at(copy.applied_us)?;
         self.focus.is_committed = true;
         // A sole member syncs, commits and applies in one instant.
@@ -129,6 +136,16 @@ impl Teller<'_> {
                 "It does not wait for the database file. The WAL is what makes the write durable.",
             ]), &[]);
         }
+        Some(())
+    }
+
+    pub(super) fn tell_defragmentation(&mut self) -> Option<()> {
+        let size = format_size(self.reports.first()?.memory.as_ref()?.space.size_bytes);
+        self.note_answer();
+        self.step(0, &[Part::Database], texts([
+"{0} has rewritten its database without free pages",
+"The file now has {1}. Nothing went through the Raft log, so each member must do this for itself.",
+]), &[&size]);
         Some(())
     }
 

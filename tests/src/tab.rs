@@ -86,7 +86,11 @@ impl Tab {
         if bounds == BoundsChecks::SignalHandler || !is_chromium() {
             return Tab { browser: Browser::start(motion, bounds), context: None };
         }
-        let reused = idle_browsers().extract_if(.., |browser| browser.motion == motion).next();
+        // The last one to be used, so that tests in a row share one even if several are idle.
+        let reused = {
+            let mut idle = idle_browsers();
+            idle.iter().rposition(|browser| browser.motion == motion).map(|at| idle.remove(at))
+        };
         let browser = reused.unwrap_or_else(|| Browser::start(motion, bounds));
         let context = BrowserContext::open(&browser.webdriver).expect("a browser context");
         Tab { browser, context: Some(context) }

@@ -18,6 +18,8 @@ pub(crate) enum LessonEvent {
     Bet(u8),
     /// An option is chosen for the quiz question with this index.
     Answer(usize, u8),
+    /// Shows the explanation of a passed step, which may have just opened by itself.
+    Explain,
     /// Shows the explanation of a passed step, or else goes on.
     Continue,
     /// Goes on, even if the explanation has not been shown.
@@ -67,10 +69,11 @@ pub(crate) fn update(update: &mut Update<'_>, event: LessonEvent) {
         LessonEvent::Bet(option) => place_bet(update, option),
         LessonEvent::Answer(question, option) => answer_quiz(update, question, option),
         LessonEvent::Continue if update.learning().reading.is_some() => read(update, usize::MAX),
-        LessonEvent::Continue if update.run().awaits_explanation() => {
+        LessonEvent::Explain | LessonEvent::Continue if update.run().awaits_explanation() => {
             update.run_mut().is_explained = true;
             update.push(Effect::RestoreFocus("[data-testid=lesson-next]".into()));
         }
+        LessonEvent::Explain => {}
         LessonEvent::Continue | LessonEvent::NextStep => go_to_next_step(update),
         LessonEvent::Skip => skip_step(update),
         LessonEvent::PlaySolution => {

@@ -473,12 +473,8 @@ fn render_step_actions(props: &Props, lesson: &Lesson, step: &LessonStep, run: &
             return [next(next_label(lesson, run), "primary wide"), reset].into_iter().collect();
         }
         // Its first click shows the explanation. Programs expect `lesson-next` to go on at once.
-        let explain = button(
-            next_label(lesson, run),
-            "primary wide",
-            "lesson-explain",
-            LessonEvent::Continue,
-        );
+        let explain =
+            button(next_label(lesson, run), "primary wide", "lesson-explain", LessonEvent::Explain);
         return [explain, reset, next(say("Skip"), "quiet")].into_iter().collect();
     }
     if !props.learning.allows_help() {

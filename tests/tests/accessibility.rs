@@ -84,6 +84,10 @@ fn the_page_has_no_serious_violation_in_any_of_its_states() {
         lab.wait_until("the puzzle", || lab.count("[data-verdict=open]") > 0);
         lab.click("[data-testid=puzzle-hint]");
         found.extend(audit_both_schemes(&lab, &axe, &at("puzzle")));
+        lab.open("?logs=1,2/1,2/1");
+        lab.wait_until("the whiteboard", || lab.count("[data-testid=logs]") > 0);
+        lab.click("[data-place=m1-0]");
+        found.extend(audit_both_schemes(&lab, &axe, &at("whiteboard")));
         lab.open("?drill=linearizable&seed=1");
         lab.click("[data-testid=history-check]");
         found.extend(audit_both_schemes(&lab, &axe, &at("histories")));

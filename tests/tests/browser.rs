@@ -47,5 +47,6 @@ mod snapshot_explorer;
 mod stage;
 mod teaching;
 mod timeline;
+mod whiteboard;
 mod words;
 mod workers;

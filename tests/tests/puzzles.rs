@@ -7,15 +7,15 @@ use etcd_lab_tests::browser::{Key, LabPage};
 use etcd_lab_tests::sampling::sampling_step;
 use etcd_lab_tests::user;
 
-fn testid(id: &str) -> String {
+pub(crate) fn testid(id: &str) -> String {
     format!("[data-testid={id}]")
 }
 
-fn wait_for(lab: &LabPage, css: &str) {
+pub(crate) fn wait_for(lab: &LabPage, css: &str) {
     lab.wait_until(css, || lab.count(css) > 0);
 }
 
-fn wait_for_moves(lab: &LabPage, count: usize) {
+pub(crate) fn wait_for_moves(lab: &LabPage, count: usize) {
     wait_for(
         lab,
         &format!("[data-testid=board][data-moves='{count}'][data-busy=false]:not([hidden])"),
@@ -48,7 +48,7 @@ fn solution(id: &str) -> Vec<String> {
 }
 
 /// Plays a move with the mouse. A put has the value that the board offers.
-fn click_move(lab: &LabPage, line: &str) {
+pub(crate) fn click_move(lab: &LabPage, line: &str) {
     let before = lab.attribute(&testid("board"), "data-moves").and_then(|it| it.parse().ok());
     let before: usize = before.expect("the number of moves");
     // On a phone, the list of moves covers the bottom of the board.

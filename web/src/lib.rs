@@ -39,6 +39,7 @@ mod snapshot;
 mod state;
 mod terminal;
 mod timeline;
+mod whiteboard;
 mod widgets;
 
 use crate::activity::drill::run::start_drill_from_url;

@@ -171,7 +171,9 @@ impl ActiveAssignment {
                     result.steps.extend(catalogue.incident(id).map(|_| step(INCIDENT_STEP)))
                 }
                 Item::Puzzle(id) => {
-                    result.steps.extend(catalogue.puzzle(id).map(|_| step(PUZZLE_STEP)))
+                    let is_known = catalogue.puzzle(id).is_some()
+                        || crate::whiteboard::find_puzzle(id).is_some();
+                    result.steps.extend(is_known.then(|| step(PUZZLE_STEP)))
                 }
                 Item::Exam(id) => {
                     let score = |task: TaskAttempt| {

@@ -50,6 +50,8 @@ pub(crate) struct PageState {
     /// The user has been told that the storage is full or blocked.
     pub(crate) has_storage_warning: bool,
     pub(crate) dialog: Dialog,
+    /// The ids of the whiteboard's questions that the teacher has chosen to assign, the newest last.
+    pub(crate) questions: Rc<Vec<String>>,
     /// Dismissible warnings for the banner.
     pub(crate) notices: Rc<Vec<String>>,
     pub(crate) library: Rc<Library>,
@@ -95,6 +97,7 @@ pub(crate) enum PageEvent {
     OfferSimple,
     Simple(bool),
     Open(Dialog),
+    AssignQuestion(String),
     Dismiss(usize),
     Notice(String),
     /// A notice about full or blocked storage. Only the first is shown.
@@ -143,6 +146,12 @@ impl PageState {
             PageEvent::OfferSimple => self.is_simple |= !self.has_left_simple,
             PageEvent::Simple(on) => (self.is_simple, self.has_left_simple) = (on, !on),
             PageEvent::Open(dialog) => self.dialog = dialog,
+            PageEvent::AssignQuestion(id) => {
+                let questions = Rc::make_mut(&mut self.questions);
+                questions.retain(|known| *known != id);
+                questions.push(id);
+                self.dialog = Dialog::Assign;
+            }
             PageEvent::Dismiss(index) if index < self.notices.len() => {
                 Rc::make_mut(&mut self.notices).remove(index);
             }

@@ -1,8 +1,9 @@
 //! The URL parameters: `?seed=S&members=N&profile=P&v2=1&quota=BYTES&workers=0&completion=0&language=L`, or in
 //! place of the first five `?scene=NAME`, `?lesson=ID`, `?drill=ID`, `?incident=ID`, `?exam=ID`,
-//! `?puzzle=ID` or `?story=N`. `view=simple` goes with any of them.
+//! `?puzzle=ID`, `?logs=TEXT` or `?story=N`. `view=simple` goes with any of them.
 
 use crate::page::language::{LANGUAGES, fill};
+use crate::whiteboard::WHITEBOARD;
 use draw::texts;
 use frame::{MEMBERS_MAX, PROFILES, Scene, SessionOptions};
 use std::rc::Rc;
@@ -30,6 +31,8 @@ pub(crate) struct Params {
     pub(crate) story: Option<draw::story::Place>,
     /// The puzzle to begin with.
     pub(crate) puzzle: Option<String>,
+    /// The whiteboard's logs, as the URL encodes them.
+    pub(crate) logs: String,
     /// The simple view, which shows fewer controls.
     pub(crate) is_simple: bool,
     /// The URL asks for the full view.
@@ -173,7 +176,10 @@ fn apply_param(params: &mut Params, name: &str, value: &str) -> Result<(), Strin
         "incident" | "exam" if is_id(value) => {
             params.lesson = Some(LessonLink { lesson: format!("{name}.{value}"), step: None });
         }
-        "puzzle" if is_id(value) => params.puzzle = Some(value.into()),
+        "puzzle" if is_id(value) || classroom::is_question_id(value) => {
+            params.puzzle = Some(value.into())
+        }
+        "logs" => (params.puzzle, params.logs) = (Some(WHITEBOARD.into()), value.into()),
         "incident" | "exam" | "puzzle" => {
             return Err(fill("{0}={1} is not a valid name.", &[&name, &shown]));
         }
@@ -224,6 +230,9 @@ pub(crate) fn to_query_string(params: &Params) -> String {
     if params.is_simple {
         rest += "&view=simple";
     }
+    if params.puzzle.as_deref() == Some(WHITEBOARD) {
+        return format!("?logs={}{rest}", params.logs);
+    }
     if let Some(puzzle) = &params.puzzle {
         return format!("?puzzle={puzzle}{rest}");
     }
@@ -261,6 +270,7 @@ mod tests {
             "?lesson=v1",
             "?course=https://example.org/a%20b.zip&lesson=v1",
             "?puzzle=figure-8&view=simple",
+            "?logs=1,2,term=3/1%201",
             "?scene=split-vote&workers=0",
             "?step=get&lesson=v1",
             "?v2=1&quota=16777216",

@@ -85,8 +85,17 @@ fn content_params(query: &str) -> String {
     // A scenario's seed selects its variant, and is not the session's seed.
     let is_scenario = query.starts_with("incident=") || query.starts_with("exam=");
     let is_kept = |pair: &&str| {
-        let names =
-            ["scene=", "lesson=", "step=", "drill=", "incident=", "exam=", "task=", "puzzle="];
+        let names = [
+            "scene=",
+            "lesson=",
+            "step=",
+            "drill=",
+            "incident=",
+            "exam=",
+            "task=",
+            "puzzle=",
+            "logs=",
+        ];
         names.iter().any(|name| pair.starts_with(name))
             || (is_scenario && pair.starts_with("seed="))
     };

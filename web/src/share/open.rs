@@ -191,7 +191,7 @@ fn open_decoded(
 /// `page` has the reader's own settings, such as the language.
 fn build_recording(session: Session, page: &Params) -> Recording {
     let plays = session.view.iter().any(|(name, value)| name == "plays" && value == "1");
-    let Params { scene, drill, lesson, puzzle, .. } = params::parse(&session.url_query);
+    let Params { scene, drill, lesson, puzzle, logs, .. } = params::parse(&session.url_query);
     let options = session.branches[0].log.options.clone();
     let owner = puzzle.as_ref().map(|id| ActivityKind::Puzzle.with_id(id));
     let params = Params {
@@ -200,6 +200,7 @@ fn build_recording(session: Session, page: &Params) -> Recording {
         drill,
         lesson,
         puzzle,
+        logs,
         warnings: Vec::new(),
         story: None,
         ..page.clone()

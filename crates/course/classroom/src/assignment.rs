@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::{DecodeError, envelope, is_id};
+use crate::{DecodeError, envelope, is_id, is_question_id};
 
 pub const TITLE_CHARS_MAX: usize = 80;
 pub const ITEMS_MAX: usize = 100;
@@ -79,7 +79,9 @@ impl Assignment {
     pub fn is_valid(&self) -> bool {
         let is_first = |(at, item): (usize, &Item)| !self.items[..at].contains(item);
         (1..=ITEMS_MAX).contains(&self.items.len())
-            && self.items.iter().all(|item| is_id(item.id()))
+            && self.items.iter().all(|item| {
+                is_id(item.id()) || matches!(item, Item::Puzzle(id) if is_question_id(id))
+            })
             && self.items.iter().enumerate().all(is_first)
             && (self.exam().is_none() || self.items.len() == 1)
             && self.title.chars().count() <= TITLE_CHARS_MAX

@@ -51,3 +51,9 @@ fn is_id(text: &str) -> bool {
     let is_part = |byte: u8| byte.is_ascii_alphanumeric() || byte == b'-' || byte == b'_';
     (1..=64).contains(&text.len()) && text.bytes().all(is_part)
 }
+
+/// Whether an id has the form of a whiteboard's question, which holds the logs and so is longer.
+pub fn is_question_id(text: &str) -> bool {
+    let is_part = |byte: u8| byte.is_ascii_alphanumeric() || byte == b'-' || byte == b'_';
+    text.starts_with("logs-") && text.len() <= 800 && text.bytes().all(is_part)
+}

@@ -272,10 +272,19 @@ impl Call {
                 let saved = situation.saved.iter().find(|(name, _)| name == self.arg(0));
                 saved.map(|(_, value)| value.clone()).unwrap_or_default()
             }
-            Function::Violated | Function::Leaders | Function::Stored | Function::Request => {
+            Function::Violated
+            | Function::Leaders
+            | Function::Stored
+            | Function::Request
+            | Function::Log
+            | Function::Entry
+            | Function::CanWin
+            | Function::InFlight => {
                 let term = format!("{}({})", self.function.name(), self.args.join(","));
                 let found = situation.board.iter().find(|(known, _)| *known == term);
-                found.map(|(_, value)| value.clone()).unwrap_or_default()
+                let missing =
+                    if self.function == Function::Entry { Value::Number(0) } else { Value::None };
+                found.map_or(missing, |(_, value)| value.clone())
             }
             Function::Committed => {
                 count_value(situation.members.iter().map(|m| m.commit).max().unwrap_or(0))
@@ -305,6 +314,11 @@ impl Call {
             | Function::ApiServer
             | Function::Encryption
             | Function::Events => self.evaluate_host(facts),
+            // A puzzle's checks read no member's store.
+            Function::Member if situation.looked.is_none() && situation.board.len() > 1 => {
+                let known = situation.members.iter().find(|it| it.name == self.arg(0));
+                known.map_or(Value::None, |it| self.describe_member(facts, it.id, &[]))
+            }
             // No member list can be read, but every member is down.
             Function::Member
                 if self.field == "state"
@@ -421,21 +435,23 @@ impl Call {
     }
 
     fn evaluate_member(&self, facts: &Facts<'_>, key_reply: &KeyReply) -> Value {
-        let Some(known) = key_reply.members.iter().find(|member| member.name == self.arg(0)) else {
-            return Value::None;
-        };
-        let running = facts.situation.members.iter().find(|member| member.id == known.id);
+        let known = key_reply.members.iter().find(|member| member.name == self.arg(0));
+        known.map_or(Value::None, |it| self.describe_member(facts, it.id, &it.client_urls))
+    }
+
+    fn describe_member(&self, facts: &Facts<'_>, id: u64, client_urls: &[String]) -> Value {
+        let running = facts.situation.members.iter().find(|member| member.id == id);
         let of =
             |read: fn(&MemberFacts) -> u64| running.map_or(Value::None, |m| count_value(read(m)));
         match self.field {
-            "id" => Value::Text(format!("{:x}", known.id)),
-            "client" => Value::List(known.client_urls.clone()),
+            "id" => Value::Text(format!("{id:x}")),
+            "client" => Value::List(client_urls.into()),
             "term" => of(|member| member.term),
             "last" => of(|member| member.last_index),
             "commit" => of(|member| member.commit),
             "applied" => of(|member| member.applied),
             "state" => Value::Text(running.map_or("down", member_state_name).into()),
-            _ => Value::Text(known.name.clone()),
+            _ => Value::Text(self.arg(0).into()),
         }
     }
 

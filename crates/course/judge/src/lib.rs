@@ -117,7 +117,9 @@
 //! **Manual mode.** `violated(PROPERTY)` holds once a property of the board is violated. `leaders()`
 //! counts the running members that act as leader. `stored(NAME, K)` is the value of a key in that
 //! member's own store. `request(N)` is the state of the board's Nth client request: `pending`,
-//! `done`, `failed` or `unknown`.
+//! `done`, `failed` or `unknown`. `log(NAME)` is the terms of its entries, such as `1 1 2`, and
+//! `entry(NAME, INDEX)` the term of one, or 0. `canwin(NAME)` holds if its log is at least as up to
+//! date as a quorum's. `inflight(NAME)` counts its messages on the board.
 //!
 //! **Reasons.** A goal may have a custom "not yet" message. In it, `{why}` expands to the generated
 //! reason, and `{is}` to that reason without the expected value, for cases where `key name is Bob,

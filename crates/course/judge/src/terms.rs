@@ -104,6 +104,10 @@ pub(crate) enum Function {
     Leaders,
     Stored,
     Request,
+    Log,
+    Entry,
+    CanWin,
+    InFlight,
 }
 
 /// Name, function, arity and fields.
@@ -216,6 +220,10 @@ const FUNCTIONS: &[Signature] = &[
     ("leaders", Function::Leaders, 0, &[]),
     ("stored", Function::Stored, 2, &[]),
     ("request", Function::Request, 1, &[]),
+    ("log", Function::Log, 1, &[]),
+    ("entry", Function::Entry, 2, &[]),
+    ("canwin", Function::CanWin, 1, &[]),
+    ("inflight", Function::InFlight, 1, &[]),
 ];
 
 impl Function {

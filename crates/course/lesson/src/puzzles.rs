@@ -1,5 +1,6 @@
 //! Compiles the puzzles, one for each file in `puzzles/`. `docs/puzzles.md` describes the format.
 
+use board::whiteboard::{Answers, Logs};
 use std::collections::BTreeMap;
 
 use board::{Command, Offer, Property, Puzzle, PuzzleText, Rule, Source, input_for_line};
@@ -20,7 +21,10 @@ struct Manifest {
     order: u32,
     #[serde(default)]
     incident: bool,
+    #[serde(default)]
+    replaced: bool,
     members: Option<Spanned<u32>>,
+    logs: Option<Spanned<LogsText>>,
     profile: Option<Spanned<String>>,
     #[serde(default)]
     position: Vec<Spanned<String>>,
@@ -32,6 +36,16 @@ struct Manifest {
     solution: Vec<Spanned<String>>,
     source: Spanned<Source>,
     text: Spanned<BTreeMap<String, PuzzleText>>,
+}
+
+#[derive(Deserialize)]
+#[serde(
+    untagged,
+    expecting = "a string such as \"1 1 / 1 / 1\", or an array with one string for each log"
+)]
+enum LogsText {
+    Whole(String),
+    Each(Vec<String>),
 }
 
 /// Adds the cards to `cards`, and returns the contents of their files.
@@ -65,6 +79,7 @@ pub(crate) fn compile_puzzles(
         let card = PuzzleCard {
             rules_off: puzzle.rules_off.iter().map(|rule| rule.name().into()).collect(),
             is_incident: manifest.incident,
+            is_replaced: manifest.replaced,
             best_moves: puzzle.solution.len() as u32,
             id: puzzle.id,
             texts,
@@ -141,6 +156,15 @@ fn compile(name: &str, source: &str) -> Result<(Puzzle, Manifest), Problem> {
         let error = format!("`members` must be from 1 to {MEMBERS_MAX}");
         options.members = file.require(members, |it| (1..=MEMBERS_MAX).contains(it), &error)?;
     }
+    let mut position = Vec::new();
+    if let Some(text) = &manifest.logs {
+        let logs = file.read(text, |text| {
+            read_logs(text, manifest.members.is_some().then_some(options.members))
+        })?;
+        options.members = logs.0.len() as u32;
+        position.push(Command::Logs(logs).to_input());
+    }
+    position.extend(file.read_all(&manifest.position, input_for_line)?);
     if let Some(profile) = &manifest.profile {
         let error = format!("`profile` must be one of {}", PROFILES.join(", "));
         options.profile = file.require(profile, |it| PROFILES.contains(&it.as_str()), &error)?;
@@ -149,7 +173,7 @@ fn compile(name: &str, source: &str) -> Result<(Puzzle, Manifest), Problem> {
     let puzzle = Puzzle {
         id: id.into(),
         options,
-        position: file.read_all(&manifest.position, input_for_line)?,
+        position,
         rules_off: file.read_all(&manifest.rules_off, |name| {
             Rule::from_name(name).ok_or_else(|| {
                 format!("no rule named '{name}'; see 'etcd-lab explore --list-rules'")
@@ -173,6 +197,25 @@ fn compile(name: &str, source: &str) -> Result<(Puzzle, Manifest), Problem> {
         })?,
     };
     Ok((puzzle, manifest))
+}
+
+fn read_logs(text: &LogsText, members: Option<u32>) -> Result<Logs, String> {
+    let logs = match text {
+        LogsText::Whole(text) => Logs::parse(text),
+        LogsText::Each(parts) => Logs::parse(&parts.join("/")),
+    };
+    let logs = logs.map_err(|error| error.to_string())?;
+    if let Some(violation) = Answers::new(&logs).violations.first() {
+        return Err(format!(
+            "the logs violate {}: {}",
+            violation.invariant.name(),
+            violation.reason
+        ));
+    }
+    match members.filter(|count| *count as usize != logs.0.len()) {
+        Some(count) => Err(format!("there are {} logs, but `members` is {count}", logs.0.len())),
+        None => Ok(logs),
+    }
 }
 
 /// The arguments of `violated` in a check.

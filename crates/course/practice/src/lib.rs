@@ -43,6 +43,8 @@ pub struct PuzzleCard {
     pub rules_off: Vec<String>,
     /// It re-enacts a real incident.
     pub is_incident: bool,
+    /// A newer puzzle has its place in the sequence. Its links keep working.
+    pub is_replaced: bool,
     pub best_moves: u32,
     /// One for each language; the first is English. The summary is the goal, and each file holds a
     /// `board::Puzzle`.
@@ -97,6 +99,11 @@ pub struct Task {
 }
 
 impl Catalogue {
+    /// The puzzles that a learner is led through.
+    pub fn current_puzzles(&self) -> impl Iterator<Item = &PuzzleCard> {
+        self.puzzles.iter().filter(|card| !card.is_replaced)
+    }
+
     pub fn puzzle(&self, id: &str) -> Option<&PuzzleCard> {
         self.puzzles.iter().find(|card| card.id == id)
     }

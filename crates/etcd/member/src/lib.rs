@@ -79,7 +79,7 @@ pub use member::Member;
 #[doc(hidden)]
 pub use member::inside::read_disk;
 #[doc(hidden)]
-pub use member::manual::message_contents;
+pub use member::manual::{drawn_data_dir, message_contents};
 pub use member::sample::{CounterId, MetricsSample};
 pub use member_config::defaults::TICK_US;
 pub use member_config::{

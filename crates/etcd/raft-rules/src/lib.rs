@@ -32,6 +32,8 @@ pub enum Control {
     ExpireTokens,
     /// This number, in decimal, becomes a simple token of the user `root`.
     AssignRootToken(u64),
+    /// It becomes the leader of its current term, without an election or an empty entry.
+    Lead,
 }
 
 /// A member's state at the end of a turn. Members are named by id, and 0 is none.

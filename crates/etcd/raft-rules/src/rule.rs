@@ -19,6 +19,8 @@ pub enum Rule {
     AtomicAppliedIndex,
     PreVote,
     CheckQuorum,
+    EmptyEntry,
+    CommitBeforeReads,
 }
 
 /// Marks texts that the page translates.
@@ -41,6 +43,8 @@ impl Rule {
         Rule::AtomicAppliedIndex,
         Rule::PreVote,
         Rule::CheckQuorum,
+        Rule::EmptyEntry,
+        Rule::CommitBeforeReads,
     ];
 
     pub fn name(self) -> &'static str {
@@ -58,6 +62,8 @@ impl Rule {
             Rule::AtomicAppliedIndex => "atomic-applied-index",
             Rule::PreVote => "pre-vote",
             Rule::CheckQuorum => "check-quorum",
+            Rule::EmptyEntry => "empty-entry",
+            Rule::CommitBeforeReads => "commit-before-reads",
         }
     }
 
@@ -95,6 +101,10 @@ impl Rule {
             }
             Rule::PreVote => {
                 "A member raises its term only after a quorum has said that it could win the election."
+            }
+            Rule::EmptyEntry => "A new leader appends an empty entry.",
+            Rule::CommitBeforeReads => {
+                "A new leader answers reads only after it has committed an entry of its own term."
             }
             Rule::CheckQuorum => {
                 "A leader steps down if it has not heard from a quorum for an election timeout."

@@ -2,10 +2,11 @@
 
 use cluster::{Actor, Console, HostInput, HostOutput, HostQuery, HostReply, Prompt};
 use frame::board::{
-    Board, Command, MemberAction, Move, Offer, Payoff, PlayedMove, Puzzle, Refusal, Verdict,
+    Board, BoardMember, Command, GroupAction, MemberAction, Move, Offer, Payoff, PlayedMove,
+    Property, Puzzle, Refusal, Verdict,
 };
 use frame::session::{SessionInput, SessionLog};
-use frame::{Goal, Step};
+use frame::{Goal, Role, Step};
 
 use crate::{InProcess, Lab, LabConfig, Micros};
 
@@ -93,7 +94,7 @@ pub fn is_won_or_lost(lab: &Lab, puzzle: &Puzzle) -> Result<(bool, bool), String
 }
 
 /// `judge` only lends its console, which evaluates the checks.
-fn evaluate(judge: &Lab, lab: &Lab, puzzle: &Puzzle) -> Result<(bool, bool), String> {
+pub fn evaluate(judge: &Lab, lab: &Lab, puzzle: &Puzzle) -> Result<(bool, bool), String> {
     let checks = std::iter::once(&puzzle.goal).chain(&puzzle.lost);
     let goals = checks.map(|check| Goal { check: check.clone(), ..Goal::default() }).collect();
     let goals =
@@ -103,12 +104,42 @@ fn evaluate(judge: &Lab, lab: &Lab, puzzle: &Puzzle) -> Result<(bool, bool), Str
 }
 
 /// [`is_won_or_lost`], with the payoff of a win.
+#[cold]
 pub fn verdict(lab: &Lab, puzzle: &Puzzle) -> Result<Verdict, String> {
     Ok(match is_won_or_lost(lab, puzzle)? {
-        (true, _) => Verdict::Won(payoff(puzzle, &lab.world().board().moves).map(Box::new)),
+        (true, _) => {
+            let moves = lab.world().board().moves;
+            let mut open = puzzle.clone();
+            open.offers.extend(["heartbeat", "exchange"].into_iter().flat_map(Offer::parse));
+            let mut game = Game::new(&open.start())?;
+            moves.iter().for_each(|it| _ = game.play_move(&it.played));
+            if !evaluate(lab, game.lab(), puzzle)?.0 {
+                return Ok(Verdict::Void);
+            }
+            let aftermath = aftermath(game).unwrap_or_default();
+            Verdict::Won(payoff(puzzle, &moves).map(|it| Box::new(Payoff { aftermath, ..it })))
+        }
         (false, true) => Verdict::Lost,
         (false, false) => Verdict::Open,
     })
+}
+
+/// See [`Payoff::aftermath`].
+fn aftermath(mut game: Game) -> Option<Vec<BoardMember>> {
+    let board = game.board();
+    board.violations().find(|it| it.0 == Property::CommittedEntriesSurvive)?;
+    let leaders = board.members.iter().filter(|it| it.role == Role::Leader);
+    let member = &leaders.max_by_key(|it| it.term)?.name;
+    _ = game.play_move(&Move::Member { action: MemberAction::Heartbeat, member: member.clone() });
+    for peer in &board.members {
+        let peers = vec![peer.name.clone()];
+        _ = game.play_move(&Move::Group {
+            action: GroupAction::Exchange,
+            member: member.clone(),
+            peers,
+        });
+    }
+    Some(game.board().members)
 }
 
 /// Proves that the solution wins, that delivering every message in order does not, and that the
@@ -178,6 +209,7 @@ fn payoff(puzzle: &Puzzle, moves: &[PlayedMove]) -> Option<Payoff> {
                 move_number,
                 refusal: Some(refusal),
                 sequel: play_on(game),
+                aftermath: Vec::new(),
             });
         }
         boards.push(game.board());
@@ -187,7 +219,13 @@ fn payoff(puzzle: &Puzzle, moves: &[PlayedMove]) -> Option<Payoff> {
         if replayed.position_hash != original.position_hash
             || (is_flush && replayed.outcomes != original.outcomes)
         {
-            return Some(Payoff { boards, move_number, refusal: None, sequel: play_on(game) });
+            return Some(Payoff {
+                boards,
+                move_number,
+                refusal: None,
+                sequel: play_on(game),
+                aftermath: Vec::new(),
+            });
         }
     }
     None

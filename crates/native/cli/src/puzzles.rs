@@ -1,5 +1,7 @@
-//! `etcd-lab puzzles check`: validates the puzzle files and proves each puzzle.
+//! `etcd-lab puzzles`: `check` proves each puzzle file, and `ask` answers questions about drawn logs.
 
+use frame::board::whiteboard::{Answers, Goal, Logs, Violation, name};
+use serde_json::json;
 use std::path::Path;
 
 use clap::{Arg, ArgAction, ArgMatches, Command, ValueHint};
@@ -20,6 +22,14 @@ Examples:
   etcd-lab puzzles check my-lessons
   etcd-lab puzzles check --puzzle figure-8 --show";
 
+const ASK_EXAMPLES: &str = "\
+Each log lists the terms of its entries, and may add `leader`, `term=N` and `commit=N`. The members
+are m1, m2 and so on. The exit status is 0 also if an invariant is violated.
+
+Examples:
+  etcd-lab puzzles ask '1 1 2 / 1 1 / 1'
+  etcd-lab puzzles ask '1 2 leader term=4 / 1 3 / 1' --json";
+
 pub(crate) fn command() -> Command {
     let dir = Arg::new("dir").value_name("DIR").value_hint(ValueHint::DirPath);
     let show = Arg::new("show").long("show").action(ArgAction::SetTrue);
@@ -28,15 +38,31 @@ pub(crate) fn command() -> Command {
         .arg(args::option("puzzle", "ID", "Check only this puzzle"))
         .arg(show.help("Print the starting position and explain each move"))
         .after_help(EXAMPLES);
-    args::command("puzzles", "Check puzzle files")
+    let ask = args::command("ask", "Say what Raft's rules imply for given logs")
+        .arg(
+            Arg::new("logs")
+                .value_name("LOGS")
+                .required(true)
+                .allow_hyphen_values(true)
+                .help("The logs, separated by /"),
+        )
+        .arg(
+            Arg::new("json")
+                .long("json")
+                .action(ArgAction::SetTrue)
+                .help("Print the answers as JSON"),
+        )
+        .after_help(ASK_EXAMPLES);
+    args::command("puzzles", "Check puzzle files, or ask about Raft logs")
         .subcommand_required(true)
-        .subcommand(check)
+        .subcommands([check, ask])
         .after_help(EXAMPLES)
 }
 
 pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
-    let Some(("check", matches)) = matches.subcommand() else {
-        unreachable!("clap requires a subcommand")
+    let matches = match matches.subcommand().expect("clap requires a subcommand") {
+        ("ask", matches) => return ask(matches),
+        (_, matches) => matches,
     };
     let root: String = args::required_value(matches, "dir");
     let root = root.trim_end_matches('/');
@@ -54,6 +80,58 @@ pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
     }
     outln!("{passed} passed, {failed} failed")?;
     Ok(u8::from(failed > 0))
+}
+
+fn ask(matches: &ArgMatches) -> Result<u8> {
+    let text: String = args::required_value(matches, "logs");
+    let logs = Logs::parse(&text).map_err(|error| error.to_string())?;
+    let answers = Answers::new(&logs);
+    let names = |members: &[usize]| Vec::from_iter(members.iter().copied().map(name));
+    if matches.get_flag("json") {
+        let violation = |it: &Violation| {
+            json!({
+            "invariant": it.invariant.name(),
+            "members": Vec::from_iter(it.places.iter().map(|place| name(place.0))),
+            "reason": it.reason.to_string(),
+            })
+        };
+        let report = json!({
+        "violations": Vec::from_iter(answers.violations.iter().map(violation)),
+        "can_win": names(&answers.can_win),
+        "safe_through": answers.safe_through,
+        });
+        return outln!("{report}").map(|()| 0);
+    }
+    for violation in &answers.violations {
+        outln!("violates {}: {}", violation.invariant.name(), violation.reason)?;
+    }
+    if !answers.violations.is_empty() {
+        return Ok(0);
+    }
+    outln!("no invariant is violated")?;
+    for member in &answers.can_win {
+        outln!(
+            "{} can win, with the votes of {}",
+            name(*member),
+            names(&logs.voters(*member)).join(", ")
+        )?;
+    }
+    outln!("safe through index {}", answers.safe_through)?;
+    let index = answers.safe_through + 1;
+    let member = (0..logs.0.len())
+        .filter(|it| logs.0[*it].entries.len() >= index)
+        .max_by_key(|it| logs.holders(*it, index).len());
+    let (rules, moves) =
+        member.map(|member| answers.plan(Goal::Lose { member, index })).unwrap_or_default();
+    if let Some(member) = member.filter(|_| !moves.is_empty()) {
+        outln!(
+            "entry {index} of {} is lost after these commands:\n  lab manual on\n  lab logs {logs}",
+            name(member)
+        )?;
+        rules.iter().try_for_each(|rule| outln!("  lab rule off {}", rule.name()))?;
+        moves.iter().try_for_each(|played| outln!("  {played}"))?;
+    }
+    Ok(0)
 }
 
 /// Prints a line for each wanted puzzle file, and returns how many have passed and failed.

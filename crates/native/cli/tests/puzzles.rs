@@ -1,6 +1,8 @@
 //! Manual mode, the explorer and the puzzles: at a terminal, and through the page's messages.
 
-use frame::board::{Board, Command, Event, Property, Puzzle, Refusal, Rule, Verdict, VoteRefusal};
+use frame::board::{
+    Board, BoardMember, Command, Event, Move, Property, Puzzle, Refusal, Rule, Verdict, VoteRefusal,
+};
 use frame::session::{CheckpointReport, Seek, SessionInput, SessionLog};
 use frame::{Action, DrillQuery, FromLab, KeyQuery, LoadKind, Step, ToLab, WorkerReport};
 use lab::answers::Answers;
@@ -254,6 +256,13 @@ fn the_check_reports_each_defect_of_a_puzzle() {
             ": the solution also wins",
         ),
         ("late-commit", "\"lab crash m1\",", "", ": delivering every message in order"),
+        ("never-committed", "1 1 commit=1 /", "2 1 /", ":2: the logs violate terms-never-decrease"),
+        (
+            "never-committed",
+            "\nrules_off",
+            "\nmembers = 5\nrules_off",
+            ":2: there are 3 logs, but `members` is 5",
+        ),
         ("late-commit", "lab crash m1", "lab crash m4", ": position: lab crash m4: no member"),
     ];
     for (number, (id, from, to, _)) in cases.iter().enumerate() {
@@ -272,7 +281,7 @@ fn the_check_reports_each_defect_of_a_puzzle() {
 fn the_explorer_prints_a_minimal_violation_with_a_link() {
     let (status, output, _) = run_line("explore --schedules 100");
     assert!(status == 0 && output.ends_with("no violation found\n"), "{output}");
-    assert_eq!(run_line("explore --list-rules").1.lines().count(), 13);
+    assert_eq!(run_line("explore --list-rules").1.lines().count(), 15);
 
     let (status, output, _) = run_line("explore --rule-off compare-logs --schedules 1000");
     assert_eq!(status, 1, "{output}");
@@ -331,4 +340,121 @@ fn the_replay_of_figure_8_gives_its_reason_in_either_order_of_the_followers() {
     let Verdict::Won(Some(payoff)) = &verdict else { panic!("{verdict:?}") };
     let intervention = payoff.boards[6].moves[5].outcomes.last().expect("an outcome");
     assert_eq!(intervention.event, Event::EarlierTermNotCommitted { index: 7 });
+}
+
+#[test]
+fn a_position_that_cannot_be_won_is_lost_with_a_reason() {
+    let figure_8 = "restart m1; elect m1 m2,m3; elect m1 m2,m3; reply m1 m2 append; reply m1 m3 append; \
+                    reply m1 m3 append";
+    assert_eq!(play_moves("figure-8", figure_8).1, Verdict::Open);
+    for (id, moves) in [
+        ("figure-8", format!("{figure_8}; deliver m1 m3 append").as_str()),
+        ("late-commit", "drop m1 m2 append; drop m1 m3 append"),
+        ("stale-read", "elect m2 m3; exchange m2 m1"),
+        ("deposed-commit", "reply m1 m4 append"),
+    ] {
+        assert_eq!(play_moves(id, moves).1, Verdict::Lost, "{id}");
+        assert!(!puzzle(id).text.lost.is_empty(), "{id}");
+    }
+}
+
+#[test]
+fn a_win_shows_the_lost_entry_being_overwritten() {
+    let moves = Vec::from_iter(
+        puzzle("figure-8").solution.iter().map(|it| it.to_string()[4..].to_string()),
+    );
+    let (board, verdict) = play_moves("figure-8", &moves.join("; "));
+    let Verdict::Won(Some(payoff)) = verdict else { panic!("{verdict:?}") };
+    let term = |member: &BoardMember| member.log[6].entry.term;
+    assert_eq!([term(&board.members[2]), term(&payoff.aftermath[2])], [2, 3]);
+}
+
+#[test]
+fn each_check_function_of_the_manual_reads_the_board() {
+    let mut puzzle = puzzle("late-commit");
+    let mut page = Conductor::new(replay(&puzzle.start()));
+    for (term, value) in [
+        ("member(m1).state", "\"down\""),
+        ("member(m2).state", "\"follower\""),
+        ("member(m2).term", "2"),
+        ("member(m2).last", "4"),
+        ("member(m2).commit", "4"),
+        ("committed()", "4"),
+        ("leaders()", "0"),
+        ("request(1)", "\"unknown\""),
+        ("log(m1)", "\"1 1 1 2 2\""),
+        ("entry(m1,5)", "2"),
+        ("entry(m2,5)", "0"),
+        ("inflight(m1)", "2"),
+    ] {
+        for (operator, is_met) in [("==", true), ("!=", false)] {
+            puzzle.goal = format!("{term}{operator}{value} && canwin(m2)");
+            assert_eq!(matches!(page.board(&puzzle).1, Verdict::Won(_)), is_met, "{}", puzzle.goal);
+        }
+    }
+}
+
+#[test]
+fn a_win_with_the_help_of_the_terminal_does_not_count() {
+    let mut puzzle = puzzle("cloudflare");
+    puzzle.goal = "leader()==\"m2\"".into();
+    let mut page = Conductor::new(replay(&puzzle.start()));
+    let id = page.run.lab().world().member_id(1);
+    let line = format!("etcdctl --endpoints=127.0.0.1:32379 move-leader {id:x}");
+    page.run.lab_mut().exec("client", &line).expect("a console");
+    page.run.run_until(page.run.lab().now() + 500_000);
+    page.play("lab deliver all").expect("messages are in flight");
+    assert_eq!(page.board(&puzzle).1, Verdict::Void);
+}
+
+/// Twenty clicks on any button but Drop. `--nocapture` prints the wins.
+#[test]
+fn no_puzzle_from_the_fourth_on_is_usually_won_by_random_moves() {
+    const GAMES: u64 = 20;
+    let judge = Lab::try_new(lab::SessionOptions::default()).expect("valid options");
+    let sources = publish::read(&lessons_dir()).expect("the lessons");
+    let mut ids = Vec::from_iter(sources.texts().filter_map(|(path, text)| {
+        let order: u32 = text.strip_prefix("order = ")?.lines().next()?.parse().ok()?;
+        let id = path.strip_prefix("puzzles/")?.trim_end_matches(".toml");
+        (!text.contains("\nreplaced = true")).then_some((order, id))
+    }));
+    ids.sort_unstable();
+    let mut cheap: Vec<&str> = Vec::new();
+    for (_, id) in &ids[3..] {
+        let puzzle = puzzle(id);
+        let is_won = |seed: &u64| {
+            let mut random = primitives::SplitMix64(*seed);
+            let mut game = Game::new(&puzzle.start()).expect("its position");
+            let mut was_lost = false;
+            (0..20).any(|_| {
+                let mut offers = game.board().offers;
+                offers.retain(|it| it.verb() != "drop");
+                if offers.is_empty() {
+                    return false;
+                }
+                let mut played = offers.swap_remove(random.below(offers.len() as u64) as usize);
+                if let Move::Group { peers, .. } = &mut played {
+                    let mut chosen = 1 + random.below((1 << peers.len()) - 1);
+                    peers.retain(|_| {
+                        let is_chosen = chosen % 2 == 1;
+                        chosen /= 2;
+                        is_chosen
+                    });
+                }
+                game.play_move(&played).expect("it is on offer");
+                let (is_won, is_lost) =
+                    lab::manual::evaluate(&judge, game.lab(), &puzzle).expect("valid checks");
+                assert!(
+                    !(was_lost && is_won),
+                    "{id} was won after it counted as lost, with seed {seed}"
+                );
+                was_lost |= is_lost;
+                is_won
+            })
+        };
+        let wins = (0..GAMES).filter(is_won).count() as u64;
+        println!("{id}: {wins} of {GAMES}");
+        cheap.extend((2 * wins >= GAMES).then_some(*id));
+    }
+    assert!(ids.len() >= 19 && cheap.is_empty(), "{cheap:?}");
 }

@@ -17,3 +17,4 @@ mod support;
 mod terminal;
 mod unit_files;
 mod up;
+mod whiteboard;

@@ -154,7 +154,9 @@ fn explore(workspace: &Workspace) -> Result<()> {
         command
     };
     run(&mut explorer(&["--for", "10m"]))?;
-    for rule in capture_stdout(&mut explorer(&["--list-rules"]))?.lines() {
+    let rules = capture_stdout(&mut explorer(&["--list-rules"]))?;
+    // Without the empty entry a cluster only waits, which no property forbids.
+    for rule in rules.lines().filter(|rule| *rule != "empty-entry") {
         if explorer(&["--rule-off", rule]).status()?.code() != Some(1) {
             bail!("the explorer found no violation with the rule {rule} off");
         }

@@ -4,12 +4,14 @@ use std::fmt::Display;
 use std::ops::RangeInclusive;
 
 use frame::board::{
-    Board, BoardMember, Event, GroupAction, MemberAction, Message, MessageAction, Move, Outcome,
-    PlayedMove, Property, Request, RequestState, Sentence,
+    Board, BoardMember, Event, GroupAction, LogEntry, MemberAction, Message, MessageAction, Move,
+    Outcome, PlayedMove, Property, Request, RequestState, Sentence,
 };
 use frame::{MessageKind, Role};
 
 use crate::{Language, plural, texts};
+
+const COLUMNS_MAX: u64 = 12;
 
 /// A sentence in the page's language. A value may itself be the title of a property.
 pub fn translate(sentence: &Sentence, language: &Language) -> String {
@@ -22,6 +24,13 @@ pub fn translate(sentence: &Sentence, language: &Language) -> String {
 
 /// The most important fact about a position.
 pub fn headline(board: &Board, language: &Language) -> String {
+    if let Some((leader, entry)) = lost_entry(board) {
+        let label = entry_label(&entry.label, language);
+        return language.fill(
+            "{0} leads without the committed entry {1}, {2}",
+            &[&leader.name, &entry.index, &label],
+        );
+    }
     let leaders = board.members.iter().filter(|it| it.is_up && it.role == Role::Leader);
     match leaders.collect::<Vec<_>>()[..] {
         [] => language.say("There is no leader").into(),
@@ -34,6 +43,23 @@ pub fn headline(board: &Board, language: &Language) -> String {
             language.fill("{0} each believe that they lead", &[&names.join(", ")])
         }
     }
+}
+
+/// The newest leader, and the first entry that it lacks although a member of an earlier term has committed it.
+pub fn lost_entry(board: &Board) -> Option<(&BoardMember, &LogEntry)> {
+    board.violations().find(|it| it.0 == Property::CommittedEntriesSurvive)?;
+    let leader =
+        board.members.iter().filter(|it| it.role == Role::Leader).max_by_key(|it| it.term)?;
+    let first = leader.log.first().map_or(0, |cell| cell.entry.index);
+    let cells = board
+        .members
+        .iter()
+        .flat_map(|it| &it.log)
+        .filter(|it| it.is_committed && it.entry.term < leader.term);
+    let lost = cells
+        .map(|cell| &cell.entry)
+        .filter(|entry| entry.index >= first && leader.log.iter().all(|own| own.entry != **entry));
+    Some((leader, lost.min_by_key(|entry| entry.index)?))
 }
 
 /// The quorum and the cut links.
@@ -57,12 +83,25 @@ pub fn describe_network(board: &Board, language: &Language) -> String {
     format!("{quorum} {}", language.fill("Cut links: {0}.", &[&cuts.join(", ")]))
 }
 
-/// The log indexes to show: at least two, without the entries that founded the cluster.
+/// The log indexes to show: at least two, without the entries that set the cluster up. Beyond
+/// [`COLUMNS_MAX`], those at the beginning that all members share are left out too.
 pub fn columns(board: &Board) -> RangeInclusive<u64> {
     let entries = || board.members.iter().flat_map(|it| &it.log).map(|cell| &cell.entry);
     let last = entries().map(|entry| entry.index).max().unwrap_or(0);
-    let shown = entries().filter(|entry| entry.term > 1).map(|entry| entry.index);
-    let first = shown.min().unwrap_or(last + 1);
+    let shown = entries().filter(|entry| entry.term > 1 || entry.label.starts_with("put "));
+    let mut first = shown.map(|entry| entry.index).min().unwrap_or(last + 1);
+    let is_shared =
+        |entry: &&LogEntry| entries().filter(|it| it == entry).count() == board.members.len();
+    for entry in
+        (first..=last).map_while(|index| entries().find(|it| it.index == index).filter(is_shared))
+    {
+        if last - entry.index >= COLUMNS_MAX {
+            first = entry.index + 1;
+        } else if ["publish ", "version "].iter().any(|it| entry.label.starts_with(it)) {
+            // The last of them stays, so that no log looks empty.
+            first = entry.index;
+        }
+    }
     first..=last.max(first + 1)
 }
 
@@ -199,6 +238,9 @@ pub fn button_label(offer: &Move, is_up: bool, language: &Language) -> String {
             GroupAction::Exchange => "Exchange\u{2026}",
         }),
         Move::GiveUp { .. } => texts("Let it time out"),
+        Move::Replicate { peer, index, .. } => {
+            return language.fill("Send {0} the entries up to {1}", &[peer, index]);
+        }
         Move::Put { key, value, .. } => return format!("put {key}={value}"),
         Move::Get { key, .. } => return format!("get {key}"),
         Move::Remove { target, .. } => return language.fill("Remove {0}", &[target]),
@@ -212,7 +254,9 @@ pub fn describe_offer(offer: &Move, language: &Language) -> String {
         Move::Message { action: MessageAction::Reply, .. } => {
             "Deliver the message, and then its reply"
         }
-        Move::Message { .. } | Move::GiveUp { .. } => return String::new(),
+        Move::Message { .. } | Move::Replicate { .. } | Move::GiveUp { .. } => {
+            return String::new();
+        }
         Move::DeliverAll => "Deliver the oldest message, until none is left",
         Move::Member { action, .. } => match action {
             MemberAction::Timeout => {
@@ -296,7 +340,7 @@ pub fn move_count(count: usize, language: &Language) -> String {
 
 #[cfg(test)]
 mod tests {
-    use frame::board::{Cell, LogEntry};
+    use frame::board::Cell;
 
     use super::*;
 
@@ -334,6 +378,10 @@ mod tests {
         assert_eq!(columns(&board(&[(Role::Follower, 1, &[1, 1])])), 3..=4);
         let members = [(Role::Leader, 3, &[1, 1, 2][..]), (Role::Follower, 3, &[1, 1, 2, 2, 3])];
         assert_eq!(columns(&board(&members)), 3..=5);
+        let long = |second: &[u64]| {
+            columns(&board(&[(Role::Leader, 2, &[2; 20]), (Role::Follower, 2, second)]))
+        };
+        assert_eq!([long(&[2; 19]), long(&[2; 3])], [9..=20, 4..=20]);
     }
 
     #[test]

@@ -45,6 +45,7 @@ pub mod sequence;
 pub mod snapshot;
 pub mod story;
 pub mod timeline;
+pub mod whiteboard;
 pub mod wording;
 
 pub use cluster::{Cluster, ConfigRole, PartitionSide, cluster_of, clusters};

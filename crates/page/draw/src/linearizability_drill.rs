@@ -244,6 +244,37 @@ pub fn generate(seed: u64) -> Vec<Operation> {
     }
 }
 
+/// The first seed from `start` on whose history is hard enough after so many right answers. Whether it
+/// is linearizable stays a matter of chance.
+pub fn next_seed(start: u64, right: u32) -> u64 {
+    let is_valid = is_linearizable(&generate(start));
+    let fits = |seed: &u64| {
+        let history = generate(*seed);
+        is_linearizable(&history) == is_valid && difficulty(&history) >= right.div_ceil(2).min(2)
+    };
+    (start..).find(fits).unwrap_or(start)
+}
+
+/// 0 if a get ends before its put begins, 2 if gets of different values must be compared, and else 1.
+fn difficulty(history: &[Operation]) -> u32 {
+    let (conflict, _) = explain_violation(history, &Language::default());
+    let part = if conflict.is_empty() {
+        history.to_vec()
+    } else {
+        conflict.iter().map(|at| history[*at]).collect()
+    };
+    let reads = || {
+        part.iter()
+            .filter_map(|it| if let Call::Get(value) = it.call { Some((it, value)) } else { None })
+    };
+    if reads().any(|(get, value)| {
+        part.iter().any(|put| put.call == Call::Put(value) && get.precedes(put))
+    }) {
+        return 0;
+    }
+    1 + u32::from(reads().any(|one| reads().any(|other| 0 < one.1 && one.1 < other.1)))
+}
+
 /// One or two operations for each client. Puts have distinct values.
 fn random_history(random: &mut SplitMix64) -> Vec<Operation> {
     let mut history = Vec::new();
@@ -295,6 +326,18 @@ mod tests {
             }
         }
         assert!((200..300).contains(&valid), "{valid} are linearizable");
+    }
+
+    #[test]
+    fn after_three_right_answers_every_violation_has_readers_that_disagree() {
+        let histories = (0..20).map(|start| generate(next_seed(start * 1000, 3)));
+        let invalid = Vec::from_iter(histories.filter(|it| !is_linearizable(it)));
+        assert!((5..=15).contains(&invalid.len()));
+        for history in invalid {
+            let (conflict, _) = explain_violation(&history, &Language::default());
+            let gets = conflict.iter().filter(|at| matches!(history[**at].call, Call::Get(1..)));
+            assert!(gets.count() >= 2, "{history:?}");
+        }
     }
 
     #[test]

@@ -1,5 +1,6 @@
 //! The commands of manual mode, and their text form: a `lab` command line.
 
+use crate::whiteboard::Logs;
 use std::fmt::{self, Display};
 
 use primitives::MessageKind;
@@ -27,6 +28,8 @@ pub enum Command {
     Begin {
         offers: Vec<Offer>,
     },
+    /// All members start again, with these logs.
+    Logs(Logs),
     ShowRules,
     ShowBoard,
     ShowMoves,
@@ -48,6 +51,12 @@ pub enum Move {
         action: GroupAction,
         member: String,
         peers: Vec<String>,
+    },
+    /// Delivers messages between a leader and a peer until the peer has the leader's entry at `index`.
+    Replicate {
+        member: String,
+        peer: String,
+        index: u32,
     },
     Put {
         member: String,
@@ -162,6 +171,7 @@ impl Move {
             Move::DeliverAll => "deliver",
             Move::Member { action, .. } => action.verb(),
             Move::Group { action, .. } => action.verb(),
+            Move::Replicate { .. } => "replicate",
             Move::Put { .. } => "put",
             Move::Get { .. } => "get",
             Move::Remove { .. } => "remove",
@@ -174,6 +184,7 @@ impl Move {
         match self {
             Move::Member { member, .. }
             | Move::Group { member, .. }
+            | Move::Replicate { member, .. }
             | Move::Put { member, .. }
             | Move::Get { member, .. }
             | Move::Remove { member, .. } => Some(member),
@@ -210,6 +221,12 @@ impl Move {
                 let (key, value) = split_pair(pair).unwrap_or_default();
                 Ok(Move::Put { member: (*member).into(), key: key.into(), value: value.into() })
             }
+            ("replicate", [member, peer, index]) => Ok(Move::Replicate {
+                member: (*member).into(),
+                peer: (*peer).into(),
+                index: parse_number(index)?,
+            }),
+            ("replicate", _) => Err(usage(verb, "LEADER PEER INDEX")),
             ("put", _) => Err(usage(verb, "MEMBER KEY=VALUE")),
             ("get", [member, key]) => {
                 Ok(Move::Get { member: (*member).into(), key: (*key).into() })
@@ -243,7 +260,7 @@ impl Offer {
 }
 
 /// The number of leading [`session_input::MANUAL_VERBS`] that are not moves.
-const SETTING_VERBS: usize = 6;
+const SETTING_VERBS: usize = 7;
 
 impl Command {
     /// Parses a whole line, which begins with `lab`. It must not need a shell's quoting or expansion.
@@ -257,7 +274,9 @@ impl Command {
     /// Parses the words after `lab`.
     pub fn parse(words: &[&str]) -> Result<Command, String> {
         let is_plain = |c: char| c.is_ascii_alphanumeric() || "-_/.,:=".contains(c);
-        if let Some(word) = words.iter().find(|it| it.is_empty() || !it.chars().all(is_plain)) {
+        // Logs may be quoted as one word, and have errors of their own.
+        let plain = if words.first() == Some(&"logs") { &[] } else { words };
+        if let Some(word) = plain.iter().find(|it| it.is_empty() || !it.chars().all(is_plain)) {
             return Err(format!("'{word}' may contain only letters, digits and -_/.,:="));
         }
         match *words {
@@ -280,6 +299,9 @@ impl Command {
                 Ok(Command::Begin { offers: offers.collect::<Result<_, _>>()? })
             }
             ["begin"] => Err(usage("begin", "MOVE[:MEMBER]...")),
+            ["logs", ref text @ ..] => {
+                Logs::parse(&text.join(" ")).map(Command::Logs).map_err(|error| error.to_string())
+            }
             ["board"] => Ok(Command::ShowBoard),
             ["moves"] => Ok(Command::ShowMoves),
             [verb @ ("board" | "moves"), ..] => Err(format!("{verb} takes no argument")),
@@ -327,6 +349,7 @@ impl Display for Move {
             Move::DeliverAll => f.write_str("all"),
             Move::Member { member, .. } => f.write_str(member),
             Move::Group { member, peers, .. } => write!(f, "{member} {}", peers.join(",")),
+            Move::Replicate { member, peer, index } => write!(f, "{member} {peer} {index}"),
             Move::Put { member, key, value } => write!(f, "{member} {key}={value}"),
             Move::Get { member, key: word } | Move::Remove { member, target: word } => {
                 write!(f, "{member} {word}")
@@ -354,6 +377,7 @@ impl Display for Command {
                     None => write!(f, " {verb}"),
                 })
             }
+            Command::Logs(logs) => write!(f, "lab logs {logs:#}"),
             Command::ShowRules => f.write_str("lab rule"),
             Command::ShowBoard => f.write_str("lab board"),
             Command::ShowMoves => f.write_str("lab moves"),
@@ -368,9 +392,11 @@ mod tests {
     #[test]
     fn every_verb_has_a_command_that_prints_as_it_was_written() {
         let lines = "manual on;rule off pre-vote;hold-writes m1,m2;begin crash:m1 deliver;board;moves;\
+                     logs 1,_,leader/-,term=2,commit=1;\
                      deliver m1 m2 append;reply m1 m2 vote 2;drop m2 m1 vote-reply;duplicate m1 m2 heartbeat;\
                      exchange m1 m2,m3;timeout m1;vote m1 m2;elect m1 m3;heartbeat m1;sync m1;flush m1;\
-                     crash m1;restart m1;put m1 x=1;get m1 x;retry m2;remove m1 m3;give-up 1";
+                     crash m1;restart m1;put m1 x=1;get m1 x;retry m2;remove m1 m3;give-up 1;\
+                     replicate m1 m2 3";
         assert_eq!(lines.split(';').count(), session_input::MANUAL_VERBS.len());
         for (at, (line, verb)) in lines.split(';').zip(session_input::MANUAL_VERBS).enumerate() {
             let line = format!("lab {line}");

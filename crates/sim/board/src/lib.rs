@@ -8,6 +8,7 @@ mod outcome;
 mod puzzle;
 mod sentences;
 mod text;
+pub mod whiteboard;
 
 use host_query::Value;
 use primitives::{MessageKind, Micros, Role};
@@ -156,6 +157,7 @@ impl Board {
     }
 
     /// The values of the check language's terms about the board.
+    #[cold]
     pub fn check_terms(&self) -> Vec<(String, Value)> {
         let leaders = self.members.iter().filter(|it| it.is_up && it.role == Role::Leader);
         let mut terms = vec![("leaders()".to_string(), Value::Number(leaders.count() as i64))];
@@ -163,7 +165,29 @@ impl Board {
             terms
                 .push((format!("violated({})", property.name()), Value::Flag(violation.is_some())));
         }
+        let tip =
+            |member: &BoardMember| member.log.last().map(|it| (it.entry.term, it.entry.index));
         for member in &self.members {
+            let name = &member.name;
+            let mut log = Vec::new();
+            for Cell { entry, .. } in &member.log {
+                terms.push((
+                    format!("entry({name},{})", entry.index),
+                    Value::Number(entry.term as i64),
+                ));
+                log.push(entry.term.to_string());
+            }
+            terms.push((format!("log({name})"), Value::Text(log.join(" "))));
+            let voters = self
+                .members
+                .iter()
+                .filter(|it| member.voters.contains(&it.name) && tip(it) <= tip(member));
+            terms.push((
+                format!("canwin({name})"),
+                Value::Flag(voters.count() > member.voters.len() / 2),
+            ));
+            let sent = self.messages.iter().filter(|it| it.reference.from == *name);
+            terms.push((format!("inflight({name})"), Value::Number(sent.count() as i64)));
             for (key, value) in &member.data {
                 terms.push((format!("stored({},{key})", member.name), Value::Text(value.clone())));
             }

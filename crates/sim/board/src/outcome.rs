@@ -180,7 +180,7 @@ impl Event {
 /// The reason why a command is impossible. A refused command changes nothing.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Refusal {
-    /// The command has no valid text form; with the English error.
+    /// The command has no valid text form, or its logs are impossible; with the English error.
     Syntax(String),
     NotManual,
     /// The session has real clients, or members that are programs on machines.
@@ -201,4 +201,6 @@ pub enum Refusal {
     NoPendingRequest(u32),
     /// It is not a voter, or the last one.
     CannotRemove(String),
+    /// Drawn logs do not fit the cluster, which has this many members.
+    MemberCount(u32),
 }

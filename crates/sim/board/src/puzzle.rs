@@ -4,7 +4,7 @@ use raft_rules::Rule;
 use serde::{Deserialize, Serialize};
 use session_input::{RecordedInput, SessionInput, SessionLog, SessionOptions, parse_lab_words};
 
-use crate::{Board, COMMAND_US, Command, Move, Offer, Property, Refusal};
+use crate::{Board, BoardMember, COMMAND_US, Command, Move, Offer, Property, Refusal};
 
 /// A puzzle in one language.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -46,6 +46,9 @@ pub struct PuzzleText {
     pub hints: [String; 3],
     /// Shown after a win.
     pub explanation: String,
+    /// Why the puzzle can no longer be won, once its check `lost` holds.
+    #[serde(default)]
+    pub lost: String,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -53,6 +56,8 @@ pub enum Verdict {
     Open,
     /// It can no longer be won.
     Lost,
+    /// The goal is met, but not by the moves alone: a command in the terminal has helped.
+    Void,
     /// With a payoff if a rule is off.
     Won(Option<Box<Payoff>>),
 }
@@ -69,6 +74,8 @@ pub struct Payoff {
     pub refusal: Option<Refusal>,
     /// The position after each later move that is still possible.
     pub sequel: Vec<Board>,
+    /// If the win has lost a committed entry: the members once the new leader has sent them its log.
+    pub aftermath: Vec<BoardMember>,
 }
 
 impl Command {
@@ -109,7 +116,10 @@ impl Puzzle {
     /// The session up to the starting position.
     pub fn start(&self) -> SessionLog {
         let rules = self.rules_off.iter().map(|rule| Command::Rule { rule: *rule, is_on: false });
-        let settings = rules.chain([Command::Begin { offers: self.offers.clone() }]);
+        // Without offers, every move and setting is possible.
+        let begin =
+            (!self.offers.is_empty()).then(|| Command::Begin { offers: self.offers.clone() });
+        let settings = rules.chain(begin);
         let inputs = self.position.iter().cloned().chain(settings.map(|it| it.to_input()));
         session_log(self.options.clone(), inputs)
     }

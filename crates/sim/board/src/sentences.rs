@@ -12,12 +12,12 @@ pub struct Sentence {
     pub values: Vec<String>,
 }
 
-fn fill(template: &'static str, values: &[&dyn Display]) -> Sentence {
+pub(crate) fn fill(template: &'static str, values: &[&dyn Display]) -> Sentence {
     Sentence { template, values: values.iter().map(ToString::to_string).collect() }
 }
 
 /// Marks texts for translation.
-const fn texts(text: &'static str) -> &'static str {
+pub(crate) const fn texts(text: &'static str) -> &'static str {
     text
 }
 
@@ -201,6 +201,10 @@ impl Refusal {
             Refusal::NoPendingWrite(name) => fill("{0} has no pending disk write", &[name]),
             Refusal::NoPendingRead(name) => fill("{0} has no unanswered read request", &[name]),
             Refusal::NoPendingRequest(number) => fill("request {0} is not pending", &[number]),
+            Refusal::MemberCount(count) => fill(
+                "this cluster must have been founded with one member for each log; it has {0}",
+                &[count],
+            ),
             Refusal::CannotRemove(name) => fill("{0} is not a voter, or is the last one", &[name]),
         }
     }

@@ -43,14 +43,19 @@ impl World {
         }
         let mut output = String::new();
         match action {
-            Action::Member { kind: ProcessAction::Start, member } => match self
-                .added_member_to_start(member)
-            {
-                Some(added) => output = self.start_added_member(time, &added)?,
-                None => {
-                    self.apply_member_action(time, self.find_member(member)?, ProcessAction::Start)?
+            Action::Member { kind: ProcessAction::Start, member } => {
+                match self.added_member_to_start(member) {
+                    Some(_) if self.has_drawn_logs => {
+                        return Err(UnsupportedAction.error(crate::manual::JOIN_ERROR));
+                    }
+                    Some(added) => output = self.start_added_member(time, &added)?,
+                    None => self.apply_member_action(
+                        time,
+                        self.find_member(member)?,
+                        ProcessAction::Start,
+                    )?,
                 }
-            },
+            }
             Action::Member { kind, member } => {
                 let actor = self.find_member(member)?;
                 self.apply_member_action(time, actor, *kind)?;
@@ -181,6 +186,7 @@ impl World {
         self.queue.push(at, Some(ActorId::Host(host)), Event::Host(reply));
     }
 
+    #[cold]
     pub(crate) fn apply_member_action(
         &mut self,
         time: Micros,
@@ -193,6 +199,9 @@ impl World {
         match (kind, process) {
             (ProcessAction::Start, _) if slot.disk_is_lost => {
                 return Err(StartFailed.error(format!("{name} has no disk")));
+            }
+            (ProcessAction::Start, _) if self.has_drawn_logs && !slot.disk.has_wal() => {
+                return Err(UnsupportedAction.error(crate::manual::JOIN_ERROR));
             }
             (ProcessAction::Start, Process::Stopped | Process::Crashed) if self.has_network() => {
                 let machine = &self.hosts[usize::from(slot.machine)].name;
@@ -264,6 +273,7 @@ impl World {
     }
 
     /// Starts a member process on its existing disk. All members tick in phase.
+    #[cold]
     pub(crate) fn start_process(&mut self, time: Micros, actor: u16) {
         let latency_us = self.options.network.latency_us;
         let slot = &mut self.members[usize::from(actor)];
@@ -329,6 +339,7 @@ impl World {
     }
 
     /// Replaces the etcd binary and keeps the data directory.
+    #[cold]
     fn upgrade_member(
         &mut self,
         time: Micros,
@@ -373,6 +384,7 @@ impl World {
 
     /// Ends a process and breaks its connections. Unless it stopped cleanly, unsynced writes may be
     /// lost.
+    #[cold]
     pub(crate) fn end_process(&mut self, time: Micros, actor: u16, end: MemberEnd) {
         let state = match end {
             MemberEnd::Failed { .. } => ProcessState::Crashed,

@@ -73,6 +73,7 @@ impl World {
         found
     }
 
+    #[cold]
     pub(crate) fn inject_disk_fault(
         &mut self,
         time: Micros,

@@ -51,6 +51,7 @@ impl World {
 
     /// Destroys a machine: its members and disks are lost, its connections break, and an empty
     /// machine replaces it.
+    #[cold]
     pub(crate) fn lose_machine(&mut self, time: Micros, name: &str) -> Result<(), LabError> {
         let host = self.machine_named(name)?;
         if self.hosts[usize::from(host)].address.is_none() {

@@ -163,6 +163,7 @@ impl World {
         }
     }
 
+    #[cold]
     pub(crate) fn status_text(&self) -> String {
         let mut text = String::new();
         for (at, slot) in (0..).zip(&self.members) {

@@ -179,6 +179,8 @@ pub struct World {
     pub(crate) external_clients: Option<crate::external_clients::ExternalClients>,
     pub(crate) manual: Option<Box<crate::manual::Manual>>,
     pub(crate) rules_off: board::RuleSet,
+    /// The logs lack the entries that founded the cluster, so a member without data cannot join.
+    pub(crate) has_drawn_logs: bool,
 }
 
 /// A `lab` command that is answered once members are healthy.
@@ -225,6 +227,7 @@ impl World {
             external_clients: None,
             manual: None,
             rules_off: board::RuleSet::default(),
+            has_drawn_logs: false,
         }
     }
 

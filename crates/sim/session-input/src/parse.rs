@@ -28,18 +28,20 @@ usage: lab kill|stop|start|pause|resume|wipe|trap MEMBER
        lab hold | lab play | lab run 2500ms | lab step event|message|commit|role
        lab manual on|off      choose every message, timer and crash yourself
        lab board | lab moves  show the position, or the possible moves, in manual mode
+       lab logs 1 1 2 / 1 / 1 restart the members with these logs, in manual mode
        lab rule [on|off NAME] list the rules of Raft, or switch one
        lab faults             list the faults for real clients, under etcd-lab up
 ";
 
 /// The `lab` commands of manual mode. The world parses them, with crate `board`.
-pub const MANUAL_VERBS: [&str; 24] = [
+pub const MANUAL_VERBS: [&str; 26] = [
     "manual",
     "rule",
     "hold-writes",
     "begin",
     "board",
     "moves",
+    "logs",
     "deliver",
     "reply",
     "drop",
@@ -58,6 +60,7 @@ pub const MANUAL_VERBS: [&str; 24] = [
     "retry",
     "remove",
     "give-up",
+    "replicate",
 ];
 
 /// Whether this is one of the `lab` commands that only `etcd-lab up` has. Crate `live` parses them.

@@ -9,7 +9,7 @@ use crate::widgets::ControllerHandle;
 use crate::widgets::modal::Modal;
 use draw::linearizability_drill::{
     CLIENTS, Operation, TICKS, client_name, explain_violation, find_mistake, find_moments,
-    generate, initial_moments, is_linearizable, order,
+    generate, initial_moments, is_linearizable, next_seed, order,
 };
 use std::rc::Rc;
 use web_sys::HtmlInputElement;
@@ -75,7 +75,9 @@ impl Reducible for Round {
         let language = current_language();
         let mut next = Round { marked: Vec::new(), feedback: String::new(), ..(*self).clone() };
         match step {
-            Step::Start { seed } => return Rc::new(Round::new(seed, self.score)),
+            Step::Start { seed } => {
+                return Rc::new(Round::new(next_seed(seed, self.score.right), self.score));
+            }
             _ if self.outcome.is_some() => return self,
             Step::Place { operation, slot } => next.moments[operation] = slot,
             Step::CheckMoments => match find_mistake(&self.history, &self.moments) {

@@ -81,7 +81,11 @@ pub(crate) fn open_lesson_from_url(controller: &Rc<Controller>) {
 /// shown without touching the session. If the URL names no lesson, that waits behind the library.
 pub(crate) fn sync_lesson_with_url(controller: &Rc<Controller>) {
     let search = web_sys::window().and_then(|window| window.location().search().ok());
-    let Params { lesson: link, story, puzzle, .. } = params::parse(&search.unwrap_or_default());
+    let Params { lesson: link, story, puzzle, logs, .. } =
+        params::parse(&search.unwrap_or_default());
+    if !logs.is_empty() {
+        crate::whiteboard::store_logs(controller, logs);
+    }
     if let Some(scene) = story {
         return open_story(controller, scene);
     }

@@ -15,7 +15,7 @@ use crate::state::Event;
 use std::rc::Rc;
 
 pub(crate) static HOOKS: Hooks = Hooks {
-    parameters: &["puzzle"],
+    parameters: &["puzzle", "logs"],
     add_to_link: |_, id, params| params.puzzle = Some(id.into()),
     can_suspend: |_| true,
     on_transition: |_, _| {},

@@ -37,6 +37,9 @@ pub(crate) fn fetch_puzzle(
     id: String,
     then: impl Fn(Result<Puzzle, String>) + Clone + 'static,
 ) {
+    if let Some(puzzle) = crate::whiteboard::find_puzzle(&id) {
+        return then(Ok(puzzle));
+    }
     let failed = |error: String| fill("The puzzle could not be loaded: {0}", &[&error]);
     with_catalogue(controller, move |catalogue| {
         let file = catalogue.map_err(failed).and_then(|catalogue| {

@@ -6,7 +6,7 @@ use crate::activity::lesson::{LearningState, StepOutcome};
 use crate::activity::update::{Effect, Update};
 use crate::classroom::update::{record_assigned_step, request_help, start_assignment_clock};
 use crate::widgets::ByIdentity;
-use frame::board::{Puzzle, Verdict};
+use frame::board::{Puzzle, PuzzleText, Verdict};
 
 /// The id of a puzzle's only step, in the progress and in a class's results.
 pub(crate) const STEP: &str = "solve";
@@ -22,6 +22,10 @@ pub(crate) enum PuzzleEvent {
     Hint(ByIdentity<Puzzle>),
     /// The board may have a new position.
     Moved(ByIdentity<Puzzle>),
+    /// A question that needs no moves is shown.
+    Asked,
+    /// The shown question has been answered, rightly or not. After a wrong answer it counts as helped.
+    Answered(bool),
     /// An exercise with this id that needs no session has been solved.
     Solved(&'static str, StepOutcome),
 }
@@ -59,6 +63,11 @@ pub(crate) fn update(update: &mut Update<'_>, event: PuzzleEvent) {
             }
         }
         PuzzleEvent::Moved(puzzle) => on_moved(update, &puzzle),
+        PuzzleEvent::Asked => start_assignment_clock(update),
+        PuzzleEvent::Answered(is_right) => {
+            let id = update.env.owner.id.clone();
+            if is_right { record_win(update, &id) } else { record_help(update, &id) }
+        }
         PuzzleEvent::Solved(id, outcome) => {
             save_progress(update, |it| it.record_step(&progress_name(id), STEP, outcome))
         }
@@ -75,21 +84,12 @@ fn on_moved(update: &mut Update<'_>, puzzle: &Puzzle) {
     let is_won = matches!(verdict, Verdict::Won(_));
     let session = update.env.session;
     let before = update.state.activities.puzzle.seen.replace((session, is_won));
-    let key = update.learning().puzzle_key(&puzzle.id);
     let moves_key = update.learning().moves_key(&puzzle.id);
     match (before.filter(|(of, _)| *of == session).map(|(_, was_won)| was_won), is_won) {
         (None, false) => start_assignment_clock(update),
         // The user has opened a finished solution.
-        (None, true) => {
-            save_progress(update, |it| it.change_attempt(&key, STEP, |it| it.is_helped = true))
-        }
-        (Some(false), true) => {
-            let is_helped = update.learning().progress.attempt(&key, STEP).is_helped
-                || update.learning().puzzle_hints(&puzzle.id) >= puzzle.text.hints.len().max(1);
-            let outcome = if is_helped { StepOutcome::Helped } else { StepOutcome::Unaided };
-            save_progress(update, |it| it.record_step(&progress_name(&puzzle.id), STEP, outcome));
-            record_assigned_step(update, outcome);
-        }
+        (None, true) => record_help(update, &puzzle.id),
+        (Some(false), true) => record_win(update, &puzzle.id),
         _ => {}
     }
     if is_won {
@@ -97,4 +97,18 @@ fn on_moved(update: &mut Update<'_>, puzzle: &Puzzle) {
     } else {
         update.push(Effect::KeepMoves(moves_key));
     }
+}
+
+fn record_help(update: &mut Update<'_>, id: &str) {
+    let key = update.learning().puzzle_key(id);
+    save_progress(update, |it| it.change_attempt(&key, STEP, |it| it.is_helped = true));
+}
+
+fn record_win(update: &mut Update<'_>, id: &str) {
+    let learning = update.learning();
+    let is_helped = learning.progress.attempt(&learning.puzzle_key(id), STEP).is_helped
+        || learning.puzzle_hints(id) >= PuzzleText::default().hints.len();
+    let outcome = if is_helped { StepOutcome::Helped } else { StepOutcome::Unaided };
+    save_progress(update, |it| it.record_step(&progress_name(id), STEP, outcome));
+    record_assigned_step(update, outcome);
 }

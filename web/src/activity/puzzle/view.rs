@@ -6,20 +6,24 @@ use crate::activity::effects::send;
 use crate::board::Position;
 use crate::board::run::undo;
 use crate::board::view::{BoardPanes, render_properties};
+use crate::whiteboard::play::ImpossibleClaim;
+use frame::board::whiteboard::{Kind, Question};
 
 use crate::library::open_library;
 use crate::page::language::{current_code, current_language, fill, say};
 use crate::widgets::goals::{click_callback, render_button, send_callback};
 use crate::widgets::{ByIdentity, ControllerHandle};
-use draw::board::{move_count, translate};
+use draw::board::{lost_entry, move_count, translate};
 use draw::library::Category;
-use frame::board::{Board, Payoff, Puzzle, Verdict};
+use frame::board::{Board, BoardMember, Move, Payoff, Puzzle, Verdict};
 use gloo::timers::callback::Timeout;
 use std::rc::Rc;
 use yew::prelude::*;
 
 /// The time for which the replay shows each move.
 const REPLAY_STEP_MS: u32 = 700;
+/// The time from a win until its lost entry is overwritten.
+const AFTERMATH_DELAY_MS: u32 = 1500;
 
 /// The shown puzzle in the page's language, once it has loaded.
 #[hook]
@@ -91,20 +95,45 @@ pub(crate) fn PuzzlePage(props: &Props) -> Html {
     let replayed = payoff
         .zip(*replay)
         .and_then(|(it, (at, _))| Some((at, it.boards.iter().chain(&it.sequel).nth(at)?)));
-    let board = replayed.map_or(&position.board, |(_, board)| board);
+    let mut board = replayed.map_or(&position.board, |(_, board)| board).clone();
+    let aftermath =
+        payoff.map(|it| &it.aftermath).filter(|it| !it.is_empty() && replayed.is_none());
+    let is_overwritten = use_state_eq(|| false);
+    use_effect_with(aftermath.is_some(), {
+        let is_overwritten = is_overwritten.setter();
+        move |&has_aftermath| {
+            is_overwritten.set(false);
+            let timer = has_aftermath
+                .then(|| Timeout::new(AFTERMATH_DELAY_MS, move || is_overwritten.set(true)));
+            move || drop(timer)
+        }
+    });
+    let loss = aftermath
+        .filter(|_| *is_overwritten)
+        .and_then(|members| show_aftermath(&mut board, members));
+    offer_solution_key(&mut board, puzzle);
+    let question = use_memo(puzzle.id.clone(), |id| Question::from_id(id));
     let status = match (verdict, payoff.zip(replayed)) {
         _ if !is_genuine => html! {
             <p class="callout warn">{ say("This session does not begin at the puzzle's position, so it does not count. Press Restart.") }</p>
         },
         (_, Some((payoff, (at, _)))) => render_replay(props, payoff, at, &replay),
-        (Some(Verdict::Won(_)), _) => render_win(props, payoff.map(|_| &replay)),
+        (Some(Verdict::Won(_)), _) => render_win(props, payoff.map(|_| &replay), loss),
+        (Some(Verdict::Void), _) => html! {
+            <p class="callout warn" data-testid="puzzle-void">{ say("A command in the terminal has changed the position, so this does not count. Press Restart.") }</p>
+        },
         (Some(Verdict::Lost), _) => html! {
             <div class="callout warn" data-testid="puzzle-lost">
-                <p>{ say("This position can no longer be won.") }</p>
+                <p>{ say("This position can no longer be won.") }{ " " }{ if board.offers.is_empty() { fill("No move is left.", &[]) } else { puzzle.text.lost.clone() } }</p>
                 { render_button(controller, say("Undo"), "", "puzzle-undo", undo) }
             </div>
         },
-        _ => Html::default(),
+        _ => match &*question {
+            Some(Question { kind: Kind::Puzzle(goal), logs }) => html! {
+                <ImpossibleClaim controller={controller.clone()} logs={logs.clone()} goal={*goal} explanation={puzzle.text.explanation.clone()} />
+            },
+            _ => Html::default(),
+        },
     };
     let show_hint = send_callback(controller, PuzzleEvent::Hint(puzzle.clone()));
     let restart = {
@@ -115,7 +144,7 @@ pub(crate) fn PuzzlePage(props: &Props) -> Html {
     let hint = |(at, text): (usize, &String)| html! { <li key={at}>{ text }</li> };
     let state = match verdict {
         Some(Verdict::Won(_)) => "won",
-        Some(Verdict::Lost) => "lost",
+        Some(Verdict::Lost | Verdict::Void) => "lost",
         Some(Verdict::Open) => "open",
         None => "unknown",
     };
@@ -125,7 +154,7 @@ pub(crate) fn PuzzlePage(props: &Props) -> Html {
             board={ByIdentity(Rc::new(board.clone()))}
             is_locked={is_won}
             is_replay={replayed.is_some()}
-            best_moves={puzzle.solution.len()}
+            best_moves={question.is_none().then_some(puzzle.solution.len())}
             is_hidden={props.is_hidden}
         >
             <div class="board-text" tabindex="0" data-testid="puzzle" data-puzzle={puzzle.id.clone()} data-verdict={state}>
@@ -138,7 +167,7 @@ pub(crate) fn PuzzlePage(props: &Props) -> Html {
                 <ol class="puzzle-hints" aria-live="polite" hidden={is_won} data-testid="puzzle-hints">
                     { for puzzle.text.hints.iter().take(*hints).enumerate().map(hint) }
                 </ol>
-                { render_properties(board, &puzzle.targets) }
+                { render_properties(&board, &puzzle.targets) }
             </div>
             <div class="board-text-foot verbs">
                 <button hidden={!props.allows_help || is_won} disabled={hints_left == 0} data-testid="puzzle-hint" onclick={show_hint}>
@@ -151,16 +180,47 @@ pub(crate) fn PuzzlePage(props: &Props) -> Html {
     }
 }
 
-/// The puzzle's number and the one that follows it.
+/// Puts the members after the win on the board, and says from which logs the lost entry is gone.
+fn show_aftermath(board: &mut Board, members: &[BoardMember]) -> Option<String> {
+    let (leader, entry) = lost_entry(board)?;
+    let has_entry = |member: &BoardMember| member.log.iter().any(|cell| cell.entry == *entry);
+    let losers =
+        board.members.iter().zip(members).filter(|(old, new)| has_entry(old) && !has_entry(new));
+    let names = Vec::from_iter(losers.map(|(member, _)| member.name.as_str())).join(", ");
+    let text = fill(
+        "Then {0} sends its log, and overwrites entry {1} on {2}.",
+        &[&leader.name, &entry.index, &names],
+    );
+    (!names.is_empty()).then(|| {
+        board.members = members.into();
+        board.messages.clear();
+        text
+    })
+}
+
+/// The board offers requests for the key `x`. A puzzle whose solution has another key gets that one.
+fn offer_solution_key(board: &mut Board, puzzle: &Puzzle) {
+    let own = puzzle.solution.iter().find_map(|played| match played {
+        Move::Put { key, .. } | Move::Get { key, .. } => Some(key),
+        _ => None,
+    });
+    for offer in &mut board.offers {
+        if let (Move::Put { key, .. } | Move::Get { key, .. }, Some(own)) = (offer, own) {
+            key.clone_from(own);
+        }
+    }
+}
+
+/// The puzzle's number, the number of puzzles, and the one that follows it.
 fn find_place(controller: &ControllerHandle, id: &str) -> Option<(usize, usize, Option<String>)> {
     let state = controller.state();
-    let puzzles = &state.activities.learning.practice.catalogue()?.puzzles;
+    let puzzles = Vec::from_iter(state.activities.learning.practice.catalogue()?.current_puzzles());
     let at = puzzles.iter().position(|card| card.id == id)?;
     Some((at + 1, puzzles.len(), puzzles.get(at + 1).map(|card| card.id.clone())))
 }
 
 fn describe_place(controller: &ControllerHandle, id: &str) -> String {
-    let (number, count, _) = find_place(controller, id).unwrap_or_default();
+    let Some((number, count, _)) = find_place(controller, id) else { return fill("Puzzle", &[]) };
     fill("Break Raft \u{b7} Puzzle {0} of {1}", &[&number, &count])
 }
 
@@ -181,7 +241,7 @@ fn render_rules(puzzle: &Puzzle, is_replay: bool) -> Html {
 type ReplayHandle = UseStateHandle<Option<(usize, bool)>>;
 
 /// `replay` is `None` if no rule is off.
-fn render_win(props: &Props, replay: Option<&ReplayHandle>) -> Html {
+fn render_win(props: &Props, replay: Option<&ReplayHandle>, loss: Option<String>) -> Html {
     let moves = move_count(props.position.board.moves.len(), &current_language());
     let next = match replay {
         None => render_explanation(props),
@@ -195,6 +255,7 @@ fn render_win(props: &Props, replay: Option<&ReplayHandle>) -> Html {
     html! {
         <>
             <p class="puzzle-won" data-testid="puzzle-won">{ fill("\u{2713} Solved in {0}", &[&moves]) }</p>
+            <p hidden={loss.is_none()} data-testid="puzzle-loss">{ loss.clone() }</p>
             <div>{ next }</div>
         </>
     }
@@ -247,19 +308,21 @@ fn describe_intervention(board: &Board) -> String {
 
 fn render_explanation(props: &Props) -> Html {
     let Props { controller, puzzle, .. } = props;
-    let next = find_place(controller, &puzzle.id).and_then(|(.., next)| next).map(|id| {
+    let place = find_place(controller, &puzzle.id);
+    let is_listed = place.is_some();
+    let next = place.and_then(|(.., next)| next).map(|id| {
         let onclick = click_callback(controller, move |it| begin_puzzle(it, id.clone()));
         html! { <button class="primary" data-focus="" data-testid="puzzle-next" {onclick}>{ say("Next puzzle") }</button> }
     });
     let next = next.unwrap_or_else(|| {
-        html! { <b>{ say("That was the last puzzle. To invent your own, choose More \u{2192} Manual mode in the playground.") }</b> }
+        html! { <b hidden={!is_listed}>{ say("That was the last puzzle. To invent your own, choose More \u{2192} Manual mode in the playground.") }</b> }
     });
     // A teacher's puzzle is data, and must not be able to link to a script.
     let url = puzzle.source.url.starts_with("https://").then(|| puzzle.source.url.clone());
     html! {
         <div class="puzzle-explanation" lang={current_code()} data-testid="puzzle-explanation">
             <p>{ &puzzle.text.explanation }</p>
-            <p><a href={url} target="_blank" rel="noopener noreferrer" lang="en">{ &puzzle.source.title }</a></p>
+            <p hidden={url.is_none()}><a href={url.clone()} target="_blank" rel="noopener noreferrer" lang="en">{ &puzzle.source.title }</a></p>
             <div>{ next }</div>
         </div>
     }

@@ -1,31 +1,58 @@
 //! The board's rows: each member with its log and its moves, and the clients' requests.
 
-use super::Table;
+use super::{TERM_COLOURS, Table};
 use crate::page::language::{current_language, fill, say};
 use crate::widgets::menu::render_menu;
 use draw::board::{
-    button_label, columns, describe_offer, entry_label, member_facts, member_role, move_label,
-    request_state,
+    button_label, columns, describe_offer, entry_label, lost_entry, member_facts, member_role,
+    move_label, request_state,
 };
 use frame::Role;
-use frame::board::{BoardMember, Cell, MemberAction, Move, Request};
+use frame::board::{BoardMember, Cell, GroupAction, LogEntry, MemberAction, Move, Request};
 use yew::prelude::*;
 
 /// A row with more moves keeps the rare ones in a menu.
 const BUTTONS_MAX: usize = 5;
-/// The number of colours for terms in the style sheet.
-const TERM_COLOURS: u64 = 6;
 
 type Draft = UseStateHandle<Option<Move>>;
 
 impl Table<'_> {
+    /// The labels have the structure of a member's row, so that they shrink with its cells.
+    fn render_indexes(&self) -> Html {
+        let index = |index: u64| html! { <li key={index}><span class="long">{ fill("index {0}", &[&index]) }</span><span class="short">{ index }</span></li> };
+        html! { <div class="board-indexes" aria-hidden="true"><div class="board-log"><span></span><ol class="board-cells">{ for columns(self.board).map(index) }</ol></div></div> }
+    }
+
+    /// The logs alone. On a phone they stay in view, in place of those in the members' rows.
+    pub(super) fn render_strip(&self) -> Html {
+        let row = |member: &BoardMember| {
+            html! {
+            <div key={member.name.clone()} class="board-log" data-role={role_name(member)}><b translate="no">{ &member.name }</b>{ self.render_cells(member) }</div>
+            }
+        };
+        html! { <div class="board-strip" data-testid="board-strip">{ self.render_indexes() }<>{ for self.board.members.iter().map(row) }</></div> }
+    }
+
+    fn render_cells(&self, member: &BoardMember) -> Html {
+        let before =
+            self.before.iter().find(|it| it.name == member.name).map_or(&[][..], |it| &it.log);
+        let lost = lost_entry(self.board).map(|(_, entry)| entry);
+        let cell = |index| {
+            let [cell, old] =
+                [&member.log[..], before].map(|log| log.iter().find(|it| it.entry.index == index));
+            let gone =
+                old.map(|it| &it.entry).filter(|old| cell.is_none_or(|it| it.entry != **old));
+            render_cell(index, cell, gone, lost)
+        };
+        html! { <ol class="board-cells">{ for columns(self.board).map(cell) }</ol> }
+    }
+
     pub(super) fn render_members(&self, draft: &Draft) -> Html {
-        let index = |index| html! { <li key={index}>{ fill("index {0}", &[&index]) }</li> };
         html! {
-            <div class="board-members">
-                <ol class="board-cells board-indexes" aria-hidden="true">{ for columns(self.board).map(index) }</ol>
+            <div class={classes!("board-members", self.is_dense.then_some("dense"))}>
+                { self.render_indexes() }
                 <ul>{ for self.board.members.iter().map(|it| self.render_member(it, draft)) }</ul>
-                <p class="hint">{ say("A border is dashed until the member knows that the entry is committed. Stripes mean not on disk yet. Each new leader appends an empty entry. Earlier indexes are the same everywhere.") }</p>
+                <p class="hint">{ say("A border is dashed until the member knows that the entry is committed. Stripes mean not on disk yet. Each new leader appends an empty entry.") }{ " " }{ (*columns(self.board).start() > 1).then(|| say("Earlier indexes are the same everywhere.")) }</p>
             </div>
         }
     }
@@ -33,16 +60,14 @@ impl Table<'_> {
     fn render_member(&self, member: &BoardMember, draft: &Draft) -> Html {
         let language = current_language();
         let name = member.name.as_str();
-        let role = match member.role {
-            _ if !member.is_up => "down",
-            Role::Leader => "leader",
-            Role::Candidate | Role::PreCandidate => "candidate",
-            Role::Follower | Role::Learner => "follower",
-        };
-        let cell = |index| render_cell(index, member.log.iter().find(|it| it.entry.index == index));
         let offers: Vec<&Move> =
             self.offers.iter().filter(|it| it.member() == Some(name)).collect();
+        let mut main = offers.clone();
+        frame::sort_by(&mut main, |one, other| rank(one, member).cmp(&rank(other, member)));
+        main.truncate(2);
+
         let is_rare = |offer: &&Move| match offer {
+            _ if self.is_dense => !main.contains(offer),
             _ if offers.len() <= BUTTONS_MAX => false,
             Move::Member { action: MemberAction::Flush, .. } | Move::Remove { .. } => true,
             Move::Member { action: MemberAction::Restart, .. } => member.is_up,
@@ -63,13 +88,15 @@ impl Table<'_> {
             self.render_peer_picker(offer, chosen, draft)
         });
         html! {
-            <li key={name} class="board-member" tabindex="-1" data-member={name.to_owned()} data-role={role}>
-                <b class="board-name" translate="no">{ name }</b>
-                <p class="board-state">
-                    <span>{ member_role(member, &language) }</span>
-                    <span class="hint">{ member_facts(self.board, member, &language).join(" \u{b7} ") }</span>
-                </p>
-                <ol class="board-cells">{ for columns(self.board).map(cell) }</ol>
+            <li key={name} class="board-member" tabindex="-1" data-member={name.to_owned()} data-role={role_name(member)}>
+                <div class="board-log">
+                    <b class="board-name" translate="no">{ name }</b>
+                    <p class="board-state">
+                        <span>{ member_role(member, &language) }</span>
+                        <span class="hint">{ member_facts(self.board, member, &language).join(" \u{b7} ") }</span>
+                    </p>
+                    { self.render_cells(member) }
+                </div>
                 <div class="board-offers" role="group" aria-label={fill("Actions on {0}", &[&name])}>
                     <div>{ for common.into_iter().map(button) }</div><div>{ menu }</div>
                 </div>
@@ -138,6 +165,29 @@ impl Table<'_> {
     }
 }
 
+fn role_name(member: &BoardMember) -> &'static str {
+    match member.role {
+        _ if !member.is_up => "down",
+        Role::Leader => "leader",
+        Role::Candidate | Role::PreCandidate => "candidate",
+        Role::Follower | Role::Learner => "follower",
+    }
+}
+
+/// The moves that a member most likely needs next come first.
+fn rank(offer: &Move, member: &BoardMember) -> u8 {
+    match offer {
+        Move::Group { action: GroupAction::Elect | GroupAction::Exchange, .. } => 0,
+        Move::Put { .. } | Move::Member { action: MemberAction::Heartbeat, .. }
+            if member.role == Role::Leader =>
+        {
+            1
+        }
+        Move::Member { action: MemberAction::Crash, .. } => 2,
+        _ => 3,
+    }
+}
+
 fn is_same_group_move(one: &Move, other: &Move) -> bool {
     (one.verb(), one.member()) == (other.verb(), other.member())
 }
@@ -149,11 +199,19 @@ fn with_peers(offer: &Move, peers: Vec<String>) -> Move {
     }
 }
 
-fn render_cell(index: u64, cell: Option<&Cell>) -> Html {
+/// `gone` is the entry that the cell had before, and `lost` a committed one that the leader lacks.
+fn render_cell(
+    index: u64,
+    cell: Option<&Cell>,
+    gone: Option<&LogEntry>,
+    lost: Option<&LogEntry>,
+) -> Html {
+    let ghost = gone.map(|it| html! { <i class={format!("term-{}", it.term % TERM_COLOURS)} aria-hidden="true">{ it.term }</i> });
     let Some(Cell { entry, is_committed, is_durable }) = cell else {
-        return html! { <li key={index} aria-hidden="true"></li> };
+        return html! { <li key={index} aria-hidden="true">{ ghost }</li> };
     };
     let class = classes!(
+        (lost == Some(entry)).then_some("lost"),
         format!("term-{}", entry.term % TERM_COLOURS),
         is_committed.then_some("committed"),
         (!is_durable).then_some("unsynced"),
@@ -166,11 +224,13 @@ fn render_cell(index: u64, cell: Option<&Cell>) -> Html {
     });
     let label = entry_label(&entry.label, &current_language());
     html! {
-        <li key={index} {class} title={label.clone()}>
+        <li key={format!("{index}-{}", entry.term)} {class} title={label.clone()}>
             <span class="unseen">{ fill("index {0}", &[&index]) }</span>
-            <span>{ fill("term {0}", &[&entry.term]) }</span>
+            <span class="long">{ fill("term {0}", &[&entry.term]) }</span>
+            <span class="short" aria-hidden="true">{ entry.term }</span>
             <b>{ label }</b>
             <span class="unseen">{ state }</span>
+            { ghost }
         </li>
     }
 }

@@ -11,15 +11,22 @@ use crate::activity::puzzle::shown_puzzle;
 use crate::activity::puzzle::view::{PuzzlePage, use_puzzle};
 use crate::page::language::{current_language, fill, say};
 use crate::state::State;
+use crate::whiteboard;
 use crate::widgets::goals::{click_callback, render_button};
 use crate::widgets::{ByIdentity, ControllerHandle};
 use draw::board::{explain, move_count, played_label};
 use frame::ToLab;
-use frame::board::{Board, Command, Event, Move, Outcome, PlayedMove, Property};
+use frame::board::whiteboard::{Kind, Question};
+use frame::board::{Board, BoardMember, Command, Event, Move, Outcome, PlayedMove, Property};
 use std::rc::Rc;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
+
+/// A board with more members or columns is dense.
+const ROOMY_MAX: (usize, usize) = (5, 6);
+/// The number of colours for terms in the style sheet.
+pub(crate) const TERM_COLOURS: u64 = 8;
 
 #[derive(Properties, PartialEq)]
 struct ManualProps {
@@ -67,7 +74,10 @@ fn ManualMode(props: &ManualProps) -> Html {
         let controller = controller.clone();
         move |(version, puzzle)| {
             if version.is_some() {
-                let puzzle = puzzle.as_ref().map(|it| Box::new(it.0.as_ref().clone()));
+                let puzzle = puzzle
+                    .as_ref()
+                    .filter(|it| !it.goal.is_empty())
+                    .map(|it| Box::new(it.0.as_ref().clone()));
                 controller.send(&ToLab::Board { call: 0, puzzle });
             }
         }
@@ -82,13 +92,26 @@ fn ManualMode(props: &ManualProps) -> Html {
     let position = props.position.clone().or(kept.map(|(_, position)| position));
     let position = position.filter(|_| !props.is_loading);
     let is_hidden = !props.is_shown;
-    let page = match (&position, puzzle) {
-        (Some(position), Some(puzzle)) => html! {
+    let id = props.puzzle_id.as_ref().filter(|_| !props.is_loading);
+    if let Some(page) =
+        id.and_then(|id| whiteboard::render_page(controller, id, props.allows_help, is_hidden))
+    {
+        return html! { <div class="manual"><div></div>{ for [page] }</div> };
+    }
+    let free_play =
+        id.and_then(|id| Question::from_id(id)).filter(|it| matches!(it.kind, Kind::Play(_)));
+    let page = match (&position, puzzle, free_play) {
+        (Some(position), Some(puzzle), Some(question)) => html! {
+        <BoardPanes key={puzzle.id.clone()} controller={controller.clone()} board={ByIdentity(Rc::new(position.board.clone()))} {is_hidden}>
+                        { settings::render_settings(controller, &position.board, Some((&puzzle, &question.logs))) }
+                    </BoardPanes>
+        },
+        (Some(position), Some(puzzle), None) => html! {
             <PuzzlePage key={puzzle.id.clone()} controller={controller.clone()} puzzle={puzzle.clone()} position={position.clone()} allows_help={props.allows_help} hints={props.hints} {is_hidden} />
         },
-        (Some(position), None) if props.is_shown && props.puzzle_id.is_none() => html! {
+        (Some(position), None, _) if props.is_shown && props.puzzle_id.is_none() => html! {
             <BoardPanes key="playground" controller={controller.clone()} board={ByIdentity(Rc::new(position.board.clone()))}>
-                { settings::render_settings(controller, &position.board) }
+                { settings::render_settings(controller, &position.board, None) }
             </BoardPanes>
         },
         _ => {
@@ -142,6 +165,10 @@ pub(crate) struct PanesProps {
 /// The board and the moves that the user can make on it.
 struct Table<'t> {
     board: &'t Board,
+    /// The members before the last change, whose overwritten entries fade away.
+    before: &'t [BoardMember],
+    /// A row has one line, and keeps all but its two main moves in the menu.
+    is_dense: bool,
     offers: &'t [Move],
     play: Callback<Move>,
 }
@@ -185,9 +212,20 @@ pub(crate) fn BoardPanes(props: &PanesProps) -> Html {
         // On a phone, the choice of peers may open behind the list of moves.
         move |_| root.cast::<Element>().iter().for_each(reveal_picker)
     });
+    let history = use_mut_ref(<[Vec<BoardMember>; 2]>::default);
+    if history.borrow()[1] != board.members {
+        history.replace_with(|[_, last]| [std::mem::take(last), board.members.clone()]);
+    }
+    let history = history.borrow();
+    // It stays dense when a log shrinks, so that the buttons keep their places.
+    let is_dense = use_mut_ref(|| false);
+    *is_dense.borrow_mut() |=
+        board.members.len() > ROOMY_MAX.0 || draw::board::columns(board).count() > ROOMY_MAX.1;
     let handle = controller.clone();
     let table = Table {
         board,
+        is_dense: *is_dense.borrow(),
+        before: &history[0],
         offers: if props.is_locked { &[] } else { &board.offers },
         play: Callback::from(move |played| send_command(&handle, Command::Move(played))),
     };
@@ -206,6 +244,7 @@ pub(crate) fn BoardPanes(props: &PanesProps) -> Html {
         props.best_moves.map(|best| format!(" \u{b7} {}", fill("best known: {0}", &[&best])));
     html! {
         <div ref={root} class="board" role="main" hidden={props.is_hidden} data-testid="board" data-moves={board.moves.len().to_string()} data-busy={board.is_busy.to_string()} data-replay={props.is_replay.to_string()}>
+            { table.render_strip() }
             <section class="pane board-side" aria-label={say("Goal and rules")}>{ props.children.clone() }</section>
             <section class="pane board-logs" aria-label={say("Raft log")}>
                 <div class="board-head">

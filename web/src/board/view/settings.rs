@@ -4,13 +4,20 @@ use super::render_properties;
 use crate::board::run::{send_command, set_manual_mode};
 use crate::library::open_library;
 use crate::page::language::say;
+use crate::whiteboard::play::{render_back_button, render_plan};
 use crate::widgets::ControllerHandle;
 use crate::widgets::goals::render_button;
 use draw::library::Category;
-use frame::board::{Board, BoardMember, Command, Rule};
+use frame::board::whiteboard::Logs;
+use frame::board::{Board, BoardMember, Command, Puzzle, Rule};
 use yew::prelude::*;
 
-pub(super) fn render_settings(controller: &ControllerHandle, board: &Board) -> Html {
+/// `drawn` is the puzzle and the logs, if the session began at the whiteboard.
+pub(super) fn render_settings(
+    controller: &ControllerHandle,
+    board: &Board,
+    drawn: Option<(&Puzzle, &Logs)>,
+) -> Html {
     let checkbox = |id: &str, text: AttrValue, checked: bool, command: Command| {
         let controller = controller.clone();
         let onchange = Callback::from(move |_| send_command(&controller, command.clone()));
@@ -27,10 +34,21 @@ pub(super) fn render_settings(controller: &ControllerHandle, board: &Board) -> H
         checkbox(&member.name, member.name.clone().into(), member.holds_writes, command)
     };
     let off = |rule: &Rule| html! { <p>{ say(rule.statement()) }</p> };
+    let (title, leave) = match drawn {
+        Some((puzzle, logs)) => {
+            (render_plan(controller, puzzle, board), render_back_button(controller, logs))
+        }
+        None => (
+            html! { <h2>{ say("Manual mode") }</h2> },
+            render_button(controller, say("Leave manual mode"), "", "manual-off", |it| {
+                set_manual_mode(it, false)
+            }),
+        ),
+    };
     html! {
         <>
             <div class="board-text" tabindex="0">
-                <h2>{ say("Manual mode") }</h2>
+                { title }
                 <p>{ say("You control every message, timer, disk write and crash.") }</p>
                 <div class="board-rule off" hidden={board.rules_off.is_empty()} data-testid="board-rules-off">
                     <b>{ say("Rule switched off") }</b>{ for board.rules_off.iter().map(off) }
@@ -46,7 +64,7 @@ pub(super) fn render_settings(controller: &ControllerHandle, board: &Board) -> H
                 </details>
             </div>
             <div class="board-text-foot verbs">
-                { render_button(controller, say("Leave manual mode"), "", "manual-off", |it| set_manual_mode(it, false)) }
+                { leave }
                 { render_button(controller, say("Puzzles"), "", "puzzle-list", |it| open_library(it, Category::Puzzles, None)) }
             </div>
         </>

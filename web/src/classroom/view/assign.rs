@@ -16,6 +16,8 @@ pub(super) struct Props {
     pub(super) controller: ControllerHandle,
     pub(super) course: Course,
     pub(super) open: bool,
+    /// The ids of the teacher's own questions. A new one is chosen at once.
+    pub(super) questions: std::rc::Rc<Vec<String>>,
 }
 
 /// The form's content. The numbers are kept as typed.
@@ -74,11 +76,19 @@ pub(super) fn AssignDialog(props: &Props) -> Html {
         seed: crate::activity::drill::random_seed().to_string(),
         ..Draft::default()
     });
+    use_effect_with(props.questions.last().cloned().map(Item::Puzzle), {
+        let draft = draft.clone();
+        move |item| {
+            if let Some(item) = item.clone().filter(|it| !draft.assignment.items.contains(it)) {
+                draft.dispatch(Box::new(|draft| draft.assignment.toggle(item)));
+            }
+        }
+    });
     html! {
         <Modal controller={props.controller.clone()} open={props.open} title={say("Assign work")}>
             <div class="assign" data-testid="assign" data-enlarged={draft.is_code_enlarged.to_string()}>
                 if props.open {
-                    { render_choices(&props.course, &draft) }
+                    { render_choices(props, &draft) }
                     <div class="assign-side">
                         { render_settings(&props.course, &draft) }
                         { render_link(props, &draft) }
@@ -90,7 +100,10 @@ pub(super) fn AssignDialog(props: &Props) -> Html {
     }
 }
 
-fn render_choices(course: &Course, draft: &UseReducerHandle<Draft>) -> Html {
+fn render_choices(
+    Props { course, questions, .. }: &Props,
+    draft: &UseReducerHandle<Draft>,
+) -> Html {
     let choice = |item: Item| {
         let position = draft.assignment.items.iter().position(|it| *it == item);
         let minutes = course.find_item(&item).map_or(0, |(_, minutes)| minutes);
@@ -112,7 +125,8 @@ fn render_choices(course: &Course, draft: &UseReducerHandle<Draft>) -> Html {
     let group = |title: Html, items: Vec<Item>| {
         html! { <fieldset hidden={items.is_empty()}><legend>{ title }</legend>{ for items.into_iter().map(choice) }</fieldset> }
     };
-    let mut groups = Vec::new();
+    let own = questions.iter().cloned().map(Item::Puzzle).collect();
+    let mut groups = vec![group(say("Your questions").into(), own)];
     if let Some(index) = &course.index {
         for track in &index.tracks {
             let title = track.titles.iter().find(|(it, _)| *it == language::current_code());

@@ -182,7 +182,7 @@ fn render_row(
     });
     let mut facts = vec![kind.to_string()];
     let (earned, possible) = result.total();
-    facts.push(match (item, found) {
+    facts.push(match (item, &found) {
         (_, None) => fill("not available on this site", &[]),
         // An exam shows no points while it runs.
         (Item::Exam(_), _) if work.ended_ms.is_some() => {

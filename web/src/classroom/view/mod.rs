@@ -11,12 +11,16 @@ use crate::page::{Dialog, PageEvent, language};
 use crate::presenting::next_presenter_action;
 pub(crate) use crate::presenting::window::render_open_button as presenter_button;
 use crate::state::State;
+use crate::whiteboard::{find_puzzle, open_whiteboard};
+use crate::widgets::goals::click_callback;
 use crate::widgets::{ByIdentity, ControllerHandle};
 use classroom::{Assignment, Item, Outcome};
 use draw::library::TEACHER_AUDIENCE;
 use frame::{CardText, LessonIndex};
 use practice::Catalogue;
 use yew::prelude::*;
+
+const QUESTION_MINUTES: u16 = 3;
 
 /// The assignment's bar, the three dialogs and the presenter window.
 pub(crate) fn render_teaching(controller: ControllerHandle, state: &State) -> Html {
@@ -27,7 +31,7 @@ pub(crate) fn render_teaching(controller: ControllerHandle, state: &State) -> Ht
         <div class="teaching">
             <div class="teaching">{ crate::activity::exam::view::render_exam_bar(&controller, state) }</div>
             <learner::LearnerView controller={controller.clone()} learning={learning.clone()} open={dialog == Dialog::Assignment} />
-            <assign::AssignDialog controller={controller.clone()} course={course.clone()} open={dialog == Dialog::Assign} />
+            <assign::AssignDialog controller={controller.clone()} course={course.clone()} open={dialog == Dialog::Assign} questions={state.page.questions.clone()} />
             <results::Results controller={controller.clone()} {course} open={dialog == Dialog::Results} takes_drops={state.page.library.shows_lessons_for(Some(TEACHER_AUDIENCE))} />
             <crate::presenting::window::PresenterWindow next={next_presenter_action(&controller)} {controller} learning={learning.clone()} />
         </div>
@@ -47,6 +51,11 @@ pub(crate) fn render_cards(controller: &ControllerHandle) -> Html {
                 <h3>{ say("Collect results") }</h3>
                 <p>{ say("Drop your learners' result files on this page to get a table by learner and step.") }</p>
                 <button data-testid="results-button" onclick={controller.event_callback(PageEvent::Open(Dialog::Results))}>{ say("Results") }</button>
+            </li>
+            <li>
+                <h3>{ say("Whiteboard") }</h3>
+                <p>{ say("Draw the logs of an exam question or a figure. The lab answers, plays on from them, and makes them a question.") }</p>
+                <button data-testid="whiteboard-button" onclick={click_callback(controller, |it| open_whiteboard(it, None))}>{ say("Draw") }</button>
             </li>
             { crate::library::course::render_card() }
         </ul>
@@ -70,25 +79,35 @@ impl Course {
     }
 
     /// An item's text and its minutes, if this site has it.
-    fn find_item(&self, item: &Item) -> Option<(&CardText, u16)> {
+    fn find_item(&self, item: &Item) -> Option<(CardText, u16)> {
         let language = language::current_code();
+        if let (Item::Puzzle(_), Some(puzzle)) = (item, find_puzzle(item.id())) {
+            return Some((
+                CardText { language, title: puzzle.text.title, ..CardText::default() },
+                QUESTION_MINUTES,
+            ));
+        }
+        self.find_card(item, &language).map(|(text, minutes)| (text.clone(), minutes))
+    }
+
+    fn find_card(&self, item: &Item, language: &str) -> Option<(&CardText, u16)> {
         match item {
             Item::Lesson(id) => {
                 let card = self.index.as_ref()?.lessons.iter().find(|card| card.id == *id)?;
-                Some((localised_card_text(card, &language)?, card.minutes.into()))
+                Some((localised_card_text(card, language)?, card.minutes.into()))
             }
             Item::Incident(id) => {
                 let scenario = &self.catalogue.as_ref()?.incident(id)?.scenario;
-                Some((scenario.text(&language)?, scenario.minutes.into()))
+                Some((scenario.text(language)?, scenario.minutes.into()))
             }
             Item::Puzzle(id) => {
                 let card = self.catalogue.as_ref()?.puzzle(id)?;
                 // About a minute for each move of the best solution.
-                Some((card.text(&language)?, u16::try_from(card.best_moves).ok()?))
+                Some((card.text(language)?, u16::try_from(card.best_moves).ok()?))
             }
             Item::Exam(id) => {
                 let exam = self.catalogue.as_ref()?.exam(id)?;
-                Some((exam.text(&language)?, exam.minutes))
+                Some((exam.text(language)?, exam.minutes))
             }
         }
     }

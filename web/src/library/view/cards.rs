@@ -15,6 +15,7 @@ use crate::page::language::{current_language, fill, say};
 use crate::page::view::start_dialog::{render_scene_summary, scene_text};
 use crate::page::{Dialog, PageEvent};
 use crate::session::new_cluster::start_scene;
+use crate::whiteboard::DRILL;
 use crate::widgets::goals::{click_callback, render_code_spans};
 use draw::library::DrillCard;
 use frame::{LessonCard, Scene};
@@ -159,7 +160,8 @@ impl Listing<'_> {
 
     pub(super) fn render_puzzle_card(&self, card: &PuzzleCard) -> Html {
         let text = card.text(&self.language).cloned().unwrap_or_default();
-        let mut all = self.learning.practice.catalogue().into_iter().flat_map(|it| &it.puzzles);
+        let mut all =
+            self.learning.practice.catalogue().into_iter().flat_map(|it| it.current_puzzles());
         let id = card.id.clone();
         Card {
             testid: format!("library-puzzle-{id}"),
@@ -173,6 +175,20 @@ impl Listing<'_> {
             ..Card::default()
         }
         .render()
+    }
+
+    pub(super) fn render_logs_card(&self) -> Html {
+        Card {
+testid: "library-logs".into(),
+lang: self.language.clone(),
+title: fill("Read Raft logs", &[]),
+summary: say("Can these logs occur, who can win, and which entries are safe? The questions get harder.").into(),
+facts: vec![fill("{0} min", &[&10])],
+is_done: self.is_puzzle_solved(DRILL),
+onclick: click_callback(self.controller, |it| begin_puzzle(it, DRILL.into())),
+..Card::default()
+}
+.render()
     }
 
     pub(super) fn render_linearizability_card(&self) -> Html {

@@ -217,7 +217,8 @@ impl Listing<'_> {
     fn render_suggestion(&self) -> Html {
         let card = self.course().card(PUZZLE_PREREQUISITE);
         let is_ready = card.is_some_and(|card| self.learning.progress.is_finished(card));
-        let mut puzzles = self.learning.practice.catalogue().into_iter().flat_map(|it| &it.puzzles);
+        let mut puzzles =
+            self.learning.practice.catalogue().into_iter().flat_map(|it| it.current_puzzles());
         let Some(puzzle) = puzzles.find(|it| is_ready && !self.is_puzzle_solved(&it.id)) else {
             return render_card(
                 say("How etcd works"),

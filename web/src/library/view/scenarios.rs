@@ -14,14 +14,21 @@ const LEVELS: [(&str, &str); 3] = texts([
 ]);
 
 /// The title and subtitle of each group of puzzles, indexed by [`puzzle_group`].
-const PUZZLE_GROUPS: [(&str, &str); 3] = texts([
+const PUZZLE_GROUPS: [(&str, &str); 4] = texts([
     ("All rules on", "What correct Raft allows"),
     ("One rule off", "Why each rule is needed"),
     ("Real incidents", "Failures in production"),
+    ("Easier versions", "Outside the sequence"),
 ]);
 
 fn puzzle_group(card: &PuzzleCard) -> usize {
-    if card.is_incident { 2 } else { usize::from(!card.rules_off.is_empty()) }
+    if card.is_replaced {
+        3
+    } else if card.is_incident {
+        2
+    } else {
+        usize::from(!card.rules_off.is_empty())
+    }
 }
 
 impl Listing<'_> {
@@ -58,7 +65,7 @@ impl Listing<'_> {
                     { say("Break Raft: you choose every message, timer and crash, and you win by making the cluster fail. Then the lab replays your moves with the rule on, and shows where it stops you.") }
                 </p>
                 <div>{ for PUZZLE_GROUPS.into_iter().enumerate().filter_map(group) }</div>
-                { render_row("of-puzzles", say("Histories").into(), say("What clients may observe").into(), self.render_linearizability_card()) }
+                { render_row("of-puzzles", say("Endless practice").into(), say("New questions each time").into(), html! { <>{ self.render_logs_card() }{ self.render_linearizability_card() }</> }) }
             </div>
         }
     }

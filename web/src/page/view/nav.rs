@@ -37,6 +37,9 @@ impl Section {
                 return Section::Teach;
             }
             _ if state.page.library.open => state.page.library.category,
+            _ if shown_puzzle(controller).as_deref() == Some(crate::whiteboard::WHITEBOARD) => {
+                return Section::Teach;
+            }
             _ if shown_puzzle(controller).is_some() => Category::Puzzles,
             (true, _) => Category::Drills,
             (false, true) => state.activities.learning.category(),

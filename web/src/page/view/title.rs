@@ -24,6 +24,9 @@ pub(crate) struct Props {
 pub(crate) fn DocumentTitle(props: &Props) -> Html {
     let lesson = props.learning.shown_lesson();
     let puzzle = props.puzzle.as_ref().and_then(|id| {
+        if let Some(puzzle) = crate::whiteboard::find_puzzle(id) {
+            return Some(puzzle.text.title);
+        }
         let card = props.learning.practice.catalogue()?.puzzle(id)?;
         Some(card.text(&current_code())?.title.clone())
     });

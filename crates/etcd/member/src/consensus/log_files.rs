@@ -46,6 +46,7 @@ pub(crate) fn read_log(dir: &DataDir<'_>) -> Result<Log, wal::Error> {
 }
 
 /// Reads the last file whose first index is at or before the snapshot's, and all later files.
+#[cold]
 fn read_wal_from(
     dir: &DataDir<'_>,
     start: &proto::walpb::Snapshot,

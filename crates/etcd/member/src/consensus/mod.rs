@@ -50,7 +50,7 @@ pub(crate) use raft::eraftpb::Entry;
 
 pub(crate) use log_files::{Log, read_log, snapshot_write_op};
 pub(crate) use raft_view::RaftView;
-pub(crate) use recovery::{RecoveredLog, restored_log_files};
+pub(crate) use recovery::{RecoveredLog, drawn_log_files, restored_log_files};
 pub(crate) use report::{change_digest, digest, message_contents, read_wal, request_digest};
 pub(crate) use snapshot::ReceivedSnapshot;
 

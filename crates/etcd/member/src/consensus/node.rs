@@ -98,6 +98,9 @@ impl Node {
 
     /// Must follow every call of raft-rs that can change its state.
     pub(super) fn after_raft_call(&mut self) {
+        if self.is_leader() && self.pinned_timeout.1 != StateRole::Leader {
+            self.on_elected();
+        }
         self.override_election_timeout();
         if let Some(log) = &mut self.election_log {
             log.log_changes(&self.raw.raft);
@@ -203,7 +206,7 @@ impl Node {
     }
 
     pub(super) fn read_index(&mut self, context: u64) {
-        self.raw.read_index(context.to_be_bytes().to_vec());
+        self.request_read(|raw| raw.read_index(context.to_be_bytes().to_vec()));
         self.after_raft_call();
     }
 

@@ -299,14 +299,39 @@ pub(crate) fn restored_log_files(
         Wal::create(owner.encode(), &entries, &hard_state, wal::SEGMENT_SIZE_BYTES);
     let mut record = Vec::new();
     wal.encode_snapshot(&snapshot, with_conf_state, &mut record);
-    let mut files = Vec::new();
-    for op in [snapshot_write_op(&snapshot)?.1, log] {
-        if let DiskOp::Replace { path, bytes } = op {
-            files.push(DiskFile { path, bytes });
-        }
-    }
+    let mut files = new_files([snapshot_write_op(&snapshot)?.1, log]);
     if let Some(log) = files.last_mut() {
         log.bytes = [&log.bytes[..], &record].concat().into();
     }
     Ok(files)
+}
+
+/// The log and snapshot files of a member with a given log. The snapshot is at index 0 and holds only
+/// the membership, so the entries keep their indexes.
+///
+/// # Errors
+/// The snapshot cannot be encoded.
+#[cold]
+pub(crate) fn drawn_log_files(
+    initial: &InitialCluster,
+    v2_image: Vec<u8>,
+    entries: &[Entry],
+    hard_state: &HardState,
+) -> Result<Vec<DiskFile>, String> {
+    let mut snapshot = Snapshot { data: v2_image.into(), ..Snapshot::default() };
+    snapshot.mut_metadata().mut_conf_state().voters =
+        initial.members.iter().map(|member| member.id).collect();
+    let owner = WalMetadata { member_id: initial.own_id, cluster_id: initial.cluster_id };
+    let (_, log) = Wal::create(owner.encode(), entries, hard_state, wal::SEGMENT_SIZE_BYTES);
+    Ok(new_files([snapshot_write_op(&snapshot)?.1, log]))
+}
+
+fn new_files(ops: [DiskOp; 2]) -> Vec<DiskFile> {
+    let mut files = Vec::new();
+    for op in ops {
+        if let DiskOp::Replace { path, bytes } = op {
+            files.push(DiskFile { path, bytes });
+        }
+    }
+    files
 }

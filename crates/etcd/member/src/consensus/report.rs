@@ -15,6 +15,15 @@ use crate::io::LogDigest;
 use crate::{MemberStatus, StatusCell};
 
 impl Consensus {
+    /// The newest entries of the log, the oldest first.
+    pub(crate) fn newest_entries(
+        &self,
+        count: usize,
+        label: impl Fn(&Bytes) -> String,
+    ) -> Vec<LogEntry> {
+        self.node.log().tail(count).iter().map(|entry| describe(entry, &label)).collect()
+    }
+
     /// The raft fields of the status; `label` returns a short label for a request.
     pub(crate) fn status(&self, label: impl Fn(&Bytes) -> String) -> MemberStatus {
         let node = &self.node;
@@ -50,12 +59,8 @@ pub(crate) fn message_contents(bytes: &Bytes, label: impl Fn(&Bytes) -> String) 
         (MessageType::MsgReadIndex | MessageType::MsgReadIndexResp, Some(entry)) => &entry.data,
         (MessageType::MsgHeartbeat | MessageType::MsgHeartbeatResponse, _) => &message.context,
         _ => {
-            let describe = |entry: &Entry| LogEntry {
-                index: entry.index,
-                term: entry.term,
-                label: entry_label(entry, &label),
-            };
-            contents.entries = message.entries.iter().map(describe).collect();
+            contents.entries =
+                message.entries.iter().map(|entry| describe(entry, &label)).collect();
             return contents;
         }
     };
@@ -83,6 +88,10 @@ pub(crate) fn read_wal(
         wal.entries.push(inside::Entry { index: logged.index, label });
     }
     Ok(())
+}
+
+fn describe(entry: &Entry, label: impl Fn(&Bytes) -> String) -> LogEntry {
+    LogEntry { index: entry.index, term: entry.term, label: entry_label(entry, label) }
 }
 
 fn entry_label(entry: &Entry, label: impl Fn(&Bytes) -> String) -> String {

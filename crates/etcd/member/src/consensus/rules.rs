@@ -3,8 +3,9 @@
 //! A check is bypassed by editing the message or raft's public state just before the step, so that
 //! the check passes.
 
+use super::log_store::LogStore;
 use raft::eraftpb::{Message, MessageType};
-use raft::{ReadOnlyOption, StateRole};
+use raft::{RawNode, ReadOnlyOption, StateRole};
 use raft_rules::{Control, Rule, RuleSet, TurnNotes};
 
 use super::node::Node;
@@ -73,6 +74,12 @@ impl Consensus {
                 raft.election_elapsed = raft.randomized_election_timeout();
                 self.node.tick();
             }
+            (Control::Lead, StateRole::Follower) => {
+                raft.term -= 1;
+                raft.become_candidate();
+                raft.become_leader();
+                self.node.remove_empty_entry();
+            }
             (Control::ExpireLeaderLease, StateRole::Follower) => {
                 raft.election_elapsed = raft.election_elapsed.max(raft.election_timeout());
             }
@@ -96,6 +103,9 @@ impl Node {
             }
             MessageType::MsgRequestPreVote => self.skip_log_comparison(&mut message),
             MessageType::MsgAppend => self.skip_consistency_check(&mut message),
+            MessageType::MsgReadIndex if message.term == 0 => {
+                return self.request_read(|raw| _ = raw.step(message));
+            }
             _ => self.allow_concurrent_change(&message),
         }
         let is_append_reply = message.get_msg_type() == MessageType::MsgAppendResponse;
@@ -108,6 +118,43 @@ impl Node {
         }
         if is_append_reply {
             self.commit_earlier_terms();
+        }
+    }
+
+    /// Called once a member has become the leader, before its next Ready.
+    #[cold]
+    pub(super) fn on_elected(&mut self) {
+        if self.switches.waive(Rule::EmptyEntry) {
+            self.remove_empty_entry();
+        }
+    }
+
+    /// Takes back the entry that raft has just appended. Its appends still probe the followers.
+    fn remove_empty_entry(&mut self) {
+        let raft = &mut self.raw.raft;
+        let unstable = &mut raft.raft_log.unstable;
+        if let Some(entry) = unstable.entries.pop() {
+            unstable.entries_size -= raft::util::entry_approximate_size(&entry);
+        }
+        raft.msgs.iter_mut().for_each(|message| message.entries.clear());
+    }
+
+    /// Lets `step` pass a ReadIndex request to raft. A leader drops it unless its committed entry is
+    /// from its own term, so to bypass that it takes this entry's term for the moment.
+    pub(super) fn request_read(&mut self, step: impl FnOnce(&mut RawNode<LogStore>)) {
+        let raft = &mut self.raw.raft;
+        let term = raft.term;
+        let queued = raft.msgs.len();
+        let is_early = self.switches.is_off(Rule::CommitBeforeReads)
+            && raft.state == StateRole::Leader
+            && !raft.commit_to_current_term();
+        if is_early && self.switches.waive(Rule::CommitBeforeReads) {
+            raft.term = raft.raft_log.commit_info().1;
+        }
+        step(&mut self.raw);
+        if is_early {
+            self.raw.raft.term = term;
+            self.raw.raft.msgs[queued..].iter_mut().for_each(|message| message.term = term);
         }
     }
 

@@ -6,12 +6,18 @@
 
 use bytes::Bytes;
 use key_query::{KeyQuery, KeyQueryRange};
-use raft_rules::{Control, LogEntry, MessageContents, Report, Rule, RuleSet};
+use raft_rules::{Control, MessageContents, Report, Rule, RuleSet};
 
 use super::MemberProcess;
-use crate::{Micros, StatusCell, consensus, state};
+use crate::conf_change::{Change, Kind};
+use crate::initial_cluster::InitialCluster;
+use crate::state::State;
+use crate::{DiskFile, MemberConfig, Micros, consensus, state};
+use prost::Message as _;
+use proto::etcdserverpb::{InternalRaftRequest, PutRequest};
 
 /// The limits on the data in a report.
+const ENTRIES_MAX: usize = 64;
 const KEYS_MAX: u32 = 8;
 const VALUE_BYTES_MAX: u32 = 16;
 
@@ -25,6 +31,42 @@ pub(super) struct ManualMode {
 /// The entries and the read context of a message between members.
 pub fn message_contents(bytes: &Bytes) -> MessageContents {
     consensus::message_contents(bytes, state::label)
+}
+
+/// The data directory of a founding member whose log has entries of these terms, from index 1. Each
+/// sets the key `x` to `INDEX.TERM`. `has_voted` keeps it from voting in its current term.
+///
+/// # Errors
+/// The initial cluster does not include this member.
+#[cold]
+pub fn drawn_data_dir(
+    config: &MemberConfig,
+    entries: &[u64],
+    term: u64,
+    has_voted: bool,
+    commit: u64,
+) -> Result<Vec<DiskFile>, String> {
+    let initial = InitialCluster::new(config)?;
+    let mut state = State::new(config);
+    for member in &initial.members {
+        let kind = Kind::Add { member: member.clone(), promote: false };
+        state.apply_conf_change(&Change { id: 0, node_id: member.id, kind }, 0);
+    }
+    let mut log = Vec::new();
+    for (index, &term) in (1..).zip(entries) {
+        let put = PutRequest {
+            key: "x".into(),
+            value: format!("{index}.{term}").into(),
+            ..PutRequest::default()
+        };
+        let data =
+            InternalRaftRequest { put: Some(put), ..Default::default() }.encode_to_vec().into();
+        log.push(consensus::Entry { index, term, data, ..Default::default() });
+    }
+    // No member has the id 1.
+    let hard_state =
+        raft::eraftpb::HardState { term, vote: has_voted.into(), commit, ..Default::default() };
+    consensus::drawn_log_files(&initial, state.v2_image(), &log, &hard_state)
 }
 
 impl MemberProcess {
@@ -74,7 +116,7 @@ impl MemberProcess {
         let query = KeyQuery { ranges: vec![range], ..KeyQuery::default() };
         let pairs = self.state.query(&query, 0, 0).ranges.into_iter().flat_map(|it| it.pairs);
         let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
-        let entry = |StatusCell { index, term, label }| LogEntry { index, term, label };
+
         let mut report = Report::default();
         report.role = status.role;
         report.term = status.term;
@@ -82,7 +124,7 @@ impl MemberProcess {
         report.leader = status.leader;
         report.commit = status.commit;
         report.applied = status.applied;
-        report.log = status.cells.into_iter().map(entry).collect();
+        report.log = self.consensus.newest_entries(ENTRIES_MAX, state::label);
         report.voters = self.state.membership().voters().map(|member| member.id).collect();
         report.votes = status.votes_granted;
         report.matches = status.matches;

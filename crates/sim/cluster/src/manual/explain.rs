@@ -57,6 +57,7 @@ impl super::Manual {
 }
 
 impl World {
+    #[cold]
     pub(crate) fn receive_report(&mut self, time: Micros, actor: u16, after: Report) {
         let Some(manual) = &mut self.manual else { return };
         let cause = manual.turn.cause.take_if(|(to, _)| *to == actor).map(|(_, cause)| cause);
@@ -90,6 +91,7 @@ impl World {
         self.schedule_manual_step(time + self.lookahead_us());
     }
 
+    #[cold]
     fn explain_turn(&self, cause: Option<&Cause>, change: &Change<'_>) -> Vec<Event> {
         let Change { before, after, .. } = *change;
         if let Some(Cause::Start) = cause {
@@ -147,7 +149,10 @@ impl World {
                     }
                     Decided::LeaderLease => VoteRefusal::LeaderLease,
                     Decided::AlreadyVoted { candidate } => {
-                        VoteRefusal::AlreadyVoted { candidate: self.name_of(candidate)? }
+                        // Drawn logs do not say who got the vote.
+                        self.name_of(candidate).map_or(VoteRefusal::HasLeader, |candidate| {
+                            VoteRefusal::AlreadyVoted { candidate }
+                        })
                     }
                     Decided::HasLeader => VoteRefusal::HasLeader,
                     Decided::OlderLastTerm => VoteRefusal::OlderLastTerm,
@@ -309,7 +314,7 @@ fn explain_control(control: Control, change: &Change<'_>, rules_off: RuleSet) ->
 
 /// Shortens the explanation of a compound move to its results.
 pub(super) fn summarise(played: &Move, outcomes: Vec<Outcome>) -> Vec<Outcome> {
-    if !matches!(played, Move::Group { .. } | Move::DeliverAll) {
+    if !matches!(played, Move::Group { .. } | Move::Replicate { .. } | Move::DeliverAll) {
         return outcomes;
     }
     let is_kept = |(at, outcome): &(usize, &Outcome)| {

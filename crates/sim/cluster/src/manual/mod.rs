@@ -6,6 +6,7 @@
 //! cannot change anything. Members report their state after every turn; `explain` derives a move's
 //! explanation from those reports, and `view` the board.
 
+mod drawing;
 mod explain;
 mod moves;
 mod steps;
@@ -29,6 +30,9 @@ use crate::sequence::CallLabel;
 use crate::{ActorId, HostInput, MemberEnd, Micros, World};
 use steps::Step;
 
+/// See [`World::has_drawn_logs`].
+pub(crate) const JOIN_ERROR: &str =
+    "not in this lab: a member without data joins a cluster with drawn logs";
 /// The host number under which the checkers see the requests that moves send.
 const CLIENT_HOST: u16 = u16::MAX;
 
@@ -170,6 +174,7 @@ impl World {
         self.schedule_manual_step(time);
     }
 
+    #[cold]
     fn apply_setting(&mut self, time: Micros, command: &Command) -> Vec<Step> {
         match (command, &mut self.manual) {
             (Command::Manual { is_on: true }, None) => {
@@ -186,6 +191,7 @@ impl World {
                 }
                 return Vec::new();
             }
+            (Command::Logs(logs), Some(_)) => return self.plan_drawing(logs),
             (Command::Begin { offers }, Some(manual)) => {
                 manual.offers = Some(offers.clone());
                 manual.moves.clear();
@@ -202,6 +208,7 @@ impl World {
     }
 
     /// Leaves manual mode: messages and writes continue on their way.
+    #[cold]
     fn release_everything(&mut self, time: Micros) {
         let Some(manual) = self.manual.take() else { return };
         let at = time + self.options.network.latency_us;
@@ -229,6 +236,7 @@ impl World {
     }
 
     /// Puts a message on the board, unless its receiver is down or cut off.
+    #[cold]
     pub(crate) fn hold_message(
         &mut self,
         time: Micros,
@@ -311,6 +319,7 @@ impl World {
             .enqueue(time, Observation::HostInputs { host: CLIENT_HOST, inputs: vec![seen] });
     }
 
+    #[cold]
     pub(crate) fn record_manual_exit(&mut self, time: Micros, actor: u16, end: &MemberEnd) {
         let Some(manual) = &mut self.manual else { return };
         let member = self.members[usize::from(actor)].name.clone();

@@ -15,6 +15,7 @@ use crate::{Process, World};
 
 impl World {
     /// Whether [`World::play`] would accept the command.
+    #[cold]
     pub fn check_command(&self, command: &Command) -> Result<(), Refusal> {
         match (command, &self.manual) {
             (Command::ShowRules, _) | (Command::ShowBoard | Command::ShowMoves, Some(_)) => Ok(()),
@@ -27,6 +28,7 @@ impl World {
             _ if self.is_playing() => Err(Refusal::Busy),
             (Command::Move(played), _) => self.plan_move(played).map(drop),
             (_, Some(manual)) if manual.is_puzzle() => Err(Refusal::NotOnOffer),
+            (Command::Logs(logs), _) => self.check_drawing(logs),
             (Command::HoldWrites { members }, _) => {
                 members.iter().try_for_each(|name| self.named(name).map(drop))
             }
@@ -64,6 +66,17 @@ impl World {
             Move::Member { action, member } => self.plan_member(manual, *action, member),
             Move::Group { action, member, peers } => {
                 self.plan_group(manual, *action, member, peers)
+            }
+            Move::Replicate { member, peer, index } => {
+                let between = Some((self.running(member)?, vec![self.running(peer)?]));
+                self.plan_delivery(
+                    manual,
+                    Selection {
+                        between,
+                        until_index: Some((*index).into()),
+                        ..Selection::default()
+                    },
+                )
             }
             Move::Put { member, key, value } => {
                 let put = PutRequest {
@@ -179,8 +192,11 @@ impl World {
         let actor = self.running(name)?;
         let peers = peers.iter().map(|peer| self.running(peer)).collect::<Result<_, _>>()?;
         let between = Some((actor, peers));
-        let selection =
-            Selection { between, is_election: action != GroupAction::Exchange, after_id: 0 };
+        let selection = Selection {
+            between,
+            is_election: action != GroupAction::Exchange,
+            ..Selection::default()
+        };
         match action {
             GroupAction::Elect if manual.report(actor).role == Role::Leader => {
                 Err(Refusal::AlreadyLeader(name.into()))
@@ -194,6 +210,7 @@ impl World {
     }
 
     /// See [`board::Board::offers`].
+    #[cold]
     pub(super) fn possible_moves(&self, manual: &Manual, messages: &[board::Message]) -> Vec<Move> {
         let is_possible = |played: &Move| self.plan_move(played).is_ok();
         let names = || self.members.iter().map(|slot| slot.name.clone());

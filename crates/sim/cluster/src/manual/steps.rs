@@ -38,6 +38,7 @@ pub(super) enum Step {
     FinishFlush(u16),
     Crash(u16),
     Start(u16),
+    Draw(board::whiteboard::Logs),
     Request {
         actor: u16,
         method: &'static str,
@@ -59,6 +60,8 @@ pub(super) struct Selection {
     /// Only the member's vote requests, and the replies to them.
     pub(super) is_election: bool,
     pub(super) after_id: u32,
+    /// Only the messages of the member's term, until its peer has its entry at this index.
+    pub(super) until_index: Option<u64>,
 }
 
 impl Selection {
@@ -85,6 +88,7 @@ impl World {
         }
     }
 
+    #[cold]
     pub(crate) fn run_manual_step(&mut self, time: Micros) {
         let Some(manual) = &mut self.manual else { return };
         manual.is_step_scheduled = false;
@@ -147,16 +151,27 @@ impl World {
 
     /// The oldest selected message whose receiver runs.
     pub(super) fn next_selected(&self, manual: &Manual, selection: &Selection) -> Option<u32> {
-        let is_due =
-            |it: &&HeldMessage| selection.contains(it) && self.process(it.to) == Process::Running;
+        let mut term = None;
+        if let (Some(index), Some((leader, peers))) = (selection.until_index, &selection.between) {
+            let entry = |actor: u16| manual.report(actor).log.iter().find(|it| it.index == index);
+            entry(*leader).filter(|own| entry(peers[0]) != Some(own))?;
+            term = Some(manual.report(*leader).term);
+        }
+        let is_due = |it: &&HeldMessage| {
+            selection.contains(it)
+                && self.process(it.to) == Process::Running
+                && term.is_none_or(|term| term == it.label.term)
+        };
         manual.messages.iter().find(is_due).map(|message| message.id)
     }
 
+    #[cold]
     fn run_step(&mut self, time: Micros, step: Step) -> Option<()> {
         let at = time + INPUT_DELAY_US;
         let manual = self.manual.as_mut()?;
         match step {
             Step::Wait => {}
+            Step::Draw(logs) => self.draw(&logs)?,
             Step::Control(actor, control) => {
                 manual.turn.cause = Some((actor, Cause::Control(control)));
                 self.send_input(at, actor, control.into());

@@ -20,6 +20,7 @@ impl World {
     }
 
     /// The board without its offers and moves.
+    #[cold]
     pub fn position(&self) -> Board {
         let rules_off = self.rules_off.iter().collect();
         let Some(manual) = &self.manual else { return Board { rules_off, ..Board::default() } };
@@ -53,6 +54,7 @@ impl World {
         xxh3_64(&primitives::encode(&(members, messages, requests)))
     }
 
+    #[cold]
     fn board_member(&self, manual: &Manual, at: usize) -> BoardMember {
         let member = &manual.members[at];
         let slot = &self.members[at];

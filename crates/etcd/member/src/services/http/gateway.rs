@@ -127,6 +127,7 @@ fn deadline_error() -> Status {
 
 impl Services {
     /// Routes an HTTP request to the gateway or to the other handlers.
+    #[cold]
     pub(in crate::services) fn handle_http_call(
         &mut self,
         ctx: &mut ServiceContext<'_>,

@@ -6,6 +6,7 @@ use proto::json::{self, BadValue};
 use serde_json::Value;
 
 /// Removes the first JSON value from `body` and encodes it as the message `input`. `None` at the end.
+#[cold]
 pub(super) fn take_message(
     profile: Profile,
     input: &str,

@@ -23,6 +23,7 @@ pub(super) struct PendingWatch {
 }
 
 impl HttpService {
+    #[cold]
     pub(super) fn handle_keys(
         &mut self,
         ctx: &mut ServiceContext<'_>,
@@ -71,6 +72,7 @@ impl HttpService {
     }
 
     /// Starts a watch. A stream gets the response head now, a unary call with the first event.
+    #[cold]
     fn start_key_watch(
         &mut self,
         ctx: &mut ServiceContext<'_>,

@@ -1,0 +1,279 @@
+//! The whiteboard's answers, compared with real members and with published exam answers.
+
+use frame::Role;
+use frame::board::whiteboard::{
+    Answers, Goal, Invariant, Kind, LEVELS, Log, Logs, Question, generate, name,
+};
+use frame::board::{Board, Command, Move, Property, RequestState};
+use lab::manual::Game;
+use primitives::SplitMix64;
+
+use crate::support::{etcd_lab, run};
+
+fn ask(text: &str) -> Answers {
+    Answers::new(&Logs::parse(text).expect(text))
+}
+
+fn start(logs: &Logs, goal: Option<Goal>) -> (Game, Vec<Move>) {
+    let puzzle = Question { kind: Kind::Play(goal), logs: logs.clone() }.to_puzzle();
+    (Game::new(&puzzle.start()).unwrap_or_else(|error| panic!("{logs}: {error}")), puzzle.solution)
+}
+
+fn play(text: &str, commands: &str) -> Board {
+    let (mut game, _) = start(&Logs::parse(text).expect(text), None);
+    for words in commands.split("; ") {
+        let command = Command::parse_line(&format!("lab {words}")).expect(words);
+        game.play(&command).unwrap_or_else(|refusal| panic!("{words}: {refusal}"));
+    }
+    game.board()
+}
+
+fn read_logs(board: &Board) -> Logs {
+    Logs(Vec::from_iter(board.members.iter().map(|member| Log {
+        entries: member.log.iter().map(|cell| cell.entry.term).collect(),
+        term: Some(member.term),
+        commit: member.commit as usize,
+        is_leader: member.role == Role::Leader,
+    })))
+}
+
+fn play_random_move(game: &mut Game, random: &mut SplitMix64) {
+    let mut offers = game.board().offers;
+    // Without this choice, the many messages in flight would leave few elections and writes.
+    let verbs = [
+        "elect",
+        "elect",
+        "put",
+        "reply",
+        "reply",
+        "reply",
+        "deliver",
+        "exchange",
+        "restart",
+        "crash",
+        "heartbeat",
+        "timeout",
+        "duplicate",
+        "sync",
+    ];
+    let verb = verbs[random.below(verbs.len() as u64) as usize];
+    offers.retain(|it| it.verb() == verb && *it != Move::DeliverAll);
+    if offers.is_empty() {
+        return;
+    }
+    let mut played = offers.swap_remove(random.below(offers.len() as u64) as usize);
+    if let Move::Group { peers, .. } = &mut played {
+        let kept = peers[0].clone();
+        peers.retain(|it| *it == kept || random.below(3) > 0);
+    }
+    game.play_move(&played).expect("it is on offer");
+}
+
+/// Plays every answer about a position on real members.
+fn check_answers(logs: &Logs, random: &mut SplitMix64) {
+    let answers = Answers::new(logs);
+    assert!(
+        answers.violations.is_empty() && answers.is_complete,
+        "{logs}: {:?}",
+        answers.violations
+    );
+    let reach = |goal| {
+        let (mut game, moves) = start(logs, Some(goal));
+        for played in &moves {
+            game.play_move(played).unwrap_or_else(|refusal| panic!("{logs}: {played}: {refusal}"));
+        }
+        assert_eq!(game.board().violations().next(), None, "{logs}: {goal:?}");
+        read_logs(&game.board())
+    };
+    for (member, log) in logs.0.iter().enumerate() {
+        let has_won = reach(Goal::Elect { member }).0[member].is_leader;
+        assert_eq!(has_won, answers.can_win.contains(&member), "{logs}: {}", name(member));
+        let Some(index) = (1..=log.entries.len()).find(|it| !answers.is_safe(member, *it)) else {
+            continue;
+        };
+        let after = reach(Goal::Lose { member, index });
+        let has_entry = |other: &Log| other.entries.get(index - 1) == log.entries.get(index - 1);
+        assert!(
+            !after.0.iter().any(has_entry),
+            "{logs}: entry {index} of {} in {after}",
+            name(member)
+        );
+    }
+    let (mut game, _) = start(logs, None);
+    let drawn = (0..logs.0.len()).map(|it| Log { term: Some(logs.term(it)), ..logs.0[it].clone() });
+    assert_eq!(read_logs(&game.board()), Logs(drawn.collect()));
+    let safe = &logs.0[answers.can_win[0]].entries[..answers.safe_through];
+    for _ in 0..40 {
+        play_random_move(&mut game, random);
+        let now = read_logs(&game.board());
+        let is_new_leader = |log: &&Log| {
+            log.is_leader && (0..logs.0.len()).all(|it| log.term > Some(logs.term(it)))
+        };
+        assert!(
+            now.0.iter().filter(is_new_leader).all(|log| log.entries.starts_with(safe)),
+            "{logs}, then {now}"
+        );
+    }
+    assert_eq!(game.board().violations().next(), None, "{logs}");
+}
+
+fn seeds(default: u64) -> std::ops::Range<u64> {
+    0..std::env::var("ETCD_LAB_WHITEBOARD_SEEDS")
+        .map_or(default, |it| it.parse().expect("a number"))
+}
+
+#[test]
+fn positions_that_real_members_reach_violate_nothing_and_get_true_answers() {
+    for seed in seeds(24) {
+        let mut random = SplitMix64(seed);
+        let (mut game, _) =
+            start(&Logs(vec![Log::default(); [3, 5, 4, 2, 7, 5][seed as usize % 6]]), None);
+        let members = Vec::from_iter((seed % 4 == 0).then(|| name(0)));
+        game.play(&Command::HoldWrites { members }).expect("a member");
+        for step in 1..=90 {
+            play_random_move(&mut game, &mut random);
+            let logs = read_logs(&game.board());
+            assert_eq!(Answers::new(&logs).violations, [], "seed {seed}: {logs}");
+            if step % 45 == 0 {
+                check_answers(&logs, &mut random);
+            }
+        }
+    }
+}
+
+#[test]
+fn generated_questions_survive_their_ids_and_get_true_answers() {
+    for seed in seeds(36) {
+        let question = generate(seed, seed as usize / 3 % LEVELS);
+        assert_eq!(Question::from_id(&question.to_id()).as_ref(), Some(&question));
+        if Answers::new(&question.logs).violations.is_empty() {
+            check_answers(&question.logs, &mut SplitMix64(seed));
+        } else {
+            assert_eq!(question.kind, Kind::Violation);
+        }
+    }
+}
+
+#[test]
+fn an_entry_that_every_next_winner_has_can_be_lost_in_later_elections() {
+    for text in ["1 2 4 / 1 2 4 / 1 5 / 3 / -", "- leader term=2 / 1 term=3 / 1 term=3"] {
+        let answers = ask(text);
+        assert!(answers.can_win.iter().all(|it| answers.logs.0[*it].entries[0] == 1), "{text}");
+        assert_eq!(answers.safe_through, 0, "{text}");
+        check_answers(&answers.logs, &mut SplitMix64(1));
+    }
+    check_answers(&ask("1 2").logs, &mut SplitMix64(1));
+    let long =
+        ["1 ".repeat(30), "1 ".repeat(30), "1 ".repeat(30), "2 ".repeat(30)].join("/") + "///";
+    check_answers(&ask(&long).logs, &mut SplitMix64(1));
+}
+
+#[test]
+fn each_invariant_is_named() {
+    for (text, invariant) in [
+        ("1 _ 2", Invariant::NoHoles),
+        ("1 3 2", Invariant::TermsNeverDecrease),
+        ("1 3 term=2", Invariant::TermsNeverDecrease),
+        ("1 1 2 / 1 2 2 / 1", Invariant::LogMatching),
+        ("1 2 / 1 1 2 / 1", Invariant::ElectionSafety),
+        ("1 leader / 1 leader / 1", Invariant::ElectionSafety),
+        ("1 leader term=1 / 1 1 / 1", Invariant::LeaderAppendOnly),
+        ("1 leader / 1 1 / 1 1", Invariant::ElectionRestriction),
+        ("2 t2 / 1 t2 / 1 t2", Invariant::ElectionRestriction),
+        ("1 1 commit=2 / 1 / 1", Invariant::LeaderCompleteness),
+        ("1 2 commit=2 / 1 2 / 1 3", Invariant::LeaderCompleteness),
+        ("1 2 4 commit=1 / 1 2 4 / 1 5 / 3 / -", Invariant::LeaderCompleteness),
+    ] {
+        assert_eq!(
+            Vec::from_iter(ask(text).violations.iter().map(|it| it.invariant)),
+            [invariant],
+            "{text}"
+        );
+    }
+}
+
+#[test]
+fn the_papers_figure_7_has_its_published_answers() {
+    let followers = "1 1 1 4 4 5 5 6 6 / 1 1 1 4 / 1 1 1 4 4 5 5 6 6 6 6 / 1 1 1 4 4 5 5 6 6 6 7 7 / \
+                     1 1 1 4 4 4 4 / 1 1 1 2 2 2 3 3 3 3 3";
+    let answers = ask(&format!("1 1 1 4 4 5 5 6 6 6 leader / {followers}"));
+    assert_eq!(
+        (answers.logs.term(0), &answers.can_win[..], answers.safe_through),
+        (8, &[0, 1, 3, 4][..], 9)
+    );
+    check_answers(&answers.logs, &mut SplitMix64(1));
+}
+
+#[test]
+fn a_new_leader_reads_an_old_value_only_without_its_wait() {
+    let logs = "1 1 commit=2 / 1 1 commit=1 / 1 1 commit=1";
+    let moves = "elect m2 m3; get m2 x";
+    assert_eq!(play(logs, moves).requests[0].state, RequestState::Pending);
+    for rules in ["commit-before-reads", "commit-before-reads; rule off confirm-reads"] {
+        let board =
+            play(logs, &format!("rule off {rules}; {moves}; heartbeat m2; reply m2 m3 heartbeat"));
+        assert_eq!(board.requests[0].state, RequestState::Done(Some("1.1".into())), "{rules}");
+    }
+}
+
+#[test]
+fn a_drawn_cluster_survives_restarts_and_runs_on_by_itself() {
+    let board = play(
+        "1 2 leader / 1 commit=1 / -",
+        "put m1 x=9; deliver all; flush m2; restart m2; heartbeat m1; deliver all",
+    );
+    assert!(board.members.iter().all(|it| it.data == [("x".into(), "9".into())]), "{board}");
+    assert!(board.violations().all(|it| it.0 != Property::EqualData));
+    let script =
+        "lab manual on; lab logs 1 2 / 1 3 2 / 1; lab logs 1 / 1; lab logs '1 2 / 1 2 / 1 2'
+                  lab manual off; sleep 3; lab settle; etcdctl get x --print-value-only
+                  lab kill m3; lab wipe m3; lab start m3";
+    let (_, output, errors) = run(&mut etcd_lab(&["sh", "-c", script]));
+    assert_eq!(output, "2.2\n", "{errors}");
+    for error in
+        ["impossible logs: Entry 3 of m2", "one member for each log; it has 3", "not in this lab"]
+    {
+        assert!(errors.contains(error), "{errors}");
+    }
+}
+
+#[test]
+fn the_program_answers_in_json_and_names_the_place_of_a_mistake() {
+    let ask = |text: &str| run(&mut etcd_lab(&["puzzles", "ask", text, "--json"]));
+    let report: serde_json::Value = serde_json::from_str(&ask("1 1 2 / 1 1 / 1").1).expect("JSON");
+    assert_eq!(
+        report,
+        serde_json::json!({"violations": [], "can_win": ["m1", "m2"], "safe_through": 2})
+    );
+    assert_eq!(ask("1 1 2 /\n1 1\n\n1\n").1, ask("1 1 2 / 1 1 / 1").1);
+    assert!(ask("2 1").1.contains(r#""invariant":"terms-never-decrease""#));
+    for (text, error) in [
+        ("1 1 / 1 x2", "Word 2 in the log of m2, 'x2',"),
+        ("1 0", "Word 2 in the log of m1, '0',"),
+        ("", "Type the terms"),
+        (&"1/".repeat(7), "at most 7 members"),
+        (&"1 ".repeat(31), "at most 30 entries"),
+    ] {
+        let (status, _, errors) = ask(text);
+        assert!(status != 0 && errors.contains(error), "{text}: {errors}");
+    }
+}
+
+#[test]
+fn any_text_is_refused_or_printed_back_and_answered() {
+    let words = [
+        "1", "1", "2", "3", "5", "/", "/", "_", "-", "leader", "t3", "term=0", "commit=1", "c9",
+        "\u{e9}", ",", "100",
+    ];
+    let mut random = SplitMix64(1);
+    for _ in 0..20_000 {
+        let text = Vec::from_iter(
+            (0..random.below(12)).map(|_| words[random.below(words.len() as u64) as usize]),
+        )
+        .join(" ");
+        let Ok(logs) = Logs::parse(&text) else { continue };
+        assert_eq!(Logs::parse(&logs.to_string()).as_ref(), Ok(&logs), "{text}");
+        let question = Question { kind: Kind::Violation, logs };
+        assert_eq!(Question::from_id(&question.to_id()), Some(question), "{text}");
+    }
+}

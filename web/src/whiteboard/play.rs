@@ -1,0 +1,78 @@
+//! The whiteboard's part of the board: the lab's own moves towards a goal, and the claim that a goal is
+//! impossible.
+
+use super::open_whiteboard;
+use crate::activity::effects::send;
+use crate::activity::puzzle::update::PuzzleEvent;
+use crate::board::run::send_command;
+use crate::page::language::{current_language, say};
+use crate::widgets::ControllerHandle;
+use crate::widgets::goals::click_callback;
+use frame::board::whiteboard::{Answers, Goal, Logs};
+use frame::board::{Board, Command, Move, Puzzle};
+use yew::prelude::*;
+
+pub(crate) fn render_back_button(controller: &ControllerHandle, logs: &Logs) -> Html {
+    let logs = logs.clone();
+    html! { <button data-testid="whiteboard-back" onclick={click_callback(controller, move |it| open_whiteboard(it, Some(&logs)))}>{ say("Back to the whiteboard") }</button> }
+}
+
+/// The answer, and a button for each of its moves in turn.
+pub(crate) fn render_plan(controller: &ControllerHandle, puzzle: &Puzzle, board: &Board) -> Html {
+    let plan = &puzzle.solution;
+    let done = board.moves.len();
+    let is_followed = board.moves.iter().zip(plan).all(|(made, planned)| made.played == *planned);
+    let next = plan.get(done).filter(|_| is_followed).cloned();
+    let step = |(at, played): (usize, &Move)| {
+        html! {
+            <li class={(is_followed && at < done).then_some("muted")}>{ draw::board::move_label(played, true, &current_language()) }</li>
+        }
+    };
+    let play = next.map(|played| {
+        click_callback(controller, move |it| send_command(it, Command::Move(played.clone())))
+    });
+    html! {
+        <>
+            <h2>{ &puzzle.text.title }</h2>
+            <p hidden={plan.is_empty()}>{ &puzzle.text.explanation }</p>
+            <ol class="board-plan" hidden={plan.is_empty()}>{ for plan.iter().enumerate().map(step) }</ol>
+            <p class="hint" hidden={plan.iter().all(|it| it.verb() != "restart")}>{ say("A leader neither campaigns nor votes, so it is restarted first.") }</p>
+            <p class="hint" hidden={is_followed}>{ say("You have made other moves. Undo them to return to these.") }</p>
+            <p hidden={plan.is_empty()}><button class="primary" disabled={play.is_none()} data-focus={play.is_some().then_some("")} data-testid="plan-next" onclick={play}>{ say("Play the next move") }</button></p>
+        </>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+pub(crate) struct ClaimProps {
+    pub(crate) controller: ControllerHandle,
+    pub(crate) logs: Logs,
+    pub(crate) goal: Goal,
+    pub(crate) explanation: AttrValue,
+}
+
+#[component]
+pub(crate) fn ImpossibleClaim(props: &ClaimProps) -> Html {
+    let was_right = use_state_eq(|| None::<bool>);
+    let onclick = {
+        let logs = props.logs.clone();
+        let goal = props.goal;
+        let was_right = was_right.setter();
+        click_callback(&props.controller, move |controller| {
+            let is_right = !Answers::new(&logs).is_possible(goal);
+            was_right.set(Some(is_right));
+            send(controller, PuzzleEvent::Answered(is_right));
+        })
+    };
+    match *was_right {
+        None => {
+            html! { <p><button data-testid="puzzle-impossible" {onclick}>{ say("It is impossible") }</button></p> }
+        }
+        Some(false) => {
+            html! { <p class="callout warn" data-testid="puzzle-possible">{ say("It is possible. Look for the moves.") }</p> }
+        }
+        Some(true) => {
+            html! { <div><p class="puzzle-won" data-testid="puzzle-won">{ say("✓ Solved: you have found the answer") }</p><p>{ &props.explanation }</p></div> }
+        }
+    }
+}

@@ -142,7 +142,7 @@ impl Parts<'_> {
         let is_lost = !is_on_disk && !self.picture.has_memory;
         html! {
             <div class={classes!("inside-part", testid, self.active.contains(&part).then_some("active"), is_lost.then_some("lost"))} data-testid={testid}>
-                <i class="inside-arrow" hidden={arrow == 0} aria-hidden="true"><b>{ arrow }</b></i>
+                <i class="inside-arrow" hidden={arrow == 0} aria-hidden="true"><b data-number={arrow.to_string()}></b></i>
                 <h4>{ self.render_topic(Topic::Part(part), "inside-topic", title) }<small>{ subtitle }</small></h4>
                 { content }
             </div>

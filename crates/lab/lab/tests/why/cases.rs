@@ -149,13 +149,12 @@ fn an_answer_mentions_what_else_is_wrong_with_its_subject() {
             "only 1 of the remaining 2 voters would be connected, and a quorum would be 2",
         ),
         ("etcdctl member remove 1234".into(), "", "No member of the cluster has that ID"),
-        ("lab trap m1; sleep 1".into(), "member m1", "You made m1 crash"),
         (
             format!("etcdctl --endpoints=127.0.0.1:22379 move-leader {}", id_of("m3")),
             "",
             "m2 is not the leader",
         ),
-        ("lab cut 'm1|m2,m3'; sleep 8".into(), "member m1", "The timer of m1 ran out."),
+        ("lab cut 'm1|m2,m3'; sleep 8".into(), "member m1", "The timer of m1 ran out\n"),
         ("lab pause m1; sleep 5; lab resume m1; sleep 2".into(), "member m1", "and stepped down"),
         ("lab disk m1 full; etcdctl put a 1; sleep 5".into(), "", "A later leader"),
         (

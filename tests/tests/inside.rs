@@ -55,7 +55,7 @@ fn a_put_is_followed_by_keyboard_and_a_power_cut_opens_a_branch() {
     wait_for_text(&lab, "inside-database", "name=Bob");
 
     click(&lab, "inside-compact");
-    wait_for_echo(&lab, "etcdctl compact 3");
+    wait_for_echo(&lab, "etcdctl --endpoints=127.0.0.1:2379 compact 3");
     wait_for_text(&lab, "inside-index", "compacted at 3");
     lab.assert_clean();
 }

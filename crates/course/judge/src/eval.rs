@@ -94,7 +94,19 @@ impl Check {
                 let value = term.evaluate(facts)?;
                 if is_truthy(&value) { Ok(()) } else { Err(reasons::unmet_reason(term, &value)) }
             }
-            Check::Compare(left, op, right) => compare(facts, left, *op, right),
+            Check::Compare(left, op, right) => {
+                compare(facts, left, *op, right).map_err(|reason| match left {
+                    // That explains more than one member's state.
+                    Term::Call(call)
+                        if call.function == Function::Member
+                            && facts.situation.looked.is_none()
+                            && !is_manual(facts) =>
+                    {
+                        NO_RUNNING_MEMBER.into()
+                    }
+                    _ => reason,
+                })
+            }
         }
     }
 
@@ -116,6 +128,11 @@ impl Check {
             check => Value::Flag(check.evaluate(facts).is_ok()),
         }
     }
+}
+
+/// Outside manual mode, the board has only the term `leaders()`.
+fn is_manual(facts: &Facts<'_>) -> bool {
+    facts.situation.board.len() > 1
 }
 
 fn is_truthy(value: &Value) -> bool {
@@ -315,7 +332,7 @@ impl Call {
             | Function::Encryption
             | Function::Events => self.evaluate_host(facts),
             // A puzzle's checks read no member's store.
-            Function::Member if situation.looked.is_none() && situation.board.len() > 1 => {
+            Function::Member if situation.looked.is_none() && is_manual(facts) => {
                 let known = situation.members.iter().find(|it| it.name == self.arg(0));
                 known.map_or(Value::None, |it| self.describe_member(facts, it.id, &[]))
             }

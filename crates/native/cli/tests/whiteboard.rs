@@ -224,6 +224,13 @@ fn a_drawn_cluster_survives_restarts_and_runs_on_by_itself() {
     );
     assert!(board.members.iter().all(|it| it.data == [("x".into(), "9".into())]), "{board}");
     assert!(board.violations().all(|it| it.0 != Property::EqualData));
+    let why = run(&mut etcd_lab(&[
+        "sh",
+        "-c",
+        "lab manual on; lab logs 1 leader / 1 / 1; lab why leader",
+    ]))
+    .1;
+    assert!(why.contains("It has won no election since its start"), "{why}");
     let script =
         "lab manual on; lab logs 1 2 / 1 3 2 / 1; lab logs 1 / 1; lab logs '1 2 / 1 2 / 1 2'
                   lab manual off; sleep 3; lab settle; etcdctl get x --print-value-only

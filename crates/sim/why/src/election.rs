@@ -119,6 +119,13 @@ pub(crate) fn explain_leader(draft: &mut Draft<'_>, leader: u16) {
         return draft.cannot_tell(fill("Its election is too long ago for the lab's record", &[]));
     };
     let win = &facts.raft[end];
+    let has_ended = |fault: &Fault| {
+        matches!(fault.kind, FaultKind::Down { member, .. } if member == leader)
+            && fault.state.time_us > win.state.time_us
+    };
+    if current_leader(facts) == Some(leader) && facts.faults.iter().any(has_ended) {
+        return draft.cannot_tell(fill("It has won no election since its start. Drawn logs can make a member the leader without one", &[]));
+    }
     let RaftEvent::Decided(RaftDecision::Elected { term, votes }) = &win.event else { return };
     let votes: Vec<u16> = votes.iter().filter_map(|id| member_with_id(&win.state, *id)).collect();
     let earlier: Vec<&RaftFact> =

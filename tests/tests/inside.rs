@@ -1,7 +1,7 @@
 //! Browser tests of the Inside tab. Its statements are checked natively, in `inside_view.rs`.
 
 use etcd_lab_tests::browser::{Key, LabPage};
-use etcd_lab_tests::user::{console_blocks, wait_for_echo, wait_for_leader};
+use etcd_lab_tests::user::{console_blocks, wait_for_leader};
 
 use crate::overflow::find_overflows;
 
@@ -55,7 +55,7 @@ fn a_put_is_followed_by_keyboard_and_a_power_cut_opens_a_branch() {
     wait_for_text(&lab, "inside-database", "name=Bob");
 
     click(&lab, "inside-compact");
-    wait_for_echo(&lab, "etcdctl --endpoints=127.0.0.1:2379 compact 3");
     wait_for_text(&lab, "inside-index", "compacted at 3");
+    assert!(console_blocks(&lab).iter().any(|block| block.line == "etcdctl compact 3"));
     lab.assert_clean();
 }

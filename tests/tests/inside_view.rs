@@ -190,7 +190,7 @@ fn describe(run: &mut InProcess, name: &str, text: &mut String) {
             "{title}\n    {detail}\n    {} | {} | {}",
             shown.log.note, shown.wal.note, shown.keys_note
         )
-        .unwrap();
+        .expect("a string takes any text");
     }
 }
 

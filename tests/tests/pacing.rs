@@ -223,7 +223,7 @@ fn the_simple_view_shows_only_what_the_lesson_has_introduced() {
     assert_eq!(visible(&lab, "[data-testid=kill-leader], .transport"), [""; 0]);
     lab.click(&testid("header-more"));
     lab.click(&testid("view-switch"));
-    lab.wait_until("all tabs", || visible(&lab, ".tab-list button").len() == 8);
+    lab.wait_until("all tabs", || visible(&lab, ".tab-list button").len() == 9);
     assert_eq!(lab.eval("return location.search"), "?lesson=v1&step=put");
 }
 

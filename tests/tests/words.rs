@@ -91,6 +91,9 @@ const OVERFLOW_SCRIPT: &str = r#"
             [left, right] = [Math.max(left, edge.left), Math.min(right, edge.right)];
             [top, bottom] = [Math.max(top, edge.top), Math.min(bottom, edge.bottom)];
         }
+        // The Inside view's parts scroll away under its bar of controls.
+        const bar = control.closest('.inside-parts')?.nextElementSibling;
+        if (bar) bottom = Math.min(bottom, bar.getBoundingClientRect().top);
         return { left, right, top, bottom };
     };
     const boxes = controls.map(seen);

@@ -84,7 +84,7 @@ pub fn describe_network(board: &Board, language: &Language) -> String {
 }
 
 /// The log indexes to show: at least two, without the entries that set the cluster up. Beyond
-/// [`COLUMNS_MAX`], those at the beginning that all members share are left out too.
+/// twelve, those at the beginning that all members share are left out too.
 pub fn columns(board: &Board) -> RangeInclusive<u64> {
     let entries = || board.members.iter().flat_map(|it| &it.log).map(|cell| &cell.entry);
     let last = entries().map(|entry| entry.index).max().unwrap_or(0);

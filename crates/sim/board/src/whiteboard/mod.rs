@@ -1,6 +1,6 @@
 //! The whiteboard: [`Logs`] as exams draw them, and what Raft's rules say about them.
 //!
-//! [`violations`] are necessary conditions from Figure 3 of the Raft paper, so logs without one may
+//! [`violations()`] are necessary conditions from Figure 3 of the Raft paper, so logs without one may
 //! still be unreachable. [`Answers`] come with the moves that prove them on real members.
 
 mod answers;

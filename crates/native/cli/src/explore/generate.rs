@@ -319,3 +319,31 @@ impl Player {
         self.make(Move::Message { action, message })
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use frame::board::whiteboard::{Answers, Log, Logs};
+
+    use super::*;
+
+    #[test]
+    fn the_whiteboard_finds_no_violation_in_a_position_that_the_explorer_reaches() {
+        for seed in 0..200 {
+            let (schedule, _) = play(seed, &[]);
+            let mut game = schedule.start();
+            // The whiteboard has a fixed membership.
+            let is_drawable = |it: &&Command| !matches!(it, Command::Move(Move::Remove { .. }));
+            for command in schedule.commands.iter().take_while(is_drawable) {
+                game.play(command).expect("the explorer has played it");
+                let log = |member: &BoardMember| Log {
+                    entries: member.log.iter().map(|cell| cell.entry.term).collect(),
+                    term: Some(member.term),
+                    commit: member.commit as usize,
+                    is_leader: is_leader(member),
+                };
+                let logs = Logs(game.board().members.iter().map(log).collect());
+                assert_eq!(Answers::new(&logs).violations, [], "seed {seed}: {logs}");
+            }
+        }
+    }
+}

@@ -29,8 +29,10 @@ fn a_broken_download_is_retried_and_keeps_the_typed_command_and_the_played_moves
     for line in ["lab timeout m1", "lab timeout m3", "lab vote m1 m2", "lab vote m3 m2"] {
         crate::puzzles::click_move(&lab, line);
     }
+    lab.wait_until("a verdict without the shell", || lab.count("[data-verdict=won]") == 1);
     retry();
-    lab.wait_until("the verdict", || lab.count("[data-verdict=won]") == 1);
+    lab.wait_until("the downloads", || lab.count("#download-progress[hidden]") == 1);
+    assert_eq!((lab.count(RETRY), lab.count("[data-verdict=won]")), (0, 1));
 
     // The story starts a second conductor, and this host forbids caching.
     host.site().sent.clear();

@@ -100,7 +100,7 @@ impl Check {
                     Term::Call(call)
                         if call.function == Function::Member
                             && facts.situation.looked.is_none()
-                            && !is_manual(facts) =>
+                            && !is_manual(facts.situation) =>
                     {
                         NO_RUNNING_MEMBER.into()
                     }
@@ -131,11 +131,11 @@ impl Check {
 }
 
 /// Outside manual mode, the board has only the term `leaders()`.
-fn is_manual(facts: &Facts<'_>) -> bool {
-    facts.situation.board.len() > 1
+fn is_manual(situation: &CheckContext) -> bool {
+    situation.board.len() > 1
 }
 
-fn is_truthy(value: &Value) -> bool {
+pub(crate) fn is_truthy(value: &Value) -> bool {
     match value {
         Value::None => false,
         Value::Flag(flag) => *flag,
@@ -152,29 +152,33 @@ fn compare(facts: &Facts<'_>, left: &Term, op: Op, right: &Term) -> Result<(), S
         return if met { Ok(()) } else { Err(reasons::no_match_reason(left, &value)) };
     }
     let other = right.evaluate(facts)?;
-    let order = match (as_number(&value), as_number(&other)) {
+    let met = compare_values(&value, op, &other);
+    if met { Ok(()) } else { Err(reasons::comparison_reason(left, &value, op, &other)) }
+}
+
+pub(crate) fn compare_values(value: &Value, op: Op, other: &Value) -> bool {
+    let order = match (as_number(value), as_number(other)) {
         (Some(a), Some(b)) => Some(a.cmp(&b)),
         _ => None,
     };
-    let equal = match (&value, &other) {
+    let equal = match (value, other) {
         // Two missing values are not equal.
         (Value::None, _) | (_, Value::None) => false,
         (a, b) => format_value(a) == format_value(b),
     };
-    let met = match op {
+    match op {
         Op::Equal => equal,
-        Op::NotEqual => !equal && value != Value::None,
+        Op::NotEqual => !equal && *value != Value::None,
         Op::Less => order.is_some_and(|order| order.is_lt()),
         Op::AtMost => order.is_some_and(|order| order.is_le()),
         Op::Greater => order.is_some_and(|order| order.is_gt()),
         Op::AtLeast => order.is_some_and(|order| order.is_ge()),
-        Op::Contains | Op::Matches => match &value {
-            Value::List(items) => items.contains(&format_value(&other)),
-            Value::Text(text) => text.contains(&format_value(&other)),
+        Op::Contains | Op::Matches => match value {
+            Value::List(items) => items.contains(&format_value(other)),
+            Value::Text(text) => text.contains(&format_value(other)),
             _ => false,
         },
-    };
-    if met { Ok(()) } else { Err(reasons::comparison_reason(left, &value, op, &other)) }
+    }
 }
 
 fn as_number(value: &Value) -> Option<i64> {
@@ -266,9 +270,9 @@ impl Call {
         }
     }
 
-    fn evaluate(&self, facts: &Facts<'_>) -> Result<Value, String> {
-        let situation = facts.situation;
-        Ok(match self.function {
+    /// `None` if the function needs a machine or a member's store.
+    pub(crate) fn evaluate_cluster(&self, situation: &CheckContext) -> Option<Value> {
+        Some(match self.function {
             Function::Leader if situation.leader.is_empty() => Value::None,
             Function::Leader => Value::Text(situation.leader.clone()),
             Function::Term => {
@@ -307,6 +311,21 @@ impl Call {
                 count_value(situation.members.iter().map(|m| m.commit).max().unwrap_or(0))
             }
             Function::Lag => self.apply_lag(situation),
+            // A puzzle's checks read no member's store.
+            Function::Member if situation.looked.is_none() && is_manual(situation) => {
+                let known = situation.members.iter().find(|it| it.name == self.arg(0));
+                known.map_or(Value::None, |it| self.describe_member(situation, it.id, &[]))
+            }
+            _ => return None,
+        })
+    }
+
+    fn evaluate(&self, facts: &Facts<'_>) -> Result<Value, String> {
+        let situation = facts.situation;
+        if let Some(value) = self.evaluate_cluster(situation) {
+            return Ok(value);
+        }
+        Ok(match self.function {
             Function::Traffic if self.field != "lost" => {
                 Traffic::read(facts).field_value(self.field)
             }
@@ -331,11 +350,6 @@ impl Call {
             | Function::ApiServer
             | Function::Encryption
             | Function::Events => self.evaluate_host(facts),
-            // A puzzle's checks read no member's store.
-            Function::Member if situation.looked.is_none() && is_manual(facts) => {
-                let known = situation.members.iter().find(|it| it.name == self.arg(0));
-                known.map_or(Value::None, |it| self.describe_member(facts, it.id, &[]))
-            }
             // No member list can be read, but every member is down.
             Function::Member
                 if self.field == "state"
@@ -453,11 +467,12 @@ impl Call {
 
     fn evaluate_member(&self, facts: &Facts<'_>, key_reply: &KeyReply) -> Value {
         let known = key_reply.members.iter().find(|member| member.name == self.arg(0));
-        known.map_or(Value::None, |it| self.describe_member(facts, it.id, &it.client_urls))
+        known
+            .map_or(Value::None, |it| self.describe_member(facts.situation, it.id, &it.client_urls))
     }
 
-    fn describe_member(&self, facts: &Facts<'_>, id: u64, client_urls: &[String]) -> Value {
-        let running = facts.situation.members.iter().find(|member| member.id == id);
+    fn describe_member(&self, situation: &CheckContext, id: u64, client_urls: &[String]) -> Value {
+        let running = situation.members.iter().find(|member| member.id == id);
         let of =
             |read: fn(&MemberFacts) -> u64| running.map_or(Value::None, |m| count_value(read(m)));
         match self.field {

@@ -9,6 +9,7 @@
 //!
 //! Left out: old revisions of keys, uncommitted entries, a running member's files, quiz answers.
 
+mod board;
 mod eval;
 mod host;
 mod parse;
@@ -24,6 +25,7 @@ use host_query::{CheckContext, GoalView, RemoteTerm, Step, StepEvaluation, Value
 use key_query::KeyQuery;
 use primitives::Micros;
 
+pub use board::is_met_on_board;
 use eval::Check;
 use parse::parse;
 pub use services::{Encryption, Etcd, EtcdSettings};

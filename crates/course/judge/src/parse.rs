@@ -14,8 +14,15 @@ const LENGTH_MAX: usize = 4096;
 
 /// Reads one check.
 pub(crate) fn parse(text: &str) -> Result<Check, Error> {
+    parse_with(text, |source| Regex::new(source).map_err(|error| error.to_string()))
+}
+
+/// A parameter, so that a module without patterns does not link their compiler.
+type CompileRegex = fn(&str) -> Result<Regex, String>;
+
+pub(crate) fn parse_with(text: &str, compile_regex: CompileRegex) -> Result<Check, Error> {
     let chars: Vec<char> = text.chars().take(LENGTH_MAX + 1).collect();
-    let mut parser = Parser { chars, at: 0, depth: 0 };
+    let mut parser = Parser { chars, at: 0, depth: 0, compile_regex };
     if parser.chars.len() > LENGTH_MAX {
         return Err(Error { column: LENGTH_MAX, text: "the check is too long".into() });
     }
@@ -31,6 +38,7 @@ struct Parser {
     chars: Vec<char>,
     at: usize,
     depth: u32,
+    compile_regex: CompileRegex,
 }
 
 impl Parser {
@@ -323,7 +331,7 @@ impl Parser {
             }
         }
         self.at += 1;
-        match Regex::new(&source) {
+        match (self.compile_regex)(&source) {
             Ok(regex) => Ok(Pattern { source, regex }),
             Err(error) => {
                 self.at = start;

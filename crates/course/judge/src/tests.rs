@@ -6,6 +6,8 @@ use key_query::{
     PermissionView,
 };
 use primitives::{Role, Status};
+use proptest::prelude::{Strategy, prop_oneof};
+use proptest::sample::select;
 
 use crate::{Encryption, Etcd, EtcdSettings, FileKind, HostState, StepEvaluator};
 
@@ -475,4 +477,42 @@ fn goals_can_have_custom_reasons_and_saves_are_evaluated() {
     let bad = Step { saves: vec![("r".into(), "rev(".into())], ..Step::default() };
     let error = StepEvaluator::new(&bad).err().expect("it cannot be read");
     assert_eq!(error, "save r `rev(`: column 5: expected `,`");
+}
+
+fn generated_checks() -> impl Strategy<Value = String> {
+    let terms = [
+        "leader()",
+        "leaders()",
+        "committed()",
+        "member(m1).state",
+        "member(m2).term",
+        "stored(m1,x)",
+        "stored(m2,x)",
+        "key(a/1)",
+        "2",
+        "\"m1\"",
+    ];
+    let term = || select(terms.to_vec());
+    let comparison = (term(), select(vec!["==", "!=", "<", ">=", "contains"]), term())
+        .prop_map(|(left, op, right)| format!("{left} {op} {right}"));
+    prop_oneof![term().prop_map(String::from), comparison].prop_recursive(3, 8, 2, |check| {
+        (select(vec!["", "!"]), check.clone(), select(vec!["&&", "||"]), check)
+            .prop_map(|(not, left, op, right)| format!("{not}({left} {op} {right})"))
+    })
+}
+
+proptest::proptest! {
+    #[test]
+    fn the_board_decides_like_a_machine_unless_a_check_reads_the_store(check in generated_checks()) {
+        let board = vec![
+            ("leaders()".into(), Value::Number(2)),
+            ("stored(m1,x)".into(), Value::Text("2".into())),
+        ];
+        let situation = CheckContext { board, looked: None, ..fake_situation(&KeyQuery::default()) };
+        let goals = vec![Goal { check: check.clone(), ..Goal::default() }];
+        let evaluator = StepEvaluator::new(&Step { goals, ..Step::default() }).expect(&check);
+        let is_met = evaluator.evaluate(&situation, &FakeHost).goals[0].met;
+        let expected = (!check.contains("key(")).then_some(is_met);
+        assert_eq!(crate::is_met_on_board(&check, &situation), expected);
+    }
 }

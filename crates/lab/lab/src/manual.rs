@@ -7,6 +7,7 @@ use frame::board::{
 };
 use frame::session::{SessionInput, SessionLog};
 use frame::{Goal, Role, Step};
+use judge::is_met_on_board;
 
 use crate::{InProcess, Lab, LabConfig, Micros};
 
@@ -15,7 +16,7 @@ pub struct Game {
     run: InProcess,
 }
 
-/// Stands in for the shell, which a game needs only to evaluate checks.
+/// Stands in for the shell, which a game needs only for unusual checks.
 struct NoConsole;
 
 impl Actor for NoConsole {
@@ -88,19 +89,25 @@ impl Game {
 /// no longer be met.
 ///
 /// # Errors
-/// One of its checks is invalid, or the session has no console.
+/// One of its checks is invalid, or needs a console that the session lacks.
 pub fn is_won_or_lost(lab: &Lab, puzzle: &Puzzle) -> Result<(bool, bool), String> {
     evaluate(lab, lab, puzzle)
 }
 
-/// `judge` only lends its console, which evaluates the checks.
+/// `judge` only lends its console, for the checks that the board alone does not decide.
 pub fn evaluate(judge: &Lab, lab: &Lab, puzzle: &Puzzle) -> Result<(bool, bool), String> {
-    let checks = std::iter::once(&puzzle.goal).chain(&puzzle.lost);
-    let goals = checks.map(|check| Goal { check: check.clone(), ..Goal::default() }).collect();
-    let goals =
-        judge.evaluate_goals(&Step { goals, ..Step::default() }, lab.world().situation())?.goals;
-    let is_met = |at: usize| goals.get(at).is_some_and(|goal| goal.met);
-    Ok((is_met(0), is_met(1) || lab.world().board().offers.is_empty()))
+    let situation = lab.world().situation();
+    let is_met = |check: &str| {
+        if let Some(is_met) = is_met_on_board(check, &situation) {
+            return Ok(is_met);
+        }
+        let goals = vec![Goal { check: check.into(), ..Goal::default() }];
+        let step = Step { goals, ..Step::default() };
+        judge.evaluate_goals(&step, situation.clone()).map(|it| it.goals.iter().any(|it| it.met))
+    };
+    let is_won = is_met(&puzzle.goal)?;
+    let is_lost = puzzle.lost.as_deref().map_or(Ok(false), is_met)?;
+    Ok((is_won, is_lost || lab.world().board().offers.is_empty()))
 }
 
 /// [`is_won_or_lost`], with the payoff of a win.

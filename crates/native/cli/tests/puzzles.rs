@@ -410,6 +410,25 @@ fn a_win_with_the_help_of_the_terminal_does_not_count() {
     assert_eq!(page.board(&puzzle).1, Verdict::Void);
 }
 
+#[test]
+fn no_built_in_puzzle_needs_a_console_but_a_pattern_does() {
+    let evaluate_alone = |puzzle: &Puzzle| {
+        let game = Game::new(&puzzle.start()).expect("its position");
+        lab::manual::is_won_or_lost(game.lab(), puzzle)
+    };
+    let sources = publish::read(&lessons_dir()).expect("the lessons");
+    let files = Vec::from_iter(sources.texts().filter_map(|it| it.0.strip_prefix("puzzles/")));
+    assert!(files.len() >= 22);
+    for id in files.iter().map(|file| file.trim_end_matches(".toml")) {
+        assert_eq!(evaluate_alone(&puzzle(id)), Ok((false, false)), "{id}");
+    }
+
+    let custom = Puzzle { goal: "leader() matches /3$/".into(), ..puzzle("first-election") };
+    assert_eq!(evaluate_alone(&custom), Err("this session has no console".into()));
+    let judge = Lab::try_new(lab::SessionOptions::default()).expect("valid options");
+    lab::manual::prove(&judge, &custom, |_| ()).expect("the same solution wins");
+}
+
 /// Twenty clicks on any button but Drop. `--nocapture` prints the wins.
 #[test]
 fn no_puzzle_from_the_fourth_on_is_usually_won_by_random_moves() {

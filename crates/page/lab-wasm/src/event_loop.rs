@@ -174,11 +174,13 @@ impl Conductor {
     fn next_message(&mut self) -> Option<ToLab> {
         let is_blocked = match self.control.inbox.front()? {
             ToLab::Seek(_) => self.answers.is_waiting_for_frame(),
+            ToLab::Act { action, .. } => {
+                remote_console::is_needed_for(action) && remote_console::is_loading()
+            }
             ToLab::Exec { .. }
             | ToLab::Interrupt { .. }
             | ToLab::EndOfInput { .. }
             | ToLab::Input { .. }
-            | ToLab::Act { action: Action::Clock { .. } | Action::Lose { .. }, .. }
             | ToLab::Complete { .. }
             | ToLab::Drill { .. }
             | ToLab::ProvePuzzle { .. }

@@ -2,7 +2,7 @@
 
 use frame::board::Command;
 use frame::session::{DIRECT_HOST, Event, REPLAYED_CALL_MIN, RecordedInput, SessionInput};
-use frame::{Action, CommandEnd, FromLab, Step};
+use frame::{CommandEnd, FromLab, Step};
 use lab::{Applied, Lab, LabEvent};
 
 use crate::conductor::{Conductor, post};
@@ -53,9 +53,7 @@ impl Conductor {
             || match self.control.pending_inputs.front().map(|input| &input.what) {
                 Some(SessionInput::HiddenExec { line, .. }) => Command::parse_line(line).is_ok(),
                 Some(SessionInput::Exec { host, .. }) => host == DIRECT_HOST,
-                Some(SessionInput::Act(action)) => {
-                    !matches!(action, Action::Clock { .. } | Action::Lose { .. })
-                }
+                Some(SessionInput::Act(action)) => !remote_console::is_needed_for(action),
                 _ => false,
             }
     }

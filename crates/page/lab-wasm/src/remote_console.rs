@@ -10,6 +10,7 @@ use cluster::{
     Actor, Console, ConsoleTurn, HostInput, HostOptions, HostOutput, HostQuery, HostReply, Micros,
     Prompt,
 };
+use frame::Action;
 
 use crate::hooks;
 
@@ -19,6 +20,11 @@ const NOT_LOADED: &str = "the console could not be loaded";
 /// Whether the machines' module has neither loaded nor failed.
 pub(crate) fn is_loading() -> bool {
     !hooks::machines_are_ready() && hooks::machines_failure().is_none()
+}
+
+/// Whether the action is an input of a machine.
+pub(crate) fn is_needed_for(action: &Action) -> bool {
+    matches!(action, Action::Clock { .. } | Action::Lose { .. })
 }
 
 /// The error for a command if the machines' module could not be loaded.

@@ -1,4 +1,4 @@
-//! Decides a puzzle's check without a machine, so that the page need not wait for that module.
+//! Evaluates a puzzle's check without a machine, so that the page need not wait for `console.wasm`.
 //!
 //! Every visitor downloads this code. It therefore leaves out reasons, patterns and arithmetic.
 

@@ -17,7 +17,7 @@ pub(crate) fn parse(text: &str) -> Result<Check, Error> {
     parse_with(text, |source| Regex::new(source).map_err(|error| error.to_string()))
 }
 
-/// A parameter, so that a module without patterns does not link their compiler.
+/// The caller supplies this, so that `lab.wasm` does not link the regex compiler.
 type CompileRegex = fn(&str) -> Result<Regex, String>;
 
 pub(crate) fn parse_with(text: &str, compile_regex: CompileRegex) -> Result<Check, Error> {

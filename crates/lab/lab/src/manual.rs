@@ -16,7 +16,7 @@ pub struct Game {
     run: InProcess,
 }
 
-/// Stands in for the shell, which a game needs only for unusual checks.
+/// Stands in for the shell, which a game needs only if the board cannot decide a check.
 struct NoConsole;
 
 impl Actor for NoConsole {

@@ -2,7 +2,7 @@
 
 use frame::kubernetes::WriteView;
 
-use crate::kubeadm::{ETCDCTL, Session};
+use crate::kubeadm::{ETCDCTL, MANIFESTS, Session};
 
 /// Prints the controller manager's errors.
 const PRINT_ERRORS: &str = "crictl logs $(crictl ps --name kube-controller-manager -q) 2>&1 | \
@@ -265,4 +265,42 @@ fn a_new_node_has_a_minute_until_it_is_unreachable() {
     let taint = "kubectl get node new -o jsonpath='{.spec.taints[0].key}'";
     assert_eq!(session.run_ok(&format!("sleep 10; {taint}")), "node.kubernetes.io/not-ready");
     assert_eq!(session.run_ok(&format!("sleep 60; {taint}")), "node.kubernetes.io/unreachable");
+}
+
+/// The outputs are those of kubectl and kube-apiserver 1.34.3, also without a controller manager.
+#[test]
+fn waiting_commands_outlast_a_restart_of_the_api_server() {
+    const WAITING: &str = "Waiting for deployment spec update to be observed...\n";
+    const DONE: &str = "deployment \"web\" successfully rolled out\n0\n";
+    let mut session = Session::new();
+    for line in [
+        &format!("mv {MANIFESTS}/kube-controller-manager.yaml .; sleep 30"),
+        "kubectl create deployment web --image=nginx; kubectl create cm f",
+        r#"kubectl patch cm f -p '{"metadata":{"finalizers":["a.b/c"]}}'"#,
+        r#"start() { { kubectl $2; echo $?; } > $1 2>&1 & }"#,
+        "start rollout 'rollout status deploy/web'",
+        "start short 'rollout status deploy/web --timeout=30s'",
+        "start wait 'wait --for=condition=Available deploy/web --timeout=5m'",
+        "start delete 'delete cm f'; sleep 5",
+        &format!("mv {MANIFESTS}/kube-apiserver.yaml .; sleep 30; ! kubectl get nodes"),
+        &format!("mv kube-apiserver.yaml {MANIFESTS}; sleep 30"),
+        "start after 'rollout status deploy/web'; sleep 5",
+        r#"kubectl patch deploy web --subresource=status -p '{"status":{"observedGeneration":1,
+           "replicas":1,"updatedReplicas":1,"readyReplicas":1,"availableReplicas":1,
+           "conditions":[{"type":"Available","status":"True"}]}}'"#,
+        r#"kubectl patch cm f -p '{"metadata":{"finalizers":null}}'; wait"#,
+    ] {
+        session.run_ok(line);
+    }
+    let files = ["rollout", "after", "short", "wait", "delete"];
+    assert_eq!(
+        files.map(|file| session.run_ok(&format!("cat {file}"))),
+        [
+            &format!("{WAITING}{WAITING}{DONE}"),
+            &format!("{WAITING}{DONE}"),
+            &format!("{WAITING}error: timed out waiting for the condition\n1\n"),
+            "deployment.apps/web condition met\n0\n",
+            "configmap \"f\" deleted from default namespace\n0\n",
+        ]
+    );
 }

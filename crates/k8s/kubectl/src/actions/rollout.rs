@@ -1,9 +1,6 @@
 //! `kubectl rollout`: inspects, controls and undoes a workload's rollouts.
 
-use std::pin::pin;
-use std::task::Poll;
-
-use apimachinery::{ResourceExt, Value};
+use apimachinery::Value;
 use golang::tabwriter::Columns;
 use proto::http::Header;
 use serde_json::json;
@@ -13,6 +10,7 @@ use super::revisions::{CAUSE, Revision, list_revisions};
 use super::rollout_status::status_message;
 use crate::client::{Request, encode_query};
 use crate::commands::create::LAST_APPLIED;
+use crate::commands::waiting::{ObjectWatch, with_timeout};
 use crate::context::{Context, DryRun};
 use crate::describe::{Description, template_without_hash, write_template};
 use crate::failure::{Failure, Outcome, aggregate};
@@ -286,39 +284,21 @@ pub(super) async fn status(context: &Context) -> Outcome {
 
 /// Prints each status change until the rollout completes or `--timeout` expires.
 async fn watch_status(context: &Context, target: &Target, revision: i64) -> Outcome {
-    let name = format!("metadata.name={}", target.name);
-    let query = encode_query(&[
-        ("fieldSelector", &name),
-        ("resourceVersion", target.object.meta_text("resourceVersion")),
-        ("watch", "true"),
-    ]);
-    let path = format!("{}{query}", target.resource.path(&target.namespace));
-    let mut lines = context.client().await?.watch(Request::get(path)).await?;
     let timeout_us = match u64::try_from(context.flags.duration_ns("timeout") / 1_000) {
         Ok(us) if us > 0 => us,
         _ => u64::MAX,
     };
-    let mut end = pin!(context.process.kernel.sleep_us(timeout_us));
-    loop {
-        let line = {
-            let mut next = pin!(lines.next());
-            std::future::poll_fn(|waker| match next.as_mut().poll(waker) {
-                Poll::Ready(line) => Poll::Ready(line),
-                Poll::Pending => end.as_mut().poll(waker).map(|()| None),
-            })
-            .await
-        };
-        let Some(line) = line else { return Err("timed out waiting for the condition".into()) };
-        let Ok(event) = serde_json::from_slice::<Value>(&line) else { continue };
-        match event["type"].text() {
-            "ADDED" | "MODIFIED" => {}
-            "DELETED" => return Err("object has been deleted".into()),
-            _ => continue,
+    let printing = async {
+        let mut watch = ObjectWatch::new(context, target, &target.object);
+        while let Some(object) = watch.next().await? {
+            let (text, is_done) = status_message(&object, revision)?;
+            context.print(text).await?;
+            if is_done {
+                return Ok(());
+            }
         }
-        let (text, is_done) = status_message(&event["object"], revision)?;
-        context.print(text).await?;
-        if is_done {
-            return Ok(());
-        }
-    }
+        Err("object has been deleted".into())
+    };
+    let outcome = with_timeout(context, timeout_us, printing).await;
+    outcome.unwrap_or_else(|| Err("timed out waiting for the condition".into()))
 }

@@ -30,7 +30,7 @@ mod top;
 pub(crate) mod unsupported;
 mod version;
 mod wait;
-mod waiting;
+pub(crate) mod waiting;
 mod watch;
 mod write;
 

@@ -1,14 +1,18 @@
 //! Waits for a condition on an object: gets its current state, then watches it.
+//!
+//! Like client-go's `UntilWithSync`, it lists again when the watch ends, so it outlasts a restart
+//! of the API server. The reflector's exponential backoff and its log lines are left out.
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 
-use crate::client::{Failure, Request, encode_query};
+use crate::client::{Failure, LineReader, Request, encode_query};
 use crate::context::Context;
 use crate::failure::Outcome;
 use crate::targets::Target;
 
 /// kubectl waits one week (168 hours) if no timeout is given.
 const WEEK_US: u64 = 168 * 3_600 * 1_000_000;
+const RELIST_DELAY_US: u64 = 1_000_000;
 
 /// A condition check. Receives the object, or `None` once it is deleted, and returns `None` to keep
 /// waiting.
@@ -20,7 +24,7 @@ pub(super) fn timeout_or_week_us(ns: i64) -> u64 {
 }
 
 /// Awaits a future, or returns `None` on timeout.
-pub(super) async fn with_timeout<T>(
+pub(crate) async fn with_timeout<T>(
     context: &Context,
     limit_us: u64,
     future: impl Future<Output = T>,
@@ -50,50 +54,105 @@ pub(super) async fn until(
     look: ConditionFn<'_>,
 ) -> Outcome {
     let left_us = until_us.saturating_sub(context.process.kernel.now_us());
-    match with_timeout(context, left_us, watch_until(context, target, look)).await {
-        Some(outcome) => outcome,
-        None => Err(timeout_error(target)),
-    }
+    let waiting = async {
+        match context.client().await?.fetch_object(target.get_request()).await {
+            Ok(object) if look(Some(&object))?.is_some() => Ok(()),
+            Ok(object) => {
+                let mut watch = ObjectWatch::new(context, target, &object);
+                while look(watch.next().await?.as_ref())?.is_none() {}
+                Ok(())
+            }
+            Err(failure) if failure.has_reason("NotFound") => look(None)?.ok_or(failure),
+            Err(failure) => Err(failure),
+        }
+    };
+    with_timeout(context, left_us, waiting).await.unwrap_or_else(|| Err(timeout_error(target)))
 }
 
-async fn watch_until(context: &Context, target: &Target, look: ConditionFn<'_>) -> Outcome {
-    let client = context.client().await?;
-    loop {
-        let version = match client.fetch_object(target.get_request()).await {
-            Ok(object) => {
-                if look(Some(&object))?.is_some() {
-                    return Ok(());
-                }
-                object["metadata"]["resourceVersion"].as_str().unwrap_or("0").to_string()
+/// The successive states of one object.
+pub(crate) struct ObjectWatch<'a> {
+    context: &'a Context,
+    target: &'a Target,
+    state: State,
+    /// The resource version that the caller began with, until it gets another state or the
+    /// connection fails. The watch cache may begin after it, and the list then repeats it.
+    first_version: Option<String>,
+}
+
+enum State {
+    NeedsList,
+    NeedsWatch { version: String },
+    Watching(LineReader),
+}
+
+impl<'a> ObjectWatch<'a> {
+    /// Begins after the state `known`.
+    pub(crate) fn new(context: &'a Context, target: &'a Target, known: &Value) -> ObjectWatch<'a> {
+        let version = known.meta_text("resourceVersion").to_string();
+        let first_version = Some(version.clone());
+        ObjectWatch { context, target, state: State::NeedsWatch { version }, first_version }
+    }
+
+    /// The next state, or `None` if the object is gone.
+    pub(crate) async fn next(&mut self) -> Outcome<Option<Value>> {
+        loop {
+            let result = self.try_next().await;
+            self.first_version = None;
+            match result {
+                Err(Failure::Transport { .. }) => {}
+                Err(Failure::Status(status)) if matches!(status.code, 410 | 429 | 500..) => {}
+                result => return result,
             }
-            Err(failure) if failure.has_reason("NotFound") => {
-                return match look(None)? {
-                    Some(()) => Ok(()),
-                    None => Err(failure),
-                };
-            }
-            Err(failure) => return Err(failure),
+            self.relist_later().await;
+        }
+    }
+
+    async fn try_next(&mut self) -> Outcome<Option<Value>> {
+        let client = self.context.client().await?;
+        let Target { resource, namespace, name, .. } = self.target;
+        let selector = format!("metadata.name={name}");
+        let request = |options: &[(&str, &str)]| {
+            let query = encode_query(&[&[("fieldSelector", &*selector)], options].concat());
+            Request::get(resource.path(namespace) + &query)
         };
-        let pairs = [
-            ("fieldSelector", format!("metadata.name={}", target.name)),
-            ("resourceVersion", version),
-            ("watch", "true".into()),
-        ];
-        let pairs = pairs.each_ref().map(|(name, value)| (*name, value.as_str()));
-        let path = format!("{}{}", target.resource.path(&target.namespace), encode_query(&pairs));
-        let mut lines = client.watch(Request::get(path)).await?;
-        while let Some(line) = lines.next().await {
-            let Ok(event) = serde_json::from_slice::<Value>(&line) else { continue };
-            let object = match event["type"].as_str() {
-                Some("ADDED" | "MODIFIED") => Some(&event["object"]),
-                Some("DELETED") => None,
-                _ => break,
-            };
-            if look(object)?.is_some() {
-                return Ok(());
+        loop {
+            match &mut self.state {
+                State::NeedsList => {
+                    let list = client.fetch_object(request(&[])).await?;
+                    let version = list.meta_text("resourceVersion").into();
+                    self.state = State::NeedsWatch { version };
+                    let mut object = list["items"][0].clone();
+                    if !object.is_object() {
+                        return Ok(None);
+                    }
+                    let known = self.first_version.take();
+                    if known.as_deref() != Some(object.meta_text("resourceVersion")) {
+                        object["kind"] = resource.kind.as_str().into();
+                        object["apiVersion"] = resource.api_version().into();
+                        return Ok(Some(object));
+                    }
+                }
+                State::NeedsWatch { version } => {
+                    let request = request(&[("resourceVersion", version), ("watch", "true")]);
+                    self.state = State::Watching(client.watch(request).await?);
+                }
+                State::Watching(lines) => {
+                    let line = lines.next().await.unwrap_or_default();
+                    let mut event: Value = serde_json::from_slice(&line).unwrap_or_default();
+                    match event["type"].text() {
+                        "ADDED" | "MODIFIED" => return Ok(Some(event["object"].take())),
+                        "DELETED" => return Ok(None),
+                        "ERROR" if self.first_version.is_some() => self.state = State::NeedsList,
+                        _ => self.relist_later().await,
+                    }
+                }
             }
         }
-        // Restart a watch that ended, after a short delay.
-        context.process.kernel.sleep_us(100_000).await;
+    }
+
+    async fn relist_later(&mut self) {
+        self.state = State::NeedsList;
+        self.first_version = None;
+        self.context.process.kernel.sleep_us(RELIST_DELAY_US).await;
     }
 }

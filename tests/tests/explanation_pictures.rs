@@ -1,5 +1,6 @@
 //! Checks the pictures of explanations, for several cluster sizes, panes and languages.
 
+use draw::Shape;
 use lab::{InProcess, Lab, SessionOptions};
 use why::{Explanation, Question};
 
@@ -54,4 +55,21 @@ fn no_label_of_an_explanation_overlaps_with_three_five_or_seven_members() {
         }
     }
     assert!(found.is_empty(), "{found:#?}");
+}
+
+#[test]
+fn three_members_keep_their_places_of_the_ring() {
+    for (line, question) in
+        [("etcdctl put a b", Question::LastCommand), ("lab kill leader; sleep 5", Question::Leader)]
+    {
+        let explanation = explain(3, line, &question);
+        let picture = draw::explanation::draw(&explanation, 0, PANES[2], &LANGUAGES[0]);
+        let [m1, m2, m3] = ["m1", "m2", "m3"].map(|name| {
+            let mut items = picture.groups.iter().flatten();
+            let label =
+                items.find(|it| matches!(&it.shape, Shape::Text { text, .. } if text == name));
+            label.and_then(draw::Item::text_box).expect("a label")
+        });
+        assert!(m1.bottom < m2.top.min(m3.top) && m3.right < m2.left, "{line}");
+    }
 }

@@ -121,7 +121,10 @@ impl Layout {
             let lower_y = if upper.is_empty() { middle_y } else { middle_y + reach };
             for (row, y, is_top) in [(upper, middle_y - reach, true), (lower, lower_y, false)] {
                 let left = x + (side_width - column_width * row.len() as f64) / 2.0;
+                // An undivided cluster runs clockwise, like the ring that this picture replaces.
+                let is_reversed = groups.len() == 1 && !is_top && !is_one_row;
                 slots.extend(row.iter().enumerate().map(|(place, node)| {
+                    let place = if is_reversed { row.len() - 1 - place } else { place };
                     let at = Point { x: left + column_width * (place as f64 + 0.5), y };
                     Slot { node: *node, at, is_top }
                 }));

@@ -26,6 +26,7 @@ fn a_broken_download_is_retried_and_keeps_the_typed_command_and_the_played_moves
 
     host.site().truncated = Some(console);
     lab.open("?puzzle=double-vote");
+    lab.wait_until("the offer to retry", || lab.count(RETRY) == 1);
     for line in ["lab timeout m1", "lab timeout m3", "lab vote m1 m2", "lab vote m3 m2"] {
         crate::puzzles::click_move(&lab, line);
     }
@@ -71,6 +72,10 @@ fn each_activity_begins_without_the_modules_that_follow() {
     for (scene, outcome) in [(1, "Timed out"), (5, "m2: Leader"), (7, "m1: Follower")] {
         lab.goto(&format!("?story={scene}"));
         wait_for("[data-testid=story][data-ready=true]");
+        wait_for(RETRY);
+        let is_above = "const box = id => document.getElementById(id).getBoundingClientRect();
+            return box('download-problem').bottom <= box('app').top";
+        assert_eq!(lab.eval(is_above), true, "the notice covers the page");
         lab.click("[data-testid=story-next]");
         wait_for(&format!("[data-phase=after] [aria-label*='{outcome}']"));
     }

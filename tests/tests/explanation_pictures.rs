@@ -58,7 +58,7 @@ fn no_label_of_an_explanation_overlaps_with_three_five_or_seven_members() {
 }
 
 #[test]
-fn three_members_keep_their_places_of_the_ring() {
+fn three_members_are_placed_as_in_the_cluster_diagram() {
     for (line, question) in
         [("etcdctl put a b", Question::LastCommand), ("lab kill leader; sleep 5", Question::Leader)]
     {

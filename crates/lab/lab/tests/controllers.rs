@@ -269,7 +269,7 @@ fn a_new_node_has_a_minute_until_it_is_unreachable() {
 
 /// The outputs are those of kubectl and kube-apiserver 1.34.3, also without a controller manager.
 #[test]
-fn waiting_commands_outlast_a_restart_of_the_api_server() {
+fn waiting_commands_survive_a_restart_of_the_api_server() {
     const WAITING: &str = "Waiting for deployment spec update to be observed...\n";
     const DONE: &str = "deployment \"web\" successfully rolled out\n0\n";
     let mut session = Session::new();

@@ -1,6 +1,6 @@
 //! Waits for a condition on an object: gets its current state, then watches it.
 //!
-//! Like client-go's `UntilWithSync`, it lists again when the watch ends, so it outlasts a restart
+//! Like client-go's `UntilWithSync`, it lists again when the watch ends, so it survives a restart
 //! of the API server. The reflector's exponential backoff and its log lines are left out.
 
 use apimachinery::{ResourceExt, Value};
@@ -74,8 +74,9 @@ pub(crate) struct ObjectWatch<'a> {
     context: &'a Context,
     target: &'a Target,
     state: State,
-    /// The resource version that the caller began with, until it gets another state or the
-    /// connection fails. The watch cache may begin after it, and the list then repeats it.
+    /// The version that the first watch starts from. If the server rejects it as too old, the
+    /// relist must not report it as a change. Starting with a list, as client-go does, would
+    /// change the timing of stored sessions.
     first_version: Option<String>,
 }
 

@@ -121,7 +121,7 @@ impl Layout {
             let lower_y = if upper.is_empty() { middle_y } else { middle_y + reach };
             for (row, y, is_top) in [(upper, middle_y - reach, true), (lower, lower_y, false)] {
                 let left = x + (side_width - column_width * row.len() as f64) / 2.0;
-                // An undivided cluster runs clockwise, like the ring that this picture replaces.
+                // Without a partition, members are placed clockwise, as in the cluster diagram.
                 let is_reversed = groups.len() == 1 && !is_top && !is_one_row;
                 slots.extend(row.iter().enumerate().map(|(place, node)| {
                     let place = if is_reversed { row.len() - 1 - place } else { place };

@@ -124,9 +124,9 @@ fn find_socket_owner(ports: (u16, u16)) -> Option<SocketOwner> {
     pids.sort_unstable();
     // A client is usually among the newest processes.
     let (pid, open) = pids.into_iter().rev().find_map(|pid| {
-        let descriptors = std::fs::read_dir(format!("/proc/{pid}/fd")).ok()?.flatten();
-        let open: HashSet<PathBuf> =
-            descriptors.filter_map(|it| std::fs::read_link(it.path()).ok()).collect();
+        let open = open_files(pid).filter(|open| open.contains(&socket))?;
+        // Between its fork and its exec, a child holds all of its parent's sockets too.
+        let open = &open - &open_files(parent_of(pid)?).unwrap_or_default();
         open.contains(&socket).then_some((pid, open))
     })?;
     // Unlike `comm`, the command line is not cut off after 15 bytes.
@@ -142,6 +142,18 @@ fn find_socket_owner(ports: (u16, u16)) -> Option<SocketOwner> {
     })
 }
 
+/// The targets of a process's descriptors.
+fn open_files(pid: u32) -> Option<HashSet<PathBuf>> {
+    let descriptors = std::fs::read_dir(format!("/proc/{pid}/fd")).ok()?.flatten();
+    Some(descriptors.filter_map(|it| std::fs::read_link(it.path()).ok()).collect())
+}
+
+fn parent_of(pid: u32) -> Option<u32> {
+    let status = std::fs::read(format!("/proc/{pid}/status")).ok()?;
+    let status = String::from_utf8_lossy(&status);
+    status.lines().find_map(|line| line.strip_prefix("PPid:"))?.trim().parse().ok()
+}
+
 /// The ports in a row of `/proc/net/tcp`, and the target of a descriptor's link to that socket.
 fn parse_tcp_row(line: &str) -> Option<((u16, u16), PathBuf)> {
     let mut fields = line.split_whitespace().skip(1);
@@ -149,4 +161,29 @@ fn parse_tcp_row(line: &str) -> Option<((u16, u16), PathBuf)> {
     let ports = (port()?, port()?);
     let inode = fields.nth(6).filter(|inode| *inode != "0")?;
     Some((ports, format!("socket:[{inode}]").into()))
+}
+
+#[cfg(all(test, target_os = "linux"))]
+mod tests {
+    use std::net::{TcpListener, TcpStream};
+    use std::os::fd::OwnedFd;
+    use std::process::Command;
+
+    use super::*;
+
+    #[test]
+    fn an_inherited_socket_belongs_to_the_parent_until_the_parent_closes_it() {
+        let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+        let stream = TcpStream::connect(listener.local_addr().unwrap()).unwrap();
+        let ports = (stream.local_addr().unwrap().port(), stream.peer_addr().unwrap().port());
+        let inherited = OwnedFd::from(stream.try_clone().unwrap());
+        let mut child = Command::new("cat").stdin(inherited).spawn().unwrap();
+        let owner = || (0..10).find_map(|_| find_socket_owner(ports)).map(|it| it.pid);
+        let while_shared = owner();
+        drop(stream);
+        let after_close = owner();
+        child.kill().unwrap();
+        child.wait().unwrap();
+        assert_eq!((while_shared, after_close), (Some(std::process::id()), Some(child.id())));
+    }
 }

@@ -630,6 +630,13 @@ proptest! {
     }
 }
 
+/// Otherwise it would count as type 0, `MsgHup`. Crate `protobuf-build` adds this check.
+#[test]
+fn a_peer_message_of_an_unknown_type_does_not_decode() {
+    let decode = |number| Message::parse_from_bytes(&[1 << 3, number]).ok().map(|it| it.msg_type);
+    assert_eq!([decode(3), decode(99)], [Some(MessageType::MsgAppend), None]);
+}
+
 /// RUSTSEC-2024-0437 concerns nested groups in unknown fields, which protobuf 2.28 does not descend
 /// into. Requests in entries are decoded by prost, which limits their depth.
 #[test]

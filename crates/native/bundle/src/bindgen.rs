@@ -20,7 +20,17 @@ pub struct BindgenOutput {
     pub wasm: Vec<u8>,
 }
 
-/// Runs wasm-bindgen over `input`. `keep_names` keeps function names for readable traps.
+/// The function names in wasm-bindgen's output.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Names {
+    Removed,
+    /// For a later step that selects functions by name.
+    Mangled,
+    /// For readable traps.
+    Demangled,
+}
+
+/// Runs wasm-bindgen over `input`.
 ///
 /// The glue has no default module path: the page passes it in. Output for an unchanged input is
 /// reused from `scratch`, since most changes touch only one module.
@@ -33,11 +43,12 @@ pub fn run_bindgen(
     input: &Path,
     scratch: &Path,
     glue: Glue,
-    keep_names: bool,
+    names: Names,
 ) -> Result<BindgenOutput> {
     let mut bindgen = Bindgen::new();
     bindgen.input_path(input).out_name(name).typescript(false).omit_default_module_path(true);
-    bindgen.remove_name_section(!keep_names).remove_producers_section(!keep_names);
+    bindgen.remove_name_section(names == Names::Removed).demangle(names == Names::Demangled);
+    bindgen.remove_producers_section(names != Names::Demangled);
     // The page's second module shares the function table, which is a linker export.
     bindgen.keep_lld_exports(glue == Glue::Module);
     match glue {
@@ -46,7 +57,7 @@ pub fn run_bindgen(
     };
     let compiled = fs::read(input).with_context(|| format!("cannot read {}", input.display()))?;
     let stamp = scratch.join("made-of");
-    let input_hash = format!("{} {keep_names}", short_hash(&compiled));
+    let input_hash = format!("{} {names:?}", short_hash(&compiled));
     if fs::read_to_string(&stamp).ok().as_ref() != Some(&input_hash) {
         let _ = fs::remove_dir_all(scratch);
         bindgen

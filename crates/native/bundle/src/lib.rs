@@ -14,21 +14,28 @@ mod embed;
 pub mod imports;
 mod manual;
 mod notices;
+#[cfg(feature = "optimised")]
+mod optimise;
 #[cfg(feature = "release")]
 pub mod package;
 #[cfg(feature = "optimised")]
 mod reorder;
 mod service_worker;
 pub mod sizes;
+#[cfg(feature = "optimised")]
 mod snip;
 #[cfg(feature = "optimised")]
 mod split;
+#[cfg(feature = "optimised")]
+mod symbols;
+#[cfg(test)]
+mod test_module;
 #[cfg(feature = "optimised")]
 mod tools;
 mod translations;
 
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use anyhow::{Context, Result, anyhow, bail};
 use base64::prelude::{BASE64_STANDARD, Engine};
@@ -40,10 +47,9 @@ use xtask::process::run_step;
 use xtask::workspace::Workspace;
 
 use crate::assets::{Files, INDEX, hash_names};
-use crate::bindgen::{BindgenOutput, run_bindgen};
+use crate::bindgen::{BindgenOutput, Names, run_bindgen};
 use crate::imports::check_deterministic;
 use crate::sizes::{Size, Sizes};
-use crate::snip::snip;
 
 /// Kinds of files that `web/` may hold beside its Rust code.
 const WEB_EXTENSIONS: [&str; 7] = ["js", "svg", "png", "tsv", "txt", "woff2", "webmanifest"];
@@ -108,30 +114,37 @@ pub fn add_deferred_module(workspace: &Workspace, file: &str, dir: &Path) -> Res
 
 /// A module as the page fetches it, with its glue if it has any.
 fn build_module(workspace: &Workspace, purpose: BuildMode, module: &Module) -> Result<Files> {
-    let mut files = Files::new();
+    if !purpose.is_optimised() {
+        let compiled = module.output_path(workspace, purpose);
+        return bind_module(workspace, module, &compiled, Names::Demangled);
+    }
+    #[cfg(feature = "optimised")]
+    return optimise::build_module(workspace, purpose, module);
+    #[cfg(not(feature = "optimised"))]
+    bail!("this build of the bundler makes no page for visitors: it lacks the feature `optimised`")
+}
+
+/// Generates the glue of the module in `input`, if it has any, and checks its imports.
+fn bind_module(
+    workspace: &Workspace,
+    module: &Module,
+    input: &Path,
+    names: Names,
+) -> Result<Files> {
     let Module { file, glue, .. } = *module;
     let name = file.trim_end_matches(".wasm");
-    let input = module.output_path(workspace, purpose);
-    let keep_names = !purpose.is_optimised();
-    let scratch =
-        workspace.scratch_path(if keep_names { "bindgen" } else { "bindgen-web" }).join(name);
-    let input = match name {
-        "lab" if !keep_names => strip_reflection(&input, workspace)?,
-        "ui" if !keep_names => split_module(&input, workspace, &mut files)?,
-        _ => input,
-    };
+    let mut files = Files::new();
     let wasm = match glue {
         Some(glue) => {
-            // The console is split by the names of its functions, which also drops them.
-            let keep_names = keep_names || name == "console";
-            let BindgenOutput { js, wasm } = run_bindgen(name, &input, &scratch, glue, keep_names)?;
-            let js = if files.is_empty() { js } else { inline_loader(js)? };
+            let dir = if names == Names::Demangled { "bindgen" } else { "bindgen-web" };
+            let scratch = workspace.scratch_path(dir).join(name);
+            let BindgenOutput { js, wasm } = run_bindgen(name, input, &scratch, glue, names)?;
             files.insert(format!("{name}.js"), js);
             wasm
         }
-        None if keep_names => fs::read(&input)?,
-        None => snip::strip_custom_sections(&fs::read(&input)?)?,
+        None => fs::read(input)?,
     };
+
     if name != "ui" {
         let imports = check_deterministic(file, &wasm)?;
         println!("   {file} has {imports} imports, none of them random");
@@ -140,49 +153,7 @@ fn build_module(workspace: &Workspace, purpose: BuildMode, module: &Module) -> R
         }
     }
     files.insert(file.to_owned(), wasm);
-    #[cfg(feature = "optimised")]
-    if name == "console" && !keep_names {
-        let list = fs::read_to_string(workspace.root.join("web/tools.list"))?;
-        let [console, tools] = tools::split(&files[file], &list)?;
-        files.extend([(file.into(), console), ("tools.wasm".into(), tools)]);
-    }
-    #[cfg(feature = "optimised")]
-    for (_, wasm) in files.iter_mut().filter(|it| !keep_names && it.0.ends_with(".wasm")) {
-        *wasm = reorder::reorder_functions(wasm)?;
-    }
     Ok(files)
-}
-
-/// Returns the part of the module needed for first paint, and adds the rest to `files`.
-#[cfg(feature = "optimised")]
-fn split_module(input: &Path, workspace: &Workspace, files: &mut Files) -> Result<PathBuf> {
-    split::split(input, workspace, files)
-}
-
-#[cfg(feature = "optimised")]
-fn inline_loader(glue: Vec<u8>) -> Result<Vec<u8>> {
-    Ok(split::inline_loader(&String::from_utf8(glue)?)?.into_bytes())
-}
-
-#[cfg(not(feature = "optimised"))]
-fn split_module(_: &Path, _: &Workspace, _: &mut Files) -> Result<PathBuf> {
-    bail!("this build of the bundler makes no page for visitors: it lacks the feature `optimised`")
-}
-
-#[cfg(not(feature = "optimised"))]
-fn inline_loader(glue: Vec<u8>) -> Result<Vec<u8>> {
-    Ok(glue)
-}
-
-/// Removes unused protobuf reflection code from the module.
-fn strip_reflection(input: &Path, workspace: &Workspace) -> Result<PathBuf> {
-    let (wasm, count, bytes) = snip(&fs::read(input)?)?;
-    println!("   left {count} functions of protobuf's reflection out of lab.wasm: {bytes} bytes");
-    let dir = workspace.scratch_path("snipped");
-    fs::create_dir_all(&dir)?;
-    let path = dir.join("lab.wasm");
-    fs::write(&path, wasm)?;
-    Ok(path)
 }
 
 /// Adds the lesson index and the library to the sources, and returns the lessons as (source name,
@@ -312,7 +283,7 @@ fn write_site(
             fs::create_dir_all(directory)?;
         }
         fs::write(&path, raw).with_context(|| format!("cannot write {}", path.display()))?;
-        sizes.insert(source.clone(), precompress(source, &path, raw, purpose)?);
+        sizes.insert(source.clone(), precompress(&path, raw, purpose)?);
     }
     let _ = fs::remove_dir_all(dir);
     fs::rename(&fresh, dir)?;
@@ -325,15 +296,15 @@ fn write_site(
 /// Writes compressed copies beside `path`, and returns the sizes.
 #[cfg(feature = "optimised")]
 #[cfg_attr(not(feature = "release"), expect(unused_variables))]
-fn precompress(source: &str, path: &Path, raw: &[u8], purpose: BuildMode) -> Result<Size> {
+fn precompress(path: &Path, raw: &[u8], purpose: BuildMode) -> Result<Size> {
     let write = |extension: &str, bytes: Vec<u8>| {
         fs::write(path.with_added_extension(extension), &bytes).map(|()| bytes.len())
     };
     let gzip = write("gz", compress::gzip(raw)?)?;
     #[cfg(feature = "release")]
     let brotli = {
-        // Less effort can only overstate a size.
-        let is_quick = purpose == BuildMode::Test && !sizes::has_tight_budget(source);
+        // The budgets are in gzip bytes, so the tests need no exact size.
+        let is_quick = purpose == BuildMode::Test;
         let effort = if is_quick { compress::Effort::Quick } else { compress::Effort::Best };
         write("br", compress::brotli(raw, effort)?)?
     };
@@ -344,7 +315,7 @@ fn precompress(source: &str, path: &Path, raw: &[u8], purpose: BuildMode) -> Res
 
 /// Compression gains nothing on loopback.
 #[cfg(not(feature = "optimised"))]
-fn precompress(_: &str, _: &Path, raw: &[u8], _: BuildMode) -> Result<Size> {
+fn precompress(_: &Path, raw: &[u8], _: BuildMode) -> Result<Size> {
     Ok(Size { raw: raw.len(), ..Size::default() })
 }
 

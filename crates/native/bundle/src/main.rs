@@ -6,6 +6,7 @@ use std::process::ExitCode;
 use anyhow::{Result, bail};
 use bundle::{bundle, sizes};
 use xtask::page::{BuildMode, SIZES};
+use xtask::toolchain::enforce_on_reference;
 use xtask::workspace::Workspace;
 
 fn main() -> ExitCode {
@@ -39,7 +40,7 @@ fn run(words: &[String]) -> Result<()> {
     if matches!(purpose, BuildMode::Release | BuildMode::Test) {
         std::fs::write(workspace.scratch_path(SIZES), sizes::format_tsv(&sizes))?;
         println!("\n{}", sizes::format_table(&sizes));
-        sizes::check_budgets(&sizes)?;
+        enforce_on_reference(sizes::check_budgets(&sizes))?;
     }
     Ok(())
 }

@@ -113,3 +113,25 @@ impl Reencode for Reorder {
         order.into_iter().try_for_each(|old| self.parse_function_body(code, bodies[old].clone()))
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::snip::strip_custom_sections;
+    use crate::test_module::{MANGLINGS, build, read};
+
+    #[test]
+    fn the_most_called_function_comes_first_and_every_call_keeps_its_target() {
+        let callees = Vec::from_iter((0..300).map(|at| [250, at * 7 % 300 + 1]));
+        let functions = Vec::from_iter(callees.iter().map(|it| ("a::f", &it[..])));
+        let wasm = strip_custom_sections(&build(&functions, MANGLINGS[1], 8)).unwrap();
+
+        let bodies = read(&reorder_functions(&wasm).unwrap());
+        let old_index = |new: &u32| bodies[*new as usize - 1].0.unwrap() as u32;
+        assert_eq!((old_index(&1), bodies.len()), (250, 300));
+        for (new, (_, calls)) in (1..).zip(&bodies) {
+            let expected = callees[old_index(&new) as usize - 1];
+            assert_eq!(Vec::from_iter(calls.iter().map(old_index)), expected);
+        }
+    }
+}

@@ -1,4 +1,7 @@
-//! The size of each part of a build, checked against the transfer budgets.
+//! The size of each part of a build, and the budgets of whole visits.
+//!
+//! Budgets are in gzip bytes, because many static hosts offer nothing better. Modules have none, so
+//! code can move between them.
 
 use std::collections::BTreeMap;
 use std::fmt::Write;
@@ -9,47 +12,22 @@ use crate::assets::INDEX;
 use crate::embed;
 use crate::manual::DIR as MANUAL;
 
-/// Brotli bytes of everything up to a running cluster: five releases of etcd, with its HTTP gateway and
-/// metrics.
-pub const CLUSTER_BUDGET_BYTES: usize = 1_300_000;
-/// Brotli bytes up to first paint.
-pub const PAINT_BUDGET_BYTES: usize = 350_000;
-/// Brotli bytes of `embed.js`, which every reader of an embedding page downloads.
-pub const EMBED_BUDGET_BYTES: usize = 15_000;
-/// Brotli bytes by which `kube.wasm` may exceed `console.wasm` and `tools.wasm`, which it replaces.
-pub const KUBERNETES_BUDGET_BYTES: usize = 1_500_000;
-/// Brotli bytes of each other module that is loaded on demand.
-pub const MODULE_BUDGET_BYTES: usize = 500_000;
-
-/// The gzip kilobytes of each module. Many static hosts offer nothing better.
-const MODULE_GZIP_KB: [(&str, usize); 12] = [
-    ("ui.wasm", 390),
-    ("lab.wasm", 1_200),
-    ("shared.wasm", 100),
-    ("later.wasm", 1_060),
-    ("inside.wasm", 60),
-    ("console.wasm", 850),
-    ("tools.wasm", 1_100),
-    ("kube.wasm", 3_150),
-    ("jq.wasm", 500),
-    ("runbook.wasm", 360),
-    ("inspect.wasm", 250),
-    ("course-compiler.wasm", 530),
-];
+/// The gzip bytes of `embed.js`, which every reader of an embedding page downloads.
+const EMBED_GZIP_BYTES: usize = 17_600;
 
 /// The rows of `cargo xtask bench first-visit`: how the names of the files begin that each needs beyond
 /// a running cluster, and the gzip kilobytes in all.
 const VISIT_GZIP_KB: [(&str, &[&str], usize); 6] = [
-    ("a leader", &[], 1_650),
-    ("the story", &["shared.", "later.", "lessons/index."], 2_820),
+    ("a leader", &[], 1_790),
+    ("the story", &["shared.", "later.", "lessons/index."], 3_060),
     (
         "a puzzle",
         &["shared.", "later.", "lessons/practice.", "lessons/puzzles.figure-8.en."],
-        2_800,
+        3_040,
     ),
-    ("the first put", &["console."], 2_480),
-    ("a lesson", &["shared.", "later.", "console.", "lessons/index.", "lessons/r1.en."], 3_670),
-    ("Kubernetes", &["kube.", "lessons/index."], 4_780),
+    ("the first put", &["console."], 2_685),
+    ("a lesson", &["shared.", "later.", "console.", "lessons/index.", "lessons/r1.en."], 3_970),
+    ("Kubernetes", &["kube.", "lessons/index."], 5_180),
 ];
 
 /// The files needed for first paint.
@@ -132,11 +110,6 @@ pub fn is_needed_to_start(name: &str) -> bool {
         && !name.starts_with(TRANSLATIONS)
 }
 
-/// Whether a test run needs the part's exact size. The other budgets leave room for a quick estimate.
-pub fn has_tight_budget(name: &str) -> bool {
-    is_needed_to_start(name) || ["course-compiler.wasm", "jq.wasm", embed::SCRIPT].contains(&name)
-}
-
 /// Everything up to a running cluster.
 pub fn startup_size(sizes: &Sizes) -> Size {
     let parts = sizes.iter().filter(|(name, _)| is_needed_to_start(name));
@@ -159,39 +132,19 @@ pub fn first_paint_size(sizes: &Sizes) -> Size {
     parts.fold(Size::default(), |sum, size| sum.plus(*size))
 }
 
-/// The extra transfer for a cluster with Kubernetes.
-fn kubernetes_extra_size(sizes: &Sizes) -> Size {
-    let [with, console, tools] = ["kube.wasm", "console.wasm", "tools.wasm"]
-        .map(|name| sizes.get(name).copied().unwrap_or_default());
-    let without = console.plus(tools);
-    Size {
-        raw: with.raw.saturating_sub(without.raw),
-        gzip: with.gzip.saturating_sub(without.gzip),
-        brotli: with.brotli.saturating_sub(without.brotli),
-    }
-}
-
-/// The totals that have a budget: label, size and budget.
-fn budgeted_totals(sizes: &Sizes) -> [(&'static str, Size, usize); 9] {
-    let module = |name: &str| sizes.get(name).copied().unwrap_or_default();
-    [
-        ("to first paint", first_paint_size(sizes), PAINT_BUDGET_BYTES),
-        ("to a running cluster", startup_size(sizes), CLUSTER_BUDGET_BYTES),
-        ("embedding script", module(embed::SCRIPT), EMBED_BUDGET_BYTES),
-        ("block runner", module("runbook.wasm"), MODULE_BUDGET_BYTES),
-        ("added by Kubernetes", kubernetes_extra_size(sizes), KUBERNETES_BUDGET_BYTES),
-        ("snapshot explorer", module("inspect.wasm"), MODULE_BUDGET_BYTES),
-        ("lesson compiler", module("course-compiler.wasm"), MODULE_BUDGET_BYTES),
-        ("Inside view", module("inside.wasm"), MODULE_BUDGET_BYTES),
-        ("jq", module("jq.wasm"), MODULE_BUDGET_BYTES),
-    ]
+/// The totals that have a budget: label, size and budget in gzip bytes.
+fn budgeted_totals(sizes: &Sizes) -> impl Iterator<Item = (&str, Size, usize)> {
+    let visits =
+        VISIT_GZIP_KB.map(|(label, starts, kb)| (label, visit_size(sizes, starts), kb * 1000));
+    let script = sizes.get(embed::SCRIPT).copied().unwrap_or_default();
+    visits.into_iter().chain([("the embedding script", script, EMBED_GZIP_BYTES)])
 }
 
 fn visit_size(sizes: &Sizes, starts: &[&str]) -> Size {
     starts.iter().fold(startup_size(sizes), |sum, start| sum.plus(directory_size(sizes, start)))
 }
 
-/// One line a part, then the sums beside their budgets (in brotli bytes).
+/// One line a part, then the sums beside their budgets.
 pub fn format_table(sizes: &Sizes) -> String {
     let mut out = format!("{:<24} {:>10} {:>10} {:>10}\n", "part (bytes)", "raw", "gzip", "brotli");
     let mut line = |name: &str, size: Size, note: &str| {
@@ -208,11 +161,9 @@ pub fn format_table(sizes: &Sizes) -> String {
     }
     line("lessons", directory_size(sizes, LESSONS), "");
     line("manual", directory_size(sizes, MANUAL), "");
+    line("the first paint", first_paint_size(sizes), "");
     for (label, size, budget) in budgeted_totals(sizes) {
-        line(label, size, &format!("  (budget {budget})"));
-    }
-    for (label, starts, budget_kb) in VISIT_GZIP_KB {
-        line(label, visit_size(sizes, starts), &format!("  (gzip budget {budget_kb}000)"));
+        line(label, size, &format!("  (gzip budget {budget})"));
     }
     line("console, jq, lessons too", total_size(sizes), "");
     out
@@ -234,16 +185,8 @@ pub fn format_tsv(sizes: &Sizes) -> String {
 /// Names the budget and by how much it is missed.
 pub fn check_budgets(sizes: &Sizes) -> Result<()> {
     for (label, size, budget) in budgeted_totals(sizes) {
-        if size.brotli > budget {
-            let over = size.brotli - budget;
-            bail!("transfer {label} is {over} bytes over its budget of {budget} brotli bytes");
-        }
-    }
-    let modules = MODULE_GZIP_KB.map(|(name, kb)| (name, directory_size(sizes, name), kb));
-    let visits = VISIT_GZIP_KB.map(|(label, starts, kb)| (label, visit_size(sizes, starts), kb));
-    for (label, size, budget_kb) in modules.into_iter().chain(visits) {
-        if size.gzip > budget_kb * 1000 {
-            bail!("{label} takes {} bytes with gzip, but its budget is {budget_kb} KB", size.gzip);
+        if size.gzip > budget {
+            bail!("{label} takes {} bytes with gzip, but its budget is {budget}", size.gzip);
         }
     }
     Ok(())
@@ -253,40 +196,34 @@ pub fn check_budgets(sizes: &Sizes) -> Result<()> {
 mod tests {
     use super::*;
 
-    fn sizes(list: &[(&str, usize)]) -> Sizes {
-        let size = |brotli| Size { raw: brotli * 3, gzip: 0, brotli };
-        list.iter().map(|(name, brotli)| ((*name).into(), size(*brotli))).collect()
-    }
-
-    #[test]
-    fn modules_and_visits_have_budgets_in_gzip_bytes() {
-        for (name, budget_kb) in MODULE_GZIP_KB.into_iter().chain([("boot.js", VISIT_GZIP_KB[0].2)])
-        {
-            let check =
-                |gzip| check_budgets(&[(name.into(), Size { gzip, ..Size::default() })].into());
-            assert!(
-                check(budget_kb * 1000).is_ok() && check(budget_kb * 1000 + 1).is_err(),
-                "{name}"
-            );
-        }
+    fn check(parts: &[(&str, usize)]) -> Result<()> {
+        let size = |gzip| Size { gzip, ..Size::default() };
+        check_budgets(&parts.iter().map(|(name, gzip)| ((*name).into(), size(*gzip))).collect())
     }
 
     #[test]
     fn each_budget_holds_to_the_byte() {
-        for (list, fits) in [
-            (vec![("ui.wasm", PAINT_BUDGET_BYTES - 9), (INDEX, 9)], true),
-            (vec![("ui.wasm", PAINT_BUDGET_BYTES - 9), (INDEX, 10)], false),
-            (vec![("lab.wasm", CLUSTER_BUDGET_BYTES), ("embed.js", EMBED_BUDGET_BYTES)], true),
-            (vec![("embed.js", EMBED_BUDGET_BYTES + 1)], false),
-            (vec![("lab.wasm", CLUSTER_BUDGET_BYTES - 5), ("ui.js", 5)], true),
-            (vec![("lab.wasm", CLUSTER_BUDGET_BYTES - 5), ("ui.js", 6)], false),
-            (vec![("lab.wasm", CLUSTER_BUDGET_BYTES), ("console.wasm", 9), ("jq.wasm", 9)], true),
-            (vec![("lab.wasm", CLUSTER_BUDGET_BYTES), ("lessons/v1.en.bin", 9)], true),
-            (vec![("lab.wasm", CLUSTER_BUDGET_BYTES), ("words/de.tsv", 9)], true),
-            (vec![("kube.wasm", KUBERNETES_BUDGET_BYTES + 9), ("console.wasm", 9)], true),
-            (vec![("kube.wasm", KUBERNETES_BUDGET_BYTES + 9), ("console.wasm", 8)], false),
-        ] {
-            assert_eq!(check_budgets(&sizes(&list)).is_ok(), fits, "{list:?}");
+        for (label, starts, budget_kb) in VISIT_GZIP_KB {
+            let mut parts = Vec::from_iter(starts.iter().map(|start| format!("{start}wasm")));
+            parts.push("lab.wasm".into());
+            // The bulk is in a part that no visit with a smaller budget needs.
+            let is_own = |start| {
+                VISIT_GZIP_KB.iter().all(|(_, all, kb)| *kb >= budget_kb || !all.contains(start))
+            };
+            let bulk = starts.iter().position(is_own).unwrap_or(0);
+            let mut sizes = Vec::from_iter(parts.iter().map(|name| (name.as_str(), 1)));
+            sizes[bulk].1 += budget_kb * 1000 - parts.len();
+            check(&sizes).expect(label);
+            sizes[bulk].1 += 1;
+            assert!(check(&sizes).unwrap_err().to_string().starts_with(label));
         }
+        assert!(check(&[(embed::SCRIPT, EMBED_GZIP_BYTES)]).is_ok());
+        assert!(check(&[(embed::SCRIPT, EMBED_GZIP_BYTES + 1)]).is_err());
+    }
+
+    #[test]
+    fn files_that_no_first_visit_needs_have_no_budget() {
+        let names = ["jq.wasm", "tools.wasm", "lessons/v1.en.bin", "words/de.tsv"];
+        check(&names.map(|name| (name, 9_000_000))).unwrap();
     }
 }

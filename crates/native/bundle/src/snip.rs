@@ -8,140 +8,123 @@
 //!
 //! raft-rs's log statements, which are also unused, are compiled out by features of `slog`.
 
-use anyhow::{Result, bail};
-use wasmparser::{KnownCustom, Name, Parser, Payload, TypeRef};
+use anyhow::Result;
+use wasm_encoder::{CodeSection, Module, RawSection};
+use wasmparser::{BinaryReader, CodeSectionReader, Parser, Payload, TypeRef};
 
-/// Parts of mangled names.
-const NEVER_CALLED: [&str; 7] = [
-    "$LT$protobuf..descriptor..",
-    "8protobuf10descriptor",
-    "$LT$protobuf..reflect..",
-    "protobuf..reflect..acc..",
-    "8protobuf7reflect",
-    "8protobuf11text_format",
-    "descriptor_static",
-];
-/// The only entry point that can be called.
-const FORMAT: &str = "8protobuf11text_format3fmt";
+use crate::symbols::function_paths;
 
 /// No locals, `unreachable`, `end`.
-const TRAP: [u8; 3] = [0x00, 0x00, 0x0b];
+const TRAP: &[u8] = &[0x00, 0x00, 0x0b];
 /// No locals, `i32.const 0`, `end`: `Ok(())`.
-const RETURN_OK: [u8; 4] = [0x00, 0x41, 0x00, 0x0b];
+const RETURN_OK: &[u8] = &[0x00, 0x41, 0x00, 0x0b];
 
-/// Returns the module without those bodies, their count and their total size.
+/// The only entry point that can be called.
+const FORMAT: &str = "protobuf::text_format::fmt";
+/// The starts of the other functions' paths.
+const NEVER_CALLED: [&str; 3] =
+    ["protobuf::descriptor::", "protobuf::reflect::", "protobuf::text_format::"];
+
+/// LLVM merges identical functions under one of their names, so a short function may also be one
+/// that is called. Drop glue stays for the same reason.
+const BODY_BYTES_MIN: usize = 128;
+
+/// Returns the module without those bodies, and the rules that match no function.
 ///
 /// # Errors
-/// When the module is malformed, or none of the names occurs, which means that their mangling has
-/// changed.
-pub(crate) fn snip(wasm: &[u8]) -> Result<(Vec<u8>, usize, usize)> {
-    let names = function_names(wasm)?;
+/// When the module is malformed.
+pub(crate) fn snip(wasm: &[u8]) -> Result<(Vec<u8>, Vec<&'static str>)> {
+    let paths = function_paths(wasm)?;
+    if !paths.iter().any(|path| path == FORMAT) {
+        // Formatting a message would trap.
+        return Ok((wasm.to_vec(), vec![FORMAT]));
+    }
+
     let mut imported = 0;
-    let mut out = wasm[..8].to_vec();
-    let mut count = 0;
-    let mut bytes = 0;
-    let mut bodies: Vec<Vec<u8>> = Vec::new();
+    let mut module = Module::new();
     for payload in Parser::new(0).parse_all(wasm) {
-        match payload? {
+        let payload = payload?;
+        let Some((id, range)) = payload.as_section() else { continue };
+        let data = &wasm[range];
+        match payload {
+            Payload::CodeSectionStart { .. } => {
+                module.section(&snip_code(data, &paths[imported..])?);
+                continue;
+            }
             Payload::ImportSection(section) => {
-                let range = section.range();
                 for import in section.into_imports() {
                     imported += usize::from(matches!(import?.ty, TypeRef::Func(_)));
                 }
-                put_section(&mut out, 2, &wasm[range]);
             }
-            Payload::CodeSectionStart { .. } => {}
-            Payload::CodeSectionEntry(body) => {
-                let name = names.get(imported + bodies.len()).map_or("", String::as_str);
-                let old = &wasm[body.range()];
-                let new = if name.contains(FORMAT) {
-                    &RETURN_OK[..]
-                } else if NEVER_CALLED.iter().any(|part| name.contains(part)) {
-                    &TRAP[..]
-                } else {
-                    old
-                };
-                if new.len() < old.len() {
-                    count += 1;
-                    bytes += old.len() - new.len();
-                    bodies.push(new.to_vec());
-                } else {
-                    bodies.push(old.to_vec());
-                }
-            }
-            other => {
-                let Some((id, range)) = other.as_section() else { continue };
-                // The bodies come between the sections of functions and of data.
-                if id == 11 {
-                    put_code_section(&mut out, &std::mem::take(&mut bodies));
-                }
-                put_section(&mut out, id, &wasm[range]);
-            }
+            _ => {}
         }
+        module.section(&RawSection { id, data });
     }
-    if count == 0 || !bodies.is_empty() {
-        bail!(
-            "no function of protobuf's reflection was found in lab.wasm: see snip.rs of crate bundle"
-        );
+
+    let is_unmatched = |rule: &&str| !paths.iter().any(|path| path.starts_with(rule));
+    Ok((module.finish(), NEVER_CALLED.into_iter().filter(is_unmatched).collect()))
+}
+
+fn snip_code(section: &[u8], paths: &[String]) -> Result<CodeSection> {
+    let mut code = CodeSection::new();
+    for (at, body) in CodeSectionReader::new(BinaryReader::new(section, 0))?.into_iter().enumerate()
+    {
+        let body = body?.as_bytes();
+        let path = paths.get(at).map_or("", String::as_str);
+        let is_never_called = NEVER_CALLED.iter().any(|rule| path.starts_with(rule));
+        code.raw(match path {
+            FORMAT => RETURN_OK,
+            _ if is_never_called && body.len() >= BODY_BYTES_MIN => TRAP,
+            _ => body,
+        });
     }
-    Ok((out, count, bytes))
+    Ok(code)
 }
 
 /// Strips custom sections, including function names, as in the rest of a release build.
 pub(crate) fn strip_custom_sections(wasm: &[u8]) -> Result<Vec<u8>> {
-    let mut out = wasm[..8].to_vec();
+    let mut module = Module::new();
     for payload in Parser::new(0).parse_all(wasm) {
         let payload = payload?;
-        if let (false, Some((id, range))) =
-            (matches!(payload, Payload::CustomSection(_)), payload.as_section())
+        if let Some((id, range)) = payload.as_section()
+            && !matches!(payload, Payload::CustomSection(_))
         {
-            put_section(&mut out, id, &wasm[range]);
+            module.section(&RawSection { id, data: &wasm[range] });
         }
     }
-    Ok(out)
+    Ok(module.finish())
 }
 
-/// Names of functions by index, imported ones included.
-pub(crate) fn function_names(wasm: &[u8]) -> Result<Vec<String>> {
-    let mut names = Vec::new();
-    for payload in Parser::new(0).parse_all(wasm) {
-        let Payload::CustomSection(section) = payload? else { continue };
-        let KnownCustom::Name(reader) = section.as_known() else { continue };
-        for name in reader {
-            let Name::Function(functions) = name? else { continue };
-            for naming in functions {
-                let naming = naming?;
-                let at = naming.index as usize;
-                names.resize(names.len().max(at + 1), String::new());
-                names[at] = naming.name.to_owned();
-            }
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::test_module::{MANGLINGS, build, constants};
+
+    const FUNCTIONS: [(&str, &[u32]); 4] = [
+        ("raft::step", &[2, 3]),
+        ("protobuf::rt::read", &[]),
+        ("protobuf::reflect::fields", &[]),
+        (FORMAT, &[3]),
+    ];
+
+    #[test]
+    fn reflection_traps_and_formatting_succeeds() {
+        for mangle in MANGLINGS {
+            let (wasm, unmatched) = snip(&build(&FUNCTIONS, mangle, BODY_BYTES_MIN)).unwrap();
+            assert_eq!(constants(&wasm), [Some(1), Some(2), None, Some(0)]);
+            assert_eq!(unmatched, ["protobuf::descriptor::"]);
         }
     }
-    Ok(names)
-}
 
-fn put_code_section(out: &mut Vec<u8>, bodies: &[Vec<u8>]) {
-    let mut section = Vec::new();
-    put_leb128(&mut section, bodies.len());
-    for body in bodies {
-        put_leb128(&mut section, body.len());
-        section.extend_from_slice(body);
+    #[test]
+    fn a_short_function_stays() {
+        let (wasm, _) = snip(&build(&FUNCTIONS, MANGLINGS[1], 0)).unwrap();
+        assert_eq!(constants(&wasm), [Some(1), Some(2), Some(3), Some(0)]);
     }
-    put_section(out, 10, &section);
-}
 
-/// Writes a section with its ID and length.
-fn put_section(out: &mut Vec<u8>, id: u8, bytes: &[u8]) {
-    out.push(id);
-    put_leb128(out, bytes.len());
-    out.extend_from_slice(bytes);
-}
-
-/// LEB128.
-fn put_leb128(out: &mut Vec<u8>, mut number: usize) {
-    while number >= 0x80 {
-        out.push(number as u8 | 0x80);
-        number >>= 7;
+    #[test]
+    fn nothing_is_removed_if_the_entry_point_was_inlined() {
+        let wasm = build(&FUNCTIONS[..3], MANGLINGS[1], BODY_BYTES_MIN);
+        assert_eq!(snip(&wasm).unwrap(), (wasm, vec![FORMAT]));
     }
-    out.push(number as u8);
 }

@@ -17,7 +17,6 @@ use wasm_split_cli_support::{Options, transform};
 use xtask::workspace::Workspace;
 
 use crate::assets::Files;
-use crate::snip::strip_custom_sections;
 
 /// The start of the library's name for each deferred module, and the name that the page fetches.
 const DEFERRED_MODULES: [(&str, &str); 3] =
@@ -49,7 +48,7 @@ pub(crate) fn split(input: &Path, workspace: &Workspace, files: &mut Files) -> R
             .iter()
             .find(is_it)
             .with_context(|| format!("ui.wasm has no code for {name}"))?;
-        files.insert(name.into(), strip_custom_sections(&fs::read(path)?)?);
+        files.insert(name.into(), fs::read(path)?);
     }
     Ok(first)
 }

@@ -22,19 +22,28 @@ use wasm_encoder::{
 };
 
 use crate::imports::LINK_MODULE;
-use crate::snip::function_names;
+use crate::symbols::{dropped_type, function_paths};
 
-/// Returns `console.wasm` and `tools.wasm`. The input must have demangled function names.
-pub(crate) fn split(wasm: &[u8], list: &str) -> Result<[Vec<u8>; 2]> {
+/// Returns `console.wasm` and `tools.wasm`, and the rules of the list that match no function. The
+/// input must have mangled function names.
+pub(crate) fn split<'l>(wasm: &[u8], list: &'l str) -> Result<([Vec<u8>; 2], Vec<&'l str>)> {
+    let paths = function_paths(wasm)?;
+    // Drop glue moves with its type.
+    let paths = Vec::from_iter(paths.iter().map(|path| dropped_type(path).unwrap_or(path)));
+    let lines = list.lines().filter(|line| !line.starts_with('#'));
+    let rules = Vec::from_iter(lines.flat_map(str::split_whitespace));
+    let mut unmatched = rules.clone();
+    unmatched.retain(|rule| !paths.iter().any(|it| it.starts_with(rule.trim_start_matches('!'))));
+
     let graph = CallGraph::read(wasm)?;
-    let kept = graph.kept_functions(&function_names(wasm)?, list);
+    let kept = graph.kept_functions(&paths, &rules);
     let (kept, moved): (Vec<u32>, _) = graph.bodies.keys().partition(|it| kept.contains(it));
     let mut stubs = graph.callees(&kept);
     stubs.extend(&graph.in_table);
     stubs.retain(|it| moved.binary_search(it).is_ok());
     let mut shared = graph.callees(&moved);
     shared.retain(|it| moved.binary_search(it).is_err());
-    Split { graph, kept, moved, stubs, shared }.encode(wasm)
+    Ok((Split { graph, kept, moved, stubs, shared }.encode(wasm)?, unmatched))
 }
 
 #[derive(Default)]
@@ -111,15 +120,15 @@ impl<'a> CallGraph<'a> {
     }
 
     /// Everything that can be reached without passing through a listed function.
-    fn kept_functions(&self, names: &[String], list: &str) -> BTreeSet<u32> {
-        let rules = list.lines().filter(|it| !it.starts_with('#')).flat_map(str::split_whitespace);
-        let (exceptions, paths): (Vec<_>, Vec<_>) = rules.partition(|it| it.starts_with('!'));
+    fn kept_functions(&self, paths: &[&str], rules: &[&str]) -> BTreeSet<u32> {
+        let (exceptions, listed): (Vec<&str>, Vec<&str>) =
+            rules.iter().partition(|it| it.starts_with('!'));
         let stays = |function: &u32| {
-            let name = names.get(*function as usize).map_or("", |it| it.trim_start_matches('<'));
-            let name = name.trim_start_matches("core::ptr::drop_in_place<");
-            !paths.iter().any(|it| name.starts_with(it))
-                || exceptions.iter().any(|it| name.starts_with(&it[1..]))
+            let path = paths.get(*function as usize).copied().unwrap_or_default();
+            !listed.iter().any(|it| path.starts_with(it))
+                || exceptions.iter().any(|it| path.starts_with(&it[1..]))
         };
+
         let mut kept = BTreeSet::new();
         let mut queue = self.roots.clone();
         queue.extend(self.in_table.iter().copied().filter(stays));
@@ -289,5 +298,43 @@ impl Reencode for Renumber {
 
     fn function_index(&mut self, index: u32) -> Result<u32, Error> {
         Ok(self.0[&index])
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::test_module::{MANGLINGS, build, constants, read};
+
+    const FUNCTIONS: [(&str, &[u32]); 5] = [
+        ("host::step", &[2, 3, 5]),
+        ("systemd::start", &[4, 5]),
+        ("systemd::find", &[]),
+        ("core::only_for_systemd", &[]),
+        ("core::for_both", &[0]),
+    ];
+
+    #[test]
+    fn a_listed_function_moves_with_its_private_callees_and_leaves_a_stub() {
+        for mangle in MANGLINGS {
+            let list = "# host::\nsystemd:: !systemd::find";
+            let ([console, tools], unmatched) = split(&build(&FUNCTIONS, mangle, 0), list).unwrap();
+            assert!(unmatched.is_empty(), "{unmatched:?}");
+            // The console now also imports `link`, as function 1. The stub is function 5.
+            let kept =
+                [(Some(1), vec![5, 3, 4]), (Some(3), vec![]), (Some(5), vec![0]), (None, vec![1])];
+            assert_eq!(read(&console), kept);
+            // The tools import `for_both`, as function 0.
+            assert_eq!(read(&tools), [(Some(2), vec![2, 0]), (Some(4), vec![])]);
+        }
+    }
+
+    #[test]
+    fn rules_that_match_nothing_are_reported_and_the_modules_stay_valid() {
+        let wasm = build(&FUNCTIONS, MANGLINGS[1], 0);
+        let ([console, tools], unmatched) = split(&wasm, "cron:: !cron::find").unwrap();
+        assert_eq!(unmatched, ["cron::", "!cron::find"]);
+        assert_eq!(constants(&console), constants(&wasm));
+        assert_eq!(constants(&tools), []);
     }
 }

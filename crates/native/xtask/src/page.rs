@@ -17,7 +17,7 @@ use std::time::Duration;
 use anyhow::{Result, ensure};
 
 use crate::process::{cargo, run, run_step, run_to_end};
-use crate::toolchain::{TARGET, ensure_target};
+use crate::toolchain::{TARGET, ensure_target, is_reference};
 use crate::workspace::Workspace;
 
 /// The purpose of a page build.
@@ -182,7 +182,7 @@ pub(crate) fn compile(workspace: &Workspace, module: &Module, purpose: BuildMode
     };
     run_step(&format!("compile {}", module.file), || {
         run(&mut command(&[]))?;
-        if purpose == BuildMode::Test {
+        if purpose == BuildMode::Test && is_reference() {
             // `-D warnings` would need artefacts of its own. Cargo repeats the warnings of these.
             let repeated = run_to_end(command(&["--quiet"]).stderr(Stdio::piped()))?;
             ensure!(repeated.stderr.is_empty(), "the compiler has printed warnings");

@@ -20,6 +20,7 @@ mod files;
 mod guidance;
 mod history;
 mod inside;
+#[cfg(unix)]
 mod installed;
 mod jq;
 mod keys;

@@ -43,23 +43,27 @@ pub fn listen(port: u16) -> Result<TcpListener, String> {
 pub fn open_browser(url: &str) {
     let desktop =
         ["DISPLAY", "WAYLAND_DISPLAY"].iter().any(|name| std::env::var_os(name).is_some());
-    let program = match () {
-        () if cfg!(target_os = "macos") => "open",
-        () if cfg!(windows) => "explorer",
-        () if desktop => "xdg-open",
+    let (program, handler) = match () {
+        () if cfg!(target_os = "macos") => ("open", None),
+        // Explorer would take an address with a query for the name of a directory.
+        () if cfg!(windows) => ("rundll32", Some("url.dll,FileProtocolHandler")),
+        () if desktop => ("xdg-open", None),
         // Without a desktop there is no browser to open, and nothing is wrong.
         () => return,
     };
-    let started =
-        Command::new(program).arg(url).stdout(Stdio::null()).stderr(Stdio::null()).spawn();
+    let started = Command::new(program)
+        .args(handler)
+        .arg(url)
+        .stdout(Stdio::null())
+        .stderr(Stdio::null())
+        .spawn();
     let Ok(mut child) = started else {
         println!("No browser could be opened ({program} is missing): please open the address.");
         return;
     };
     // `xdg-open` ends at once where it finds no browser.
     std::thread::spawn(move || {
-        let failed = child.wait().is_ok_and(|status| !status.success());
-        if failed && !cfg!(windows) {
+        if child.wait().is_ok_and(|status| !status.success()) {
             println!("No browser could be opened ({program} failed): please open the address.");
         }
     });

@@ -50,11 +50,10 @@ impl Summary {
 /// The stored sessions, newest first.
 pub(crate) fn summaries(storage: &dyn Storage) -> Vec<Summary> {
     let keys = storage.keys().into_iter().filter(|key| key.starts_with(KEY_PREFIX));
-    // An insertion sort, because the standard sort would add kilobytes to the first download.
-    let mut sorted: Vec<Summary> = Vec::new();
-    for summary in keys.filter_map(|key| Summary::parse(&key, &storage.read(&key)?)) {
-        sorted.insert(sorted.partition_point(|it| it.saved_ms > summary.saved_ms), summary);
-    }
+    let mut sorted =
+        Vec::from_iter(keys.filter_map(|key| Summary::parse(&key, &storage.read(&key)?)));
+    sorted.sort_by_key(|it| it.saved_ms);
+    sorted.reverse();
     sorted
 }
 

@@ -33,14 +33,12 @@ pub(crate) fn offer(line: &str, completions: &[Completion], solution: &[String])
             (0..words.len()).filter(|at| follows_program(*at) != is_program).map(|at| words[at]),
         );
     }
-    let mut first: Vec<Word> = Vec::new();
-    for word in wanted.iter().filter(|word| word.starts_with(typed)) {
-        // An insertion sort, because the standard one is large.
-        if let Err(at) = first.binary_search_by(|it| it.shown.as_str().cmp(word)) {
-            first.insert(at, Word { shown: (*word).into(), line: format!("{before}{word} ") });
-        }
-    }
-    let mut words = first;
+    wanted.retain(|word| word.starts_with(typed));
+    wanted.sort();
+    wanted.dedup();
+
+    let to_word = |word: &str| Word { shown: word.into(), line: format!("{before}{word} ") };
+    let mut words = Vec::from_iter(wanted.into_iter().map(to_word));
     for completion in completions.iter().filter(|_| !is_program || !typed.is_empty()) {
         let Some(before) = line.get(..completion.start as usize) else { continue };
         for candidate in &completion.candidates {

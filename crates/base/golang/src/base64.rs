@@ -1,61 +1,48 @@
-//! Base64 with either alphabet: bcrypt's own, and the standard one with padding.
-//!
-//! By hand, because it is small: a general engine would add 12 KB to the lab's module.
+//! The encodings of Go's `encoding/base64`, which ignores excess bits in the last character.
 
-/// bcrypt's alphabet.
-pub const BCRYPT: &[u8; 64] = b"./ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
+use base64::Engine;
+use base64::alphabet::{self, Alphabet};
+use base64::engine::general_purpose::{GeneralPurpose, NO_PAD, PAD};
 
 /// The alphabet of RFC 4648.
 pub const STANDARD: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 
+/// Go's `StdEncoding`.
+static PADDED: Encoding =
+    Encoding(GeneralPurpose::new(&alphabet::STANDARD, PAD.with_decode_allow_trailing_bits(true)));
+/// Go's `RawStdEncoding`.
+pub static RAW_STANDARD: Encoding = Encoding::unpadded(&alphabet::STANDARD);
+/// Go's `RawURLEncoding`, as in JSON Web Tokens.
+pub static RAW_URL: Encoding = Encoding::unpadded(&alphabet::URL_SAFE);
+/// The encoding of bcrypt's salts and hashes.
+pub static BCRYPT: Encoding = Encoding::unpadded(&alphabet::BCRYPT);
+
+/// An alphabet, with or without padding.
+pub struct Encoding(GeneralPurpose);
+
+impl Encoding {
+    const fn unpadded(alphabet: &Alphabet) -> Encoding {
+        Encoding(GeneralPurpose::new(alphabet, NO_PAD.with_decode_allow_trailing_bits(true)))
+    }
+
+    pub fn encode(&self, bytes: &[u8]) -> String {
+        self.0.encode(bytes)
+    }
+
+    /// `None` for a character outside the alphabet, wrong padding or an impossible length.
+    pub fn decode(&self, text: &str) -> Option<Vec<u8>> {
+        self.0.decode(text).ok()
+    }
+}
+
 /// Encodes with the standard alphabet and `=` padding.
 pub fn encode_padded(bytes: &[u8]) -> String {
-    let mut text = encode(STANDARD, bytes);
-    while !text.len().is_multiple_of(4) {
-        text.push('=');
-    }
-    text
+    PADDED.encode(bytes)
 }
 
-/// `None` unless `text` is padded base64. Excess bits in the last character are ignored, as in Go.
+/// `None` unless `text` is padded base64.
 pub fn decode_padded(text: &str) -> Option<Vec<u8>> {
-    if !text.len().is_multiple_of(4) {
-        return None;
-    }
-    let bare = text.strip_suffix("==").or_else(|| text.strip_suffix('=')).unwrap_or(text);
-    decode(STANDARD, bare)
-}
-
-/// Without padding.
-pub fn encode(alphabet: &[u8; 64], bytes: &[u8]) -> String {
-    let mut text = String::with_capacity(bytes.len().div_ceil(3) * 4);
-    for group in bytes.chunks(3) {
-        let byte = |at: usize| u32::from(group.get(at).copied().unwrap_or(0));
-        let bits = byte(0) << 16 | byte(1) << 8 | byte(2);
-        for letter in 0..=group.len() {
-            let six = (bits >> (18 - 6 * letter)) & 63;
-            text.push(char::from(alphabet[six as usize]));
-        }
-    }
-    text
-}
-
-/// `None` for a character outside the alphabet or an impossible length.
-pub fn decode(alphabet: &[u8; 64], text: &str) -> Option<Vec<u8>> {
-    let mut bytes = Vec::with_capacity(text.len() / 4 * 3 + 2);
-    for group in text.as_bytes().chunks(4) {
-        let mut bits = 0u32;
-        for (place, letter) in group.iter().enumerate() {
-            let six = alphabet.iter().position(|own| own == letter)?;
-            bits |= (six as u32) << (18 - 6 * place);
-        }
-        let [_, whole @ ..] = bits.to_be_bytes();
-        match group.len() {
-            1 => return None,
-            letters => bytes.extend(&whole[..letters - 1]),
-        }
-    }
-    Some(bytes)
+    PADDED.decode(text)
 }
 
 #[cfg(test)]
@@ -85,11 +72,17 @@ mod tests {
         }
     }
 
+    #[test]
+    fn excess_bits_are_ignored() {
+        assert_eq!(decode_padded("Zh=="), Some(b"f".into()));
+        assert_eq!(RAW_URL.decode("Zh"), Some(b"f".into()));
+    }
+
     proptest::proptest! {
         #[test]
         fn arbitrary_bytes_round_trip(bytes: Vec<u8>, text: String) {
             assert_eq!(decode_padded(&encode_padded(&bytes)), Some(bytes.clone()));
-            assert_eq!(decode(BCRYPT, &encode(BCRYPT, &bytes)), Some(bytes));
+            assert_eq!(BCRYPT.decode(&BCRYPT.encode(&bytes)), Some(bytes));
             let _ = decode_padded(&text);
         }
     }

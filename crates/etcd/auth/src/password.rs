@@ -42,7 +42,7 @@ const HASH_LEN: usize = 60;
 /// A cost outside 4 to 31 is replaced by [`COST_DEFAULT`]. Each increment doubles the time.
 pub fn hash_password(password: &str, cost: u32, salt: [u8; 16]) -> String {
     let cost = if (COST_MIN..=COST_MAX).contains(&cost) { cost } else { COST_DEFAULT };
-    let salt_text = base64::encode(base64::BCRYPT, &salt);
+    let salt_text = base64::BCRYPT.encode(&salt);
     let result = encoded_digest(password, cost, salt);
     format!("$2a${cost:02}${salt_text}{result}")
 }
@@ -84,7 +84,7 @@ fn encoded_digest(password: &str, cost: u32, salt: [u8; 16]) -> String {
     let mut key = [password.as_bytes(), &[0]].concat();
     key.truncate(KEY_BYTES_MAX);
     let result = bcrypt::bcrypt(cost, salt, &key);
-    base64::encode(base64::BCRYPT, &result[..RESULT_BYTES])
+    base64::BCRYPT.encode(&result[..RESULT_BYTES])
 }
 
 /// Splits a hash into cost, salt and result; `None` if it is malformed. Go treats `2b`, `2x` and
@@ -102,6 +102,6 @@ fn parse_hash(hash: &str) -> Option<(u32, [u8; 16], &str)> {
     if !(COST_MIN..=COST_MAX).contains(&cost) {
         return None;
     }
-    let salt = base64::decode(base64::BCRYPT, &hash[SALT_AT..RESULT_AT])?;
+    let salt = base64::BCRYPT.decode(&hash[SALT_AT..RESULT_AT])?;
     Some((cost, salt.try_into().ok()?, &hash[RESULT_AT..]))
 }

@@ -5,7 +5,6 @@ use proto::Profile;
 
 use crate::PeerConfig;
 use crate::initial_cluster::unknown_name_error;
-use crate::order;
 
 /// The bootstrap flags of one member.
 #[derive(Clone, Copy, Debug)]
@@ -46,7 +45,7 @@ impl Bootstrap<'_> {
         let mut urls: Vec<&String> =
             self.initial_cluster.iter().flat_map(|peer| &peer.peer_urls).collect();
         let count = urls.len();
-        order::sort(&mut urls);
+        urls.sort();
         urls.dedup();
         if urls.len() == count {
             return Ok(());
@@ -57,8 +56,8 @@ impl Bootstrap<'_> {
     fn verify_urls(&self, initial: &[String]) -> Result<(), String> {
         let mut initial = initial.to_vec();
         let mut advertised = self.advertised.to_vec();
-        order::sort(&mut initial);
-        order::sort(&mut advertised);
+        initial.sort();
+        advertised.sort();
         let named = |urls: Vec<&String>| {
             let urls: Vec<String> =
                 urls.into_iter().map(|url| format!("{}={url}", self.name)).collect();
@@ -93,7 +92,7 @@ impl Bootstrap<'_> {
             .iter()
             .flat_map(|peer| peer.peer_urls.iter().map(|url| format!("{}={url}", peer.name)))
             .collect();
-        order::sort(&mut pairs);
+        pairs.sort();
         pairs.join(",")
     }
 }

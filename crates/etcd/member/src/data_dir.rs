@@ -10,7 +10,6 @@ use proto::etcdserverpb::Metadata;
 
 use crate::DiskFile;
 use crate::io::DiskOp;
-use crate::order;
 
 pub(crate) const WAL_DIR: &str = "member/wal/";
 pub(crate) const SNAP_DIR: &str = "member/snap/";
@@ -80,7 +79,7 @@ impl<'a> DataDir<'a> {
                 Some(Segment { seq, index, file })
             })
             .collect();
-        order::sort_by(&mut segments, |one, other| one.seq < other.seq);
+        segments.sort_by_key(|it| it.seq);
         DataDir { files, segments }
     }
 
@@ -103,7 +102,7 @@ impl<'a> DataDir<'a> {
                 Some((wal::parse_snap_file_name(name)?, file.path.as_str()))
             })
             .collect();
-        order::sort(&mut found);
+        found.sort();
         found.into_iter().map(|(_, path)| path).collect()
     }
 

@@ -1,22 +1,12 @@
-//! Insertion sort for short lists: URLs, ids, role names, buckets.
-//!
-//! The standard library's sort adds about five kilobytes per element type to the wasm module that
-//! every page load waits for, and a member sorts thirty types. Lists that clients can make long,
-//! such as a range response, still use the library's sort.
+//! Two sorting functions of the stable API. New code calls the standard library directly.
 
 pub fn sort<T: Ord>(list: &mut [T]) {
-    sort_by(list, |one, other| one < other);
+    list.sort();
 }
 
 /// A stable sort.
 pub fn sort_by<T>(list: &mut [T], is_before: impl Fn(&T, &T) -> bool) {
-    for end in 1..list.len() {
-        let mut at = end;
-        while at > 0 && is_before(&list[at], &list[at - 1]) {
-            list.swap(at, at - 1);
-            at -= 1;
-        }
-    }
+    list.sort_by(|one, other| is_before(other, one).cmp(&is_before(one, other)));
 }
 
 #[cfg(test)]

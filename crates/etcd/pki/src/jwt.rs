@@ -9,11 +9,8 @@ use sha2::{Digest as _, Sha256};
 use crate::key::{PrivateKey, PublicKey};
 use crate::{Digest, der};
 
-const BASE64_URL_ALPHABET: &[u8; 64] =
-    b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
-
 fn encode_base64_url(bytes: &[u8]) -> String {
-    golang::base64::encode(BASE64_URL_ALPHABET, bytes)
+    golang::base64::RAW_URL.encode(bytes)
 }
 
 fn algorithm_name(key: &PublicKey) -> &'static str {
@@ -39,7 +36,7 @@ pub fn sign(key: &PrivateKey, claims: &str) -> String {
 pub fn verified_claims(key: &PublicKey, token: &str) -> Option<Vec<u8>> {
     let (text, signature) = token.rsplit_once('.')?;
     let (_, claims) = text.split_once('.')?;
-    let signature = golang::base64::decode(BASE64_URL_ALPHABET, signature)?;
+    let signature = golang::base64::RAW_URL.decode(signature)?;
     let signature = match key {
         PublicKey::Rsa(_) => signature,
         _ => {
@@ -48,7 +45,7 @@ pub fn verified_claims(key: &PublicKey, token: &str) -> Option<Vec<u8>> {
         }
     };
     key.verify_sha256(text.as_bytes(), &signature).ok()?;
-    golang::base64::decode(BASE64_URL_ALPHABET, claims)
+    golang::base64::RAW_URL.decode(claims)
 }
 
 #[cfg(test)]

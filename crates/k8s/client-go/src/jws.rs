@@ -1,20 +1,18 @@
 //! The detached JWS with which a joining node verifies `cluster-info`
 //! (`cluster-bootstrap/token/jws`): HS256, keyed with a bootstrap token's secret.
 
-use golang::base64::encode;
+use golang::base64::RAW_URL;
 use hmac::{Hmac, KeyInit, Mac};
 use serde_json::json;
 use sha2::Sha256;
 
-const LETTERS: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
-
 /// Signs `text` with a bootstrap token.
 pub fn sign(text: &str, id: &str, secret: &str) -> String {
     let head = json!({ "alg": "HS256", "kid": id }).to_string();
-    let head = encode(LETTERS, head.as_bytes());
-    let signed = format!("{head}.{}", encode(LETTERS, text.as_bytes()));
+    let head = RAW_URL.encode(head.as_bytes());
+    let signed = format!("{head}.{}", RAW_URL.encode(text.as_bytes()));
     let signature = hmac_sha256(secret.as_bytes(), signed.as_bytes());
-    format!("{head}..{}", encode(LETTERS, &signature))
+    format!("{head}..{}", RAW_URL.encode(&signature))
 }
 
 /// HMAC with SHA-256 (RFC 2104).

@@ -5,7 +5,7 @@
 //! exact.
 
 use crate::client::etcdctl_verb;
-use crate::geometry::{Point, Rect, Route, cross_path, dot_path, rounded_rect_path, sin_cos};
+use crate::geometry::{Point, Rect, Route, cross_path, dot_path, rounded_rect_path};
 use crate::link::is_across_partition;
 use crate::measure::Style;
 use crate::{
@@ -104,7 +104,7 @@ fn draw_message(
     };
     let width = Style::for_class(label_class).width(&label) + 16.0;
     // A pill starts and ends next to a disc instead of on it.
-    let (sin, cos) = sin_cos(route.angle());
+    let (sin, cos) = route.angle().sin_cos();
     let clearance = (width / 2.0 * cos.abs() + PILL_HEIGHT / 2.0 * sin.abs()) + 6.0;
     let margin = (clearance / route.from.distance(route.to)).min(0.42);
     let end = if flight.lost { LOST_AT } else { 1.0 - margin };

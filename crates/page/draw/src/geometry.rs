@@ -10,7 +10,7 @@ pub(crate) struct Point {
 
 impl Point {
     pub(crate) fn offset_polar(self, angle: f64, distance: f64) -> Point {
-        let (sin, cos) = sin_cos(angle);
+        let (sin, cos) = angle.sin_cos();
         Point { x: self.x + cos * distance, y: self.y + sin * distance }
     }
 
@@ -118,25 +118,6 @@ impl Route {
     }
 }
 
-/// Sine and cosine by Taylor series on [-π, π], accurate to far less than a pixel. The standard
-/// library's versions add 7 KB of tables for large angles.
-pub(crate) fn sin_cos(angle: f64) -> (f64, f64) {
-    let angle = angle - 2.0 * PI * (angle / (2.0 * PI)).round();
-    let mut sin = 0.0;
-    let mut cos = 0.0;
-    let mut term = 1.0;
-    for power in 0..24 {
-        match power % 4 {
-            0 => cos += term,
-            1 => sin += term,
-            2 => cos -= term,
-            _ => sin -= term,
-        }
-        term *= angle / f64::from(power + 1);
-    }
-    (sin, cos)
-}
-
 /// Formats a coordinate with at most one decimal. Avoids the float formatter, which is large and
 /// otherwise unused in the page.
 pub fn format_coordinate(value: f64) -> String {
@@ -201,19 +182,4 @@ pub(crate) fn rounded_rect_path(cell: Rect, radius: f64) -> String {
         "M{left} {top}h{wide}a{r} {r} 0 0 1 {r} {r}v{high}a{r} {r} 0 0 1 -{r} {r}h-{wide}\
          a{r} {r} 0 0 1 -{r} -{r}v-{high}a{r} {r} 0 0 1 {r} -{r}Z"
     )
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn sine_and_cosine_are_accurate_at_all_angles_in_use() {
-        for tenth in -200..200 {
-            let angle = f64::from(tenth) / 10.0;
-            let (sin, cos) = sin_cos(angle);
-            let off = (sin - angle.sin()).abs().max((cos - angle.cos()).abs());
-            assert!(off < 1e-9, "{angle}: {off}");
-        }
-    }
 }

@@ -3,7 +3,7 @@
 //! Each member gets a [`Slot`]: a disc, and a rectangle for its log tail and notes. Slots depend
 //! only on sizes and the number of members, so nothing moves when a text changes.
 
-use crate::geometry::{Point, Rect, sin_cos};
+use crate::geometry::{Point, Rect};
 use std::f64::consts::PI;
 
 /// The height of the log tail with the gap below it, and of one line of notes.
@@ -116,7 +116,7 @@ impl GroupArea {
     fn place_ellipse(self, count: usize, below_from: f64) -> Option<Vec<Slot>> {
         let GroupArea { cell, size, .. } = self;
         let direction = |index: usize| {
-            let (y, x) = sin_cos(2.0 * PI * index as f64 / count as f64 - PI / 2.0);
+            let (y, x) = (2.0 * PI * index as f64 / count as f64 - PI / 2.0).sin_cos();
             let details_side = match y >= below_from {
                 true => DetailsSide::Below,
                 false if index == 0 => self.side,

@@ -2,7 +2,7 @@
 
 use core::net::Ipv4Addr;
 
-use member::{MemberInfo, MemberStatus, order};
+use member::{MemberInfo, MemberStatus};
 use primitives::{MessageKind, Role, Status};
 use world_view::{Flight, Frame, LinkView, LogCell, MemberView, PeerView};
 
@@ -320,7 +320,7 @@ pub(crate) fn process_status(process: Process) -> Status {
 fn peer_views(members: &[MemberInfo]) -> Vec<PeerView> {
     let peer = |m: &MemberInfo| PeerView { id: m.id, name: m.name.clone(), learner: m.is_learner };
     let mut peers: Vec<PeerView> = members.iter().map(peer).collect();
-    order::sort_by(&mut peers, |one, other| one.id < other.id);
+    peers.sort_by_key(|it| it.id);
     peers
 }
 

@@ -100,14 +100,9 @@ pub(crate) fn RaftLogTab(props: &Props) -> Html {
 /// The newest indexes of a cluster's logs, oldest first.
 fn newest_indexes(cluster: &Cluster) -> Vec<u64> {
     let cells = cluster.members.iter().flat_map(|m| m.cells.iter());
-    // Insert in order by hand: a sort adds 4 KB of wasm, and a set even more.
-    let mut all: Vec<u64> = Vec::new();
-    for index in cells.map(|c| c.index) {
-        let place = all.partition_point(|other| *other < index);
-        if all.get(place) != Some(&index) {
-            all.insert(place, index);
-        }
-    }
+    let mut all = Vec::from_iter(cells.map(|cell| cell.index));
+    all.sort();
+    all.dedup();
     all.split_off(all.len().saturating_sub(COLUMNS))
 }
 

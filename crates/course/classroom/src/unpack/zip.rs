@@ -75,17 +75,13 @@ impl Reader {
             }
             _ => return Err(DecodeError::UnsupportedArchive),
         };
-        bytes.filter(|bytes| crc32(bytes) == file.crc32()).ok_or(DecodeError::DamagedArchive)
+        bytes
+            .filter(|bytes| rawzip::crc32(bytes) == file.crc32())
+            .ok_or(DecodeError::DamagedArchive)
     }
 }
 
 fn is_file_manager_metadata(path: &str) -> bool {
     let name = path.rsplit('/').next().unwrap_or(path);
     name.starts_with("._") || [".DS_Store", "Thumbs.db", "desktop.ini"].contains(&name)
-}
-
-/// `rawzip::crc32` is faster, but would add 16 KB of incompressible tables to the download.
-fn crc32(bytes: &[u8]) -> u32 {
-    let shift = |crc: u32, _| (crc >> 1) ^ ((crc & 1) * 0xedb8_8320);
-    !bytes.iter().fold(!0, |crc, byte| (0..8).fold(crc ^ u32::from(*byte), shift))
 }

@@ -15,7 +15,6 @@ use super::election_log::ElectionLog;
 use super::log_store::LogStore;
 use super::rules::{Switches, read_only_option};
 use super::validate;
-use crate::order;
 use crate::rng::{Purpose, random_range};
 use crate::{MemberBug, MemberConfig, limits};
 
@@ -254,7 +253,7 @@ impl Node {
         if raft.state == StateRole::Leader && raft.prs().get(raft.id).is_none() {
             self.final_heartbeat_targets =
                 raft.prs().iter().map(|(id, progress)| (*id, progress.matched)).collect();
-            order::sort(&mut self.final_heartbeat_targets);
+            self.final_heartbeat_targets.sort();
             raft.become_follower(raft.term, INVALID_ID);
         }
         self.after_raft_call();
@@ -292,8 +291,8 @@ impl Node {
         }
         let mut messages = ready.take_messages();
         let mut persisted_messages = ready.take_persisted_messages();
-        order::sort_by(&mut messages, |one, other| one.to < other.to);
-        order::sort_by(&mut persisted_messages, |one, other| one.to < other.to);
+        messages.sort_by_key(|it| it.to);
+        persisted_messages.sort_by_key(|it| it.to);
         let written = self.raw.store().hard_state();
         let new_term =
             ready.hs().is_some_and(|hs| hs.term != written.term || hs.vote != written.vote);
@@ -398,7 +397,7 @@ impl Node {
         }
         let mut matches: Vec<(u64, u64)> =
             self.raw.raft.prs().iter().map(|(id, progress)| (*id, progress.matched)).collect();
-        order::sort(&mut matches);
+        matches.sort();
         matches
     }
 

@@ -76,7 +76,7 @@ fn member_add(
     check_urls(&request.peer_ur_ls)?;
     ctx.check_admin(caller.metadata)?;
     let mut peer_urls = request.peer_ur_ls;
-    crate::order::sort(&mut peer_urls);
+    peer_urls.sort();
     let unix_s = (ctx.flags.epoch_us + ctx.now) / 1_000_000;
     let member = MemberInfo {
         id: id::member_id(&peer_urls, "", Some(unix_s)),

@@ -19,7 +19,6 @@ use super::{
     FINISHED_COMPACT_REV, LogPosition, Membership, Pairs, SCHEDULED_COMPACT_REV, State, StateParts,
     auth_patch_level, store_rules,
 };
-use crate::order;
 use crate::{MemberBug, MemberConfig, limits};
 
 /// The bucket of all revisions.
@@ -103,9 +102,9 @@ impl State {
         buckets.iter_mut().filter(|(name, _)| place.omits_bucket(name)).for_each(|b| b.1.clear());
         if let Some((_, meta)) = buckets.iter_mut().find(|(name, _)| *name == "meta") {
             meta.extend(place.meta_pairs());
-            order::sort(meta);
+            meta.sort();
         }
-        order::sort_by(&mut buckets, |one, other| one.0 < other.0);
+        buckets.sort_by(|one, other| one.0.cmp(&other.0));
         let behind = buckets.split_off(buckets.partition_point(|(name, _)| *name < KEY_BUCKET));
         self.write_buckets(buckets, &behind, written).map_err(write_error)
     }

@@ -13,8 +13,6 @@ use super::backend::{bucket_pairs, find_value, open, read_bucket, to_pairs, writ
 use super::position::{CONF_STATE, CONSISTENT_INDEX, STORAGE_VERSION, TERM};
 use super::{LogPosition, Membership, Pairs, SCHEDULED_COMPACT_REV};
 
-use crate::order;
-
 /// The fields of the bucket `meta` that identify the release that wrote it.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Meta {
@@ -45,7 +43,7 @@ pub(crate) fn with_storage_version(file: &Bytes, version: Option<&str>) -> Resul
     let meta = buckets.entry(Bytes::from_static(b"meta")).or_default();
     meta.retain(|(key, _)| key != STORAGE_VERSION);
     meta.extend(version.map(|text| (STORAGE_VERSION.to_vec(), text.into())));
-    order::sort(meta);
+    meta.sort();
     write(buckets, db.size_bytes())
 }
 
@@ -161,7 +159,7 @@ pub(crate) fn with_membership(
         meta.push((SCHEDULED_COMPACT_REV.to_vec(), revision_key(latest)));
     }
     meta.extend(place.meta_pairs());
-    order::sort(meta);
+    meta.sort();
     Ok((write(buckets, db.size_bytes())?, bumped))
 }
 

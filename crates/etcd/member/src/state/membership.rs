@@ -15,7 +15,6 @@ use serde::{Deserialize, Serialize};
 use super::{Pairs, attributes};
 use crate::MemberInfo;
 use crate::conf_change::{Change, Kind};
-use crate::order;
 
 /// Keys of the bucket `cluster`.
 const CLUSTER_VERSION: &[u8] = b"clusterVersion";
@@ -205,8 +204,8 @@ impl Membership {
         let mut members: Vec<_> = all.map(|m| (hex(m.id), json(m))).collect();
         let mut removed: Vec<_> =
             self.removed.iter().map(|id| (hex(*id), b"removed".to_vec())).collect();
-        order::sort(&mut members);
-        order::sort(&mut removed);
+        members.sort();
+        removed.sort();
         let version = self.cluster_version.iter();
         let mut cluster: Vec<_> =
             version.map(|v| (CLUSTER_VERSION.to_vec(), v.clone().into_bytes())).collect();

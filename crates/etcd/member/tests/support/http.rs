@@ -29,7 +29,8 @@ pub(crate) fn parse_curl_args(words: &str) -> Request {
         match word {
             "-d" => data.push(words.next().expect("data")),
             "-u" => {
-                let credentials = base64(words.next().expect("a user").as_bytes());
+                let credentials =
+                    proto::base64::encode_padded(words.next().expect("a user").as_bytes());
                 request.headers.push(Header::new("Authorization", format!("Basic {credentials}")));
             }
             "-H" => {
@@ -51,17 +52,6 @@ pub(crate) fn parse_curl_args(words: &str) -> Request {
         }
     }
     request
-}
-
-fn base64(bytes: &[u8]) -> String {
-    let letters = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-    let mut out = String::new();
-    for group in bytes.chunks(3) {
-        let bits = (0..3).fold(0, |bits, at| bits << 8 | u32::from(*group.get(at).unwrap_or(&0)));
-        let letter = |at: usize| char::from(letters[(bits >> (18 - 6 * at) & 63) as usize]);
-        (0..4).for_each(|at| out.push(if at > group.len() { '=' } else { letter(at) }));
-    }
-    out
 }
 
 /// Formats the status, the headers other than the common ones, and the body. Raft's index and term

@@ -16,7 +16,6 @@ use keys::{Key, Method};
 const INVALID_OPTIONS: &str = "auth: invalid auth options";
 const DEFAULT_TTL: &str = "5m";
 const SECOND_NS: i64 = 1_000_000_000;
-const BASE64_URL: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
 
 /// The provider that the flag's value describes; `None` for simple tokens, which the member has
 /// built in.
@@ -82,7 +81,7 @@ impl Jwt {
     }
 
     fn sign(&self, claims: &Value) -> Result<String, &'static str> {
-        let encode = |bytes: &[u8]| golang::base64::encode(BASE64_URL, bytes);
+        let encode = |bytes: &[u8]| golang::base64::RAW_URL.encode(bytes);
         let header = json!({ "alg": self.algorithm, "typ": "JWT" });
         let text = [&header, claims].map(|part| encode(part.to_string().as_bytes())).join(".");
         Ok(format!("{text}.{}", encode(&self.key.sign(text.as_bytes())?)))
@@ -90,7 +89,7 @@ impl Jwt {
 
     /// The claims of a token with a valid signature.
     fn verify(&self, token: &str) -> Option<Value> {
-        let decode = |text: &str| golang::base64::decode(BASE64_URL, text);
+        let decode = |text: &str| golang::base64::RAW_URL.decode(text);
         let parse = |text: &str| serde_json::from_slice::<Value>(&decode(text)?).ok();
         let (text, signature) = token.rsplit_once('.')?;
         let (header, claims) = text.split_once('.')?;

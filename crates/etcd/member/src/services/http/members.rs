@@ -12,7 +12,6 @@ use super::access::has_root_access;
 use super::{HttpCall, HttpResponse, HttpService, ImmediateResponse, PendingCall, cluster_id_text};
 use crate::MemberInfo;
 use crate::body::Body;
-use crate::order;
 use crate::services::context::ServiceContext;
 use crate::services::proposals::Recipient;
 use crate::services::{Caller, cluster};
@@ -121,7 +120,7 @@ pub(super) fn handle_machines(ctx: &ServiceContext<'_>, http_call: &HttpCall<'_>
     let members = ctx.state.membership().members();
     let mut urls: Vec<&str> =
         members.flat_map(|member| &member.client_urls).map(String::as_str).collect();
-    order::sort(&mut urls);
+    urls.sort();
     HttpResponse::text(200, urls.join(", "))
 }
 
@@ -252,7 +251,7 @@ fn parse_peer_urls(http_call: &HttpCall<'_>) -> Result<Vec<String>, HttpResponse
     if checked.is_empty() {
         return Err(bad("no valid URLs given".into()));
     }
-    order::sort(&mut checked);
+    checked.sort();
     Ok(checked)
 }
 

@@ -10,9 +10,9 @@ use proto::etcdserverpb::AlarmType;
 
 use super::HttpResponse;
 use super::prometheus::{Families, Number as _, histogram_lines};
+use crate::Micros;
 use crate::counters::{PeerCounters, grpc_type};
 use crate::services::context::ServiceContext;
-use crate::{Micros, order};
 
 /// The files that an idle member has open: its database, WAL, listeners and Go's own.
 const IDLE_FILES: u64 = 14;
@@ -485,7 +485,7 @@ fn collect_calls(ctx: &ServiceContext<'_>, families: &mut Families) {
         handling,
     );
     for lines in [&mut started, &mut handled] {
-        order::sort_by(lines, |one, other| one.0 < other.0);
+        lines.sort_by(|one, other| one.0.cmp(&other.0));
     }
     families.add(
         "grpc_server_started_total",

@@ -2,8 +2,8 @@
 
 use std::fmt::Write as _;
 
+use crate::Micros;
 use crate::counters::DurationHistogram;
-use crate::{Micros, order};
 
 /// One metric, with a value per label set.
 struct Family {
@@ -48,7 +48,7 @@ impl Families {
     }
 
     pub(super) fn into_text(mut self) -> String {
-        order::sort_by(&mut self.0, |one, other| one.name < other.name);
+        self.0.sort_by(|one, other| one.name.cmp(&other.name));
         let mut text = String::new();
         for Family { name, help, kind, lines } in self.0 {
             let _ = writeln!(text, "# HELP {name} {help}\n# TYPE {name} {kind}");

@@ -8,7 +8,6 @@ use serde_json::Value;
 use v2store::json_string;
 
 use super::HttpResponse;
-use crate::order;
 use crate::state::json_strings;
 
 pub(super) const ROOT: &str = "root";
@@ -116,7 +115,7 @@ impl User {
             }
             roles.retain(|known| known != role);
         }
-        order::sort(&mut roles);
+        roles.sort();
         let password = match change.password.as_str() {
             "" => self.password.clone(),
             password => password.to_owned(),
@@ -221,7 +220,7 @@ fn grant_patterns(
         }
         list.push(pattern.clone());
     }
-    order::sort(&mut list);
+    list.sort();
     Ok(Some(list))
 }
 
@@ -229,7 +228,7 @@ fn grant_patterns(
 fn revoke_patterns(known: &NullableList, less: &NullableList) -> NullableList {
     let mut list = known.clone().unwrap_or_default();
     list.retain(|pattern| !less.iter().flatten().any(|gone| gone == pattern));
-    order::sort(&mut list);
+    list.sort();
     Some(list)
 }
 

@@ -65,7 +65,7 @@ fn leader_stats(ctx: &ServiceContext<'_>) -> String {
             )
         })
         .collect();
-    crate::order::sort(&mut followers);
+    followers.sort();
     format!("{{\"leader\":\"{:x}\",\"followers\":{{{}}}}}", ctx.member_id, followers.join(","))
 }
 

@@ -81,9 +81,6 @@ fn eighty_seeds_of_clients_faults_and_membership_changes_break_nothing() {
     }
     let profiles = BTreeSet::from_iter(reports.iter().map(|report| report.profile.as_str()));
     assert_eq!(Vec::from_iter(profiles), ["3.3", "3.4", "3.5", "3.6", "3.7"]);
-    // The watch checker only counts etcd's issue 18089, which 3.6 has fixed.
-    let fixed = reports.iter().filter(|report| report.profile.as_str() >= "3.6");
-    assert_eq!(fixed.map(|report| report.tally.judged.tombstones_lost).sum::<u64>(), 0);
     // Every kind of client operation succeeds in at least one run.
     let names: BTreeSet<&str> = reports.iter().flat_map(|r| r.ops.keys().copied()).collect();
     for name in names {

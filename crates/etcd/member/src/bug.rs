@@ -1,6 +1,6 @@
-//! Bugs that etcd once had. A member can be given one, to show that the checkers detect it.
+//! Bugs that a member can be given, to show that the checkers detect them. etcd once had most.
 
-/// A fixed bug of etcd. [`crate::MemberBug`] is part of the stable API and cannot grow.
+/// An injected bug. [`crate::MemberBug`] is part of the stable API and cannot grow.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum EtcdBug {
@@ -14,4 +14,10 @@ pub enum EtcdBug {
     StalledLeaderRenews,
     /// `--force-new-cluster` cuts the log at the WAL's commit index, even if the database is ahead.
     ForceNewClusterAtWalCommit,
+    /// In every release, a progress request is answered before the watchers are synced (issue 15220).
+    ProgressBeforeEvents,
+    /// In every release, a compaction drops the tombstones at its own revision (issue 18089).
+    CompactionDropsTombstones,
+    /// An id that a client has asked to revoke stays expired, also for a later lease.
+    RevokedIdStaysExpired,
 }

@@ -133,7 +133,8 @@ impl Lessor {
     pub fn revoke(&mut self, id: i64) -> Result<Vec<Bytes>, LeaseError> {
         let lease = self.leases.remove(&id).ok_or(LeaseError::NotFound)?;
         for key in &lease.keys {
-            self.attached.remove(key);
+            let owner = self.attached.remove(key);
+            debug_assert_eq!(owner, Some(id), "a key is attached to at most one lease");
         }
         if let Some(expiries) = &mut self.expiries {
             expiries.remove(id);

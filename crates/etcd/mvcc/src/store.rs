@@ -86,6 +86,11 @@ impl Store {
         self.rules
     }
 
+    /// Changes that behaviour from now on.
+    pub fn set_rules(&mut self, rules: ReleaseRules) {
+        self.rules = rules;
+    }
+
     /// The current revision.
     pub fn rev(&self) -> i64 {
         self.current_rev
@@ -155,6 +160,10 @@ impl Store {
         }
         let limit = usize::try_from(options.limit).unwrap_or(0);
         let (revs, count) = self.index.revisions(keys, at, limit);
+        debug_assert!(
+            revs.iter().all(|rev| self.revs.get(rev).is_some_and(|it| !it.tombstone)),
+            "every revision that the index returns has a value"
+        );
         let kvs = revs.iter().filter_map(|rev| Some(self.revs.get(rev)?.kv.clone())).collect();
         Ok(RangeResult { kvs, count: count as i64, rev: current })
     }
@@ -213,6 +222,11 @@ impl Store {
             }
             is_retained
         });
+        debug_assert_eq!(
+            self.index.iter().filter(|(_, it)| it.get(self.current_rev).is_ok()).count(),
+            self.live_keys,
+            "a compaction neither deletes nor revives a key"
+        );
         Ok(())
     }
 }

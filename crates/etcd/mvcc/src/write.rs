@@ -130,7 +130,9 @@ impl<'a> WriteTxn<'a> {
         event_kv.mod_revision = rev.main;
         let stored = StoredEntry { kv, tombstone: deleted };
         self.store.size.add(&stored);
-        self.store.revs.push(rev, stored);
+        let is_newest = self.store.revs.push(rev, stored);
+        debug_assert!(is_newest, "revisions only grow, but {rev:?} does not");
+        debug_assert!(rev.main > self.store.compact_rev, "a write is newer than every compaction");
         self.changes.push(Change { kv: event_kv, deleted });
     }
 }

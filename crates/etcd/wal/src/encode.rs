@@ -85,6 +85,7 @@ impl Encoder {
         let mark = if pad == 0 { 0 } else { (0x80 | pad as u64) << 56 };
         out.reserve(8 + len + pad);
         out.extend_from_slice(&(len as u64 | mark).to_le_bytes());
+        let record_start = out.len();
         out.push(0x08);
         encode_varint(kind, out);
         out.push(0x10);
@@ -96,6 +97,11 @@ impl Encoder {
         }
         let data_end = out.len();
         out.resize(data_end + pad, 0);
+        debug_assert_eq!(data_end - record_start, len, "the length field covers the record");
+        debug_assert!(
+            (out.len() - record_start).is_multiple_of(FRAME_ALIGN_BYTES),
+            "frames are aligned, so that a torn write never splits a length field"
+        );
         data_end
     }
 }

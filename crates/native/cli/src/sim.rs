@@ -193,7 +193,7 @@ struct Totals {
     watches: u64,
     watch_events: u64,
     leases: u64,
-    tombstones_lost: u64,
+    exemptions: BTreeMap<&'static str, u64>,
     disks: DiskTally,
     ops: BTreeMap<&'static str, OpCount>,
     refusals: BTreeMap<String, u64>,
@@ -217,7 +217,16 @@ impl Totals {
         self.watches += tally.judged.watches;
         self.watch_events += tally.judged.watch_events;
         self.leases += tally.judged.leases_expired;
-        self.tombstones_lost += tally.judged.tombstones_lost;
+        let judged = tally.judged;
+        for (name, count) in [
+            ("deletions lost to etcd's issue 18089, up to 3.5", judged.tombstones_lost),
+            ("progress notifications that overtook events, up to 3.5", judged.early_progress),
+            ("leases that ended early after a client's revoke request", judged.leases_revoked),
+            ("leases ended by the repeated expiry of an earlier one", judged.repeated_expiries),
+            ("wrong answers about leases while a leader was deposed", judged.deposed_answers),
+        ] {
+            *self.exemptions.entry(name).or_default() += count;
+        }
         for (text, times) in &report.refusals {
             *self.refusals.entry(text.clone()).or_default() += times;
         }
@@ -263,7 +272,7 @@ impl Totals {
         )?;
         outln!(
             "checked: {} entries, {} responses ({} unchecked), {} watches with {} events, {} leases expired, \
-             {} state digests; {} deletions lost to etcd's issue 18089",
+             {} state digests",
             self.entries,
             self.responses,
             self.unchecked,
@@ -271,8 +280,11 @@ impl Totals {
             self.watch_events,
             self.leases,
             self.states,
-            self.tombstones_lost
         )?;
+        outln!("exemptions that the checkers applied:")?;
+        for (name, count) in &self.exemptions {
+            outln!("  {count:>9} {name}")?;
+        }
         let virtual_s = self.time_us as f64 / 1e6;
         outln!(
             "{} runs, {} events, {virtual_s:.0} virtual seconds in {wall:.1} s ({:.0} times real time)",

@@ -311,8 +311,9 @@ impl World {
 
     /// Enables checking of client responses against the applied log. Must be called before anything
     /// runs, and members must trace their entries ([`MemberConfig::tells_entries`]).
-    pub fn judge_clients(&mut self) {
-        self.checkers.enable_client_checks();
+    /// `oldest` is the oldest release of any member, whose known bugs are only counted.
+    pub fn judge_clients(&mut self, oldest: proto::Profile) {
+        self.checkers.enable_client_checks(oldest);
         self.log.is_unbounded = true;
     }
 

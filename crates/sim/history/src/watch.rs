@@ -120,6 +120,9 @@ pub struct Watcher {
     /// Events of a response that is not complete yet.
     fragments: Vec<WatchEvent>,
     closed: bool,
+    /// The compaction revisions at which a deletion may be missing.
+    lossy_revisions: BTreeSet<i64>,
+    lost_deletions: u64,
 }
 
 impl Watcher {
@@ -145,7 +148,27 @@ impl Watcher {
             bookmark: 0,
             fragments: Vec::new(),
             closed: false,
+            lossy_revisions: BTreeSet::new(),
+            lost_deletions: 0,
         }
+    }
+
+    /// Counts a missing deletion at this revision, and does not report it. Older releases drop the
+    /// tombstones at a compaction's revision (etcd issue 18089).
+    pub fn excuse_deletions_at(&mut self, revision: i64) {
+        self.lossy_revisions.insert(revision);
+    }
+
+    /// The number of deletions that were excused since the last call.
+    pub fn take_lost_deletions(&mut self) -> u64 {
+        std::mem::take(&mut self.lost_deletions)
+    }
+
+    /// Whether a missing event is excused, in which case it is counted.
+    fn excuse(&mut self, at: i64, event: &Event) -> bool {
+        let is_excused = event.after.is_none() && self.lossy_revisions.contains(&at);
+        self.lost_deletions += u64::from(is_excused);
+        is_excused
     }
 
     /// Checks the next response. Returns at most one violation per guarantee, in guarantee order.
@@ -270,6 +293,7 @@ impl Watcher {
         for (at, happened) in replay.events(from, last) {
             if self.matches_event(happened)
                 && !events.iter().any(|event| is_same_event(event, at, happened))
+                && !self.excuse(at, happened)
             {
                 let late = !self.has_started && at < first;
                 let guarantee = if late { Guarantee::Resumable } else { Guarantee::Reliable };
@@ -309,8 +333,9 @@ impl Watcher {
         // A watch from now on without events yet began at the notification's revision or before.
         let next = revision.saturating_add(1);
         let from = *self.from.get_or_insert(next);
-        let missing =
-            replay.events(from, revision).find(|(_, happened)| self.matches_event(happened));
+        let missing = replay
+            .events(from, revision)
+            .find(|(at, happened)| self.matches_event(happened) && !self.excuse(*at, happened));
         if let Some((at, happened)) = missing {
             let key = happened.key.escape_ascii();
             let message = format!("{key} at {at} is missing before progress to {revision}");

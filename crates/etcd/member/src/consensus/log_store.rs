@@ -58,6 +58,7 @@ impl LogStore {
     }
 
     pub(super) fn set_hard_state(&mut self, hard_state: HardState) {
+        debug_assert!(hard_state.term >= self.hard_state.term, "the term never falls");
         self.hard_state = hard_state;
     }
 
@@ -98,6 +99,7 @@ impl LogStore {
         self.data_bytes -= data_bytes(&self.entries[..gone]);
         self.entries.drain(..gone);
         self.offset = index;
+        debug_assert_eq!(self.data_bytes, data_bytes(&self.entries), "the log knows its size");
     }
 
     /// Whether raft waits for [`LogStore::offer_snapshot`].

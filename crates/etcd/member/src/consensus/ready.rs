@@ -125,6 +125,10 @@ impl Consensus {
         if number == 0 && bytes.is_empty() {
             return None;
         }
+        debug_assert!(
+            must_sync || snapshot.is_none(),
+            "a snapshot is durable before it is installed"
+        );
         let mut op = 0;
         if must_sync {
             op = self.next_op;
@@ -142,6 +146,8 @@ impl Consensus {
             // Attach it to the previous operation, which the disk finishes first.
             last.number = last.number.max(number);
             last.persisted_messages.extend(persisted_messages);
+        } else {
+            debug_assert!(persisted_messages.is_empty(), "a message waits only for a pending sync");
         }
         if !bytes.is_empty() {
             files.extend(self.wal.write(bytes, must_sync));

@@ -114,6 +114,10 @@ impl Wal {
         bytes: &mut Vec<u8>,
     ) {
         bytes.reserve(entries.iter().map(|entry| entry.data.len() + RECORD_BYTES).sum());
+        debug_assert!(
+            entries.is_sorted_by(|one, next| one.index + 1 == next.index),
+            "the entries of one write are consecutive, or a restart would find a gap"
+        );
         let mut marshalled = Vec::new();
         for entry in entries {
             let kind = match entry.entry_type {

@@ -15,7 +15,7 @@ use crate::io::{AppliedEntry, Trace};
 use crate::services::{ApplyResult, is_over_quota};
 use crate::state::{self, member_id_from_path};
 use crate::version::{ClusterVersion, Version};
-use crate::{LogMessage, MemberBug, Micros, limits};
+use crate::{EtcdBug, LogMessage, MemberBug, Micros, limits};
 
 /// Committed entries.
 impl MemberProcess {
@@ -75,6 +75,10 @@ impl MemberProcess {
 
     fn apply_entries(&mut self, now: Micros, entries: Vec<Entry>) {
         let Some(last) = entries.last().map(|entry| entry.index) else { return };
+        debug_assert!(
+            last <= self.consensus.raft_view().commit_index(),
+            "only committed entries are applied"
+        );
         let before_replies = self.out.next_position();
         // Entries already in the backend were traced by an earlier process.
         let first_index = self.state.applied_index().max(self.state.backend_index()) + 1;
@@ -190,6 +194,9 @@ impl MemberProcess {
             return Ok(nothing);
         }
         let is_full = is_over_quota(&self.config, &self.state, &request);
+        if self.bug == Some(EtcdBug::CompactionDropsTombstones) {
+            self.state.drop_tombstones_at_compactions();
+        }
         let outcome = self.state.apply(&request, now, unix_ns);
         if let Some(set) = &request.cluster_member_attr_set {
             let id = self.owner.member_id;

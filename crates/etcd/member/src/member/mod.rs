@@ -243,7 +243,7 @@ impl MemberProcess {
                 "not in this lab: a new cluster on a database without its WAL".into(),
             ));
         }
-        let services = Services::new(&config, now).map_err(config_error)?;
+        let services = Services::new(&config, bug, now).map_err(config_error)?;
         let mut outputs = vec![Output::Trace(found.startup_trace())];
         let ops: Vec<_> = db.into_iter().chain(std::mem::take(&mut found.disk_ops)).collect();
         if !ops.is_empty() {

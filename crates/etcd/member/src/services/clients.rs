@@ -14,6 +14,8 @@ pub(crate) struct Clients {
     /// If set, it issues and verifies all tokens instead.
     pub(crate) token_provider: Option<Arc<dyn TokenProvider>>,
     pub(super) streams: Streams,
+    /// Only for [`crate::EtcdBug::RevokedIdStaysExpired`].
+    pub(super) revoked_leases: Vec<i64>,
 }
 
 #[derive(Default)]
@@ -63,7 +65,12 @@ pub(super) enum StreamKind {
 impl Clients {
     pub(crate) fn new(token_ttl_us: Micros) -> Clients {
         let tokens = SimpleTokens::new(token_ttl_us);
-        Clients { tokens, token_provider: None, streams: Streams::default() }
+        Clients {
+            tokens,
+            token_provider: None,
+            streams: Streams::default(),
+            revoked_leases: Vec::new(),
+        }
     }
 
     /// The metadata that a stream was opened with.

@@ -17,7 +17,7 @@ use super::context::ServiceContext;
 use super::proposals::{Recipient, Waiter};
 use super::{Caller, Disposition, ServiceResult, decode, unknown_method_error};
 use crate::body::{Body, HeaderKind};
-use crate::{CallId, MemberBug};
+use crate::{CallId, EtcdBug, MemberBug};
 
 pub(super) fn handle_call(
     ctx: &mut ServiceContext<'_>,
@@ -33,6 +33,9 @@ pub(super) fn handle_call(
         method::lease::LEASE_REVOKE => {
             ctx.require_authenticated(caller.metadata)?;
             let revoke: LeaseRevokeRequest = decode(body)?;
+            if ctx.bug == Some(EtcdBug::RevokedIdStaysExpired) {
+                ctx.clients.revoked_leases.push(revoke.id);
+            }
             let request = InternalRaftRequest {
                 lease_revoke: Some(revoke),
                 ..InternalRaftRequest::default()
@@ -171,7 +174,12 @@ pub(super) fn expire_and_checkpoint(ctx: &mut ServiceContext<'_>) {
         // The lab's clocks start at midnight, so any remainder of a day is an injected clock shift.
         now += ctx.flags.epoch_us % 86_400_000_000;
     }
-    for id in ctx.state.expired_leases(now) {
+    let mut expired = ctx.state.expired_leases(now);
+    if ctx.bug == Some(EtcdBug::RevokedIdStaysExpired) {
+        let living = ctx.state.lessor().lease_ids().into_iter();
+        expired.extend(living.filter(|id| ctx.clients.revoked_leases.contains(id)));
+    }
+    for id in expired {
         ctx.counters.leases.expired += 1;
         ctx.out.decide(raft_rules::Decision::LeaseExpired { lease: id });
         let request = InternalRaftRequest {

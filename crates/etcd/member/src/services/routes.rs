@@ -72,11 +72,15 @@ impl Services {
 
     /// # Errors
     /// The TLS certificates or key are invalid.
-    pub(crate) fn new(flags: &MemberConfig, now: Micros) -> Result<Services, String> {
+    pub(crate) fn new(
+        flags: &MemberConfig,
+        bug: Option<crate::EtcdBug>,
+        now: Micros,
+    ) -> Result<Services, String> {
         Ok(Services {
             tls: Listeners::new(flags, now)?,
             corruption: CorruptionChecker::default(),
-            watch: WatchService::new(flags),
+            watch: WatchService::new(flags, bug),
             recipes: Recipes::default(),
             http: HttpService::new(now),
             parked: Parked::default(),

@@ -91,6 +91,7 @@ impl State {
         in_log: impl FnOnce(u64) -> (u64, ConfState),
     ) -> Result<DiskOp, String> {
         let place = self.log_position(in_log);
+        debug_assert!(place.index >= self.commits.index, "the consistent index never falls");
         let DbFile { bytes, kept, resume_point } =
             self.build_db_delta(&place, self.commits.resume_point.as_ref())?;
         self.store.record_file_size(bytes.len() as u64 + (kept.end - kept.start));

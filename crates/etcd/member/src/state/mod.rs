@@ -246,6 +246,12 @@ impl State {
         self.commits.clear_resume_point();
     }
 
+    /// See [`crate::EtcdBug::CompactionDropsTombstones`].
+    pub(crate) fn drop_tombstones_at_compactions(&mut self) {
+        self.store
+            .set_rules(ReleaseRules { tombstone_at_compaction_stays: false, ..self.store.rules() });
+    }
+
     /// Replaces the whole state with the leader's snapshot at `index`: the v2 image and the backend
     /// file.
     ///

@@ -56,6 +56,11 @@ impl WatchHub {
                 break;
             }
         }
+        debug_assert_eq!(
+            self.watchers.values().filter(|it| it.state == SyncState::Unsynced).count(),
+            self.unsynced.len(),
+            "every unsynced watcher is queued once, or it would never catch up"
+        );
         self.send_periodic_progress(store, now);
     }
 

@@ -33,6 +33,9 @@ impl SimBug {
             ("lessor-promoted-early", SimBug::Etcd(EtcdBug::LessorPromotedEarly)),
             ("stalled-leader-renews", SimBug::Etcd(EtcdBug::StalledLeaderRenews)),
             ("force-new-cluster-at-wal-commit", SimBug::Etcd(EtcdBug::ForceNewClusterAtWalCommit)),
+            ("progress-before-events", SimBug::Etcd(EtcdBug::ProgressBeforeEvents)),
+            ("compaction-drops-tombstones", SimBug::Etcd(EtcdBug::CompactionDropsTombstones)),
+            ("revoked-id-stays-expired", SimBug::Etcd(EtcdBug::RevokedIdStaysExpired)),
         ];
         injected.chain(fixed.map(|(name, bug)| (name.into(), bug))).collect()
     }
@@ -51,6 +54,11 @@ pub(super) fn member_constructor(bug: Option<SimBug>) -> fn() -> Member {
         Some(SimBug::Etcd(ForceNewClusterAtWalCommit)) => {
             || Member::with_bug(ForceNewClusterAtWalCommit)
         }
+        Some(SimBug::Etcd(ProgressBeforeEvents)) => || Member::with_bug(ProgressBeforeEvents),
+        Some(SimBug::Etcd(CompactionDropsTombstones)) => {
+            || Member::with_bug(CompactionDropsTombstones)
+        }
+        Some(SimBug::Etcd(RevokedIdStaysExpired)) => || Member::with_bug(RevokedIdStaysExpired),
         _ => Member::new,
     }
 }

@@ -173,7 +173,9 @@ fn simulate_swarm(options: SimOptions, mut swarm: SwarmConfig) -> SimReport {
     let mut run = swarm.start_session();
     // A forced new cluster may lack acknowledged writes, so its clients see no single history.
     if stress.as_ref().is_none_or(|stress| stress.kind != StressKind::ForceNewCluster) {
-        run.lab_mut().world_mut().judge_clients();
+        let oldest =
+            proto::Profile::parse(&swarm.session.profile).expect("the session has started");
+        run.lab_mut().world_mut().judge_clients(oldest);
     }
     let endpoints = site.endpoints(run.lab());
     let clients = host::Clients::new(options.seed, &swarm.workload, endpoints);

@@ -26,7 +26,7 @@ use std::collections::BTreeMap;
 
 use bytes::Bytes;
 use member::{LogDigest, Trace};
-use proto::Status;
+use proto::{Profile, Status};
 use world_view::Loss;
 
 use crate::{HostInput, Micros};
@@ -189,9 +189,9 @@ impl Checkers {
 
     /// Enables checking of client responses against the applied log. Members must trace that log
     /// from its first entry.
-    pub(crate) fn enable_client_checks(&mut self) {
+    pub(crate) fn enable_client_checks(&mut self, oldest: Profile) {
         self.process_backlog();
-        self.client_checker = Some(Box::new(clients::ClientProperties::new()));
+        self.client_checker = Some(Box::new(clients::ClientProperties::new(oldest)));
     }
 
     pub(crate) fn tally(&self) -> EventCounts {

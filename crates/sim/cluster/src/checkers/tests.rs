@@ -348,7 +348,7 @@ fn applied_entries_are_compared_by_index_across_a_gap_left_by_a_snapshot() {
 #[test]
 fn a_late_first_start_does_not_erase_the_history_of_a_simulation() {
     let mut checkers = Checkers::with_all_properties();
-    checkers.enable_client_checks();
+    checkers.enable_client_checks(Profile::V3_7);
     (0..2).for_each(|_| checkers.add_member("m"));
     checkers.enqueue(1, Observation::Trace { member: 0, trace: start_trace(&[entry(1, 10)]) });
     checkers.enqueue(2, Observation::Trace { member: 0, trace: apply_trace(1) });

@@ -6,6 +6,9 @@
 //! applied it, a renewal from when the client sent it. As in etcd, a deposed leader answers from its
 //! own state until its quorum check fails, so the answers of that short time are not checked.
 //!
+//! A client's revocation and an expiry look alike in the log. So each revoke request excuses one early
+//! end of its lease, and the end is reported after all if the request turns out to have failed.
+//!
 //! A leader proposes a revocation again if the first is slow to commit. If a client grants the same
 //! id in between, the second revocation ends the new lease, in etcd as here, because the log
 //! identifies leases only by id. A lease that reuses an expired id is therefore checked only after
@@ -24,7 +27,8 @@ use proto::etcdserverpb::{
 };
 use proto::method;
 
-use super::{CheckedCounts, Property, PropertyEvent};
+use super::linearizable::is_undecided;
+use super::{Call, CheckedCounts, Property, PropertyEvent};
 use crate::Micros;
 
 /// The minimum lease TTL.
@@ -62,11 +66,26 @@ struct Question {
     changes: u64,
 }
 
+/// The clients' requests to revoke one lease id.
+#[derive(Default)]
+struct Revocations {
+    /// The requests that have no answer, or an error that leaves their effect open.
+    undecided: usize,
+    /// The early ends that those requests may have caused, each as its violation.
+    excused: Vec<String>,
+}
+
+impl Revocations {
+    /// An early end that no request accounts for.
+    fn take_unexplained(&mut self) -> Option<String> {
+        if self.excused.len() > self.undecided { self.excused.pop() } else { None }
+    }
+}
+
 #[derive(Default)]
 pub(super) struct LeaseRules {
     leases: BTreeMap<i64, Lease>,
-    /// Leases that a client asked to revoke.
-    revoked: BTreeSet<i64>,
+    revocations: BTreeMap<i64, Revocations>,
     /// Leases that expired.
     expired_ids: BTreeSet<i64>,
     /// The number of grants and revocations that took effect, by lease.
@@ -87,6 +106,9 @@ pub(super) struct LeaseRules {
     deposed_query_until_us: Micros,
     checked_us: Micros,
     expired: u64,
+    revoked: u64,
+    repeated_expiries: u64,
+    deposed_answers: u64,
 }
 
 impl Property for LeaseRules {
@@ -98,8 +120,17 @@ impl Property for LeaseRules {
         match *event {
             PropertyEvent::Called(call) if call.method == method::lease::LEASE_REVOKE => {
                 if let Ok(request) = LeaseRevokeRequest::decode(call.bytes.clone()) {
-                    self.revoked.insert(request.id);
+                    self.revocations.entry(request.id).or_default().undecided += 1;
                 }
+            }
+            PropertyEvent::Answered(call, result)
+                if call.method == method::lease::LEASE_REVOKE
+                    && !result.as_ref().is_err_and(is_undecided) =>
+            {
+                return self.decide_revocation(call, result.is_ok()).into_iter().collect();
+            }
+            PropertyEvent::Refused(call) if call.method == method::lease::LEASE_REVOKE => {
+                return self.decide_revocation(call, false).into_iter().collect();
             }
             PropertyEvent::Answered(call, Ok(reply))
                 if call.method == method::lease::LEASE_GRANT =>
@@ -172,6 +203,9 @@ impl Property for LeaseRules {
 
     fn add_counts(&self, totals: &mut CheckedCounts) {
         totals.leases_expired = self.expired;
+        totals.leases_revoked = self.revoked;
+        totals.repeated_expiries = self.repeated_expiries;
+        totals.deposed_answers = self.deposed_answers;
     }
 }
 
@@ -200,24 +234,34 @@ impl LeaseRules {
     }
 
     /// Checks an answer, unless the lease was granted or revoked since the question.
-    fn check_existence(&self, question: &Question, exists: bool, request: &str) -> Option<String> {
+    fn check_existence(
+        &mut self,
+        question: &Question,
+        exists: bool,
+        request: &str,
+        deposed_until_us: Micros,
+    ) -> Option<String> {
         let Question { id, asked_us, changes } = *question;
-        let is_certain =
-            self.question(asked_us, id).changes == changes && asked_us > self.deposed_until_us;
-        (is_certain && exists != self.leases.contains_key(&id)).then(|| {
-            let claim = if exists { "living, but it was gone" } else { "gone, but it was living" };
-            format!("a {request} sent at {} ms reports lease {id:x} as {claim}", asked_us / 1000)
-        })
+        if self.question(asked_us, id).changes != changes || exists == self.leases.contains_key(&id)
+        {
+            return None;
+        }
+        if asked_us <= deposed_until_us {
+            self.deposed_answers += 1;
+            return None;
+        }
+        let claim = if exists { "living, but it was gone" } else { "gone, but it was living" };
+        Some(format!("a {request} sent at {} ms reports lease {id:x} as {claim}", asked_us / 1000))
     }
 
-    fn check_time_to_live(&self, question: &Question, reply: &Bytes) -> Option<String> {
+    fn check_time_to_live(&mut self, question: &Question, reply: &Bytes) -> Option<String> {
         let response = LeaseTimeToLiveResponse::decode(reply.clone()).unwrap_or_default();
         let LeaseTimeToLiveResponse { id, ttl, granted_ttl, .. } = response;
         if ttl_to_micros(ttl) > ttl_to_micros(granted_ttl) + EXTENSION_US {
             return Some(format!("lease {id:x} of {granted_ttl} s has {ttl} s left"));
         }
-        self.check_existence(question, granted_ttl > 0, "TTL query")
-            .filter(|_| question.asked_us > self.deposed_query_until_us)
+        let deposed_until_us = self.deposed_until_us.max(self.deposed_query_until_us);
+        self.check_existence(question, granted_ttl > 0, "TTL query", deposed_until_us)
     }
 
     fn record_keep_alive_request(&mut self, now: Micros, call: (u16, u64), message: &Bytes) {
@@ -250,28 +294,43 @@ impl LeaseRules {
                 lease.counts_from_us = lease.counts_from_us.max(question.asked_us);
             }
         }
-        self.check_existence(&question, response.ttl > 0, "keep-alive")
+        self.check_existence(&question, response.ttl > 0, "keep-alive", self.deposed_until_us)
     }
 
     fn check_early_expiry(&mut self, now: Micros, id: i64) -> Option<String> {
         let lease = self.leases.remove(&id)?;
         *self.changes.entry(id).or_default() += 1;
-        if self.revoked.contains(&id) {
-            return None;
-        }
-        self.expired += 1;
-        self.expired_ids.insert(id);
-        if now < lease.shadowed_until_us {
-            return None;
-        }
+        let ttl_s = lease.ttl_s;
         let lived_us = now.saturating_sub(lease.counts_from_us);
-        (lived_us < ttl_to_micros(lease.ttl_s)).then(|| {
-            let ttl_s = lease.ttl_s;
-            format!(
-                "lease {id:x} of {ttl_s} s ended {} ms after its grant or renewal",
-                lived_us / 1000
-            )
-        })
+        if lived_us >= ttl_to_micros(ttl_s) {
+            self.expired += 1;
+            self.expired_ids.insert(id);
+            return None;
+        }
+
+        let revocations = self.revocations.entry(id).or_default();
+        let is_requested = revocations.undecided > revocations.excused.len();
+        self.revoked += u64::from(is_requested);
+        if now < lease.shadowed_until_us {
+            self.repeated_expiries += u64::from(!is_requested);
+            return None;
+        }
+        let ms = lived_us / 1000;
+        revocations
+            .excused
+            .push(format!("lease {id:x} of {ttl_s} s ended {ms} ms after its grant or renewal"));
+        revocations.take_unexplained()
+    }
+
+    /// Ends the excuse that a client's revoke request gave.
+    fn decide_revocation(&mut self, call: &Call, has_succeeded: bool) -> Option<String> {
+        let request = LeaseRevokeRequest::decode(call.bytes.clone()).ok()?;
+        let revocations = self.revocations.get_mut(&request.id)?;
+        revocations.undecided -= 1;
+        if has_succeeded {
+            revocations.excused.pop();
+        }
+        revocations.take_unexplained()
     }
 
     fn check_overdue(&mut self, now: Micros) -> Vec<String> {

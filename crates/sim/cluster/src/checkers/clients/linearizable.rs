@@ -112,6 +112,11 @@ enum FailureKind {
     Unknown,
 }
 
+/// Whether a request with this error may have taken effect, or may do so later.
+pub(super) fn is_undecided(status: &Status) -> bool {
+    matches!(classify_failure(status), FailureKind::Unknown)
+}
+
 fn classify_failure(status: &Status) -> FailureKind {
     let is = |other: Status| status.message == other.message;
     if is(error::compacted()) {

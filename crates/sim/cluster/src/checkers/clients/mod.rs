@@ -35,8 +35,8 @@ use history::revisions::Replay;
 use member::{AppliedEntry, Trace};
 use primitives::Role;
 use prost::Message;
-use proto::Status;
 use proto::etcdserverpb::InternalRaftRequest;
+use proto::{Profile, Status};
 
 use crate::Micros;
 use linearizable::Linearizable;
@@ -56,6 +56,14 @@ pub struct CheckedCounts {
     pub watch_events: u64,
     /// Delete events that a watch missed because of etcd issue 18089.
     pub tombstones_lost: u64,
+    /// Progress notifications that overtook events because of etcd issue 15220.
+    pub early_progress: u64,
+    /// Leases that ended before their TTL while a client's revocation was undecided.
+    pub leases_revoked: u64,
+    /// Leases that ended before their TTL, when an earlier lease's expiry could have been repeated.
+    pub repeated_expiries: u64,
+    /// Wrong answers about a lease's existence that a deposed leader may have given.
+    pub deposed_answers: u64,
     /// Leases that expired.
     pub leases_expired: u64,
 }
@@ -127,6 +135,8 @@ pub(crate) enum PropertyEvent<'a> {
     Called(&'a Call),
     /// A response or an error.
     Answered(&'a Call, &'a Result<Bytes, Status>),
+    /// The call reached no member.
+    Refused(&'a Call),
     Opened {
         call: (u16, u64),
         method: &'a str,
@@ -175,12 +185,13 @@ pub(crate) struct ClientProperties {
 }
 
 impl ClientProperties {
-    pub(crate) fn new() -> Self {
+    /// `oldest` is the oldest release that a member runs.
+    pub(crate) fn new(oldest: Profile) -> Self {
         ClientProperties {
             linearizable: Linearizable::default(),
             properties: vec![
                 Box::<serializable_reads::SerializableReads>::default(),
-                Box::<watch_guarantees::WatchGuarantees>::default(),
+                Box::new(watch_guarantees::WatchGuarantees::new(oldest)),
                 Box::<lease_rules::LeaseRules>::default(),
             ],
             open: BTreeMap::new(),
@@ -267,10 +278,11 @@ impl ClientChecker for ClientProperties {
             BoundaryEvent::Refused { call } | BoundaryEvent::Lost { call } => {
                 match self.open.remove(&call) {
                     Some(open_call) => {
-                        self.linearizable.record_unanswered(
-                            &open_call,
-                            matches!(seen, BoundaryEvent::Refused { .. }),
-                        );
+                        let is_refused = matches!(seen, BoundaryEvent::Refused { .. });
+                        self.linearizable.record_unanswered(&open_call, is_refused);
+                        if is_refused {
+                            self.dispatch(now, &PropertyEvent::Refused(&open_call), &mut found);
+                        }
                     }
                     None => self.dispatch(now, &PropertyEvent::StreamEnded { call }, &mut found),
                 }

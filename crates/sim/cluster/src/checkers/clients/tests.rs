@@ -38,7 +38,11 @@ fn key_value(value: &str, create_revision: i64, mod_revision: i64) -> KeyValue {
 
 impl Fixture {
     fn new() -> Self {
-        Fixture { clients: ClientProperties::new(), now: 0, index: 0, violations: Vec::new() }
+        Fixture::with_profile(Profile::V3_7)
+    }
+
+    fn with_profile(oldest: Profile) -> Self {
+        Fixture { clients: ClientProperties::new(oldest), now: 0, index: 0, violations: Vec::new() }
     }
 
     fn observe(&mut self, seen: &BoundaryEvent<'_>) {
@@ -216,9 +220,9 @@ fn an_unrequested_watch_is_found() {
     assert_eq!(scene.violated_properties(), ["watch guarantees"]);
 }
 
-#[test]
-fn a_delete_event_lost_at_the_compaction_revision_is_tolerated() {
-    let mut scene = Fixture::new();
+/// A deletion at revision 3, a put at 4, a compaction at 3, and a watch from 3 on stream 9.
+fn watch_from_compacted_deletion(profile: Profile) -> Fixture {
+    let mut scene = Fixture::with_profile(profile);
     scene.put(1, "one", 2);
     let delete = proto::etcdserverpb::DeleteRangeRequest { key: "k".into(), ..Default::default() };
     scene.send_request(2, method::kv::DELETE_RANGE, &delete);
@@ -228,9 +232,67 @@ fn a_delete_event_lost_at_the_compaction_revision_is_tolerated() {
     let compaction = Some(CompactionRequest { revision: 3, physical: false });
     scene.apply(InternalRaftRequest { compaction, ..InternalRaftRequest::default() });
     scene.watch(9, 3);
-    scene.send_events(9, 4, &[key_value("two", 4, 4)]);
-    assert_eq!(scene.clients.counts().tombstones_lost, 1);
-    assert_eq!(scene.violated_properties(), [""; 0]);
+    scene
+}
+
+#[test]
+fn a_delete_event_lost_at_the_compaction_revision_is_tolerated_only_up_to_3_5() {
+    for (profile, is_excused) in [(Profile::V3_5, true), (Profile::V3_6, false)] {
+        let mut scene = watch_from_compacted_deletion(profile);
+        scene.send_events(9, 4, &[key_value("two", 4, 4)]);
+        assert_eq!(scene.clients.counts().tombstones_lost, u64::from(is_excused));
+        assert_eq!(scene.violated_properties().is_empty(), is_excused);
+    }
+}
+
+#[test]
+fn a_tolerated_deletion_does_not_hide_another_missing_event() {
+    let mut scene = watch_from_compacted_deletion(Profile::V3_5);
+    scene.put(4, "three", 5);
+    scene.send_events(9, 5, &[key_value("three", 4, 5)]);
+    assert_eq!(scene.violated_properties(), ["watch guarantees"]);
+}
+
+#[test]
+fn a_streams_progress_may_overtake_events_only_up_to_3_5() {
+    for (profile, is_excused) in [(Profile::V3_5, true), (Profile::V3_6, false)] {
+        let mut scene = Fixture::with_profile(profile);
+        scene.put(1, "one", 2);
+        scene.watch(9, 2);
+        let progress = WatchResponse { header: header(2), watch_id: -1, ..Default::default() };
+        scene.send_watch_response(9, &progress);
+        scene.send_events(9, 2, &[key_value("one", 2, 2)]);
+        scene.send_watch_response(9, &progress);
+        assert_eq!(scene.clients.counts().early_progress, u64::from(is_excused));
+        assert_eq!(scene.violated_properties().is_empty(), is_excused);
+    }
+}
+
+#[test]
+fn a_revoke_request_excuses_only_one_early_end() {
+    let mut scene = Fixture::new();
+    scene.send_request(1, method::lease::LEASE_REVOKE, &LeaseRevokeRequest { id: 7 });
+    scene.observe(&BoundaryEvent::Lost { call: (0, 1) });
+    for call in [2, 3] {
+        assert_eq!(scene.violations, [""; 0]);
+        scene.grant_lease(call, 7, 3);
+        scene.revoke_lease(7);
+    }
+    assert_eq!(scene.violated_properties(), ["lease rules"]);
+}
+
+#[test]
+fn a_revoke_request_that_fails_excuses_no_early_end() {
+    let result = &Err(error::permission_denied());
+    let call = (0, 2);
+    for failure in [BoundaryEvent::Answered { call, result }, BoundaryEvent::Refused { call }] {
+        let mut scene = Fixture::new();
+        scene.grant_lease(1, 7, 3);
+        scene.send_request(2, method::lease::LEASE_REVOKE, &LeaseRevokeRequest { id: 7 });
+        scene.revoke_lease(7);
+        scene.observe(&failure);
+        assert!(scene.violated_properties().contains(&"lease rules".into()));
+    }
 }
 
 #[test]
@@ -305,6 +367,7 @@ fn a_deposed_leader_may_report_a_revoked_lease_even_after_its_successor_stepped_
             ..Default::default()
         };
         scene.send_response(2, &living);
+        assert_eq!(scene.clients.counts().deposed_answers, u64::from(is_right));
         assert_eq!(scene.violated_properties().is_empty(), is_right, "{last}");
     }
 }

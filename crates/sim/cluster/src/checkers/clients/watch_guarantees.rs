@@ -1,26 +1,26 @@
 //! Checks every watch against the applied log for the nine watch guarantees
 //! ([`history::watch::Watcher`]), and that every response belongs to a requested watch.
 //!
-//! One violation is a bug in 3.4.23 and 3.5.1, so it is counted and not reported: compaction drops
-//! a tombstone at exactly the compaction revision, and a watch at that revision misses the deletion
-//! (etcd issue 18089, fixed in 3.4.34 and 3.5.16).
+//! The releases up to 3.5 have two bugs, which are counted and not reported in a run that begins with
+//! one of them:
 //!
-//! Not checked: stream-wide progress notifications, which 3.4 and 3.5.1 may send too early.
+//! - A compaction drops the tombstones at its own revision, so a watch misses those deletions (etcd
+//!   issue 18089).
+//! - A progress notification for a whole stream overtakes the events of its unsynced watches (etcd
+//!   issue 15220).
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use bytes::Bytes;
 use history::request::KeyValue;
 use history::revisions::Replay;
-use history::watch::{
-    Guarantee, Strictness, Violation, WatchEvent, WatchRequest, WatchResponse, Watcher,
-};
+use history::watch::{Strictness, Violation, WatchEvent, WatchRequest, WatchResponse, Watcher};
 use prost::Message;
 use proto::etcdserverpb::watch_create_request::FilterType;
 use proto::etcdserverpb::watch_request::RequestUnion;
 use proto::etcdserverpb::{self as pb, WatchCreateRequest};
 use proto::mvccpb::event::EventType;
-use proto::{method, mvccpb};
+use proto::{Profile, method, mvccpb};
 
 use super::{CheckedCounts, Property, PropertyEvent, wire};
 use crate::Micros;
@@ -42,11 +42,14 @@ struct Stream {
 #[derive(Default)]
 pub(super) struct WatchGuarantees {
     streams: BTreeMap<(u16, u64), Stream>,
-    /// Revisions of all requested compactions.
-    compacted: BTreeSet<i64>,
+    /// Whether members may have the bugs of the releases up to 3.5.
+    has_old_bugs: bool,
     watches: u64,
     events: u64,
     tombstones_lost: u64,
+    early_progress: u64,
+    /// The revisions of the compactions that may have dropped tombstones.
+    lossy_revisions: BTreeSet<i64>,
 }
 
 impl Property for WatchGuarantees {
@@ -68,8 +71,15 @@ impl Property for WatchGuarantees {
                     stream.pending.push_back(create);
                 }
             }
-            PropertyEvent::Applied(request) => {
-                self.compacted.extend(request.compaction.as_ref().map(|one| one.revision));
+            PropertyEvent::Applied(request)
+                if request.compaction.is_some() && self.has_old_bugs =>
+            {
+                // The model's revision, because the request may have been refused.
+                let revision = replay.state().compact_revision();
+                self.lossy_revisions.insert(revision);
+                for watcher in self.streams.values_mut().flat_map(|it| it.watches.values_mut()) {
+                    watcher.excuse_deletions_at(revision);
+                }
             }
             PropertyEvent::Received { call, message } => {
                 return self.check_response(replay, call, message);
@@ -86,10 +96,15 @@ impl Property for WatchGuarantees {
         totals.watches = self.watches;
         totals.watch_events = self.events;
         totals.tombstones_lost = self.tombstones_lost;
+        totals.early_progress = self.early_progress;
     }
 }
 
 impl WatchGuarantees {
+    pub(super) fn new(oldest: Profile) -> Self {
+        WatchGuarantees { has_old_bugs: oldest < Profile::V3_6, ..WatchGuarantees::default() }
+    }
+
     fn check_response(
         &mut self,
         replay: &Replay,
@@ -100,6 +115,7 @@ impl WatchGuarantees {
         let Ok(response) = pb::WatchResponse::decode(message.clone()) else { return Vec::new() };
         let id = response.watch_id;
         let name = |text: &str| format!("watch {id} of stream {} {text}", call.1);
+        let describe = |it: Violation| name(&format!("is not {:?}: {}", it.guarantee, it.message));
         let revision = response.header.as_ref().map_or(0, |header| header.revision);
         if response.created {
             let Some(create_request) = stream.pending.pop_front() else {
@@ -109,18 +125,38 @@ impl WatchGuarantees {
                 return Vec::new();
             }
             self.watches += 1;
-            let watcher = Watcher::new(convert_request(create_request), Some(revision), STRICTNESS);
+            let mut watcher =
+                Watcher::new(convert_request(create_request), Some(revision), STRICTNESS);
+            // A member that lags may not have applied the newest compaction.
+            for revision in &self.lossy_revisions {
+                watcher.excuse_deletions_at(*revision);
+            }
             if stream.watches.insert(id, watcher).is_some() {
                 return vec![name("has another one's id")];
             }
             return Vec::new();
         }
         if id == WHOLE_STREAM {
-            // Both profiles may answer before all watches of the stream are synced.
             let newest = replay.state().revision();
-            let early = revision > newest;
-            let text = format!("is at revision {revision}, and {newest} is the newest applied");
-            return early.then(|| name(&text)).into_iter().collect();
+            if revision > newest {
+                return vec![name(&format!(
+                    "is at revision {revision}, and {newest} is the newest applied"
+                ))];
+            }
+
+            let progress = convert_response(revision, response);
+            if self.has_old_bugs {
+                // A copy takes the notification, because the events that it overtook must still come.
+                let is_behind =
+                    |it: &Watcher| !it.clone().check_response(replay, &progress).is_empty();
+                self.early_progress += u64::from(stream.watches.values().any(is_behind));
+                return Vec::new();
+            }
+            let watchers = stream.watches.values_mut();
+            return watchers
+                .flat_map(|it| it.check_response(replay, &progress))
+                .map(describe)
+                .collect();
         }
         let Some(watcher) = stream.watches.get_mut(&id) else {
             // The client may still cancel a watch that a compaction ended.
@@ -132,14 +168,9 @@ impl WatchGuarantees {
         self.events += response.events.len() as u64;
         let canceled = response.canceled;
         let compacted = response.compact_revision;
-        let mut found = Vec::new();
-        for broken in watcher.check_response(replay, &convert_response(revision, response)) {
-            if is_lost_tombstone(replay, &self.compacted, &broken) {
-                self.tombstones_lost += 1;
-                continue;
-            }
-            found.push(name(&format!("is not {:?}: {}", broken.guarantee, broken.message)));
-        }
+        let broken = watcher.check_response(replay, &convert_response(revision, response));
+        let mut found = Vec::from_iter(broken.into_iter().map(describe));
+        self.tombstones_lost += watcher.take_lost_deletions();
         if compacted > replay.state().compact_revision().max(0) {
             found.push(name(&format!("ended by a compaction at {compacted} that never was")));
         }
@@ -151,16 +182,6 @@ impl WatchGuarantees {
         }
         found
     }
-}
-
-/// Whether the missing event is a deletion at a compaction revision.
-fn is_lost_tombstone(replay: &Replay, compacted: &BTreeSet<i64>, broken: &Violation) -> bool {
-    let missing = matches!(broken.guarantee, Guarantee::Resumable | Guarantee::Reliable);
-    missing
-        && compacted.iter().any(|at| {
-            broken.message.contains(&format!(" at {at} is missing"))
-                && replay.events(*at, *at).any(|(_, event)| event.after.is_none())
-        })
 }
 
 /// Converts a create request to the model's type. An empty key means the smallest key, `\0`.

@@ -339,9 +339,12 @@ impl Shell {
             if let CommandKind::Simple { assigns, words } = &command.kind {
                 return self.run_simple_command(assigns, words, &command.redirects, io).await;
             }
-            if let CommandKind::Function { name, body } = &command.kind {
-                self.functions.insert(name.clone(), body.clone());
-                return Ok(0);
+            if let CommandKind::Function { name, body, text } = &command.kind {
+                let Err(error) = self.define_function(name, body.clone(), text.clone()) else {
+                    return Ok(0);
+                };
+                self.print_error(io, error).await;
+                return Ok(1);
             }
             let io = match redirect::apply(self, &command.redirects, io).await? {
                 Ok(io) => io,

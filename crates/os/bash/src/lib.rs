@@ -15,6 +15,7 @@ mod builtins;
 mod commands;
 mod expand;
 mod flags;
+mod functions;
 mod glob;
 mod history;
 mod interactive;

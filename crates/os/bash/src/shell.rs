@@ -12,9 +12,10 @@ use posix::{
 
 use crate::arith::Variables;
 use crate::flags::{ERREXIT, EXPAND_ALIASES, HISTEXPAND, NOUNSET, ShellOptions};
+use crate::functions::Function;
 use crate::history::History;
 use crate::interp;
-use crate::lang::ast::{Command, List};
+use crate::lang::ast::List;
 use crate::lang::{self, Aliases, ParsedInput, SyntaxError};
 use crate::variables::{ArrayItem, Variable};
 
@@ -48,7 +49,7 @@ pub struct Shell {
     /// The machine that it runs on.
     pub(crate) kernel: Rc<dyn Kernel>,
     pub(crate) vars: BTreeMap<String, Variable>,
-    pub(crate) functions: BTreeMap<String, Rc<Command>>,
+    pub(crate) functions: BTreeMap<String, Function>,
     /// `$0`.
     pub(crate) name: String,
     /// `$1`, `$2` and so on.
@@ -229,6 +230,9 @@ impl Shell {
         ] {
             shell.vars.entry(name.into()).or_insert(Variable::from_text(value, false));
         }
+        for name in process.env.keys() {
+            shell.import_function(name);
+        }
         shell.set_list("BASH_VERSINFO", ["5", "2", "15", "1", "release", "x86_64-pc-linux-gnu"]);
         for number in process.proc.ignored_signals() {
             shell.traps.insert(number, String::new());
@@ -264,6 +268,10 @@ impl Shell {
             env: self
                 .exported_vars()
                 .map(|(name, value)| (name.into(), decode_lossless(value).into()))
+                .chain(
+                    self.function_variables()
+                        .map(|(name, text)| (name, decode_lossless(&text).into())),
+                )
                 .collect(),
             cwd: self.cwd.clone(),
             user: self.user,

@@ -63,6 +63,9 @@ pub(super) async fn printf(shell: &mut Shell, call: Invocation, io: &Io) -> RunR
             shell.print_error(io, format!("printf: {error}")).await;
             return Ok(1);
         }
+        for warning in &done.warnings {
+            shell.print_error(io, format!("printf: warning: {warning}")).await;
+        }
         for error in &done.errors {
             shell.print_error(io, format!("printf: {error}")).await;
             status = 1;
@@ -93,6 +96,7 @@ pub(super) async fn printf(shell: &mut Shell, call: Invocation, io: &Io) -> RunR
 #[derive(Default)]
 struct FormatOutcome {
     errors: Vec<String>,
+    warnings: Vec<String>,
     stop: bool,
 }
 
@@ -159,10 +163,15 @@ fn format_once(
             ),
             'd' | 'i' | 'u' | 'x' | 'X' | 'o' => {
                 let text = arg.unwrap_or("0");
-                let value = parse_integer(text).unwrap_or_else(|value| {
+                let parsed = parse_integer(text);
+                let (Ok(exact) | Err(exact)) = parsed;
+                let fitted = fit_integer(exact, matches!(conversion, 'd' | 'i'));
+                if parsed.is_err() {
                     done.errors.push(format!("{text}: invalid number"));
-                    value
-                });
+                } else if fitted.is_err() {
+                    done.warnings.push(format!("{text}: Numerical result out of range"));
+                }
+                let (Ok(value) | Err(value)) = fitted;
                 spec.write_integer(conversion, value, bytes);
             }
             'f' | 'F' | 'e' | 'E' | 'g' | 'G' => {
@@ -184,23 +193,33 @@ fn format_once(
     done
 }
 
+/// The 64 bits that C's `strtoimax` or `strtoumax` returns. The error holds the nearest limit.
+fn fit_integer(value: i128, is_signed: bool) -> Result<i64, i64> {
+    if is_signed {
+        return i64::try_from(value).map_err(|_| if value < 0 { i64::MIN } else { i64::MAX });
+    }
+    // A negative number wraps around.
+    u64::try_from(value.unsigned_abs()).map(|_| value as i64).map_err(|_| u64::MAX.cast_signed())
+}
+
 /// Parses a number as printf does. The error holds the value of the valid prefix.
-fn parse_integer(text: &str) -> Result<i64, i64> {
+fn parse_integer(text: &str) -> Result<i128, i128> {
     let text = text.trim_start();
     if let Some(c) = text.strip_prefix(['\'', '"']) {
-        return Ok(c.chars().next().map_or(0, |c| i64::from(u32::from(c))));
+        return Ok(c.chars().next().map_or(0, |c| i128::from(u32::from(c))));
     }
     let (negative, digits) = match text.strip_prefix('-') {
         Some(rest) => (true, rest),
         None => (false, text.strip_prefix('+').unwrap_or(text)),
     };
-    let (digits, radix) = match digits.strip_prefix("0x") {
+    let (digits, radix) = match digits.strip_prefix("0x").or(digits.strip_prefix("0X")) {
         Some(hex) => (hex, 16),
         None if digits.len() > 1 && digits.starts_with('0') => (&digits[1..], 8),
         None => (digits, 10),
     };
     let end = digits.find(|c: char| !c.is_digit(radix)).unwrap_or(digits.len());
-    let value = i64::from_str_radix(&digits[..end], radix).unwrap_or(0);
+    let value =
+        if end == 0 { 0 } else { i128::from_str_radix(&digits[..end], radix).unwrap_or(i128::MAX) };
     let value = if negative { -value } else { value };
     if end == digits.len() { Ok(value) } else { Err(value) }
 }

@@ -215,7 +215,7 @@ pub(crate) static BUILTINS: &[Builtin] = &[
     builtin!(
         "export",
         "[-fn] [name[=value] ...] or export -p",
-        Some(Options::new(&[flag('n', ""), flag('p', "")]).stop_at_operand().with_unsupported("f")),
+        Some(Options::new(&[flag('f', ""), flag('n', ""), flag('p', "")]).stop_at_operand()),
         vars::export
     ),
     builtin!("false", "", None, basic::true_or_false),

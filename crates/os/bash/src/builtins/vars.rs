@@ -68,6 +68,9 @@ impl Shell {
 }
 
 pub(super) async fn export(shell: &mut Shell, call: Invocation, io: &Io) -> RunResult {
+    if call.has_flag('f') {
+        return export_functions(shell, &call, io).await;
+    }
     if call.words.is_empty() {
         return shell.print_declarations(io, |variable| variable.exported).await;
     }
@@ -75,6 +78,20 @@ pub(super) async fn export(shell: &mut Shell, call: Invocation, io: &Io) -> RunR
         variable.exported = !call.has_flag('n')
     })
     .await
+}
+
+async fn export_functions(shell: &mut Shell, call: &Invocation, io: &Io) -> RunResult {
+    if call.words.is_empty() {
+        return list_functions(shell, call, io).await;
+    }
+    let mut status = 0;
+    for name in &call.words {
+        if let Err(error) = shell.export_function(name, !call.has_flag('n')) {
+            shell.print_error(io, format!("export: {error}")).await;
+            status = 1;
+        }
+    }
+    Ok(status)
 }
 
 pub(super) async fn readonly(shell: &mut Shell, call: Invocation, io: &Io) -> RunResult {

@@ -195,7 +195,7 @@ impl Shell {
     /// Runs a function, a builtin or a program.
     pub(crate) async fn dispatch_command(&mut self, args: Vec<String>, io: &Io) -> RunResult {
         let name = args[0].clone();
-        if let Some(body) = self.functions.get(&name).cloned() {
+        if let Some(body) = self.functions.get(&name).map(|it| it.body.clone()) {
             return Box::pin(self.call_function(&name, &body, args, io)).await;
         }
         let run = Box::pin(self.run_builtin_or_program(args, io)).await;

@@ -88,6 +88,8 @@ pub enum CommandKind {
     Function {
         name: String,
         body: Rc<Command>,
+        /// The body as typed, unless it has a here-document.
+        text: Option<Rc<str>>,
     },
 }
 

@@ -44,8 +44,7 @@ impl Parser {
                 if !self.starts_with("((") && self.eat("(") {
                     self.expect(")")?;
                 }
-                self.skip_newlines();
-                CommandKind::Function { name, body: Rc::new(self.parse_command()?) }
+                self.parse_function_body(name)?
             }
             "[[" => {
                 self.at += 2;
@@ -68,15 +67,20 @@ impl Parser {
             self.at += name.chars().count();
             if self.eat("(") {
                 self.expect(")")?;
-                self.skip_newlines();
-                return Ok(Some(CommandKind::Function {
-                    name,
-                    body: Rc::new(self.parse_command()?),
-                }));
+                return self.parse_function_body(name).map(Some);
             }
             self.at = start;
         }
         Ok(None)
+    }
+
+    fn parse_function_body(&mut self, name: String) -> ParseResult<CommandKind> {
+        self.skip_newlines();
+        let start = self.at;
+        let heredocs = self.removed_heredocs.len();
+        let body = Rc::new(self.parse_command()?);
+        let text = (self.removed_heredocs.len() == heredocs).then(|| self.text_from(start).into());
+        Ok(CommandKind::Function { name, body, text })
     }
 
     fn expect(&mut self, operator: &str) -> ParseResult<()> {

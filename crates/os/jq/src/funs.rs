@@ -186,7 +186,7 @@ const REPLACED: [&str; 11] = [
 /// All native filters.
 pub(crate) fn native_filters() -> impl Iterator<Item = Fun<Jq>> {
     let theirs = jaq_core::funs().chain(jaq_std::funs()).chain(jaq_json::funs());
-    let ours: [(&'static str, usize, RunPtr<Jq>); 11] = [
+    let ours: [(&'static str, usize, RunPtr<Jq>); 12] = [
         (MULTIPLY, 2, multiply),
         (CHECK_SIZE, 0, |cv| box_once(cv.0.data().run.check_size(cv.1))),
         ("tojson", 0, |cv| {
@@ -213,6 +213,7 @@ pub(crate) fn native_filters() -> impl Iterator<Item = Fun<Jq>> {
             Box::new(std::iter::empty())
         }),
         ("range", 3, range),
+        ("__with_parents", 1, with_parents),
         ("__without", 1, remove_key),
         ("fromjson", 0, |cv| match &cv.1 {
             Val::TStr(text) => bome(read::parse_value(text).map_err(Error::str)),
@@ -237,6 +238,53 @@ fn remove_key(mut cv: Cv<'_, Jq>) -> BoxIter<'_, ValX<'_, Val>> {
         Rc::make_mut(pairs).shift_remove(&key);
     }
     box_once(Ok(cv.1))
+}
+
+/// The input with the objects and array elements that an update of these paths needs, as jq creates
+/// them. It has no output if none is missing.
+fn with_parents(mut cv: Cv<'_, Jq>) -> BoxIter<'_, ValX<'_, Val>> {
+    let paths = cv.0.pop_var();
+    let mut added = 0;
+    for path in array_items(&paths) {
+        if let Err(limit) = add_parents(&mut cv.1, array_items(path), &mut added) {
+            return box_once(Err(cv.0.data().run.exceed(limit)));
+        }
+    }
+    Box::new((added > 0).then_some(Ok(cv.1)).into_iter())
+}
+
+fn array_items(value: &Val) -> &[Val] {
+    if let Val::Arr(items) = value { items } else { &[] }
+}
+
+/// Stops at a key that does not fit its container, which the update then reports.
+fn add_parents(mut value: &mut Val, path: &[Val], added: &mut usize) -> Result<(), LimitExceeded> {
+    if path.len() > crate::syntax::DEPTH_MAX {
+        return Err(LimitExceeded::Depth);
+    }
+    for key in path {
+        if matches!(value, Val::Null) {
+            let is_name = matches!(key, Val::TStr(_));
+            *value = if is_name { Val::obj(Default::default()) } else { Val::Arr(Rc::default()) };
+            *added += 1;
+        }
+        value = match (value, key) {
+            (Val::Obj(pairs), Val::TStr(_)) => Rc::make_mut(pairs).entry(key.clone()).or_default(),
+            (Val::Arr(items), Val::Num(Num::Int(index))) => {
+                let origin = if *index < 0 { items.len() } else { 0 };
+                let Some(index) = origin.checked_add_signed(*index) else { break };
+                *added += (index + 1).saturating_sub(items.len());
+                if *added > VALUE_BYTES_MAX / "null,".len() {
+                    return Err(LimitExceeded::Size);
+                }
+                let items = Rc::make_mut(items);
+                items.resize(items.len().max(index + 1), Val::Null);
+                &mut items[index]
+            }
+            _ => break,
+        };
+    }
+    Ok(())
 }
 
 /// `range($from; $to; $by)`, which counts its steps.

@@ -16,6 +16,7 @@ use crate::{OUT_BYTES_MAX, Options, PROGRAM_BYTES_MAX, Request, Response, VALUE_
 
 /// Definitions that jaq lacks, written in jq. Times are in UTC, the only zone on the lab's
 /// machines. Deletion is redefined because jaq's is faster but reorders the remaining keys.
+/// Updates create missing parents, and `join` first lets `tojson` check the size of its separators.
 const MORE_DEFS: &str = r#"
 def __escape(f; t): split(f) | join(t);
 def @tsv: [.[] | if type == "string"
@@ -32,6 +33,13 @@ def delpaths($paths): reduce ($paths | unique | reverse)[] as $path (.;
         elif $kinds == "array number" and ($from | $key >= length or $key < -length) then .
         else getpath($path) |= empty end end);
 def del(f): delpaths([path(f)]);
+def __update(paths; f): [path(paths)?] as $paths | [__with_parents($paths)] as $extended
+    | if $extended == [] then paths |= f
+      else reduce $paths[] as $path ($extended[0]; getpath($path) |= f) end;
+def setpath($path; $value): __update(getpath($path); $value);
+def __join($separator): join($separator);
+def join($separator): ([.[] | $separator] | tojson | empty),
+    ([.[] | if . == null then "" end] | __join($separator));
 def todate: strftime("%Y-%m-%dT%H:%M:%SZ");
 def date: todate;
 def inputs: def r: (input | ., r)?; r;
@@ -127,7 +135,7 @@ fn compile(program: &str, names: &[String]) -> Result<Filter<Jq>, String> {
     };
     let combine =
         native_filters().filter(|(_, arguments, _)| arguments.len() > 1).map(|(name, ..)| name);
-    let steps = Instrumenter { natives: combine.collect() };
+    let steps = Instrumenter { natives: combine.collect(), creates_parents: false };
     let more = parse(MORE_DEFS, |parser| parser.defs()).unwrap_or_default();
     let main = Def { name: MAIN, args: Vec::new(), body };
     let theirs = jaq_core::defs().chain(jaq_std::defs()).chain(jaq_json::defs()).chain(more);
@@ -135,7 +143,7 @@ fn compile(program: &str, names: &[String]) -> Result<Filter<Jq>, String> {
     for def in theirs {
         defs.push(steps.instrument_definition(def));
     }
-    defs.push(steps.instrument_definition(main));
+    defs.push(Instrumenter { creates_parents: true, ..steps }.instrument_definition(main));
     let arena = Arena::default();
     let loaded = Loader::new(defs).load(&arena, File { code: MAIN, path: () });
     let modules = loaded.map_err(|_| syntax_error())?;

@@ -20,13 +20,16 @@ pub(crate) const MULTIPLY: &str = "!multiply";
 /// Passes its input on unless its text would be too large.
 pub(crate) const CHECK_SIZE: &str = "!size";
 
-const FACTOR: &str = "$!factor";
+/// The right side of an assignment.
+const OPERAND: &str = "$!operand";
 
 type Ast<'s> = Term<&'s str>;
 
 /// Puts steps into a program. `natives` are filters without a body that combine their arguments.
 pub(crate) struct Instrumenter {
     pub(crate) natives: BTreeSet<&'static str>,
+    /// Assignments call `__update`, which the definitions before it cannot.
+    pub(crate) creates_parents: bool,
 }
 
 impl Instrumenter {
@@ -126,18 +129,32 @@ impl Instrumenter {
             }
             BinaryOp::Comma | BinaryOp::Alt => join(left, op, right),
             BinaryOp::Math(Math::Mul) => append_step(Term::Call(MULTIPLY, vec![left, right])),
-            BinaryOp::UpdateMath(Math::Mul) => {
-                let product = Term::Call(MULTIPLY, vec![Term::Id, Term::Var(FACTOR)]);
-                let update = join(append_step(left), BinaryOp::Update, product);
-                join(right, BinaryOp::Pipe(Some(Pattern::Var(FACTOR))), update)
-            }
             BinaryOp::Math(_) | BinaryOp::Cmp(_) | BinaryOp::Or | BinaryOp::And => {
                 append_step(join(left, op, right))
             }
-            // Count the paths being updated, not the results.
-            BinaryOp::Assign | BinaryOp::Update | BinaryOp::UpdateMath(_) | BinaryOp::UpdateAlt => {
-                join(append_step(left), op, right)
+            BinaryOp::Update => self.update(left, right),
+            BinaryOp::Assign | BinaryOp::UpdateMath(_) | BinaryOp::UpdateAlt => {
+                let operand = Term::Var(OPERAND);
+                // Each result counts, because each can be a new large value.
+                let result = match op {
+                    BinaryOp::UpdateMath(math) => {
+                        self.instrument_operator(Term::Id, BinaryOp::Math(math), operand)
+                    }
+                    BinaryOp::UpdateAlt => join(Term::Id, BinaryOp::Alt, operand),
+                    _ => operand,
+                };
+                join(right, BinaryOp::Pipe(Some(Pattern::Var(OPERAND))), self.update(left, result))
             }
+        }
+    }
+
+    /// `paths |= result`, with a step for each path.
+    fn update<'s>(&self, paths: Ast<'s>, result: Ast<'s>) -> Ast<'s> {
+        let paths = append_step(paths);
+        if self.creates_parents {
+            Term::Call("__update", vec![paths, result])
+        } else {
+            Term::BinOp(Box::new(paths), BinaryOp::Update, Box::new(result))
         }
     }
 

@@ -1,7 +1,7 @@
 //! Finds the first error in JSON input, with the message and position that jq 1.6 reports.
 
 /// Deepest nesting of values in a text. The reader recurses.
-const DEPTH_MAX: usize = 256;
+pub(crate) const DEPTH_MAX: usize = 256;
 
 pub(crate) struct SyntaxError {
     /// The length of the complete values before it.

@@ -153,6 +153,29 @@ fn error_messages_match_jq() {
     }
 }
 
+/// The outputs were recorded from Debian's jq 1.6.
+#[test]
+fn null_becomes_what_an_assignment_or_a_join_needs() {
+    for (program, expected) in [
+        (".a=1", r#"{"a":1}"#),
+        (r#"{m:{}} | .m.labels.app="web""#, r#"{"m":{"labels":{"app":"web"}}}"#),
+        (r#"setpath(["a",2,"b"]; 1)"#, r#"{"a":[null,null,{"b":1}]}"#),
+        (".a.n += 1 | .b.c //= 2 | .d[1] |= 3", r#"{"a":{"n":1},"b":{"c":2},"d":[null,3]}"#),
+        (".a.b = .a", r#"{"a":{"b":null}}"#),
+        ("(.a.x, .b[0]) = (1, 2)", r#"{"a":{"x":1},"b":[1]} {"a":{"x":2},"b":[2]}"#),
+        ("[{}, {l:{}}] | (.[] | select(.l == null) | .l.app) = 1", r#"[{"l":{"app":1}},{"l":{}}]"#),
+        ("[{}] | .[-1].a.b = 1", r#"[{"a":{"b":1}}]"#),
+        (r#"{k:"x"} | .a[.k] = 1"#, r#"{"k":"x","a":{"x":1}}"#),
+        (r#"[1, null, "a"] | join("-")"#, r#""1--a""#),
+    ] {
+        assert_eq!(
+            combined_output("nc", program, "").trim().replace('\n', " "),
+            expected,
+            "{program}"
+        );
+    }
+}
+
 /// Programs that jaq alone would run for ever, or until the stack or the memory is gone.
 #[test]
 fn runaway_programs_are_stopped() {
@@ -184,6 +207,9 @@ fn runaway_programs_are_stopped() {
         ("[range(100000)] as $a | last(repeat($a + [1]))", steps),
         ("\"x\" | until(false; . + .)", size),
         ("\"a\" * 3000000000", size),
+        (r#"[range(30000) | "a"] | join("x" * 100000)"#, size),
+        (r#"[range(30000) | "a"] | .[] += "x" * 100000"#, steps),
+        (".[2000000000] = 1", size),
         ("3000000000 * \"a\"", size),
         ("{a: \"a\"} | .a *= 3000000000", size),
         ("reduce range(60) as $i (0; [., .]) | tojson", size),

@@ -133,10 +133,8 @@ impl Intervals {
         let Some(interval) = at_or_before.checked_sub(1).and_then(|at| self.0.get(at)) else {
             return false;
         };
-        match range_end {
-            [] => interval.end.as_ref().is_none_or(|end| *key < end[..]),
-            end if is_open_ended(end) => interval.extends_to(None),
-            end => interval.extends_to(Some(end)),
-        }
+        // The key itself must be covered, even if the range ends before it.
+        let covers_key = interval.end.as_ref().is_none_or(|end| *key < end[..]);
+        covers_key && interval.extends_to(Some(range_end).filter(|end| !is_open_ended(end)))
     }
 }

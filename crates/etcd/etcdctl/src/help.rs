@@ -118,6 +118,8 @@ fn format_cobra_usage(path: &[&'static Command], flags: &FlagSet, release: Relea
         let is_grouped = has_groups(path, release) && path.len() == 1;
         let all: Vec<&str> = children.iter().map(|child| child.name).collect();
         let groups = if is_grouped { &GROUPS[..] } else { &[("Available Commands:", &all[..])] };
+        // cobra pads the names to the longest one, and to at least 11 columns.
+        let width = all.iter().map(|name| name.len()).fold(11, usize::max);
         for (title, names) in groups {
             push_formatted(&mut text, format_args!("\n{title}\n"));
             for child in children.iter().filter(|child| names.contains(&child.name)) {
@@ -130,7 +132,7 @@ fn format_cobra_usage(path: &[&'static Command], flags: &FlagSet, release: Relea
                 };
                 push_formatted(
                     &mut text,
-                    format_args!("  {:11} {}{more}\n", child.name, child.short),
+                    format_args!("  {:width$} {}{more}\n", child.name, child.short),
                 );
             }
         }

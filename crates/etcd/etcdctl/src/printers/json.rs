@@ -123,6 +123,12 @@ fn format_reply(display: &Printer, reply: &Reply<'_>) -> String {
         Reply::Members(list) | Reply::Membership(list, _) => object_with_header(list.header)
             .array_omit_empty("members", list.members.iter().map(format_member).collect())
             .finish(),
+        // From 3.6 these lists begin as Go's nil.
+        Reply::Health([]) | Reply::Status([]) | Reply::HashKv([])
+            if display.profile >= Profile::V3_6 =>
+        {
+            "null".into()
+        }
         Reply::Health(list) => encode_array(list.iter().map(format_health).collect()),
         Reply::Status(list) => {
             encode_array(list.iter().map(|(ep, reply)| format_status(ep, reply)).collect())

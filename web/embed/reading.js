@@ -103,10 +103,10 @@ function splitLogicalLines(text) {
  * @param {Set<string>} defined
  */
 export function isRunnable(isShell, text, defined) {
-  const { prompt, weakPrompt, directory, prefix, name, program, etcdCommand, command, output, prose, word, unitFile, placeholder, optional } = PATTERNS;
+  const { prompt, weakPrompt, directory, prefix, name, program, etcdCommand, command, output, prose, notProse, word, unitFile, placeholder, optional } = PATTERNS;
   /** @typedef {(line: string) => boolean} Test */
   /** @type {Test} */
-  const isProse = (line) => prose.test(line) && !line.startsWith('echo ') && !line.includes('bin/');
+  const isProse = (line) => prose.test(line) && !notProse.test(line);
   /** @type {Test} */
   const isEtcdCommand = (line) => etcdCommand.test(line.replace(prefix, '')) && !output.test(line) && !isProse(line);
   /** @type {Test} */

@@ -15,12 +15,16 @@ const WRAPPERS: [&str; 7] = ["env", "exec", "nohup", "sudo", "timeout", "watch",
 /// that, and the program's name.
 fn find_located_programs(text: &str) -> impl Iterator<Item = Captures<'_>> {
     let located = regex!(concat!(
-        r"((?:(?:docker|podman)(?:[ -]compose)? exec(?: -e \S+| -\S+)* \S+ +)?(?:[\w.~$/{}-]*/|\.\\)?",
-        r"(etcd(?:ctl|utl)?)(?:\.exe)?)(?:[\s;)`]|$)",
+        r#"((?:(?:docker|podman)(?:[ -]compose)? exec(?: (?:-e |--env[ =])(?:"[^"]*"|'[^']*'|\S)+| -\S+)* \S+ +)?"#,
+        r"(?:[\w.~$/{}-]*/|\.\\)?(etcd(?:ctl|utl)?|(?:ba)?sh -c)(?:\.exe)?)(?:[\s;)`]|$)",
     ));
     located.captures_iter(text).filter(|found| {
         let start = found.get(0).map_or(0, |it| it.start());
-        found[1] != found[2] && {
+        // A shell counts only if it runs one of those programs in a container.
+        let is_etcd = found[2].starts_with("etcd")
+            || found[1].contains(" exec ")
+                && regex!(r"\betcd").is_match(&text[start + found[1].len()..]);
+        is_etcd && found[1] != found[2] && {
             let before = scan(&text[..start], &|_| None);
             let first = before.last.words.first().and_then(Option::as_deref);
             let is_plain = |it: &Option<String>| {
@@ -51,8 +55,15 @@ pub(crate) fn use_installed_programs(
     let mut line = String::new();
     let mut copied = 0;
     for found in find_located_programs(text).filter(|found| !existing.contains(&found[1])) {
-        let variables = regex!(r" -e (\S+=\S*)").captures_iter(&found[1]);
-        let actual = variables.map(|it| it[1].to_string() + " ").collect::<String>() + &found[2];
+        // The shell takes an assignment only if its name is outside the quotes.
+        let variable = regex!(
+            r#" (?:-e |--env[ =])(?:(")(\w+=)([^"]*")|(')(\w+=)([^']*')|()(\w+=)((?:"[^"]*"|'[^']*'|\S)*))"#
+        );
+        let assignments = variable.captures_iter(&found[1]).map(|it| {
+            let (_, [quote, name, value]) = it.extract();
+            format!("{name}{quote}{value} ")
+        });
+        let actual = assignments.collect::<String>() + &found[2];
         let range = found.get(1).map_or(0..0, |it| it.range());
         line.extend([&text[copied..range.start], &actual]);
         copied = range.end;

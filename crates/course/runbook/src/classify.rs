@@ -138,7 +138,7 @@ pub(crate) fn program_name(line: &str) -> Option<&str> {
 }
 
 pub(crate) fn is_prose(line: &str) -> bool {
-    pattern!("prose").is_match(line) && !line.starts_with("echo ") && !line.contains("bin/")
+    pattern!("prose").is_match(line) && !pattern!("notProse").is_match(line)
 }
 
 pub(crate) fn is_etcd_command(line: &str) -> bool {

@@ -118,6 +118,9 @@ fn the_running_cluster_and_installed_programs_stand_in_for_missing_ones() {
     let blocks = [
         "$ ./etcd\netcd is already running...",
         "$ docker exec -e A=1 -e ETCDCTL_WRITE_OUT=json node etcdctl put a 1\n{\"header\"...",
+        "$ docker exec -e \"ETCDCTL_API=3\" node etcdctl put a 1\nOK",
+        "$ docker exec --env 'A=b c' -e B=\"d e\" node /bin/sh -c 'etcdctl put a \"$A $B\"'\nOK",
+        "$ docker exec node sh -c \"/usr/local/bin/etcdctl get a\"\na\nb c d e",
         "$ echo 'echo own' > etcdctl; chmod +x etcdctl\n$ ./etcdctl get a\nown",
     ];
     assert_passes("runbook-stand-in", &[], &blocks);

@@ -72,6 +72,7 @@ impl From<CourseError> for ReadError {
     fn from(error: CourseError) -> ReadError {
         ReadError(match error {
             CourseError::TooLarge => format!("more than {FILES_MAX} files or 1 GiB"),
+            CourseError::TextTooLarge => "a text file may have at most 16 MiB".into(),
             CourseError::BadArchive => "not a zip file, or it is damaged or has a password".into(),
         })
     }

@@ -8,10 +8,13 @@ use rawzip::{CompressionMethod, ZipArchive};
 
 /// For each file that may be read, this many others may be named.
 const NAMES_PER_FILE: usize = 10;
+/// Compiling a text takes many times its size in memory.
+const TEXT_BYTES_MAX: u64 = 16 << 20;
 
 #[derive(Debug, PartialEq, Eq)]
 pub enum CourseError {
     TooLarge,
+    TextTooLarge,
     BadArchive,
 }
 
@@ -54,6 +57,10 @@ impl CourseFiles {
             self.files_left = self.files_left.checked_sub(1).ok_or(CourseError::TooLarge)?;
             self.bytes_left =
                 self.bytes_left.checked_sub(size_bytes).ok_or(CourseError::TooLarge)?;
+            let is_text = [".md", ".toml"].iter().any(|it| path.to_lowercase().ends_with(it));
+            if is_text && size_bytes > TEXT_BYTES_MAX {
+                return Err(CourseError::TextTooLarge.into());
+            }
             content = Some(read()?);
         }
         // Two archives, or one that was appended to, can hold the same path.
@@ -119,6 +126,15 @@ mod tests {
         let mut files = CourseFiles::new(3, 100);
         paths.split(',').try_for_each(|path| files.add(path, 1, || Ok(Vec::new())))?;
         Ok(files.to_sources(&|name, _| name.into()).unread.len())
+    }
+
+    #[test]
+    fn a_text_over_the_limit_is_refused() {
+        let add = |size| CourseFiles::new(3, 1 << 30).add("a/en.md", size, || Ok(Vec::new()));
+        assert_eq!(
+            [add(TEXT_BYTES_MAX), add(TEXT_BYTES_MAX + 1)],
+            [Ok(()), Err(CourseError::TextTooLarge)]
+        );
     }
 
     #[test]

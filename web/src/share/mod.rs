@@ -102,7 +102,7 @@ fn content_params(query: &str) -> String {
     query.split('&').filter(is_kept).collect::<Vec<_>>().join("&")
 }
 
-fn linked_fragment(window: &web_sys::Window) -> Option<String> {
+pub(crate) fn linked_fragment(window: &web_sys::Window) -> Option<String> {
     window.location().hash().ok().filter(|hash| link::is_session_fragment(hash))
 }
 

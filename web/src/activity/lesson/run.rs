@@ -80,6 +80,10 @@ pub(crate) fn open_lesson_from_url(controller: &Rc<Controller>) {
 /// Follows the browser's Back and Forward between steps. A step that the learner has reached is
 /// shown without touching the session. If the URL names no lesson, that waits behind the library.
 pub(crate) fn sync_lesson_with_url(controller: &Rc<Controller>) {
+    // The `hashchange` event follows and opens that session, unless the URL is rewritten first.
+    if web_sys::window().and_then(|window| crate::share::linked_fragment(&window)).is_some() {
+        return;
+    }
     let search = web_sys::window().and_then(|window| window.location().search().ok());
     let Params { lesson: link, story, puzzle, logs, .. } =
         params::parse(&search.unwrap_or_default());

@@ -65,7 +65,7 @@ fn a_saved_progress_file_is_read_whole() {
         let is_kept = |line: &str| {
             local_storage_item(&lab, "etcd-lab.lessons").lines().any(|now| now == line)
         };
-        // The learner's current position is specific to a browser and is not imported.
+        // This browser has a position of its own, which takes precedence.
         let lines =
             || saved.lines().filter(|line| !["place", "settled"].contains(&first_word(line)));
         lab.wait_until("all lines", || lines().all(is_kept));

@@ -160,11 +160,15 @@ impl Update<'_> {
     /// Stores progress. If only this tab can keep it, the user is told once.
     pub(crate) fn store(&mut self, key: &str, text: &str) {
         if !self.env.stores.write(key, text) {
-            self.state.reduce(PageEvent::StorageFull(fill(
+            self.report_full_storage();
+        }
+    }
+
+    pub(crate) fn report_full_storage(&mut self) {
+        self.state.reduce(PageEvent::StorageFull(fill(
                 "The browser's storage is full or blocked, so only this tab has your latest progress. The library can save it to a file.",
                 &[],
             )));
-        }
     }
 
     pub(crate) fn learning(&self) -> &LearningState {

@@ -3,7 +3,7 @@
 use crate::browser::storage::Stores;
 use frame::{DrillOutcome, DrillResult};
 
-pub(super) const RESULTS_KEY: &str = "etcd-lab.drills";
+pub(crate) const RESULTS_KEY: &str = "etcd-lab.drills";
 /// The maximum number of stored results.
 const RESULTS_MAX: usize = 400;
 
@@ -80,7 +80,7 @@ impl Results {
     }
 
     /// One line for each result.
-    pub(super) fn to_text(&self) -> String {
+    pub(crate) fn to_text(&self) -> String {
         let line = |(day, drill, outcome): &(u32, String, Outcome)| {
             format!("{day} {} {drill}\n", SIGNS[*outcome as usize].1)
         };
@@ -89,14 +89,33 @@ impl Results {
 
     /// Parses the output of [`Results::to_text`], skipping invalid lines.
     fn parse(text: &str) -> Results {
-        let result = |line: &str| {
-            let mut words = line.split(' ');
-            let day = words.next()?.parse().ok()?;
-            let sign = words.next()?;
-            let (outcome, _) = SIGNS.into_iter().find(|(_, known)| *known == sign)?;
-            Some((day, words.next()?.to_string(), outcome))
-        };
-        Results(text.lines().filter_map(result).collect())
+        let mut results = Results::default();
+        for line in text.lines() {
+            results.read_line(line);
+        }
+        results
+    }
+
+    /// Returns `None`, and adds nothing, if the line is invalid.
+    pub(crate) fn read_line(&mut self, line: &str) -> Option<()> {
+        let mut words = line.split_whitespace();
+        let day = words.next()?.parse().ok()?;
+        let sign = words.next()?;
+        let (outcome, _) = SIGNS.into_iter().find(|(_, known)| *known == sign)?;
+        self.add(day, words.next()?, outcome);
+        Some(())
+    }
+
+    /// Adds the results from another browser. Those that both have count once.
+    pub(crate) fn import(&mut self, mut other: Results) {
+        for known in &self.0 {
+            if let Some(at) = other.0.iter().position(|it| it == known) {
+                other.0.remove(at);
+            }
+        }
+        self.0.append(&mut other.0);
+        self.0.sort_by_key(|(day, ..)| *day);
+        self.0.drain(..self.0.len().saturating_sub(RESULTS_MAX));
     }
 }
 

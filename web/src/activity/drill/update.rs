@@ -43,7 +43,7 @@ impl Update<'_> {
         &self.state.activities.drill
     }
 
-    fn drill_mut(&mut self) -> &mut DrillState {
+    pub(crate) fn drill_mut(&mut self) -> &mut DrillState {
         Rc::make_mut(&mut self.state.activities.drill)
     }
 }

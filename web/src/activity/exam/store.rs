@@ -66,6 +66,19 @@ impl Keys {
         }
     }
 
+    /// Returns whether the attempt outlives the tab.
+    fn write(&self, stores: &Stores, text: &str) -> bool {
+        let is_durable = write_making_room(&*stores.shared, &self.shared, text);
+        if is_durable {
+            stores.remove_own(&self.own);
+        } else {
+            let base = stores.shared.read(&self.shared).unwrap_or_default();
+            stores.write_own(&self.own, text);
+            stores.write_own(&self.base(), &base);
+        }
+        is_durable
+    }
+
     fn remove(&self, stores: &Stores) {
         [&self.shared, &self.own, &self.base()].into_iter().for_each(|key| stores.remove(key));
     }
@@ -117,15 +130,7 @@ impl AttemptPlace<'_> {
         }
         // A write that did not fit is tried again.
         let is_due = attempt != before || self.stores.read_own(&keys.own).is_some();
-        let is_durable = !is_due || write_making_room(&*self.stores.shared, &keys.shared, &text);
-        if is_durable {
-            self.stores.remove_own(&keys.own);
-        } else {
-            let base = self.stores.shared.read(&keys.shared).unwrap_or_default();
-            self.stores.write_own(&keys.own, &text);
-            self.stores.write_own(&keys.base(), &base);
-        }
-        (attempt, is_durable)
+        (attempt, !is_due || keys.write(&self.stores, &text))
     }
 
     /// Deletes the attempt, so that the same exam can be taken again.
@@ -154,6 +159,20 @@ fn own_attempts(stores: &Stores) -> impl Iterator<Item = (Keys, Attempt)> {
 pub(crate) fn latest(stores: &Stores, matches: &dyn Fn(&Attempt) -> bool) -> Option<Attempt> {
     let attempts = own_attempts(stores).map(|(_, attempt)| attempt);
     attempts.filter(matches).max_by_key(|attempt| attempt.started_ms)
+}
+
+/// The learner's own attempts, for a progress file.
+pub(crate) fn export(stores: &Stores) -> impl Iterator<Item = Attempt> {
+    own_attempts(stores).map(|(_, attempt)| attempt)
+}
+
+/// Merges an attempt from another browser, as for two tabs. Returns whether it outlives the tab.
+pub(crate) fn import(stores: &Stores, mut attempt: Attempt) -> bool {
+    let keys = Keys::of(stores, &attempt.exam, attempt.seed);
+    if let Some(ours) = keys.read(stores) {
+        attempt = attempt.merged_with(ours, &Attempt::default());
+    }
+    keys.write(stores, &attempt.to_text())
 }
 
 fn delete_oldest_finished(stores: &Stores) {

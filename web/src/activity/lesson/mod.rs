@@ -7,6 +7,7 @@ mod hold;
 pub(crate) mod play;
 mod player;
 mod progress;
+pub(crate) mod progress_file;
 mod rewind;
 pub(crate) mod run;
 pub(crate) mod scenario;

@@ -2,7 +2,6 @@
 //! exported file is human-readable.
 
 use crate::browser::storage::Stores;
-use crate::page::language::fill;
 use crate::session::params::is_scenario;
 use frame::LessonCard;
 use std::collections::BTreeMap;
@@ -39,8 +38,6 @@ impl Attempt {
 }
 
 pub(super) const PROGRESS_KEY: &str = "etcd-lab.lessons";
-/// The maximum size of an imported file.
-const TEXT_BYTES_MAX: usize = 256 << 10;
 const FILE_HEADER: &str = "etcd-lab progress 1";
 
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -66,7 +63,7 @@ pub(crate) struct Progress {
 impl Progress {
     /// The stored progress, with what only this tab could store.
     pub(crate) fn load(stores: &Stores) -> Option<Progress> {
-        let parse = |text: Option<String>| Progress::parse(&text?).ok();
+        let parse = |text: Option<String>| Progress::parse(&text?);
         let shared = parse(stores.shared.read(PROGRESS_KEY));
         let Some(mut own) = parse(stores.read_own(PROGRESS_KEY)) else { return shared };
         shared.into_iter().for_each(|shared| own.merge(shared));
@@ -172,8 +169,22 @@ impl Progress {
         self.steps.is_empty() && self.quizzes.is_empty()
     }
 
-    /// Merges imported progress, keeping the better outcomes.
-    pub(crate) fn merge(&mut self, other: Progress) {
+    /// Adds the progress from another browser. Help that was seen in either one counts, and this
+    /// one's bets and place take precedence.
+    pub(super) fn import(&mut self, mut other: Progress) {
+        for (step, theirs) in std::mem::take(&mut other.attempts) {
+            let ours = self.attempts.entry(step).or_default();
+            let with_bet = if ours.bet.is_some() { *ours } else { theirs };
+            let is_helped = ours.is_helped || theirs.is_helped;
+            *ours = Attempt { hints: ours.hints.max(theirs.hints), is_helped, ..with_bet };
+        }
+        self.last_position = self.last_position.take().or(other.last_position.take());
+        self.is_welcome_dismissed |= other.is_welcome_dismissed;
+        self.merge(other);
+    }
+
+    /// Merges the results, keeping the better outcomes.
+    fn merge(&mut self, other: Progress) {
         for ((lesson, step), done) in other.steps {
             self.record_step(&lesson, &step, done);
         }
@@ -233,49 +244,57 @@ impl Progress {
     }
 
     /// Parses the output of [`Progress::to_text`], skipping invalid lines.
-    ///
-    /// # Errors
-    /// The text is too long or lacks the progress file's header.
-    pub(crate) fn parse(text: &str) -> Result<Progress, String> {
-        if text.len() > TEXT_BYTES_MAX || text.lines().next().map(str::trim) != Some(FILE_HEADER) {
-            return Err(fill("This is not an etcd-lab progress file.", &[]));
-        }
+    pub(crate) fn parse(text: &str) -> Option<Progress> {
         let mut progress = Progress::default();
-        for line in text.lines().skip(1) {
-            let words: Vec<&str> = line.split_whitespace().collect();
-            match words[..] {
-                ["step", lesson, step, outcome] => {
-                    let done = match outcome {
-                        "alone" => StepOutcome::Unaided,
-                        "helped" => StepOutcome::Helped,
-                        "skipped" => StepOutcome::Skipped,
-                        _ => continue,
-                    };
-                    progress.record_step(lesson, step, done);
-                }
-                ["quiz", lesson, right, of] => {
-                    if let (Ok(right), Ok(of)) = (right.parse(), of.parse()) {
-                        progress.record_quiz(lesson, right, of);
-                    }
-                }
-                ["place", lesson, step] => {
-                    progress.last_position = Some((lesson.into(), step.into()))
-                }
-                ["day", lesson, day] => progress.record_day(lesson, day.parse().unwrap_or(0)),
-                ["help", key, step, hints, solution] => progress.change_attempt(key, step, |it| {
-                    (it.hints, it.is_helped) = (hints.parse().unwrap_or(0), solution == "1")
-                }),
-                ["bet", key, step, bet, marked] => progress.change_attempt(key, step, |it| {
-                    (it.bet, it.is_marked) = (bet.parse().ok(), marked == "1")
-                }),
-                ["path", id] => progress.path = Some(id.into()),
-                ["latest", id] => progress.latest_lesson = Some(id.into()),
-                ["settled"] => progress.is_welcome_dismissed = true,
-                _ => {}
-            }
+        for line in lines_after_header(text)? {
+            progress.read_line(line);
         }
-        Ok(progress)
+        Some(progress)
     }
+
+    /// Returns `None`, and changes nothing, if the line is invalid.
+    pub(super) fn read_line(&mut self, line: &str) -> Option<()> {
+        match Vec::from_iter(line.split_whitespace())[..] {
+            ["step", lesson, step, outcome] => {
+                let done = match outcome {
+                    "alone" => StepOutcome::Unaided,
+                    "helped" => StepOutcome::Helped,
+                    "skipped" => StepOutcome::Skipped,
+                    _ => return None,
+                };
+                self.record_step(lesson, step, done);
+            }
+            ["quiz", lesson, right, of] => {
+                self.record_quiz(lesson, right.parse().ok()?, of.parse().ok()?)
+            }
+            ["place", lesson, step] => self.last_position = Some((lesson.into(), step.into())),
+            ["day", lesson, day] => self.record_day(lesson, day.parse().ok()?),
+            ["help", key, step, hints, solution @ ("0" | "1")] => {
+                let hints = hints.parse().ok()?;
+                self.change_attempt(key, step, |it| {
+                    *it = Attempt { hints, is_helped: solution == "1", ..*it }
+                });
+            }
+            ["bet", key, step, bet, marked @ ("0" | "1")] => {
+                let bet = Some(bet.parse().ok()?);
+                self.change_attempt(key, step, |it| {
+                    *it = Attempt { bet, is_marked: marked == "1", ..*it }
+                });
+            }
+            ["path", id] => self.path = Some(id.into()),
+            ["latest", id] => self.latest_lesson = Some(id.into()),
+            ["settled"] => self.is_welcome_dismissed = true,
+            [] => {}
+            _ => return None,
+        }
+        Some(())
+    }
+}
+
+/// `None` if the text lacks the header of the format.
+pub(super) fn lines_after_header(text: &str) -> Option<std::str::Lines<'_>> {
+    let mut lines = text.lines();
+    (lines.next()?.trim() == FILE_HEADER).then_some(lines)
 }
 
 #[cfg(test)]
@@ -298,7 +317,7 @@ mod tests {
         (progress.path, progress.latest_lesson) = (Some("cka".into()), Some("v1".into()));
         assert_eq!(progress.step_outcome("v1", "put"), Some(StepOutcome::Helped));
         assert_eq!(progress.quiz_score("v1"), Some((2, 3)));
-        assert_eq!(Progress::parse(&progress.to_text()), Ok(progress.clone()));
+        assert_eq!(Progress::parse(&progress.to_text()), Some(progress.clone()));
         let mut other = Progress::default();
         other.record_step("v1", "put", StepOutcome::Unaided);
         progress.merge(other);
@@ -308,10 +327,10 @@ mod tests {
 
     #[test]
     fn other_files_are_refused_and_odd_lines_left_out() {
-        assert!(Progress::parse("").is_err());
-        assert!(Progress::parse("PNG\nstep v1 put alone").is_err());
+        assert!(Progress::parse("").is_none());
+        assert!(Progress::parse("PNG\nstep v1 put alone").is_none());
         let odd =
             format!("{FILE_HEADER}\nstep v1\nstep v1 put badly\nquiz v1 x y\n\u{0}\nplace a b c\n");
-        assert_eq!(Progress::parse(&odd), Ok(Progress::default()));
+        assert_eq!(Progress::parse(&odd), Some(Progress::default()));
     }
 }

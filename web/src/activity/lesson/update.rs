@@ -7,8 +7,6 @@ use super::rewind::{self, adopt_solution_demo, restart_at};
 use super::{Phase, Player, Progress, StepOutcome, progress_id};
 use crate::activity::update::{Effect, Update};
 use crate::classroom::update::{record_assigned_answers, record_assigned_step, request_help};
-use crate::page::language::fill;
-use crate::terminal::TerminalEvent;
 use frame::{Action, Speed};
 
 #[derive(Clone, Debug)]
@@ -97,7 +95,7 @@ pub(crate) fn update(update: &mut Update<'_>, event: LessonEvent) {
         LessonEvent::Read(step) => read(update, step),
         LessonEvent::ChoosePath(id) => save_progress(update, |progress| progress.path = Some(id)),
 
-        LessonEvent::Import(text) => import_progress(update, &text),
+        LessonEvent::Import(text) => super::progress_file::import(update, &text),
         LessonEvent::SavePlace => save_progress(update, |_| {}),
         LessonEvent::Attempt(command) => record_attempt(update, command),
         LessonEvent::LineEntered(line) => hold::run_line(update, &line),
@@ -226,17 +224,6 @@ pub(super) fn save_answers(update: &mut Update<'_>) {
     let key = update.learning().attempt_key();
     let answers = update.learning().answers.clone();
     save_progress(update, |progress| progress.set_answers(&key, &answers));
-}
-
-fn import_progress(update: &mut Update<'_>, text: &str) {
-    match Progress::parse(text) {
-        Ok(other) => {
-            save_progress(update, |progress| progress.merge(other));
-            update.learning_mut().load_error = None;
-            update.state.reduce(TerminalEvent::Announce(fill("Progress loaded.", &[])));
-        }
-        Err(text) => update.learning_mut().load_error = Some(text),
-    }
 }
 
 /// Records how the open step was done. Its help is then no longer needed.

@@ -2,7 +2,7 @@
 
 use super::page::Page;
 use crate::activity::lesson::update::LessonEvent::*;
-use crate::activity::lesson::{Phase, Progress, StepOutcome};
+use crate::activity::lesson::{Phase, Progress, StepOutcome, progress_file};
 use crate::browser::storage::{MemoryStorage, Storage};
 use crate::explanation::{Question, asks_why};
 use crate::page::layout::Pane;
@@ -189,6 +189,67 @@ fn a_progress_file_is_merged_and_another_file_is_refused() {
     other.send(Import(page.learning().progress.to_text()));
     assert_eq!(["a", "b"].map(|id| outcome(&other, id)), [Some(StepOutcome::Unaided); 2]);
     assert_eq!(other.learning().load_error, None);
+}
+
+/// Stored values with every kind of record, each as the page writes it.
+fn random_progress(seed: u64) -> [(&'static str, String); 4] {
+    let mut random = test_support::XorShift64(seed);
+    let mut lessons = "etcd-lab progress 1\n".to_owned();
+    let mut drills = String::new();
+    for at in 0..random.below(40) {
+        let [id, number, flag] = [4, 3, 2].map(|end| random.below(end));
+        let lines = [
+            format!("step v{id} s{flag} {}\n", ["alone", "helped", "skipped"][number]),
+            format!("quiz v{id} {number} 3\nday v{id} {at}\n"),
+            format!("help v{id} a {number} {flag}\n"),
+            format!("bet v{id} a {number} {flag}\n"),
+            format!("path p{id}\nlatest v{id}\nplace v{id} a\nsettled\n"),
+        ];
+        lessons += &lines[random.below(lines.len())];
+        drills += &format!("{} {} d{flag}\n", at / 8, ["c", "m", "h", "f"][id]);
+    }
+    let mut exam = |seed: u64| {
+        let [flag, met] = [2, 2].map(|end| random.below(end));
+        let text = format!(
+            "etcd-lab exam 1\nattempt cka {seed} 60 5 9\ntask a {flag} 1 s=A\ncheck 0 {met} no key\n"
+        );
+        practice::Attempt::parse(&text).unwrap().to_text()
+    };
+    [
+        ("etcd-lab.lessons", Progress::parse(&lessons).unwrap().to_text()),
+        ("etcd-lab.drills", drills),
+        ("etcd-lab.exam.cka", exam(1)),
+        ("etcd-lab.exam.cka.2", exam(2)),
+    ]
+}
+
+#[test]
+fn a_progress_file_moves_everything_and_loading_it_again_changes_nothing() {
+    for seed in 1..=200 {
+        let stored = random_progress(seed);
+        let first = Page::new();
+        assert!(stored.iter().all(|(key, text)| first.stores.write(key, text)));
+        let file = progress_file::export(&first.stores);
+
+        let mut second = Page::new();
+        for file in [file.replace('\n', "\r\n"), file] {
+            second.send(Import(file));
+            assert_eq!(second.learning().load_error, None);
+            for (key, text) in &stored {
+                assert_eq!(second.stores.read(key).as_ref(), Some(text), "seed {seed}");
+            }
+        }
+    }
+}
+
+#[test]
+fn the_damaged_lines_of_a_progress_file_are_reported_and_the_others_loaded() {
+    let mut page = Page::new();
+    page.send(Import("etcd-lab progress 1\n\nday v1 x\ndrill 7\nexam 0 ?\nstep v1 a alone".into()));
+    assert_eq!(outcome(&page, "a"), Some(StepOutcome::Unaided));
+    assert!(
+        page.learning().load_error.as_ref().unwrap().ends_with("3 in all, beginning at line 3.")
+    );
 }
 
 #[test]

@@ -2,12 +2,12 @@
 
 use crate::activity::effects::send;
 use crate::activity::lesson::update::LessonEvent;
-use crate::activity::lesson::{LearningState, StorageRetention};
+use crate::activity::lesson::{LearningState, StorageRetention, progress_file};
 use crate::browser::fetch::read_text_file;
+use crate::browser::storage::Stores;
 use crate::page::language::say;
 use crate::terminal::files::download;
 use crate::widgets::ControllerHandle;
-use crate::widgets::goals::click_callback;
 use std::rc::Rc;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
@@ -37,9 +37,9 @@ pub(super) fn render_progress_file(
             <p class={if learning.retention == StorageRetention::Permanent { "hint" } else { "bad" }}>{ words }</p>
             <div class="verbs">
                 <button
-                    disabled={learning.progress.is_empty()}
+                    disabled={learning.progress.is_empty() && !progress_file::has_practice(&Stores::of_browser())}
                     data-testid="progress-save"
-                    onclick={click_callback(controller, |controller| _ = download("etcd-lab-progress.txt", controller.state().activities.learning.progress.to_text().as_bytes()))}
+                    onclick={|_| save()}
                 >
                     { say("Save progress") }
                 </button>
@@ -50,6 +50,11 @@ pub(super) fn render_progress_file(
             </div>
         </div>
     }
+}
+
+fn save() {
+    let text = progress_file::export(&Stores::of_browser());
+    _ = download("etcd-lab-progress.txt", text.as_bytes());
 }
 
 fn import(controller: &ControllerHandle, event: &Event) {

@@ -1,0 +1,99 @@
+//! The file that moves a learner's progress to another browser. Pure.
+//!
+//! It is the stored [`Progress`], followed by the stored lines of the drills' results and of the exam
+//! attempts, with the prefixes `drill` and `exam NUMBER`. Earlier versions skip those lines. Sessions
+//! and assignments have files of their own.
+
+use super::Progress;
+use super::progress::lines_after_header;
+use super::update::save_progress;
+use crate::activity::drill::results::{RESULTS_KEY, Results};
+use crate::activity::exam::store as exams;
+use crate::activity::update::Update;
+use crate::browser::storage::Stores;
+use crate::page::language::fill;
+use crate::terminal::TerminalEvent;
+use std::collections::BTreeMap;
+
+/// More than a browser stores for one site.
+const FILE_BYTES_MAX: usize = 16 << 20;
+
+/// Whether the learner has the result of a drill, or an exam attempt.
+pub(crate) fn has_practice(stores: &Stores) -> bool {
+    Results::load(stores) != Results::default() || exams::export(stores).next().is_some()
+}
+
+pub(crate) fn export(stores: &Stores) -> String {
+    let mut text = Progress::load(stores).unwrap_or_default().to_text();
+    text.extend(Results::load(stores).to_text().lines().map(|line| format!("drill {line}\n")));
+    for (number, attempt) in exams::export(stores).enumerate() {
+        text.extend(attempt.to_text().lines().map(|line| format!("exam {number} {line}\n")));
+    }
+    text
+}
+
+#[derive(Default)]
+struct ProgressFile {
+    progress: Progress,
+    drills: Results,
+    exams: Vec<practice::Attempt>,
+    /// The numbers of the lines that cannot be read. An exam attempt counts as its first line.
+    damaged_lines: Vec<usize>,
+}
+
+fn parse(text: &str) -> Option<ProgressFile> {
+    let lines = lines_after_header(text).filter(|_| text.len() <= FILE_BYTES_MAX)?;
+    let mut file = ProgressFile::default();
+    let mut exam_texts = BTreeMap::new();
+    for (number, line) in (2..).zip(lines) {
+        let read = match line.split_once(' ') {
+            Some(("drill", rest)) => file.drills.read_line(rest),
+            Some(("exam", rest)) => rest.split_once(' ').map(|(exam, rest)| {
+                let (_, text) = exam_texts.entry(exam).or_insert((number, String::new()));
+                text.extend([rest, "\n"]);
+            }),
+            _ => file.progress.read_line(line),
+        };
+        if read.is_none() {
+            file.damaged_lines.push(number);
+        }
+    }
+
+    for (number, text) in exam_texts.into_values() {
+        // The attempt's parser skips the lines that it does not know.
+        let attempt = practice::Attempt::parse(&text);
+        if attempt.as_ref().is_none_or(|it| it.to_text().lines().count() < text.lines().count()) {
+            file.damaged_lines.push(number);
+        }
+        file.exams.extend(attempt);
+    }
+    Some(file)
+}
+
+/// Adds a file's progress to the learner's, and reports the lines that it leaves out.
+pub(super) fn import(update: &mut Update<'_>, text: &str) {
+    let Some(file) = parse(text) else {
+        update.learning_mut().load_error =
+            Some(fill("This is not an etcd-lab progress file.", &[]));
+        return;
+    };
+
+    save_progress(update, |progress| progress.import(file.progress));
+    let mut results = Results::load(&update.env.stores);
+    results.import(file.drills);
+    update.store(RESULTS_KEY, &results.to_text());
+    update.drill_mut().results = results;
+    for attempt in file.exams {
+        if !exams::import(&update.env.stores, attempt) {
+            update.report_full_storage();
+        }
+    }
+
+    update.state.reduce(TerminalEvent::Announce(fill("Progress loaded.", &[])));
+    update.learning_mut().load_error = file.damaged_lines.iter().min().map(|first| {
+        fill(
+            "The progress was loaded without its damaged lines: {0} in all, beginning at line {1}.",
+            &[&file.damaged_lines.len(), first],
+        )
+    });
+}

@@ -156,14 +156,19 @@ pub fn tab_to(lab: &LabPage, css: &str) {
 
 /// Selects a text file with this content in a file input.
 pub fn choose_file(lab: &LabPage, css: &str, text: &str) {
+    choose_binary_file(lab, css, "file.txt", text.as_bytes());
+}
+
+/// Selects a file with this name and content in a file input.
+pub fn choose_binary_file(lab: &LabPage, css: &str, name: &str, bytes: &[u8]) {
     lab.wait_until(css, || lab.count(css) == 1);
     lab.eval(&format!(
         "const data = new DataTransfer();
-         data.items.add(new File([{}], 'file.txt', {{type: 'text/plain'}}));
+         data.items.add(new File([new Uint8Array({bytes:?})], {}));
          const input = document.querySelector({});
          input.files = data.files;
          input.dispatchEvent(new Event('change', {{bubbles: true}}));",
-        json!(text),
+        json!(name),
         json!(css)
     ));
 }

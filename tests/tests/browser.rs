@@ -38,6 +38,7 @@ mod page;
 mod page_conformance;
 mod promises;
 mod puzzles;
+mod recorded_promises;
 mod registry;
 mod releases;
 mod scenarios;

@@ -14,7 +14,7 @@ fn version_dirs() -> Vec<PathBuf> {
     versions_with("page.js")
 }
 
-fn versions_with(file: &str) -> Vec<PathBuf> {
+pub(crate) fn versions_with(file: &str) -> Vec<PathBuf> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("promises");
     let entries = fs::read_dir(root).expect("the promises are there");
     let mut dirs: Vec<PathBuf> = entries.map(|entry| entry.expect("an entry").path()).collect();
@@ -24,7 +24,7 @@ fn versions_with(file: &str) -> Vec<PathBuf> {
     dirs
 }
 
-fn read_fixture(version: &Path, name: &str) -> String {
+pub(crate) fn read_fixture(version: &Path, name: &str) -> String {
     fs::read_to_string(version.join(name)).unwrap_or_else(|error| panic!("{name}: {error}"))
 }
 
@@ -161,7 +161,7 @@ fn puzzles_in_the_storage_format_of_552d11cd_stay_solved_or_continue() {
     lab.assert_clean();
 }
 
-fn local_storage_item(lab: &LabPage, name: &str) -> String {
+pub(crate) fn local_storage_item(lab: &LabPage, name: &str) -> String {
     let text = lab.eval(&format!("return localStorage.getItem({}) ?? ''", json!(name)));
     text.as_str().expect("a text").to_owned()
 }

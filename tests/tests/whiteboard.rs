@@ -68,6 +68,20 @@ fn logs_are_drawn_answered_and_played_and_survive_a_reload() {
 }
 
 #[test]
+fn a_link_to_a_moment_opens_in_a_tab_that_has_played_the_same_position() {
+    let lab = LabPage::start();
+    let link = include_str!("../promises/e466fabf/data/played.link").trim();
+    let link = &link[link.find('?').unwrap()..];
+    lab.open(link.split('#').next().unwrap());
+    wait_for_moves(&lab, 0);
+    click_move(&lab, "lab elect m1 m2");
+    // Only the fragment changes, so the browser does not load the page again.
+    lab.eval(&format!("location.hash = {}", json!(link.split('#').nth(1))));
+    lab.wait_for("the link's leader", |state| state["members"][2]["role"] == "leader");
+    lab.assert_clean();
+}
+
+#[test]
 fn figure_7_fits_the_board_and_its_labels_stay_above_their_cells() {
     const MISALIGNED: &str = "
         const shown = (css) => [...document.querySelectorAll(css)].filter((it) => it.offsetWidth > 0);

@@ -13,3 +13,4 @@ mod one_member;
 mod process;
 mod real_gateway;
 mod real_tls;
+mod recorded_data;

@@ -44,6 +44,20 @@ fn old_links_and_session_files_can_be_traced() {
 }
 
 #[test]
+fn recorded_links_replay_with_the_recorded_results() {
+    for name in [
+        "552d11cd-recorded/data/manual",
+        "552d11cd-recorded/data/solution",
+        "e466fabf/data/played",
+        "e466fabf/data/taken-over",
+    ] {
+        let link = test_support::read_recording(&format!("promises/{name}.link"));
+        let output = etcd_lab(&["trace", "--link", link.trim()], Stdio::null());
+        assert!(output.status.success() && output.stderr.is_empty(), "{name}: {output:?}");
+    }
+}
+
+#[test]
 fn command_lines_end_as_they_did() {
     for version in versions_with_file("commands.txt") {
         for line in fs::read_to_string(version.join("commands.txt")).unwrap().lines() {

@@ -234,6 +234,8 @@ fn rare_but_correct_runs_are_not_reported() {
         (214, false),
         // The survivor of a power cut is missing from the clients' latest endpoints.
         (636, false),
+        // A watch goes to a joiner that was removed before it had any log, and never serves clients.
+        (8_630_362, false),
     ];
     let runs = runs
         .map(|(seed, machines)| SimOptions { machines, ..SimOptions::new(seed, 30 * SECOND_US) });

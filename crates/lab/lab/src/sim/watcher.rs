@@ -216,6 +216,12 @@ impl Agent for Watcher {
         match self.stream {
             None if last && !self.watches_all_keys => self.wake_us = None,
             None => self.open_stream(now, ctx),
+            // A member that never became ready answers nothing, as in etcd. clientv3 uses only the
+            // endpoints whose handshake has completed.
+            Some(stream) if last && self.watches_all_keys && self.watches[0].id.is_none() => {
+                ctx.cancel(stream);
+                self.open_stream(now, ctx);
+            }
             // The watch on all keys stays open to receive the remaining events.
             Some(_) if last && self.watches_all_keys => self.wake_us = None,
             Some(stream) if last => {

@@ -19,6 +19,7 @@ export const describeLimits = () => say('A course can have 2,000 files and 20 MB
 export function failure(cause) {
   const message = {
     TooLarge: `${say('This course is too large.')} ${describeLimits()}`,
+    TextTooLarge: say('A text file of a course can have at most 16 MiB.'),
     BadArchive: say('This is not a zip file, or it is damaged or has a password.'),
     NoLessons: say('No lesson was found. A lesson is a folder with the files lesson.toml and en.md.'),
     NotFound: say('There is no course at this address. It must name a zip file, or a folder with an index.toml.'),

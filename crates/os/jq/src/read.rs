@@ -48,7 +48,7 @@ pub(crate) fn parse_value(bytes: &[u8]) -> Result<Val, String> {
     read::parse_single(bytes).map_err(|error| error.to_string())
 }
 
-/// Whole numbers beyond 2^53 become the 17 digits of their double and zeros.
+/// Whole numbers beyond 2^53 become the shortest digits that identify their double, and zeros.
 fn round_numbers(text: &str) -> String {
     let mut out = String::new();
     let mut quoted = false;
@@ -68,10 +68,7 @@ fn round_numbers(text: &str) -> String {
         let whole = number.bytes().all(|b| b.is_ascii_digit());
         match number.parse::<f64>() {
             Ok(value) if whole && value > 9_007_199_254_740_992.0 => {
-                let digits = format!("{value:.16e}");
-                let (mantissa, exponent) = digits.split_once('e').unwrap_or((&digits, "16"));
-                let width = exponent.parse::<usize>().unwrap_or(16) + 1;
-                out.push_str(&format!("{:0<width$}", mantissa.replace('.', "")));
+                out.push_str(&value.min(f64::MAX).to_string())
             }
             _ => out.push_str(&number),
         }

@@ -176,6 +176,13 @@ fn null_becomes_what_an_assignment_or_a_join_needs() {
     }
 }
 
+/// As in Debian's jq 1.6.
+#[test]
+fn ids_are_rounded_to_the_shortest_digits_of_their_double() {
+    let rounded = combined_output("c", ".", "[7587869753155676165,10124238271920448212]");
+    assert_eq!(rounded, "[7587869753155676000,10124238271920447000]\n");
+}
+
 /// Programs that jaq alone would run for ever, or until the stack or the memory is gone.
 #[test]
 fn runaway_programs_are_stopped() {

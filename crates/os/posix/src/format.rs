@@ -104,6 +104,13 @@ impl Spec {
         );
     }
 
+    /// `f` for an integer that a double would round, and that bash's long double holds.
+    pub fn write_exact_float(&self, value: u64, out: &mut Vec<u8>) {
+        let zeros = "0".repeat(self.precision.unwrap_or(6).min(DIGITS_MAX));
+        let text = format!("{value}.{zeros}");
+        self.write_padded_number(self.sign(false), text.trim_end_matches('.'), self.zero, out);
+    }
+
     /// `f`, `e` and `g`, in both cases.
     pub fn write_float(&self, conversion: char, value: f64, out: &mut Vec<u8>) {
         let digits = self.precision.unwrap_or(6).min(DIGITS_MAX);

@@ -180,7 +180,10 @@ fn format_once(
                     done.errors.push(format!("{text}: invalid number"));
                     0.0
                 });
-                spec.write_float(conversion, value, bytes);
+                match (conversion, text.parse()) {
+                    ('f' | 'F', Ok(integer)) => spec.write_exact_float(integer, bytes),
+                    _ => spec.write_float(conversion, value, bytes),
+                }
             }
             other => {
                 done.errors.push(format!("`{other}': invalid format character"));

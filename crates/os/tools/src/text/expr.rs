@@ -146,7 +146,7 @@ fn match_regex(text: &str, expression: &str) -> Value {
 }
 
 fn apply_operator(left: &str, operator: &str, right: &str) -> Value {
-    let numbers = (left.parse::<i64>(), right.parse::<i64>());
+    let numbers = (left.parse::<i128>(), right.parse::<i128>());
     let order = match &numbers {
         (Ok(left), Ok(right)) => left.cmp(right),
         _ => left.cmp(right),

@@ -92,7 +92,9 @@ impl Order {
         let order = if self.numeric {
             numeric_key(a).cmp(&numeric_key(b))
         } else if self.general {
-            general_numeric_key(a).total_cmp(&general_numeric_key(b))
+            general_numeric_key(a)
+                .partial_cmp(&general_numeric_key(b))
+                .unwrap_or(std::cmp::Ordering::Equal)
         } else if self.human {
             human_size_key(a).cmp(&human_size_key(b))
         } else if self.month {
@@ -311,14 +313,16 @@ fn numeric_key(text: &[u8]) -> (i128, i128) {
     (sign * whole, sign * part)
 }
 
-/// `-g`: non-numbers sort first.
-fn general_numeric_key(text: &[u8]) -> f64 {
+/// `-g`: non-numbers sort first. GNU's long doubles hold 64-bit ids exactly, so the key also has the
+/// exact value of an integer.
+fn general_numeric_key(text: &[u8]) -> (f64, i128) {
     let text = String::from_utf8_lossy(text);
     let text = text.trim_start();
     let end =
         text.find(|c: char| !(c.is_ascii_digit() || "+-.eE".contains(c))).unwrap_or(text.len());
     let numbers = (1..=end).rev().filter_map(|end| text.get(..end)?.parse::<f64>().ok());
-    numbers.into_iter().next().unwrap_or(f64::NEG_INFINITY)
+    let number = numbers.into_iter().next().unwrap_or(f64::NEG_INFINITY);
+    (number, text[..end].parse().unwrap_or(number as i128))
 }
 
 /// `-h`: by the letter of the unit, then by the number.

@@ -7,7 +7,6 @@ pub mod long_session;
 pub mod mock_host;
 pub mod plan;
 pub mod recordings;
-pub mod sampling;
 mod tab;
 pub mod user;
 mod webdriver;

@@ -2,9 +2,9 @@
 //! on a phone, and in light and dark mode. An injected violation verifies that the check works.
 
 use etcd_lab_tests::browser::{Key, LabPage, TypingData};
-use etcd_lab_tests::sampling::sampling_step;
 use etcd_lab_tests::user;
 use serde_json::{Value, json};
+use test_support::sampling_step;
 
 /// The impact levels that fail the test.
 const IMPACTS: [&str; 2] = ["serious", "critical"];

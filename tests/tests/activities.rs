@@ -4,8 +4,8 @@
 use std::collections::BTreeSet;
 
 use etcd_lab_tests::browser::LabPage;
-use etcd_lab_tests::sampling::sampling_step;
 use serde_json::{Value, json};
+use test_support::sampling_step;
 use test_support::wandering::{Step, steps};
 
 use crate::lessons::course;

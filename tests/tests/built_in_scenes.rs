@@ -4,6 +4,10 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 pub(crate) fn scenes() -> Vec<frame::Scene> {
+    compiled_scenes().into_iter().map(|scene| scene.scene).collect()
+}
+
+pub(crate) fn compiled_scenes() -> Vec<lesson::Scene> {
     let dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("../lessons/scenes");
     let mut files = BTreeMap::new();
     for entry in std::fs::read_dir(dir).expect("the scenes") {
@@ -11,9 +15,5 @@ pub(crate) fn scenes() -> Vec<frame::Scene> {
         let name = path.file_name().expect("a name").to_string_lossy();
         files.insert(format!("scenes/{name}"), std::fs::read_to_string(&path).expect("a text"));
     }
-    lesson::compile_scenes(&files)
-        .expect("good scenes")
-        .into_iter()
-        .map(|scene| scene.scene)
-        .collect()
+    lesson::compile_scenes(&files).expect("good scenes")
 }

@@ -6,11 +6,11 @@ use std::time::Instant;
 use etcd_lab_tests::browser::LabPage;
 use etcd_lab_tests::plan::Step::{Exec, KillLeader, Run, StartVictim};
 use etcd_lab_tests::plan::{Outcome, Step, WindowPolicy, run_native, run_on_page};
-use etcd_lab_tests::sampling::sampling_step;
+use test_support::sampling_step;
 
 const SEEDS: std::ops::Range<u64> = 1..21;
 /// Only one in this many seeds runs on the page.
-const SAMPLING_STEP: usize = 7;
+const SAMPLING_STEP: usize = 20;
 
 /// Kills the leader during a put and restarts it, with console commands at each stage.
 const PLAN: [Step; 9] = [

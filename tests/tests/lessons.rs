@@ -6,16 +6,16 @@ use std::path::Path;
 use std::time::Duration;
 
 use etcd_lab_tests::browser::{Key, LabPage, TypingData};
-use etcd_lab_tests::sampling::sampling_step;
 use etcd_lab_tests::user::{
     console_blocks, enter_line, enter_ok, focus_console, member_selector, tab_to, wait_for_leader,
     wait_for_status,
 };
 use frame::{CTRL_C, CTRL_D, Lesson, LessonStep};
 use serde_json::{Value, json};
+use test_support::sampling_step;
 
 /// Only one in this many lessons is solved.
-const SAMPLING_STEP: usize = 12;
+const SAMPLING_STEP: usize = 36;
 const INPUT: &str = "[data-testid=console-input]";
 const GOALS: &str = "[data-testid=lesson-goals] li";
 const NEXT: &str = "[data-testid=lesson-next]";

@@ -6,6 +6,7 @@ use etcd_lab_tests::browser::{LabPage, dist_dir};
 use etcd_lab_tests::mock_host::MockHost;
 use etcd_lab_tests::user::{enter_line, wait_for_leader};
 use serde_json::json;
+use test_support::sampling_step;
 
 use crate::offline::wait_for_service_worker;
 
@@ -95,15 +96,16 @@ fn help_and_tips_lead_into_the_manual_which_can_be_searched() {
     lab.assert_clean();
 }
 
+/// `runbooks.rs` of the `etcd-lab` package runs every example natively.
 #[test]
-fn every_example_with_a_run_button_works() {
+fn examples_run_at_their_buttons() {
     let dist = dist_dir();
     let json = std::fs::read(dist.join("manual/pages.json")).unwrap();
     let mut pages: BTreeMap<String, String> = serde_json::from_slice(&json).unwrap();
     pages.retain(|_, html| html.contains("<pre class=\"run\""));
     assert!(pages.contains_key("using.html"));
     let lab = LabPage::from_dist(dist);
-    for name in pages.keys() {
+    for name in pages.keys().step_by(sampling_step(10)) {
         lab.goto(&format!("manual/{name}"));
         let output = run_examples(&lab);
         assert!(!output.is_empty() && !output.contains("command not found"), "{name}: {output}");
@@ -124,8 +126,9 @@ fn after_one_page_the_whole_manual_works_offline() {
     assert!(run_examples(&lab).contains("m1 committed entry"));
 }
 
+/// `error_recipes.rs` checks every entry natively.
 #[test]
-fn each_link_on_the_page_of_errors_produces_its_message_and_its_fix_works() {
+fn a_link_on_the_page_of_errors_produces_its_message_and_its_fix_works() {
     let lab = LabPage::start();
     lab.goto("manual/errors.html");
     let entries = lab.eval(
@@ -140,7 +143,8 @@ fn each_link_on_the_page_of_errors_produces_its_message_and_its_fix_works() {
     let entries: Vec<[String; 4]> = serde_json::from_value(entries).unwrap();
     assert!(entries.len() >= 20);
     let mut failures = Vec::new();
-    for (at, [heading, message, link, fix]) in entries.iter().enumerate() {
+    for (at, [heading, message, link, fix]) in entries.iter().enumerate().step_by(sampling_step(12))
+    {
         assert!(message.contains(heading), "{heading}");
         // Opening a link in the running page saves compiling the modules again.
         if at == 0 {

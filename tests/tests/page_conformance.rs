@@ -15,11 +15,11 @@ use std::time::Instant;
 
 use etcd_lab_tests::browser::LabPage;
 use etcd_lab_tests::recordings::{known_differences, recordings};
-use etcd_lab_tests::sampling::sampling_step;
 use etcd_lab_tests::user::{ConsoleBlock, console_blocks};
 use host::transcript::{self, Case};
 use lab::{CasePlan, SessionOptions, known_difference};
 use serde_json::json;
+use test_support::sampling_step;
 
 /// Only one in this many cases of each directory runs.
 const SAMPLING_STEP: usize = 12;

@@ -4,8 +4,8 @@ use std::fs;
 
 use draw::linearizability_drill::{find_moments, generate};
 use etcd_lab_tests::browser::{Key, LabPage};
-use etcd_lab_tests::sampling::sampling_step;
 use etcd_lab_tests::user;
+use test_support::sampling_step;
 
 pub(crate) fn testid(id: &str) -> String {
     format!("[data-testid={id}]")

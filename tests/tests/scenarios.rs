@@ -2,10 +2,10 @@
 //! Kubernetes, and `cargo xtask soak page` solves all of them.
 
 use etcd_lab_tests::browser::LabPage;
-use etcd_lab_tests::sampling::sampling_step;
 use frame::Lesson;
 use lesson::Course;
 use serde_json::json;
+use test_support::sampling_step;
 
 use crate::lessons::{course, type_lines};
 

@@ -2,9 +2,9 @@
 
 use crate::built_in_scenes::scenes;
 use etcd_lab_tests::browser::LabPage;
-use etcd_lab_tests::sampling::sampling_step;
 use lab::InProcess;
 use serde_json::json;
+use test_support::sampling_step;
 
 /// The virtual time at which runs are compared. Every scene's script has finished long before.
 const UNTIL_MS: u64 = 60_000;
@@ -25,7 +25,7 @@ fn a_scene_is_the_same_run_on_the_page_as_natively() {
     let mut all = scenes();
     all.retain(|scene| !scene.script.is_empty());
     assert!(!all.is_empty(), "no scene has a script");
-    for scene in all.into_iter().step_by(sampling_step(7)) {
+    for scene in all.into_iter().step_by(sampling_step(14)) {
         page.open(&format!("?scene={}", scene.name));
         assert_eq!(page.count("[data-testid=console-log] li.block"), 1, "{}", scene.name);
         page.act(json!({"kind": "run", "until_ms": UNTIL_MS}));

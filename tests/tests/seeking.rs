@@ -4,9 +4,9 @@
 use etcd_lab_tests::browser::{LabPage, dist_dir};
 use etcd_lab_tests::incomplete_copy::IncompleteCopy;
 use etcd_lab_tests::long_session::{KUBERNETES, MACHINES, PLAIN, Workload};
-use etcd_lab_tests::sampling::sampling_step;
 use etcd_lab_tests::user::{console_blocks, enter_ok};
 use serde_json::json;
+use test_support::sampling_step;
 
 fn assert_seeks_match(workload: &Workload, usual_share: usize) {
     let lab = LabPage::start();

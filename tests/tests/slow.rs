@@ -1,8 +1,36 @@
-//! Fault simulations.
-//! Run them with `cargo test --test slow`.
+//! Fault simulations, comparisons with real programs, and the views of generated sessions.
+//! Run them with `cargo test-slow`.
 
+mod built_in_scenes;
+mod conformance;
+mod error_recipes;
+mod explanation_pictures;
+mod inside_view;
+mod membership_view;
+mod real_etcd;
+mod real_files;
+mod registry_views;
+mod replays;
 mod simulation;
+mod story;
+mod transfers;
+mod worker_texts;
 
 /// As in `etcd-lab`.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+
+fn built_in_scene(name: &str) -> frame::Scene {
+    let mut all = built_in_scenes::scenes().into_iter();
+    all.find(|scene| scene.name == name).expect("a scene of that name")
+}
+
+fn facts(run: &lab::InProcess, since_us: u64) -> why::Facts {
+    let query = frame::encode(&timeline::Query::Facts { since_us });
+    frame::decode(&run.lab().ask_timeline(&query)).expect("facts")
+}
+
+fn membership_report(run: &lab::InProcess) -> draw::members::Report {
+    let query = frame::encode(&timeline::Query::Membership);
+    frame::decode(&run.lab().ask_timeline(&query)).expect("a report")
+}

@@ -4,9 +4,9 @@
 use std::time::Duration;
 
 use etcd_lab_tests::browser::{Key, LabPage, TypingData};
-use etcd_lab_tests::sampling::sampling_step;
 use etcd_lab_tests::user::{self, enter_ok, has_focus, tab_to, wait_for_leader};
 use serde_json::{Value, json};
+use test_support::sampling_step;
 
 const INPUT: &str = "[data-testid=console-input]";
 const HEADLINE: &str = "[data-testid=headline]";

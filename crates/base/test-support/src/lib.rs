@@ -4,12 +4,14 @@
 //! is run without them. `cargo xtask test` runs it where they are present.
 
 mod mutations;
+mod sampling;
 pub mod wandering;
 mod xorshift;
 
 use std::path::{Path, PathBuf};
 
 pub use mutations::mutations;
+pub use sampling::{SAMPLE_STEP_VARIABLE, sampling_step};
 pub use xorshift::XorShift64;
 
 /// Names the directory with other projects' test tables, which are not part of this repository.

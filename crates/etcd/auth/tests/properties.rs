@@ -57,7 +57,7 @@ fn grants_access(permission: &Permission, access: Access) -> bool {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(2_000))]
+    #![proptest_config(ProptestConfig::with_cases(500))]
 
     #[test]
     fn a_range_is_allowed_exactly_when_every_key_of_it_is(

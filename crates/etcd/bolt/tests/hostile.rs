@@ -339,7 +339,7 @@ fn invalid_buckets_and_revisions_are_reported() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(3000))]
+    #![proptest_config(ProptestConfig::with_cases(500))]
 
     #[test]
     fn no_change_of_bytes_panics(

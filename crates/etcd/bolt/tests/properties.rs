@@ -25,7 +25,7 @@ fn any_content(pairs: usize) -> impl Strategy<Value = Content> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(200))]
+    #![proptest_config(ProptestConfig::with_cases(32))]
 
     #[test]
     fn a_file_round_trips(wanted in any_content(120), shift in 0_u32..7) {

@@ -411,7 +411,7 @@ impl Harness {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(1000))]
+    #![proptest_config(ProptestConfig::with_cases(200))]
     #[test]
     fn watch_guarantees_hold(
         ops in vec(any_op(), 1..80),

@@ -320,7 +320,7 @@ fn no_pair_of_flipped_bits_in_the_head_of_the_last_record_shortens_the_log() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(10_000))]
+    #![proptest_config(ProptestConfig::with_cases(2_000))]
 
     #[test]
     fn no_pair_of_flipped_bits_shortens_the_log(

@@ -1,12 +1,18 @@
-//! The tests of `lab` that run a Kubernetes control plane, and the proofs of the drills.
-//! Run them with `cargo test --test slow`.
+//! The tests of `lab` that run a Kubernetes control plane, long transcripts or many sessions.
+//! Run them with `cargo test-slow`.
 
+mod api_server;
 mod bodies;
+mod cheat_sheet;
 mod control_planes;
 mod controllers;
+mod course_notes;
 mod cut_off;
+mod data_dir_model;
 mod deletions;
 mod drills;
+mod hints;
+mod joining;
 mod kubeadm;
 mod kubelets;
 mod kubernetes_faults;
@@ -21,6 +27,7 @@ mod restores;
 mod signals;
 mod tokens;
 mod unsupported;
+mod why;
 
 /// As in `etcd-lab`.
 #[global_allocator]

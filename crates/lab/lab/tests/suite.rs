@@ -1,16 +1,10 @@
 //! The tests of `lab` in one program: each file is a module.
 
-mod api_server;
-mod cheat_sheet;
 mod completion;
-mod course_notes;
-mod data_dir_model;
 mod data_dirs;
 mod foreign;
 mod frame;
 mod handmade;
-mod hints;
-mod joining;
 mod key_history;
 mod key_queries;
 mod losses;
@@ -23,7 +17,6 @@ mod services;
 mod terminal;
 mod tls;
 mod typing;
-mod why;
 
 /// As in `etcd-lab`.
 #[global_allocator]

@@ -49,6 +49,7 @@ use xtask::workspace::Workspace;
 use crate::assets::{Files, INDEX, hash_names};
 use crate::bindgen::{BindgenOutput, Names, run_bindgen};
 use crate::imports::check_deterministic;
+pub use crate::manual::reproduction::link as reproduction_link;
 use crate::sizes::{Size, Sizes};
 
 /// Kinds of files that `web/` may hold beside its Rust code.

@@ -1,11 +1,21 @@
-//! The proofs of the lessons, the procedures, the comparison with the real kernel, and members as
+//! Lessons, puzzles, runbooks and transcripts, the comparison with the real kernel, and members as
 //! processes on real sockets.
-//! Run them with `cargo test --test slow`.
+//! Run them with `cargo test-slow`.
 
+mod authoring;
+mod dressed_scripts;
+mod kubernetes;
+mod lessons;
 mod ports;
 mod procedures;
+mod promises;
 mod proofs;
+mod puzzles;
+mod real;
 #[cfg(target_os = "linux")]
 mod real_kernel;
-#[expect(dead_code, reason = "the fast tests use the rest")]
+mod runbooks;
+mod scenes;
+mod sessions;
 mod support;
+mod whiteboard;

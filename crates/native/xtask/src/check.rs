@@ -15,21 +15,18 @@ use anyhow::{Context, Result, bail, ensure};
 
 use crate::page::{self, BuildMode, MODULES};
 use crate::process::{capture_stdout, cargo, format_step_times, is_on_path, nice, run, run_step};
-use crate::toolchain::{TARGET, ensure_target};
+use crate::toolchain::{TARGET, enforce_on_reference, ensure_target, lint_option};
 use crate::workspace::{Workspace, crates};
-use crate::{
-    axe, browser, changed, deps, libtest, long_tests, needs, rustc_wrapper, scripts, tidy,
-};
+use crate::{axe, browser, changed, deps, libtest, needs, scripts, tidy};
 
 /// The directory of the built page, for the browser tests.
 pub const DIST_VARIABLE: &str = "ETCD_LAB_DIST";
 
-/// Overrides the step with which browser tests sample long lists. 1 runs every item.
-pub const SAMPLE_STEP_VARIABLE: &str = "ETCD_LAB_PAGE_ONE_OF";
-
 /// The test targets that plain `cargo test` leaves out, because they have `test = false`.
 const SLOW: &str = "--test=slow";
 const BROWSER: &str = "--test=browser";
+/// Those two are built with the simulation optimised.
+pub(crate) const OPTIMISED: &str = "--config=.cargo/optimised.toml";
 
 /// A partial run includes the page if one of these packages is named, or has changed itself.
 const PAGE_PACKAGES: [&str; 2] = ["etcd-lab-tests", "bundle"];
@@ -60,8 +57,6 @@ struct Run<'w> {
     packages: Vec<String>,
     /// The same for the slow tests, unless none is selected.
     slow_packages: Option<Vec<String>>,
-    skips_long_tests: bool,
-    rustc_wrapper: PathBuf,
     /// Variables for the tests.
     env: Vec<(&'static str, PathBuf)>,
     totals: Mutex<Totals>,
@@ -87,10 +82,7 @@ pub fn test(workspace: &Workspace, scope: Scope<'_>) -> Result<()> {
         println!("cargo xtask test: no crate is affected");
         return Ok(());
     };
-    // Documenting every crate takes too long for the complete run. `cargo xtask soak doc` does it.
-    let has_doc = scope != Scope::All && run.parts.contains(&Part::Lints);
     let result = run.prepare(scope).and_then(|()| run.check());
-    let result = result.and_then(|()| if has_doc { doc(workspace, &run.packages) } else { Ok(()) });
     println!("\n{}", format_step_times(start));
     let totals = run.totals();
     for (reason, tests) in &totals.skipped {
@@ -113,8 +105,6 @@ impl<'w> Run<'w> {
             parts: vec![Part::Lints, Part::Native, Part::Page],
             packages: Vec::new(),
             slow_packages: Some(Vec::new()),
-            skips_long_tests: scope == Scope::All,
-            rustc_wrapper: rustc_wrapper::install(workspace)?,
             env: Vec::new(),
             totals: Mutex::default(),
         };
@@ -161,11 +151,6 @@ impl<'w> Run<'w> {
         command
     }
 
-    fn compile_tests(&self, option: &str, packages: &[String]) -> Result<()> {
-        let mut command = self.cargo(&["test", "--no-run", option], packages);
-        run(command.env(rustc_wrapper::VARIABLE, &self.rustc_wrapper))
-    }
-
     /// The checks that compile nothing, and the tools of the tests.
     fn prepare(&mut self, scope: Scope<'_>) -> Result<()> {
         let workspace = self.workspace;
@@ -175,7 +160,7 @@ impl<'w> Run<'w> {
             run_step("tidy", || tidy::check(root))?;
             if self.has_tool("formatting", ensure_component(root, "fmt", "rustfmt")) {
                 let format = || run(cargo(root).args(["fmt", "--check"]).args(&self.packages));
-                run_step("formatting", format)?;
+                run_step("formatting", || enforce_on_reference(format()))?;
             }
         }
         if self.parts.contains(&Part::Lints) && !is_one_crate {
@@ -210,49 +195,69 @@ impl<'w> Run<'w> {
                 MODULES.iter().take_while(|_| has_page && !has_failed.load(Ordering::Relaxed));
             modules.try_for_each(|module| page::compile(self.workspace, module, BuildMode::Test))
         };
-        // The browser tests leave a core free, which clippy then uses.
-        let clippy_if = |is_due: bool| if is_due { self.clippy() } else { Ok(()) };
-        let check_native = || clippy_if(!has_browser).and_then(|()| self.fast_tests());
+        // The browser tests leave a core free, which the lints then use.
+        let lint_if = |is_due: bool| if is_due { self.lint() } else { Ok(()) };
+        // Cargo builds one thing at a time in a directory, so all tests are compiled here, in turn.
+        let check_native = || {
+            lint_if(!has_browser)?;
+            self.fast_tests()?;
+            if has_page {
+                page::build_bundler(self.workspace, BuildMode::Test)?;
+            }
+            self.compile_optimised_tests(has_browser)
+        };
         side_by_side(compile_page, || {
             check_native().inspect_err(|error| {
                 has_failed.store(true, Ordering::Relaxed);
                 println!("\n{error:#}");
             })
         })?;
-        if has_page {
-            // Cargo builds one thing at a time in a directory, so these come before the slow tests.
-            page::build_bundler(self.workspace, BuildMode::Test)?;
-            run_step("compile the browser tests", || {
-                run(&mut self.cargo(&["build", "--bin=etcd-lab", BROWSER], &[]))
-            })?;
+
+        let check_page = || {
+            if has_page {
+                page::bundle(
+                    self.workspace,
+                    BuildMode::Test,
+                    &self.workspace.scratch_path("test"),
+                )?;
+            }
+            if has_browser {
+                run_step("browser tests", || self.run_tests(Some(BROWSER), &[]))?;
+            }
+            Ok(())
+        };
+        // The lints come last, because the browser tests could not start while they hold cargo's lock.
+        side_by_side(|| self.slow_tests().and_then(|()| lint_if(has_browser)), check_page)
+    }
+
+    fn compile_optimised_tests(&self, has_browser: bool) -> Result<()> {
+        if let Some(packages) = self.selected_slow_packages() {
+            let mut command = self.cargo(&["test", "--no-run", OPTIMISED, SLOW], packages);
+            run_step("compile the slow tests", || run(&mut command))?;
         }
-        side_by_side(
-            // Clippy comes last, because the browser tests could not start while it holds cargo's lock.
-            || self.slow_tests().and_then(|()| clippy_if(has_browser)),
-            || {
-                if has_page {
-                    page::bundle(
-                        self.workspace,
-                        BuildMode::Test,
-                        &self.workspace.scratch_path("test"),
-                    )?;
-                }
-                if has_browser {
-                    run_step("browser tests", || self.run_tests(Some(BROWSER), &[]))?;
-                }
-                Ok(())
-            },
-        )
+        if has_browser {
+            let mut command = self.cargo(&["build", OPTIMISED, "--bin=etcd-lab", BROWSER], &[]);
+            run_step("compile the browser tests", || run(&mut command))?;
+        }
+        Ok(())
+    }
+
+    fn lint(&self) -> Result<()> {
+        if !self.parts.contains(&Part::Lints) {
+            return Ok(());
+        }
+        self.clippy()?;
+        doc(self.workspace, &self.packages)
     }
 
     fn clippy(&self) -> Result<()> {
         let installed = || ensure_component(&self.workspace.root, "clippy", "clippy");
-        if !(self.parts.contains(&Part::Lints) && self.has_tool("clippy", installed())) {
+        if !self.has_tool("clippy", installed()) {
             return Ok(());
         }
         let lint = |targets, packages| {
             let clippy = self.cargo(&["clippy", "--quiet", targets], packages);
-            run(nice(&clippy).args(["--", "-D", "warnings"]))
+            run(nice(&clippy).args(["--", lint_option()]))
         };
         run_step("clippy", || {
             lint("--all-targets", &self.packages)?;
@@ -265,26 +270,25 @@ impl<'w> Run<'w> {
         if !self.parts.contains(&Part::Native) {
             return Ok(());
         }
-        run_step("compile the tests", || self.compile_tests("--quiet", &self.packages))?;
+        let mut compile = self.cargo(&["test", "--no-run", "--quiet"], &self.packages);
+        run_step("compile the tests", || run(&mut compile))?;
         run_step("cargo test", || self.run_tests(None, &self.packages))
     }
 
+    fn selected_slow_packages(&self) -> Option<&[String]> {
+        self.slow_packages.as_deref().filter(|_| self.parts.contains(&Part::Native))
+    }
+
     fn slow_tests(&self) -> Result<()> {
-        let Some(packages) =
-            self.slow_packages.as_ref().filter(|_| self.parts.contains(&Part::Native))
-        else {
-            return Ok(());
-        };
-        run_step("slow tests", || {
-            self.compile_tests(SLOW, packages)?;
-            self.run_tests(Some(SLOW), packages)
-        })
+        let Some(packages) = self.selected_slow_packages() else { return Ok(()) };
+        run_step("slow tests", || self.run_tests(Some(SLOW), packages))
     }
 
     /// Runs the tests, and then the ignored ones whose needs this machine meets.
     fn run_tests(&self, target: Option<&str>, packages: &[String]) -> Result<()> {
         let test = |target: Option<&str>, options: &[&str]| -> Result<libtest::Report> {
             let mut command = self.cargo(&["test", "--no-fail-fast"], packages);
+            command.args(matches!(target, Some(SLOW | BROWSER)).then_some(OPTIMISED));
             command.args(target).arg("--").args(options);
             match target {
                 Some(BROWSER) => drop(command.arg("--test-threads=1")),
@@ -297,18 +301,7 @@ impl<'w> Run<'w> {
             Ok(report)
         };
         let variables = Vec::from_iter(self.env.iter().map(|(name, _)| *name));
-        let long = match target.filter(|_| self.skips_long_tests) {
-            Some(SLOW) => long_tests::SLOW,
-            Some(BROWSER) => long_tests::BROWSER,
-            _ => &[],
-        };
-        long.iter().for_each(|name| self.skip(long_tests::REASON.into(), name));
-        let skips = Vec::from_iter(long.iter().flat_map(|name| ["--skip", name]));
-        let libtest::Report { ignored, filtered_out, .. } = test(target, &skips)?;
-        ensure!(
-            long.is_empty() || filtered_out == long.len(),
-            "{filtered_out} tests match {long:?}"
-        );
+        let ignored = test(target, &[])?.ignored;
         let mut names = Vec::new();
         for (reason, tests) in &ignored {
             match needs::are_met(reason, &variables) {
@@ -326,11 +319,11 @@ impl<'w> Run<'w> {
     }
 }
 
-/// Fails on any warning of rustdoc. Without `--package` options, it checks all crates.
+/// Runs rustdoc's lints. Without `--package` options, it checks all crates.
 pub(crate) fn doc(workspace: &Workspace, packages: &[String]) -> Result<()> {
     let mut command = cargo(&workspace.root);
     command.args(["doc", "--locked", "--no-deps", "--document-private-items"]).args(packages);
-    run_step("cargo doc", || run(command.env("RUSTDOCFLAGS", "-D warnings")))
+    run_step("cargo doc", || run(nice(&command).env("RUSTDOCFLAGS", lint_option())))
 }
 
 /// Runs both to their end, and returns the errors of both.

@@ -20,7 +20,6 @@ const SLOW_SUFFIX: &str = " has been running for over 60 seconds";
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(crate) struct Report {
     pub(crate) passed: usize,
-    pub(crate) filtered_out: usize,
     /// The ignored tests, by the reason in their attribute.
     pub(crate) ignored: BTreeMap<String, Vec<String>>,
     failed: Vec<String>,
@@ -37,8 +36,6 @@ impl Report {
         let is_routine = if let Some(result) = test.strip_prefix("result: ") {
             let passed = result.split(' ').nth(1).and_then(|count| count.parse().ok());
             self.passed += passed.unwrap_or(0);
-            let filtered = result.split("; ").find_map(|it| it.strip_suffix(" filtered out"));
-            self.filtered_out += filtered.and_then(|count| count.parse().ok()).unwrap_or(0);
             result.starts_with("ok. 0 passed")
         } else if let Some(name) = test.strip_suffix(SLOW_SUFFIX) {
             self.running.insert(name.to_owned())
@@ -121,7 +118,7 @@ mod tests {
                       test result: ok. 1 passed; 0 failed; 1 ignored\n\
                       test result: ok. 2 passed; 4 filtered out; finished in 0.00s\n";
         let report = run_script(output, "true", SILENCE_MAX).unwrap();
-        assert_eq!((report.passed, report.filtered_out), (3, 4));
+        assert_eq!(report.passed, 3);
         assert_eq!(report.ignored, [("needs etcd".into(), vec!["b::c".into()])].into());
     }
 

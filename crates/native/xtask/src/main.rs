@@ -21,7 +21,7 @@ usage: cargo xtask COMMAND
                  the site, and the program as an archive, a wheel and npm packages
   test [CRATE]   all checks and tests, including those in a browser; or those of one crate
   test --only lints|native|page
-                 one part of the complete run, and its longest tests
+                 one part of the complete run
   test --changed [COMMIT]
                  the checks and tests of the changed crates and their dependants
   soak [PART]    the long checks, which tests/README.md lists
@@ -36,13 +36,8 @@ fn main() -> ExitCode {
     let words: Vec<String> =
         std::env::args_os().skip(1).map(|word| word.to_string_lossy().into_owned()).collect();
     let words: Vec<&str> = words.iter().map(String::as_str).collect();
-    let result = if xtask::rustc_wrapper::is_running() {
-        xtask::rustc_wrapper::run()
-    } else {
-        run_command(&words).map(|()| ExitCode::SUCCESS)
-    };
-    match result {
-        Ok(code) => code,
+    match run_command(&words) {
+        Ok(()) => ExitCode::SUCCESS,
         Err(error) => {
             eprintln!("\nerror: {error:#}");
             ExitCode::FAILURE

@@ -233,6 +233,11 @@ pub fn build_bundler(workspace: &Workspace, purpose: BuildMode) -> Result<PathBu
         BuildMode::Install => "optimised",
         BuildMode::Test | BuildMode::Release => "release",
     });
+    if purpose.is_optimised() {
+        // Brotli's encoder and the wasm re-encoder are generic, so they are compiled in this crate.
+        command.arg("--config=profile.dev.package.bundle.opt-level=2");
+        command.arg("--config=profile.dev.package.bundle.debug-assertions=false");
+    }
     // Cargo writes the bundler to the same path whatever its features are. Each purpose keeps a copy,
     // made under a lock, so that `serve` and `test` can run side by side.
     let copy = bundler_path(workspace, purpose);

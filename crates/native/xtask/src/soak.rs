@@ -6,14 +6,17 @@ use std::path::Path;
 use std::process::Command;
 
 use anyhow::{Context, Result, bail};
+use test_support::SAMPLE_STEP_VARIABLE;
 
-use crate::check::{DIST_VARIABLE, SAMPLE_STEP_VARIABLE};
+use crate::check::{DIST_VARIABLE, OPTIMISED};
 use crate::package::VERSION;
 use crate::page::{BuildMode, MODULES, build};
 use crate::process::{capture_stdout, cargo, format_step_times, is_on_path, run, run_step, which};
 
-use crate::toolchain::{TARGET, ensure_target};
-use crate::upstream::programs::{REAL_ETCD_VARIABLE, build_etcd, lab_program};
+use crate::toolchain::{TARGET, ensure_target, lint_option};
+use crate::upstream::programs::{
+    PROGRAM_VARIABLE, REAL_ETCD_VARIABLE, build_etcd, env_path_or_else, lab_program,
+};
 use crate::workspace::{Crate, Workspace, crates};
 use crate::{axe, browser, fresh, package, real_clients, upstream};
 
@@ -37,7 +40,7 @@ const PROPERTY_CASES: &str = "5000";
 type PartFn = fn(&Workspace) -> Result<()>;
 
 /// Every part's name, description and function.
-const PARTS: [(&str, &str, PartFn); 20] = [
+const PARTS: [(&str, &str, PartFn); 22] = [
     (
         "simulation",
         "fixed and fresh seeds under all checkers, also on machines and with Kubernetes",
@@ -63,7 +66,9 @@ const PARTS: [(&str, &str, PartFn); 20] = [
     ("generator", "the generator of the protobuf code", check_codegen),
     ("doc", "rustdoc on every crate", |workspace| crate::check::doc(workspace, &[])),
     ("wasm-lints", "clippy on the few lines that only the wasm target compiles", lint_wasm),
+    ("systems", "a type check for macOS and Windows", crate::other_systems::check),
     ("semver", "the stable Rust API, compared with the commit that fixed it", semver),
+    ("sweeps", "all native tests, with every item of their sweeps", run_sweeps),
     ("properties", "many cases of each property test", run_property_tests),
     (
         "page",
@@ -120,7 +125,11 @@ pub fn soak(workspace: &Workspace, names: &[&str]) -> Result<()> {
 
 /// A failed seed prints the command that replays it.
 fn run_simulation(workspace: &Workspace) -> Result<()> {
-    let program = lab_program(workspace)?;
+    // Unlike the release program, this build checks the debug assertions.
+    let program = env_path_or_else(PROGRAM_VARIABLE, || {
+        run(cargo(&workspace.root).args(["build", "--locked", OPTIMISED, "--bin=etcd-lab"]))?;
+        Ok(workspace.target.join("debug/etcd-lab"))
+    })?;
     let simulate = |options: &[&str]| {
         run(Command::new(&program).args(["sim", "--for", SIMULATED_TIME]).args(options))
     };
@@ -174,15 +183,13 @@ fn check_lessons(workspace: &Workspace) -> Result<()> {
 /// `cargo xtask test` runs the same tests with a few rounds.
 fn run_kill_tests(workspace: &Workspace) -> Result<()> {
     let mut command = cargo(&workspace.root);
-    command.args(["test", "--locked", "--package", "etcd-lab", "--test", "slow", "--"]);
+    command.args(["test", "--locked", OPTIMISED, "--package", "etcd-lab", "--test", "slow", "--"]);
     command.args(["--nocapture", "ports::crashes::kill_9"]).env("ETCD_LAB_KILL_ROUNDS", "100");
     run(&mut command)
 }
 
 fn test_explanations(workspace: &Workspace) -> Result<()> {
-    run(test_command(workspace, "suite")?
-        .arg("why::generated")
-        .env("ETCD_LAB_WHY_SEEDS", "1..2000"))
+    run(test_command(workspace, "slow")?.arg("why::generated").env("ETCD_LAB_WHY_SEEDS", "1..2000"))
 }
 
 fn compare_with_kernel(workspace: &Workspace) -> Result<()> {
@@ -204,7 +211,7 @@ fn lint_wasm(workspace: &Workspace) -> Result<()> {
     let mut clippy = cargo(&workspace.root);
     clippy.args(["clippy", "--locked", "--target", TARGET, "--features=ui/split", "--no-deps"]);
     clippy.args(MODULES.iter().flat_map(|module| ["--package", module.package]));
-    run(clippy.args(["--", "-D", "warnings"]))
+    run(clippy.args(["--", lint_option()]))
 }
 
 /// See `docs/rust-api.md`.
@@ -227,10 +234,28 @@ fn semver(workspace: &Workspace) -> Result<()> {
 /// The command that runs the test targets of this name, one test at a time.
 fn test_command(workspace: &Workspace, target: &str) -> Result<Command> {
     // A browser test runs the program.
-    run(cargo(&workspace.root).args(["build", "--locked", "--bin=etcd-lab"]))?;
+    run(cargo(&workspace.root).args(["build", "--locked", OPTIMISED, "--bin=etcd-lab"]))?;
     let mut command = cargo(&workspace.root);
-    command.args(["test", "--locked", "--test", target, "--", "--test-threads=1", "--nocapture"]);
+    command.args([
+        "test",
+        "--locked",
+        OPTIMISED,
+        "--test",
+        target,
+        "--",
+        "--test-threads=1",
+        "--nocapture",
+    ]);
     Ok(command)
+}
+
+fn run_sweeps(workspace: &Workspace) -> Result<()> {
+    for targets in ["--tests", "--test=slow"] {
+        let mut command = cargo(&workspace.root);
+        command.args(["test", "--locked", "--no-fail-fast", OPTIMISED, targets]);
+        run(command.env(SAMPLE_STEP_VARIABLE, "1"))?;
+    }
+    Ok(())
 }
 
 /// Compiles only crates with property tests, because an optimised build of the others would take
@@ -334,10 +359,9 @@ fn compare_etcd_releases(workspace: &Workspace) -> Result<()> {
     }
     for release in BUILT_RELEASES {
         let etcd = build_etcd(workspace, release)?;
-        for (target, filter) in [("native", "real_"), ("slow", "ports::real_")] {
-            let mut command = test_command(workspace, target)?;
-            run(command.args(["--include-ignored", filter]).env(REAL_ETCD_VARIABLE, &etcd))?;
-        }
+        let mut command = test_command(workspace, "slow")?;
+        command.args(["--include-ignored", "real_etcd::", "real_files::", "ports::real_"]);
+        run(command.env(REAL_ETCD_VARIABLE, &etcd))?;
     }
     Ok(())
 }

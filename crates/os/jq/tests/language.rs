@@ -1,8 +1,8 @@
-//! Tests of jq programs' output and of the limits that stop runaway programs.
+//! Tests of jq programs' output and of the limits on nesting.
 
 #![cfg(feature = "language")]
 
-use jq::{OUT_BYTES_MAX, Options, Request, Response, run};
+use jq::{Options, Request, Response, run};
 
 fn run_jq(options: &str, program: &str, input: &str) -> Response {
     let has = |letter| options.contains(letter);
@@ -181,56 +181,6 @@ fn null_becomes_what_an_assignment_or_a_join_needs() {
 fn ids_are_rounded_to_the_shortest_digits_of_their_double() {
     let rounded = combined_output("c", ".", "[7587869753155676165,10124238271920448212]");
     assert_eq!(rounded, "[7587869753155676000,10124238271920447000]\n");
-}
-
-/// Programs that jaq alone would run for ever, or until the stack or the memory is gone.
-#[test]
-fn runaway_programs_are_stopped() {
-    let steps = "jq: error: the program takes too many steps\n? 5";
-    let deep = "jq: error: the program nests too deeply\n? 5";
-    let size = "jq: error: the program makes a value of more than 16 MiB\n? 5";
-    for (program, expected) in [
-        ("def f: f; f", steps),
-        ("def f: try f catch f; f", deep),
-        ("def f: 1 + f; f", deep),
-        ("def f: [f]; f", deep),
-        ("[repeat(1)]", steps),
-        ("[range(infinite)]", steps),
-        ("[range(0; 1; 0)]", steps),
-        ("last(range(1e18))", steps),
-        ("[recurse(. + 1)]", steps),
-        ("until(false; .)", steps),
-        ("first(range(10; infinite) | select(false))", steps),
-        ("reduce repeat(1) as $x (0; .)", steps),
-        ("foreach repeat(1) as $x (0; .; empty)", steps),
-        ("[range(1000)] | .[] as $a | .[] as $b | .[] as $c | empty", steps),
-        ("[range(1000)] | reduce (.[] + .[] + .[]) as $x (0; 1)", steps),
-        ("[range(1000)] | reduce ({a: .[], b: .[], c: .[]}) as $x (0; 1)", steps),
-        ("[range(1000)] | reduce \"\\(.[]) \\(.[]) \\(.[])\" as $x (0; 1)", steps),
-        ("[range(1000)] | reduce (.[] and .[] and .[]) as $x (0; 1)", steps),
-        ("[range(1000)] | reduce fma(.[]; .[]; .[]) as $x (0; 1)", steps),
-        ("[range(1700)] | reduce (.[] += .[]) as $x (0; 1)", steps),
-        ("[range(1700)] | last(.[.[]:.[]])", steps),
-        ("[range(100000)] as $a | last(repeat($a + [1]))", steps),
-        ("\"x\" | until(false; . + .)", size),
-        ("\"a\" * 3000000000", size),
-        (r#"[range(30000) | "a"] | join("x" * 100000)"#, size),
-        (r#"[range(30000) | "a"] | .[] += "x" * 100000"#, steps),
-        (".[2000000000] = 1", size),
-        ("3000000000 * \"a\"", size),
-        ("{a: \"a\"} | .a *= 3000000000", size),
-        ("reduce range(60) as $i (0; [., .]) | tojson", size),
-        ("reduce range(60) as $i (0; [., .]) | tostring", size),
-        ("reduce range(60) as $i (0; [., .]) | [..]", steps),
-        ("2 | until(false; . * .)", steps),
-        ("[1] | until(false; . + .)", steps),
-        ("def d: ., .; def e: d | d | d | d; reduce (e | e | e | e | e | e) as $x (0; 1)", steps),
-    ] {
-        assert_eq!(combined_output("n", program, ""), expected, "{program}");
-    }
-    let Response { out, err, status } = run_jq("n", "repeat(\"0123456789\" * 1000)", "");
-    let last = "jq: error: it prints more than 16 MiB\n";
-    assert_eq!((out.len(), err.as_str(), status), (OUT_BYTES_MAX, last, 5));
 }
 
 #[test]

@@ -209,11 +209,17 @@ pub(crate) fn check_drawing(scene: &Drawing, size: (f64, f64), case: &str) {
     }
 }
 
+/// Indexes into [`STATES`]. Each round takes others, so that the sizes together cover them all.
+fn sample_states(round: usize) -> impl Iterator<Item = usize> {
+    let step = test_support::sampling_step(7);
+    (round % step..STATES.len()).step_by(step)
+}
+
 #[test]
 fn text_never_overlaps_with_one_cluster_in_any_state() {
-    for size in SIZES {
+    for (round, size) in SIZES.into_iter().enumerate() {
         for count in 1..=frame::MEMBERS_MAX {
-            for turn in 0..STATES.len() {
+            for turn in sample_states(round) {
                 for same_state in [false, true] {
                     for absent in [false, true] {
                         let case = format!("{count} from state {turn} {same_state} {absent}");
@@ -229,9 +235,9 @@ fn text_never_overlaps_with_one_cluster_in_any_state() {
 fn text_never_overlaps_with_several_clusters() {
     let several: [&[u32]; 8] =
         [&[3, 1], &[1, 1], &[1, 3], &[3, 3], &[5, 1], &[3, 1, 1], &[5, 2], &[1, 1, 1, 1]];
-    for size in SIZES {
+    for (round, size) in SIZES.into_iter().enumerate() {
         for sizes in several {
-            for turn in 0..STATES.len() {
+            for turn in sample_states(round) {
                 for same_state in [false, true] {
                     let case = format!("{sizes:?} from state {turn} {same_state}");
                     check_layout(&frame(sizes, turn, same_state, false), size, &case);
@@ -328,11 +334,11 @@ fn partition(mut frame: Frame, count: usize) -> Frame {
 
 #[test]
 fn text_never_overlaps_in_a_partition() {
-    for size in SIZES {
+    for (round, size) in SIZES.into_iter().enumerate() {
         for (sizes, first) in
             [(&[3][..], 1), (&[3], 2), (&[5], 2), (&[5], 4), (&[7], 3), (&[3, 1], 1)]
         {
-            for turn in 0..STATES.len() {
+            for turn in sample_states(round) {
                 let case = format!("{sizes:?} cut after {first} from state {turn}");
                 check_layout(&partition(frame(sizes, turn, false, false), first), size, &case);
             }

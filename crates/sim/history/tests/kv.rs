@@ -363,7 +363,7 @@ const CORRUPTIONS: [(&str, Corruption); 16] = [
 ];
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 300, failure_persistence: None, ..Default::default() })]
+    #![proptest_config(ProptestConfig { cases: 100, failure_persistence: None, ..Default::default() })]
 
     #[test]
     fn histories_of_a_correct_store_pass(seed: u64, steps in 0u32..600, clients in 1u32..8) {

@@ -131,7 +131,7 @@ fn perform_action(lab: &mut TestCluster, known: &mut ExpectedValues, n: usize, a
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: 32, failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
     fn acknowledged_writes_survive(

@@ -169,7 +169,7 @@ fn check_completion(line: &str, cursor: u32, profile: Profile) {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 3000, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: 500, ..ProptestConfig::default() })]
 
     #[test]
     fn any_line_and_any_cursor_get_an_answer(line in "\\PC{0,40}", cursor in 0u32..60) {

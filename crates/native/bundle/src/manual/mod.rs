@@ -6,7 +6,7 @@
 
 mod navigation;
 mod page;
-mod reproduction;
+pub(crate) mod reproduction;
 
 use std::collections::BTreeMap;
 use std::fs;

@@ -11,7 +11,10 @@ const START_US: u64 = 10_000_000;
 const END_US: u64 = 25_000_000;
 
 /// The query and the fragment.
-pub(super) fn link<'s>(
+///
+/// # Errors
+/// A setting or its scene is unknown.
+pub fn link<'s>(
     script: &str,
     settings: impl Iterator<Item = (&'s str, &'s str)>,
     scenes: &[Scene],

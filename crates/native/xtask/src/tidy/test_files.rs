@@ -1,17 +1,56 @@
-//! Checks that every test file is compiled. With `autotests = false`, cargo does not discover them.
+//! Checks that every test is compiled, and that no library has an empty test program.
+//!
+//! With `autotests = false`, cargo does not discover test files. With `test = false` or
+//! `doctest = false`, it would silently leave out the first test that a library gets.
 
 use super::Source;
 
 const AUTOTESTS_OFF: &str = "autotests = false";
 
-/// Reports test files that no test binary of their crate includes.
+/// Reports tests that no program includes, and programs without tests.
 pub fn findings(sources: &[Source]) -> Vec<String> {
     let directory = |source: &Source| {
         let dir = source.path.strip_suffix("Cargo.toml")?;
         let is_off = source.text.contains(AUTOTESTS_OFF);
         is_off.then(|| unlisted_findings(sources, &format!("{dir}tests/"), &source.text))
     };
-    sources.iter().filter_map(directory).flatten().collect()
+    let targets = sources.iter().filter_map(|manifest| target_findings(sources, manifest));
+    sources.iter().filter_map(directory).chain(targets).flatten().collect()
+}
+
+/// `None` unless the source is the manifest of a library.
+fn target_findings(sources: &[Source], manifest: &Source) -> Option<Vec<String>> {
+    let src = format!("{}src/", manifest.path.strip_suffix("Cargo.toml")?);
+    let files = sources.iter().filter(|it| it.path.starts_with(&src) && it.is_rust());
+    let (programs, library): (Vec<_>, Vec<_>) = files.partition(|it| {
+        it.path[src.len()..].starts_with("bin/") || it.path[src.len()..] == *"main.rs"
+    });
+    library.iter().find(|it| it.path.ends_with("src/lib.rs"))?;
+
+    let mut found = Vec::new();
+    for (table, key, files, is_tested) in [
+        ("[lib]", "test", &library, has_test as fn(&str) -> bool),
+        ("[lib]", "doctest", &library, has_doctest),
+        ("[[bin]]", "test", &programs, has_test),
+    ] {
+        let mut tables = manifest.text.split("\n\n").filter(|it| it.contains(table));
+        let is_off = tables.any(|it| it.contains(&format!("\n{key} = false")));
+        if !files.is_empty() && is_off == files.iter().any(|it| is_tested(&it.text)) {
+            let advice = if is_off { "has tests, so remove" } else { "has no such tests, so add" };
+            found.push(format!("{}:1: {table} {advice} `{key} = false`", manifest.path));
+        }
+    }
+    Some(found)
+}
+
+fn has_test(text: &str) -> bool {
+    text.contains("#[test]") || text.contains("#[tokio::test")
+}
+
+fn has_doctest(text: &str) -> bool {
+    let lines = text.lines().map(str::trim_start);
+    let fences = lines.filter_map(|it| it.strip_prefix("/// ```").or(it.strip_prefix("//! ```")));
+    fences.step_by(2).any(|language| ["", "rust", "no_run", "compile_fail"].contains(&language))
 }
 
 fn unlisted_findings(sources: &[Source], dir: &str, manifest: &str) -> Vec<String> {
@@ -36,6 +75,19 @@ fn unlisted_findings(sources: &[Source], dir: &str, manifest: &str) -> Vec<Strin
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_library_has_exactly_the_test_programs_that_it_needs() {
+        let count = |table: &str, code: &str| {
+            let source = |path: &str, text: &str| Source { path: path.into(), text: text.into() };
+            findings(&[source("a/Cargo.toml", table), source("a/src/lib.rs", code)]).len()
+        };
+        let both_off = "[lib]\ntest = false\ndoctest = false\n";
+        let tested = "//! ```\n//! ```\n#[test]";
+        let untested = "//! ```text\n//! ```";
+        assert_eq!([count(both_off, untested), count("", tested)], [0, 0]);
+        assert_eq!([count(both_off, tested), count("", untested)], [2, 2]);
+    }
 
     #[test]
     fn an_unlisted_test_file_is_reported() {

@@ -22,7 +22,7 @@ pub(crate) const REAL_ETCD_VARIABLE: &str = "ETCD_LAB_REAL_ETCD";
 /// A Go module that requires the suites and has them compiled as `NAME.test`.
 const SUITES_VARIABLE: &str = "ETCD_LAB_SUITES";
 /// The path of `etcd-lab`.
-const PROGRAM_VARIABLE: &str = "ETCD_LAB_PROGRAM";
+pub(crate) const PROGRAM_VARIABLE: &str = "ETCD_LAB_PROGRAM";
 
 pub(super) struct Programs {
     ours: PathBuf,

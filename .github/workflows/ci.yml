@@ -1,3 +1,4 @@
+# The tests of the engine and of the page. Pages and releases wait for these, and not for checks.yml.
 name: CI
 
 on:
@@ -18,7 +19,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [lints, native, page]
+        part: [native, page]
     runs-on: ubuntu-latest
     timeout-minutes: 90
     # The tests compare the lab with Debian 12's etcd, bash and coreutils. Running as root lets
@@ -38,25 +39,3 @@ jobs:
         with:
           key: ${{ matrix.part }}
       - run: .ci/run --only ${{ matrix.part }}
-
-  # Licences, bans, sources and security advisories; see deny.toml.
-  dependencies:
-    runs-on: ubuntu-latest
-    timeout-minutes: 15
-    steps:
-      - uses: actions/checkout@v7
-      - uses: EmbarkStudios/cargo-deny-action@v2
-
-  other-systems:
-    strategy:
-      fail-fast: false
-      matrix:
-        os: [macos-latest, windows-latest]
-    runs-on: ${{ matrix.os }}
-    timeout-minutes: 30
-    steps:
-      - uses: actions/checkout@v7
-      - name: Install the oldest supported Rust
-        run: rustup default 1.92
-      - run: cargo check --locked --package etcd-lab --package xtask
-      - run: cargo test --locked --package transport file_lock

@@ -19,6 +19,7 @@ jobs:
           - simulation lessons
           - kills kernel generator wasm-lints semver
           - properties explore why
+          - sweeps systems
           - page
           - install
           - releases clients

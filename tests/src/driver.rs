@@ -204,6 +204,7 @@ pub(crate) fn capabilities(motion: Motion, bounds: BoundsChecks) -> Value {
 }
 
 #[cfg(test)]
+#[cfg(unix)]
 mod tests {
     use super::*;
 

@@ -91,7 +91,7 @@ mod tests {
     /// Otherwise no run would enforce the budgets and the lints.
     #[test]
     fn the_workflows_use_the_reference_compiler() {
-        for name in ["ci", "pages", "release", "soak"] {
+        for name in ["checks", "ci", "pages", "release", "soak"] {
             let path = test_support::workspace_path(&format!(".github/workflows/{name}.yml"));
             assert!(std::fs::read_to_string(path).unwrap().contains(REFERENCE_RELEASE), "{name}");
         }

@@ -25,6 +25,10 @@ fn find_located_programs(text: &str) -> impl Iterator<Item = Captures<'_>> {
             || found[1].contains(" exec ")
                 && regex!(r"\betcd").is_match(&text[start + found[1].len()..]);
         is_etcd && found[1] != found[2] && {
+            // The script of such a shell begins with a command.
+            if regex!(r#" exec .*sh -c +["']$"#).is_match(&text[..start]) {
+                return true;
+            }
             let before = scan(&text[..start], &|_| None);
             let first = before.last.words.first().and_then(Option::as_deref);
             let is_plain = |it: &Option<String>| {

@@ -116,7 +116,7 @@ fn validate_cluster_and_assign_id(
         // 3.3 compares both lists sorted by URL.
         let mut existing: Vec<&MemberInfo> = existing.iter().collect();
         existing.sort_by(|one, other| one.peer_urls.cmp(&other.peer_urls));
-        local.sort_by(|one, other| one.2.cmp(&other.2));
+        local.sort_by(|one, other| one.2.cmp(other.2));
         for (member, (_, name, urls)) in existing.into_iter().zip(local) {
             url_mismatch(config.profile, names, &member.peer_urls, urls).map_or(Ok(()), |why| {
                 Err(format!("unmatched member while checking PeerURLs ({why})"))

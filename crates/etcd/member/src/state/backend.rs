@@ -104,7 +104,7 @@ impl State {
             meta.extend(place.meta_pairs());
             meta.sort();
         }
-        buckets.sort_by(|one, other| one.0.cmp(&other.0));
+        buckets.sort_by(|one, other| one.0.cmp(other.0));
         let behind = buckets.split_off(buckets.partition_point(|(name, _)| *name < KEY_BUCKET));
         self.write_buckets(buckets, &behind, written).map_err(write_error)
     }

@@ -195,12 +195,12 @@ impl<'w> Run<'w> {
                 MODULES.iter().take_while(|_| has_page && !has_failed.load(Ordering::Relaxed));
             modules.try_for_each(|module| page::compile(self.workspace, module, BuildMode::Test))
         };
-        // The browser tests leave a core free, which the lints then use.
-        let lint_if = |is_due: bool| if is_due { self.lint() } else { Ok(()) };
-        // Cargo builds one thing at a time in a directory, so all tests are compiled here, in turn.
+        // The browser tests take longest and leave a core free, so these run beside them.
+        let unoptimised_checks = || self.fast_tests().and_then(|()| self.lint());
         let check_native = || {
-            lint_if(!has_browser)?;
-            self.fast_tests()?;
+            if !has_browser {
+                unoptimised_checks()?;
+            }
             if has_page {
                 page::build_bundler(self.workspace, BuildMode::Test)?;
             }
@@ -226,13 +226,18 @@ impl<'w> Run<'w> {
             }
             Ok(())
         };
-        // The lints come last, because the browser tests could not start while they hold cargo's lock.
-        side_by_side(|| self.slow_tests().and_then(|()| lint_if(has_browser)), check_page)
+        // The slow tests come first, because the browser tests cannot start while a build holds
+        // cargo's lock.
+        let check_rest = || {
+            self.slow_tests()?;
+            if has_browser { unoptimised_checks() } else { Ok(()) }
+        };
+        side_by_side(check_rest, check_page)
     }
 
     fn compile_optimised_tests(&self, has_browser: bool) -> Result<()> {
         if let Some(packages) = self.selected_slow_packages() {
-            let mut command = self.cargo(&["test", "--no-run", OPTIMISED, SLOW], packages);
+            let mut command = nice(&self.cargo(&["test", "--no-run", OPTIMISED, SLOW], packages));
             run_step("compile the slow tests", || run(&mut command))?;
         }
         if has_browser {
@@ -270,7 +275,7 @@ impl<'w> Run<'w> {
         if !self.parts.contains(&Part::Native) {
             return Ok(());
         }
-        let mut compile = self.cargo(&["test", "--no-run", "--quiet"], &self.packages);
+        let mut compile = nice(&self.cargo(&["test", "--no-run", "--quiet"], &self.packages));
         run_step("compile the tests", || run(&mut compile))?;
         run_step("cargo test", || self.run_tests(None, &self.packages))
     }
@@ -284,7 +289,7 @@ impl<'w> Run<'w> {
         run_step("slow tests", || self.run_tests(Some(SLOW), packages))
     }
 
-    /// Runs the tests, and then the ignored ones whose needs this machine meets.
+    /// Runs the tests, including the ignored ones whose needs this machine meets.
     fn run_tests(&self, target: Option<&str>, packages: &[String]) -> Result<()> {
         let test = |target: Option<&str>, options: &[&str]| -> Result<libtest::Report> {
             let mut command = self.cargo(&["test", "--no-fail-fast"], packages);
@@ -293,15 +298,24 @@ impl<'w> Run<'w> {
             match target {
                 Some(BROWSER) => drop(command.arg("--test-threads=1")),
                 // The browser tests beside them have deadlines in real time.
-                Some(SLOW) => command = nice(&command),
-                _ => {}
+                _ => command = nice(&command),
             }
             let report = libtest::run(command, libtest::SILENCE_MAX)?;
             self.totals().passed += report.passed;
             Ok(report)
         };
         let variables = Vec::from_iter(self.env.iter().map(|(name, _)| *name));
-        let ignored = test(target, &[])?.ignored;
+        // A second command for the browser tests would wait for the builds beside them. Selecting only
+        // the ignored tests prints their needs in advance.
+        let is_one_run = target == Some(BROWSER);
+        let ignored = if is_one_run {
+            let mut list = self.cargo(&["test", "--quiet", OPTIMISED, BROWSER], packages);
+            let list = capture_stdout(list.args(["--", "--list", "--ignored"]))?;
+            let names = list.lines().filter_map(|line| line.strip_suffix(": test"));
+            test(target, &Vec::from_iter(["--exact", ""].into_iter().chain(names)))?.ignored
+        } else {
+            test(target, &[])?.ignored
+        };
         let mut names = Vec::new();
         for (reason, tests) in &ignored {
             match needs::are_met(reason, &variables) {
@@ -310,7 +324,13 @@ impl<'w> Run<'w> {
                 None => bail!("{tests:?}: the reason of `ignore` must start with \"needs \""),
             }
         }
-        if !names.is_empty() {
+        if is_one_run {
+            let all = ignored.values().flatten().map(String::as_str);
+            let skipped =
+                all.filter(|name| !names.contains(name)).flat_map(|name| ["--skip", name]);
+            let options = ["--include-ignored", "--exact"].into_iter().chain(skipped);
+            test(target, &Vec::from_iter(options))?;
+        } else if !names.is_empty() {
             let options = [&["--ignored", "--exact"], &names[..]].concat();
             let passed = test(target.or(Some("--tests")), &options)?.passed;
             ensure!(passed == names.len(), "only {passed} of these tests ran: {names:?}");

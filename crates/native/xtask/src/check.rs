@@ -252,7 +252,8 @@ impl<'w> Run<'w> {
             return Ok(());
         }
         self.clippy()?;
-        doc(self.workspace, &self.packages)
+        // On two slow cores, the complete run has no time left for rustdoc.
+        if self.parts == [Part::Lints] { doc(self.workspace, &self.packages) } else { Ok(()) }
     }
 
     fn clippy(&self) -> Result<()> {

@@ -21,7 +21,7 @@ const RETURN_OK: &[u8] = &[0x00, 0x41, 0x00, 0x0b];
 
 /// The only entry point that can be called.
 const FORMAT: &str = "protobuf::text_format::fmt";
-/// The starts of the other functions' paths.
+/// The path prefixes of the functions to remove.
 const NEVER_CALLED: [&str; 3] =
     ["protobuf::descriptor::", "protobuf::reflect::", "protobuf::text_format::"];
 

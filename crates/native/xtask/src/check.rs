@@ -25,7 +25,7 @@ pub const DIST_VARIABLE: &str = "ETCD_LAB_DIST";
 /// The test targets that plain `cargo test` leaves out, because they have `test = false`.
 const SLOW: &str = "--test=slow";
 const BROWSER: &str = "--test=browser";
-/// Those two are built with the simulation optimised.
+/// The slow and browser tests are built with the simulation optimised.
 pub(crate) const OPTIMISED: &str = "--config=.cargo/optimised.toml";
 
 /// A partial run includes the page if one of these packages is named, or has changed itself.

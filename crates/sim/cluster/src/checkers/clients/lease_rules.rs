@@ -322,7 +322,7 @@ impl LeaseRules {
         revocations.take_unexplained()
     }
 
-    /// Ends the excuse that a client's revoke request gave.
+    /// Ends the exemption for a client's revoke request.
     fn decide_revocation(&mut self, call: &Call, has_succeeded: bool) -> Option<String> {
         let request = LeaseRevokeRequest::decode(call.bytes.clone()).ok()?;
         let revocations = self.revocations.get_mut(&request.id)?;

@@ -64,13 +64,7 @@ fn format_number(number: f64) -> String {
 /// C's `%.6g`.
 fn format_general(number: f64, digits: usize) -> String {
     if !number.is_finite() {
-        return if number.is_nan() {
-            "nan".into()
-        } else if number > 0.0 {
-            "inf".into()
-        } else {
-            "-inf".into()
-        };
+        return number.to_string().to_lowercase();
     }
     let digits = digits.max(1);
     let scientific = format!("{number:.*e}", digits - 1);
@@ -391,6 +385,9 @@ impl Awk {
             }
             let value = values.next().cloned().unwrap_or(Value::Unset);
             match conversion {
+                'x' | 'X' | 'o' | 'u' if value.to_number() > 0.0 => {
+                    spec.write_integer(conversion, value.to_number() as u64 as i64, &mut out);
+                }
                 'd' | 'i' | 'x' | 'X' | 'o' | 'u' => {
                     spec.write_integer(conversion, value.to_number() as i64, &mut out);
                 }

@@ -267,15 +267,20 @@ fn the_log_stays_at_its_end_when_its_pane_changes() {
     lab.assert_clean();
 }
 
-/// On a busy machine, the first caption can appear while the diagram still shows the client's `OK`.
 #[test]
-#[ignore = "needs an idle machine"]
 fn a_write_is_replayed_in_order_without_blocking_the_console() {
     let lab = LabPage::start_animated();
     lab.open("?seed=1");
     wait_for_leader(&lab);
     // Let the bootstrap entries commit, so that the put is the only uncommitted entry.
     enter_ok(&lab, "sleep 1");
+    // The clock follows the frames. On a busy machine, the replay would otherwise skip steps, and Yew
+    // would pause in the middle of a render.
+    lab.eval(
+        "let now = Date.now();
+         Date.now = () => now;
+         (function tick() { now += 17; requestAnimationFrame(tick) })()",
+    );
     // On each change, record the step, the client's state and the number of uncommitted entries.
     lab.eval(
         "window.moments = [];

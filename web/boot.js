@@ -1,5 +1,5 @@
 // Starts the conductor's worker and the UI, and downloads the modules that the URL's activity needs.
-import { loadModule, offerRetry, whenLoaded } from './downloads.js';
+import { loadModule, loadScript, loadStyle, offerCancellation, prefetch, reporter, whenLoaded } from './downloads.js';
 import { fetchFile, importFile, reportLoads, reportMissing } from './files.js';
 
 // The bundler fills it in; see its module `boot`.
@@ -16,16 +16,14 @@ const boot = (globalThis.etcdlabBoot = {
   // The cluster's options as a query string, if `etcd-lab up` serves the page.
   attached: document.documentElement.dataset.attached,
   conductor: null,
-  modulePromise: null,
   spawnConductor,
-  spawnInspector: () => new Worker('./inspect-worker.js', { name: 'inspect', type: 'module' }),
+  spawnInspector,
   fetchCheats,
   fetchLessons,
   fetchLibrary: () => fetchBytes('./lessons/library.bin'),
   fetchPractice: () => fetchIndex('catalogue', './lessons/practice.bin'),
   fetchWords,
-  fetchFile: fetchTranslated,
-  loadModule: (name) => loadModule(...BUILD.modules[name], fetchTranslated),
+  loadModule: (name) => loadModule(...BUILD.modules[name]),
   previewLessons,
   say,
   explain,
@@ -33,8 +31,8 @@ const boot = (globalThis.etcdlabBoot = {
   downloadEverything: async () => (await loadOffline()).downloadEverything(),
   // Resolves when a reload would start a newer version.
   whenUpdated: () => updated,
-  storeUpload: ([key, content]) => importFile('./uploads.js').then((uploads) => uploads.store(key, content).then(uploads.prune)),
-  loadUploads: (text) => importFile('./uploads.js').then((uploads) => uploads.load(text)),
+  storeUpload: ([key, content]) => loadScript('./uploads.js').then((uploads) => uploads.store(key, content).then(uploads.prune)),
+  loadUploads: (text) => loadScript('./uploads.js').then((uploads) => uploads.load(text)),
   // The result of fetchWords, set before the first render.
   words: '',
   // The first failure, kept until the page can show it.
@@ -124,18 +122,54 @@ function neededModules() {
 
 // Answers a conductor's request for the machines' module. Only a new cluster without machines of its own
 // is likely to get far without the tools.
-async function sendModule({ wantsModule, machines }, worker) {
-  const toolsAddress = wantsModule === 'console' && BUILD.modules.tools?.[0];
-  const loading = boot.loadModule(wantsModule);
-  const tools = toolsAddress && boot.loadModule('tools').then(({ module }) => worker.postMessage({ kind: 'tools', module }));
-  // After a failure, a command that needs the tools asks for them again.
-  if (tools) tools.catch(() => {});
-  try {
-    const [compiled] = await Promise.all([loading, (machines > 1 || !neededModules().includes('tools')) && tools]);
-    worker.postMessage({ kind: 'machines', ...compiled, toolsAddress });
-  } catch ({ message }) {
-    worker.postMessage({ kind: 'machines', error: message });
+/** @type {(worker: Worker, name: string, count: number) => Promise<void>} */
+async function sendMachines(worker, name, count) {
+  const loading = Promise.all([boot.loadModule(name), prefetch(name === 'kube' ? './kube.js' : './console.js')]);
+  const tools = name === 'console' && BUILD.modules.tools && sendModule(worker, 'tools');
+  if (count > 1 || !neededModules().includes('tools')) {
+    awaitedModules.add('tools');
+    await tools;
   }
+  const [{ module, version }, glue] = await loading;
+  worker.postMessage({ kind: 'machines', module, glue, version: `${version} ${BUILD.modules.tools?.[0]}` });
+}
+
+/** @type {(worker: Worker, name: string) => Promise<void>} */
+async function sendModule(worker, name) {
+  worker.postMessage({ kind: 'download', name, module: (await boot.loadModule(name)).module });
+}
+
+// The modules without which no command can run.
+const awaitedModules = new Set(['ui', 'lab', 'console', 'kube', 'runbook']);
+
+// Handles a conductor's messages about files.
+function serveConductor({ target: worker, data }) {
+  if (data.fileReport) receiveFileReport(data.fileReport);
+  if (data.wantsMachines) sendMachines(worker, data.wantsMachines, data.count);
+  if (data.canCancel) offerCancellation(BUILD.modules[data.canCancel][0], () => worker.postMessage({ kind: 'cancel' }));
+  if (data.wantsModule) {
+    awaitedModules.add(data.wantsModule);
+    sendModule(worker, data.wantsModule);
+  }
+}
+
+// Handles the failed downloads for which the offer to try again is not enough.
+/** @type {(address: string, error: Error) => void} */
+function onDownloadError(address, error) {
+  const name = Object.keys(BUILD.modules).find((name) => BUILD.modules[name][0] === address);
+  const isForStart = name === 'ui' || name === 'lab';
+  if (isForStart && error instanceof WebAssembly.CompileError) fail(say("The page's code could not be loaded: {0}", error.message));
+  if (isForStart && error.cause === 'updated') globalThis.etcdlabReloadIfStale?.();
+  // The reader of a page with `embed.js` may not see this frame. The block shows the error instead.
+  const isForBlock = new URLSearchParams(location.search).get('embed') === 'blocks' && awaitedModules.has(name);
+  if (error.cause && (isForStart || isForBlock)) tellParent('failed', explain(error));
+}
+
+// Starts the snapshot explorer's worker. The caller sends it the file before its module follows.
+function spawnInspector() {
+  const worker = new Worker('./inspect-worker.js', { name: 'inspect', type: 'module' });
+  sendModule(worker, 'inspect');
+  return worker;
 }
 
 // Shows the title and the first sentences of a linked activity until the code that draws it has arrived.
@@ -144,7 +178,7 @@ async function showPreview(words) {
   if (!link || !isBuiltIn || isEmbedded || !BUILD.modules.later || navigator.serviceWorker?.controller) return;
   const language = BUILD.languages.find(({ code }) => code === chosenLanguage()) ?? BUILD.languages[0];
   const preview = document.getElementById('preview');
-  boot.loadModule('later').catch(() => {}).then(() => preview.remove());
+  boot.loadModule('later').then(() => preview.remove());
   const all = await (await fetch(language.previews)).json();
   const texts = all[link] ?? all[`${link}-1`] ?? [];
   await words;
@@ -167,13 +201,9 @@ function spawnConductor(name) {
     worker.terminate();
     throw new Error('this browser has no module workers');
   }
-  worker.addEventListener('message', ({ data }) => data.fileReport && receiveFileReport(data.fileReport));
-  worker.addEventListener('message', ({ data }) => data.wantsModule && sendModule(data, worker));
+  worker.addEventListener('message', serveConductor);
   worker.addEventListener('error', (event) => event.message || reportMissing());
-  boot.modulePromise.then(
-    (module) => worker.postMessage({ kind: 'module', module, address: './lab.wasm' }),
-    () => {},
-  );
+  boot.loadModule('lab').then(({ module }) => worker.postMessage({ kind: 'module', module, address: './lab.wasm' }));
   return worker;
 }
 
@@ -220,8 +250,8 @@ function explain({ message, cause }) {
   return message;
 }
 
-function fetchTranslated(url, options) {
-  return fetchFile(url, options).catch((error) => {
+function fetchTranslated(url) {
+  return fetchFile(url).catch((error) => {
     throw new Error(explain(error));
   });
 }
@@ -229,15 +259,10 @@ function fetchTranslated(url, options) {
 // The reports of `files.js`, collected until `offline.js` sets the two callbacks.
 const loadedFiles = { urls: new Set(), isAnyMissing: false, onloaded: null, onmissing: null };
 
-function receiveFileReport({ loaded, isMissing, terminalFailure }) {
+function receiveFileReport({ loaded, isMissing }) {
   if (isMissing) {
     loadedFiles.isAnyMissing = true;
     loadedFiles.onmissing?.();
-  } else if (terminalFailure) {
-    const detail = say("The terminal's programs could not be loaded: {0}", explain(terminalFailure));
-    dispatchEvent(new CustomEvent('etcdlab-notice', { detail }));
-    // A reload restores the session.
-    offerRetry('terminal', () => location.reload());
   } else if (!loadedFiles.urls.has(loaded)) {
     loadedFiles.urls.add(loaded);
     loadedFiles.onloaded?.(loaded);
@@ -264,8 +289,7 @@ function loadOffline() {
 
 // Opens the dialog that checks a teacher's own lessons.
 function previewLessons(entries) {
-  const notify = (error) => dispatchEvent(new CustomEvent('etcdlab-notice', { detail: explain(error) }));
-  return importFile('./course-preview.js').then((preview) => preview.open(entries), notify);
+  return loadScript('./course-preview.js').then((preview) => preview.open(entries));
 }
 
 // Takes a folder or a zip file that is dropped where nothing else wants it.
@@ -282,22 +306,14 @@ function acceptLessons(event) {
   previewLessons(entries);
 }
 
-// Adds the styles that the first screen does not need.
-function styleTheRest() {
-  const link = document.createElement('link');
-  link.rel = 'stylesheet';
-  link.href = './later.css';
-  document.head.append(link);
-}
-
 async function startPage() {
   const words = speakFirst();
   showPreview(words).catch(() => {});
-  const [ui, embedded] = await Promise.all([import('./ui.js'), isEmbedded && importFile('./embedded.js'), words]);
+  const [ui, embedded] = await Promise.all([loadScript('./ui.js'), isEmbedded && loadScript('./embedded.js'), words]);
   const course = !boot.attached && new URLSearchParams(location.search).get('course');
-  if (course) await (await importFile('./course.js')).enter(course);
+  if (course) await (await loadScript('./course.js')).enter(course);
   await ui.default({ module_or_path: (await boot.loadModule('ui')).module });
-  styleTheRest();
+  loadStyle('./later.css');
   if (embedded) return embedded.serveParent();
   if (boot.attached) return;
   for (const type of ['dragover', 'drop']) addEventListener(type, acceptLessons, true);
@@ -316,11 +332,11 @@ function start() {
   }
   addEventListener('etcdlab-file', ({ detail }) => receiveFileReport(detail));
   reportLoads();
+  Object.assign(reporter, { explain, onerror: onDownloadError });
+  // The browser has tried to load the first style sheet by now.
+  const isStyled = getComputedStyle(document.documentElement).getPropertyValue('--accent');
+  if (!isStyled) loadStyle('./style.css', document.querySelector('link[rel=stylesheet]'));
   neededModules().filter((name) => name in BUILD.modules).forEach(boot.loadModule);
-  if (!boot.attached) {
-    boot.modulePromise = boot.loadModule('lab').then(({ module }) => module);
-    boot.modulePromise.catch((error) => fail(say("The cluster's code could not be loaded: {0}", error.message)));
-  }
   try {
     boot.conductor = boot.attached ? attach() : spawnConductor('conductor');
     boot.conductor.addEventListener('error', (event) => {

@@ -1,5 +1,6 @@
 // @ts-check
 // Runs the lesson compiler within limits and shows its findings, for `course.js` and `course-preview.js`.
+import { loadStyle } from './downloads.js';
 import { fetchFile } from './files.js';
 
 /** @typedef {import('./course-types').Report} Report */
@@ -48,8 +49,8 @@ export function parseAddress(address) {
  * @returns {Promise<Report>}
  */
 export async function compile(source) {
-  const [module, builtIn] = await Promise.all([
-    fetchFile('./course-compiler.wasm').then((file) => file.arrayBuffer()),
+  const [{ module }, builtIn] = await Promise.all([
+    boot.loadModule('course-compiler'),
     fetchFile('./course-built-in.json').then((file) => file.json()),
     // The page stores only its own downloads for offline use, and not those of the worker.
     ...['./course-worker.js', './course-compiler.js'].map(async (name) => (await fetchFile(name)).blob()),
@@ -59,7 +60,7 @@ export async function compile(source) {
     setTimeout(() => reject(failure('Timeout')), TIMEOUT_MS);
     worker.onerror = ({ message }) => reject(failure(message || say('its script could not be loaded')));
     worker.onmessage = ({ data }) => (data.report ? resolve(data.report) : reject(failure(data.error)));
-    worker.postMessage({ source, module, builtIn, limits: LIMITS }, [module]);
+    worker.postMessage({ source, module, builtIn, limits: LIMITS });
   }).finally(() => worker.terminate());
 }
 
@@ -90,4 +91,4 @@ export function renderProblems({ problems }, testid = 'course-problems') {
   return create('ul', { className: 'course-problems', lang: 'en', tabIndex: 0, hidden: !rows.length, testid }, ...rows);
 }
 
-export const styled = new Promise((done) => document.head.append(create('link', { rel: 'stylesheet', href: './course.css', onload: done, onerror: done })));
+export const styled = loadStyle('./course.css');

@@ -6,7 +6,7 @@ export type Files = Map<string, Uint8Array>;
 export interface Job {
   /** A URL to download, or the files themselves. */
   source: string | Files;
-  module: ArrayBuffer;
+  module: WebAssembly.Module;
   builtIn: [path: string, text: string][];
   limits: { files: number; bytes: number };
 }
@@ -66,6 +66,7 @@ export interface CompilerOutput {
 export interface Boot {
   say(text: string, value?: string | number): string;
   explain(error: Error): string;
+  loadModule(name: string): Promise<{ module: WebAssembly.Module }>;
   previewLessons(): Promise<void>;
   fetchLessons(file?: string): Promise<Uint8Array>;
   fetchLibrary(): Promise<Uint8Array>;

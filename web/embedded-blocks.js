@@ -2,13 +2,13 @@
 // Connects runbook.wasm to the page API, in the frame that `embed.js` creates.
 // The inputs and effects are those of crate `runbook`.
 /// <reference path="embed.d.ts" />
+import { loadScript } from './downloads.js';
 
 /**
  * @typedef {Omit<EtcdLab.Client, 'state'> & {state(): EtcdLab.State, onremark?(remark: {host: string}): void}} Lab
  * @typedef {{kind: string, [field: string]: unknown}} Input
  */
 
-const GLUE = './runbook.js';
 // A loop can print faster than the parent can lay out text. Beyond this much in one interval, output
 // is passed on once per interval, and only its end.
 const BURST_CHARS = 8000;
@@ -33,10 +33,10 @@ function forwardNotices(report) {
 }
 
 async function loadRunnerClass() {
-  const { fetchFile } = Reflect.get(window, 'etcdlabBoot');
-  const [glue, response] = await Promise.all([import(GLUE), fetchFile('./runbook.wasm')]);
+  const { loadModule } = Reflect.get(window, 'etcdlabBoot');
+  const [glue, { module }] = await Promise.all([loadScript('./runbook.js'), loadModule('runbook')]);
   const bindings = glue.create();
-  await bindings({ module_or_path: await response.arrayBuffer() });
+  await bindings({ module_or_path: module });
   return bindings.Runner;
 }
 
@@ -64,8 +64,6 @@ function sessionFile(machines, { seed, profile }) {
  */
 export function createBlockRunner(lab, report) {
   const loading = loadRunnerClass();
-  // The first input reports a failure.
-  loading.catch(() => {});
   /** @type {{step(input: string): string, machines(): string}} */
   let runner;
   /** @type {Map<number, string>} */
@@ -119,9 +117,8 @@ export function createBlockRunner(lab, report) {
     forwardNotices(report);
     // An action's result comes with a fresh state, even if the browser does not draw this frame.
     await lab.act({ kind: 'play' });
-    // Only a terminal whose module is missing fails at this.
-    const { code, output } = await lab.exec('true');
-    if (code !== 0) throw new Error(output);
+    // This waits for the terminal's module.
+    await lab.exec('true');
     const endpoints = lab.state().members.map((member) => member.endpoint);
     runner = (await loading).create(JSON.stringify({ ...options, endpoints }));
     const machines = JSON.parse(runner.machines());

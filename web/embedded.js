@@ -4,6 +4,7 @@
 // `boot.js` imports this before ui.wasm starts. The rules for a guest (no stored sessions, no taking
 // the focus) are applied to the browser's interfaces here, so that every view obeys them.
 /// <reference path="embed.d.ts" />
+import { loadStyle } from './downloads.js';
 import { createBlockRunner } from './embedded-blocks.js';
 
 const VERSION = 1;
@@ -109,7 +110,7 @@ export function serveParent() {
 
 if (!VIEWS.includes(view)) throw new Error(`embed=${view} is not one of ${VIEWS.slice(1).join(', ')}`);
 document.documentElement.dataset.embed = view;
-document.head.append(Object.assign(document.createElement('link'), { rel: 'stylesheet', href: './embedded.css' }));
+loadStyle('./embedded.css');
 isolateStorage('localStorage', ['lesson', 'puzzle'].includes(view));
 isolateStorage('sessionStorage', false);
 // No session outlives the frame, so its uploads need not either.

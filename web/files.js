@@ -4,7 +4,6 @@ const UPDATED = 'the site was updated; reload the page';
 const UNREACHABLE = 'the site cannot be reached, and this part is not stored for offline use';
 // Its name never changes, and it lists the files of the published build.
 const FILE_LIST = './service-worker.js';
-const BLOCKING_MS_MAX = 60_000;
 const HASHED_NAME = /-[0-9a-f]{8}\.\w+$/;
 
 // `boot.js` receives the reports of the page and of its conductors.
@@ -18,15 +17,9 @@ export function reportMissing() {
   report({ isMissing: true });
 }
 
-// Shows in the banner why the terminal's module could not be loaded, and returns the reason.
-export function reportTerminalFailure({ message, cause }) {
-  report({ terminalFailure: { message, cause: String(cause) } });
-  return message;
-}
-
 // Reports each file that this page or worker has loaded, so that it is stored for offline use.
 export function reportLoads() {
-  const observer = new PerformanceObserver((list) => list.getEntries().forEach(({ name }) => report({ loaded: name })));
+  const observer = new PerformanceObserver((list) => list.getEntries().forEach(({ name }) => report({ loaded: name.split('?')[0] })));
   observer.observe({ type: 'resource', buffered: true });
 }
 
@@ -37,15 +30,15 @@ function isFile(status, type) {
 
 function failure(address, status, fileList) {
   reportMissing();
-  const name = address.split('/').pop();
+  const name = address.split('?')[0].split('/').pop();
   const isReplaced = HASHED_NAME.test(name) && fileList.startsWith('const BUILD') && !fileList.includes(name);
   if (isReplaced) return new Error(UPDATED, { cause: 'updated' });
   // `cargo xtask serve` returns 503 for a module that it is still building.
-  if (status === 503) return new Error('it is not ready yet, please try again in a minute');
-  return new Error(status === 200 ? 'the server sent a web page instead' : `HTTP status ${status}`);
+  if (status === 503) return new Error('it is not ready yet, please try again in a minute', { cause: 'status' });
+  return new Error(status === 200 ? 'the server sent a web page instead' : `HTTP status ${status}`, { cause: 'status' });
 }
 
-// Resolves to a successful response. An error's `cause` may be 'updated' or 'unreachable'.
+// Resolves to a successful response. An error's `cause` is 'updated', 'unreachable' or 'status'.
 export async function fetchFile(address, options) {
   const response = await fetch(address, options).catch(() => {
     throw new Error(UNREACHABLE, { cause: 'unreachable' });
@@ -63,22 +56,4 @@ export async function importFile(address) {
     await fetchFile(address);
     throw error;
   }
-}
-
-// Returns an ArrayBuffer. It blocks, so it is only for workers.
-export function fetchFileSync(address) {
-  const get = (url, responseType) => {
-    const request = Object.assign(new XMLHttpRequest(), { responseType, timeout: BLOCKING_MS_MAX });
-    request.open('GET', url, false);
-    if (url === FILE_LIST) request.setRequestHeader('Cache-Control', 'no-cache');
-    try {
-      request.send();
-    } catch {
-      throw new Error(UNREACHABLE, { cause: 'unreachable' });
-    }
-    return request;
-  };
-  const file = get(address, 'arraybuffer');
-  if (isFile(file.status, file.getResponseHeader('Content-Type'))) return file.response;
-  throw failure(address, file.status, get(FILE_LIST, 'text').response);
 }

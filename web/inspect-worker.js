@@ -1,6 +1,5 @@
-// The snapshot explorer's worker. Its first message is the file, and all others are requests for
-// inspect.wasm. The file is read in slices and is sent nowhere.
-import { fetchFile } from './files.js';
+// The snapshot explorer's worker. Its first messages are the file and inspect.wasm, and all others are
+// requests. The file is read in slices and is sent nowhere.
 import { create } from './inspect.js';
 
 const reader = new FileReaderSync();
@@ -43,19 +42,18 @@ globalThis.etcdlabFile = {
   },
 };
 
-async function open() {
-  const response = await fetchFile('./inspect.wasm');
+function open({ module }) {
   const bindings = create();
-  await bindings({ module_or_path: await response.arrayBuffer() });
+  bindings.initSync({ module });
   explorer = bindings.Explorer.open(file.size);
 }
 
 // The page sends requests only after the summary. A string tells it that this worker has failed.
-onmessage = async ({ data }) => {
+onmessage = ({ data }) => {
   try {
-    if (file) return explorer.handle(data);
-    file = data;
-    await open();
+    if (explorer) explorer.handle(data);
+    else if (file) open(data);
+    else file = data;
   } catch (error) {
     postMessage(error instanceof WebAssembly.RuntimeError ? `${error.message} (probably out of memory)` : error.message);
   }

@@ -1,63 +1,98 @@
-// The machines' instances of console.wasm or kube.wasm, and jq.wasm, in the conductor's worker.
+// The machines' instances of console.wasm or kube.wasm, in the conductor's worker. They are separate
+// from lab.wasm, so that they do not delay the first election.
 //
-// They are separate modules, so that they do not delay the first election.
-import { fetchFileSync, importFile, reportTerminalFailure } from './files.js';
+// A call may turn out to need tools.wasm or jq.wasm, and cannot await a download. It is then abandoned.
+// Once the module has arrived, the machine is put back into its state before the call, and the conductor
+// repeats the call. So the run does not depend on when the module arrives.
+import { importFile } from './files.js';
 import { Instance } from './images.js';
 
 const JQ_KEPT_BYTES_MAX = 64 * 1024 * 1024;
+const JOURNAL_BYTES_MAX = 8 * 1024 * 1024;
 
-// Fetches a module synchronously. Throws a string.
-function fetchModule(address) {
-  try {
-    return new WebAssembly.Module(fetchFileSync(address));
-  } catch (error) {
-    throw `its module could not be fetched: ${error.message}`;
-  }
+// The modules that are loaded on demand, by name.
+const modules = new Map();
+
+class MissingModule extends Error {}
+
+/** @type {(name: string) => WebAssembly.Module} */
+function requireModule(name) {
+  if (!modules.has(name)) throw new MissingModule(name);
+  return modules.get(name);
 }
 
-// jq.wasm is fetched on first use. A machine cannot await a promise within a turn, so the fetch is
-// synchronous and blocks this worker. jq keeps no state between requests, so checkpoints omit it.
-let jqModule = null;
+// jq keeps no state between requests, so checkpoints omit it.
 let jq = null;
 
-globalThis.etcdlabJq = {
-  failure: '',
-  error: () => globalThis.etcdlabJq.failure,
-  run(request) {
-    try {
-      jqModule ??= fetchModule('./jq.wasm');
-      jq ??= new WebAssembly.Instance(jqModule).exports;
-      const input = jq.jq_input(request.length);
-      new Uint8Array(jq.memory.buffer, input, request.length).set(request);
-      const length = jq.jq_run();
-      const answer = new Uint8Array(jq.memory.buffer, jq.jq_output(), length).slice();
-      // Wasm memory never shrinks.
-      if (jq.memory.buffer.byteLength > JQ_KEPT_BYTES_MAX) jq = null;
-      return answer;
-    } catch (error) {
-      // Anything but a failed fetch is a trap: out of stack or memory. The next call gets a new instance.
-      jq = null;
-      this.failure = typeof error === 'string' ? error : 'error: the program needs more memory than it can have';
-      return undefined;
-    }
-  },
+globalThis.etcdlabJq = (request) => {
+  const module = requireModule('jq');
+  try {
+    jq ??= new WebAssembly.Instance(module).exports;
+    const input = jq.jq_input(request.length);
+    new Uint8Array(jq.memory.buffer, input, request.length).set(request);
+    const length = jq.jq_run();
+    const answer = new Uint8Array(jq.memory.buffer, jq.jq_output(), length).slice();
+    // Wasm memory never shrinks.
+    if (jq.memory.buffer.byteLength > JQ_KEPT_BYTES_MAX) jq = null;
+    return answer;
+  } catch {
+    // A trap: out of stack or memory. The next call gets a new instance.
+    jq = null;
+    return undefined;
+  }
 };
 
 // A view of a machine's memory, valid until its next call.
 let reply;
 globalThis.etcdlabMachineReply = (bytes) => (reply = bytes);
 
+// A machine's state, as an image and the turns since. Without an image it begins at the initial state.
+class Journal {
+  image = null;
+  // The turns share one buffer, because allocating one costs as much as a small turn.
+  bytes = new Uint8Array(0);
+  ends = [];
+
+  /** @returns {number} */
+  get length() {
+    return this.ends.at(-1) ?? 0;
+  }
+
+  /** @param {object | undefined} image One that the machine's instance owns. */
+  restart(image) {
+    this.image = image;
+    this.ends = [];
+  }
+
+  /** @param {Uint8Array} turn */
+  add(turn) {
+    const end = this.length + turn.length;
+    if (end > this.bytes.length) {
+      const larger = new Uint8Array(2 * end);
+      larger.set(this.bytes);
+      this.bytes = larger;
+    }
+    this.bytes.set(turn, this.length);
+    this.ends.push(end);
+  }
+
+  /** @returns {Uint8Array[]} */
+  turns() {
+    return this.ends.map((end, at) => this.bytes.subarray(this.ends[at - 1] ?? 0, end));
+  }
+}
+
 export class Machines {
-  // Each machine's encoded options, and its instance once the module has loaded.
+  // Each machine's encoded options and journal, and its instance once the module has loaded.
   options = [];
+  journals = [];
   instances = null;
   hasKubernetes = false;
   loading = null;
-  receiveModule = null;
-  // tools.wasm, the second half of console.wasm, once it has arrived.
-  tools = null;
+  receiveMachinesModule = null;
   version = '';
-  failure = undefined;
+  // The machine whose call was abandoned, and the name of the module that it waits for.
+  waiting = null;
   // The text of the newest trap.
   trap = '';
 
@@ -67,35 +102,33 @@ export class Machines {
 
   add(options, hasKubernetes) {
     this.options.push(options);
+    this.journals.push(new Journal());
     this.hasKubernetes = hasKubernetes;
   }
 
-  // Fetches and instantiates the module. The promise also resolves if that fails.
+  // Instantiates the module. The page downloads it, once for all of its conductors.
   load() {
     const load = async () => {
-      // The page downloads the module, once for all of its conductors.
-      const answer = new Promise((resolve) => (this.receiveModule = resolve));
-      self.postMessage({ wantsModule: this.hasKubernetes ? 'kube' : 'console', machines: this.options.length });
-      const { create } = await importFile(this.hasKubernetes ? './kube.js' : './console.js');
-      const { module, version, toolsAddress, error } = await answer;
-      if (error) throw new Error(error);
-      this.version = `${version} ${toolsAddress}`;
+      const answer = new Promise((resolve) => (this.receiveMachinesModule = resolve));
+      self.postMessage({ wantsMachines: this.hasKubernetes ? 'kube' : 'console', count: this.options.length });
+      const { module, version, glue } = await answer;
+      const { create } = await importFile(glue);
+      this.version = version;
       this.instances = this.options.map((options) => {
-        const instance = this.instantiate(create, module, toolsAddress);
+        const instance = this.instantiate(create, module);
         instance.exports.console_init(options);
         return instance;
       });
     };
-    return (this.loading ??= load().catch((error) => (this.failure = reportTerminalFailure(error))));
+    return (this.loading ??= load().catch((error) => self.postMessage({ kind: 'fatal', text: String(error) })));
   }
 
-  // The console calls `link` before each function of tools.wasm. A command that needs one while the page
-  // is still downloading them waits here, where the browser's cache joins the two requests.
-  instantiate(create, module, toolsAddress) {
+  // The console calls `link` before each function of tools.wasm.
+  instantiate(create, module) {
     let linked = null;
     const link = (slot) => {
       if (linked === instance.rawExports) return slot;
-      new WebAssembly.Instance((this.tools ??= fetchModule(toolsAddress)), { tools: instance.rawExports });
+      new WebAssembly.Instance(requireModule('tools'), { tools: instance.rawExports });
       linked = instance.rawExports;
       return slot;
     };
@@ -103,31 +136,68 @@ export class Machines {
     return instance;
   }
 
-  // Calls an export. Returns undefined if the instance traps or has trapped.
+  // Calls an export. Returns undefined if the instance has trapped, or if any machine waits for a module.
   call(machine, name, bytes) {
     const instance = this.instances[machine];
-    if (instance.hasTrapped) return undefined;
+    if (instance.hasTrapped || this.waiting) return undefined;
     try {
       instance.exports[name](bytes);
       return reply;
     } catch (error) {
       instance.hasTrapped = true;
       this.trap = String(error);
+      if (error instanceof MissingModule) {
+        this.waiting = { machine, name: error.message };
+        self.postMessage({ wantsModule: error.message });
+      }
       return undefined;
     }
   }
 
+  /** @type {(machine: number, bytes: Uint8Array) => Uint8Array | undefined} */
+  turn(machine, bytes) {
+    const journal = this.journals[machine];
+    if (journal.length > JOURNAL_BYTES_MAX && !this.waiting) journal.restart(this.instances[machine].capture());
+    const result = this.call(machine, 'console_turn', bytes);
+    if (result) journal.add(bytes);
+    return result;
+  }
+
+  /** @param {{ name: string, module: WebAssembly.Module }} message */
+  receiveModule({ name, module }) {
+    modules.set(name, module);
+    if (this.waiting?.name !== name) return;
+    const { machine } = this.waiting;
+    this.waiting = null;
+    this.restoreMachine(machine, this.journals[machine].image);
+    for (const turn of this.journals[machine].turns()) this.call(machine, 'console_turn', turn);
+  }
+
+  // Leaves the waiting machine trapped, so that the page goes back to before its command.
+  cancelWaiting() {
+    this.waiting = null;
+    this.trap = 'cancelled';
+  }
+
   // A map from machines to held images. It is empty before the module has loaded.
   capture() {
-    return new Map((this.instances ?? []).map((instance, machine) => [machine, this.store.hold(instance.capture())]));
+    const images = (this.instances ?? []).map((instance) => this.store.hold(instance.capture()));
+    images.forEach((image, machine) => this.journals[machine].restart(image));
+    return new Map(images.entries());
+  }
+
+  restore(images) {
+    this.instances?.forEach((_, machine) => {
+      this.restoreMachine(machine, images.get(machine));
+      this.journals[machine].restart(images.get(machine));
+    });
   }
 
   // A machine without an image returns to its initial state.
-  restore(images) {
-    this.instances?.forEach((instance, machine) => {
-      if (images.has(machine)) return instance.restore(images.get(machine));
-      instance.renew();
-      instance.exports.console_init(this.options[machine]);
-    });
+  restoreMachine(machine, image) {
+    const instance = this.instances[machine];
+    if (image) return instance.restore(image);
+    instance.renew();
+    instance.exports.console_init(this.options[machine]);
   }
 }

@@ -131,8 +131,9 @@ function conductorWorker({ module, address }) {
     add_machine: (options, hasKubernetes) => machines.add(options, hasKubernetes),
     load_machines: () => void machines.load().then(wake),
     machines_are_ready: () => machines.instances !== null,
-    machines_failure: () => machines.failure,
-    machine_turn: (machine, bytes) => machines.call(machine, 'console_turn', bytes),
+    machines_are_waiting: () => machines.waiting !== null,
+    offer_cancellation: () => self.postMessage({ canCancel: machines.waiting.name }),
+    machine_turn: (machine, bytes) => machines.turn(machine, bytes),
     ask_machine: (machine, bytes) => machines.call(machine, 'console_ask', bytes),
     machine_trap: () => machines.trap,
     take_checkpoint: (id) => call(() => takeCheckpoint(id)),
@@ -143,8 +144,10 @@ function conductorWorker({ module, address }) {
     checkpoint_bytes: () => store.bytes,
   };
   return (data) => {
-    if (data.kind === 'machines') machines.receiveModule(data);
-    else if (data.kind === 'tools') machines.tools ??= data.module;
-    else call((lab) => lab.conductor_message(new Uint8Array(data)));
+    if (!data.kind) return call((lab) => lab.conductor_message(new Uint8Array(data)));
+    if (data.kind === 'machines') return machines.receiveMachinesModule(data);
+    if (data.kind === 'cancel') machines.cancelWaiting();
+    else machines.receiveModule(data);
+    wake();
   };
 }

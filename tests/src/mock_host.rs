@@ -21,6 +21,16 @@ const BYTE_TIME: Duration = Duration::from_nanos(800);
 const LATENCY: Duration = Duration::from_millis(40);
 const CHUNK_BYTES: usize = 16_384;
 
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Fault {
+    /// The connection closes without a response.
+    Unreachable,
+    /// It closes in the middle of the file.
+    Cut,
+    /// It stays open and silent from there on.
+    Stall,
+}
+
 /// The host's files and settings.
 #[derive(Default)]
 pub struct Site {
@@ -31,11 +41,11 @@ pub struct Site {
     pub allows_any_origin: bool,
     pub cache_control: &'static str,
     pub wasm_type: &'static str,
-    /// The names of the files that were sent, in order.
+    /// The names of the files that were requested, in order.
     pub sent: Vec<String>,
     pub sent_bytes: usize,
-    /// The connection breaks in the middle of this file.
-    pub truncated: Option<String>,
+    /// The file whose download goes wrong.
+    pub fault: Option<(String, Fault)>,
     /// If set, all responses share one slow link, which is busy until then.
     pub link_free_at: Option<Instant>,
     is_gzipped: bool,
@@ -172,7 +182,12 @@ fn respond(mut stream: &TcpStream, site: &Mutex<Site>) -> io::Result<()> {
     site.sent.extend((method == "GET").then(|| name.to_owned()));
     let encoding = if site.is_gzipped { "Content-Encoding: gzip\r\n" } else { "" };
     let length = body.len();
-    let end = if site.truncated.as_deref() == Some(name) { length / 2 } else { length };
+    let fault = site.fault.as_ref().filter(|it| it.0 == name).map(|it| it.1);
+    let end = match fault {
+        Some(Fault::Unreachable) => return Ok(()),
+        Some(Fault::Cut | Fault::Stall) => length / 2,
+        None => length,
+    };
     drop(site);
     let head = format!(
         "HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Type: {kind}\r\n\
@@ -192,6 +207,10 @@ fn respond(mut stream: &TcpStream, site: &Mutex<Site>) -> io::Result<()> {
         }
         stream.write_all(chunk)?;
         lock().sent_bytes += chunk.len();
+    }
+    if fault == Some(Fault::Stall) {
+        // Returns when the browser closes the connection.
+        io::copy(&mut stream, &mut io::sink())?;
     }
     Ok(())
 }

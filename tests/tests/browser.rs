@@ -16,6 +16,7 @@ mod embedding;
 mod end_to_end;
 mod equal_runs;
 mod explanations;
+mod failed_downloads;
 mod files;
 mod guidance;
 mod history;

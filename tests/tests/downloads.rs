@@ -1,10 +1,15 @@
 //! Browser tests of a first visit's downloads.
 
 use etcd_lab_tests::browser::{LabPage, dist_dir};
-use etcd_lab_tests::mock_host::MockHost;
+use etcd_lab_tests::mock_host::{Fault, MockHost};
 use etcd_lab_tests::user::{enter_ok, focus_console, wait_for_result};
 
-const RETRY: &str = "#download-problem:not([hidden]) button";
+const RETRY: &str = "#download-problem:not([hidden]) #download-retry";
+
+/// Does not use the pointer, because an automatic attempt may hide the button first.
+pub(crate) fn retry_downloads(lab: &LabPage) {
+    lab.eval("document.getElementById('download-retry').click()");
+}
 
 #[test]
 fn a_broken_download_is_retried_and_keeps_the_typed_command_and_the_played_moves() {
@@ -13,10 +18,10 @@ fn a_broken_download_is_retried_and_keeps_the_typed_command_and_the_played_moves
     let lab = LabPage::from_url(&host.url());
     let retry = || {
         lab.wait_until("the offer to retry", || lab.count(RETRY) == 1);
-        host.site().truncated = None;
-        lab.click(RETRY);
+        host.site().fault = None;
+        retry_downloads(&lab);
     };
-    host.site().truncated = Some(console.clone());
+    host.site().fault = Some((console.clone(), Fault::Cut));
     lab.open("");
     focus_console(&lab);
     lab.type_line("etcdctl put a b");
@@ -24,7 +29,7 @@ fn a_broken_download_is_retried_and_keeps_the_typed_command_and_the_played_moves
     assert_eq!(wait_for_result(&lab, 0, "etcdctl put a b"), (0, "OK\n".into()));
     assert_eq!(lab.count(RETRY), 0);
 
-    host.site().truncated = Some(console);
+    host.site().fault = Some((console, Fault::Cut));
     lab.open("?puzzle=double-vote");
     lab.wait_until("the offer to retry", || lab.count(RETRY) == 1);
     for line in ["lab timeout m1", "lab timeout m3", "lab vote m1 m2", "lab vote m3 m2"] {
@@ -55,7 +60,7 @@ fn each_activity_begins_without_the_modules_that_follow() {
     let lab = LabPage::from_url(&host.url());
     let withhold = |start| {
         let name = host.site().find_file_name(start, ".wasm");
-        host.site().truncated = Some(name);
+        host.site().fault = Some((name, Fault::Cut));
     };
     let wait_for = |css: &str| lab.wait_until(css, || lab.count(css) > 0);
     withhold("later-");
@@ -81,7 +86,7 @@ fn each_activity_begins_without_the_modules_that_follow() {
     }
     lab.click("[data-testid=story-take-over]");
     withhold("tools-");
-    lab.click(RETRY);
+    retry_downloads(&lab);
     lab.wait_until("the replay", || lab.text("[data-testid=console-log]").contains("OK"));
     assert_eq!(enter_ok(&lab, "etcdctl get colour"), "colour\nyellow\n");
 
@@ -94,7 +99,9 @@ fn each_activity_begins_without_the_modules_that_follow() {
     enter_ok(&lab, "etcdctl put a b");
     let awk = "etcdctl get a | awk 'NR == 2'";
     lab.type_line(awk);
+    wait_for("#download-cancel:not([hidden])");
+    lab.click("#download-cancel");
     lab.wait_until("the reason", || lab.text(".banner").contains("could not be downloaded"));
-    host.site().truncated = None;
+    host.site().fault = None;
     assert_eq!(enter_ok(&lab, awk), "b\n");
 }

@@ -2,7 +2,7 @@
 
 use etcd_lab_tests::browser::{Key, LabPage, dist_dir};
 use etcd_lab_tests::incomplete_copy::IncompleteCopy;
-use etcd_lab_tests::user::{enter_line, enter_ok, wait_for_leader};
+use etcd_lab_tests::user::{enter_line, enter_ok, focus_console, wait_for_leader, wait_for_result};
 use serde_json::json;
 
 fn is_jq_module(name: &str) -> bool {
@@ -108,18 +108,12 @@ fn a_failed_module_fetch_is_reported_and_retried() {
     let lab = LabPage::from_dist(page.dir.clone());
     lab.open("");
     wait_for_leader(&lab);
-    let missing = "jq: its module could not be fetched: HTTP status 404\n";
-    assert_outputs(
-        &lab,
-        &[
-            ("echo '{\"a\":1}' > o; jq .a o", 1, missing),
-            ("jq .a o 2>/dev/null || echo no", 0, "no\n"),
-            ("etcdctl put name Alice", 0, "OK\n"),
-        ],
-    );
+    let line = "echo '{\"a\":1}' >> o; jq .a o";
+    focus_console(&lab);
+    lab.type_line(line);
+    lab.wait_until("the reason", || lab.text("#download-reason") == "(HTTP status 404)");
+    page.restore_missing();
+    assert_eq!(wait_for_result(&lab, 0, line), (0, "1\n".into()));
     let log = lab.take_console_log();
     assert!(log.iter().all(|line| line.contains("/jq-")), "{log:?}");
-    page.restore_missing();
-    assert_outputs(&lab, &[("jq .a o", 0, "1\n")]);
-    lab.assert_clean();
 }

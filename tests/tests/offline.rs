@@ -2,9 +2,10 @@
 
 use etcd_lab_tests::browser::{LabPage, dist_dir};
 use etcd_lab_tests::mock_host::{MockHost, PATH};
-use etcd_lab_tests::user::{enter_line, enter_ok, wait_for_leader};
+use etcd_lab_tests::user::{enter_ok, wait_for_leader};
 use serde_json::{Value, json};
 
+const REASON: &str = "#download-reason";
 const UPDATE_NOTICE: &str = "[data-testid=update-notice]";
 const DOWNLOAD: &str = "[data-testid=offline-download]";
 
@@ -61,10 +62,10 @@ fn after_one_visit_the_lab_works_offline_and_no_file_was_downloaded_twice() {
     wait_for_leader(&lab);
     assert_eq!(lab.attribute("html", "lang").as_deref(), Some("de"));
     assert_eq!(enter_ok(&lab, "etcdctl put name Alice"), "OK\n");
-    let (status, output) = enter_line(&lab, "jq -n 1");
-    assert!(status == 1 && output.contains("not stored for offline use"), "{output}");
+    lab.type_line("jq -n 1");
+    lab.wait_until("the reason in German", || lab.text(REASON).contains("nicht erreichbar"));
     lab.goto("?scene=kubeadm");
-    lab.wait_until("an explanation", || lab.text(".banner").contains("not stored for offline use"));
+    lab.wait_until("an explanation", || lab.text(REASON).contains("not stored for offline use"));
 }
 
 #[test]
@@ -135,8 +136,13 @@ fn without_a_service_worker_an_open_tab_survives_an_upgrade_and_says_so() {
     host.site().upgrade();
     restart_m2(&lab);
     lab.wait_until("the offer to reload", || lab.count(UPDATE_NOTICE) == 1);
-    let expected = "jq: its module could not be fetched: the site was updated; reload the page\n";
-    assert_eq!(enter_line(&lab, "jq -n 1"), (1, expected.to_owned()));
+    lab.type_line("etcdctl put n $(jq -n 1)");
+    lab.wait_until("the reason", || lab.text(REASON) == "(the site was updated; reload the page)");
+    lab.eval("window.isOld = true");
+    lab.click("#download-retry");
+    lab.wait_until("the reload", || lab.eval("return !window.isOld && !!window.etcdlab") == true);
+    lab.await_promise("etcdlab.ready.then(() => true)", vec![]);
+    assert_eq!(lab.exec_api("etcdctl get n"), (0, "n\n1\n".into()));
 }
 
 #[test]

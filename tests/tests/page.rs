@@ -261,8 +261,8 @@ fn the_second_module_loads_with_the_cluster_and_is_retried_on_failure() {
     wait_for_leader(&lab);
     assert_eq!(enter_ok(&lab, "etcdctl put name Alice"), "OK\n");
     lab.click("[data-testid=cheats-button]");
-    let message = "Parts of the page could not be loaded";
-    lab.wait_until("a word about it", || lab.text("body").contains(message));
+    let problem = "#download-problem:not([hidden])";
+    lab.wait_until("a word about it", || lab.count(problem) == 1);
     assert_eq!(lab.count("[data-testid=cheats-search]"), 0);
     page.restore_missing();
     // The dialog that was requested earlier opens once the module has loaded.
@@ -271,7 +271,7 @@ fn the_second_module_loads_with_the_cluster_and_is_retried_on_failure() {
     });
     lab.open("");
     lab.wait_until("all of it", || lab.count("[data-testid=event-log]") == 1);
-    assert!(!lab.text("body").contains(message));
+    assert_eq!(lab.count(problem), 0);
 }
 
 #[test]

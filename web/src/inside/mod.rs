@@ -32,14 +32,14 @@ thread_local! {
 
 /// Code that is reachable only from here goes into `inside.wasm`.
 #[cfg(feature = "split")]
-#[wasm_split_helpers::wasm_split(inside, fallible)]
-fn load() -> Result<Render, crate::page::lazy::ModuleLoadError> {
-    Ok(view::render)
+#[wasm_split_helpers::wasm_split(inside)]
+fn load() -> Render {
+    view::render
 }
 
 #[cfg(not(feature = "split"))]
-async fn load() -> Result<Render, crate::page::lazy::ModuleLoadError> {
-    Ok(view::render)
+async fn load() -> Render {
+    view::render
 }
 
 pub(crate) fn render_inside(controller: ControllerHandle, state: &State) -> Html {
@@ -56,29 +56,12 @@ struct Props {
 
 #[component]
 fn Download(props: &Props) -> Html {
-    let has_failed = use_state_eq(|| false);
-    use_effect_with(*has_failed, {
-        let controller = props.controller.clone();
-        let setter = has_failed.setter();
-        move |has_failed| {
-            if !has_failed {
-                spawn_local(async move {
-                    RENDER.set(load().await.ok());
-                    setter.set(RENDER.get().is_none());
-                    controller.redraw_after_switch();
-                });
-            }
-        }
+    let controller = props.controller.clone();
+    use_effect_with((), move |()| {
+        spawn_local(async move {
+            RENDER.set(Some(load().await));
+            controller.redraw_after_switch();
+        });
     });
-    let setter = has_failed.setter();
-    html! {
-        <p class="inside-download" role="status">
-            if *has_failed {
-                { say("This view could not be downloaded.") }
-                <button data-testid="inside-retry" onclick={move |_| setter.set(false)}>{ say("Try again") }</button>
-            } else {
-                { say("Loading the view…") }
-            }
-        </p>
-    }
+    html! { <p class="inside-download" role="status">{ say("Loading the view…") }</p> }
 }

@@ -1,11 +1,10 @@
 //! Components that the first screen does not need. They are in a second wasm module, loaded once
 //! the cluster runs or the user opens one of them.
 //!
-//! With the feature `split`, the bundler splits `ui.wasm` at the module `split`. The two modules share memory
+//! With the feature `split`, the bundler splits `ui.wasm` at `load`. The two modules share memory
 //! and functions, so no code is duplicated and components are unaware of the split. Without the
 //! feature there is one module, with the same loading sequence.
 
-use super::language::fill;
 use super::layout::Tab;
 use super::view::help::Help;
 use super::view::scene_intro::SceneIntro;
@@ -46,16 +45,9 @@ use crate::timeline::comparison::render_comparison;
 use crate::timeline::view::seek_progress::render_seek_progress;
 use crate::timeline::view::{BranchControls, Props as TimelineProps, Timeline};
 use crate::widgets::ControllerHandle;
-use std::future::Future;
 use std::rc::Rc;
-use std::task::{Context, Poll, Waker};
-use std::time::Duration;
 use yew::platform::spawn_local;
-use yew::platform::time::sleep;
 use yew::prelude::*;
-
-/// The delay before retrying a failed load.
-const RETRY_DELAY: Duration = Duration::from_secs(5);
 
 /// A component of the second module.
 #[derive(Clone, Copy, Debug)]
@@ -242,6 +234,7 @@ fn render_component(part: LazyComponent, controller: &ControllerHandle, state: &
 /// The functions in the second module that the first one calls.
 #[derive(Clone, Copy)]
 pub(crate) struct LazyFunctions {
+    render: fn(LazyComponent, &ControllerHandle, &State) -> Html,
     pub(crate) open: fn(&Rc<Controller>, Source, Option<web_sys::Worker>) -> Deferred,
     pub(crate) encode_link: fn(&session_format::Session) -> String,
     pub(crate) handle_event: fn(&Rc<Controller>, ActivityEvent),
@@ -263,6 +256,7 @@ impl LazyFunctions {
     fn new() -> LazyFunctions {
         use crate::activity::{effects, exam, lesson, puzzle, story};
         LazyFunctions {
+            render: render_component,
             open: crate::share::open::open,
             encode_link: session_format::link::encode,
             handle_event: effects::handle_event,
@@ -296,62 +290,16 @@ pub(crate) fn with_second_module(
     spawn_local(async move { then(&controller, load_second_module(&controller).await) });
 }
 
-/// A module could not be loaded.
-#[derive(Debug)]
-pub(crate) struct ModuleLoadError;
-
 /// Code that is reachable only from here goes into the second module.
 #[cfg(feature = "split")]
-mod split_point {
-    use super::{
-        ControllerHandle, LazyComponent, LazyFunctions, ModuleLoadError, State, render_component,
-    };
-    use wasm_split_helpers::{SplitLoaderError, wasm_split};
-    use yew::Html;
-
-    impl From<SplitLoaderError> for ModuleLoadError {
-        fn from(_: SplitLoaderError) -> ModuleLoadError {
-            ModuleLoadError
-        }
-    }
-
-    #[wasm_split(later, preload(fetch), fallible)]
-    pub(crate) fn render(
-        part: LazyComponent,
-        controller: &ControllerHandle,
-        state: &State,
-    ) -> Result<Html, ModuleLoadError> {
-        Ok(render_component(part, controller, state))
-    }
-
-    #[wasm_split(later, fallible)]
-    pub(crate) fn functions() -> Result<LazyFunctions, ModuleLoadError> {
-        Ok(LazyFunctions::new())
-    }
+#[wasm_split_helpers::wasm_split(later)]
+fn load() -> LazyFunctions {
+    LazyFunctions::new()
 }
 
 #[cfg(not(feature = "split"))]
-mod split_point {
-    use super::{
-        ControllerHandle, LazyComponent, LazyFunctions, ModuleLoadError, State, render_component,
-    };
-    use yew::Html;
-
-    pub(crate) async fn fetch() -> Result<(), ModuleLoadError> {
-        Ok(())
-    }
-
-    pub(crate) async fn functions() -> Result<LazyFunctions, ModuleLoadError> {
-        Ok(LazyFunctions::new())
-    }
-
-    pub(crate) async fn render(
-        part: LazyComponent,
-        controller: &ControllerHandle,
-        state: &State,
-    ) -> Result<Html, ModuleLoadError> {
-        Ok(render_component(part, controller, state))
-    }
+async fn load() -> LazyFunctions {
+    LazyFunctions::new()
 }
 
 /// Renders the part, or a placeholder until the second module has loaded.
@@ -360,15 +308,9 @@ pub(crate) fn render_lazy(
     state: &State,
     part: LazyComponent,
 ) -> Html {
-    let nothing = || html! { <span hidden=true></span> };
-    if !state.page.has_second_module {
-        return nothing();
-    }
-    // The module has loaded, so the future is ready on its first poll.
-    let mut rendering = std::pin::pin!(split_point::render(part, controller, state));
-    match rendering.as_mut().poll(&mut Context::from_waker(Waker::noop())) {
-        Poll::Ready(Ok(drawn)) => drawn,
-        _ => nothing(),
+    match controller.lazy_functions.get().filter(|_| state.page.has_second_module) {
+        Some(code) => (code.render)(part, controller, state),
+        None => html! { <span hidden=true></span> },
     }
 }
 
@@ -383,26 +325,13 @@ pub(crate) fn use_second_module(controller: &ControllerHandle, wanted: bool) {
     });
 }
 
-/// Retries until the module loads. Only the first failure is reported.
 pub(crate) async fn load_second_module(controller: &Rc<Controller>) -> LazyFunctions {
-    let mut has_reported = false;
-    loop {
-        if split_point::fetch().await.is_ok()
-            && let Ok(code) = split_point::functions().await
-        {
-            controller.lazy_functions.set(Some(code));
-            if !controller.state().params.is_attached && !controller.state().page.has_second_module
-            {
-                (code.restore)(controller);
-            }
-            controller.dispatch(PageEvent::SecondModuleLoaded);
-            save_session(controller);
-            return code;
-        }
-        if !std::mem::replace(&mut has_reported, true) {
-            let text = fill("Parts of the page could not be loaded. Retrying\u{2026}", &[]);
-            controller.dispatch(PageEvent::Notice(text));
-        }
-        sleep(RETRY_DELAY).await;
+    let code = load().await;
+    controller.lazy_functions.set(Some(code));
+    if !controller.state().params.is_attached && !controller.state().page.has_second_module {
+        (code.restore)(controller);
     }
+    controller.dispatch(PageEvent::SecondModuleLoaded);
+    save_session(controller);
+    code
 }

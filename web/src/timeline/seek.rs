@@ -293,8 +293,8 @@ pub(crate) fn recover_from_trap(controller: &Rc<Controller>, text: &str) {
         return controller.dispatch(Event::Fatal(fill("The simulation crashed: {0}", &[&text])));
     };
     let command = draw::wording::ellipsise(&input.what.command().unwrap_or_default(), 60);
-    // `web/machines.js` throws this text.
-    let notice = if text.starts_with("its module could not be fetched") {
+    // `web/machines.js` reports this text.
+    let notice = if text == "cancelled" {
         fill(
             "The command \u{2018}{0}\u{2019} needs programs that could not be downloaded. The session is back at the moment before it.",
             &[&command],

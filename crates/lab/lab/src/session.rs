@@ -329,10 +329,11 @@ impl Lab {
         window
     }
 
-    /// Runs the hosts' part of a window, which needs nothing of the members' part.
+    /// Runs the hosts' part of a window, which needs nothing of the members' part. The turns of
+    /// blocked hosts stay in the window, for another call.
     pub fn run_hosts(&mut self, window: &mut Window) -> Vec<HostAnswer> {
         let mut hosts: Vec<HostAnswer> = Vec::new();
-        for batch in std::mem::take(&mut window.hosts) {
+        for batch in &mut window.hosts {
             let host: &mut dyn cluster::Actor<Input = HostInput, Output = HostOutput> =
                 match (&mut self.load, &mut self.clients) {
                     (Some((actor, load)), _) if *actor == batch.actor => load,
@@ -347,6 +348,7 @@ impl Lab {
                 };
             hosts.push(run_host(host, batch, window.end));
         }
+        window.hosts.retain(|batch| !batch.turns.is_empty());
         hosts
     }
 

@@ -7,6 +7,7 @@ use draw::story::{Place, STORIES};
 use publish::Indexes;
 use serde_json::{Map, Value, json};
 use site::names::short_hash;
+use xtask::page::MODULES;
 
 use crate::assets::Files;
 use crate::translations::{PSEUDO, read_languages};
@@ -22,13 +23,11 @@ pub(crate) fn describe_build(
     files: &mut Files,
 ) -> Result<()> {
     let mut modules = Map::new();
-    for name in ["ui", "lab", "shared", "later", "inside", "console", "tools", "kube"] {
-        let file = format!("{name}.wasm");
-        // `cargo xtask serve` does not split the UI, and builds the machines' modules later.
-        let deferred = ["console", "kube"].contains(&name).then_some(0);
-        if let Some(size) = files.get(&file).map(Vec::len).or(deferred) {
-            modules.insert(name.into(), json!([format!("./{file}"), size]));
-        }
+    let split = files.keys().map(String::as_str).filter(|file| file.ends_with(".wasm"));
+    for file in MODULES.iter().map(|module| module.file).chain(split) {
+        // `cargo xtask serve` builds some modules later.
+        let size = files.get(file).map_or(0, Vec::len);
+        modules.insert(file.trim_end_matches(".wasm").into(), json!([format!("./{file}"), size]));
     }
     let list = read_languages(root)?;
     let rows = list.iter().map(|(code, tags)| (code.as_str(), tags.as_str()));

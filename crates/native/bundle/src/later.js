@@ -1,16 +1,10 @@
 const LATER = (() => {
   // The modules are instantiated in order.
   const loader = (...names) => async (callback, data) => {
-    let isThere = false;
-    try {
-      for (const { module } of await Promise.all(names.map(etcdlabBoot.loadModule))) {
-        await WebAssembly.instantiate(module, { __wasm_split: wasm });
-      }
-      isThere = true;
-    } catch (error) {
-      console.warn('A part of the page could not be loaded:', error);
+    for (const { module } of await Promise.all(names.map(etcdlabBoot.loadModule))) {
+      await WebAssembly.instantiate(module, { __wasm_split: wasm });
     }
-    wasm.__indirect_function_table.get(callback)(data, isThere);
+    wasm.__indirect_function_table.get(callback)(data, true);
   };
   return {
     __wasm_split_load_later: loader('shared', 'later'),

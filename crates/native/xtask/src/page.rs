@@ -111,7 +111,7 @@ pub const MODULES: [Module; 8] = [
         glue: Some(Glue::Factory),
         request_timeout: Some(Duration::from_secs(600)),
     },
-    // Do not hold the request, because waiting for it would block the whole cluster.
+    // The whole cluster waits for it, so the page gets an error that it can show.
     Module {
         file: "jq.wasm",
         package: "jq-wasm",

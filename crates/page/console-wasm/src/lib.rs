@@ -41,17 +41,16 @@ fn reply(bytes: Vec<u8>) {
     REPLY.with_borrow(|bytes| lend_reply(bytes));
 }
 
-// Globals, because a checkpoint copies this instance's memory, which must hold no JavaScript object.
-#[wasm_bindgen(js_namespace = etcdlabJq)]
+// A global, because a checkpoint copies this instance's memory, which must hold no JavaScript object.
+#[wasm_bindgen]
 extern "C" {
-    /// Maps an encoded [`jq::Request`] to a [`jq::Response`]. It is pure and synchronous.
-    #[wasm_bindgen(js_name = run)]
+    /// Maps an encoded [`jq::Request`] to a [`jq::Response`]. It is pure and synchronous. `None` after
+    /// a trap.
+    #[wasm_bindgen(js_name = etcdlabJq)]
     fn run_jq(request: &[u8]) -> Option<Vec<u8>>;
-
-    /// Why the last request has no answer.
-    #[wasm_bindgen(js_name = error)]
-    fn jq_error() -> String;
 }
+
+const JQ_TRAPPED: &str = "error: the program needs more memory than it can have";
 
 /// Creates the host. Called once, before its first turn.
 #[wasm_bindgen]
@@ -61,7 +60,7 @@ pub fn console_init(options: &[u8]) {
         primitives::decode(options).expect("the lab of this very build wrote it");
     let mut host = Host::new(options);
     host.set_jq(std::rc::Rc::new(move |request| {
-        primitives::decode(&run_jq(&primitives::encode(request)).ok_or_else(jq_error)?)
+        primitives::decode(&run_jq(&primitives::encode(request)).ok_or(JQ_TRAPPED)?)
     }));
     HOST.set(Some(host));
 }

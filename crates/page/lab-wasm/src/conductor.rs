@@ -27,15 +27,17 @@ use lab::{Lab, Micros, stepping};
 use member::{Input, MemberConfig, MemberStatus};
 
 use crate::event_loop::{BarrierBenchmark, LoadBenchmark};
-use crate::hooks;
 use crate::member_instance::{BatchRef, BatchReply};
 use crate::remote_console::{self, RemoteConsole};
 use crate::seek::ControlState;
 use crate::startup::StartupState;
 use crate::transcript::Transcript;
+use crate::{downloads, hooks};
 
 pub(crate) fn post(message: &FromLab) {
-    hooks::post(frame::encode(message));
+    if !downloads::is_blocked() {
+        hooks::post(frame::encode(message));
+    }
 }
 
 /// The conductor's record of a member's instance.
@@ -49,7 +51,7 @@ struct MemberInstance {
 
 pub(crate) enum Phase {
     Idle,
-    /// Waiting for the replies to a window's batches.
+    /// Waiting for the replies to a window's batches, or for a module that a host's turn needs.
     Window {
         window: Window,
         hosts: Vec<HostAnswer>,
@@ -77,6 +79,8 @@ pub(crate) enum Phase {
     },
     /// Waiting for this instance's memory to be overwritten.
     Restore,
+    /// Waiting for a module that a query needs.
+    Download(downloads::Query),
 }
 
 /// The purpose of a state read.
@@ -284,7 +288,11 @@ impl Conductor {
                     self.handle_key_reply(purpose, answer.key_reply);
                 }
             }
-            Phase::KeyQuery { .. } | Phase::Idle | Phase::Checkpoint { .. } | Phase::Restore => {}
+            Phase::KeyQuery { .. }
+            | Phase::Idle
+            | Phase::Checkpoint { .. }
+            | Phase::Restore
+            | Phase::Download(_) => {}
         }
     }
 
@@ -292,7 +300,9 @@ impl Conductor {
     fn finish_phase(&mut self) -> bool {
         match &self.phase {
             Phase::Idle => {}
-            Phase::Window { batches, .. } if batches.is_empty() => {
+            Phase::Window { window, batches, .. }
+                if batches.is_empty() && window.hosts.is_empty() =>
+            {
                 let phase = std::mem::replace(&mut self.phase, Phase::Idle);
                 if let Phase::Window { window, hosts, answers, .. } = phase {
                     self.finish_window(window, answers, hosts);
@@ -358,10 +368,17 @@ impl Conductor {
             frame::encode_into(&batch, &mut self.batch);
             self.send_batch(actor);
         }
-        // Run the hosts while the workers are busy.
+        self.run_hosts();
+    }
+
+    /// Runs the hosts' part of the window, while the members' workers are busy.
+    pub(crate) fn run_hosts(&mut self) {
         if let Phase::Window { window, hosts, .. } = &mut self.phase {
-            *hosts = self.lab.run_hosts(window);
+            hosts.append(&mut self.lab.run_hosts(window));
             self.lab.catch_up();
+        }
+        if downloads::is_blocked() {
+            self.offer_cancellation();
         }
         self.finish_phase();
     }
@@ -431,15 +448,17 @@ impl Conductor {
             QueryPurpose::KeyQuery { call } => {
                 post(&FromLab::Looked { call, looked: key_reply.map(Box::new) });
             }
-            QueryPurpose::Evaluation { call } => {
-                let evaluation = self.lab.judge_step(key_reply);
+            QueryPurpose::Evaluation { call } => self.query_machines(Box::new(move |this| {
+                let evaluation = this.lab.judge_step(key_reply.clone());
                 if let Some(call) = call {
                     post(&FromLab::Judged { call, judged: evaluation });
                 }
-            }
+            })),
             QueryPurpose::Completion { call, host, line, cursor } => {
-                let key_reply = key_reply.unwrap_or_default();
-                self.complete_line(call, host, line, cursor, Some(Box::new(key_reply)));
+                let key_reply = Some(Box::new(key_reply.unwrap_or_default()));
+                self.query_machines(Box::new(move |this| {
+                    this.complete_line(call, host.clone(), line.clone(), cursor, key_reply.clone());
+                }));
             }
         }
     }

@@ -74,6 +74,7 @@ impl Conductor {
 
     /// Runs until it must wait for replies, nothing is due, or the time budget is spent.
     pub(crate) fn run_event_loop(&mut self) {
+        self.resume_after_download();
         let started_ms = hooks::now_ms();
         let mut now_ms = started_ms;
         while self.is_idle() {
@@ -107,7 +108,16 @@ impl Conductor {
         }
         self.start_setup_script();
         while let Some(message) = self.next_message() {
-            self.handle_message(message);
+            match message {
+                ToLab::Complete { .. }
+                | ToLab::Drill { .. }
+                | ToLab::Kubernetes { .. }
+                | ToLab::Board { .. }
+                | ToLab::ProvePuzzle { .. } => {
+                    self.query_machines(Box::new(move |this| this.handle_message(message.clone())));
+                }
+                _ => self.handle_message(message),
+            }
             if !self.is_idle() || self.is_seeking() || self.is_at_step_start {
                 return true;
             }

@@ -40,19 +40,21 @@ extern "C" {
     /// Kubernetes. Machines are numbered from 0.
     pub(crate) fn add_machine(options: Vec<u8>, has_kubernetes: bool);
 
-    /// Fetches the machines' module and instantiates them. Calls `conductor_timer` on success or
-    /// failure.
+    /// Fetches the machines' module and instantiates them. Then calls `conductor_timer`.
     pub(crate) fn load_machines();
 
     pub(crate) fn machines_are_ready() -> bool;
 
-    /// The error, if loading failed.
-    pub(crate) fn machines_failure() -> Option<String>;
+    /// Whether a machine waits for a module. `conductor_timer` is called when that ends.
+    pub(crate) fn machines_are_waiting() -> bool;
 
-    /// Runs one turn. `None` after a trap.
+    /// Lets the user end that wait, which leaves the machine trapped.
+    pub(crate) fn offer_cancellation();
+
+    /// Runs one turn. `None` after a trap, or while a machine waits.
     pub(crate) fn machine_turn(machine: u16, bytes: &[u8]) -> Option<Vec<u8>>;
 
-    /// Answers a read-only query outside the turns. `None` after a trap.
+    /// Answers a read-only query outside the turns. `None` in the same cases.
     pub(crate) fn ask_machine(machine: u16, bytes: Vec<u8>) -> Option<Vec<u8>>;
 
     /// The text of the machines' newest trap.

@@ -17,9 +17,6 @@ pub(crate) fn replayed_call_id(lab: &Lab, exec: u64) -> u64 {
 impl Conductor {
     /// Applies and records a new input. It replaces any inputs that were still to be replayed.
     pub(crate) fn apply_new_input(&mut self, new_input: SessionInput) -> Result<Applied, String> {
-        if let Some(text) = new_input.host().and_then(|_| remote_console::load_error()) {
-            return Err(text);
-        }
         let index = self.lab.record().len() as u32;
         let entry = self.transcript_entry(&new_input);
         let applied = self.lab.apply(new_input.clone())?;
@@ -100,11 +97,13 @@ impl Conductor {
 
     /// Starts a step. Its first evaluation stores its saved values, and answers `call`.
     pub(crate) fn begin_step(&mut self, call: Option<u64>, step: Step) {
-        match (self.lab.begin_step(step), call) {
-            (Ok(()), _) => self.request_evaluation(call),
-            (Err(text), Some(call)) => post(&FromLab::Judged { call, judged: Err(text) }),
-            (Err(_), None) => {}
-        }
+        self.query_machines(Box::new(move |this| {
+            match (this.lab.begin_step(step.clone()), call) {
+                (Ok(()), _) => this.request_evaluation(call),
+                (Err(text), Some(call)) => post(&FromLab::Judged { call, judged: Err(text) }),
+                (Err(_), None) => {}
+            }
+        }));
     }
 
     /// Keeps one form of a message in the transcript, and sends the other unless a seek is running.

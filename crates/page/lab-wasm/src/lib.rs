@@ -11,6 +11,7 @@
 
 mod checkpoints;
 mod conductor;
+mod downloads;
 mod event_loop;
 pub mod exports;
 mod history;

@@ -12,24 +12,17 @@ use cluster::{
 };
 use frame::Action;
 
-use crate::hooks;
+use crate::{downloads, hooks};
 
-/// The error for queries if the module could not be loaded.
-const NOT_LOADED: &str = "the console could not be loaded";
+const NO_ANSWER: &str = "the console is not running";
 
-/// Whether the machines' module has neither loaded nor failed.
 pub(crate) fn is_loading() -> bool {
-    !hooks::machines_are_ready() && hooks::machines_failure().is_none()
+    !hooks::machines_are_ready()
 }
 
 /// Whether the action is an input of a machine.
 pub(crate) fn is_needed_for(action: &Action) -> bool {
     matches!(action, Action::Clock { .. } | Action::Lose { .. })
-}
-
-/// The error for a command if the machines' module could not be loaded.
-pub(crate) fn load_error() -> Option<String> {
-    hooks::machines_failure().map(|text| format!("{NOT_LOADED}: {text}"))
 }
 
 pub(crate) struct RemoteConsole {
@@ -49,7 +42,9 @@ impl RemoteConsole {
     }
 
     fn decode_reply<T: serde::de::DeserializeOwned>(&self, reply: Option<Vec<u8>>) -> Option<T> {
-        self.has_trapped.set(self.has_trapped.get() || reply.is_none());
+        if reply.is_none() && !downloads::check_blocked() {
+            self.has_trapped.set(true);
+        }
         Some(frame::decode(&reply?).expect("the console of this very build wrote it"))
     }
 }
@@ -60,8 +55,15 @@ impl Actor for RemoteConsole {
 
     fn turn(&mut self, now: Micros, inputs: Vec<HostInput>) -> Vec<HostOutput> {
         let reply = hooks::machine_turn(self.machine, &frame::encode(&(now, inputs)));
-        self.last = self.decode_reply(reply).unwrap_or_default();
+        let turn = self.decode_reply(reply);
+        if !self.is_blocked() {
+            self.last = turn.unwrap_or_default();
+        }
         std::mem::take(&mut self.last.outputs)
+    }
+
+    fn is_blocked(&self) -> bool {
+        downloads::is_blocked()
     }
 
     fn next_wake(&self) -> Option<Micros> {
@@ -83,8 +85,8 @@ impl Console for RemoteConsole {
             || self.decode_reply(hooks::ask_machine(self.machine, frame::encode(&question)));
         hooks::machines_are_ready().then(query).flatten().unwrap_or_else(|| match question {
             HostQuery::Complete { .. } => HostReply::Completion(frame::Completion::default()),
-            HostQuery::Judge { .. } => HostReply::Judged(Err(NOT_LOADED.into())),
-            HostQuery::Drill(_) => HostReply::Drill(Err(NOT_LOADED.into())),
+            HostQuery::Judge { .. } => HostReply::Judged(Err(NO_ANSWER.into())),
+            HostQuery::Drill(_) => HostReply::Drill(Err(NO_ANSWER.into())),
             HostQuery::Kubernetes(_) => HostReply::Kubernetes(Vec::new()),
         })
     }

@@ -14,9 +14,9 @@ use serde::{Deserialize, Serialize};
 
 use crate::checkpoints::CheckpointCache;
 use crate::conductor::{Conductor, Phase, post};
+use crate::hooks;
 use crate::inputs::replayed_call_id;
 use crate::startup::StartupState;
-use crate::{hooks, remote_console};
 
 /// The wall time between two progress reports, and before the first.
 const PROGRESS_MS: f64 = 150.0;
@@ -148,9 +148,6 @@ impl Conductor {
         } else if self.can_apply_next_recorded() {
             self.apply_next_recorded();
         } else {
-            if let Some(text) = remote_console::load_error() {
-                post(&FromLab::Fatal(text));
-            }
             return false;
         }
         true

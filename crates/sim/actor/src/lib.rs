@@ -35,4 +35,10 @@ pub trait Actor {
     fn next_wake(&self) -> Option<Micros> {
         None
     }
+
+    /// Whether its latest turn did not take place, and must be repeated. In a browser, a turn can
+    /// need code that is still being downloaded.
+    fn is_blocked(&self) -> bool {
+        false
+    }
 }

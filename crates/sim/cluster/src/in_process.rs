@@ -39,13 +39,15 @@ fn panic_text(panic: &(dyn std::any::Any + Send)) -> String {
     }
 }
 
-/// Runs one host's batch up to the end of the window, interleaved with the host's timers.
-pub fn run_host<H>(host: &mut H, batch: Batch<HostInput>, end: Micros) -> HostAnswer
+/// Runs one host's batch up to the end of the window, interleaved with the host's timers. If the
+/// host gets blocked, the turns that are still due stay in `batch`.
+pub fn run_host<H>(host: &mut H, batch: &mut Batch<HostInput>, end: Micros) -> HostAnswer
 where
     H: Actor<Input = HostInput, Output = HostOutput> + ?Sized,
 {
     let mut turns = Vec::new();
-    let mut given: std::collections::VecDeque<Turn<HostInput>> = batch.turns.into();
+    let mut given: std::collections::VecDeque<Turn<HostInput>> =
+        std::mem::take(&mut batch.turns).into();
     loop {
         let wake = host.next_wake().filter(|wake| *wake < end);
         let input = given.front().map(|turn| turn.time);
@@ -58,6 +60,12 @@ where
         };
         let trace = TurnTrace::begin(time, &inputs);
         let outputs = host.turn(time, inputs.clone());
+        if host.is_blocked() {
+            given.push_front(Turn { time, items: inputs });
+            batch.turns = given.into();
+            break;
+        }
+
         let is_observation = |output: &HostOutput| {
             matches!(
                 output,

@@ -1,7 +1,7 @@
 //! The banner: notices, such as invalid URL parameters, the error that ended the session, and the
 //! offer to reload after an upgrade of the site.
 
-use crate::browser::fetch::{fetch, listen_on_window};
+use crate::browser::fetch::fetch;
 use crate::page::PageEvent;
 use crate::page::language::{fill, say};
 use crate::widgets::ControllerHandle;
@@ -23,14 +23,7 @@ pub(crate) fn Banner(props: &Props) -> Html {
     let is_outdated = use_state(|| false);
     use_effect_with((), {
         let is_outdated = is_outdated.setter();
-        let controller = props.controller.clone();
-        move |()| {
-            fetch("whenUpdated", None, move |result| is_outdated.set(result.is_ok()));
-            let listener = listen_on_window("etcdlab-notice", move |text| {
-                controller.dispatch(PageEvent::Notice(text.as_string().unwrap_or_default()));
-            });
-            move || drop(listener)
-        }
+        move |()| fetch("whenUpdated", None, move |result| is_outdated.set(result.is_ok()))
     });
     let update = is_outdated.then(|| {
         let reload = |_| drop(web_sys::window().map(|window| window.location().reload()));

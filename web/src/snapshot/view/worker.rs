@@ -35,7 +35,6 @@ impl FileWorker {
         };
         let on_message = EventListener::new(&worker, "message", move |event| {
             let data = event.unchecked_ref::<MessageEvent>().data();
-            // Any other message is a report from `files.js`.
             if let Some(error) = data.as_string() {
                 receive(Err(error));
             } else if let Some(bytes) = data.dyn_ref::<Uint8Array>() {

@@ -85,11 +85,7 @@ fn check_running_member(run: &mut InProcess, name: &str) {
     }
 }
 
-/// Ends a member, compares its disk with `inspect`, and starts it again.
-fn check_restart(run: &mut InProcess, name: &str, verb: &str) {
-    exec(run, &format!("lab {verb} {name}"));
-    let report = read(run, name);
-    assert!(!picture(&report).has_memory);
+fn download_database(run: &mut InProcess, name: &str) -> Vec<u8> {
     let line = format!("lab download /var/lib/etcd/{name}.data/member/snap/db");
     run.lab_mut().exec("client", &line).expect("a console");
     run.run_until(run.lab().now() + 300_000);
@@ -97,8 +93,19 @@ fn check_restart(run: &mut InProcess, name: &str, verb: &str) {
         LabEvent::Download { content, .. } => Some(content),
         _ => None,
     });
-    let file = inspect::MemoryFile::from_stream(&mut &file.expect("a file")[..], u64::MAX)
-        .expect("it fits");
+    file.expect("a file").to_vec()
+}
+
+/// Ends a member, compares its disk with `inspect`, and starts it again.
+fn check_restart(run: &mut InProcess, name: &str, verb: &str) {
+    let running = read(run, name);
+    exec(run, &format!("lab {verb} {name}"));
+    let report = read(run, name);
+    assert_eq!(running.disk.database.index, running.memory.expect("it ran").applied);
+    assert_eq!(report.disk.database.pairs, running.disk.database.pairs);
+    assert!(!picture(&report).has_memory);
+    let file = download_database(run, name);
+    let file = inspect::MemoryFile::from_stream(&mut &file[..], u64::MAX).expect("it fits");
     let database = inspect::Database::open(file).expect("a database");
     let summary = database.summary();
     let shown = &report.disk.database;
@@ -161,6 +168,55 @@ fn the_view_agrees_with_etcdctl_and_inspect_in_generated_sessions() {
     }
 }
 
+/// The world derives the first file from the WAL, and the member writes the second from its memory.
+#[test]
+fn a_killed_member_leaves_the_same_database_as_a_stopped_one() {
+    const LINES: [&str; 12] = [
+        "etcdctl put k$n v$n",
+        "head -c 9000 /dev/zero | etcdctl put k$n",
+        "etcdctl del k$n",
+        "etcdctl put k$n v --lease=$(etcdctl lease grant $((n * 9 + 2)) | cut -d' ' -f2)",
+        "etcdctl lease revoke $(etcdctl lease list | tail -1)",
+        "etcdctl compact $((n + 2))",
+        "etcdctl defrag",
+        "etcdctl user add u$n:pw; etcdctl role add r$n; etcdctl user grant-role u$n r$n",
+        "etcdctl role delete r$n",
+        "etcdctl member add n$n --learner --peer-urls=http://127.0.0.1:900$n",
+        "etcdctl member remove $(etcdctl member list | grep unstarted | cut -d, -f1)",
+        "lab kill m1; lab start m1; lab settle",
+    ];
+    for seed in 1..=16 {
+        let mut rng = XorShift64(seed * 7919);
+        let script =
+            [(); 20].map(|()| format!("n={}; {}", rng.below(4), LINES[rng.below(LINES.len())]));
+        let [killed, stopped] = ["kill", "stop"].map(|verb| {
+            let profile = ["3.4", "3.5", "3.6", "3.7"][seed as usize % 4].into();
+            let mut run = start(SessionOptions { seed, profile, ..options(1) });
+            exec(&mut run, &format!("{}; sleep 6.2; lab {verb} m1", script.join("; ")));
+            download_database(&mut run, "m1")
+        });
+        assert!(killed == stopped, "seed {seed}: {script:#?}");
+    }
+}
+
+#[test]
+fn a_power_cut_finds_a_write_in_the_database_from_its_batch_commit_on() {
+    let mut run = start(options(1));
+    for line in ["etcdctl put name Alice", "etcdctl compact 2", "etcdctl role add reader"] {
+        exec(&mut run, line);
+        let index = read(&mut run, "m1").disk.wal.last_index;
+        let (_, steps, _) = follow(&mut run, "m1");
+        let batch = steps.iter().find(|it| it.caption.title.contains("commits its batch")).unwrap();
+        for (time_us, is_stored) in [(batch.time_us - 1000, false), (batch.time_us, true)] {
+            let mut branch = replay_to(&run.lab().log(), time_us);
+            let kill = Action::Member { kind: ProcessAction::Kill, member: "m1".into() };
+            branch.lab_mut().apply(SessionInput::Act(kill)).unwrap();
+            branch.run_until(time_us + 1_000_000);
+            assert_eq!(read(&mut branch, "m1").disk.database.index == index, is_stored, "{line}");
+        }
+    }
+}
+
 fn replay_to(log: &SessionLog, time_us: u64) -> InProcess {
     let mut run = InProcess::new(Lab::new(log.options.clone()).expect("good options"));
     run.replay(&log.until(log.moment_at(time_us)));
@@ -211,9 +267,18 @@ fn each_kind_of_request_is_followed_step_by_step() {
         ("etcdctl compact 4", "m1"),
         ("etcdctl get name --rev=2", "m1"),
         ("etcdctl snapshot save backup.db", "m1"),
+        ("etcdctl get a --prefix --count-only -w fields", "m1"),
+        ("etcdctl get a --keys-only", "m1"),
+        ("etcdctl get a --prefix --keys-only --sort-by=VALUE", "m1"),
+        ("etcdctl role add reader", "m1"),
     ] {
         exec(&mut run, line);
         describe(&mut run, name, &mut text);
+    }
+    let mut run = start(SessionOptions { profile: "3.3".into(), ..options(1) });
+    for line in ["etcdctl set /x 1", "etcdctl rm /x", "ETCDCTL_API=3 etcdctl role add reader"] {
+        exec(&mut run, line);
+        describe(&mut run, "m1", &mut text);
     }
     expect_file!["inside_view/requests.txt"].assert_eq(&text);
 }

@@ -172,7 +172,7 @@ const INJECTED_BUGS: [(MemberBug, u64, &str); 7] = [
     (MemberBug::BackendIndexTooHigh, 1, ""),
     (MemberBug::TornTailKept, 1, "no crashes"),
     (MemberBug::BackendWithoutLeases, 1, ""),
-    (MemberBug::BackendWithoutCompaction, 2, ""),
+    (MemberBug::BackendWithoutCompaction, 3, ""),
 ];
 
 #[test]
@@ -201,12 +201,16 @@ fn delays_expose_a_read_retry_with_the_same_context() {
 }
 
 #[test]
-fn stress_exposes_etcds_old_bugs_in_leases_and_recovery() {
+fn stress_exposes_etcds_old_bugs_in_leases_watches_and_recovery() {
     for (bug, seed, checker) in [
         (EtcdBug::LeaseBeforeApply, 9, "lease rules"),
         (EtcdBug::LessorPromotedEarly, 365, "lease rules"),
         (EtcdBug::StalledLeaderRenews, 137, "lease rules"),
         (EtcdBug::ForceNewClusterAtWalCommit, 515, "equal states"),
+        // Each of these is close to a case that its checker excuses.
+        (EtcdBug::ProgressBeforeEvents, 14, "watch guarantees"),
+        (EtcdBug::CompactionDropsTombstones, 7, "watch guarantees"),
+        (EtcdBug::RevokedIdStaysExpired, 8, "lease rules"),
     ] {
         let options = SimOptions::new(seed, 30 * SECOND_US);
         let fired = failures_by_checker(&[simulate_with_bug(options, Some(SimBug::Etcd(bug)))]);

@@ -386,6 +386,7 @@ mod tests {
                 is_one_key: true,
                 revision: 0,
                 is_serializable: true,
+                needs: Default::default(),
             },
             member: Some(0),
             state: facts.now.clone(),

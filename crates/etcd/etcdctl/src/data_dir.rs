@@ -60,6 +60,20 @@ pub(crate) fn read_snapshots_and_wal(invocation: &Invocation<'_>) -> Result<Vec<
     Ok(found)
 }
 
+/// A warning if `path` is a member's database, and lacks revisions that the WAL beside it has.
+pub fn describe_database_lag(files: &dyn Files, path: &str) -> Option<String> {
+    let dir = path.strip_suffix("db").filter(|dir| dir.is_empty() || dir.ends_with(['/', '\\']))?;
+    let mut found = read_dir_files(files, &format!("{dir}../wal"), "member/wal").ok()?;
+    found.extend(read_dir_files(files, &format!("{dir}."), "member/snap").ok()?);
+    let (first, last) = member::missing_revisions(&found)?.into_inner();
+    Some(format!(
+        "Warning: {path} ends at revision {}, but the WAL beside it reaches revision {last}.\n\
+         To keep those writes, start etcd on a copy of the data directory with --force-new-cluster, \
+         and save a snapshot.\n",
+        first - 1
+    ))
+}
+
 /// Writes a file of a data directory. Only Raft snapshots are readable by others.
 ///
 /// # Errors

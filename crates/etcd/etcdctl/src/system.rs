@@ -146,6 +146,8 @@ pub trait System {
     /// Resolves once no other process holds the lock on the database at `path`, or immediately for
     /// any other file. Later reads see the holder's final writes.
     fn lock_file<'a>(&'a self, path: &'a str) -> LocalFuture<'a, ()>;
+    /// Called before a command uses a database file. The native tools warn if it is behind its WAL.
+    fn check_database(&self, _path: &str) {}
     /// Sixty-four random bits from the session's seed, or from the operating system.
     fn random_u64(&self) -> u64;
 }

@@ -42,8 +42,7 @@ pub enum Input {
     DiskFailed { reason: String },
     /// Its machine's wall clock was moved ([`MemberConfig::epoch_us`]).
     Clock { epoch_us: u64 },
-    /// A user is about to read the member's files, so commit the backend. etcd commits every 100
-    /// ms; here the commit is deferred until it is observable.
+    /// Brings the database file up to date, for example because a user is about to read it.
     Commit,
     /// SIGTERM.
     Stop,

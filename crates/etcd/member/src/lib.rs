@@ -91,6 +91,8 @@ pub use offline::{
     Backup, CustomV2Content, FileHash, Migrated, Restore, Restored, Schema, backup, corrupt,
     find_custom_v2_content, hash_kv, live_keys, migrate, restore, snapshot_db, without_checksum,
 };
+#[doc(hidden)]
+pub use offline::{database_at, missing_revisions};
 pub use proto::Profile;
 pub use services::HEALTH_WATCH;
 #[doc(hidden)]

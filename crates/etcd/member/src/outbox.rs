@@ -27,6 +27,8 @@ pub(crate) struct Outbox {
     logged: Option<BTreeMap<LogMessage, u32>>,
     /// The decisions of this turn; `None` unless the owner wants them.
     pub(crate) decisions: Option<Vec<Decision>>,
+    /// The backend's batch is committed at the end of this turn, and not at the next tick.
+    pub(crate) is_commit_forced: bool,
 }
 
 impl Outbox {
@@ -106,6 +108,7 @@ impl Outbox {
 
     /// Writes the backend file without waiting for completion. An error is fatal.
     pub(crate) fn write_backend(&mut self, written: Result<DiskOp, String>) {
+        self.is_commit_forced = true;
         match written {
             Ok(op) => self.submit_disk_ops(0, vec![op]),
             Err(reason) => self.fail(FatalKind::Disk, reason),
@@ -168,6 +171,11 @@ impl ServiceOutbox<'_> {
     /// Makes the member exit at the end of this turn.
     pub(crate) fn fail(&mut self, kind: FatalKind, reason: String) {
         self.out.fail(kind, reason);
+    }
+
+    /// Commits the backend's batch at the end of this turn.
+    pub(crate) fn force_commit(&mut self) {
+        self.out.is_commit_forced = true;
     }
 
     /// The backend's file.

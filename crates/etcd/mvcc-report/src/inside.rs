@@ -28,6 +28,8 @@ pub struct Report {
 pub struct Memory {
     pub is_leader: bool,
     pub has_leader: bool,
+    /// Since 3.7, etcd answers `--keys-only` without reading the database.
+    pub lists_keys_from_index: bool,
     /// The oldest entry that the Raft log still has.
     pub first_index: u64,
     pub last_index: u64,

@@ -1,5 +1,5 @@
-//! The decisions of a member, each recorded where it is made. They only observe: no trace hash
-//! covers them. Members are named by id.
+//! The decisions of a member, each recorded where it is made. No trace hash covers them, and all but
+//! [`BatchCommit`] only serve explanations. Members are named by id.
 
 use serde::{Deserialize, Serialize};
 
@@ -28,6 +28,7 @@ pub enum Decision {
     Applied(Box<Write>),
     /// As the leader, it applied too many entries at once to report them.
     SkippedWrites,
+    CommittedBatch(Box<BatchCommit>),
     /// As the leader, it proposed to revoke a lease that had not been renewed.
     LeaseExpired {
         lease: i64,
@@ -102,6 +103,8 @@ pub enum WriteKind {
     V2 {
         path: String,
     },
+    /// Any other request for v2 keys, such as a delete.
+    OtherV2,
     Compaction {
         revision: i64,
     },
@@ -160,4 +163,17 @@ pub struct KeyChange {
     pub create_revision: i64,
     pub version: i64,
     pub lease: i64,
+}
+
+/// A commit of the backend's batch. Together with the WAL, it determines the database file.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct BatchCommit {
+    /// The last entry in the batch.
+    pub index: u64,
+    pub term: u64,
+    /// An encoded `raftpb.ConfState`.
+    pub conf_state: Vec<u8>,
+    pub storage_version: Option<String>,
+    /// The size of the file, with its free pages.
+    pub size_bytes: u64,
 }

@@ -89,8 +89,13 @@ impl DirectCommand {
             ("put", method::kv::PUT, request, put.encode_to_vec())
         } else {
             let range = RangeRequest { key: self.key.clone(), ..RangeRequest::default() };
-            let request =
-                Request::Range { key, is_one_key: true, revision: 0, is_serializable: false };
+            let request = Request::Range {
+                key,
+                is_one_key: true,
+                revision: 0,
+                is_serializable: false,
+                needs: Default::default(),
+            };
             ("get", method::kv::RANGE, request, range.encode_to_vec())
         };
         let program = Program::Client(Client { verb: verb.into(), ..Client::default() });
@@ -171,15 +176,25 @@ impl Actor for DirectClient<'_> {
     type Output = HostOutput;
 
     fn turn(&mut self, now: Micros, mut inputs: Vec<HostInput>) -> Vec<HostOutput> {
+        let take_own = |command: &DirectCommand| {
+            inputs.iter().position(|input| command.owns(input)).map(|at| inputs.remove(at))
+        };
+        let mut own = Vec::from_iter(self.commands.iter().map(take_own)).into_iter();
+
+        // The machine goes first, so that a blocked turn leaves the commands unchanged.
+        let is_due = !inputs.is_empty() || self.machine.next_wake().is_some_and(|time| time <= now);
+        let machine_outputs = if is_due { self.machine.turn(now, inputs) } else { Vec::new() };
         let mut outputs = Vec::new();
-        self.commands.retain_mut(|command| {
-            let own = inputs.iter().position(|input| command.owns(input));
-            command.turn(now, own.map(|at| inputs.remove(at)), &mut outputs)
-        });
-        if !inputs.is_empty() || self.machine.next_wake().is_some_and(|time| time <= now) {
-            outputs.append(&mut self.machine.turn(now, inputs));
+        if !self.is_blocked() {
+            self.commands
+                .retain_mut(|command| command.turn(now, own.next().flatten(), &mut outputs));
         }
+        outputs.extend(machine_outputs);
         outputs
+    }
+
+    fn is_blocked(&self) -> bool {
+        self.machine.is_blocked()
     }
 
     fn next_wake(&self) -> Option<Micros> {

@@ -108,6 +108,12 @@ impl System for Process {
         &OsFiles
     }
 
+    fn check_database(&self, path: &str) {
+        if let Some(warning) = etcdctl::describe_database_lag(self.files(), path) {
+            self.print(true, warning.as_bytes());
+        }
+    }
+
     fn lock_file<'a>(&'a self, path: &'a str) -> LocalFuture<'a, ()> {
         Box::pin(self.locks.acquire(path))
     }

@@ -26,7 +26,7 @@ use crate::system::Clock;
 const TURN_REQUESTS_MAX: usize = 1024;
 /// The database file is brought up to date this often, for users who copy it, but takes at most one
 /// part in `COMMIT_COST_FACTOR` of the member's time.
-const COMMIT_INTERVAL: Duration = Duration::from_secs(1);
+const COMMIT_INTERVAL: Duration = Duration::from_millis(100);
 const COMMIT_COST_FACTOR: u32 = 50;
 /// `purgeFileInterval`, after which etcd notices that its directories are gone.
 const PURGE_TICKS: u64 = 30_000_000 / TICK_US;

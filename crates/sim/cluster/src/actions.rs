@@ -420,12 +420,15 @@ impl World {
         } else {
             self.crash_disk(actor);
         }
-        self.members[usize::from(actor)].record_exit(matches!(end, MemberEnd::Stopped { .. }));
-        self.close_files(actor);
         let slot = &mut self.members[usize::from(actor)];
         if let Some(InjectedBug::LyingDisk { bytes }) = self.options.planted {
             slot.disk.lose_durable_bytes(bytes);
         }
+        slot.disk.write_batch(&slot.config);
+        slot.record_exit();
+        self.close_files(actor);
+
+        let slot = &self.members[usize::from(actor)];
         let name = slot.name.clone();
         let id = slot.id;
         // Exiting because of a corrupt or full disk is correct behaviour.

@@ -47,13 +47,11 @@ pub(crate) struct DataHistory {
 
 impl MemberSlot {
     /// Records the exit of a member that a program started.
-    pub(crate) fn record_exit(&mut self, is_graceful: bool) {
+    pub(crate) fn record_exit(&mut self) {
         if self.owner.is_none() {
             return;
         }
-        // Only a graceful stop brings the database file up to date.
-        let database = is_graceful.then(|| self.disk.read_file(DATABASE)).flatten();
-        self.disk.keys_at_exit = database.and_then(count_keys);
+        self.disk.keys_at_exit = self.disk.read_file(DATABASE).and_then(count_keys);
         self.history.keys_at_exit = self.disk.keys_at_exit;
         self.history.has_exited = true;
     }

@@ -64,7 +64,7 @@ impl World {
             let slot = self.members.iter().find(|slot| slot.uses_data_dir(&dir));
             let in_use = slot.is_some_and(|slot| slot.process.is_alive());
             let (files, open) = match slot {
-                Some(slot) => slot.open_files.split(slot.disk.visible_files()),
+                Some(slot) => slot.open_files.split(slot.disk.files_of_member(&slot.config)),
                 None => (
                     self.data_dirs.get(&dir).map(Disk::visible_files).unwrap_or_default(),
                     Vec::new(),

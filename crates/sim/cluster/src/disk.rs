@@ -4,13 +4,18 @@
 //! took effect ([`CrashEffect::done_ops`]) and which unsynced bytes survive: none, a prefix, or
 //! some sectors ([`CrashEffect::tear`]). Replace, rename and remove are atomic and durable, except
 //! for snapshot files, which etcd writes in place.
+//!
+//! A batch commit of the database is only recorded. Its bytes are derived when the process ends, or
+//! for a reader.
 
 mod file;
 
 use std::collections::{BTreeMap, VecDeque};
 
-use member::{DiskFile, DiskOp};
+use member::{DiskFile, DiskOp, MemberConfig};
+use raft_rules::BatchCommit;
 
+use crate::data_dir_report::DATABASE;
 use file::File;
 pub(crate) use file::SharedAppends;
 
@@ -28,7 +33,9 @@ pub(crate) struct Disk {
     failed: bool,
     /// The files were changed externally since a process last started on this disk.
     externally_modified: bool,
-    /// The number of keys when a member last stopped gracefully on these files.
+    /// The running member's latest batch commit, which `files` may not contain yet.
+    batch: Option<BatchCommit>,
+    /// The number of keys when a member last exited on these files.
     pub(crate) keys_at_exit: Option<u64>,
 }
 
@@ -115,6 +122,40 @@ impl Disk {
     pub(crate) fn complete_unawaited(&mut self) {
         self.complete_up_to(0);
         self.apply_completed();
+    }
+
+    pub(crate) fn commit_batch(&mut self, batch: BatchCommit) {
+        // The commit follows the member's earlier writes of the database, but syncs no WAL record.
+        self.complete_unawaited();
+        self.batch = Some(batch).filter(|_| !self.externally_modified);
+    }
+
+    /// Brings the database file up to the latest batch commit. Call it with no operation pending.
+    #[cold]
+    pub(crate) fn write_batch(&mut self, config: &MemberConfig) {
+        let Some(batch) = self.batch.take() else { return };
+        // The member wrote the batch from its memory, which a flipped bit on disk does not affect.
+        let intact = self
+            .files
+            .iter()
+            .map(|(path, file)| DiskFile { path: path.clone(), bytes: file.intact_bytes() });
+        let Some(bytes) = member::database_at(config, &Vec::from_iter(intact), &batch) else {
+            return;
+        };
+
+        let file = self.files.entry(DATABASE.into()).or_default();
+        let flipped = std::mem::replace(file, File::new_durable(&bytes)).corrupt_bits;
+        for bit in flipped.into_iter().filter(|bit| bit / 8 < bytes.len() as u64) {
+            file.corrupt_bit(bit);
+        }
+    }
+
+    /// Like [`Disk::visible_files`], with the latest batch commit of the member that runs on them.
+    pub(crate) fn files_of_member(&self, config: &MemberConfig) -> Vec<DiskFile> {
+        let mut later = self.clone();
+        later.complete_all();
+        later.write_batch(config);
+        later.contents()
     }
 
     /// `None` if free space is unlimited.
@@ -248,6 +289,7 @@ impl Disk {
         self.pending.clear();
         self.finished = 0;
         self.externally_modified = true;
+        self.batch = None;
         self.keys_at_exit = None;
     }
 

@@ -207,7 +207,7 @@ impl World {
         self.disk_tally.lost += 1;
     }
 
-    /// Makes a running member write its database, as etcd does every 100 ms.
+    /// Makes a running member write its database without waiting for its next batch commit.
     pub fn commit_backend(&mut self, actor: u16) {
         self.signal_process(self.now(), actor, Input::Commit, "told to write its database");
     }

@@ -29,7 +29,7 @@ impl World {
     pub fn complete_inside_report(&self, actor: Option<u16>, mut memory: Vec<u8>) -> Vec<u8> {
         let mut disk = Disk::default();
         if let Some(slot) = actor.map(|actor| &self.members[usize::from(actor)]) {
-            let files = slot.disk.visible_files();
+            let files = slot.disk.files_of_member(&slot.config);
             disk = member::read_disk(&files);
             disk.member.clone_from(&slot.name);
             disk.is_paused = slot.process == crate::Process::Paused;

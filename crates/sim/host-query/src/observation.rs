@@ -97,6 +97,7 @@ pub enum Request {
         is_one_key: bool,
         revision: i64,
         is_serializable: bool,
+        needs: RangeNeeds,
     },
     Put {
         key: Vec<u8>,
@@ -207,4 +208,13 @@ pub enum ErrorKind {
     /// The server rejected the client's certificate.
     TlsAlert,
     Other,
+}
+
+/// The data that a member needs in order to answer a range.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub enum RangeNeeds {
+    #[default]
+    Values,
+    Keys,
+    Count,
 }

@@ -7,7 +7,8 @@
 use std::collections::VecDeque;
 
 pub use host_query::{
-    Answer, CertificateError, Client, Comparison, ComparisonTarget, ErrorKind, Request, TypedLine,
+    Answer, CertificateError, Client, Comparison, ComparisonTarget, ErrorKind, RangeNeeds, Request,
+    TypedLine,
 };
 use primitives::{Micros, Role};
 pub use raft_rules::{CampaignTrigger, KeyChange, RaftDecision, VoteRefusal, Write, WriteKind};
@@ -317,6 +318,8 @@ pub struct EntryCopy {
     /// When its sync is due. The member may end before.
     pub synced_us: Micros,
     pub applied_us: Micros,
+    /// When a batch commit wrote it to the database file.
+    pub stored_us: Micros,
 }
 
 /// A member wrote a Raft snapshot: its own, or one that it had received.

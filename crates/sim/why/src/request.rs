@@ -442,7 +442,7 @@ fn explain_answer<'f>(
             keys::tell_comparisons(draft, call, comparisons);
             fill("So {0} ran the transaction's failure branch", &[&name])
         }
-        Request::Range { key, is_one_key, revision: wanted, is_serializable } => {
+        Request::Range { key, is_one_key, revision: wanted, is_serializable, .. } => {
             let is_stale =
                 *is_serializable && *wanted == 0 && keys::tell_stale_read(draft, call, revision);
             if is_negative && *is_one_key && *wanted == 0 && !is_stale {

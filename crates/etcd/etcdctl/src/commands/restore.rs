@@ -22,16 +22,19 @@ pub(super) fn run(invocation: &Invocation<'_>) -> Result<(), Exit> {
         return Err(Exit::bad_args("--mark-compacted required if --revision-bump > 0"));
     }
     let (places, flags) = prepare(invocation).map_err(Exit::error)?;
+    invocation.system.check_database(path);
     log_phase(invocation, RestorePhase::Restoring, path, &places);
     let db = copy_snapshot(invocation, path, &places).map_err(Exit::error)?;
-    if let Err(why) = bolt::Db::open(db.clone()) {
-        let copy = data_dir::db_path(&places.data_dir);
-        return Err(defrag::open_error(invocation, &copy, &why.to_string()));
-    }
+    let opened = bolt::Db::open(db.clone()).map_err(|why| {
+        defrag::open_error(invocation, &data_dir::db_path(&places.data_dir), &why.to_string())
+    })?;
     let restored = restore(&db, &flags).map_err(Exit::error)?;
-    log_revision_bump(invocation, &restored);
+    log_trimming(invocation, &places, &opened);
+    log_revision_bump(invocation, &places, &restored);
     places.write(invocation.system.files(), &restored).map_err(Exit::error)?;
+    log_opening(invocation, &places);
     log_members(invocation, &restored);
+    log_opening(invocation, &places);
     log_phase(invocation, RestorePhase::Restored, path, &places);
     Ok(())
 }
@@ -164,37 +167,94 @@ fn log_phase(invocation: &Invocation<'_>, line: RestorePhase, path: &str, places
     log(invocation, &place, message, &fields);
 }
 
-fn log_revision_bump(invocation: &Invocation<'_>, restored: &Restored) {
+/// Since 3.6, bbolt logs each opening of the database.
+fn log_opening(invocation: &Invocation<'_>, places: &TargetDirs) {
+    let (line, place, max_size, statistics) = match invocation.profile() {
+        Profile::V3_6 => (203, "bbolt\tbbolt@v1.4.3/db.go:321", "", ""),
+        Profile::V3_7 => {
+            (213, "bbolt\tbbolt@v1.5.0/db.go:326", " MaxSize: 0,", ", NoStatistics: false")
+        }
+        _ => return,
+    };
+    let path = data_dir::db_path(&places.data_dir);
+    let map_bytes = invocation.flags.uint("initial-memory-map-size");
+    let message = format!(
+        "Opening db file ({path}) with mode -rw------- and with options: {{Timeout: 0s, \
+         NoGrowSync: false, NoFreelistSync: true, PreLoadFreelist: false, FreelistType: , \
+         ReadOnly: false, MmapFlags: 8000, InitialMmapSize: {map_bytes}, PageSize: 0,{max_size} \
+         NoSync: false, OpenFile: 0x0, Mlock: false, Logger: 0xc00006e3d8{statistics}}}"
+    );
+    log(invocation, &format!("bbolt\tbackend/backend.go:{line}"), &message, &[]);
+    log(invocation, place, &format!("Opening bbolt db ({path}) successfully"), &[]);
+}
+
+/// The lines of the step that removes the old members. Up to 3.4, it loads the whole store.
+fn log_trimming(invocation: &Invocation<'_>, places: &TargetDirs, db: &bolt::Db) {
+    log_opening(invocation, places);
+    let place = match invocation.profile() {
+        Profile::V3_7 => "schema/membership.go:125",
+        Profile::V3_6 => "schema/membership.go:138",
+        Profile::V3_5 => "membership/store.go:141",
+        Profile::V3_3 | Profile::V3_4 => {
+            let Some(revision) = compacted_revision(db) else { return };
+            let fields = [
+                ("meta-bucket-name", encode_string("meta")),
+                ("meta-bucket-name-key", encode_string("finishedCompactRev")),
+                ("restored-compact-revision", revision.to_string()),
+            ];
+            return log(
+                invocation,
+                "mvcc/kvstore.go:388",
+                "restored last compact revision",
+                &fields,
+            );
+        }
+    };
+    log(invocation, place, "Trimming membership information from the backend...", &[]);
+}
+
+fn compacted_revision(db: &bolt::Db) -> Option<i64> {
+    let meta = db.bucket(b"meta").ok()??;
+    let (_, value) =
+        db.pairs(&meta).ok()?.map_while(Result::ok).find(|(key, _)| key == "finishedCompactRev")?;
+    Some(i64::from_be_bytes(*value.first_chunk()?))
+}
+
+fn log_revision_bump(invocation: &Invocation<'_>, places: &TargetDirs, restored: &Restored) {
     let Some((latest, bumped)) = restored.bumped else { return };
-    let place = "snapshot/v3_snapshot.go";
+    log_opening(invocation, places);
+    // Older releases have the flag only in some patch releases, each with other line numbers.
+    let place = |in_3_6: u32, in_3_7: u32| match invocation.profile() {
+        Profile::V3_6 => format!("snapshot/v3_snapshot.go:{in_3_6}"),
+        Profile::V3_7 => format!("snapshot/v3_snapshot.go:{in_3_7}"),
+        _ => "snapshot/v3_snapshot.go".into(),
+    };
     let amounts = [
         ("latest-revision", latest.to_string()),
         ("bump-amount", (bumped - latest).to_string()),
         ("new-latest-revision", bumped.to_string()),
     ];
-    log(invocation, place, "bumping latest revision", &amounts);
-    log(invocation, place, "marking revision compacted", &[("revision", bumped.to_string())]);
+    log(invocation, &place(396, 397), "bumping latest revision", &amounts);
+    log(
+        invocation,
+        &place(413, 414),
+        "marking revision compacted",
+        &[("revision", bumped.to_string())],
+    );
 }
 
 fn log_members(invocation: &Invocation<'_>, restored: &Restored) {
-    let old = invocation.profile() <= Profile::V3_4;
-    if !old {
-        let message = "Trimming membership information from the backend...";
-        let place = match invocation.profile() {
-            Profile::V3_7 => "schema/membership.go:125",
-            Profile::V3_6 => "schema/membership.go:138",
-            _ => "membership/store.go:141",
-        };
-        log(invocation, place, message, &[]);
-    }
     for (id, urls) in &restored.members {
         let urls: Vec<String> = urls.iter().map(|url| encode_string(url)).collect();
-        let fields = [
+        let mut fields = vec![
             ("cluster-id", encode_string(&format!("{:x}", restored.cluster_id))),
             ("local-member-id", encode_string("0")),
             ("added-peer-id", encode_string(&format!("{id:x}"))),
             ("added-peer-peer-urls", format!("[{}]", urls.join(","))),
         ];
+        if invocation.profile() >= Profile::V3_6 {
+            fields.push(("added-peer-is-learner", "false".into()));
+        }
         let line = line_for_release(invocation.profile(), [392, 421, 424, 408]);
         log(invocation, &format!("membership/cluster.go:{line}"), "added member", &fields);
     }

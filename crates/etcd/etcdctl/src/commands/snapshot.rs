@@ -106,6 +106,7 @@ pub(super) async fn status(invocation: &Invocation<'_>) -> Result<(), Exit> {
     files.stat(path).map_err(Exit::error)?;
     // This command opens the file without the backend, so `--timeout` does not apply.
     invocation.system.lock_file(path).await;
+    invocation.system.check_database(path);
     let file = Bytes::from(files.read_file(path).map_err(Exit::error)?);
     let db = Db::open(file.clone()).map_err(|_| Exit::error("invalid database"))?;
     let mut status = db.snapshot_status().map_err(|why| {

@@ -84,7 +84,7 @@ impl RecoveredLog {
         let place = self.snapshot.as_ref().map(Snapshot::get_metadata);
         let (index, term) = place.map_or((0, 0), |metadata| (metadata.index, metadata.term));
         let conf_state = self.log.conf_state().clone();
-        let mut entries = self.log.tail(usize::MAX).to_vec();
+        let mut entries = self.entries().to_vec();
         let own = self.owner.member_id;
         let removals =
             force_new_cluster_entries(own, &conf_state, index, &mut entries, &mut self.hard_state)?;
@@ -114,6 +114,15 @@ impl RecoveredLog {
         self.log.last_entry_index()
     }
 
+    /// The entries after the snapshot.
+    pub(crate) fn entries(&self) -> &[Entry] {
+        self.log.tail(usize::MAX)
+    }
+
+    pub(crate) fn term_at(&self, index: u64) -> Option<u64> {
+        self.log.term_of(index)
+    }
+
     /// The startup trace event for the checkers.
     pub(crate) fn startup_trace(&self) -> Trace {
         Trace::Started {
@@ -122,7 +131,7 @@ impl RecoveredLog {
             vote: self.hard_state.vote,
             commit: self.hard_state.commit,
             first_index: self.log.first_entry_index(),
-            log: self.log.tail(usize::MAX).iter().map(digest).collect(),
+            log: self.entries().iter().map(digest).collect(),
         }
     }
 }

@@ -7,6 +7,7 @@ use proto::Profile;
 use raft_rules::{Decision, Rule};
 
 use super::MemberProcess;
+use super::batch::{commits_deletions, forces_commit};
 use super::writes::REPORTED_ENTRIES_MAX;
 use crate::conf_change::{Change, Kind};
 use crate::consensus::{self, Entry, EntryPayload, ReceivedSnapshot};
@@ -209,6 +210,7 @@ impl MemberProcess {
         let Some(outcome) = outcome else { return Ok(nothing) };
         let refused = outcome.refused;
         if let Ok(response) = &outcome.reply {
+            self.out.is_commit_forced |= forces_commit(&self.config, &request);
             self.counters.record_applied(&request, &outcome.changes);
             self.log_applied(&request, response);
             if reports {
@@ -224,17 +226,13 @@ impl MemberProcess {
     /// Applies or rejects a membership change; raft is notified in both cases. Returns whether it
     /// was valid.
     fn apply_conf_change(&mut self, now: Micros, change: &Change) -> Result<bool, String> {
-        // Bootstrap entries (id 0) are the same on every member and need no validation.
-        let checked = if change.id == 0 {
-            Ok(())
-        } else {
-            self.state.membership().validate(change, self.config.max_learners)
-        };
+        let checked = self.state.check_conf_change(&self.config, change);
         self.consensus.apply_change(change, checked.is_ok())?;
         if checked.is_ok() {
             self.log_conf_change(change);
             self.state.apply_conf_change(change, self.config.unix_ns(now));
             if change.kind == Kind::Remove {
+                self.out.is_commit_forced |= commits_deletions(&self.config);
                 self.peers.mark_inactive(change.node_id);
                 if change.node_id == self.owner.member_id {
                     self.removed_stop_us = Some(now + limits::REMOVED_STOP_US);

@@ -7,7 +7,7 @@ use mvcc_report::inside::{Disk, Entry, Memory, Space};
 
 use super::Member;
 use crate::data_dir::{DB, DataDir};
-use crate::{DiskFile, Micros, consensus, state};
+use crate::{DiskFile, Micros, Profile, consensus, state};
 
 impl Member {
     /// `None` while the member is not running. This is not an input, and not part of the stable API.
@@ -26,6 +26,7 @@ impl Member {
         Some(Memory {
             is_leader: status.role == primitives::Role::Leader,
             has_leader: status.leader != 0,
+            lists_keys_from_index: running.config.profile >= Profile::V3_7,
             first_index,
             last_index: status.last_index,
             commit: status.commit,

@@ -9,6 +9,7 @@
 
 mod apply;
 mod backlog;
+mod batch;
 mod events;
 mod history;
 pub(crate) mod inside;
@@ -410,6 +411,10 @@ impl MemberProcess {
     /// peers are there (`adjustTicks` in etcdserver/server.go).
     fn tick(&mut self, now: Micros) {
         self.out.tick();
+        if self.state.has_open_batch() {
+            self.commit_batch();
+        }
+
         // Ticks are missing after the process was paused.
         let paused_us = now.saturating_sub(self.tick_us + limits::TICK_US);
         self.report_late_heartbeats(paused_us);
@@ -589,6 +594,9 @@ impl MemberProcess {
         }
         if let Some(error) = self.out.fatal_error() {
             return Some(Output::Fatal { reason: error.to_string() });
+        }
+        if std::mem::take(&mut self.out.is_commit_forced) {
+            self.commit_batch();
         }
         if self.removed_stop_us.is_some_and(|until| now >= until) {
             return Some(Output::Removed);

@@ -87,8 +87,8 @@ fn request_kind(request: &InternalRaftRequest) -> Option<WriteKind> {
         }
     };
     Some(if let Some(v2) = &request.v2 {
-        let path = v2.path.strip_prefix(v2store::KEYS_PREFIX).filter(|_| v2.method == "PUT")?;
-        WriteKind::V2 { path: path.into() }
+        let path = v2.path.strip_prefix(v2store::KEYS_PREFIX)?;
+        if v2.method == "PUT" { WriteKind::V2 { path: path.into() } } else { WriteKind::OtherV2 }
     } else if let Some(compaction) = &request.compaction {
         WriteKind::Compaction { revision: compaction.revision }
     } else if let Some(grant) = &request.lease_grant {

@@ -36,6 +36,7 @@ pub(super) fn handle_call(
         }
         method::maintenance::HASH => {
             ctx.check_root(caller.metadata)?;
+            ctx.out.force_commit();
             let response = HashResponse { header: None, hash: hash_backend(ctx) };
             Ok(Disposition::Reply(Body::new(&response)))
         }
@@ -161,6 +162,7 @@ fn hash_kv(ctx: &ServiceContext<'_>, request: HashKvRequest) -> Result<Body, Sta
 
 /// The Snapshot messages: database chunks, each with the number of remaining bytes, then its SHA-256.
 pub(super) fn snapshot(ctx: &mut ServiceContext<'_>) -> Result<Vec<Bytes>, Status> {
+    ctx.out.force_commit();
     let file = ctx.state.db_file(|index| ctx.raft.term_and_conf_at(index));
     let file = file.map_err(|e| Status::new(Code::Internal, e))?;
     let version = if ctx.flags.profile >= Profile::V3_6 {

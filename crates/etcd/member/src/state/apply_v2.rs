@@ -7,9 +7,9 @@
 
 use std::sync::Arc;
 
-use proto::Profile;
 use proto::etcdserverpb::Request;
 use proto::membershippb::Attributes;
+use proto::{Profile, Status};
 use v2store::{Code, Error, Event, Precondition, TtlOptionSet};
 
 use super::attributes::{
@@ -103,6 +103,15 @@ impl State {
     pub(super) fn set_cluster_version(&mut self, version: &str, unix_ns: i64) {
         self.membership.set_cluster_version(version.to_owned());
         self.mirror_to_v2(|v2| v2.set(VERSION, false, version, PERMANENT, unix_ns));
+    }
+
+    /// Bootstrap entries (id 0) are the same on every member and need no validation.
+    pub(crate) fn check_conf_change(
+        &self,
+        config: &MemberConfig,
+        change: &Change,
+    ) -> Result<(), Status> {
+        if change.id == 0 { Ok(()) } else { self.membership.validate(change, config.max_learners) }
     }
 
     /// Applies a validated membership change.

@@ -1,9 +1,8 @@
 //! Backend commits: keeps the file on disk up to date while the member runs.
 //!
-//! Mirrors the batch transaction of `mvcc/backend`, which commits every 10,000 operations and every
-//! 100 ms. Here the file is written every 1,000 entries, with every snapshot, on defragmentation
-//! and on a graceful stop. Instead of the timer, it is written when a user reads it, which costs
-//! nothing otherwise. The log holds the entries that are not in the file yet.
+//! The member writes the file every 1,000 entries, with every snapshot, on defragmentation, on a
+//! graceful stop and at its owner's request. It only reports the batch commits in between, as
+//! `member::batch` explains.
 //!
 //! Between compactions revisions are only appended, so a commit writes just the new pages, and the
 //! result is identical to a file written in one go. A full rewrite, as needed after a compaction,
@@ -14,10 +13,12 @@ use std::ops::Range;
 use bolt::Writer;
 use bytes::Bytes;
 use mvcc::Revision;
+use prost::Message as _;
 use proto::Profile;
 use proto::raftpb::ConfState;
+use raft_rules::BatchCommit;
 
-use super::{LogPosition, Pairs, State};
+use super::{LogPosition, Pairs, State, backend, files};
 use crate::data_dir::DB;
 use crate::io::DiskOp;
 use crate::{MemberBug, MemberConfig, limits};
@@ -28,6 +29,9 @@ pub(super) struct CommitState {
     index: u64,
     /// None when the file there was written by another process or member.
     resume_point: Option<ResumePoint>,
+    /// The last entry and the storage version of the latest batch commit.
+    batch_index: u64,
+    batch_version: Option<String>,
 }
 
 /// The point from which the next file can continue, if it begins with the same pairs.
@@ -51,7 +55,7 @@ pub(super) struct DbFile {
 
 impl CommitState {
     pub(super) fn new(index: u64) -> Self {
-        CommitState { index, resume_point: None }
+        CommitState { index, resume_point: None, batch_index: 0, batch_version: None }
     }
 
     /// Called when the written file has been replaced by another.
@@ -95,13 +99,45 @@ impl State {
         let DbFile { bytes, kept, resume_point } =
             self.build_db_delta(&place, self.commits.resume_point.as_ref())?;
         self.store.record_file_size(bytes.len() as u64 + (kept.end - kept.start));
-        self.commits = CommitState { index: place.index, resume_point: Some(resume_point) };
+        self.commits.index = place.index;
+        self.commits.resume_point = Some(resume_point);
         let path = DB.into();
         Ok(if kept.is_empty() {
             DiskOp::Replace { path, bytes }
         } else {
             DiskOp::ReplaceAround { path, kept, bytes }
         })
+    }
+
+    /// Whether the state has changed since the latest batch commit.
+    pub(crate) fn has_open_batch(&self) -> bool {
+        self.applied > self.commits.batch_index
+            || self.storage_version != self.commits.batch_version
+    }
+
+    pub(crate) fn commit_batch(
+        &mut self,
+        in_log: impl FnOnce(u64) -> (u64, ConfState),
+    ) -> BatchCommit {
+        self.commits.batch_index = self.applied;
+        self.commits.batch_version.clone_from(&self.storage_version);
+        let (term, conf_state) = in_log(self.applied);
+        BatchCommit {
+            index: self.applied,
+            term,
+            conf_state: conf_state.encode_to_vec(),
+            storage_version: self.storage_version.clone(),
+            size_bytes: self.store.size_bytes(),
+        }
+    }
+
+    /// The file after a batch commit, from a state that has applied the batch's entries.
+    pub(crate) fn into_db_file_of(mut self, batch: &BatchCommit) -> Result<Bytes, String> {
+        let conf_state = ConfState::decode(&batch.conf_state[..]).map_err(|e| e.to_string())?;
+        self.storage_version.clone_from(&batch.storage_version);
+        self.store.defragment();
+        self.store.record_file_size(batch.size_bytes);
+        self.db_file(|_| (batch.term, conf_state))
     }
 
     pub(crate) fn set_injected_bug(&mut self, bug: Option<MemberBug>) {
@@ -125,6 +161,14 @@ impl State {
         let kept_bytes = kept.map_or(0, |written| written.writer.omitted_range().end);
         self.store.size_bytes().saturating_sub(kept_bytes) <= limits::COMMIT_BYTES_MAX
     }
+}
+
+/// Whether the file was written at or after this batch commit.
+pub(crate) fn contains_batch(file: &Bytes, batch: &BatchCommit) -> bool {
+    let has_version =
+        || files::read_meta(file).is_ok_and(|meta| meta.storage_version == batch.storage_version);
+    backend::consistent_index(file, None)
+        .is_ok_and(|index| index > batch.index || (index == batch.index && has_version()))
 }
 
 /// Several commits come between two snapshots.

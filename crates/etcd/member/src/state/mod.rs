@@ -51,6 +51,7 @@ pub(crate) use apply_v2::{V2Result, check_v2_request, is_custom_v2_request};
 pub(crate) use attributes::{
     VERSION, cluster_version_request, json_strings, member_id_from_path, publish_request,
 };
+pub(crate) use commit::contains_batch;
 pub(crate) use history::read_database;
 pub(crate) use local::LocalState;
 pub use membership::Membership;

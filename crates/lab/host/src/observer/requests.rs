@@ -1,6 +1,6 @@
 //! Reduces a client's requests and their answers to what an explanation needs.
 
-use host_query::{Answer, Comparison, ComparisonTarget, ErrorKind, Request};
+use host_query::{Answer, Comparison, ComparisonTarget, ErrorKind, RangeNeeds, Request};
 use prost::Message;
 use proto::etcdserverpb::compare::{CompareResult, TargetUnion};
 use proto::etcdserverpb::watch_request::RequestUnion;
@@ -36,13 +36,21 @@ pub(super) fn parse_request(method: &str, bytes: &[u8]) -> Option<Request> {
             Request::Login { user: decode::<pb::AuthenticateRequest>(bytes).name }
         }
         kv::RANGE | kv::RANGE_STREAM => {
-            let pb::RangeRequest { key, range_end, revision, serializable, .. } = decode(bytes);
-            let is_one_key = range_end.is_empty();
+            let range = decode::<pb::RangeRequest>(bytes);
+            let sorts_by_value = range.sort_target == pb::range_request::SortTarget::Value as i32;
+            let needs = if range.count_only {
+                RangeNeeds::Count
+            } else if range.keys_only && !sorts_by_value {
+                RangeNeeds::Keys
+            } else {
+                RangeNeeds::Values
+            };
             Request::Range {
-                key: short_key(&key),
-                is_one_key,
-                revision,
-                is_serializable: serializable,
+                key: short_key(&range.key),
+                is_one_key: range.range_end.is_empty(),
+                revision: range.revision,
+                is_serializable: range.serializable,
+                needs,
             }
         }
         kv::PUT => {

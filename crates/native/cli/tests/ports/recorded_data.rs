@@ -63,6 +63,22 @@ async fn the_directory_of_a_killed_member_opens_whole_and_survives_another_kill(
 }
 
 #[tokio::test]
+async fn etcdutl_warns_while_a_database_is_behind_its_wal() {
+    let mut etcd = unpack("552d11cd-recorded", "killed.tar.gz", "killed");
+    let dir = etcd.dir.0.display().to_string();
+    let errors = |command: &str| {
+        run_line(&format!("etcdutl snapshot {command} {dir}/killed/member/snap/db")).2
+    };
+    for command in ["status", &format!("restore --skip-hash-check --data-dir {dir}/restored")] {
+        let errors = errors(command);
+        assert!(errors.contains("the WAL beside it reaches revision 30."), "{errors}");
+    }
+    etcd.start().await;
+    etcd.stop(Signal::SIGTERM).await;
+    assert_eq!(errors("status"), "");
+}
+
+#[tokio::test]
 async fn three_directories_form_their_cluster_again() {
     // The peer ports are part of the stored membership.
     for (version, first_port) in [("552d11cd-recorded", 26206), ("e466fabf", 18157)] {

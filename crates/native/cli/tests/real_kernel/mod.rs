@@ -1,5 +1,5 @@
-//! Runs generated sequences of file commands, starts, restores and defragmentations in the lab and
-//! on this system with real etcd. Exit statuses, the tree with its owners and modes, and the keys
+//! Runs generated sequences of file commands, starts, kills, restores and defragmentations in the lab
+//! and on this system with real etcd. Exit statuses, the tree with its owners and modes, and the keys
 //! must agree. Once the lab says `not in this lab`, the rest of a sequence is not compared.
 //!
 //! `ETCD_LAB_SEQUENCES=A..B` selects the seeds, and lets root run them with two users.

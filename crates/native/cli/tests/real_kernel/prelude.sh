@@ -38,6 +38,11 @@ stop() {
     running=
 }
 
+crash() {
+    [ -z "$running" ] || { kill -9 $running; wait $job; }
+    running=
+}
+
 put() {
     puts=$((puts + 1))
     # The pause lets etcd commit its database, which it does every 100 ms.

@@ -13,6 +13,7 @@ pub(super) enum Step {
     /// With further flags.
     Start(User, &'static str),
     Stop,
+    Crash,
     Put,
     Get,
     Tree,
@@ -39,6 +40,7 @@ const PARTS: [&str; 10] = [
     "/member/snap/db",
 ];
 const SEGMENTS: &str = "/member/wal/*.wal";
+const RESTORE_DATABASE: &str = "$UTL snapshot restore --skip-hash-check --data-dir data";
 const TOPS: [&str; 3] = ["old", "big", "fresh"];
 const MODES: [&str; 12] =
     ["700", "700", "755", "777", "600", "644", "500", "400", "000", "u+rwX", "go-rwx", "a-w"];
@@ -91,7 +93,8 @@ impl Generator {
 
     fn stop(&mut self) {
         if std::mem::take(&mut self.may_run) {
-            self.steps.push(Step::Stop);
+            let end = if self.chance(2) { Step::Crash } else { Step::Stop };
+            self.steps.push(end);
         }
     }
 
@@ -139,7 +142,7 @@ impl Generator {
         let top = self.pick(&TOPS);
         let copy = self.pick(&["cp -a", "cp -r", "cp -rL", "cp -rp"]);
         let restore = format!("$UTL snapshot restore backup.db --data-dir {top}");
-        let commands = match self.rng.below(if self.may_run { 7 } else { 12 }) {
+        let commands = match self.rng.below(if self.may_run { 7 } else { 16 }) {
             0 | 1 => format!("mv data{part} {top}; ln -s $PWD/{top} data{part}"),
             2 => format!(
                 "mv data {top}; {}",
@@ -157,6 +160,13 @@ impl Generator {
             8 => format!("{copy} data {top}; rm -rf data; mv {top} data"),
             9 => format!("{restore}; {copy} {top}/member data/"),
             10 => format!("{restore}; rm -rf data/*; {copy} {top}/. data"),
+            // The rescue of a dead member's database.
+            11 | 12 => {
+                format!("mv data {top}; rm -rf wal; {RESTORE_DATABASE} {top}/member/snap/db")
+            }
+            13 | 14 => format!(
+                "cp data/member/snap/db rescued; rm -rf data wal; {RESTORE_DATABASE} rescued"
+            ),
             _ => format!(
                 "mkdir {top}; mv data{SEGMENTS} {top}; ln -s $PWD/{top}/*.wal data/member/wal/"
             ),

@@ -395,11 +395,16 @@ impl Painter<'_> {
         let compacted = self.report.memory.as_ref().and_then(|it| it.keys.compacted);
         let note = match self.files("/db").next() {
             None => self.language.say("There is no database").into(),
-Some(_) if rows.iter().any(|row| row.tone == Tone::Tombstone && Some(row.number as i64) == compacted) => self.language.say("A compaction keeps the tombstones of its own revision").into(),
-            Some(_) if rows.iter().any(|row| row.is_pending) => self
-                .language
-                .say("Dashed: counted in the size, but not in the file yet. The lab writes later than etcd.")
-                .into(),
+            Some(_)
+                if rows.iter().any(|row| {
+                    row.tone == Tone::Tombstone && Some(row.number as i64) == compacted
+                }) =>
+            {
+                self.language.say("A compaction keeps the tombstones of its own revision").into()
+            }
+            Some(_) if rows.iter().any(|row| row.is_pending) => {
+                self.language.say("Dashed: applied, and waiting for the next batch commit").into()
+            }
             Some(_) if database.index == 0 => {
                 self.language.say("No write has reached the file yet").into()
             }

@@ -107,7 +107,7 @@ impl Topic {
             ],
             Topic::Part(Part::Database) => [
                 "The database stores each change under its revision, and overwrites nothing",
-                "etcd writes the file within 100 ms. The lab waits for 1,000 entries, a snapshot, a stop or a reader of the file, and estimates the sizes.",
+                "etcd commits the applied changes to this file in batches, every 100 ms. The lab estimates the sizes.",
             ],
             Topic::RaftSnapshot => [
                 "A Raft snapshot lets a member discard old log entries",

@@ -184,6 +184,13 @@ impl File {
         self.corrupt_bits.retain(|bit| bit / 8 < len as u64);
     }
 
+    /// The contents without the corrupted bits.
+    pub(super) fn intact_bytes(&self) -> Bytes {
+        let mut bytes = self.blocks.concat();
+        self.corrupt_bits.iter().for_each(|bit| bytes[(bit / 8) as usize] ^= 1 << (bit % 8));
+        bytes.into()
+    }
+
     pub(super) fn flip_bit(&mut self, bit: u64) {
         let at = (bit / 8) as usize;
         self.modify_range(at..at + 1, |_, byte| *byte ^= 1 << (bit % 8));

@@ -1,4 +1,4 @@
-//! Records when each member appends, syncs and applies the entries that a user may want to follow.
+//! Records when each member appends, syncs, applies and stores the entries that a user may follow.
 
 use member::DiskOp;
 use primitives::Micros;
@@ -37,6 +37,14 @@ impl World {
             if slot.facts.applied >= copy.index {
                 copy.applied_us = time;
             }
+        }
+    }
+
+    /// Called when a member has committed the entries up to `index` to its database.
+    pub(super) fn record_batch(&mut self, time: Micros, actor: u16, index: u64) {
+        let copies = self.recorder.facts.copies.iter_mut().rev().filter(|it| it.member == actor);
+        for copy in copies.take_while(|it| it.stored_us == 0).filter(|it| it.index <= index) {
+            copy.stored_us = time;
         }
     }
 

@@ -271,8 +271,9 @@ impl World {
         let mut fact = WriteFact { write, leader, origin, state: ClusterState::default() };
         fact.state.time_us = time;
         let facts = &mut recorder.facts;
-        let is_plain =
-            |it: &WriteFact| matches!(it.write.kind, WriteKind::Keys | WriteKind::V2 { .. });
+        let is_plain = |it: &WriteFact| {
+            matches!(it.write.kind, WriteKind::Keys | WriteKind::V2 { .. } | WriteKind::OtherV2)
+        };
         if is_plain(&fact) && fact.origin == WriteOrigin::Other {
             if facts.other_writes.len() == OTHER_WRITES_MAX {
                 facts.writes_complete_us =

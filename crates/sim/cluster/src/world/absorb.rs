@@ -99,7 +99,7 @@ impl World {
             }
             return;
         }
-        let TurnResult { outputs, digest, decisions } = done;
+        let TurnResult { mut outputs, digest, decisions } = done;
         slot.trace.add(digest);
         self.events += inputs.len() as u64;
         for input in &inputs {
@@ -122,6 +122,9 @@ impl World {
                 _ => {}
             }
         }
+        // The process may end in this turn. Its batch commit comes before that, but after its writes.
+        let end = outputs
+            .pop_if(|it| matches!(it, Output::Exited | Output::Removed | Output::Fatal { .. }));
         for output in outputs {
             let is_first_write = starts && matches!(output, Output::Disk { op: 0, .. });
             self.handle_member_output(time, actor, output);
@@ -130,6 +133,15 @@ impl World {
                 self.members[usize::from(actor)].disk.complete_all();
             }
         }
+        for decision in &decisions {
+            if let Decision::CommittedBatch(batch) = decision {
+                self.members[usize::from(actor)].disk.commit_batch((**batch).clone());
+            }
+        }
+        if let Some(end) = end {
+            self.handle_member_output(time, actor, end);
+        }
+
         decisions.into_iter().for_each(|decision| self.record_decision(time, actor, decision));
         self.record_progress(time, actor);
         let slot = &mut self.members[usize::from(actor)];

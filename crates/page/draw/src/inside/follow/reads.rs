@@ -1,6 +1,6 @@
 //! The steps of a read, and of a watcher that begins.
 
-use timeline::facts::{Answer, ErrorKind, Request};
+use timeline::facts::{Answer, ErrorKind, RangeNeeds, Request};
 
 use super::{CATCH_UP_US, Teller};
 use crate::inside::{Part, key_text, pair_text};
@@ -9,7 +9,8 @@ use crate::texts;
 impl Teller<'_> {
     pub(super) fn tell_read(&mut self) -> Option<()> {
         let call = self.subject.own_call()?;
-        let Request::Range { key, is_one_key, revision, is_serializable } = &call.request else {
+        let Request::Range { key, is_one_key, revision, is_serializable, needs } = &call.request
+        else {
             return None;
         };
         let memory = self.reports.first()?.memory.as_ref()?;
@@ -67,6 +68,28 @@ impl Teller<'_> {
         let version = row.and_then(|it| it.versions.iter().rfind(|it| it.mod_revision <= wanted));
         let is_missing = matches!(call.answer, Some(Answer::Ok { is_negative: true, .. }));
         match version.filter(|_| *is_one_key) {
+            _ if *needs == RangeNeeds::Count => {
+                self.step(
+                    0,
+                    &[Part::Index],
+                    texts([
+                        "{0} counts the matching keys at revision {1} in its key index",
+                        "So there is nothing to read from the database.",
+                    ]),
+                    &[&wanted],
+                );
+            }
+            _ if *needs == RangeNeeds::Keys && memory.lists_keys_from_index && !is_missing => {
+                self.step(
+                    0,
+                    &[Part::Index],
+                    texts([
+                        "The key index lists the matching keys at revision {1}",
+                        "The client wants no values, so etcd 3.7 reads nothing from the database.",
+                    ]),
+                    &[&wanted],
+                );
+            }
             Some(version) if version.is_tombstone() => {
                 self.focus.revision = version.mod_revision;
                 self.step(

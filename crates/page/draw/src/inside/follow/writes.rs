@@ -1,4 +1,4 @@
-//! The steps of a log entry in one member: appended, synced, committed, applied and answered.
+//! The steps of a log entry in one member: appended, synced, committed, applied, answered and stored.
 
 use frame::Micros;
 use mvcc_report::inside::Memory;
@@ -17,6 +17,7 @@ pub(super) fn moments(call: Option<&Call>, copy: &EntryCopy) -> Vec<Micros> {
         copy.synced_us,
         before(copy.applied_us),
         copy.applied_us,
+        copy.stored_us,
     ]
 }
 
@@ -109,7 +110,16 @@ impl Teller<'_> {
             ]
         });
         self.step(committed, &[Part::Log], wording, &[&index]).time_us = copy.applied_us;
-        self.tell_effect(applied, write, old, new);
+        let is_v2 = write
+            .is_some_and(|it| matches!(it.write.kind, WriteKind::V2 { .. } | WriteKind::OtherV2));
+        if is_v2 {
+            self.step(applied, &[Part::Log], texts([
+                "{0} applies entry {1} to its v2 store",
+                "v2 keys are in a separate store in memory, without revisions. The key index and the database hold only v3 keys.",
+            ]), &[&index]);
+        } else {
+            self.tell_effect(applied, write, old, new);
+        }
         if let Some(WriteFact { write, .. }) = write {
             let is_told = |watcher: &&mvcc_report::Watcher| {
                 let is_current = watcher.start <= write.revision
@@ -129,14 +139,44 @@ impl Teller<'_> {
                 );
             }
         }
-        if matches!(call?.answer, Some(Answer::Ok { .. } | Answer::Http { .. })) {
-            self.note_answer();
-            self.step(applied, &[Part::Request], texts([
-                "{0} answers the client",
-                "It does not wait for the database file. The WAL is what makes the write durable.",
+        self.tell_answer_and_batch(copy, applied, is_v2);
+        Some(())
+    }
+
+    /// Most writes are answered before the batch commit, and some after it.
+    fn tell_answer_and_batch(&mut self, copy: &EntryCopy, applied: usize, is_v2: bool) {
+        let stored = self.at(copy.stored_us).map(|it| it.0);
+        let stored =
+            stored.filter(|at| !is_v2 && self.reports[*at].disk.database.index >= copy.index);
+        let is_forced = stored == Some(applied);
+        if is_forced {
+            self.step(applied, &[Part::Database], texts([
+                "{0} commits its batch to the database file at once",
+                "Most writes wait for the next batch commit, but some, such as a compaction, force one.",
             ]), &[]);
         }
-        Some(())
+
+        let answer = self.subject.own_call().and_then(|it| it.answer.as_ref());
+        if matches!(answer, Some(Answer::Ok { .. } | Answer::Http { .. })) {
+            self.note_answer();
+            let wording = texts(if is_forced {
+                ["{0} answers the client", "Both the WAL and the database file have the change."]
+            } else {
+                [
+                    "{0} answers the client",
+                    "It does not wait for the database file. The WAL is what makes the write durable.",
+                ]
+            });
+            self.step(applied, &[Part::Request], wording, &[]);
+        }
+
+        if let Some(stored) = stored.filter(|_| !is_forced) {
+            let delay = crate::wording::format_duration(copy.stored_us - copy.applied_us);
+            self.step(stored, &[Part::Database], texts([
+                "{2} later, {0} commits its batch to the database file",
+                "etcd does that every 100 ms. After a crash before this point, {0} would replay entry {1} from its WAL.",
+            ]), &[&copy.index, &delay]);
+        }
     }
 
     pub(super) fn tell_defragmentation(&mut self) -> Option<()> {

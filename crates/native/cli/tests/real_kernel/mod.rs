@@ -16,7 +16,7 @@ use std::sync::Mutex;
 use crate::support::{TempDir, etcd_lab};
 use steps::{Step, User};
 
-const DEFAULT_SEEDS: &str = "1..6";
+const DEFAULT_SEEDS: &str = "1..12";
 /// A sequence mostly waits.
 const THREADS: usize = 6;
 const REFUSAL: &str = "not in this lab";

@@ -1,6 +1,6 @@
 // @ts-check
-// Downloads the page's wasm modules, scripts and styles. A download never fails: whatever needs it
-// waits, while the bar in index.html gives the reason and offers to try again.
+// Downloads the page's wasm modules, scripts and styles. If a download fails, its callers keep
+// waiting, while the bar in index.html gives the reason and offers to try again.
 //
 // Each module is downloaded once, and one after the other, so that the module that is needed first has
 // the whole connection.
@@ -71,7 +71,7 @@ function renderProblems() {
   // After an update of the site, only a reload finds the files. It restores the session.
   const retry = () => (error?.cause === 'updated' ? location.reload() : shown.forEach(([, problem]) => problem.retry()));
   setProperties('download-retry', { onclick: retry });
-  // Programs know the button by this id while the Inside view waits for it.
+  // Existing programs find the Inside view's retry button by the test id `inside-retry`.
   const isForInside = shown.some(([address]) => address.includes('/inside'));
   document.getElementById('download-retry')?.setAttribute('data-testid', isForInside ? 'inside-retry' : 'download-retry');
 

@@ -26,7 +26,7 @@ impl MemberProcess {
 
 /// Whether etcd commits the batch before it answers this request, if the request succeeds.
 pub(super) fn forces_commit(config: &MemberConfig, request: &InternalRaftRequest) -> bool {
-    // Deleting a key only adds a tombstone, so it is not one of these.
+    // Deleting a key only adds a tombstone, so it deletes no record from the database.
     let deletes_record = request.lease_revoke.is_some()
         || request.auth_user_delete.is_some()
         || request.auth_role_delete.is_some()

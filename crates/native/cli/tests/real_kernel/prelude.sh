@@ -39,8 +39,13 @@ stop() {
 }
 
 crash() {
-    [ -z "$running" ] || { kill -9 $running; wait $job; }
+    [ -n "$running" ] || return 0
+    kill -9 $running
+    wait $job
     running=
+    # A restart would hide a stale database, because it replays the WAL.
+    operator cat data/member/snap/db > "$TOP/killed" &&
+        $UTL snapshot status "$TOP/killed" 2> /dev/null | awk -F ', ' '{ print "@ revision", $2 }'
 }
 
 put() {

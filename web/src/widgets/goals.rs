@@ -63,15 +63,14 @@ pub(crate) fn render_goal_with_fields(
 
 /// Renders a text, with backquoted spans as code.
 pub(crate) fn render_code_spans(text: &str) -> Html {
-    let part = |(at, part): (usize, &str)| {
-        let part = part.to_string();
+    let part = |(at, part): (usize, String)| {
         if at % 2 == 1 {
             html! { <code key={at} translate="no">{ part }</code> }
         } else {
             html! { <span key={at}>{ part }</span> }
         }
     };
-    html! { <span>{ for text.split('`').enumerate().map(part) }</span> }
+    html! { <span>{ for why::markup::spans(text).enumerate().map(part) }</span> }
 }
 
 pub(crate) fn render_button(

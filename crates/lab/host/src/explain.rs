@@ -10,7 +10,11 @@ pub(crate) fn answer(words: &[String], facts: &[u8]) -> Result<String, String> {
     let question = Question::parse(&words)?;
     let facts: Facts = primitives::decode(facts)?;
     let explanation = why::explain(&facts, &question);
-    Ok(if flags.is_empty() { explanation.to_string() } else { to_json(&explanation).to_string() })
+    Ok(if flags.is_empty() {
+        explanation.to_string()
+    } else {
+        why::markup::unescape(&to_json(&explanation).to_string())
+    })
 }
 
 fn to_json(explanation: &Explanation) -> Value {

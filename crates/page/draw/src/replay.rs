@@ -126,7 +126,8 @@ impl Replay {
     /// The caption for a frame of this replay.
     pub fn caption(&self, frame: &Frame, language: &Language) -> Caption {
         let at = self.index_at(frame.time_us);
-        let text = translate(&self.steps[at].caption, language).replace('`', "") + ".";
+        let sentence = translate(&self.steps[at].caption, language) + ".";
+        let text = why::markup::spans(&sentence).collect();
         Caption { step: at + 1, steps: self.steps.len(), text }
     }
 

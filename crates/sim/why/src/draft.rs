@@ -4,7 +4,7 @@ use primitives::Micros;
 use timeline::facts::{ClusterState, Facts, Fault, FaultKind, Link, TypedLine};
 use timeline::sequence::ProcessState;
 
-use crate::{Check, Explanation, Mark, Message, Sentence, Step, fill, format_seconds};
+use crate::{Check, Explanation, Mark, Message, Sentence, Step, fill, format_seconds, markup};
 
 /// With more faults than this, those that took members down in the same way share a step.
 const SEPARATE_FAULTS_MAX: usize = 3;
@@ -68,9 +68,9 @@ impl Step {
     }
 }
 
-/// A user's text on one line, shortened, and without the backquotes that would end a code span.
+/// A user's text on one line, shortened and escaped.
 pub(crate) fn quote(bytes: &[u8]) -> String {
-    let text = String::from_utf8_lossy(bytes).replace('`', "'").replace(char::is_control, " ");
+    let text = markup::escape(&String::from_utf8_lossy(bytes)).replace(char::is_control, " ");
     match text.char_indices().nth(QUOTE_CHARS_MAX) {
         Some((end, _)) => format!("{}\u{2026}", &text[..end]),
         None => text,
@@ -255,7 +255,7 @@ impl<'f> Draft<'f> {
         if *end != ProcessState::Crashed {
             let state = self.state_at(*failed_start_us);
             self.main_step(&state, fill("{0} failed to start again", &[&name]))
-                .detail(fill("The error: `{0}`", &[&error.replace('`', "'")]));
+                .detail(fill("The error: `{0}`", &[&markup::escape(error)]));
         }
         let is_removal =
             |it: &&Fault| matches!(it.kind, FaultKind::DamagedData { is_removed: true, .. });
@@ -294,7 +294,7 @@ impl<'f> Draft<'f> {
                 return (
                     text,
                     has_crashed
-                        .then(|| fill("Its last log line: `{0}`", &[&error.replace('`', "'")])),
+                        .then(|| fill("Its last log line: `{0}`", &[&markup::escape(error)])),
                 );
             }
             FaultKind::Paused { member } => fill("You paused {0}", &[&self.name(*member)]),

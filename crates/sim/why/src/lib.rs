@@ -12,6 +12,7 @@ mod draft;
 mod election;
 mod keys;
 mod kubectl;
+pub mod markup;
 mod member;
 mod membership;
 mod message;
@@ -215,6 +216,14 @@ impl Explanation {
 
 impl Display for Explanation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let mut text = String::new();
+        self.write_markup(&mut text)?;
+        f.write_str(&markup::unescape(&text))
+    }
+}
+
+impl Explanation {
+    fn write_markup(&self, f: &mut dyn fmt::Write) -> fmt::Result {
         writeln!(f, "{}\n{}", self.question, self.summary_text(ToString::to_string))?;
         for (at, step) in self.steps.iter().enumerate() {
             let time = format!(

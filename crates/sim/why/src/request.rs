@@ -9,8 +9,8 @@ use timeline::sequence::ProcessState;
 use crate::draft::{Draft, Probe, quote};
 use crate::model::{faults_between, member_with_id, quorum_of, voters_of};
 use crate::{
-    Effect, Mark, Message, Step, Tone, access, fill, format_seconds, keys, kubectl, membership,
-    unavailable,
+    Effect, Mark, Message, Step, Tone, access, fill, format_seconds, keys, kubectl, markup,
+    membership, unavailable,
 };
 
 const NOTICEABLE_US: Micros = 300_000;
@@ -160,6 +160,7 @@ impl Step {
             }
             _ => run.client.verb.clone(),
         };
+        let request = markup::unescape(&request);
         self.mark(Mark::Client { program: program_name(run), request, member: call.member, tone })
     }
 }
@@ -614,7 +615,7 @@ fn explain_refusal<'f>(
     };
     tell_sending(draft, run, call);
     let state = draft.state_at(time_us);
-    let error = error.replace('`', "'");
+    let error = markup::escape(error);
     let step = match reason {
         Some(reason) => draft.main_step(&state, reason).detail(fill("The error: `{0}`", &[&error])),
         None => draft.main_step(&state, fill("{0} refused the request: `{1}`", &[&name, &error])),

@@ -134,9 +134,9 @@ pub fn query(member: &str) -> Query {
     Query { member: member.into(), keys }
 }
 
-/// A key, for a row or a sentence.
+/// A key, shortened for a row or a sentence.
 fn key_text(key: &[u8]) -> String {
-    let text = display_key(key).replace('`', "'");
+    let text = display_key(key);
     // The end of a long path tells more than its beginning.
     match text.char_indices().nth_back(KEY_CHARS_MAX) {
         Some((at, _)) => format!("\u{2026}{}", &text[at..]),
@@ -148,11 +148,7 @@ fn key_text(key: &[u8]) -> String {
 fn pair_text(key: &[u8], value: &[u8], value_bytes: u64) -> String {
     match display_bytes(value, false) {
         (text, false) if value_bytes <= VALUE_CHARS_MAX as u64 => {
-            format!(
-                "{}={}",
-                key_text(key),
-                truncate_line(&text, VALUE_CHARS_MAX, false).replace('`', "'")
-            )
+            format!("{}={}", key_text(key), truncate_line(&text, VALUE_CHARS_MAX, false))
         }
         _ => format!("{} ({})", key_text(key), format_bytes(value_bytes)),
     }

@@ -338,6 +338,8 @@ impl<'a> Teller<'a> {
         values: &[&dyn Display],
     ) -> &mut Step {
         let values = [&[&self.name as &dyn Display], values].concat();
+        let escaped = Vec::from_iter(values.iter().map(|it| why::markup::escape(&it.to_string())));
+        let values = Vec::from_iter(escaped.iter().map(|it| it as &dyn Display));
         let caption = Caption {
             title: self.language.fill(title, &values),
             detail: self.language.fill(detail, &values),

@@ -57,7 +57,7 @@ impl Teller<'_> {
                     0,
                     &[Part::Request],
                     texts(["{0} answers with an error", "The error: `{1}`"]),
-                    &[&text.replace('`', "'")],
+                    &[text],
                 );
                 return None;
             }

@@ -30,9 +30,10 @@ jobs:
           rustup toolchain install 1.95 --profile minimal --target wasm32-unknown-unknown
           rustup default 1.95
       - run: cargo xtask build
+      - run: cargo run --locked -- export site --page dist --view simple
       - uses: actions/upload-pages-artifact@v5
         with:
-          path: dist
+          path: site
 
   deploy:
     needs: build

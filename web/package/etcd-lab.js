@@ -118,13 +118,13 @@ async function answer(request, response, policy) {
 
 function open(url) {
   const desktop = process.env.DISPLAY || process.env.WAYLAND_DISPLAY;
-  const program = { darwin: 'open', win32: 'explorer' }[process.platform] ?? (desktop && 'xdg-open');
+  const program = { darwin: 'open', win32: 'rundll32' }[process.platform] ?? (desktop && 'xdg-open');
   if (!program) return;
   const missing = () => console.log(`No browser could be opened (${program} failed): please open the address.`);
-  const child = spawn(program, [url], { stdio: 'ignore' });
+  const handler = process.platform === 'win32' ? ['url.dll,FileProtocolHandler'] : [];
+  const child = spawn(program, [...handler, url], { stdio: 'ignore' });
   child.on('error', missing);
-  // Windows' explorer exits with 1 on success.
-  child.on('exit', (status) => status && process.platform !== 'win32' && missing());
+  child.on('exit', (status) => status && missing());
 }
 
 /**
@@ -169,7 +169,8 @@ server.on('listening', () => {
     console.log(`Port ${options.port} on 127.0.0.1 is taken by another program: using ${chosen}.`);
   }
   const url = `http://127.0.0.1:${chosen}/`;
-  console.log(`The lab runs at ${url}   (Ctrl-C ends it)`);
-  if (options.open) open(url);
+  const firstPage = `${url}?view=simple&profile=3.7`;
+  console.log(`The lab runs at ${url}   (Ctrl-C ends it)\nStart at ${firstPage}`);
+  if (options.open) open(firstPage);
 });
 server.listen(port, '127.0.0.1');

@@ -64,7 +64,7 @@ pub(crate) fn serve(
         }
     };
     let url = server.url();
-    outln!("The lab runs at {url}   (press Ctrl-C to stop)")?;
+    outln!("The lab runs at {url}   (press Ctrl-C to stop)\nStart at {url}{FIRST_PAGE}")?;
     if open {
         open_browser(&format!("{url}{FIRST_PAGE}"));
     }

@@ -79,6 +79,18 @@ fn an_export_renames_what_changed_and_replaces_only_its_own_files() {
     assert_eq!(listed_files(&dir), second);
 }
 
+#[test]
+fn an_export_has_the_default_view_that_was_last_asked_for() {
+    let dir = workspace("export-view");
+    for (page, view) in [("page", "simple"), ("simple", "full")] {
+        let words = ["export", view, "--page", page, "--view", view];
+        assert_eq!(run(etcd_lab(&words).current_dir(&dir.0)).0, 0);
+        let html = std::fs::read_to_string(dir.0.join(view).join("index.html")).unwrap();
+        assert!(html.contains(&format!("<html data-default-view=\"{view}\"")), "{html}");
+        assert_eq!(html.matches("data-default-view").count(), 1);
+    }
+}
+
 /// The exported indexes, and the kinds of content that the page is marked as lacking.
 fn exported_indexes(dir: &TempDir) -> (publish::Indexes, String) {
     let files = listed_files(dir);

@@ -42,7 +42,7 @@ pub fn serve(workspace: &Workspace, options: Options) -> Result<()> {
     let server = Server::start(listener, pages.clone())?;
     let url = server.url();
     println!("\nReady after {:.1} s.", start.elapsed().as_secs_f64());
-    println!("The lab runs at {url}   (Ctrl-C ends it)");
+    println!("The lab runs at {url}   (Ctrl-C ends it)\nStart at {url}{FIRST_PAGE}");
     if later().next().is_some() {
         println!("The console is still compiling; commands wait until it is ready.\n");
     }

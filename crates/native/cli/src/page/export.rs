@@ -23,14 +23,16 @@ const EXAMPLES: &str = "\
 OUT must be new, empty or an earlier export. Copy it to any static host, under any path.
 
 Examples:
-  etcd-lab export site
+  etcd-lab export site --view simple
   etcd-lab export site --lessons my-lessons
   etcd-lab export site --add-lessons my-lessons";
 
 pub(crate) fn command() -> Command {
     let out = Arg::new("out").value_name("OUT").value_hint(ValueHint::DirPath);
+    let view = Arg::new("view").long("view").value_name("VIEW").value_parser(["simple", "full"]);
     args::command("export", "Write the lab's page as a static site")
         .arg(out.required(true).help("Directory to write"))
+        .arg(view.help("The view for visitors who have not chosen one [default: full]"))
         .args(super::options())
         .after_help(EXAMPLES)
 }
@@ -49,6 +51,9 @@ pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
             return Ok(1);
         }
         page = changed;
+    }
+    if let Some(view) = args::optional_text(matches, "view") {
+        page.set_root_attribute("data-default-view", view)?;
     }
     page.insert("LICENSE", LICENCE);
     page.0.remove(FILE_LIST);

@@ -18,9 +18,6 @@ const LESSONS: &str = "lessons/";
 /// The start of the service worker's first line. A JSON object and `;` follow.
 const BUILD_PREFIX: &str = "const BUILD = ";
 
-/// The start of the root element's attribute that [`Page::mark_missing_content`] sets.
-const MISSING_ATTRIBUTE: &str = " data-missing=\"";
-
 /// The directory of `--lessons` or `--add-lessons`.
 #[derive(Clone, Copy)]
 pub(crate) struct OwnLessons<'a> {
@@ -76,7 +73,8 @@ impl Page {
         }
         page.update_references(&mut renames)?;
         page.update_file_list(&renames)?;
-        page.mark_missing_content(&indexes)?;
+        // The style sheet hides the links to these kinds of content, before any index has loaded.
+        page.set_root_attribute("data-missing", &indexes.missing_content())?;
         let dir = own.dir.trim_end_matches('/');
         for line in describe_unread(dir, &sources.unread) {
             errln!("{line}");
@@ -86,19 +84,6 @@ impl Page {
 
     fn find_hashed(&self, source: &str) -> Option<&String> {
         self.0.keys().find(|name| source_name(name) == source)
-    }
-
-    /// Lists the kinds of content that the site lacks on the root element. The style sheet hides
-    /// the cards and tabs that lead to them, from the first paint, before any index has loaded.
-    fn mark_missing_content(&mut self, indexes: &Indexes) -> Result<(), String> {
-        let mut html = self.file_text(INDEX)?;
-        // The page may be an earlier export.
-        if let Some((before, rest)) = html.split_once(MISSING_ATTRIBUTE) {
-            html = format!("{before}{}", rest.split_once('"').unwrap_or_default().1);
-        }
-        let root = format!("<html{MISSING_ATTRIBUTE}{}\"", indexes.missing_content());
-        self.insert(INDEX, html.replacen("<html", &root, 1));
-        Ok(())
     }
 
     /// Applies the renames in order, and appends one for each hashed file that they change. This

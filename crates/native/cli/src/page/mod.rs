@@ -107,6 +107,18 @@ impl Page {
         text.ok_or_else(|| format!("the page's {name} is missing or damaged"))
     }
 
+    /// Sets an attribute of the root element of `index.html`.
+    fn set_root_attribute(&mut self, name: &str, value: &str) -> Result<(), String> {
+        let mut html = self.file_text(INDEX)?;
+        let opening = format!(" {name}=\"");
+        // The page may be an earlier export.
+        if let Some((before, rest)) = html.split_once(&opening) {
+            html = format!("{before}{}", rest.split_once('"').unwrap_or_default().1);
+        }
+        self.insert(INDEX, html.replacen("<html", &format!("<html{opening}{value}\""), 1));
+        Ok(())
+    }
+
     fn insert(&mut self, name: &str, bytes: impl Into<Vec<u8>>) {
         self.0.insert(name.into(), Content::Plain(bytes.into().into()));
     }

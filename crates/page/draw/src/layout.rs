@@ -11,14 +11,15 @@ use crate::region::Region;
 use crate::ring::{DetailsSide, GroupArea, MemberSize, Slot};
 use std::f64::consts::PI;
 
-/// The levels of detail, largest first. The last is only for very low panes and crowded diagrams.
-const SIZES: [MemberSize; 6] = [
+/// The levels of detail, largest first. The last two are only for very low panes and crowded diagrams.
+const SIZES: [MemberSize; 7] = [
     MemberSize { radius: 38.0, width: 112.0, lines: 2, has_log: true },
     MemberSize { radius: 31.0, width: 104.0, lines: 2, has_log: true },
     MemberSize { radius: 31.0, width: 104.0, lines: 1, has_log: true },
     MemberSize { radius: 21.0, width: 92.0, lines: 1, has_log: true },
-    MemberSize { radius: 19.0, width: 66.0, lines: 1, has_log: true },
+    MemberSize { radius: 19.0, width: 65.0, lines: 1, has_log: true },
     MemberSize { radius: 17.0, width: 58.0, lines: 1, has_log: false },
+    MemberSize { radius: 15.0, width: 42.0, lines: 1, has_log: false },
 ];
 /// Panes larger than this in both directions are drawn enlarged.
 const UNSCALED: (f64, f64) = (560.0, 380.0);
@@ -62,7 +63,7 @@ impl Layout {
         };
         loop {
             let pane = Rect { x: 0.0, y: 0.0, width: width * scale, height: height * scale };
-            let is_tight = pane.height < 150.0 || scale > 1.3;
+            let is_tight = pane.height < 150.0 || scale >= 1.0;
             let wants_ring = machines.is_empty() && pane.height >= RING_HEIGHT;
             // A row is a poor substitute for a ring, so first try rings at every size.
             for rows in [false, true].into_iter().filter(|rows| *rows || wants_ring) {
@@ -97,8 +98,8 @@ impl Layout {
         let size = self.size;
         let (width, height) = self.client_size();
         let is_low = self.pane.height < RING_HEIGHT;
-        let mut free = self.pane.inset(if self.pane.height < 150.0 { 2.0 } else { 8.0 });
-        let margin = if self.pane.width > 520.0 { 16.0 } else { 4.0 };
+        let mut free = self.pane.inset(if is_low { 2.0 } else { 8.0 });
+        let margin = if self.pane.width > 560.0 { 16.0 } else { 4.0 };
         let mut client =
             Rect { x: margin, y: free.y + size.outer_radius() - height / 2.0, width, height };
         let is_ring = !rows && matches!(regions, [only] if only.names.len() > 2);
@@ -138,6 +139,9 @@ impl Layout {
                 count if count > 2 && !rows => space.place_ring(count),
                 2 if cell.height > cell.width => {
                     space.place_column().or_else(|| space.place_row(2, true))
+                }
+                count if count > 4 && size.radius < 20.0 => {
+                    space.place_row(count, true).or_else(|| space.place_two_rows(count))
                 }
                 count => space.place_row(count, count > 1 || regions.len() > 1),
             };

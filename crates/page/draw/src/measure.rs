@@ -1,7 +1,7 @@
 //! Measures text without access to a font.
 //!
 //! Widths are those of the bundled fonts, `web/inter.woff2` and `web/jetbrains-mono.woff2`, rounded
-//! up. Sizes and weights duplicate those of the classes in `web/styles/diagram.css`.
+//! up. Sizes and weights duplicate those of the classes in `web/src/views/diagram/diagram.css`.
 
 use crate::{Item, Shape};
 
@@ -71,9 +71,10 @@ impl Style {
             "name" => (18.0, Font::Bold),
             "side" | "short-name" => (14.0, Font::Bold),
             "role" | "client-name" | "tile-name" => (13.0, Font::Bold),
-            "note" | "call" | "service" | "address" => (12.0, Font::Regular),
-            "disc-role" | "band-text" => (11.5, Font::Regular),
-            "index" => (11.0, Font::Bold),
+            "note" | "call" | "service" | "address" | "disc-role" | "band-text" => {
+                (12.0, Font::Regular)
+            }
+            "index" => (12.0, Font::Bold),
             "payload" | "label" => (12.0, Font::Mono),
             _ => (13.0, Font::Regular),
         };

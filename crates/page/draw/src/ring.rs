@@ -185,6 +185,25 @@ impl GroupArea {
         self.fit_slots((0..count).map(slot).collect())
     }
 
+    /// Two rows in clockwise order. The details are on the outside, and the links between the rows.
+    pub(crate) fn place_two_rows(self, count: usize) -> Option<Vec<Slot>> {
+        let half = Rect {
+            y: self.cell.centre().y + 4.0,
+            height: self.cell.height / 2.0 - 4.0,
+            ..self.cell
+        };
+        let row = |count| GroupArea { cell: half, ..self }.place_row(count, true);
+        let mirror = |y: f64| 2.0 * self.cell.centre().y - y;
+
+        let mut slots = row(count / 2)?;
+        for slot in &mut slots {
+            slot.at.y = mirror(slot.at.y);
+            slot.details.y = mirror(slot.details.bottom());
+        }
+        slots.extend(row(count.div_ceil(2))?.into_iter().rev());
+        Some(slots)
+    }
+
     /// The slots with their details as wide as possible, or `None` if they do not fit.
     fn fit_slots(self, mut slots: Vec<Slot>) -> Option<Vec<Slot>> {
         if !(0..slots.len()).all(|index| self.is_clear(&slots, index)) {

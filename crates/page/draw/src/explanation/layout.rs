@@ -101,7 +101,7 @@ impl Layout {
             let height = 2.0 * (diameter + TAIL_HEIGHT) + 1.3 * radius + band_height;
             (size, f64::min(pane_width / width, pane_height / height))
         };
-        let (size, room) = Some(fit(44.0)).filter(|it| it.1 >= 0.95).unwrap_or_else(|| fit(29.0));
+        let (size, room) = Some(fit(44.0)).filter(|it| it.1 >= 1.0).unwrap_or_else(|| fit(29.0));
         let natural = f64::min(pane_width / NATURAL_SIZE.0, pane_height / NATURAL_SIZE.1);
         let scale = natural.max(1.0).min(room).max(0.1);
         let width = pane_width / scale;

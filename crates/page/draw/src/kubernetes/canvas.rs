@@ -102,7 +102,7 @@ impl Rect {
 
 impl Diagram {
     pub(super) fn draw_tile(&mut self, rect: Rect, tile: &Tile, machine: &str) {
-        let padding = if rect.width >= 136.0 { 14.0 } else { 8.0 };
+        let padding = if rect.width >= 160.0 { 14.0 } else { 6.0 };
         let x = rect.centre_x();
         let y = rect.centre_y();
         let width = rect.width - padding;

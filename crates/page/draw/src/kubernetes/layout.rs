@@ -59,7 +59,7 @@ fn machine_widths(model: &Model) -> impl Iterator<Item = (f64, f64)> {
     model.machines.iter().map(move |machine| match (&machine.kubernetes, machine.etcd.len()) {
         (Some(_), 0) => (150.0, 340.0),
         (Some(_), _) if is_single => (250.0, 680.0),
-        (Some(_), _) => (204.0, 310.0),
+        (Some(_), _) => (204.0, 326.0),
         (None, 0..=1) => (130.0, 220.0),
         (None, 2..=3) => (166.0, 300.0),
         (None, _) => (200.0, 300.0),
@@ -166,7 +166,7 @@ impl Diagram {
         let (width_min, width_max) = total_width(model);
         let is_narrow = area.width < 700.0;
         let (gap, kubectl_width) = match (&model.endpoint, is_narrow) {
-            (Some(_), _) => (14.0, 104.0),
+            (Some(_), _) => (12.0, 110.0),
             (None, true) => (16.0, 60.0),
             (None, false) => (24.0, 80.0),
         };

@@ -16,7 +16,7 @@ const ADVANCES: [u8; 95] = [
 /// The width of the regular weight relative to the semibold one.
 const REGULAR: f64 = 0.975;
 /// The smallest font size, in pixels.
-const SIZE_MIN: f64 = 11.0;
+const SIZE_MIN: f64 = 12.0;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Anchor {

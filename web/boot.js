@@ -309,7 +309,8 @@ function acceptLessons(event) {
 async function startPage() {
   const words = speakFirst();
   showPreview(words).catch(() => {});
-  const [ui, embedded] = await Promise.all([loadScript('./ui.js'), isEmbedded && loadScript('./embedded.js'), words]);
+  const translator = loadScript('./translated.js').then((it) => it.followTranslator(document.getElementById('app')));
+  const [ui, embedded] = await Promise.all([loadScript('./ui.js'), isEmbedded && loadScript('./embedded.js'), words, translator]);
   const course = !boot.attached && new URLSearchParams(location.search).get('course');
   if (course) await (await loadScript('./course.js')).enter(course);
   await ui.default({ module_or_path: (await boot.loadModule('ui')).module });

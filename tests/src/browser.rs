@@ -460,6 +460,8 @@ impl LabPage {
         let metrics =
             json!({"width": width, "height": height, "deviceScaleFactor": 1, "mobile": false});
         self.call_cdp("Emulation.setDeviceMetricsOverride", metrics);
+        // The browser sends this event only with its next frame, and callers measure at once.
+        self.eval("dispatchEvent(new Event('resize'))");
     }
 
     /// Calls a Chrome DevTools Protocol method.

@@ -18,6 +18,8 @@ mod equal_runs;
 mod explanations;
 mod failed_downloads;
 mod files;
+mod first_steps;
+mod gallery;
 mod guidance;
 mod history;
 mod inside;

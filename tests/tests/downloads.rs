@@ -12,6 +12,7 @@ pub(crate) fn retry_downloads(lab: &LabPage) {
 }
 
 #[test]
+#[ignore = "needs Rust 1.95"]
 fn a_broken_download_is_retried_and_keeps_the_typed_command_and_the_played_moves() {
     let host = MockHost::start(&dist_dir());
     let console = host.site().find_file_name("console-", ".wasm");
@@ -55,6 +56,7 @@ fn a_broken_download_is_retried_and_keeps_the_typed_command_and_the_played_moves
 
 /// If a command here asks for `tools.wasm`, `web/tools.list` names too much.
 #[test]
+#[ignore = "needs Rust 1.95"]
 fn each_activity_begins_without_the_modules_that_follow() {
     let host = MockHost::start(&dist_dir());
     let lab = LabPage::from_url(&host.url());

@@ -89,6 +89,7 @@ fn visit(lab: &LabPage, host: &MockHost, navigation: &str, script: &str) -> Valu
 }
 
 #[test]
+#[ignore = "needs Rust 1.95"]
 fn no_failed_download_changes_the_run_or_the_stored_session() {
     let host = MockHost::start(&dist_dir());
     let source =

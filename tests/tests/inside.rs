@@ -3,7 +3,7 @@
 use etcd_lab_tests::browser::{Key, LabPage};
 use etcd_lab_tests::user::{console_blocks, wait_for_leader};
 
-use crate::overflow::find_overflows;
+use crate::gallery::find_overflows;
 
 fn wait_for_text(lab: &LabPage, testid: &str, text: &str) {
     let css = format!("[data-testid={testid}]");
@@ -25,7 +25,7 @@ fn a_put_is_followed_by_keyboard_and_a_power_cut_opens_a_branch() {
     assert!(!is_downloaded());
     click(&lab, "side-inside");
     wait_for_text(&lab, "inside-subject", "put name=Alice");
-    assert!(is_downloaded());
+    assert_eq!(is_downloaded(), xtask::toolchain::can_split_ui());
 
     let blocks = console_blocks(&lab).len();
     click(&lab, "inside-follow");

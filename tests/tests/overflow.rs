@@ -10,6 +10,7 @@ use etcd_lab_tests::user::dispatch_click;
 use frame::Lesson;
 use serde_json::json;
 
+use crate::gallery::find_overflows;
 use crate::lessons::{has_passed, sample_lessons, type_lines, wait_for_step};
 use crate::words::select_language;
 
@@ -32,55 +33,6 @@ const FREEZE: &str = "
         document.documentElement.style.clipPath = '';
     }";
 const SIZES: [(u32, u32); 4] = [(390, 844), (1280, 720), (1920, 1080), (1366, 768)];
-
-/// Lists the visible texts that leave the window, or a painted box around them. An element that
-/// scrolls, or cuts its text with an ellipsis, contains it.
-const FIND_OVERFLOWS: &str = "
-    const found = [];
-    const walker = document.createTreeWalker(document.querySelector('.page'), NodeFilter.SHOW_TEXT);
-    const range = new Range();
-    const boxes = new Map();
-    const read = (box) => {
-        const { overflowX, overflowY, clipPath, textOverflow, webkitLineClamp, backgroundColor, display } = getComputedStyle(box);
-        const isPainted = backgroundColor !== 'rgba(0, 0, 0, 0)' || overflowX !== 'visible' || box.matches('.page');
-        return {
-            isClipped: clipPath !== 'none',
-            containsX: (/auto|scroll/.test(overflowX) && !box.matches('.lesson-step, .library-pane')) || textOverflow === 'ellipsis',
-            containsY: /auto|scroll/.test(overflowY) || webkitLineClamp !== 'none',
-            edge: isPainted && !/inline$|contents/.test(display) && box.getBoundingClientRect(),
-        };
-    };
-    for (let node; (node = walker.nextNode()); ) {
-        const parent = node.parentElement;
-        const options = { visibilityProperty: true, opacityProperty: true };
-        if (!node.data.trim() || !parent.checkVisibility(options) || parent.closest('svg, .terminal-screen, .unseen')) continue;
-        range.selectNode(node);
-        const text = range.getBoundingClientRect();
-        // A font's box is a little higher than a tight line.
-        const slack = parseFloat(getComputedStyle(parent).fontSize) / 3;
-        let [checksX, checksY] = [text.width > 0, text.width > 0];
-        for (let box = parent; box && (checksX || checksY); box = box.parentElement) {
-            if (!boxes.has(box)) boxes.set(box, read(box));
-            const { isClipped, containsX, containsY, edge } = boxes.get(box);
-            if (isClipped) break;
-            checksX &&= !containsX;
-            checksY &&= !containsY;
-            if (!edge) continue;
-            if ((checksX && (text.left < edge.left - 1 || text.right > edge.right + 1))
-                || (checksY && (text.top < edge.top - slack || text.bottom > edge.bottom + slack))) {
-                found.push(`${node.data.trim().slice(0, 40)} leaves ${box.localName}.${box.className}`);
-                break;
-            }
-        }
-    }
-    return found";
-
-pub(crate) fn find_overflows(lab: &LabPage) -> Vec<String> {
-    // Views that measure themselves need a frame after a change of size.
-    let script =
-        format!("new Promise((done) => setTimeout(done, 80)).then(() => {{{FIND_OVERFLOWS}}})");
-    serde_json::from_value(lab.await_promise(&script, vec![])).expect("a list of texts")
-}
 
 /// Checks the page in each language and size, and leaves the shown language first in the list.
 /// Switching the language costs far less than playing the lesson again.

@@ -248,6 +248,7 @@ fn the_page_runs_on_a_host_that_does_not_know_the_type_of_wasm() {
 }
 
 #[test]
+#[ignore = "needs Rust 1.95"]
 fn the_second_module_loads_with_the_cluster_and_is_retried_on_failure() {
     let dist = dist_dir();
     let page = IncompleteCopy::without_prefix(&dist, "later-");
@@ -275,6 +276,7 @@ fn the_second_module_loads_with_the_cluster_and_is_retried_on_failure() {
 }
 
 #[test]
+#[ignore = "needs Rust 1.95"]
 fn a_command_that_ends_before_the_second_module_has_loaded_survives_a_reload() {
     let dist = dist_dir();
     let module = module_file_name(&dist, "later");

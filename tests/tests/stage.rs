@@ -377,8 +377,28 @@ fn a_demonstration_is_shown_with_a_remote() {
     lab.type_keys(Key::Right);
     lab.wait_until("the answer", || lab.count(".predict:not([hidden]) .right") == 1);
     assert!(at("who"), "the replay comes first");
-    lab.type_keys(Key::PageDown);
-    lab.wait_until("the next step", || at("back"));
+
+    // Back pauses the replay, or reopens it if it has ended meanwhile.
+    let position = || {
+        let label =
+            lab.eval("return document.querySelector('[data-testid=caption] b').textContent");
+        let (step, count) = label.as_str()?.strip_prefix("Replay ")?.split_once('/')?;
+        step.parse::<u32>().ok().zip(count.parse::<u32>().ok())
+    };
+    lab.type_keys(Key::Left);
+    lab.wait_until("a paused replay", || lab.count("[title='Resume the replay']") > 0);
+    let (first, count) = position().expect("a step");
+    let forwards = (first + 1..=count).map(|step| (Key::Right, step));
+    for (key, step) in forwards.chain([(Key::Left, count - 1), (Key::PageDown, count)]) {
+        lab.type_keys(key);
+        lab.wait_until("the replay's step", || position() == Some((step, count)));
+    }
+    lab.type_keys(Key::Right);
+    lab.wait_until("the present", || position().is_none());
+    for (key, step) in [(Key::PageDown, "back"), (Key::Left, "who"), (Key::Right, "back")] {
+        lab.type_keys(key);
+        lab.wait_until(step, || at(step));
+    }
     assert!(lab.text("[data-testid=present-bar]").contains("Step 2 of 3"));
     assert_eq!(lab.count("[data-testid=again]:disabled"), 1, "the election is not replayed again");
     lab.type_keys(Key::Escape);

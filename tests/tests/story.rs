@@ -97,8 +97,8 @@ pub(crate) fn find_overlaps(groups: &[Vec<Item>], width: f64, height: f64) -> Ve
 }
 
 pub(crate) static LANGUAGES: std::sync::LazyLock<[Language; 3]> = std::sync::LazyLock::new(|| {
-    ["", include_str!("../../web/words/de.txt"), include_str!("../../web/words/zh.txt")]
-        .map(Language::from_source)
+    ["", test_support::catalogue::read_table("de"), test_support::catalogue::read_table("zh")]
+        .map(Language::parse)
 });
 
 #[test]

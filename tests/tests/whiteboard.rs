@@ -1,10 +1,10 @@
 //! Browser tests of the whiteboard, its questions and the compact board.
 
-use etcd_lab_tests::browser::LabPage;
+use etcd_lab_tests::browser::{Key, LabPage};
 use frame::board::whiteboard::{Answers, Question};
 use serde_json::json;
 
-use crate::overflow::find_overflows;
+use crate::gallery::find_overflows;
 use crate::puzzles::{click_move, testid, wait_for, wait_for_moves};
 
 const FIGURE_7: &str = "1,1,1,4,4,5,5,6,6,6,leader/1,1,1,4,4,5,5,6,6/1,1,1,4/1,1,1,4,4,5,5,6,6,6,6/\
@@ -57,6 +57,10 @@ fn logs_are_drawn_answered_and_played_and_survive_a_reload() {
         lab.click(&testid("plan-next"));
     }
     wait_for_moves(&lab, 3);
+    for (key, moves) in [(Key::Left, 2), (Key::Right, 3)] {
+        lab.type_keys(key);
+        wait_for_moves(&lab, moves);
+    }
     assert_eq!(lab.count(".board-member li.term-2"), 0);
     lab.eval("history.back()");
     wait_for_text(&lab, "1 2 / 1 2 / 1 3");

@@ -9,7 +9,7 @@ use lab::{DrillCase, InProcess, Lab, SessionOptions, begin_drill};
 const LINE_US_MAX: u64 = 120_000_000;
 
 fn chinese() -> Language {
-    Language::from_source(include_str!("../../web/words/zh.txt"))
+    Language::parse(test_support::catalogue::read_table("zh"))
 }
 
 #[test]

@@ -2,43 +2,31 @@
 //!
 //! It renders [`frame::Frame`]s and sends the user's input; it contains none of the simulation's
 //! code. `boot.js` starts the conductor's worker while this module is still being compiled. State
-//! lives in [`state`] and changes only in its reducer; components read snapshots of it. At most one
+//! lives in [`state`], and components read snapshots of it. At most one
 //! frame is fetched per animation frame.
 //!
 //! Each feature has a directory with its state, its logic and its `view`. The logic is functions that
 //! take the session's [`session::controller::Controller`], except for the rules of activities, which
 //! are pure: see [`activity::update`].
 //!
-//! Visitors wait for this module, and it is close to its size budget. It therefore avoids float
-//! formatting and non-ASCII case conversion: [`widgets::shapes`] formats coordinates by hand, and
-//! searches ignore case only for ASCII.
+//! Visitors wait for this module, so it avoids float formatting and non-ASCII case conversion:
+//! [`widgets::shapes`] formats coordinates by hand, and searches ignore case only for ASCII.
 
 #![deny(clippy::unwrap_used)]
 
 mod activity;
-mod board;
 mod browser;
 mod classroom;
-mod diagram;
 mod editor;
-mod explanation;
-mod history;
-mod inside;
-mod keys;
-mod kubernetes;
 mod library;
-mod metrics;
 mod page;
 mod presenting;
-mod registry;
-mod requests;
-mod sequence;
 mod session;
 mod share;
-mod snapshot;
 mod state;
 mod terminal;
 mod timeline;
+mod views;
 mod whiteboard;
 mod widgets;
 
@@ -65,6 +53,10 @@ pub fn start() {
     let controller =
         session::controller::Controller::new(params.with_profile(remembered.0.profile));
     controller.dispatch(PageEvent::SettingsLoaded(remembered.0, remembered.1));
+    controller.dispatch(PageEvent::WindowResized(widgets::size::window_size()));
+    if is_simple_by_default(&window) && remembered.0.is_simple != Some(false) {
+        controller.dispatch(PageEvent::OfferSimple);
+    }
     if is_attached {
         controller.dispatch(state::Event::Tab(Some(page::layout::Tab::Requests)));
     }
@@ -74,7 +66,7 @@ pub fn start() {
     page::keyboard::install(&controller);
     page::keyboard::follow_browser_history(&controller);
     page::idle::install(&controller);
-    diagram::replay::install(&controller);
+    views::diagram::replay::install(&controller);
     share::install(&controller);
     watch_reduced_motion(&window, &controller);
     controller.connect();
@@ -88,6 +80,12 @@ pub fn start() {
             page::view::AppProps { controller: widgets::ControllerHandle::new(&controller) };
         yew::Renderer::<page::view::App>::with_root_and_props(root, props).render();
     }
+}
+
+/// Whether the site was made with `etcd-lab export --view simple`.
+fn is_simple_by_default(window: &web_sys::Window) -> bool {
+    let root = window.document().and_then(|it| it.document_element());
+    root.and_then(|it| it.get_attribute("data-default-view")).as_deref() == Some("simple")
 }
 
 /// Tracks the `prefers-reduced-motion` setting.

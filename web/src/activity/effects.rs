@@ -11,6 +11,7 @@ use super::switch::current_activity;
 use super::update::{ActivityEvent, Effect, Environment, update};
 use super::{drill, exam, puzzle, story};
 use crate::browser::storage::Stores;
+use crate::page::grid::Screen;
 use crate::page::lazy::with_second_module;
 use crate::session::controller::Controller;
 use crate::session::input_queue::{Input, queued_commands};
@@ -42,7 +43,7 @@ pub(crate) fn handle_event(controller: &Rc<Controller>, event: ActivityEvent) {
         owner: current_activity(controller),
         last_call: &controller.last_call,
         has_queued_input: !queued_commands(controller).is_empty(),
-        is_screen_large: is_screen_large(),
+        is_screen_large: Screen::of(controller.state().page.window) == Screen::Large,
         now_ms: exam::now_ms(),
         today: today(),
     };
@@ -85,13 +86,6 @@ fn perform(controller: &Rc<Controller>, effect: Effect) {
         Effect::LeavePuzzle => puzzle::run::leave_puzzle(controller),
         Effect::WarnAboutWorkInTab => crate::share::save::warn_about_work_in_tab(controller),
     }
-}
-
-/// The limits are those of `layout.css`.
-fn is_screen_large() -> bool {
-    let query =
-        web_sys::window().map(|it| it.match_media("(min-width: 821px) and (min-height: 600px)"));
-    query.and_then(Result::ok).flatten().is_some_and(|it| it.matches())
 }
 
 /// Days since 1970 in the local time zone.

@@ -13,12 +13,12 @@ use super::story::update::StoryEvent;
 use super::{Activity, drill, lesson, puzzle, story};
 use crate::browser::storage::Stores;
 use crate::classroom::update::AssignmentEvent;
-use crate::explanation::Question;
 use crate::page::PageEvent;
 use crate::page::language::fill;
 use crate::session::input_queue::Input;
 use crate::state::State;
 use crate::timeline::branches::SeekTarget;
+use crate::views::explanation::Question;
 use frame::session::{Moment, SessionInput};
 use frame::{Action, GoalView, HighlightTarget, ToLab};
 use std::cell::Cell;
@@ -116,8 +116,8 @@ pub(crate) fn update(
         ActivityEvent::Story(event) => story::update::update(&mut update, event),
         ActivityEvent::Puzzle(event) => puzzle::update::update(&mut update, event),
         ActivityEvent::Assignment(event) => crate::classroom::update::update(&mut update, event),
-        ActivityEvent::Why(question) => crate::explanation::ask(&mut update, question),
-        ActivityEvent::Help => crate::explanation::count_as_help(&mut update),
+        ActivityEvent::Why(question) => crate::views::explanation::ask(&mut update, question),
+        ActivityEvent::Help => crate::views::explanation::count_as_help(&mut update),
     }
     update.effects
 }

@@ -14,11 +14,11 @@ use crate::activity::lesson::run::{
 };
 use crate::activity::lesson::{IndexState, LearningState};
 use crate::browser::fetch::fetch;
-use crate::keys::KeysEvent;
 use crate::page::PageEvent;
 use crate::page::language::{current_code, current_language, fill};
 use crate::session::controller::Controller;
 use crate::state::Event;
+use crate::views::keys::KeysEvent;
 use draw::library::{Category, Contents, SearchDocument};
 use js_sys::Uint8Array;
 use next::Course;

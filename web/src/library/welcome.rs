@@ -108,8 +108,9 @@ fn render_card(
     about: Html,
     onclick: Callback<MouseEvent>,
 ) -> Html {
+    let class = classes!("welcome-card", (testid == "welcome-story").then_some("primary"));
     html! {
-        <button class="welcome-card" data-testid={testid} {onclick}>
+        <button {class} data-testid={testid} {onclick}>
             <span class="welcome-icon">{ icon }</span>
             <b>{ title }</b>
             <span>{ about }</span>

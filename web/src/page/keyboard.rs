@@ -8,14 +8,14 @@ use crate::activity::drill::run::open_drill_panel;
 use crate::activity::effects::notify;
 use crate::activity::lesson::run::sync_lesson_with_url;
 use crate::activity::lesson::update::LessonEvent;
-use crate::diagram::replay::repeat_replay;
-use crate::keys::run::toggle_keys_tab;
 use crate::library::toggle_lesson_list;
-use crate::presenting::{advance_presentation, set_presenting};
+use crate::presenting::{advance_presentation, rewind_presentation, set_presenting};
 use crate::session::controller::Controller;
 use crate::state::{Event, State};
 use crate::terminal::cheat_sheet::open_cheat_sheet;
 use crate::timeline::run::{cycle_branch, step_back, toggle_comparison};
+use crate::views::keys::run::toggle_keys_tab;
+use crate::widgets::player::{self, Command};
 use draw::texts;
 use frame::{Action, ProcessAction, Status, StepTarget};
 use gloo::events::{EventListener, EventListenerOptions};
@@ -38,7 +38,7 @@ pub(crate) const SHORTCUTS: [(&str, &str); 9] = texts([
 
 /// Shortcuts that work while the diagram has the focus.
 pub(crate) const DIAGRAM_KEYS: [(&str, &str); 15] = texts([
-    ("P", "present; then \u{2192} next, \u{2190} replay, Esc exit"),
+    ("P", "present; then \u{2192} next, \u{2190} back, Esc exit"),
     ("c, C", "step to the next or previous commit"),
     ("v, V", "step to the next or previous election"),
     ("b", "switch to the next branch"),
@@ -92,6 +92,9 @@ pub(crate) fn install(controller: &Rc<Controller>) {
             return;
         }
         let target = key.target().and_then(|t| t.dyn_into::<Element>().ok());
+        if handle_player_key(&controller, target.as_ref(), &key.key()) {
+            return key.prevent_default();
+        }
         if is_handled_elsewhere(target.as_ref(), &key.key(), &controller) {
             return;
         }
@@ -120,7 +123,7 @@ pub(crate) fn follow_browser_history(controller: &Rc<Controller>) {
 /// The CSS selector of the diagram.
 const DIAGRAM_SELECTOR: &str = ".picture";
 /// The CSS selector of the elements in which letters are shortcuts.
-const SHORTCUT_AREAS: &str = ".picture, .timeline-slider";
+const SHORTCUT_AREAS: &str = ".picture, .timeline-slider, .shortcut-target";
 
 /// One letter of any script, not the name of a key such as `Enter`.
 fn is_letter(key: &str) -> bool {
@@ -163,12 +166,32 @@ fn is_handled_elsewhere(target: Option<&Element>, key: &str, controller: &Contro
     on("input, textarea, select") || (key == " " && on("button, a, summary, [role=button]"))
 }
 
+/// Passes a key to the presentation or the visible player. Returns false if neither takes it.
+fn handle_player_key(controller: &Rc<Controller>, target: Option<&Element>, key: &str) -> bool {
+    let Some(command) = Command::for_key(key) else { return false };
+    let state = controller.state().clone();
+    let is_on =
+        |selector| target.is_some_and(|it| it.closest(selector).is_ok_and(|it| it.is_some()));
+    if state.has_open_dialog() || state.page.library.open || is_on("input, textarea, select") {
+        return false;
+    }
+
+    let has_own_page = state.activities.story.is_some() || state.shows_board(controller);
+    let is_presenting = state.page.is_presenting && !has_own_page;
+    match command {
+        Command::Next if is_presenting => advance_presentation(controller),
+        Command::Back if is_presenting => rewind_presentation(controller),
+        // Page Up and Page Down scroll these texts.
+        _ if key.starts_with("Page") && is_on(".lesson-step, .console") => return false,
+        Command::Next if has_own_page => return player::press(command) || player::start(),
+        _ => return player::press(command),
+    }
+    true
+}
+
 fn handle_shortcut(controller: &Rc<Controller>, key: &str) -> bool {
     let presents = controller.state().page.is_presenting;
     match key {
-        // The keys that a presentation remote sends.
-        "ArrowRight" | "PageDown" if presents => advance_presentation(controller),
-        "ArrowLeft" | "PageUp" if presents => repeat_replay(controller),
         "Escape" if presents => set_presenting(controller, false),
         " " => toggle_pause(controller),
         "." => perform_action(controller, Action::Step { what: StepTarget::Event }),
@@ -263,8 +286,11 @@ fn select_member(controller: &Rc<Controller>, key: &str) {
 pub(crate) fn focus_diagram(member: Option<&str>) {
     let member = member.map(|name| format!("{DIAGRAM_SELECTOR} [data-name=\"{name}\"]"));
     let document = web_sys::window().and_then(|w| w.document());
-    let found = document
-        .and_then(|d| d.query_selector(member.as_deref().unwrap_or(DIAGRAM_SELECTOR)).ok()?);
+    let find = |selector| document.as_ref()?.query_selector(selector).ok()?;
+    // A hidden diagram cannot take the focus.
+    let found = find(member.as_deref().unwrap_or(DIAGRAM_SELECTOR))
+        .filter(|it| it.get_bounding_client_rect().width() > 0.0)
+        .or_else(|| find(".shortcut-target"));
     if let Some(found) = found {
         // SVG elements have the same `focus` method.
         let _ = found.unchecked_into::<HtmlElement>().focus();

@@ -1,16 +1,19 @@
-//! The arrangement of the page: its two layouts, the main pane's views and detail tabs, and the
-//! pane that a small screen shows.
+//! What the page shows, as it follows from the state: the layout, the view and the detail tabs.
+//! [`super::grid`] places them in the window.
 
+use super::grid::{Height, Needs, Screen, StageContent};
 use super::language::say;
+pub(crate) use super::tab_table::{Share, Tab};
 use crate::session::params::is_scenario;
 use crate::state::State;
 use frame::{Block, HighlightTarget, Inline, LessonStep};
 use yew::AttrValue;
 
 /// How the main pane and the terminal share a large screen.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum Layout {
     /// A large diagram with the terminal beside it, for Raft.
+    #[default]
     Diagram,
     /// A wide terminal with the diagram as a strip above it, for commands and machines.
     Terminal,
@@ -135,33 +138,7 @@ fn is_about_raft(spot: &HighlightTarget) -> bool {
     )
 }
 
-/// A detail tab. It opens beside or below a smaller diagram.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Tab {
-    Log,
-    Keys,
-    History,
-    Members,
-    Events,
-    Sequence,
-    Metrics,
-    Inside,
-    /// Only in an attached page, and therefore not in [`Tab::ALL`].
-    Requests,
-}
-
 impl Tab {
-    pub(crate) const ALL: [Tab; 8] = [
-        Tab::Sequence,
-        Tab::Log,
-        Tab::Keys,
-        Tab::History,
-        Tab::Inside,
-        Tab::Members,
-        Tab::Metrics,
-        Tab::Events,
-    ];
-
     fn is_used_by(self, step: &LessonStep) -> bool {
         let shows_it = |spot: &HighlightTarget| match spot {
             HighlightTarget::Log => self == Tab::Log,
@@ -178,41 +155,11 @@ impl Tab {
             || step.highlights.iter().any(shows_it)
             || (self == Tab::Members && changes_members)
     }
-
-    pub(crate) fn testid(self) -> &'static str {
-        match self {
-            Tab::Members => "side-members",
-            Tab::Metrics => "side-metrics",
-            Tab::Inside => "side-inside",
-            Tab::Log => "side-log",
-            Tab::Keys => "side-keys",
-            Tab::History => "side-history",
-            Tab::Requests => "side-requests",
-            Tab::Events => "side-events",
-            Tab::Sequence => "side-sequence",
-        }
-    }
-
-    pub(crate) fn title(self) -> AttrValue {
-        say(match self {
-            Tab::Members => "Members",
-            Tab::Metrics => "Metrics",
-            Tab::Inside => "Inside",
-            Tab::Log => "Raft log",
-            Tab::Keys => "Keys",
-            Tab::History => "History",
-            Tab::Requests => "Requests",
-            Tab::Events => "Events",
-            Tab::Sequence => "Sequence",
-        })
-    }
 }
 
 impl State {
     /// The user's choice, or else the layout that suits the session and the lesson.
     pub(crate) fn layout(&self) -> Layout {
-        let options = &self.params.options;
-        let has_machines = options.kubernetes || !options.machines.is_empty();
         let lesson = self.activities.learning.shown_lesson();
         // The first step of a lesson about Raft already shows messages or members.
         let is_about_commands = lesson.is_some_and(|lesson| {
@@ -224,8 +171,8 @@ impl State {
             // A comparison arranges the panes itself, and starts from this layout's rules.
             _ if self.timeline.comparison.is_some() => Layout::Diagram,
             Some(layout) => layout,
-            None if has_machines
-                || matches!(self.page.tab, Some(Tab::Members | Tab::Inside))
+            None if self.has_machines()
+                || self.page.tab.is_some_and(|tab| tab.height() == Height::Tallest)
                 || self.view().shows_kubernetes_data()
                 || is_about_commands
                 || self.activities.drill.open =>
@@ -241,10 +188,80 @@ impl State {
         self.page.tab == Some(Tab::Members) && self.diagram.selected.is_none()
     }
 
-    /// Whether the main pane needs more height than a strip above the terminal has.
-    pub(crate) fn needs_tall_pane(&self) -> bool {
-        self.view().shows_kubernetes_data()
-            || matches!(self.page.tab, Some(Tab::Members | Tab::Inside))
+    pub(crate) fn has_machines(&self) -> bool {
+        self.params.options.kubernetes || !self.params.options.machines.is_empty()
+    }
+
+    /// Whether `/registry` is drawn as squares.
+    pub(crate) fn has_squares(&self) -> bool {
+        self.page.chose_squares.unwrap_or(self.page.is_simple)
+    }
+
+    /// The open detail tab's share of the stage.
+    pub(crate) fn detail_share(&self) -> Option<Share> {
+        let tab = self.page.tab?;
+        // Programs click the diagram beside any tab of the full view, so there it stays if possible.
+        let is_cramped = self.page.is_presenting
+            || Screen::of(self.page.window) != Screen::Large
+            || (self.page.is_simple && (tab == Tab::Members || self.has_machines()));
+        Some(match tab.share() {
+            _ if tab == Tab::Members && !self.shows_membership() => Share::Half,
+            Share::Most if is_cramped => Share::All,
+            share => share,
+        })
+    }
+
+    /// Whether the detail tab's headline takes the place of the cluster's.
+    pub(crate) fn has_own_headline(&self) -> bool {
+        self.detail_share() == Some(Share::All)
+            && matches!(self.page.tab, Some(Tab::Members | Tab::Inside))
+    }
+
+    /// Whether the Raft diagram is in sight.
+    pub(crate) fn shows_diagram(&self) -> bool {
+        let is_strip =
+            Screen::of(self.page.window) != Screen::Large && self.page.pane == Pane::Console;
+        self.view() == View::Members
+            && self.maximised != Some(Pane::Console)
+            && self.timeline.comparison.is_none()
+            && (is_strip || self.detail_share() != Some(Share::All))
+    }
+
+    /// `has_words` says whether the terminal has a row of words to tap.
+    pub(crate) fn layout_needs(&self, has_words: bool) -> Needs {
+        let is_drilling = self.activities.drill.open;
+        let view_height = match self.view() {
+            View::Registry if self.has_squares() => Height::Tallest,
+            view if view.shows_kubernetes_data() => Height::Tall,
+            _ => Height::Strip,
+        };
+        let stage = match () {
+            () if !is_drilling && self.activities.learning.is_exam_running() => {
+                StageContent::Nothing
+            }
+            () if self.is_explaining() => StageContent::Explanation,
+            () if self.timeline.comparison.is_some() => StageContent::Comparison,
+            () if self.page.tab.is_some() || view_height > Height::Strip => StageContent::Data,
+            () => StageContent::Diagram,
+        };
+        let lanes = self.lane_count();
+
+        Needs {
+            window: self.page.window,
+            layout: self.layout(),
+            sizes: self.page.settings.panes,
+            stage,
+            height: view_height.max(self.page.tab.map(Tab::height).unwrap_or_default()),
+            lanes: if lanes > 1 || self.is_in_the_past() { lanes } else { 0 },
+            maximised: self.maximised,
+            pane: self.page.pane,
+            has_guide: is_drilling || self.activities.learning.open,
+            is_presenting: self.page.is_presenting,
+            is_editing: self.edited_file().is_some(),
+            has_words,
+            is_about_commands: is_drilling || (has_words && !self.offers_faults()),
+            is_front_page: self.page.is_simple && self.params.is_front_page && self.shows_welcome(),
+        }
     }
 
     /// In the simple view of a lesson, its steps up to the current one.
@@ -269,12 +286,11 @@ impl State {
         // The newest step's tabs come first if there is no room for all.
         let mut used = Vec::new();
         for step in steps.iter().rev() {
-            let new =
-                Tab::ALL.into_iter().filter(|tab| !used.contains(tab) && tab.is_used_by(step));
+            let new = Tab::simulated().filter(|tab| !used.contains(tab) && tab.is_used_by(step));
             used.extend(Vec::from_iter(new));
         }
         used.truncate(room);
-        Tab::ALL.into_iter().filter(|tab| used.contains(tab)).collect()
+        Tab::simulated().filter(|tab| used.contains(tab)).collect()
     }
 
     /// Whether to show the controls for faults and time. A lesson first has to introduce them.

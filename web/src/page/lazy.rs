@@ -20,30 +20,24 @@ use crate::activity::lesson::view::{LessonPane, Props as LessonProps};
 use crate::activity::setup_progress::render_terminal_notice;
 use crate::activity::update::ActivityEvent;
 use crate::browser::promise::Deferred;
-use crate::diagram::view::attached::Blackholes;
-use crate::diagram::view::events::Events;
-use crate::diagram::view::machines::Machines;
-use crate::diagram::view::raft_log::RaftLogTab;
 use crate::editor::view::Editor;
-use crate::history::view::{HistoryTab, Props as HistoryProps};
-use crate::keys::view::KeyPanel;
-use crate::kubernetes::headline::KubernetesHeadline;
-use crate::kubernetes::view::KubernetesView;
-use crate::metrics::{MetricsTab, Props as MetricsProps};
 use crate::presenting::bar::render_present_bar;
-use crate::registry::view::RegistryPanel;
-use crate::sequence::view::{Props as SequenceProps, SequenceTab};
 use crate::session::controller::Controller;
 use crate::share::Source;
 use crate::share::save::save_session;
 use crate::share::view::Share;
-use crate::snapshot::view::SnapshotExplorer;
 use crate::state::State;
 use crate::terminal::view::cheat_sheet::CheatSheet;
 use crate::terminal::view::upload::Upload;
 use crate::timeline::comparison::render_comparison;
 use crate::timeline::view::seek_progress::render_seek_progress;
 use crate::timeline::view::{BranchControls, Props as TimelineProps, Timeline};
+use crate::views::diagram::view::attached::Blackholes;
+use crate::views::diagram::view::machines::Machines;
+use crate::views::kubernetes::headline::KubernetesHeadline;
+use crate::views::kubernetes::view::KubernetesView;
+use crate::views::registry::view::RegistryPanel;
+use crate::views::snapshot::view::SnapshotExplorer;
 use crate::widgets::ControllerHandle;
 use std::rc::Rc;
 use yew::platform::spawn_local;
@@ -60,33 +54,25 @@ pub(crate) enum LazyComponent {
     StartDialog,
     DrillPanel,
     Editor,
-    Events,
     Explanation,
     Handout,
     Help,
-    History,
-    Inside,
     WhatIsReal,
-    KeyPanel,
     Kubernetes,
     KubernetesHeadline,
     LessonPane,
     Linearizability,
     Machines,
     ManualMode,
-    Membership,
     Story,
-    RaftLog,
-    Metrics,
     StepBar,
     PresentBar,
     Registry,
-    Requests,
-    Sequence,
     SeekProgress,
     SceneIntro,
     SetupNotice,
     Share,
+    Tab(Tab),
     Teaching,
     Timeline,
     Snapshot,
@@ -102,7 +88,7 @@ fn render_component(part: LazyComponent, controller: &ControllerHandle, state: &
     let controller = controller.clone();
     match part {
         LazyComponent::Attached if state.params.is_attached => {
-            crate::diagram::view::attached::render_bar(state)
+            crate::views::diagram::view::attached::render_bar(state)
         }
         LazyComponent::Attached => html! { <span hidden=true></span> },
         LazyComponent::Blackholes => {
@@ -128,11 +114,8 @@ fn render_component(part: LazyComponent, controller: &ControllerHandle, state: &
         LazyComponent::DrillPanel => {
             html! { <DrillPanel {controller} drill={state.activities.drill.clone()} setup={state.setup_progress()} /> }
         }
-        LazyComponent::Events => {
-            html! { <Events {controller} frame={state.diagram.stable_frame.clone()} is_visible={state.page.tab == Some(Tab::Events)} /> }
-        }
         LazyComponent::Explanation => {
-            crate::explanation::view::render_explanation(controller, state)
+            crate::views::explanation::view::render_explanation(controller, state)
         }
         LazyComponent::Handout => {
             // A scenario's handout would print its solution.
@@ -148,15 +131,8 @@ fn render_component(part: LazyComponent, controller: &ControllerHandle, state: &
         LazyComponent::Help => {
             html! { <Help {controller} open={state.page.dialog == Dialog::Help} /> }
         }
-        LazyComponent::History => {
-            html! { <HistoryTab ..HistoryProps::from_state(controller, state) /> }
-        }
-        LazyComponent::Inside => crate::inside::render_inside(controller, state),
         LazyComponent::WhatIsReal => {
             html! { <WhatIsRealDialog {controller} open={state.page.dialog == Dialog::WhatIsReal} measure={state.benchmark.clone()} frame={state.diagram.stable_frame.clone()} /> }
-        }
-        LazyComponent::KeyPanel => {
-            html! { <KeyPanel {controller} keys={state.keyspace.clone()} /> }
         }
         LazyComponent::Kubernetes => {
             html! { <KubernetesView {controller} replies={state.reports.control_plane.clone()} frame={state.diagram.stable_frame.clone()} /> }
@@ -173,32 +149,15 @@ fn render_component(part: LazyComponent, controller: &ControllerHandle, state: &
         LazyComponent::Linearizability => {
             html! { <LinearizabilityDialog {controller} open={state.page.dialog == Dialog::Linearizability} /> }
         }
-        LazyComponent::ManualMode => crate::board::view::render_manual_mode(controller, state),
-        LazyComponent::Membership => {
-            crate::diagram::view::membership::render_membership(controller, state)
+        LazyComponent::ManualMode => {
+            crate::views::board::view::render_manual_mode(controller, state)
         }
         LazyComponent::Story => crate::activity::story::view::render_story(controller, state),
-        LazyComponent::RaftLog => {
-            // During a replay the table shows the same moment as the diagram.
-            let is_replayed =
-                state.diagram.replays.is_playing() && state.page.tab == Some(Tab::Log);
-            let frame = if is_replayed {
-                state.diagram_frame()
-            } else {
-                state.diagram.stable_frame.clone()
-            };
-            html! { <RaftLogTab {controller} {frame} started={state.started} is_visible={state.page.tab == Some(Tab::Log)} /> }
-        }
-        LazyComponent::Requests => {
-            html! { <crate::requests::RequestsTab {controller} answer={state.reports.requests.clone()} /> }
-        }
-        LazyComponent::Metrics => {
-            html! { <MetricsTab ..MetricsProps::from_state(controller, state) /> }
-        }
         LazyComponent::StepBar => {
             html! { <StepBar {controller} learning={state.activities.learning.clone()} hidden={state.activities.drill.open} /> }
         }
         LazyComponent::PresentBar => render_present_bar(&controller, state),
+        LazyComponent::Tab(tab) => super::tab_table::render_tab(tab, controller, state),
         LazyComponent::Teaching => crate::classroom::view::render_teaching(controller, state),
         LazyComponent::SeekProgress => render_seek_progress(&controller, state),
         LazyComponent::Share => {
@@ -206,7 +165,7 @@ fn render_component(part: LazyComponent, controller: &ControllerHandle, state: &
         }
         LazyComponent::SetupNotice => render_terminal_notice(&controller, state),
         LazyComponent::Snapshot => {
-            html! { <SnapshotExplorer {controller} open={state.page.dialog == Dialog::Snapshot} file={crate::snapshot::input::chosen_file()} /> }
+            html! { <SnapshotExplorer {controller} open={state.page.dialog == Dialog::Snapshot} file={crate::views::snapshot::input::chosen_file()} /> }
         }
         LazyComponent::Title => {
             html! { <DocumentTitle puzzle={crate::activity::puzzle::shown_puzzle(&controller)} {controller} learning={state.activities.learning.clone()} drill={state.activities.drill.clone()} params={state.params.clone()} in_library={state.page.library.open} /> }
@@ -218,12 +177,9 @@ fn render_component(part: LazyComponent, controller: &ControllerHandle, state: &
         LazyComponent::Upload => html! { <Upload {controller} /> },
         LazyComponent::Registry => {
             let view = state.view();
-            let revision = crate::registry::newest_revision(&state.frame)
+            let revision = crate::views::registry::newest_revision(&state.frame)
                 .filter(|_| view.shows_kubernetes_data());
-            html! { <RegistryPanel session={controller.epoch()} {controller} {view} {revision} has_squares={state.page.chose_squares.unwrap_or(state.page.is_simple)} is_presenting={state.page.is_presenting} /> }
-        }
-        LazyComponent::Sequence => {
-            html! { <SequenceTab ..SequenceProps::from_state(controller, state) /> }
+            html! { <RegistryPanel session={controller.epoch()} {controller} {view} {revision} has_squares={state.has_squares()} /> }
         }
         LazyComponent::SceneIntro => {
             html! { <SceneIntro {controller} scene={state.params.scene.clone()} hidden={state.activities.drill.open || state.activities.learning.open} /> }
@@ -266,13 +222,13 @@ impl LazyFunctions {
             continue_learning: crate::library::continue_learning,
             show_story_moment: story::run::show_story_moment,
             start_puzzle: puzzle::run::start_puzzle,
-            set_manual_mode: crate::board::run::set_manual_mode,
+            set_manual_mode: crate::views::board::run::set_manual_mode,
             restore: |controller| {
                 crate::classroom::restore_assignment(controller);
                 exam::run::find_running_exam(controller);
                 crate::presenting::restore_presentation(controller);
             },
-            build_replay: crate::diagram::replay::build_replay,
+            build_replay: crate::views::diagram::replay::build_replay,
             draw_attached: draw::external_clients::draw,
         }
     }

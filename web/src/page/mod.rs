@@ -2,6 +2,7 @@
 
 pub(crate) mod api;
 pub(crate) mod benchmark;
+pub(crate) mod grid;
 pub(crate) mod idle;
 pub(crate) mod keyboard;
 pub(crate) mod language;
@@ -9,6 +10,7 @@ pub(crate) mod layout;
 pub(crate) mod lazy;
 pub(crate) mod menus;
 pub(crate) mod settings;
+mod tab_table;
 pub(crate) mod view;
 
 use crate::library::Library;
@@ -57,6 +59,8 @@ pub(crate) struct PageState {
     pub(crate) library: Rc<Library>,
     /// The second wasm module has loaded.
     pub(crate) has_second_module: bool,
+    /// The size of the window, in pixels.
+    pub(crate) window: (i32, i32),
     /// The size of the diagram's pane, in pixels.
     pub(crate) size: (f64, f64),
 }
@@ -104,6 +108,7 @@ pub(crate) enum PageEvent {
     StorageFull(String),
     ReducedMotion(bool),
     Idle(bool),
+    WindowResized((i32, i32)),
     /// The second wasm module has loaded.
     SecondModuleLoaded,
 }
@@ -121,6 +126,7 @@ impl PageState {
             is_simple: params.is_simple,
             has_left_simple: params.is_full,
             takes_saved_view: params.is_bare,
+            window: (1366, 768),
             size: (740.0, 400.0),
             ..PageState::default()
         }
@@ -163,6 +169,7 @@ impl PageState {
                 }
             }
             PageEvent::ReducedMotion(on) => self.reduced_motion = on,
+            PageEvent::WindowResized(size) => self.window = size,
             PageEvent::Idle(on) => self.is_idle = on,
             PageEvent::SecondModuleLoaded => self.has_second_module = true,
         }

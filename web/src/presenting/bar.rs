@@ -16,7 +16,7 @@ pub(crate) fn render_present_bar(controller: &ControllerHandle, state: &State) -
     let position = lesson.map(|lesson| {
         html! {
             <>
-                <b>{ format_step_position(lesson, learning.run_to_render().step_index) }</b>
+                <b>{ format_step_position(lesson, learning.reading.unwrap_or(learning.run_to_render().step_index)) }</b>
                 <span lang={lesson.language.clone()}>{ &lesson.title }</span>
             </>
         }
@@ -30,7 +30,7 @@ pub(crate) fn render_present_bar(controller: &ControllerHandle, state: &State) -
             { presenter_button(controller) }
             <ul>
                 { key("\u{2192}", say("next")) }
-                { key("\u{2190}", say("replay")) }
+                { key("\u{2190}", say("back")) }
                 { key("Esc", say("exit")) }
             </ul>
         </section>

@@ -1,8 +1,8 @@
 //! Presenter mode: the same page, larger and with fewer controls, for a projector.
 //!
 //! A presentation remote has two keys. "Next" follows a classroom demonstration: after the class
-//! has made its prediction, it runs the step's commands, then replays them slowly, then moves to
-//! the next step.
+//! has made its prediction, it runs the step's commands, reveals the answer, walks through the steps
+//! of the view's player, and moves to the lesson's next step. "Back" walks the same way in reverse.
 
 pub(crate) mod bar;
 pub(crate) mod window;
@@ -11,9 +11,11 @@ use crate::activity::effects::notify;
 use crate::activity::lesson::Phase;
 use crate::activity::lesson::update::LessonEvent;
 use crate::browser::storage::Stores;
-use crate::diagram::replay::repeat_replay;
 use crate::page::{PageEvent, keyboard};
 use crate::session::controller::Controller;
+use crate::state::Event;
+use crate::views::diagram::replay::{ReplayEvent, repeat_replay};
+use crate::widgets::player::{self, Command};
 use draw::library::Category;
 use frame::{Action, StepTarget};
 use gloo::events::EventListener;
@@ -25,11 +27,14 @@ pub(crate) enum NextAction {
     /// Play the step's solution visibly.
     PlaySolution,
     /// Reveal the answer to the step's question, and replay its effects slowly.
+    Reveal,
+    /// Outside a lesson: replay the last command.
     Replay,
     Step,
     /// The simulation is paused: step to the next message.
     Message,
-    /// Playback is in progress, or there is nothing left to do.
+    /// A solution or a seek is running.
+    Wait,
     Nothing,
 }
 
@@ -67,6 +72,8 @@ pub(crate) fn next_presenter_action(controller: &Controller) -> NextAction {
     let has_replay = state.diagram.replays.last.is_some();
     let has_question = learning.current_step().is_some_and(|step| step.prediction.is_some());
     match run.phase {
+        _ if state.seeking.is_some() => NextAction::Wait,
+        _ if learning.open && learning.reading.is_some() => NextAction::Step,
         _ if learning.current_step().is_none()
             || !learning.open
             || learning.category() == Category::Exams =>
@@ -77,27 +84,65 @@ pub(crate) fn next_presenter_action(controller: &Controller) -> NextAction {
                 false => NextAction::Nothing,
             }
         }
-        _ if run.is_playing() || learning.demo_run.is_some() => NextAction::Nothing,
+        _ if run.is_playing() || learning.demo_run.is_some() => NextAction::Wait,
         Phase::Open if !run.is_helped && learning.allows_help() => NextAction::PlaySolution,
-        Phase::Passed if (has_replay || has_question) && !run.is_replayed => NextAction::Replay,
+        Phase::Passed if (has_replay || has_question) && !run.is_replayed => NextAction::Reveal,
         Phase::Passed => NextAction::Step,
-        _ => NextAction::Nothing,
+        _ => NextAction::Wait,
     }
 }
 
 /// Handles the "next" key.
 pub(crate) fn advance_presentation(controller: &Rc<Controller>) {
     let next = next_presenter_action(controller);
+    let state = controller.state().clone();
+    let learning = &state.activities.learning;
+    if let Some(at) = learning.reading.filter(|_| learning.open) {
+        return notify(controller, LessonEvent::Read(at + 1));
+    }
+
+    // Revealing repeats the replay that has started by itself, so its steps would come twice.
+    let repeats_replay = next == NextAction::Reveal && state.diagram.replays.is_playing();
+    if !repeats_replay && player::press(Command::Next) {
+        return;
+    }
+    if state.is_explaining() {
+        return controller.dispatch(Event::CloseExplanation);
+    }
+
     match next {
+        NextAction::Wait => {}
         NextAction::PlaySolution => notify(controller, LessonEvent::PlaySolution),
-        NextAction::Replay => {
+        NextAction::Reveal => {
             notify(controller, LessonEvent::Replay);
             repeat_replay(controller);
         }
+        _ if player::start() => {}
+        NextAction::Replay => repeat_replay(controller),
         NextAction::Step => notify(controller, LessonEvent::NextStep),
         NextAction::Message => {
             drop(controller.submit_action(Action::Step { what: StepTarget::Message }))
         }
         NextAction::Nothing => {}
+    }
+}
+
+/// Handles the "back" key. An earlier step of a lesson is shown for reading, with the cluster as it is.
+pub(crate) fn rewind_presentation(controller: &Rc<Controller>) {
+    if player::press(Command::Back) || player::press(Command::Close) {
+        return;
+    }
+    let state = controller.state().clone();
+    let learning = &state.activities.learning;
+    let replays = &state.diagram.replays;
+    let has_replay = state.shows_diagram() && replays.last.is_some() && learning.reading.is_none();
+    let previous = learning.reading.unwrap_or(learning.run.step_index).checked_sub(1);
+
+    match previous.filter(|_| learning.open) {
+        Some(at) if replays.is_playing() || !has_replay => {
+            notify(controller, LessonEvent::Read(at))
+        }
+        _ if has_replay => controller.dispatch(Event::Replay(ReplayEvent::Step(-1))),
+        _ => {}
     }
 }

@@ -9,11 +9,12 @@ use crate::activity::lesson::run::update_learning;
 use crate::activity::lesson::view::format_step_position;
 use crate::activity::lesson::view::prose::{render_blocks, render_inlines};
 use crate::browser::storage::Stores;
-use crate::diagram::replay::repeat_replay;
 use crate::page::language::{fill, say};
 use crate::page::{PageEvent, language};
 use crate::session::controller::Controller;
+use crate::views::diagram::replay::repeat_replay;
 use crate::widgets::goals::click_callback;
+use crate::widgets::player::Command;
 use crate::widgets::{ByIdentity, ControllerHandle};
 use draw::library::Category;
 use frame::{Lesson, Question};
@@ -128,9 +129,9 @@ fn listen(controller: &Rc<Controller>, window: &Window) -> Option<[EventListener
     });
     let options = EventListenerOptions::enable_prevent_default();
     let keys = EventListener::new_with_options(window, "keydown", options, move |event| {
-        match event.unchecked_ref::<KeyboardEvent>().key().as_str() {
-            "ArrowRight" | "PageDown" => advance_presentation(&pressed),
-            "ArrowLeft" | "PageUp" => repeat_replay(&pressed),
+        match Command::for_key(&event.unchecked_ref::<KeyboardEvent>().key()) {
+            Some(Command::Next) => advance_presentation(&pressed),
+            Some(Command::Back) => super::rewind_presentation(&pressed),
             _ => return,
         }
         event.prevent_default();
@@ -163,14 +164,14 @@ pub(crate) fn PresenterWindow(props: &Props) -> Html {
 
 fn render_page(props: &Props) -> Html {
     let learning = &props.learning;
-    let at = props.learning.run_to_render().step_index;
+    let at = learning.reading.unwrap_or(learning.run_to_render().step_index);
     let lesson = learning.shown_lesson();
     let effect = say(match props.next {
         NextAction::PlaySolution => "Next: run the solution",
-        NextAction::Replay => "Next: reveal and replay",
+        NextAction::Reveal | NextAction::Replay => "Next: reveal and replay",
         NextAction::Step => "Next: go to the next step",
         NextAction::Message => "Next: deliver one message",
-        NextAction::Nothing => "Next",
+        NextAction::Wait | NextAction::Nothing => "Next",
     });
     let message =
         |text: AttrValue| html! { <p key="message" class="presenter-message">{ text }</p> };
@@ -191,7 +192,7 @@ fn render_page(props: &Props) -> Html {
                 <span class="hint" data-testid="presenter-place">{ lesson.filter(|_| is_lesson).map(|it| format_step_position(it, at)) }</span>
                 <button data-testid="presenter-replay">{ say("Replay") }</button>
                 // A disabled button would lose the keyboard focus while a solution runs.
-                <button class="primary" aria-disabled={(props.next == NextAction::Nothing).to_string()} data-testid="presenter-next">{ effect }</button>
+                <button class="primary" aria-disabled={(props.next == NextAction::Wait).to_string()} data-testid="presenter-next">{ effect }</button>
             </div>
             <div class="presenter-body" tabindex="0">{ content }</div>
         </div>

@@ -22,8 +22,6 @@ use crate::activity::switch::{
     Switcher, activity_params, fail_suspended, handle_suspended_message,
 };
 use crate::browser::promise::Deferred;
-use crate::diagram::replay::{ReplayEvent, advance_replay};
-use crate::keys::run::query_keys_if_due;
 use crate::page::idle::{enter_idle_if_due, record_activity};
 use crate::page::language::fill;
 use crate::page::{PageEvent, settings};
@@ -32,10 +30,10 @@ use crate::share::{LogChange, ShareState, handle_log_change, open_session, sessi
 use crate::state::{BenchmarkState, Event, HOST, State};
 use crate::terminal::TerminalEvent;
 use crate::terminal::files::upload_now;
-use crate::timeline::run::{
-    begin_step_back, continue_step_back, refresh_overview, resume_after_seek,
-};
+use crate::timeline::run::{begin_step_back, refresh_overview, resume_after_seek};
 use crate::timeline::seek::{on_seek_finished, recover_from_trap, seek_time};
+use crate::views::diagram::replay::{ReplayEvent, advance_replay};
+use crate::views::keys::run::query_keys_if_due;
 use frame::{Action, FromLab, ProcessAction, ToLab, session};
 use gloo::render::{AnimationFrame, request_animation_frame};
 use gloo::timers::callback::Timeout;
@@ -61,6 +59,7 @@ pub(crate) struct Controller {
     pub(crate) lazy_functions: Cell<Option<crate::page::lazy::LazyFunctions>>,
     /// Pending calls.
     pending_calls: RefCell<Vec<PendingCall>>,
+    pub(super) queries: super::query::OpenQueries,
     /// Input that waits for the end of a set-up.
     pub(crate) queue: InputQueue,
     pub(crate) seeker: crate::timeline::seek::Seeker,
@@ -75,8 +74,8 @@ pub(crate) struct Controller {
     is_save_scheduled: Cell<bool>,
     /// Of the members at the last query for their names.
     pub(crate) membership_hash: Cell<u64>,
-    pub(crate) replay_timer: crate::diagram::replay::ReplayTimer,
-    pub(crate) key_query_timer: crate::keys::KeyQueryTimer,
+    pub(crate) replay_timer: crate::views::diagram::replay::ReplayTimer,
+    pub(crate) key_query_timer: crate::views::keys::KeyQueryTimer,
     pub(crate) idle_clock: crate::page::idle::IdleClock,
     pub(crate) sharing: ShareState,
     pub(crate) ready: Deferred,
@@ -112,6 +111,7 @@ impl Controller {
             last_call: Cell::new(0),
             lazy_functions: Cell::new(None),
             pending_calls: RefCell::default(),
+            queries: Default::default(),
             queue: InputQueue::default(),
             seeker: Default::default(),
             stepper: Default::default(),
@@ -324,7 +324,7 @@ impl Controller {
     }
 
     fn exec_now(self: &Rc<Self>, host: &str, line: String) -> Deferred {
-        if !self.state().offers_explanations() && crate::explanation::asks_why(&line) {
+        if !self.state().offers_explanations() && crate::views::explanation::asks_why(&line) {
             let text = fill("The lab does not explain this task while you work on it.", &[]);
             let refused = Deferred::new();
             refused.reject(&text);
@@ -486,6 +486,10 @@ impl Controller {
     }
 
     fn handle_message(self: &Rc<Self>, number: u64, message: FromLab) {
+        let other = self.queries.receive(message);
+        // Replies that arrived while the session was suspended come before its newer messages.
+        self.handle_replies();
+        let Some(message) = other else { return poll_setup(self) };
         if number != self.session_number() {
             let answer = Settlement::from_message(&message);
             handle_suspended_message(self, number, message);
@@ -528,7 +532,6 @@ impl Controller {
             FromLab::Session(session::Event::Trapped { text }) => (None, Some(text.clone())),
             _ => (None, None),
         };
-        continue_step_back(self, &message);
         self.dispatch(Event::FromLab(message));
         arriving.iter().for_each(|seeking| on_seek_finished(self, seeking));
         trap.iter().for_each(|text| recover_from_trap(self, text));
@@ -590,6 +593,7 @@ impl Controller {
 
     /// Rejects all pending calls of that session.
     pub(crate) fn reject_session_calls(&self, number: u64, text: &str) {
+        self.queries.forget_session(number);
         self.reject_calls_where(|waiting| waiting.session == number, text);
     }
 
@@ -638,8 +642,9 @@ impl Controller {
             spawn_local(async move {
                 drawn.throttle.record_render_time(js_sys::Date::now() - start_ms)
             });
+            controller.handle_replies();
             query_keys_if_due(&controller);
-            crate::diagram::added_members::query_membership_if_due(&controller);
+            crate::views::diagram::added_members::query_membership_if_due(&controller);
             advance_replay(&controller);
             enter_idle_if_due(&controller);
             drop(done);

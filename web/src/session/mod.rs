@@ -8,5 +8,6 @@ pub(crate) mod new_cluster;
 pub(crate) mod pace;
 pub(crate) mod params;
 pub(crate) mod poll;
+pub(crate) mod query;
 pub(crate) mod settlement;
 pub(crate) mod throttle;

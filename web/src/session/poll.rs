@@ -1,62 +1,147 @@
-//! The queries that the page's views repeat.
-//!
-//! Replies arrive in order and only the newest matters, so all queries of one kind share a call id.
-//! Commands count theirs up from 1, and these count down from the largest.
+//! Repeats a view's query whenever its report may have changed.
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Poll {
-    ControlPlane,
-    Alarms,
-    KeyHistory,
-    Metrics,
-    Requests,
-    Sequence,
-    Overview,
-    /// The target of a backward step.
-    StepBack,
-    /// The open tab of a comparison.
-    Comparison,
-    Membership,
-    ReplayFacts,
-    StoryFacts,
-    StoryKeys,
-    Inside,
-    InsideFacts,
-    /// The Inside view's report of an earlier moment.
-    InsideVisit,
+use super::controller::Controller;
+use super::query::Query;
+use crate::state::State;
+use gloo::timers::callback::Interval;
+use std::rc::Rc;
+use yew::prelude::*;
+
+const TICK_MS: u32 = 200;
+
+/// When a query is repeated.
+#[derive(Clone, Copy)]
+pub(crate) struct Schedule {
+    /// Changes whenever the report may have changed.
+    pub(crate) version: fn(&State) -> [u64; 2],
+    /// The least time between two queries, and the same for an idle page.
+    pub(crate) interval_ticks: u32,
+    pub(crate) idle_interval_ticks: u32,
+    /// The pause for each tick that an answer took. It bounds the cost of an expensive query.
+    pub(crate) rest_ticks: u32,
 }
 
-impl Poll {
-    const ALL: [Poll; 16] = [
-        Poll::ControlPlane,
-        Poll::Alarms,
-        Poll::KeyHistory,
-        Poll::Metrics,
-        Poll::Requests,
-        Poll::Sequence,
-        Poll::Overview,
-        Poll::StepBack,
-        Poll::Comparison,
-        Poll::Membership,
-        Poll::ReplayFacts,
-        Poll::StoryFacts,
-        Poll::StoryKeys,
-        Poll::Inside,
-        Poll::InsideFacts,
-        Poll::InsideVisit,
-    ];
+impl Schedule {
+    pub(crate) const EVERY_MOMENT: Schedule = Schedule {
+        version: |state| [state.diagram.shown_frame.time_us, state.branches.applied.into()],
+        interval_ticks: 1,
+        idle_interval_ticks: 10,
+        rest_ticks: 0,
+    };
+}
 
-    pub(crate) fn call(self) -> u64 {
-        u64::MAX - self as u64
+#[derive(Default)]
+struct Poller {
+    /// The version at the last query, and the ticks since.
+    version: Option<[u64; 2]>,
+    ticks: u32,
+    rest_ticks: u32,
+}
+
+impl Poller {
+    /// Whether to query at this tick.
+    fn tick(&mut self, schedule: &Schedule, state: &State, is_awaiting_reply: bool) -> bool {
+        self.ticks += 1;
+        if is_awaiting_reply {
+            self.rest_ticks += schedule.rest_ticks;
+        }
+        if self.rest_ticks > 0 {
+            self.rest_ticks -= u32::from(!is_awaiting_reply);
+            return false;
+        }
+
+        let Schedule { interval_ticks, idle_interval_ticks, .. } = *schedule;
+        let has_waited =
+            self.ticks >= if state.page.is_idle { idle_interval_ticks } else { interval_ticks };
+        let version = (schedule.version)(state);
+        let is_due =
+            state.seeking.is_none() && self.version.is_none_or(|it| it != version && has_waited);
+        if is_due {
+            *self = Poller { version: Some(version), ..Poller::default() };
+        }
+        is_due
     }
+}
 
-    /// The query that a message answers, if it is one of these.
-    pub(crate) fn answered_by(message: &frame::FromLab) -> Option<Poll> {
-        use frame::FromLab::{Kubernetes, Looked, Timeline};
-        let (Kubernetes { call, .. } | Looked { call, .. } | Timeline { call, .. }) = message
-        else {
-            return None;
-        };
-        Poll::ALL.into_iter().find(|poll| poll.call() == *call)
+/// Calls `ask` now and whenever it is due, until the result is dropped. `ask` returns its call's id.
+pub(crate) fn poll(
+    controller: Rc<Controller>,
+    schedule: Schedule,
+    ask: impl Fn(&Controller) -> u64 + 'static,
+) -> Interval {
+    let mut poller = Poller::default();
+    let mut call = None;
+    let mut tick = move || {
+        let is_hidden =
+            web_sys::window().and_then(|it| it.document()).is_some_and(|it| it.hidden());
+        let is_awaiting_reply = call.is_some_and(|call| controller.queries.is_open(call));
+        if !is_hidden && poller.tick(&schedule, &controller.state(), is_awaiting_reply) {
+            call = Some(ask(&controller));
+        }
+    };
+    tick();
+    Interval::new(TICK_MS, tick)
+}
+
+/// A view's newest report.
+pub(crate) struct Polled<R> {
+    /// After a seek or a change of the query, the old report stays until the new one has arrived.
+    pub(crate) report: Option<Rc<R>>,
+    pub(crate) is_current: bool,
+}
+
+/// Polls for a report, unless the query is `None`. `epoch` is [`Controller::epoch`].
+#[hook]
+pub(crate) fn use_report<Q>(
+    controller: &Rc<Controller>,
+    epoch: u64,
+    schedule: Schedule,
+    query: Option<Q>,
+) -> Polled<Q::Report>
+where
+    Q: Query + Clone + PartialEq,
+{
+    let newest = use_state(|| None);
+    use_effect_with((epoch, query.clone()), {
+        let controller = Rc::clone(controller);
+        let newest = newest.setter();
+        move |(_, query): &(u64, Option<Q>)| {
+            let interval = query.clone().map(|query| {
+                poll(controller, schedule, move |controller| {
+                    let asked = (controller.epoch(), Some(query.clone()));
+                    let newest = newest.clone();
+                    controller
+                        .ask(query.clone(), move |_, it| newest.set(Some((asked, Rc::new(it)))))
+                })
+            });
+            move || drop(interval)
+        }
+    });
+    let (asked, report) = Option::clone(&newest).unzip();
+    Polled { report, is_current: asked == Some((epoch, query)) }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Each letter is a tick: `c` after a change, `w` also while the reply is awaited.
+    #[test]
+    fn a_query_is_repeated_after_a_change_but_not_before_its_interval_or_rest() {
+        let schedule = Schedule { idle_interval_ticks: 3, rest_ticks: 2, ..Schedule::EVERY_MOMENT };
+        for (is_idle, ticks, queries) in [
+            (false, "..c.cc.", "q.q.qq."),
+            (true, ".cccc..", "q..q..q"),
+            (false, ".wwccccc", "q......q"),
+        ] {
+            let mut state = State::new(crate::session::params::parse(""));
+            state.page.is_idle = is_idle;
+            let mut poller = Poller::default();
+            let run = |tick| {
+                Rc::make_mut(&mut state.branches).applied += u32::from(tick != '.');
+                if poller.tick(&schedule, &state, tick == 'w') { 'q' } else { '.' }
+            };
+            assert_eq!(ticks.chars().map(run).collect::<String>(), queries, "{ticks}");
+        }
     }
 }

@@ -224,7 +224,7 @@ fn restore_setting(controller: &Rc<Controller>, name: &str, value: &str) {
         }
         "terminal" => Some(TerminalEvent::SwitchConsole(value.into()).into()),
         "pane" => Pane::ALL.into_iter().find(|it| it.as_str() == value).map(Event::Show),
-        "tab" => Some(Event::Tab(Tab::ALL.into_iter().find(|it| it.testid() == value))),
+        "tab" => Some(Event::Tab(Tab::simulated().find(|it| it.testid() == value))),
         "layout" => {
             let mut layouts = [Layout::Diagram, Layout::Terminal].into_iter();
             layouts.find(|it| it.as_str() == value).map(Event::Layout)

@@ -1,22 +1,18 @@
 //! The part of the reducer that handles messages from the conductor: frames and command results.
 
-use crate::session::poll::Poll;
 use std::rc::Rc;
 
 use frame::{CommandEnd, Frame, FromLab};
 
 use super::State;
-use crate::board::Position;
 use crate::page::language::{current_language, fill};
 use crate::terminal::console::screen_reader_text;
+use crate::views::board::Position;
 use crate::widgets::ByIdentity;
 
 impl State {
     pub(super) fn receive(&mut self, message: FromLab) {
         self.observe_for_timeline(&message);
-        if let Some(poll) = Poll::answered_by(&message) {
-            return self.receive_report(poll, message);
-        }
         match message {
             FromLab::Ready => {
                 self.ready = true;
@@ -89,39 +85,6 @@ impl State {
             | FromLab::Judged { .. }
             // Responses for the second module.
             | FromLab::Kubernetes { .. } => {}
-        }
-    }
-
-    fn receive_report(&mut self, poll: Poll, message: FromLab) {
-        let reports = &mut self.reports;
-        match (poll, message) {
-            (Poll::Alarms, FromLab::Looked { looked, .. }) => {
-                reports.alarms = Rc::new(looked.map(|reply| reply.alarms).unwrap_or_default());
-            }
-            (Poll::StoryKeys, FromLab::Looked { looked, .. }) => {
-                let ranges = looked.into_iter().flat_map(|reply| reply.ranges);
-                reports.story_keys = Rc::new(ranges.flat_map(|it| it.pairs).collect());
-            }
-            (_, FromLab::Kubernetes { told, .. }) if *reports.control_plane != told => {
-                reports.control_plane = Rc::new(told);
-            }
-            (_, FromLab::Timeline { answer, .. }) => match poll {
-                Poll::KeyHistory => reports.key_history.answer = Rc::new(answer),
-                Poll::Inside => reports.inside.report = Rc::new(answer),
-                Poll::InsideFacts => reports.inside.facts = Rc::new(answer),
-                Poll::InsideVisit => Rc::make_mut(&mut reports.inside.visited).push(answer),
-                Poll::Metrics => reports.metrics = Rc::new(answer),
-                Poll::Requests => reports.requests = Rc::new(answer),
-                Poll::Sequence => reports.sequence = Rc::new(answer),
-                Poll::StoryFacts => reports.story_facts = Rc::new(answer),
-                Poll::Membership => {
-                    self.diagram.membership = Rc::new(frame::decode(&answer).unwrap_or_default());
-                    self.diagram.show(&self.frame);
-                }
-                Poll::ReplayFacts => self.diagram.replays.receive_facts(answer),
-                _ => {}
-            },
-            _ => {}
         }
     }
 

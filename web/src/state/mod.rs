@@ -5,9 +5,6 @@ mod messages;
 use crate::activity::Activities;
 use crate::activity::drill::DrillState;
 use crate::activity::lesson::LearningState;
-use crate::diagram::DiagramState;
-use crate::diagram::replay::ReplayEvent;
-use crate::keys::{KeysEvent, Keyspace};
 use crate::page::Dialog;
 use crate::page::layout::{Layout, Pane, Tab};
 use crate::page::{PageEvent, PageState};
@@ -15,6 +12,9 @@ use crate::session::params::Params;
 use crate::terminal::{TerminalEvent, TerminalState};
 use crate::timeline::branches::{BranchEvent, Branches, PendingSeek};
 use crate::timeline::{Timeline, TimelineEvent};
+use crate::views::diagram::DiagramState;
+use crate::views::diagram::replay::ReplayEvent;
+use crate::views::keys::{KeysEvent, Keyspace};
 use draw::texts;
 use frame::{Frame, FromLab, KeyQueryRange, Measurement, RECOMMENDED_PROFILE, Speed};
 use std::rc::Rc;
@@ -47,28 +47,24 @@ pub(crate) struct State {
     pub(crate) keyspace: Rc<Keyspace>,
     pub(crate) terminal: TerminalState,
     pub(crate) diagram: DiagramState,
-    pub(crate) board: crate::board::BoardState,
+    pub(crate) board: crate::views::board::BoardState,
     pub(crate) reports: Reports,
+    /// The History tab's filter, as typed.
+    pub(crate) history_prefix: yew::AttrValue,
+    /// The Inside view's member. If the cluster has none of that name, the first is shown.
+    pub(crate) inside_member: String,
     /// These two belong to the page, and move on to the next session that it shows.
     pub(crate) page: PageState,
     pub(crate) activities: Activities,
 }
 
-/// The conductor's newest answers to the queries of views that poll.
+/// The conductor's newest reports that several components read.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Reports {
-    pub(crate) control_plane: crate::kubernetes::Replies,
-    pub(crate) alarms: crate::diagram::alarms::Alarms,
+    pub(crate) control_plane: crate::views::kubernetes::Replies,
+    pub(crate) alarms: crate::views::diagram::alarms::Alarms,
     pub(crate) story_keys: Rc<Vec<frame::PairView>>,
     pub(crate) story_facts: Rc<Vec<u8>>,
-    pub(crate) key_history: crate::history::KeyHistory,
-    pub(crate) inside: crate::inside::Inside,
-    /// The newest encoded data of the Metrics tab.
-    pub(crate) metrics: Rc<Vec<u8>>,
-    /// The newest encoded data of the Requests tab.
-    pub(crate) requests: Rc<Vec<u8>>,
-    /// The newest encoded data of the sequence diagram.
-    pub(crate) sequence: Rc<Vec<u8>>,
 }
 
 /// The state of the benchmark in the `WhatIsReal` dialog.
@@ -154,6 +150,8 @@ impl State {
             terminal: TerminalState::default(),
             board: Default::default(),
             reports: Reports::default(),
+            history_prefix: Default::default(),
+            inside_member: String::new(),
             activities: Activities::default(),
         }
     }
@@ -240,7 +238,7 @@ impl State {
             }
             Event::Maximise(pane) => self.maximised = pane,
             Event::Layout(layout) => (self.chosen_layout, self.maximised) = (Some(layout), None),
-            Event::HistoryPrefix(prefix) => self.reports.key_history.prefix = prefix.into(),
+            Event::HistoryPrefix(prefix) => self.history_prefix = prefix.into(),
             Event::Tab(tab) => self.switch_tab(tab),
             Event::Benchmark(measure) => self.benchmark = measure,
             Event::Replay(event) => {
@@ -264,7 +262,7 @@ impl State {
     fn switch_tab(&mut self, tab: Option<Tab>) {
         self.page.tab = tab;
         if let (Some(Tab::Inside), Some(name)) = (tab, &self.diagram.selected) {
-            self.reports.inside.member.clone_from(name);
+            self.inside_member.clone_from(name);
         }
         let shows_keys = tab == Some(Tab::Keys);
         if self.keyspace.is_shown != shows_keys {

@@ -242,7 +242,6 @@ impl State {
         }
         self.sync_timeline_branches();
         self.seek_count += 1;
-        (self.reports.inside.report, self.reports.inside.facts) = Default::default();
         self.diagram.question = None;
         self.diagram.replays = Default::default();
         self.keyspace = Rc::new(self.keyspace.without_results());

@@ -10,10 +10,9 @@ pub(crate) mod seek;
 pub(crate) mod view;
 
 use crate::session::pace::RequestedPace;
-use crate::session::poll::Poll;
 use crate::state::State;
 pub(crate) use dividers::Divider;
-pub(crate) use run::{Stepper, overview_query};
+pub(crate) use run::Stepper;
 
 use frame::session::Moment;
 use frame::{Frame, FromLab, LogKind, Micros};
@@ -52,7 +51,7 @@ pub(crate) struct Comparison {
     pub(crate) other: usize,
     /// The other branch's newest frame.
     pub(crate) frame: Option<Rc<Frame>>,
-    /// The newest replies to [`Poll::Comparison`].
+    /// The newest replies to the query of the open tab.
     pub(crate) current_reply: Option<Rc<FromLab>>,
     pub(crate) other_reply: Option<Rc<FromLab>>,
     /// Why the second conductor stopped.
@@ -62,7 +61,10 @@ pub(crate) struct Comparison {
 #[derive(Clone, Debug)]
 pub(crate) enum TimelineEvent {
     OverviewRequested,
+    /// The encoded overview of the current branch.
+    Overview(Vec<u8>),
     StepBackRequested,
+    StepBackAnswered,
     /// The user is about to leave the present.
     LeavesPresent,
     /// Compares the current branch with this one, or ends the comparison.
@@ -71,6 +73,7 @@ pub(crate) enum TimelineEvent {
     OtherFrame(usize, Rc<Frame>),
     /// The same for the encoded overview at a moment.
     OtherOverview(usize, Moment, Option<Vec<u8>>),
+    CurrentReply(Rc<FromLab>),
     OtherReply(Rc<FromLab>),
     OtherFailed(String),
 }
@@ -104,9 +107,15 @@ impl State {
         let current = self.branches.current;
         let count = self.branches.all.len();
         let is_paused = self.is_paused();
+        let now = self.moment();
         let timeline = &mut self.timeline;
         match (event, &mut timeline.comparison) {
             (TimelineEvent::OverviewRequested, _) => timeline.is_stale = false,
+            // No query is sent during a seek, so this is about the branch from before it.
+            (TimelineEvent::Overview(encoded), _) => {
+                timeline.record_overview(current, now, Some(encoded))
+            }
+            (TimelineEvent::StepBackAnswered, _) => timeline.is_stepping_back = false,
             (TimelineEvent::StepBackRequested, _) => timeline.is_stepping_back = true,
             (TimelineEvent::LeavesPresent, _) => {
                 (timeline.was_playing, timeline.has_travelled) = (!is_paused, true)
@@ -124,6 +133,7 @@ impl State {
             (TimelineEvent::OtherOverview(branch, moment, encoded), _) if branch < count => {
                 timeline.record_overview(branch, moment, encoded);
             }
+            (TimelineEvent::CurrentReply(reply), Some(it)) => it.current_reply = Some(reply),
             (TimelineEvent::OtherReply(reply), Some(it)) => it.other_reply = Some(reply),
             (TimelineEvent::OtherFailed(text), Some(it)) => it.failure = Some(text),
             _ => {}
@@ -135,21 +145,10 @@ impl State {
         let branch = self.branches.current;
         let moment = self.moment();
         let timeline = &mut self.timeline;
-        let poll = Poll::answered_by(message);
         match message {
             FromLab::Frame(frame) if self.seeking.is_none() => {
                 timeline.is_stale |= has_overview_changes(&self.frame, frame);
                 timeline.record_overview(branch, Moment { time_us: frame.time_us, ..moment }, None);
-            }
-            // No query is sent during a seek, so this is about the branch from before it.
-            FromLab::Timeline { answer, .. } if poll == Some(Poll::Overview) => {
-                timeline.record_overview(branch, moment, Some(answer.clone()));
-            }
-            _ if poll == Some(Poll::StepBack) => timeline.is_stepping_back = false,
-            _ if poll == Some(Poll::Comparison) => {
-                if let Some(comparison) = &mut timeline.comparison {
-                    comparison.current_reply = Some(Rc::new(message.clone()));
-                }
             }
             FromLab::Acted { call, .. } => timeline.requested_pace.confirm_until(*call),
             FromLab::Session(frame::session::Event::Arrived(arrival)) => {
@@ -237,10 +236,7 @@ mod tests {
         let input = Input { time_us: 2_000, what: SessionInput::Act(frame::Action::Heal) };
         state.reduce(Event::FromLab(FromLab::Session(Recorded { index: 0, input })));
         assert!(state.timeline.is_stale);
-        state.reduce(Event::FromLab(FromLab::Timeline {
-            call: Poll::Overview.call(),
-            answer: vec![2],
-        }));
+        state.reduce_timeline(TimelineEvent::Overview(vec![2]));
         assert_eq!(*state.timeline.overviews[0].encoded, [2]);
     }
 
@@ -249,8 +245,7 @@ mod tests {
         let mut state = State::new(crate::session::params::parse(""));
         for (time_us, byte, kept) in [(5_000, 1, 1), (2_000, 2, 1), (9_000, 3, 3)] {
             state.reduce(Event::FromLab(FromLab::Frame(Box::new(frame(time_us, &[])))));
-            let answer = vec![byte];
-            state.reduce(Event::FromLab(FromLab::Timeline { call: Poll::Overview.call(), answer }));
+            state.reduce_timeline(TimelineEvent::Overview(vec![byte]));
             assert_eq!(*state.timeline.overviews[0].encoded, [kept], "at {time_us}");
         }
     }

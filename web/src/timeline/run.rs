@@ -8,11 +8,11 @@ use crate::page::PageEvent;
 use crate::page::language::fill;
 use crate::session::controller::Controller;
 use crate::session::input_queue::{Input, submit_input};
-use crate::session::poll::Poll;
+use crate::session::query::{Encoded, PreviousStep};
 use crate::state::Event;
 use draw::texts;
 use frame::session::Moment;
-use frame::{Action, FromLab, Micros, StepTarget, ToLab};
+use frame::{Action, Micros, StepTarget};
 use std::cell::RefCell;
 use std::rc::Rc;
 use timeline::{Query, overview};
@@ -30,17 +30,16 @@ struct StepBack {
     deferred: Deferred,
 }
 
-/// The message that asks a conductor for a part of the overview.
-pub(crate) fn overview_query(call: u64, query: overview::Query) -> ToLab {
-    ToLab::Timeline { call, question: frame::encode(&Query::Overview(query)) }
-}
+pub(crate) const OVERVIEW: Encoded = Encoded(Query::Overview(overview::Query::All));
 
 /// Asks for the overview if the frames have shown a change. Called after every message and
 /// before every seek.
 pub(crate) fn refresh_overview(controller: &Rc<Controller>) {
     if controller.state().timeline.is_stale && controller.state().seeking.is_none() {
         controller.dispatch(Event::Timeline(TimelineEvent::OverviewRequested));
-        controller.send(&overview_query(Poll::Overview.call(), overview::Query::All));
+        controller.ask(OVERVIEW, |controller, overview| {
+            controller.dispatch(Event::Timeline(TimelineEvent::Overview(overview)));
+        });
     }
 }
 
@@ -66,23 +65,17 @@ pub(crate) fn begin_step_back(
         deferred: deferred.clone(),
     }));
     controller.dispatch(Event::Timeline(TimelineEvent::StepBackRequested));
-    controller
-        .send(&overview_query(Poll::StepBack.call(), overview::Query::PreviousStep(step_kind)));
+    controller.ask(PreviousStep(step_kind), continue_step_back);
     deferred
 }
 
-/// Continues a backward step if the message holds its target.
-pub(crate) fn continue_step_back(controller: &Rc<Controller>, message: &FromLab) {
-    let (FromLab::Timeline { answer, .. }, Some(Poll::StepBack)) =
-        (message, Poll::answered_by(message))
-    else {
-        return;
-    };
+fn continue_step_back(controller: &Rc<Controller>, target_us: Option<frame::Micros>) {
+    controller.dispatch(Event::Timeline(TimelineEvent::StepBackAnswered));
     let Some(StepBack { step_kind, is_by_user, deferred }) = controller.stepper.pending.take()
     else {
         return;
     };
-    if let Ok(Some(time_us)) = frame::decode(answer) {
+    if let Some(time_us) = target_us {
         return deferred.resolve(&seek_time(controller, None, time_us).promise);
     }
     let text = texts(match step_kind {

@@ -90,7 +90,7 @@ fn can_seek(controller: &Controller) -> bool {
 
 /// Asks a question at earlier times, and returns to the present. The page shows none of those moments,
 /// and takes all of it for one seek. Returns false if the session cannot seek now.
-pub(crate) fn visit(controller: &Rc<Controller>, times_us: &[Micros], question: &ToLab) -> bool {
+pub(crate) fn visit(controller: &Rc<Controller>, times_us: &[Micros], ask: &dyn Fn()) -> bool {
     if !can_seek(controller) || controller.state().should_queue_input() {
         return false;
     }
@@ -110,7 +110,7 @@ pub(crate) fn visit(controller: &Rc<Controller>, times_us: &[Micros], question: 
             to,
             steps: steps.clone(),
         })));
-        controller.send(question);
+        ask();
     }
     seek_now(controller, present);
     true

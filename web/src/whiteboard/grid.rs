@@ -1,7 +1,7 @@
 //! Drawn logs as a grid: one row for each member, and one column for each index.
 
-use crate::board::view::TERM_COLOURS;
 use crate::page::language::{current_language, fill, say};
+use crate::views::board::view::TERM_COLOURS;
 use frame::board::whiteboard::{Answers, ENTRIES_MAX, HOLE, Log, name};
 use yew::prelude::*;
 

@@ -4,10 +4,11 @@
 use super::open_whiteboard;
 use crate::activity::effects::send;
 use crate::activity::puzzle::update::PuzzleEvent;
-use crate::board::run::send_command;
 use crate::page::language::{current_language, say};
+use crate::views::board::run::{send_command, undo};
 use crate::widgets::ControllerHandle;
 use crate::widgets::goals::click_callback;
+use crate::widgets::player::{self, Button, Player, Position};
 use frame::board::whiteboard::{Answers, Goal, Logs};
 use frame::board::{Board, Command, Move, Puzzle};
 use yew::prelude::*;
@@ -28,9 +29,21 @@ pub(crate) fn render_plan(controller: &ControllerHandle, puzzle: &Puzzle, board:
             <li class={(is_followed && at < done).then_some("muted")}>{ draw::board::move_label(played, true, &current_language()) }</li>
         }
     };
-    let play = next.map(|played| {
-        click_callback(controller, move |it| send_command(it, Command::Move(played.clone())))
+    let position = Position { step: Some(done), count: done + 1 + usize::from(next.is_some()) };
+    let controller = controller.clone();
+    let on_command = Callback::from(move |command| match (command, &next) {
+        (player::Command::Next, Some(played)) => {
+            send_command(&controller, Command::Move(played.clone()))
+        }
+        _ => undo(&controller),
     });
+    let player = Player::new("plan", position, on_command);
+    let forward = Button {
+        label: say("Play the next move"),
+        can_be_disabled: true,
+        ..player.button(player::Command::Next)
+    };
+    let buttons = [player.button(player::Command::Back), forward].map(Button::render);
     html! {
         <>
             <h2>{ &puzzle.text.title }</h2>
@@ -38,7 +51,7 @@ pub(crate) fn render_plan(controller: &ControllerHandle, puzzle: &Puzzle, board:
             <ol class="board-plan" hidden={plan.is_empty()}>{ for plan.iter().enumerate().map(step) }</ol>
             <p class="hint" hidden={plan.iter().all(|it| it.verb() != "restart")}>{ say("A leader neither campaigns nor votes, so it is restarted first.") }</p>
             <p class="hint" hidden={is_followed}>{ say("You have made other moves. Undo them to return to these.") }</p>
-            <p hidden={plan.is_empty()}><button class="primary" disabled={play.is_none()} data-focus={play.is_some().then_some("")} data-testid="plan-next" onclick={play}>{ say("Play the next move") }</button></p>
+            <div hidden={plan.is_empty()}>{ player.render("", &buttons) }</div>
         </>
     }
 }

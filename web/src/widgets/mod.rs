@@ -9,6 +9,7 @@ pub(crate) mod goals;
 pub(crate) mod icons;
 pub(crate) mod menu;
 pub(crate) mod modal;
+pub(crate) mod player;
 pub(crate) mod reveal;
 pub(crate) mod shapes;
 pub(crate) mod size;

@@ -51,3 +51,20 @@ pub(crate) fn use_size(node: &NodeRef) -> (i32, i32) {
     use_effect_with(node.clone(), move |node| observe_size(node, move |size| setter.set(size)));
     *size
 }
+
+/// The window's pixels for each of the element's own. Presenting magnifies the stage.
+pub(crate) fn zoom_of(element: &Element) -> f64 {
+    let zoom = js_sys::Reflect::get(element, &"currentCSSZoom".into());
+    zoom.ok().and_then(|it| it.as_f64()).unwrap_or(1.0)
+}
+
+/// The pointer's distance from the element's left edge, in the element's own pixels.
+pub(crate) fn pointer_x(event: &MouseEvent, element: &Element) -> f64 {
+    (f64::from(event.client_x()) - element.get_bounding_client_rect().left()) / zoom_of(element)
+}
+
+/// The width and height of the window, or of the frame that holds the page.
+pub(crate) fn window_size() -> (i32, i32) {
+    let root = web_sys::window().and_then(|it| it.document()?.document_element());
+    root.map_or((0, 0), |it| (it.client_width(), it.client_height()))
+}

@@ -3,6 +3,7 @@
 //! A test that needs an outside program or data is marked `#[ignore = "needs …"]`, and fails if it
 //! is run without them. `cargo xtask test` runs it where they are present.
 
+pub mod catalogue;
 mod mutations;
 mod sampling;
 pub mod wandering;

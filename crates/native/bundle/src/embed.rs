@@ -6,10 +6,10 @@ use std::path::Path;
 
 use anyhow::{Context, Result};
 use serde_json::{Value, json};
-use xtask::translations::parse_entries;
+use xtask::tidy::Source;
 
 use crate::comments::strip_comments;
-use crate::translations::read_languages;
+use crate::translations::{parse_catalogue, read_languages};
 
 pub(crate) const SCRIPT: &str = "embed.js";
 /// The hashed copy's name in the table of sizes.
@@ -40,12 +40,15 @@ fn join_modules(root: &Path) -> Result<String> {
 /// a site may allow only that one file.
 fn list_languages(root: &Path) -> Result<Value> {
     let describe = |(code, tags): (String, String)| {
-        let file = fs::read_to_string(root.join(format!("web/embed/words/{code}.txt")));
-        let entries = parse_entries(&file.unwrap_or_default()).into_iter();
-        let words: Value = entries.map(|it| (it.english, it.translation)).collect();
-        json!({"code": code, "tags": tags.replace(' ', "|").replace('*', ".*"), "words": words})
+        let path = root.join(format!("web/embed/words/{code}.po"));
+        let words = if path.exists() {
+            parse_catalogue(&Source::read(root, &path)?)?
+        } else {
+            Default::default()
+        };
+        Ok(json!({"code": code, "tags": tags.replace(' ', "|").replace('*', ".*"), "words": words}))
     };
-    Ok(read_languages(root)?.into_iter().map(describe).collect())
+    read_languages(root)?.into_iter().map(describe).collect()
 }
 
 /// Returns the script's files as (source name, final name, bytes).

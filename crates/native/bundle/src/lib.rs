@@ -24,8 +24,10 @@ mod service_worker;
 pub mod sizes;
 #[cfg(feature = "optimised")]
 mod snip;
-#[cfg(feature = "optimised")]
+#[cfg(feature = "split")]
 mod split;
+#[cfg(any(feature = "split", test))]
+mod split_loader;
 #[cfg(feature = "optimised")]
 mod symbols;
 #[cfg(test)]
@@ -44,7 +46,7 @@ use site::names::sha256;
 use xtask::package::PLATFORMS;
 use xtask::page::{BuildMode, MODULES, Module};
 use xtask::process::run_step;
-use xtask::workspace::Workspace;
+use xtask::workspace::{Workspace, files_below};
 
 use crate::assets::{Files, INDEX, hash_names};
 use crate::bindgen::{BindgenOutput, Names, run_bindgen};
@@ -55,12 +57,12 @@ use crate::sizes::{Size, Sizes};
 /// Kinds of files that `web/` may hold beside its Rust code.
 const WEB_EXTENSIONS: [&str; 7] = ["js", "svg", "png", "tsv", "txt", "woff2", "webmanifest"];
 
-/// Each style sheet is made of the files in one directory below `web/`, in the order of their names.
-const STYLE_SHEETS: [(&str, &str); 4] = [
-    ("style.css", "styles"),
-    ("later.css", "styles/later"),
-    ("embedded.css", "styles/embedded"),
-    ("course.css", "styles/course"),
+/// The style sheets, each with the names of the files that it is made of. All other files make up
+/// `later.css`, which loads after the first paint.
+const STYLE_SHEETS: [(&str, &[&str]); 3] = [
+    ("style.css", &["base", "diagram", "header", "layout", "stage", "terminal"]),
+    ("embedded.css", &["embedded"]),
+    ("course.css", &["course"]),
 ];
 
 /// Builds the page into `dir`, replacing its contents, and returns the size of each part.
@@ -205,18 +207,24 @@ fn read_static_sources(root: &Path) -> Result<Files> {
             files.insert(name, fs::read(&path)?);
         }
     }
-    for (name, dir) in STYLE_SHEETS {
-        files.insert(name.to_owned(), build_style_sheet(&web.join(dir))?);
-    }
+    files.extend(build_style_sheets(&web)?);
     Ok(files)
 }
 
-fn build_style_sheet(dir: &Path) -> Result<Vec<u8>> {
-    let entries = fs::read_dir(dir).with_context(|| format!("cannot read {}", dir.display()))?;
-    let mut paths = entries.map(|entry| Ok(entry?.path())).collect::<Result<Vec<_>>>()?;
+/// Concatenates the CSS files in the order of their names, whichever directory they are in.
+fn build_style_sheets(web: &Path) -> Result<Files> {
+    let mut paths = [files_below(&web.join("styles"))?, files_below(&web.join("src"))?].concat();
     paths.retain(|path| path.extension().is_some_and(|kind| kind == "css"));
-    paths.sort();
-    Ok(paths.iter().map(fs::read).collect::<Result<Vec<_>, _>>()?.concat())
+    paths.sort_by(|one, other| one.file_name().cmp(&other.file_name()));
+
+    let mut sheets = Files::new();
+    for path in paths {
+        let stem = path.file_stem().unwrap_or_default().to_string_lossy();
+        let sheet = STYLE_SHEETS.iter().find(|(_, stems)| stems.contains(&&*stem));
+        let name = sheet.map_or("later.css", |(name, _)| name);
+        sheets.entry(name.into()).or_default().extend(fs::read(&path)?);
+    }
+    Ok(sheets)
 }
 
 /// Checks that the page declares the content security policy and has no inline code that the

@@ -9,7 +9,7 @@ use xtask::workspace::Workspace;
 
 use crate::assets::Files;
 use crate::bindgen::Names;
-use crate::{bind_module, reorder, snip, split, tools};
+use crate::{bind_module, reorder, snip, tools};
 
 /// A module as visitors fetch it, with its glue and the modules that are split from it.
 pub(crate) fn build_module(
@@ -25,22 +25,23 @@ pub(crate) fn build_module(
             report_unmatched(purpose, "crates/native/bundle/src/snip.rs", &unmatched)?;
             let snipped = workspace.scratch_path("lab-snipped.wasm");
             fs::write(&snipped, wasm)?;
-            files = bind_module(workspace, module, &snipped, Names::Removed)?;
+            files.extend(bind_module(workspace, module, &snipped, Names::Removed)?);
         }
+        #[cfg(feature = "split")]
         "ui.wasm" => {
-            let first = split::split(&compiled, workspace, &mut files)?;
+            let first = crate::split::split(&compiled, workspace, &mut files)?;
             files.extend(bind_module(workspace, module, &first, Names::Removed)?);
-            let glue = split::inline_loader(str::from_utf8(&files["ui.js"])?)?;
+            let glue = crate::split_loader::inline_loader(str::from_utf8(&files["ui.js"])?)?;
             files.insert("ui.js".into(), glue.into());
         }
         "console.wasm" => {
-            files = bind_module(workspace, module, &compiled, Names::Mangled)?;
+            files.extend(bind_module(workspace, module, &compiled, Names::Mangled)?);
             let list = fs::read_to_string(workspace.root.join("web/tools.list"))?;
             let ([console, tools], unmatched) = tools::split(&files[module.file], &list)?;
             report_unmatched(purpose, "web/tools.list", &unmatched)?;
             files.extend([(module.file.into(), console), ("tools.wasm".into(), tools)]);
         }
-        _ => files = bind_module(workspace, module, &compiled, Names::Removed)?,
+        _ => files.extend(bind_module(workspace, module, &compiled, Names::Removed)?),
     }
 
     for (name, wasm) in files.iter_mut().filter(|(name, _)| name.ends_with(".wasm")) {

@@ -31,8 +31,16 @@ const VISIT_GZIP_KB: [(&str, &[&str], usize); 6] = [
 ];
 
 /// The files needed for first paint.
-const FIRST_PAINT: [&str; 7] =
-    [INDEX, "boot.js", "downloads.js", "files.js", "style.css", "ui.js", "ui.wasm"];
+const FIRST_PAINT: [&str; 8] = [
+    INDEX,
+    "boot.js",
+    "downloads.js",
+    "files.js",
+    "translated.js",
+    "style.css",
+    "ui.js",
+    "ui.wasm",
+];
 
 /// Bytes of one file in its three forms.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -1,12 +1,11 @@
 //! Builds the page's translation tables: one per language, and a pseudo-locale for tests.
 
-use std::collections::BTreeMap;
 use std::path::Path;
 
-use anyhow::Result;
+use anyhow::{Result, anyhow};
 use xtask::tidy::Source;
 use xtask::translations::{
-    CHEAT_SHEET, DIR, LANGUAGES, SCRIPTS, SOURCE_DIRS, extract_texts, language_code, parse_entries,
+    CHEAT_SHEET, DIR, LANGUAGES, SCRIPTS, SOURCE_DIRS, catalogue, extract_texts, language_code,
 };
 use xtask::workspace::files_below;
 
@@ -39,20 +38,18 @@ pub(crate) fn build_tables(root: &Path) -> Result<Files> {
         let other = draw::pseudo_localise(&english);
         (english, other)
     });
-    let mut tables = Files::from([build_table(PSEUDO, pseudo)]);
+    let mut tables = Files::from([build_table(PSEUDO, &pseudo.collect())]);
     for (name, source) in sources.iter().filter_map(|source| Some((language_code(source)?, source)))
     {
-        let pairs =
-            parse_entries(&source.text).into_iter().map(|entry| (entry.english, entry.translation));
-        tables.extend([build_table(name, pairs)]);
+        tables.extend([build_table(name, &parse_catalogue(source)?)]);
     }
     Ok(tables)
 }
 
-/// Lines of English text, a tab and the translation, sorted as `draw::Language` requires.
-fn build_table(name: &str, pairs: impl Iterator<Item = (String, String)>) -> (String, Vec<u8>) {
-    let pairs: BTreeMap<String, String> = pairs.collect();
-    let lines: String =
-        pairs.iter().map(|(english, other)| format!("{english}\t{other}\n")).collect();
-    (format!("words/{name}.tsv"), lines.into_bytes())
+pub(crate) fn parse_catalogue(source: &Source) -> Result<catalogue::Translations> {
+    catalogue::parse(&source.text).map_err(|error| anyhow!("{}: {error}", source.path))
+}
+
+fn build_table(name: &str, translations: &catalogue::Translations) -> (String, Vec<u8>) {
+    (format!("words/{name}.tsv"), catalogue::to_table(translations).into_bytes())
 }

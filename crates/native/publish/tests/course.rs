@@ -87,8 +87,7 @@ fn the_search_finds_a_lesson_for_every_error_of_the_manual_and_for_chinese_words
 #[test]
 fn a_filled_drill_gets_the_translation_of_its_own_template() {
     for code in ["de", "zh"] {
-        let words = std::fs::read_to_string(root().join(format!("web/words/{code}.txt"))).unwrap();
-        let language = Language::from_source(words.leak());
+        let language = Language::parse(test_support::catalogue::read_table(code));
         for (seed, pattern) in (1..).zip(drills::patterns()) {
             let fill = |task| drills::Pattern { task, ..*pattern }.instantiate(seed).task;
             let goals = pattern.goals.iter().map(|goal| goal.0);

@@ -252,8 +252,7 @@ impl<'w> Run<'w> {
             return Ok(());
         }
         self.clippy()?;
-        // On two slow cores, the complete run has no time left for rustdoc.
-        if self.parts == [Part::Lints] { doc(self.workspace, &self.packages) } else { Ok(()) }
+        doc(self.workspace, &self.packages)
     }
 
     fn clippy(&self) -> Result<()> {

@@ -12,6 +12,7 @@ pub mod check;
 pub mod cpu;
 pub mod deps;
 mod fresh;
+pub mod gallery;
 mod libtest;
 mod needs;
 mod other_systems;

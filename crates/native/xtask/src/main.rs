@@ -1,4 +1,4 @@
-//! `cargo xtask`: serve, build, package, test, soak, bench, tidy, deps.
+//! `cargo xtask`: serve, build, package, test, soak, gallery, bench, tidy, deps.
 
 use std::path::Path;
 use std::process::ExitCode;
@@ -9,7 +9,7 @@ use xtask::check::{Part, Scope};
 use xtask::page::{BuildMode, build};
 use xtask::serve::{Options, serve};
 use xtask::workspace::Workspace;
-use xtask::{bench, check, deps, package, soak, tidy, upstream};
+use xtask::{bench, check, deps, package, soak, tidy, translations, upstream};
 
 const USAGE: &str = "\
 usage: cargo xtask COMMAND
@@ -27,8 +27,11 @@ usage: cargo xtask COMMAND
   soak [PART]    the long checks, which tests/README.md lists
   soak upstream [--suite NAME] [--pairing server|tools] [--test PATTERN] [--jobs N]
                  a selection of etcd's own test suites: common, e2e, robustness
+  gallery [WORD...]
+                 check the layout of every view, or of the cases with these words, and write contact sheets
   bench [NAME]   run one benchmark, or all of them
   tidy           check the source rules only
+  texts          print the page's English texts as a gettext template
   scripts        lint and type-check the JavaScript and Python only
   deps           check the dependencies only; their licences, sources and bans need cargo-deny";
 
@@ -75,8 +78,14 @@ fn run_command(words: &[&str]) -> Result<()> {
             upstream::run_suites(&Workspace::find()?, &words[2..])
         }
         ["soak", parts @ ..] => soak::soak(&Workspace::find()?, parts),
+        ["gallery", words @ ..] => xtask::gallery::check(&Workspace::find()?, words),
         ["bench", names @ ..] => bench::bench(&Workspace::find()?, names),
         ["tidy"] => tidy::check(&Workspace::find()?.root),
+        ["texts"] => {
+            let (sources, _) = tidy::read_sources(&Workspace::find()?.root)?;
+            print!("{}", translations::to_template(&translations::extract_texts(&sources)));
+            Ok(())
+        }
         ["scripts"] => xtask::scripts::check(&Workspace::find()?).map(drop),
         ["deps"] => deps::check(&Workspace::find()?.root).map(drop),
         [] | ["help" | "--help" | "-h"] => {

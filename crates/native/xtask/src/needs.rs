@@ -21,6 +21,7 @@ fn is_present(need: &str, variables: &[&str]) -> bool {
         "etcd" | "etcdctl" if std::env::var_os(REAL_ETCD_VARIABLE).is_some() => true,
         "axe-core" => variables.contains(&axe::VARIABLE),
         "pytest" => variables.contains(&scripts::PYTHON_VARIABLE),
+        "Rust 1.95" => crate::toolchain::can_split_ui(),
         "Debian" => Path::new("/etc/debian_version").is_file(),
         "systemd 252" => version_starts_with("/lib/systemd/systemd", "--version", "systemd 252 "),
         // LibreSSL installs a program of the same name.

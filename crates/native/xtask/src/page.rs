@@ -17,7 +17,7 @@ use std::time::Duration;
 use anyhow::{Result, ensure};
 
 use crate::process::{cargo, run, run_step, run_to_end};
-use crate::toolchain::{TARGET, ensure_target, is_reference};
+use crate::toolchain::{TARGET, can_split_ui, ensure_target, is_reference};
 use crate::workspace::Workspace;
 
 /// The purpose of a page build.
@@ -150,7 +150,7 @@ impl Module {
 
     /// Whether optimised builds split this module in two.
     fn is_split(&self) -> bool {
-        self.package == "ui"
+        self.package == "ui" && can_split_ui()
     }
 
     /// Whether the page is served before this module is built.
@@ -234,6 +234,7 @@ pub fn build_bundler(workspace: &Workspace, purpose: BuildMode) -> Result<PathBu
         BuildMode::Test | BuildMode::Release => "release",
     });
     if purpose.is_optimised() {
+        command.args(can_split_ui().then_some("--features=split"));
         // Brotli's encoder and the wasm re-encoder are generic, so they are compiled in this crate.
         command.arg("--config=profile.dev.package.bundle.opt-level=2");
         command.arg("--config=profile.dev.package.bundle.debug-assertions=false");

@@ -232,7 +232,7 @@ fn semver(workspace: &Workspace) -> Result<()> {
 }
 
 /// The command that runs the test targets of this name, one test at a time.
-fn test_command(workspace: &Workspace, target: &str) -> Result<Command> {
+pub(crate) fn test_command(workspace: &Workspace, target: &str) -> Result<Command> {
     // A browser test runs the program.
     run(cargo(&workspace.root).args(["build", "--locked", OPTIMISED, "--bin=etcd-lab"]))?;
     let mut command = cargo(&workspace.root);

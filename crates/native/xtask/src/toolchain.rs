@@ -19,6 +19,13 @@ pub fn is_reference() -> bool {
     rustc(".".as_ref(), &["--version"]).is_ok_and(|it| is_reference_version(&it))
 }
 
+/// Whether the compiler can build `wasm_split_cli_support`, which uses the `if let` guards of Rust
+/// 1.95. With an older one, `ui.wasm` stays in one piece.
+pub fn can_split_ui() -> bool {
+    let version = rustc(".".as_ref(), &["--version"]).unwrap_or_default();
+    version.split('.').nth(1).and_then(|minor| minor.parse().ok()).is_some_and(|it: u32| it >= 95)
+}
+
 fn is_reference_version(version: &str) -> bool {
     version.starts_with(&format!("rustc {REFERENCE_RELEASE}."))
 }

@@ -1,13 +1,13 @@
-//! Extracts the page's translatable texts and parses the language files.
+//! Extracts the page's translatable texts.
 //!
 //! A text is a literal inside `say(...)`, `fill(...)`, `plural(...)` or `texts(...)` in Rust, a
 //! literal inside `say(...)` in [`SCRIPTS`], or the content of a `data-say` element in `index.html`.
-//! Each language is a file under `web/words/`, with every English text on one line and its
-//! translation indented on the next. Crate `bundle` compiles these files into tables.
+//! Each language is a gettext catalogue under `web/words/`, which crate `bundle` turns into a table.
 
 use crate::tidy::Source;
 use crate::tidy::mask::{mask_without_tests, skip_comment_or_literal};
 use std::collections::BTreeMap;
+pub use test_support::catalogue;
 
 /// The directory of the language files.
 pub const DIR: &str = "web/words/";
@@ -38,16 +38,6 @@ pub const LANGUAGES: &str = "web/words/languages.tsv";
 /// Maps each English text to its first use, as `path:line`.
 pub type Texts = BTreeMap<String, String>;
 
-/// One entry of a language file.
-#[derive(Debug, PartialEq, Eq)]
-pub struct Entry {
-    /// Line of the English text, from 1.
-    pub line: usize,
-    pub english: String,
-    /// The translation, or empty if it is missing.
-    pub translation: String,
-}
-
 /// All texts of the page.
 pub fn extract_texts(sources: &[Source]) -> Texts {
     let mut texts = Texts::new();
@@ -69,27 +59,21 @@ pub fn extract_texts(sources: &[Source]) -> Texts {
     texts
 }
 
-/// Parses a language file. Comments begin with `#`.
-pub fn parse_entries(text: &str) -> Vec<Entry> {
-    let mut entries: Vec<Entry> = Vec::new();
-    for (number, line) in text.lines().enumerate() {
-        match (line.strip_prefix(' '), entries.last_mut()) {
-            _ if line.starts_with('#') || line.trim().is_empty() => {}
-            (Some(other), Some(entry)) if entry.translation.is_empty() => {
-                entry.translation = other.trim().into();
-            }
-            _ => {
-                let english = line.trim().into();
-                entries.push(Entry { line: number + 1, english, translation: String::new() });
-            }
-        }
+/// The POT file from which gettext's tools create and update catalogues.
+pub fn to_template(texts: &Texts) -> String {
+    let mut template =
+        "msgid \"\"\nmsgstr \"Content-Type: text/plain; charset=UTF-8\\n\"\n".to_owned();
+    for (english, place) in texts {
+        // JSON and PO escape quotes and backslashes alike.
+        let quoted = serde_json::Value::from(english.as_str());
+        template += &format!("\n#: {place}\nmsgid {quoted}\nmsgstr \"\"\n");
     }
-    entries
+    template
 }
 
 /// The language code, if this is a language file.
 pub fn language_code(source: &Source) -> Option<&str> {
-    source.path.strip_prefix(DIR)?.strip_suffix(".txt")
+    source.path.strip_prefix(DIR)?.strip_suffix(".po")
 }
 
 /// Whether a literal needs translation: it has a word or a placeholder. Single letters and symbols
@@ -231,10 +215,10 @@ mod tests {
     }
 
     #[test]
-    fn a_language_is_pairs_of_lines() {
-        let read = parse_entries("# Deutsch\nClose\n    Schließen\n\nOpen\nName\n  Name\n");
-        let read: Vec<(usize, &str, &str)> =
-            read.iter().map(|entry| (entry.line, &*entry.english, &*entry.translation)).collect();
-        assert_eq!(read, [(2, "Close", "Schließen"), (5, "Open", ""), (6, "Name", "Name")]);
+    fn a_translated_template_is_a_catalogue() {
+        let english = "Type \"a\\b\" \u{2192} {0}";
+        let template = to_template(&[(english.into(), "a.rs:1".into())].into());
+        let translated = catalogue::parse(&template.replace("msgstr \"\"", "msgstr \"x\""));
+        assert_eq!(translated, Ok([(english.into(), "x".into())].into()));
     }
 }

@@ -32,14 +32,6 @@ impl Language {
         Language { pairs: pairs.leak() }
     }
 
-    /// Reads a file of `web/words/`, for tests. The page gets tables that are already sorted.
-    pub fn from_source(text: &'static str) -> Language {
-        let pairs = text.lines().zip(text.lines().skip(1)).filter(|pair| pair.1.starts_with(' '));
-        let mut pairs = Vec::from_iter(pairs.map(|(english, other)| (english, other.trim())));
-        pairs.sort_unstable();
-        Language { pairs: pairs.leak() }
-    }
-
     /// The translation, or the English text if there is none.
     pub fn say<'t>(&self, english: &'t str) -> &'t str {
         let found = self.pairs.binary_search_by(|(key, _)| (*key).cmp(english));
@@ -228,14 +220,13 @@ mod tests {
     /// The tests of crate `lab` check that every tip comes from one of these templates.
     #[test]
     fn every_terminal_tip_gets_its_own_german_translation() {
-        let file = include_str!("../../../../web/words/de.txt").replace("\n    ", "\t").leak();
-        let mut table: Vec<&str> = file.lines().collect();
-        table.sort_unstable();
-        let german = Language::parse(table.join("\n").leak());
-        let section = file.lines().skip_while(|line| *line != "# Terminal tips").skip(1);
-        let tips: Vec<_> = section.map_while(|line| line.split_once('\t')).collect();
+        let german = Language::parse(test_support::catalogue::read_table("de"));
+        let file = include_str!("../../../../web/words/de.po");
+        let (header, rest) = file.split_once("# Terminal tips\n").unwrap();
+        let section = rest.split_once("\n# ").unwrap().0;
+        let tips = test_support::catalogue::parse(&format!("{header}{section}")).unwrap();
         assert!(tips.len() > 100);
-        for (template, _) in tips {
+        for template in tips.into_keys().map(|it| &*it.leak()) {
             let values: [&dyn Display; 3] = [&"m1", &"get a.b --prefix", &"1, 2"];
             let english = Language::ENGLISH.fill(template, &values);
             assert_eq!(german.translate_filled(&english), german.fill(template, &values));

@@ -125,14 +125,13 @@ fn frame(sizes: &[u32], turn: usize, same_state: bool, absent: bool) -> Frame {
 
 /// The languages, and a pseudo-locale that is longer than all of them.
 static LANGUAGES: LazyLock<[(&str, Language); 4]> = LazyLock::new(|| {
-    let german = include_str!("../../../../web/words/de.txt");
-    let lines: Vec<&str> = german.lines().filter(|line| !line.starts_with('#')).collect();
-    let pairs = || lines.windows(2).filter(|pair| pair[1].starts_with(' '));
-    let longer = pairs().map(|pair| format!("{}\t{}", pair[0], pseudo_localise(pair[0])));
+    let german = test_support::catalogue::read_table("de");
+    let pairs = german.lines().filter_map(|line| line.split_once('\t'));
+    let longer = pairs.map(|(english, _)| format!("{english}\t{}", pseudo_localise(english)));
     [
         ("English", Language::ENGLISH),
-        ("German", Language::from_source(german)),
-        ("Chinese", Language::from_source(include_str!("../../../../web/words/zh.txt"))),
+        ("German", Language::parse(german)),
+        ("Chinese", Language::parse(test_support::catalogue::read_table("zh"))),
         ("longer words", language_from_lines(longer.collect())),
     ]
 });

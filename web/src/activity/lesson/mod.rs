@@ -199,6 +199,12 @@ impl LearningState {
         })
     }
 
+    pub(crate) fn is_exam_running(&self) -> bool {
+        let attempt = self.exam.attempt.as_ref().filter(|it| it.started_ms.is_some());
+        let is_running = attempt.is_some_and(|it| it.ended_ms.is_none() || self.exam.is_grading);
+        is_running && self.open && self.category() == draw::library::Category::Exams
+    }
+
     /// The experiment of a passed step whose prediction cannot be marked yet.
     pub(crate) fn pending_experiment(&self, run: &Run) -> Option<&Experiment> {
         let is_pending = run.phase == Phase::Passed && run.evidence.is_none();

@@ -16,13 +16,13 @@ use super::{ConsoleStatus, Phase, Player, missing_step_notice};
 use crate::activity::event::{EVALUATION_INTERVAL_US, SessionEvent};
 use crate::activity::update::{Effect, Update};
 use crate::classroom::update::start_assignment_clock;
-use crate::keys::KeysEvent;
 use crate::page::PageEvent;
 use crate::page::language::fill;
 use crate::page::layout::Pane;
 use crate::session::input_queue::Input;
 use crate::state::{Event, HOST};
 use crate::terminal::TerminalEvent;
+use crate::views::keys::KeysEvent;
 use draw::library::Category;
 use frame::HighlightTarget;
 use frame::session::SessionInput;
@@ -368,7 +368,7 @@ fn on_step_passed(update: &mut Update<'_>) {
         update.push(Effect::Highlight(vec![HighlightTarget::Membership]));
     }
     if let Some(question) = question.filter(|_| is_due) {
-        crate::explanation::open(update, question);
+        crate::views::explanation::open(update, question);
     }
     if update.learning().demo_run.is_some() {
         return;

@@ -18,9 +18,6 @@ use crate::activity::switch::{
 use crate::activity::{ActivityKind, Hooks};
 use crate::browser::fetch::fetch;
 use crate::browser::storage::Stores;
-use crate::history::show_history;
-use crate::keys::KeysEvent;
-use crate::keys::run::show_keys_tab;
 use crate::library::{open_lessons, open_library};
 use crate::page::language::fill;
 use crate::page::layout::{Pane, Tab, View};
@@ -31,6 +28,9 @@ use crate::session::input_queue::discard_queued_input;
 use crate::session::params;
 use crate::session::params::{LessonLink, Params};
 use crate::state::{Event, HOST};
+use crate::views::history::show_history;
+use crate::views::keys::KeysEvent;
+use crate::views::keys::run::show_keys_tab;
 use draw::library::Category;
 use frame::{HighlightTarget, Lesson, LessonIndex};
 use gloo::timers::callback::Timeout;
@@ -480,7 +480,7 @@ pub(crate) fn open_highlighted_tab(controller: &Rc<Controller>, highlights: &[Hi
     } else if let Some(HighlightTarget::Inside(member)) =
         highlights.iter().find(|it| matches!(it, HighlightTarget::Inside(_)))
     {
-        controller.change_state(|state| state.reports.inside.member.clone_from(member));
+        controller.change_state(|state| state.inside_member.clone_from(member));
         controller.dispatch(Event::Tab(Some(Tab::Inside)));
     } else if let Some(prefix) = highlighted_prefix(highlights) {
         show_keys_tab(controller, prefix);

@@ -187,8 +187,8 @@ fn read(update: &mut Update<'_>, step: usize) {
 }
 
 fn record_attempt(update: &mut Update<'_>, command: String) {
-    if crate::explanation::asks_why(&command) {
-        crate::explanation::count_as_help(update);
+    if crate::views::explanation::asks_why(&command) {
+        crate::views::explanation::count_as_help(update);
     }
     if update.run().session == update.env.session && update.run().phase == Phase::Open {
         let run = update.run_mut();

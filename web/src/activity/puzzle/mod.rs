@@ -1,6 +1,6 @@
 //! Puzzles: a session in manual mode that starts at a prepared position and has a goal.
 //!
-//! The session's owner names the puzzle, and [`crate::board`] draws it. Only [`run`] and [`view`] are
+//! The session's owner names the puzzle, and [`crate::views::board`] draws it. Only [`run`] and [`view`] are
 //! in the second wasm module.
 
 pub(crate) mod run;

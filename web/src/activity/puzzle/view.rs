@@ -3,15 +3,16 @@
 use super::run::{begin_puzzle, fetch_puzzle, restart_puzzle};
 use super::update::PuzzleEvent;
 use crate::activity::effects::send;
-use crate::board::Position;
-use crate::board::run::undo;
-use crate::board::view::{BoardPanes, render_properties};
+use crate::views::board::Position;
+use crate::views::board::run::undo;
+use crate::views::board::view::{BoardPanes, render_properties};
 use crate::whiteboard::play::ImpossibleClaim;
 use frame::board::whiteboard::{Kind, Question};
 
 use crate::library::open_library;
 use crate::page::language::{current_code, current_language, fill, say};
 use crate::widgets::goals::{click_callback, render_button, send_callback};
+use crate::widgets::player::{self, Autoplay, Button, Command, Player, use_player};
 use crate::widgets::{ByIdentity, ControllerHandle};
 use draw::board::{lost_entry, move_count, translate};
 use draw::library::Category;
@@ -64,8 +65,8 @@ pub(crate) struct Props {
 #[component]
 pub(crate) fn PuzzlePage(props: &Props) -> Html {
     let Props { controller, puzzle, position, hints, .. } = props;
-    // The position of the replay with the rule on, and whether it advances by itself.
-    let replay = use_state(|| None::<(usize, bool)>);
+    // The step of the replay with the rule on.
+    let step = use_state_eq(|| None);
     // A link may come from another version of the puzzle, or from no puzzle at all.
     let is_genuine = controller.state().branches.log().inputs.starts_with(&puzzle.start().inputs);
     let verdict = position.verdict.as_ref().filter(|_| is_genuine);
@@ -79,22 +80,20 @@ pub(crate) fn PuzzlePage(props: &Props) -> Html {
         let puzzle = puzzle.clone();
         move |_| send(&controller, PuzzleEvent::Moved(puzzle))
     });
-    let last = payoff.map_or(0, |it| it.boards.len().saturating_sub(1));
-    use_effect_with((*replay, is_won, last), {
-        let replay = replay.setter();
-        move |&(shown, is_won, last)| {
-            if !is_won && shown.is_some() {
-                replay.set(None);
-            }
-            let next = shown.filter(|(at, plays)| *plays && *at < last).map(|(at, _)| at + 1);
-            let timer =
-                next.map(|at| Timeout::new(REPLAY_STEP_MS, move || replay.set(Some((at, true)))));
-            move || drop(timer)
-        }
-    });
+    use_effect_with((is_won, step.setter()), |(_, step)| step.set(None));
+    // The replay waits where the rule intervenes.
+    let autoplay =
+        Autoplay { step_ms: REPLAY_STEP_MS, count: payoff.map_or(0, |it| it.boards.len()) };
+    let count = autoplay.count + payoff.map_or(0, |it| it.sequel.len());
+    let replay = use_player(
+        "puzzle-replay",
+        player::Position { step: *step, count },
+        autoplay,
+        step.setter().into(),
+    );
     let replayed = payoff
-        .zip(*replay)
-        .and_then(|(it, (at, _))| Some((at, it.boards.iter().chain(&it.sequel).nth(at)?)));
+        .zip(*step)
+        .and_then(|(it, at)| Some((at, it.boards.iter().chain(&it.sequel).nth(at)?)));
     let mut board = replayed.map_or(&position.board, |(_, board)| board).clone();
     let aftermath =
         payoff.map(|it| &it.aftermath).filter(|it| !it.is_empty() && replayed.is_none());
@@ -239,18 +238,24 @@ fn render_rules(puzzle: &Puzzle, is_replay: bool) -> Html {
     }
 }
 
-type ReplayHandle = UseStateHandle<Option<(usize, bool)>>;
-
 /// `replay` is `None` if no rule is off.
-fn render_win(props: &Props, replay: Option<&ReplayHandle>, loss: Option<String>) -> Html {
+fn render_win(props: &Props, replay: Option<&Player>, loss: Option<String>) -> Html {
     let moves = move_count(props.position.board.moves.len(), &current_language());
     let next = match replay {
         None => render_explanation(props),
         Some(replay) => {
-            let replay = replay.setter();
-            let plays = !props.controller.state().page.reduced_motion;
-            let onclick = Callback::from(move |_| replay.set(Some((0, plays))));
-            html! { <button class="primary" data-focus="" data-testid="puzzle-replay" {onclick}>{ say("Replay with the rule on") }</button> }
+            let start = if props.controller.state().page.reduced_motion {
+                Command::Next
+            } else {
+                Command::PlayOrPause
+            };
+            let button = Button {
+                label: say("Replay with the rule on"),
+                testid: "puzzle-replay".into(),
+                onclick: replay.button(start).onclick,
+                ..replay.button(Command::Next)
+            };
+            replay.render("", &[button.render()])
         }
     };
     html! {
@@ -262,7 +267,7 @@ fn render_win(props: &Props, replay: Option<&ReplayHandle>, loss: Option<String>
     }
 }
 
-fn render_replay(props: &Props, payoff: &Payoff, at: usize, replay: &ReplayHandle) -> Html {
+fn render_replay(props: &Props, payoff: &Payoff, at: usize, replay: &Player) -> Html {
     let has_intervened = at + 1 >= payoff.boards.len();
     let is_last = at + 1 == payoff.boards.len() + payoff.sequel.len();
     let next = say(match (has_intervened, is_last) {
@@ -270,10 +275,10 @@ fn render_replay(props: &Props, payoff: &Payoff, at: usize, replay: &ReplayHandl
         (true, _) => "Play on",
         (false, _) => "Next",
     });
-    let go = |to: Option<usize>| {
-        let replay = replay.setter();
-        Callback::from(move |_| replay.set(to.map(|at| (at, false))))
-    };
+    let back = say(if at == 0 { "Your position" } else { "Back" });
+    let buttons = [(Command::Back, back), (Command::Next, next)].map(|(command, label)| {
+        Button { label, is_primary: false, is_available: true, ..replay.button(command) }.render()
+    });
     let text = match &payoff.refusal {
         _ if !has_intervened => {
             fill("Replaying your moves: {0} of {1}", &[&at, &payoff.move_number])
@@ -291,10 +296,7 @@ fn render_replay(props: &Props, payoff: &Payoff, at: usize, replay: &ReplayHandl
     html! {
         <>
             <p class="callout" data-testid="puzzle-payoff" data-ended={has_intervened.to_string()}>{ text }</p>
-            <div class="verbs">
-                <button data-testid="puzzle-replay-back" onclick={go(at.checked_sub(1))}>{ say(if at == 0 { "Your position" } else { "Back" }) }</button>
-                <button data-focus="" data-testid="puzzle-replay-next" onclick={go((!is_last).then_some(at + 1))}>{ next }</button>
-            </div>
+            { replay.render("", &buttons) }
             <div>{ has_intervened.then(|| render_explanation(props)) }</div>
         </>
     }

@@ -2,7 +2,7 @@
 
 use super::{Phase, Story};
 use crate::page::language::{current_language, fill, say};
-use crate::registry::view::SquareLayer;
+use crate::views::registry::view::SquareLayer;
 use crate::widgets::size::use_size;
 use crate::widgets::{ByIdentity, ControllerHandle};
 use draw::format_coordinate;

@@ -5,24 +5,23 @@ use super::squares::StorySquares;
 use super::update::{StoryEvent, scene_count};
 use super::{Phase, Story, open_story};
 use crate::activity::effects::send;
+use crate::page::keyboard::element_by_testid;
 use crate::page::language::{current_language, fill, say};
 use crate::page::view::header::{PRODUCT_NAME, render_language_select};
-use crate::session::poll::Poll;
+use crate::session::query::Encoded;
 use crate::state::State;
 use crate::widgets::ControllerHandle;
 use crate::widgets::goals::{render_button, send_callback};
 use crate::widgets::icons::render_logo;
+use crate::widgets::player::{Button, Command, Player, Position};
 use crate::widgets::shapes::render_shapes;
 use crate::widgets::size::use_size;
 use draw::format_coordinate;
 use draw::story::Request;
 use draw::story::{Place, STORIES, Subject};
+use frame::Frame;
 use frame::PairView;
-use frame::{Frame, ToLab};
-use gloo::events::EventListener;
 use std::rc::Rc;
-use wasm_bindgen::JsCast;
-use web_sys::{Element, HtmlElement};
 use why::Facts;
 use yew::prelude::*;
 
@@ -87,26 +86,17 @@ pub(crate) fn render_story(controller: ControllerHandle, state: &State) -> Html 
 
 #[component]
 fn StoryPage(props: &Props) -> Html {
-    let Props { controller, story, scene_count, .. } = props;
+    let Props { controller, story, .. } = props;
     use_story_effects(props);
-    let next_button = use_node_ref();
     // A bet disables its buttons, and the focus would be lost with them.
-    use_effect_with((story.place.scene, story.bet), {
-        let next_button = next_button.clone();
-        move |_| _ = next_button.cast::<HtmlElement>().map(|button| button.focus())
-    });
-    let next = say(match story.phase {
-        Phase::Before => "Run it",
-        Phase::Running => "Skip ahead",
-        Phase::After if story.place.scene + 1 < *scene_count => "Next",
-        Phase::After => "Start the lessons",
+    use_effect_with((story.place.scene, story.bet), |_| {
+        _ = element_by_testid("story-next").map(|it| it.focus())
     });
     let phase = match story.phase {
         Phase::Before => "before",
         Phase::Running => "running",
         Phase::After => "after",
     };
-    let is_at_start = story.place.scene == 0 && story.phase == Phase::Before;
     html! {
         <div class="story" data-testid="story" data-scene={(story.place.scene + 1).to_string()} data-phase={phase} data-ready={props.moment.is_some().to_string()}>
             <div class="story-head" role="banner">
@@ -124,21 +114,47 @@ fn StoryPage(props: &Props) -> Html {
                     <Diagram controller={controller.clone()} moment={props.moment.clone()} shows_messages={story.phase == Phase::Running && story.scene().speed_ppm <= MESSAGES_PPM_MAX} />
                 }
                 { render_words(props) }
-                <div class="story-foot">
-                    <button disabled={is_at_start} data-testid="story-back" onclick={send_callback(controller, StoryEvent::Back)}>
-                        <span aria-hidden="true">{ "\u{2190} " }</span>{ say("Back") }
-                    </button>
-                    { render_button(controller, say("Take over from here"), "link-like", "story-take-over", take_over) }
-                    <button ref={next_button} class="primary" data-testid="story-next" onclick={send_callback(controller, StoryEvent::Forward)}>
-                        { next }<span aria-hidden="true">{ " \u{2192}" }</span>
-                    </button>
-                </div>
+                { render_player(props) }
             </div>
         </div>
     }
 }
 
-/// Ends an experiment at its last moment, queries the keys or the facts, and listens to the arrow keys.
+/// Each phase of a scene is a step, and the lessons come after the last.
+fn render_player(Props { controller, story, scene_count, .. }: &Props) -> Html {
+    const PHASES: usize = 3;
+    let step = Some(PHASES * story.place.scene + story.phase as usize);
+    let handle = controller.clone();
+    let on_command = Callback::from(move |command| {
+        send(
+            &handle,
+            if command == Command::Back { StoryEvent::Back } else { StoryEvent::Forward },
+        );
+    });
+    let player =
+        Player::new("story", Position { step, count: PHASES * scene_count + 1 }, on_command);
+
+    let label = say(match story.phase {
+        Phase::Before => "Run it",
+        Phase::Running => "Skip ahead",
+        Phase::After if story.place.scene + 1 < *scene_count => "Next",
+        Phase::After => "Start the lessons",
+    });
+    let buttons = [
+        Button { can_be_disabled: true, ..player.button(Command::Back) }.render(),
+        render_button(
+            controller,
+            say("Take over from here"),
+            "link-like",
+            "story-take-over",
+            take_over,
+        ),
+        Button { label, ..player.button(Command::Next) }.render(),
+    ];
+    player.render("story-foot", &buttons)
+}
+
+/// Ends an experiment at its last moment, and queries the keys or the facts.
 #[hook]
 fn use_story_effects(props: &Props) {
     let controller = &props.controller;
@@ -157,33 +173,25 @@ fn use_story_effects(props: &Props) {
     use_effect_with(
         (progress, props.story.place, controller.clone()),
         move |(progress, _, controller)| {
-            let facts = || ToLab::Timeline {
-                call: Poll::StoryFacts.call(),
-                question: frame::encode(&timeline::Query::Facts { since_us: 0 }),
-            };
-            let keys = |query| ToLab::KeyQuery { call: Poll::StoryKeys.call(), query };
             if progress.is_some() {
-                controller.send(&draw::story::key_query(subject).map_or_else(facts, keys));
+                query_subject(controller, subject);
             }
         },
     );
-    use_effect_with(controller.clone(), |controller| {
-        let controller = controller.clone();
-        let listener = web_sys::window().map(|window| {
-            EventListener::new(&window, "keydown", move |event| {
-                let key =
-                    event.dyn_ref::<KeyboardEvent>().filter(|it| !it.alt_key() && !it.meta_key());
-                let target = event.target().and_then(|it| it.dyn_into::<Element>().ok());
-                match key.map(KeyboardEvent::key).as_deref() {
-                    _ if target.is_some_and(|it| it.tag_name() == "SELECT") => {}
-                    Some("ArrowRight" | "PageDown") => send(&controller, StoryEvent::Forward),
-                    Some("ArrowLeft" | "PageUp") => send(&controller, StoryEvent::Back),
-                    _ => {}
-                }
+}
+
+fn query_subject(controller: &ControllerHandle, subject: Subject) {
+    match draw::story::key_query(subject) {
+        Some(query) => controller.ask(query, |controller, reply| {
+            let keys = reply.into_iter().flat_map(|it| it.ranges).flat_map(|it| it.pairs);
+            controller.change_state(|state| state.reports.story_keys = Rc::new(keys.collect()));
+        }),
+        None => {
+            controller.ask(Encoded(timeline::Query::Facts { since_us: 0 }), |controller, facts| {
+                controller.change_state(|state| state.reports.story_facts = Rc::new(facts));
             })
-        });
-        move || drop(listener)
-    });
+        }
+    };
 }
 
 /// One link for each scene.
@@ -301,7 +309,7 @@ fn Diagram(props: &DiagramProps) -> Html {
             let keys = Vec::from_iter(
                 keys.iter()
                     .filter(|_| keys.len() <= KEYS_MAX)
-                    .map(|it| crate::keys::display_key(&it.key)),
+                    .map(|it| crate::views::keys::display_key(&it.key)),
             );
             let mut frame = (**frame).clone();
             draw::members::name_added_members(

@@ -4,9 +4,9 @@ use super::page::Page;
 use crate::activity::lesson::update::LessonEvent::*;
 use crate::activity::lesson::{Phase, Progress, StepOutcome, progress_file};
 use crate::browser::storage::{MemoryStorage, Storage};
-use crate::explanation::{Question, asks_why};
 use crate::page::layout::Pane;
 use crate::state::Event;
+use crate::views::explanation::{Question, asks_why};
 use frame::FromLab;
 use std::rc::Rc;
 

@@ -2,32 +2,40 @@
 
 use super::splitter::{Splitter, SplitterId};
 use super::tabs::Tabs;
-use crate::diagram::view::ClusterDiagram;
-use crate::diagram::view::action_bar::ActionBar;
-use crate::diagram::view::headline::{Headline, render_caption_bar};
-use crate::diagram::view::inspector::Inspector;
 use crate::page::language::say;
-use crate::page::layout::{Pane, Tab, View};
+use crate::page::layout::{Pane, Share, Tab, View};
 use crate::page::lazy::{LazyComponent, render_lazy};
 use crate::presenting::next_presenter_action;
 use crate::state::State;
 use crate::timeline::view::time_controls::{TimeControls, render_timeline_row};
+use crate::views::diagram::view::ClusterDiagram;
+use crate::views::diagram::view::action_bar::ActionBar;
+use crate::views::diagram::view::headline::{Headline, render_caption_bar};
+use crate::views::diagram::view::inspector::Inspector;
 use crate::widgets::ControllerHandle;
 use yew::prelude::*;
 
 pub(crate) fn render_main_pane(controller: &ControllerHandle, state: &State) -> Html {
     let frame = &state.diagram.shown_frame;
     let facts = &state.diagram.stable_frame;
+    let share = state.detail_share();
     let started = state.started;
     let shows_members = state.view() == View::Members;
     let drawn = if shows_members { state.diagram_frame() } else { frame.clone() };
     let caption = state.diagram.replays.caption(frame).filter(|_| shows_members);
     html! {
-        <section class="pane cluster" aria-label={say("Cluster")} data-testid="stage">
+        <section
+            class="pane cluster"
+            aria-label={say("Cluster")}
+            data-testid="stage"
+            data-share={share.map(Share::as_str)}
+            data-own-headline={state.has_own_headline().to_string()}
+        >
             <Tabs
                 controller={controller.clone()}
                 views={state.available_views()}
                 view={state.view()}
+                is_view_covered={share == Some(Share::All)}
                 tab={state.page.tab}
                 main_tabs={state.main_tabs()}
                 is_simple={state.page.is_simple}
@@ -42,10 +50,10 @@ pub(crate) fn render_main_pane(controller: &ControllerHandle, state: &State) -> 
                     <Headline controller={controller.clone()} frame={drawn} {started} is_setting_up={state.is_setting_up_scene()} alarms={state.reports.alarms.clone()} caption={caption.clone()} />
                 }
             </div>
-            <div class="stage-body" data-detail={state.page.tab.is_some().to_string()} data-members={state.shows_membership().to_string()}>
+            <div class="stage-body">
                 { render_views(controller, state) }
                 { render_detail_tabs(controller, state) }
-                if state.page.tab.is_some() {
+                if share.is_some_and(|it| it != Share::All) {
                     <Splitter key="tabs" controller={controller.clone()} edge={SplitterId::Tabs} panes={state.page.settings.panes} />
                 }
             </div>
@@ -78,10 +86,7 @@ pub(crate) fn render_main_pane(controller: &ControllerHandle, state: &State) -> 
 fn render_views(controller: &ControllerHandle, state: &State) -> Html {
     let view = state.view();
     // A hidden diagram skips the message animation.
-    let is_covered = state.maximised == Some(Pane::Console)
-        || state.timeline.comparison.is_some()
-        || state.page.tab == Some(Tab::Inside);
-    let is_hidden = view != View::Members || is_covered;
+    let is_hidden = !state.shows_diagram();
     let drawn = if is_hidden { state.diagram.stable_frame.clone() } else { state.diagram_frame() };
     html! {
         <div class="views">
@@ -111,36 +116,24 @@ fn render_views(controller: &ControllerHandle, state: &State) -> Html {
     }
 }
 
-/// The detail tabs. Hidden ones stay in the document, except those that query the members.
 fn render_detail_tabs(controller: &ControllerHandle, state: &State) -> Html {
     let is_hidden = |tab: Tab| state.page.tab != Some(tab);
     // The member details show a running timer, so they need every frame.
     let has_timer = state.diagram.selected.is_some() && !is_hidden(Tab::Members);
     let frame = if has_timer { &state.diagram.shown_frame } else { &state.diagram.stable_frame };
+    let render = |tab: &Tab| {
+        let view = render_lazy(controller, state, LazyComponent::Tab(*tab));
+        html! { <div key={tab.testid()} class="tab" hidden={is_hidden(*tab)}>{ view }</div> }
+    };
     html! {
         <section class="details" aria-label={state.page.tab.map(Tab::title)} hidden={state.page.tab.is_none()}>
-            <div key="members" class="tab" hidden={is_hidden(Tab::Members)}>
-                <div class="membership-slot">{ for state.shows_membership().then(|| render_lazy(controller, state, LazyComponent::Membership)) }</div>
+            <div class="tab" hidden={is_hidden(Tab::Members)}>
+                <div class="membership-slot">{ for state.shows_membership().then(|| render_lazy(controller, state, LazyComponent::Tab(Tab::Members))) }</div>
                 // Not in the second module, because programs read the member table once `ready` resolves.
                 <Inspector controller={controller.clone()} frame={frame.clone()} started={state.started} selected={state.diagram.selected.clone()} />
                 { render_lazy(controller, state, LazyComponent::Machines) }
             </div>
-            <div key="metrics" class="tab" hidden={is_hidden(Tab::Metrics)}>{ render_lazy(controller, state, LazyComponent::Metrics) }</div>
-            <div key="sequence" class="tab" hidden={is_hidden(Tab::Sequence)}>{ render_lazy(controller, state, LazyComponent::Sequence) }</div>
-            <div key="log" class="tab" hidden={is_hidden(Tab::Log)}>{ render_lazy(controller, state, LazyComponent::RaftLog) }</div>
-            if !is_hidden(Tab::History) {
-                <div key="history" class="tab">{ render_lazy(controller, state, LazyComponent::History) }</div>
-            }
-            if !is_hidden(Tab::Inside) {
-                <div key="inside" class="tab inside-tab">{ render_lazy(controller, state, LazyComponent::Inside) }</div>
-            }
-            if !is_hidden(Tab::Requests) {
-                <div key="requests" class="tab">{ render_lazy(controller, state, LazyComponent::Requests) }</div>
-            }
-            if state.keyspace.is_shown {
-                <div key="keys" class="tab">{ render_lazy(controller, state, LazyComponent::KeyPanel) }</div>
-            }
-            <div key="events" class="tab" hidden={is_hidden(Tab::Events)}>{ render_lazy(controller, state, LazyComponent::Events) }</div>
+            <>{ for Tab::ALL.iter().filter(|tab| **tab != Tab::Members).map(render) }</>
         </section>
     }
 }

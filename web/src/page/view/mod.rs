@@ -14,21 +14,27 @@ pub(crate) mod tabs;
 pub(crate) mod title;
 pub(crate) mod what_is_real;
 
+use super::PageEvent;
+use super::grid::{Grid, Needs, Screen, Slot, StageContent, arrange};
 use super::keyboard::focus_console;
 use super::language::say;
 use super::layout::{Layout, Pane};
 use super::lazy::{LazyComponent, render_lazy, use_second_module};
+use crate::activity::lesson::Phase;
 use crate::library::welcome::Welcome;
 use crate::share::save::resume_offer;
 use crate::state::State;
+use crate::terminal::view::words::has_words;
 use crate::terminal::view::{ConsolePane, Props as ConsoleProps};
 use crate::widgets::ControllerHandle;
 use crate::widgets::goals::click_callback;
+use crate::widgets::size::window_size;
 use banner::Banner;
+use gloo::events::EventListener;
 use header::{Header, render_violations};
 use main_pane::render_main_pane;
 use nav::Section;
-use splitter::{Splitter, SplitterId, apply_pane_sizes};
+use splitter::{Splitter, SplitterId};
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -37,48 +43,86 @@ pub(crate) struct AppProps {
     pub(crate) controller: ControllerHandle,
 }
 
+/// Returns the reference for the grid's element. The CSP forbids inline styles but allows the CSSOM.
+#[hook]
+fn use_grid(grid: &Grid, diagram_percent: u8) -> NodeRef {
+    let main = use_node_ref();
+    use_effect_with(
+        (main.clone(), grid.template(), diagram_percent),
+        |(main, template, percent)| {
+            if let Some(style) = main.cast::<web_sys::HtmlElement>().map(|it| it.style()) {
+                let _ = style.set_property("grid-template", template);
+                let _ = style.set_property("--tabs", &percent.to_string());
+            }
+        },
+    );
+    main
+}
+
+/// The part of the page whose primary button is coloured. A screen has only one.
+fn primary_owner(state: &State, needs: &Needs, grid: &Grid) -> &'static str {
+    let learning = &state.activities.learning;
+    let is_guide_due = learning.reading.is_some()
+        || learning.current_step().is_none()
+        || learning.active_run().phase == Phase::Passed;
+    match () {
+        () if grid.shows(Slot::Steps) => "stage",
+        () if needs.is_presenting => "presenter",
+        () if grid.shows(Slot::Guide) && (is_guide_due || !grid.shows(Slot::Stage)) => "guide",
+        () if needs.stage == StageContent::Data || state.diagram.selected.is_some() => "stage",
+        () => "guide",
+    }
+}
+
 #[component]
 pub(crate) fn App(props: &AppProps) -> Html {
     let controller = &ControllerHandle::new(&props.controller);
     let redraw = use_force_update();
     use_effect_with((), {
         let controller = controller.clone();
-        move |()| controller.set_redraw_listener(Rc::new(move || redraw.force_update()))
+        move |()| {
+            let redraw = Rc::new(move || redraw.force_update());
+            controller.set_redraw_listener(redraw.clone());
+            // Redraws at once, so that no frame has the new size with the old grid.
+            let listener = web_sys::window().map(|window| {
+                EventListener::new(&window, "resize", move |_| {
+                    controller.dispatch(PageEvent::WindowResized(window_size()));
+                    redraw();
+                })
+            });
+            move || drop(listener)
+        }
     });
     let state: State = controller.state().clone();
     use_second_module(controller, state.needs_second_module());
-    crate::diagram::alarms::use_alarm_polling(controller);
+    crate::views::diagram::alarms::use_alarm_polling(controller);
     use_effect_with(state.page.is_simple, {
         let controller = controller.clone();
         move |_| super::settings::remember_view(&controller)
     });
-    let panes = state.page.settings.panes;
-    let main = use_node_ref();
-    use_effect_with(panes, {
-        let main = main.clone();
-        move |panes| apply_pane_sizes(&main, *panes)
-    });
+
+    let needs = state.layout_needs(has_words(&state));
+    let Needs { layout, sizes: panes, .. } = needs;
+    let grid = arrange(&needs);
+    let main = use_grid(&grid, panes.tabs);
+    let is_guide_resizable = grid.shows(Slot::Guide) && Screen::of(needs.window) == Screen::Large;
+
     let console = ConsoleProps::from_state(controller, &state, state.page.pane == Pane::Console);
     let scene = state
         .params
         .scene
         .as_ref()
         .and_then(|scene| crate::page::view::start_dialog::scene_text(scene));
-    let has_task = state.activities.learning.open || state.activities.drill.open;
-    let layout = state.layout();
     let edge = match layout {
         Layout::Diagram => SplitterId::MainPane,
-        Layout::Terminal if state.needs_tall_pane() => SplitterId::TallStrip,
-        Layout::Terminal if state.page.tab == Some(crate::page::layout::Tab::Metrics) => {
-            SplitterId::ChartStrip
-        }
-        Layout::Terminal => SplitterId::Strip,
+        Layout::Terminal => SplitterId::Strip(needs.height),
     };
     html! {
         <div
             class="page"
             data-layout={layout.as_str()}
-            data-tall={(state.needs_tall_pane() || state.page.tab == Some(crate::page::layout::Tab::Sequence)).to_string()}
+            data-tall={(needs.height >= super::grid::Height::Tall).to_string()}
+            data-primary={primary_owner(&state, &needs, &grid)}
             data-maximised={state.maximised.map(Pane::as_str)}
             data-pane={state.page.pane.as_str()}
             data-drilling={state.activities.drill.open.to_string()}
@@ -87,12 +131,12 @@ pub(crate) fn App(props: &AppProps) -> Html {
             data-explains={state.offers_explanations().to_string()}
             data-lanes={state.lane_count().to_string()}
             data-presenting={state.page.is_presenting.to_string()}
-            data-learning={has_task.to_string()}
+            data-learning={needs.has_guide.to_string()}
             data-library={state.page.library.open.to_string()}
             data-story={state.activities.story.is_some().to_string()}
             data-board={state.shows_board(controller).to_string()}
             data-view={if state.page.is_simple { "simple" } else { "full" }}
-            data-welcome={(state.page.is_simple && state.params.is_front_page && state.shows_welcome()).to_string()}
+            data-welcome={needs.is_front_page.to_string()}
             data-faults={state.offers_faults().to_string()}
             data-replay={state.diagram.replays.stage().filter(|_| state.view() == crate::page::layout::View::Members)}
             data-spots={state.activities.learning.highlight_tokens()}
@@ -121,7 +165,8 @@ pub(crate) fn App(props: &AppProps) -> Html {
             { render_lazy(controller, &state, LazyComponent::Attached) }
             { render_lazy(controller, &state, LazyComponent::SceneIntro) }
             { render_violations(&state.diagram.shown_frame) }
-            <main ref={main}>
+            <main ref={main} data-slots={grid.slot_names()}>
+                <div class="unseen shortcut-target" tabindex="-1">{ say("Keyboard, in the diagram") }</div>
                 { render_lazy(controller, &state, LazyComponent::LessonPane) }
                 { render_lazy(controller, &state, LazyComponent::DrillPanel) }
                 { render_main_pane(controller, &state) }
@@ -133,10 +178,12 @@ pub(crate) fn App(props: &AppProps) -> Html {
                     { render_lazy(controller, &state, LazyComponent::Words) }
                     { render_lazy(controller, &state, LazyComponent::Editor) }
                 </section>
-                if has_task {
+                if is_guide_resizable {
                     <Splitter key="lesson" controller={controller.clone()} edge={SplitterId::Lesson} {panes} />
                 }
-                <Splitter key="stage" controller={controller.clone()} {edge} {panes} />
+                if grid.is_resizable {
+                    <Splitter key="stage" controller={controller.clone()} {edge} {panes} />
+                }
             </main>
             { tabs::render_bottom_nav(controller, state.page.pane, &state.activities.learning) }
             { render_lazy(controller, &state, LazyComponent::PresentBar) }
@@ -148,7 +195,7 @@ pub(crate) fn App(props: &AppProps) -> Html {
             { render_lazy(controller, &state, LazyComponent::Help) }
             { render_lazy(controller, &state, LazyComponent::Linearizability) }
             { render_lazy(controller, &state, LazyComponent::Snapshot) }
-            { crate::snapshot::input::render_snapshot_input(controller) }
+            { crate::views::snapshot::input::render_snapshot_input(controller) }
             { render_lazy(controller, &state, LazyComponent::StartDialog) }
             { render_lazy(controller, &state, LazyComponent::Share) }
             { render_lazy(controller, &state, LazyComponent::SeekProgress) }

@@ -2,18 +2,16 @@
 //! it. The sizes are saved in the browser.
 
 use crate::page::PageEvent;
+use crate::page::grid::Height;
 use crate::page::language::say;
 use crate::page::settings::{PaneSizes, Settings, change_settings};
 use crate::widgets::ControllerHandle;
 use draw::texts;
-use wasm_bindgen::JsCast;
-use web_sys::{Element, HtmlElement};
+use web_sys::Element;
 use yew::prelude::*;
 
 /// The distance that an arrow key moves a splitter, in percent.
 const STEP_PERCENT: i32 = 2;
-/// The height that the Metrics tab adds to the strip, in percent. It is also in `metrics.css`.
-const CHARTS_HEIGHT_PERCENT: u8 = 16;
 
 /// Identifies a splitter.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -24,11 +22,7 @@ pub(crate) enum SplitterId {
     /// Between the diagram and the detail tab below it.
     Tabs,
     /// Between the main pane and the terminal below it.
-    Strip,
-    /// Like `Strip`, while the main pane shows Kubernetes' data.
-    TallStrip,
-    /// `Strip` itself, while the Metrics tab makes it taller.
-    ChartStrip,
+    Strip(Height),
 }
 
 impl SplitterId {
@@ -37,9 +31,7 @@ impl SplitterId {
             SplitterId::Lesson => "splitter of-lesson",
             SplitterId::MainPane => "splitter of-stage",
             SplitterId::Tabs => "splitter of-tabs",
-            SplitterId::Strip | SplitterId::TallStrip | SplitterId::ChartStrip => {
-                "splitter of-strip"
-            }
+            SplitterId::Strip(_) => "splitter of-strip",
         }
     }
 
@@ -48,23 +40,21 @@ impl SplitterId {
             SplitterId::Lesson => panes.lesson,
             SplitterId::MainPane => panes.main_pane,
             SplitterId::Tabs => panes.tabs,
-            SplitterId::Strip => panes.strip,
-            SplitterId::TallStrip => panes.tall_strip,
-            SplitterId::ChartStrip => (panes.strip + CHARTS_HEIGHT_PERCENT).min(80),
+            SplitterId::Strip(height) => height.percent(*panes),
         }
     }
 
     /// The pane sizes with this splitter at `percent`, clamped so that no pane disappears.
-    fn resize_panes(self, panes: PaneSizes, percent: i32) -> PaneSizes {
+    fn resize_panes(self, mut panes: PaneSizes, percent: i32) -> PaneSizes {
         let within = |min, max| percent.clamp(min, max) as u8;
         match self {
             SplitterId::Lesson => PaneSizes { lesson: within(18, 45), ..panes },
             SplitterId::MainPane => PaneSizes { main_pane: within(25, 75), ..panes },
             SplitterId::Tabs => PaneSizes { tabs: within(15, 70), ..panes },
-            SplitterId::Strip => PaneSizes { strip: within(20, 80), ..panes },
-            SplitterId::TallStrip => PaneSizes { tall_strip: within(20, 80), ..panes },
-            SplitterId::ChartStrip => {
-                PaneSizes { strip: within(36, 80) - CHARTS_HEIGHT_PERCENT, ..panes }
+            SplitterId::Strip(height) => {
+                let (setting, extra) = height.setting(&mut panes);
+                *setting = within(20 + i32::from(extra), 80) - extra;
+                panes
             }
         }
     }
@@ -135,9 +125,7 @@ pub(crate) fn Splitter(props: &Props) -> Html {
         SplitterId::Lesson => "Width of the lesson",
         SplitterId::MainPane => "Width of the diagram",
         SplitterId::Tabs => "Height of the diagram",
-        SplitterId::Strip | SplitterId::TallStrip | SplitterId::ChartStrip => {
-            "Height above the terminal"
-        }
+        SplitterId::Strip(_) => "Height above the terminal",
     }));
     html! {
         <div
@@ -169,26 +157,11 @@ fn pointer_percent(edge: SplitterId, event: &PointerEvent, panes: PaneSizes) -> 
     let part = match edge {
         SplitterId::Lesson => across,
         SplitterId::MainPane => (across - lesson) / (1.0 - lesson),
-        SplitterId::Tabs | SplitterId::Strip | SplitterId::TallStrip | SplitterId::ChartStrip => {
+        SplitterId::Tabs | SplitterId::Strip(_) => {
             (f64::from(event.client_y()) - whole.top()) / whole.height()
         }
     };
     Some((part * 100.0).round() as i32)
-}
-
-/// Sets the pane sizes as CSS variables. The CSP forbids inline styles but allows the CSSOM.
-pub(crate) fn apply_pane_sizes(main: &NodeRef, panes: PaneSizes) {
-    let Some(main) = main.cast::<HtmlElement>() else { return };
-    for (name, percent) in [
-        ("--lesson", panes.lesson),
-        ("--stage", panes.main_pane),
-        ("--tabs", panes.tabs),
-        ("--strip", panes.strip),
-        ("--tall-strip", panes.tall_strip),
-    ] {
-        let _ =
-            main.unchecked_ref::<HtmlElement>().style().set_property(name, &percent.to_string());
-    }
 }
 
 #[cfg(test)]

@@ -3,10 +3,10 @@
 use super::header::format_check_summary;
 use crate::activity::lesson::view::prose::render_inlines;
 use crate::activity::lesson::{IndexState, LearningState};
-use crate::diagram::view::inspector::render_facts_list;
 use crate::page::language;
 use crate::page::language::{fill, say};
 use crate::session::new_cluster::{start_from_query, start_scene};
+use crate::views::diagram::view::inspector::render_facts_list;
 use crate::widgets::ControllerHandle;
 use crate::widgets::goals::click_callback;
 use crate::widgets::modal::Modal;

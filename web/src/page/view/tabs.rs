@@ -18,6 +18,8 @@ pub(crate) struct Props {
     /// The views to choose from, and the current one.
     pub(crate) views: &'static [View],
     pub(crate) view: View,
+    /// The detail tab has the whole stage.
+    pub(crate) is_view_covered: bool,
     pub(crate) tab: Option<Tab>,
     /// The detail tabs that stand out. The simple view has the others in a menu.
     pub(crate) main_tabs: Vec<Tab>,
@@ -41,7 +43,11 @@ pub(crate) fn Tabs(props: &Props) -> Html {
     let is_main = |it: &View| props.views.len() < View::ALL.len() || View::MAIN.contains(it);
     let views = |are_main: bool| -> Html {
         let chosen = props.views.iter().filter(|it| is_main(it) == are_main);
-        chosen.map(|it| view(*it, it.title(), it.testid(), *it == props.view)).collect()
+        chosen
+            .map(|it| {
+                view(*it, it.title(), it.testid(), *it == props.view && !props.is_view_covered)
+            })
+            .collect()
     };
     let main_views = match props.views {
         [] => view(View::Members, say("Cluster"), "view-cluster", props.tab.is_none()),
@@ -58,11 +64,12 @@ pub(crate) fn Tabs(props: &Props) -> Html {
         Layout::Diagram => (Icon::Rows, say("Put the terminal below the diagram")),
         Layout::Terminal => (Icon::Columns, say("Put the terminal beside the diagram")),
     };
-    let other_tabs = Tab::ALL.into_iter().filter(|it| !props.main_tabs.contains(it));
+    let other_tabs = Tab::simulated().filter(|it| !props.main_tabs.contains(it));
     let others =
         html! { <><div>{ views(false) }</div><div>{ for other_tabs.map(detail) }</div></> };
     // The menu is named after its open entry.
-    let open_view = Some(props.view).filter(|it| !is_main(it)).map(View::title);
+    let open_view =
+        Some(props.view).filter(|it| !is_main(it) && !props.is_view_covered).map(View::title);
     let open_other =
         props.tab.filter(|it| !props.main_tabs.contains(it)).map(Tab::title).or(open_view);
     let presents = props.is_presenting;

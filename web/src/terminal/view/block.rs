@@ -1,10 +1,10 @@
 //! One command in the terminal: its line, its output and its exit status.
 
-use crate::explanation::Question;
-use crate::explanation::view::render_why_button;
 use crate::page::language::{current_language, fill, say};
 use crate::terminal::TerminalEvent;
 use crate::terminal::console::{Block, Kind, Piece, binary, has_failed, status_items};
+use crate::views::explanation::Question;
+use crate::views::explanation::view::render_why_button;
 use crate::widgets::ControllerHandle;
 use js_sys::{Function, Reflect};
 use std::rc::Rc;

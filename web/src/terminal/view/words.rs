@@ -3,6 +3,7 @@
 //! It works on the input field from outside, as a keyboard does. The on-screen keyboard stays closed
 //! until the learner asks for it.
 
+use crate::activity::Activities;
 use crate::page::keyboard::element_by_testid;
 use crate::page::language::say;
 use crate::state::State;
@@ -26,19 +27,28 @@ struct Props {
     commands: (usize, usize),
 }
 
+pub(crate) fn has_words(state: &State) -> bool {
+    let Activities { learning, drill, .. } = &state.activities;
+    let is_lesson = learning.open && learning.category() == Category::Lessons;
+    let has_task =
+        (drill.open && drill.drill.is_some()) || (is_lesson && learning.current_step().is_some());
+    has_task
+        && state.is_completion_enabled()
+        && !state.terminal.console.asks_for_secret()
+        && is_touch_screen()
+}
+
 pub(crate) fn render_words(controller: ControllerHandle, state: &State) -> Html {
     let learning = &state.activities.learning;
-    let is_lesson = learning.open && learning.category() == Category::Lessons;
     let solution = match &state.activities.drill.drill {
         Some(drill) if state.activities.drill.open => {
             Some(drill.solution.lines().map(String::from).collect())
         }
-        _ if is_lesson && !learning.allows_help() => Some(Vec::new()),
-        _ => learning.current_step().filter(|_| is_lesson).map(|step| step.solution.clone()),
+        _ if !learning.allows_help() => Some(Vec::new()),
+        _ => learning.current_step().map(|step| step.solution.clone()),
     };
     let console = &state.terminal.console;
-    let is_wanted = state.is_completion_enabled() && !console.asks_for_secret();
-    let Some(solution) = solution.filter(|_| is_wanted && is_touch_screen()) else {
+    let Some(solution) = solution.filter(|_| has_words(state)) else {
         return html! { <span hidden=true></span> };
     };
     let reply = state.terminal.completion_reply.clone();

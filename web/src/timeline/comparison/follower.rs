@@ -3,16 +3,16 @@
 use crate::session::conductor;
 use crate::session::conductor::Conductor;
 use crate::session::controller::Controller;
-use crate::session::poll::Poll;
+use crate::session::query::Query;
 use crate::state::Event;
-use crate::timeline::{TimelineEvent, has_overview_changes, overview_query};
+use crate::timeline::run::OVERVIEW;
+use crate::timeline::{TimelineEvent, has_overview_changes};
 use crate::widgets::ByIdentity;
 use frame::session::{self, Moment, Seek, SessionLog};
 use frame::{Action, Frame, FromLab, Micros, ToLab};
 use js_sys::Date;
 use std::cell::RefCell;
 use std::rc::{Rc, Weak};
-use timeline::overview::Query;
 
 /// The furthest that it runs to catch up. Beyond that, a seek can use a checkpoint.
 const RUN_US_MAX: Micros = 5_000_000;
@@ -44,8 +44,8 @@ pub(super) struct Follower {
     sent: Option<FollowTarget>,
     pending: Option<PendingCall>,
     frame: Rc<Frame>,
-    /// The branch and moment of each unanswered query for an overview, oldest first.
-    pending_overviews: Vec<(usize, Moment)>,
+    /// The call, branch and moment of each unanswered query for an overview, oldest first.
+    pending_overviews: Vec<(u64, usize, Moment)>,
     is_overview_stale: bool,
 }
 
@@ -75,7 +75,11 @@ impl Follower {
         self.advance();
     }
 
-    pub(super) fn send(&self, message: &ToLab) {
+    pub(super) fn ask(&self, query: impl Query) {
+        self.send(&query.into_message(self.controller.next_call_id()));
+    }
+
+    fn send(&self, message: &ToLab) {
         // A dead worker is reported through its error event.
         let _ = self.conductor.send(message);
     }
@@ -125,13 +129,13 @@ impl Follower {
             Ok(FromLab::Session(session::Event::Arrived(arrival))) => {
                 self.finish_call(arrival.call)
             }
-            Ok(FromLab::Timeline { call, answer }) if call == Poll::Overview.call() => {
-                if !self.pending_overviews.is_empty() {
-                    let (branch, moment) = self.pending_overviews.remove(0);
-                    self.report(TimelineEvent::OtherOverview(branch, moment, Some(answer)));
-                }
+            Ok(FromLab::Timeline { call, answer })
+                if self.pending_overviews.first().is_some_and(|it| it.0 == call) =>
+            {
+                let (_, branch, moment) = self.pending_overviews.remove(0);
+                self.report(TimelineEvent::OtherOverview(branch, moment, Some(answer)));
             }
-            Ok(reply) if Poll::answered_by(&reply) == Some(Poll::Comparison) => {
+            Ok(reply @ (FromLab::Timeline { .. } | FromLab::Looked { .. })) => {
                 self.report(TimelineEvent::OtherReply(Rc::new(reply)))
             }
             Ok(FromLab::Fatal(text) | FromLab::Session(session::Event::Trapped { text }))
@@ -150,8 +154,9 @@ impl Follower {
         let moment = log.moment_at(self.frame.time_us);
         self.report(TimelineEvent::OtherFrame(branch, Rc::clone(&self.frame)));
         if std::mem::take(&mut self.is_overview_stale) {
-            self.pending_overviews.push((branch, moment));
-            self.send(&overview_query(Poll::Overview.call(), Query::All));
+            let call = self.controller.next_call_id();
+            self.pending_overviews.push((call, branch, moment));
+            self.send(&OVERVIEW.into_message(call));
         } else if self.pending_overviews.is_empty() {
             self.report(TimelineEvent::OtherOverview(branch, moment, None));
         }

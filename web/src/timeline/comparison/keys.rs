@@ -1,7 +1,7 @@
 //! The Keys tab of a comparison: a branch's keys, those that differ from the other branch first.
 
-use crate::keys::{display_bytes, display_key, truncate_line};
 use crate::page::language::{fill, say};
+use crate::views::keys::{display_bytes, display_key, truncate_line};
 use frame::{Frame, FromLab, KeyQuery, KeyQueryRange, PairView, PairsView, Role, Status};
 use yew::prelude::*;
 

@@ -10,8 +10,8 @@ use crate::state::{Event, State};
 use crate::widgets::{ByIdentity, ControllerHandle};
 use draw::timeline::{ForkPoint, last_common_moment, title};
 use follower::{FollowTarget, Follower};
-use frame::{Frame, Micros, ToLab};
-use side::{Side, SideTab};
+use frame::{Frame, Micros};
+use side::{Side, SideQuery, SideTab};
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -70,10 +70,13 @@ fn SideBySide(props: &Props) -> Html {
             }
         }
     });
-    let send_current =
-        use_callback(controller.clone(), |message: ToLab, controller| controller.send(&message));
-    let send_other = use_callback((), move |message: ToLab, ()| {
-        follower.iter().for_each(|follower| follower.borrow().send(&message));
+    let send_current = use_callback(controller.clone(), |query: SideQuery, controller| {
+        controller.ask(query, |controller, reply| {
+            controller.dispatch(Event::Timeline(TimelineEvent::CurrentReply(reply.into())));
+        });
+    });
+    let send_other = use_callback((), move |query: SideQuery, ()| {
+        follower.iter().for_each(|follower| follower.borrow().ask(query));
     });
     // The second conductor pauses after every frame, but both diagrams must be drawn alike.
     let pace = (frame.held, frame.speed, frame.rate_us);

@@ -1,13 +1,13 @@
 //! One side of a comparison: a branch's title, its headline, and one view of it.
 
 use super::keys;
-use crate::diagram::view::headline::Headline;
-use crate::diagram::view::raft_log::RaftLogTab;
 use crate::page::language::{current_language, fill, say};
-use crate::sequence::view::SequenceView;
-use crate::session::poll::Poll;
+use crate::session::query::Query;
 use crate::timeline::branches::branch_label;
 use crate::timeline::run::switch_branch;
+use crate::views::diagram::view::headline::Headline;
+use crate::views::raft_log::RaftLogTab;
+use crate::views::sequence::view::SequenceView;
 use crate::widgets::ControllerHandle;
 use crate::widgets::goals::click_callback;
 use crate::widgets::shapes::render_shapes;
@@ -42,20 +42,40 @@ impl SideTab {
         }
     }
 
-    /// The query for data that a frame lacks, and a number that changes when it must be repeated.
-    fn query(self, frame: &Frame) -> Option<(ToLab, u64)> {
+    /// The query for data that a frame lacks. It is sent again whenever it changes.
+    fn query(self, frame: &Frame) -> Option<SideQuery> {
         match self {
             SideTab::Cluster | SideTab::Log => None,
             SideTab::Sequence => {
                 let grain_us = if frame.held { 1 } else { SEQUENCE_REFRESH_US };
                 let end_us = frame.time_us / grain_us * grain_us;
-                Some((crate::sequence::build_query(Poll::Comparison.call(), end_us, false), 0))
+                Some(SideQuery::Sequence { end_us })
             }
-            SideTab::Keys => Some((
-                ToLab::KeyQuery { call: Poll::Comparison.call(), query: keys::key_query() },
-                keys::keys_version(frame),
-            )),
+            SideTab::Keys => Some(SideQuery::Keys { version: keys::keys_version(frame) }),
         }
+    }
+}
+
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum SideQuery {
+    Sequence { end_us: u64 },
+    Keys { version: u64 },
+}
+
+impl Query for SideQuery {
+    type Report = FromLab;
+
+    fn into_message(self, call: u64) -> ToLab {
+        match self {
+            SideQuery::Sequence { end_us } => {
+                timeline::sequence::Query { end_us, elections_only: false }.into_message(call)
+            }
+            SideQuery::Keys { .. } => keys::key_query().into_message(call),
+        }
+    }
+
+    fn decode(reply: FromLab) -> Option<FromLab> {
+        Some(reply)
     }
 }
 
@@ -75,7 +95,7 @@ pub(super) struct Props {
     pub(super) tab: SideTab,
     pub(super) on_tab: Callback<SideTab>,
     /// Sends a query to this branch's conductor.
-    pub(super) send: Callback<ToLab>,
+    pub(super) send: Callback<SideQuery>,
     /// The newest replies to the queries of this side and of the opposite one.
     pub(super) reply: Option<Rc<FromLab>>,
     pub(super) opposite_reply: Option<Rc<FromLab>>,
@@ -86,7 +106,9 @@ pub(super) fn Side(props: &Props) -> Html {
     let Props { controller, branch, frame, tab, .. } = props;
     let query = frame.as_ref().and_then(|frame| tab.query(frame));
     use_effect_with((query, props.epoch, props.send.clone()), |(query, _, send)| {
-        query.iter().for_each(|(message, _)| send.emit(message.clone()));
+        if let Some(query) = query {
+            send.emit(*query);
+        }
     });
     let tab_button = |it: &SideTab| {
         let (title, testid) = it.title_and_testid();

@@ -48,7 +48,7 @@ pub(crate) fn TimeControls(props: &Props) -> Html {
     };
     html! {
         <div class="transport" role="group" aria-label={say("Time")} data-held={is_paused.to_string()}>
-            <button class="primary hold" data-testid="hold-play" {title} onclick={toggle}>
+            <button class="hold" data-testid="hold-play" {title} onclick={toggle}>
                 { render_icon(sign) }<span>{ label }</span>
             </button>
             { render_menu("speed", speed_label(*chosen).into(), say("Speed"), speeds) }

@@ -85,7 +85,7 @@ pub fn check(root: &Path) -> Result<()> {
 }
 
 /// All text files of the project, and the findings about files that are too large.
-fn read_sources(root: &Path) -> Result<(Vec<Source>, Vec<String>)> {
+pub fn read_sources(root: &Path) -> Result<(Vec<Source>, Vec<String>)> {
     let mut paths = Vec::new();
     for name in ROOTS.iter().map(|name| root.join(name)).filter(|dir| dir.is_dir()) {
         paths.extend(files_below(&name)?);

@@ -6,6 +6,8 @@ use super::mask::mask;
 
 const FILE_BYTES_MAX: usize = 512 * 1024;
 const LINES_MAX: usize = 700;
+/// The width that rustfmt gives Rust.
+const CSS_COLUMNS_MAX: usize = 100;
 
 /// Files that may be larger than [`FILE_BYTES_MAX`], each with its reason.
 const LARGE: &[(&str, &str)] = &[
@@ -33,6 +35,13 @@ pub fn findings(source: &Source) -> Vec<String> {
         for (number, line) in source.text.lines().enumerate() {
             if line.ends_with([' ', '\t']) && !source.is_generated() {
                 found.push(format!("{path}:{}: space at the end of the line", number + 1));
+            }
+        }
+    }
+    if path.starts_with("web/") && path.ends_with(".css") {
+        for (number, line) in (1..).zip(source.text.lines()) {
+            if line.chars().count() > CSS_COLUMNS_MAX {
+                found.push(format!("{path}:{number}: wrap the line at {CSS_COLUMNS_MAX} columns"));
             }
         }
     }

@@ -1,11 +1,12 @@
 //! Checks that the page is fully translatable: no text bypasses translation, and each language file
 //! is well formed. Missing and unused translations are only notes, so that they block no change.
 
+use std::collections::BTreeSet;
+
 use super::Source;
 use super::mask::mask_without_tests;
 use crate::translations::{
-    Entry, LANGUAGES, Texts, extract_texts, language_code, needs_translation, parse_entries,
-    unescape,
+    LANGUAGES, Texts, catalogue, extract_texts, language_code, needs_translation, unescape,
 };
 
 /// Attributes that are shown to users or read by screen readers.
@@ -71,40 +72,29 @@ fn ends_with(code: &[char], name: &str) -> bool {
 
 fn language_findings(source: &Source, texts: &Texts, notes: &mut Vec<String>) -> Vec<String> {
     let path = &source.path;
-    let entries = parse_entries(&source.text);
+    let translations = match catalogue::parse(&source.text) {
+        Ok(translations) => translations,
+        Err(error) => return vec![format!("{path}: {error}")],
+    };
+    for (text, place) in texts.iter().filter(|(text, _)| !translations.contains_key(*text)) {
+        notes.push(format!("{place}: {path} has no translation of: {text}"));
+    }
+
     let mut found = Vec::new();
-    for (text, place) in texts {
-        if !entries.iter().any(|entry| entry.english == *text) {
-            notes.push(format!("{place}: {path} has no words for: {text}"));
+    for (english, translation) in &translations {
+        if !texts.contains_key(english) {
+            notes.push(format!("{path}: unused translation: {english}"));
+        } else if placeholders(english) != placeholders(translation) {
+            found.push(format!("{path}: the placeholders differ: {english}"));
+        } else if translation.contains(['\n', '\t']) {
+            found.push(format!("{path}: the translation has a line break or a tab: {english}"));
         }
     }
-    for (at, entry) in entries.iter().enumerate() {
-        let Entry { line, english, translation } = entry;
-        let places = |text: &str| {
-            let mut places: Vec<String> = text
-                .split('{')
-                .skip(1)
-                .filter_map(|part| Some(part.split_once('}')?.0.to_string()))
-                .collect();
-            places.sort();
-            places.dedup();
-            places
-        };
-        let message = if !texts.contains_key(english) {
-            notes.push(format!("{path}:{line}: unused translation: {english}"));
-            continue;
-        } else if translation.is_empty() {
-            "the line below must have its words, with spaces before them"
-        } else if places(english) != places(translation) {
-            "the places {0}, {1} differ"
-        } else if entries[..at].iter().any(|before| before.english == *english) {
-            "it is there twice"
-        } else {
-            continue;
-        };
-        found.push(format!("{path}:{line}: {message}: {english}"));
-    }
     found
+}
+
+fn placeholders(text: &str) -> BTreeSet<&str> {
+    text.split('{').skip(1).filter_map(|part| Some(part.split_once('}')?.0)).collect()
 }
 
 #[cfg(test)]
@@ -134,24 +124,23 @@ mod tests {
     #[test]
     fn each_error_in_a_language_file_is_reported_with_its_location() {
         let code = source("web/src/a.rs", "//! x\nsay(\"Close\"); fill(\"{0} keys\", &[&1]);");
-        for (words, expected) in [
-            ("Close\n  Schließen\n{0} keys\n  {0} Keys\n", vec![]),
-            ("{0} keys\n  {0} Keys\n", vec!["note: web/src/a.rs:2: "]),
-            (
-                "Close\n  Zu\n{0} keys\n  {0} Keys\nOpen\n  Auf\n",
-                vec!["note: web/words/de.txt:5: unused"],
-            ),
-            ("Close\n{0} keys\n  {0} Keys\n", vec!["web/words/de.txt:1: the line below"]),
-            ("Close\n  Zu\n{0} keys\n  Keys\n", vec!["web/words/de.txt:3: the places"]),
-            (
-                "Close\n  Zu\nClose\n  Zu\n{0} keys\n  {0}\n",
-                vec!["web/words/de.txt:3: it is there"],
-            ),
+        let close = ("Close", "Zu");
+        let keys = ("{0} keys", "{0} Keys");
+        for (messages, expected) in [
+            (vec![close, keys], vec![]),
+            (vec![keys], vec!["note: web/src/a.rs:2: "]),
+            (vec![("Close", ""), keys], vec!["note: web/src/a.rs:2: "]),
+            (vec![close, keys, ("Open", "Auf")], vec!["note: de.po: unused translation: Open"]),
+            (vec![close, ("{0} keys", "Keys")], vec!["de.po: the placeholders differ: {0} keys"]),
+            (vec![("Close", "Zu\n"), keys], vec!["de.po: the translation has a line break"]),
+            (vec![close, close, keys], vec!["de.po: a msgid occurs twice"]),
         ] {
+            let messages = [("", "Language: de")].into_iter().chain(messages);
+            let words: String =
+                messages.map(|(id, text)| format!("msgid {id:?}\nmsgstr {text:?}\n\n")).collect();
             let texts = extract_texts(std::slice::from_ref(&code));
             let mut notes = Vec::new();
-            let mut found =
-                language_findings(&source("web/words/de.txt", words), &texts, &mut notes);
+            let mut found = language_findings(&source("de.po", &words), &texts, &mut notes);
             found.extend(notes.iter().map(|note| format!("note: {note}")));
             assert_eq!(found.len(), expected.len(), "{words}: {found:?}");
             for (found, expected) in found.iter().zip(expected) {

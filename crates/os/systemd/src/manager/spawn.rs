@@ -287,9 +287,8 @@ impl Manager {
         let name =
             Some(config.text_value("User")).filter(|name| !name.is_empty()).unwrap_or("root");
         let mut owner = find_account(files, name).ok_or(unknown("USER", "user credentials"))?;
-        if let name = config.text_value("Group")
-            && !name.is_empty()
-        {
+        let name = config.text_value("Group");
+        if !name.is_empty() {
             owner.user.group =
                 find_group(files, name).ok_or(unknown("GROUP", "group credentials"))?.id;
         }

@@ -9,7 +9,7 @@ use timeline::metrics::{CHART_WINDOW_S, Metrics, Point, Sample, Series};
 
 use crate::{Language, texts, wording};
 
-/// The number of line colours in `web/styles/later/metrics.css`.
+/// The number of line colours in `web/src/views/metrics/metrics.css`.
 const COLOURS: usize = 7;
 /// Shown in place of a value that a running member does not have.
 const NO_VALUE: &str = "\u{2013}";

@@ -20,7 +20,7 @@ const PROMINENCE: u64 = 12;
 /// A word longer than this is broken.
 const WORD_CHARS_MAX: usize = 34;
 
-/// Distances in pixels. They match the font sizes in `web/styles/later/registry.css`.
+/// Distances in pixels. They match the font sizes in `web/src/views/registry/registry.css`.
 const GAP: f64 = 3.0;
 pub const PADDING: f64 = 7.0;
 pub const LINE_HEIGHT: f64 = 16.0;

@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use frame::kubernetes::{DecodedValue, ValueSegment};
 
-/// The bytes in one row of the dump. `web/styles/later/registry.css` wraps at the same number.
+/// The bytes in one row of the dump. `web/src/views/registry/registry.css` wraps at the same number.
 pub const ROW_BYTES: usize = 8;
 /// The maximum number of bytes in a dump.
 pub const DUMP_MAX: usize = 8_192;

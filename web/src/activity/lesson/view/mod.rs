@@ -15,12 +15,12 @@ use crate::activity::drill::DrillState;
 use crate::activity::effects::send;
 use crate::activity::incident;
 use crate::activity::setup_progress::render_progress_bar;
-use crate::explanation::view::ask_callback;
 use crate::library::view::LibraryPage;
 use crate::library::{Library, with_library};
 use crate::page::Dialog;
 use crate::page::language::{fill, say};
 use crate::page::layout::Pane;
+use crate::views::explanation::view::ask_callback;
 
 use crate::session::input_queue::SetupProgress;
 use crate::state::State;
@@ -139,7 +139,7 @@ fn newest_part_selector(props: &Props, run: &Run) -> Option<&'static str> {
         Phase::Open if props.is_blocked => Some(".callout.warn"),
         Phase::Open if run.is_hint_new => Some(".hints > :last-child"),
         _ if props.is_presenting => None,
-        _ if run.attempts.is_empty() => None,
+        _ if run.attempts.is_empty() && run.predicted.is_none() => None,
         _ => Some(".goal-box"),
     }
 }

@@ -1,0 +1,202 @@
+//! The gallery: every view in every place that can show it, checked by `faults.js`.
+//!
+//! The test run takes a sample. `cargo xtask gallery` takes all cases, and writes contact sheets.
+
+mod cases;
+mod sheets;
+
+use std::collections::BTreeSet;
+use std::path::PathBuf;
+
+use etcd_lab_tests::browser::LabPage;
+use etcd_lab_tests::user::{dispatch_click, wait_for_leader};
+use serde_json::json;
+use test_support::sampling_step;
+use xtask::gallery::{DIR_VARIABLE, FILTER_VARIABLE};
+
+use crate::words::select_language;
+use cases::{Case, KUBERNETES, KUBERNETES_VIEWS, Place, VIEWS, pairwise_cases};
+
+/// Of the sessions, not of the cases.
+const SAMPLING_STEP: usize = 6;
+/// The height that the manual recommends for a frame.
+const FRAME_HEIGHT_PX: u32 = 640;
+const TEXT_PX_MIN: u32 = 12;
+const PROJECTED_TEXT_PX_MIN: u32 = 16;
+
+struct Exhibit {
+    case: Case,
+    faults: Vec<String>,
+    /// Empty unless sheets are written.
+    png_base64: String,
+}
+
+/// Evaluates a call of a function in `faults.js`.
+fn call_checker(lab: &LabPage, call: &str) -> Vec<String> {
+    let script = include_str!("faults.js").replace("\nexport ", "\n");
+    // Views that measure themselves need a frame after a change of size.
+    let pause = "new Promise((done) => setTimeout(done, 80))";
+    let found =
+        lab.await_promise(&format!("{pause}.then(() => {{\n{script}\nreturn {call}}})"), vec![]);
+    serde_json::from_value(found).expect("a list of texts")
+}
+
+/// The visible texts that leave the window, or a painted box around them.
+pub(crate) fn find_overflows(lab: &LabPage) -> Vec<String> {
+    call_checker(lab, "findOverflows()")
+}
+
+fn wait_for(lab: &LabPage, css: &str) {
+    lab.wait_until(css, || lab.count(css) > 0);
+}
+
+/// Also presses a button that is in a closed menu, or that this place does not show.
+fn press(lab: &LabPage, testid: &str) {
+    let css = format!("[data-testid={testid}]:not([aria-disabled=true])");
+    wait_for(lab, &css);
+    dispatch_click(lab, &css);
+}
+
+/// Opens the case's session, and gives its views something to show.
+fn open_session(lab: &LabPage, case: &Case) {
+    let mut query = match case.cluster.lesson.filter(|_| case.place.has_lesson()) {
+        Some(lesson) => format!("?lesson={lesson}"),
+        None => format!("?seed=1&{}", case.cluster.query),
+    };
+    query += if case.is_simple { "&view=simple" } else { "&view=full" };
+    query += if case.place == Place::Embedded { "&embed=full" } else { "" };
+    lab.resize(1366, 768);
+    lab.open(&query);
+    if case.place.has_lesson() {
+        wait_for(lab, "[data-testid=lesson-skip]:enabled");
+    }
+    wait_for_leader(lab);
+
+    let line = match case.cluster {
+        KUBERNETES => "kubectl create deployment shop --image=nginx --replicas=2 && sleep 2",
+        _ => "etcdctl put city Oslo; etcdctl put name Alice; etcdctl put name Bob",
+    };
+    let (status, output) = lab.exec_api(line);
+    assert_eq!(status, 0, "{query}: {output}");
+    // The next command ends the replay. Kubernetes' views have a Why? button only after a failure.
+    lab.exec_api(if case.cluster == KUBERNETES { "kubectl get pod absent" } else { "true" });
+    if case.place.is_presented() {
+        press(lab, "present");
+    }
+    let tabs = VIEWS.len() + if case.cluster == KUBERNETES { KUBERNETES_VIEWS.len() } else { 0 };
+    assert_eq!(lab.count(".tab-list button"), tabs, "cases.rs lists every view");
+}
+
+/// Returns the test id of the button that closes the case's explanation.
+fn show(lab: &LabPage, case: &Case) -> Option<&'static str> {
+    let (width, height) = case.window;
+    lab.resize(width, if case.place == Place::Embedded { FRAME_HEIGHT_PX } else { height });
+    let features = json!([{"name": "prefers-color-scheme", "value": case.theme}]);
+    lab.call_cdp("Emulation.setEmulatedMedia", json!({"features": features}));
+    select_language(lab, case.language);
+
+    // A lesson on a phone begins with its text.
+    dispatch_click(lab, "nav.tabs button:nth-last-child(2)");
+    let diagram = if case.cluster == KUBERNETES { "registry-cluster" } else { "view-cluster" };
+    let view = if case.view == "view-cluster" { diagram } else { case.view };
+    for tab in [diagram, view] {
+        press(lab, tab);
+        wait_for(lab, &format!("[data-testid={tab}][aria-pressed=true]"));
+    }
+    match case.view {
+        "side-inside" => wait_for(lab, ".inside"),
+        "registry-map" => wait_for(lab, ".key-square, .treemap-pane svg"),
+        _ => {}
+    }
+    if !case.is_explained {
+        return None;
+    }
+
+    let [open, next, close] = match case.view {
+        "side-inside" if case.cluster != KUBERNETES => {
+            ["inside-follow", "inside-next", "inside-close"]
+        }
+        "registry-map" if case.is_simple => ["follow-next", "follow-next", "follow-close"],
+        view if KUBERNETES_VIEWS.contains(&view) => {
+            ["why-command", "explanation-step", "explanation-close"]
+        }
+        _ => ["why-cluster", "explanation-step", "explanation-close"],
+    };
+    press(lab, open);
+    press(lab, next);
+    Some(close)
+}
+
+fn find_faults(lab: &LabPage, case: &Case) -> Vec<String> {
+    // A phone is not a projector.
+    let is_projected = case.place.is_presented() && !case.is_on_phone();
+    let minimum_px = if is_projected { PROJECTED_TEXT_PX_MIN } else { TEXT_PX_MIN };
+    let check = || {
+        // The answer comes after those to the view's own queries.
+        lab.trace_hash();
+        lab.await_promise("new Promise((done) => setTimeout(done, 300, true))", vec![]);
+        call_checker(lab, &format!("findFaults({minimum_px})"))
+    };
+    // A fault must outlast the view's first measurement of its size.
+    if check().is_empty() { Vec::new() } else { check() }
+}
+
+#[test]
+fn every_view_fits_wherever_it_is_shown() {
+    let dir = std::env::var_os(DIR_VARIABLE).map(PathBuf::from);
+    let filter = std::env::var(FILTER_VARIABLE).unwrap_or_default();
+    let mut cases = pairwise_cases();
+    cases.retain(|case| filter.split_whitespace().all(|word| case.name().contains(word)));
+    assert!(!cases.is_empty(), "no case has the words {filter}");
+
+    let mut exhibits = Vec::new();
+    let sessions = cases.chunk_by(|a, b| (a.place, a.cluster) == (b.place, b.cluster));
+    for session in sessions.step_by(sampling_step(SAMPLING_STEP)) {
+        let lab = LabPage::start();
+        open_session(&lab, &session[0]);
+        for case in session {
+            let close = show(&lab, case);
+            let faults = find_faults(&lab, case);
+            println!("{}: {}", case.name(), if faults.is_empty() { "ok" } else { "FAILED" });
+            faults.iter().for_each(|fault| println!("    {fault}"));
+
+            let shot = dir.as_ref().map(|_| lab.call_cdp("Page.captureScreenshot", json!({})));
+            let png_base64 = shot.unwrap_or_default()["data"].as_str().unwrap_or_default().into();
+            exhibits.push(Exhibit { case: *case, faults, png_base64 });
+            if let Some(close) = close {
+                press(&lab, close);
+            }
+        }
+        lab.assert_clean();
+    }
+
+    if let Some(dir) = dir {
+        sheets::write(&LabPage::start(), &dir, &exhibits);
+    }
+    let failed = exhibits.iter().filter(|it| !it.faults.is_empty()).count();
+    assert_eq!(failed, 0, "of {} cases have faults", exhibits.len());
+}
+
+#[test]
+fn each_kind_of_injected_fault_is_found() {
+    let lab = LabPage::start();
+    lab.resize(1366, 768);
+    lab.open("?seed=1");
+    wait_for_leader(&lab);
+    let kinds = || {
+        let faults = call_checker(&lab, &format!("findFaults({TEXT_PX_MIN})"));
+        BTreeSet::from_iter(faults.iter().filter_map(|it| Some(it.split_once(':')?.0.to_owned())))
+    };
+    lab.wait_until("a page without faults", || kinds().is_empty());
+
+    for (kind, style) in [
+        ("clipped", "width: 20px"),
+        ("overlap", "translate: 100% 0"),
+        ("out of sight", "translate: 0 2000px"),
+        ("primary buttons", "background: var(--accent)"),
+        ("small text", "font-size: 11px"),
+    ] {
+        lab.eval(&format!("document.querySelector('[data-testid=kill-leader]').style = '{style}'"));
+        assert!(kinds().contains(kind), "{kind}");
+    }
+}

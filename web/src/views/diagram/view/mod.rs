@@ -1,0 +1,307 @@
+//! The cluster diagram as SVG, with a text alternative for screen readers.
+
+pub(crate) mod action_bar;
+pub(crate) mod attached;
+pub(crate) mod headline;
+pub(crate) mod inspector;
+pub(crate) mod machines;
+
+use crate::page::keyboard::focus_console;
+use crate::page::language::{current_language, fill, say};
+use crate::state::Event;
+use crate::terminal::TerminalEvent;
+use crate::widgets::ControllerHandle;
+use crate::widgets::shapes::render_shapes;
+use crate::widgets::size::observe_size;
+use draw::{Entity, Group, View};
+use frame::{Action, Frame};
+use std::rc::Rc;
+use yew::prelude::*;
+
+#[derive(Properties, PartialEq)]
+pub(crate) struct Props {
+    pub(crate) controller: ControllerHandle,
+    /// The frame to draw. During a replay it is a past one.
+    pub(crate) frame: Rc<Frame>,
+    /// The current frame, used for attributes and the text alternative.
+    pub(crate) current_frame: Rc<Frame>,
+    pub(crate) replaying: bool,
+    pub(crate) kubernetes: bool,
+    /// Draws the real clients, which needs the second module.
+    pub(crate) is_attached: bool,
+    pub(crate) started: bool,
+    pub(crate) selected: Option<String>,
+    pub(crate) keepalives: bool,
+    pub(crate) hides_heartbeats: bool,
+    pub(crate) still: bool,
+    pub(crate) size: (f64, f64),
+}
+
+#[component]
+pub(crate) fn ClusterDiagram(props: &Props) -> Html {
+    let pane = use_node_ref();
+    use_effect_with(pane.clone(), {
+        let controller = props.controller.clone();
+        move |pane| report_size(pane.clone(), controller)
+    });
+    let (width, height) = props.size;
+    let view = View {
+        width,
+        height,
+        selected: props.selected.clone(),
+        keepalives: props.keepalives,
+        hides_heartbeats: props.hides_heartbeats,
+        still: props.still,
+        replaying: props.replaying,
+        kubernetes: props.kubernetes,
+        starting: !props.started,
+        language: current_language(),
+    };
+    let scene = match props.controller.lazy_functions.get().filter(|_| props.is_attached) {
+        Some(code) => (code.draw_attached)(&props.frame, &view),
+        None => draw::draw(&props.frame, &view),
+    };
+    let size = format!(
+        "0 0 {} {}",
+        draw::format_coordinate(scene.width),
+        draw::format_coordinate(scene.height)
+    );
+    let group = |mut group: Group| {
+        update_attributes(&mut group.entity, &props.current_frame);
+        let key = group.entity.key();
+        html! { <DiagramGroup {key} controller={props.controller.clone()} {group} /> }
+    };
+    html! {
+        <div class="picture" ref={pane} tabindex="-1">
+            <svg viewBox={size} role="group" aria-label={say("Diagram of the cluster")} aria-describedby="diagram-text">
+                { for scene.groups.into_iter().map(group) }
+            </svg>
+            <Description controller={props.controller.clone()} frame={props.current_frame.clone()} started={props.started} />
+        </div>
+    }
+}
+
+/// Programs read the attributes, so they report the present even during a replay.
+fn update_attributes(sign: &mut Entity, present: &Frame) {
+    match sign {
+        Entity::Member { name, role, status, term, .. } => {
+            if let Some(now) = present.members.iter().find(|member| member.name == *name) {
+                (*role, *status, *term) = (now.role, now.status, now.term);
+            }
+        }
+        Entity::Link { from, to, cut } => {
+            *cut =
+                present.links.iter().any(|link| link.cut && link.from == *from && link.to == *to);
+        }
+        _ => {}
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct GroupProps {
+    controller: ControllerHandle,
+    group: Group,
+}
+
+/// One SVG group. As a component it is rendered only when it has changed.
+///
+/// Members and machines contain text, so their `<title>` names them instead of an `aria-label`.
+#[component]
+fn DiagramGroup(GroupProps { controller, group }: &GroupProps) -> Html {
+    let content = html! { <><title>{ &group.title }</title>{ render_shapes(&group.items) }</> };
+    let class = match &group.entity {
+        Entity::Member { name, role, status, term, selected } => {
+            let event = Event::Select((!selected).then(|| name.clone()));
+            let (onclick, onkeydown) = activation_handlers(controller, move |controller, _| {
+                controller.dispatch(event.clone())
+            });
+            return html! {
+                <g
+                    class="member"
+                    role="button"
+                    tabindex="0"
+                    aria-pressed={selected.to_string()}
+                    data-testid="member"
+                    data-name={name.clone()}
+                    data-role={role.as_str()}
+                    data-status={status.as_str()}
+                    data-term={term.to_string()}
+                    {onclick}
+                    {onkeydown}
+                >
+                    { content }
+                </g>
+            };
+        }
+        Entity::Link { from, to, cut } => {
+            let a = from.clone();
+            let b = to.clone();
+            let (onclick, onkeydown) = activation_handlers(controller, move |controller, shift| {
+                toggle_link(controller, &a, &b, shift)
+            });
+            // Both directions are clickable, but only one is in the tab order.
+            let tabindex = if from < to { "0" } else { "-1" };
+            return html! {
+                <g
+                    class="link"
+                    role="button"
+                    {tabindex}
+                    aria-pressed={cut.to_string()}
+                    aria-label={group.title.clone()}
+                    data-testid="link"
+                    data-from={from.clone()}
+                    data-to={to.clone()}
+                    data-cut={cut.to_string()}
+                    {onclick}
+                    {onkeydown}
+                >
+                    { content }
+                </g>
+            };
+        }
+        Entity::Machine { name } => {
+            let host = name.clone();
+            let (onclick, onkeydown) = activation_handlers(controller, move |controller, _| {
+                controller.dispatch(TerminalEvent::SwitchConsole(host.clone()));
+                focus_console(controller);
+            });
+            return html! {
+                <g
+                    class="machine-box"
+                    role="button"
+                    tabindex="0"
+                    data-testid="machine"
+                    data-name={name.clone()}
+                    {onclick}
+                    {onkeydown}
+                >
+                    { content }
+                </g>
+            };
+        }
+        Entity::Flight { .. } => "flight",
+        Entity::Heartbeats => "flight heartbeats",
+        Entity::Client { .. } => "client",
+        Entity::Region { .. } => "region",
+        Entity::Details { .. } => "member-details",
+        Entity::Unstarted { .. } => "absent",
+    };
+    let opacity = (group.opacity < 1.0).then(|| format!("{}%", (group.opacity * 100.0) as u32));
+    html! { <g {class} {opacity}>{ content }</g> }
+}
+
+/// Click, and Enter or Space; the flag says whether Shift was down.
+fn activation_handlers(
+    controller: &ControllerHandle,
+    act: impl Fn(&ControllerHandle, bool) + 'static,
+) -> (Callback<MouseEvent>, Callback<KeyboardEvent>) {
+    let act = Rc::new(act);
+    let click_lab = controller.clone();
+    let click_act = Rc::clone(&act);
+    let key_lab = controller.clone();
+    (
+        Callback::from(move |event: MouseEvent| click_act(&click_lab, event.shift_key())),
+        Callback::from(move |event: KeyboardEvent| {
+            if matches!(event.key().as_str(), "Enter" | " ") {
+                event.prevent_default();
+                act(&key_lab, event.shift_key());
+            }
+        }),
+    )
+}
+
+fn toggle_link(controller: &ControllerHandle, from: &str, to: &str, one_way: bool) {
+    let actions = link_actions(&controller.state().frame, from, to, one_way);
+    for action in actions {
+        controller.submit_action(action);
+    }
+}
+
+/// Cuts a working link, or heals a cut one in both directions.
+///
+/// `lab heal` heals every link, so the other cuts are reapplied afterwards.
+pub(crate) fn link_actions(frame: &Frame, from: &str, to: &str, one_way: bool) -> Vec<Action> {
+    let is_cut = |a: &str, b: &str| frame.links.iter().any(|l| l.cut && l.from == a && l.to == b);
+    let one = |name: &str| vec![name.to_string()];
+    let cut_one = |a: &str, b: &str| Action::CutOneWay { from: one(a), to: one(b) };
+    let cut_both = |a: &str, b: &str| Action::Cut { groups: vec![one(a), one(b)] };
+    if !is_cut(from, to) {
+        return vec![if one_way { cut_one(from, to) } else { cut_both(from, to) }];
+    }
+    let mut actions = vec![Action::Heal];
+    for link in frame.links.iter().filter(|l| l.cut) {
+        let a = link.from.as_str();
+        let b = link.to.as_str();
+        if (a, b) == (from, to) || (b, a) == (from, to) {
+            continue;
+        }
+        match is_cut(b, a) {
+            false => actions.push(cut_one(a, b)),
+            true if a < b => actions.push(cut_both(a, b)),
+            true => {}
+        }
+    }
+    actions
+}
+
+#[derive(Properties, PartialEq)]
+struct DescriptionProps {
+    /// Only used to re-render when the language changes.
+    controller: ControllerHandle,
+    frame: Rc<Frame>,
+    started: bool,
+}
+
+/// The diagram's text alternative. It is read on request; changes are announced elsewhere.
+#[component]
+fn Description(props: &DescriptionProps) -> Html {
+    let lines = if props.started {
+        draw::wording::describe(&props.frame, &current_language())
+    } else {
+        vec![fill("The cluster is starting.", &[])]
+    };
+    html! {
+        <ul id="diagram-text" class="unseen" data-testid="picture-words">
+            { for lines.into_iter().enumerate().map(|(i, line)| html! { <li key={i}>{ line }</li> }) }
+        </ul>
+    }
+}
+
+/// Reports the size of the diagram's pane to the state, initially and on every resize.
+fn report_size(pane: NodeRef, controller: ControllerHandle) -> impl FnOnce() + 'static {
+    observe_size(&pane, move |(width, height)| {
+        if width > 0 && height > 0 {
+            controller.dispatch(Event::Resized(f64::from(width), f64::from(height)));
+        }
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use frame::LinkView;
+
+    fn link_commands(cuts: &[(&str, &str)], one_way: bool) -> Vec<String> {
+        let names = ["m1", "m2", "m3"];
+        let pairs = names.iter().flat_map(|a| names.iter().map(move |b| (*a, *b)));
+        let links = pairs.filter(|(a, b)| a != b).map(|(a, b)| LinkView {
+            from: a.into(),
+            to: b.into(),
+            cut: cuts.contains(&(a, b)),
+            ..Default::default()
+        });
+        let frame = Frame { links: links.collect(), ..Frame::default() };
+        link_actions(&frame, "m1", "m2", one_way).iter().map(Action::as_command).collect()
+    }
+
+    #[test]
+    fn clicking_a_link_cuts_or_heals_only_that_link() {
+        assert_eq!(link_commands(&[], false), ["lab cut 'm1|m2'"]);
+        assert_eq!(link_commands(&[], true), ["lab cut 'm1>m2'"]);
+        assert_eq!(link_commands(&[("m1", "m2"), ("m2", "m1")], false), ["lab heal"]);
+        assert_eq!(
+            link_commands(&[("m1", "m2"), ("m3", "m1"), ("m2", "m3"), ("m3", "m2")], false),
+            ["lab heal", "lab cut 'm2|m3'", "lab cut 'm3>m1'"]
+        );
+    }
+}

@@ -1,0 +1,178 @@
+//! The History tab: keys against revisions, with watchers and leases.
+
+mod diagram;
+mod parts;
+
+use crate::page::language::{current_language, fill, say};
+use crate::session::poll::{Schedule, use_report};
+use crate::state::{Event, State};
+use crate::widgets::ControllerHandle;
+use crate::widgets::size::use_size;
+use diagram::{Selection, render_diagram};
+use draw::history::{
+    Direction, HEADER_HEIGHT, View, footnotes, layout, parse_prefix, revisions_for_width,
+    store_summary,
+};
+use mvcc_report::Query;
+use std::rc::Rc;
+use web_sys::{Element, HtmlInputElement};
+use yew::prelude::*;
+
+/// An idle page queries once a second, so that leases still count down second by second.
+const SCHEDULE: Schedule = Schedule { idle_interval_ticks: 5, ..Schedule::EVERY_MOMENT };
+
+#[derive(Properties, PartialEq)]
+pub(crate) struct Props {
+    controller: ControllerHandle,
+    epoch: u64,
+    prefix: AttrValue,
+}
+
+impl Props {
+    pub(crate) fn from_state(controller: ControllerHandle, state: &State) -> Props {
+        Props { epoch: controller.epoch(), controller, prefix: state.history_prefix.clone() }
+    }
+}
+
+/// State that returns to `None` when `scope` changes.
+#[hook]
+fn use_scoped_state<T: Clone + PartialEq + 'static>(
+    scope: (u64, AttrValue),
+) -> (Option<T>, Callback<Option<T>>) {
+    let state = use_state_eq(|| (scope.clone(), None::<T>));
+    let value = state.1.clone().filter(|_| state.0 == scope);
+    let setter = state.setter();
+    (value, Callback::from(move |value| setter.set((scope.clone(), value))))
+}
+
+#[component]
+pub(crate) fn HistoryTab(props: &Props) -> Html {
+    let controller = &props.controller;
+    let prefix = &props.prefix;
+    // After a seek, the same revision number may belong to another write.
+    let scope = (props.epoch, prefix.clone());
+    let (until, set_until) = use_scoped_state::<i64>(scope.clone());
+    let (selected, select) = use_scoped_state::<Selection>(scope);
+    let tab = use_node_ref();
+    let area = use_node_ref();
+    let width = f64::from(use_size(&area).0);
+    // The rows' height follows the whole tab, so that selecting a version does not move them.
+    let height = f64::from(use_size(&tab).1) * 0.6 - HEADER_HEIGHT;
+
+    let query = Query {
+        prefix: parse_prefix(prefix),
+        revisions: revisions_for_width(width),
+        until,
+        selected: selected.clone(),
+    };
+    // The width is 0 while another pane covers the tab.
+    let history =
+        use_report(controller, props.epoch, SCHEDULE, (width > 0.0).then_some(query)).report;
+    let holders = history.as_ref().map_or(&[][..], |it| &it.holders);
+    let report = history.as_ref().and_then(|it| it.report.clone());
+    let is_down = history.is_some() && report.is_none();
+    let language = current_language();
+    let diagram = use_memo((report.clone(), View { width, height, language }), |(report, view)| {
+        report.as_ref().map(|report| layout(report, view)).unwrap_or_default()
+    });
+    let at = selected.as_ref().and_then(|(key, rev)| diagram.find_version(key, *rev));
+
+    let row = at.map(|(row, _)| (diagram.keys[row].top, diagram.keys[row].height));
+    let version = report.as_ref().and_then(|report| report.selected.as_ref());
+    let version = version.filter(|(key, it)| selected == Some((key.clone(), it.mod_revision)));
+    use_effect_with((selected.clone(), version.is_some()), {
+        let area = area.clone();
+        move |_| {
+            row.zip(area.cast())
+                .into_iter()
+                .for_each(|((top, height), it)| scroll_to_row(&it, top, height))
+        }
+    });
+    let onkeydown = {
+        let diagram = Rc::clone(&diagram);
+        let select = select.clone();
+        let has_selection = selected.is_some();
+        move |event: KeyboardEvent| {
+            let direction = match event.key().as_str() {
+                "ArrowLeft" => Some(Direction::Left),
+                "ArrowRight" => Some(Direction::Right),
+                "ArrowUp" => Some(Direction::Up),
+                "ArrowDown" => Some(Direction::Down),
+                "Escape" if has_selection => None,
+                _ => return,
+            };
+            event.stop_propagation();
+            // At the first or last row, the key scrolls instead.
+            let next = direction.and_then(|direction| diagram.neighbour(at, direction));
+            if next.is_some() || direction.is_none() {
+                event.prevent_default();
+                select.emit(next);
+            }
+        }
+    };
+    let oninput = {
+        let controller = controller.clone();
+        move |event: InputEvent| {
+            let typed = event.target_unchecked_into::<HtmlInputElement>().value();
+            controller.dispatch(Event::HistoryPrefix(typed));
+        }
+    };
+    let notes = match &report {
+        Some(report) => footnotes(report, &language),
+        None if is_down => vec![fill("No member is running, so the history cannot be read.", &[])],
+        None => Vec::new(),
+    };
+    let shown = report.as_deref();
+    html! {
+        <div ref={tab} class="history-tab">
+            <div class="history-controls">
+                <input
+                    type="search"
+                    value={prefix.clone()}
+                    placeholder={say("Prefix")}
+                    aria-label={say("Prefix")}
+                    spellcheck="false"
+                    autocapitalize="off"
+                    autocomplete="off"
+                    data-testid="history-prefix"
+                    {oninput}
+                />
+                { shown.map(|report| parts::render_pager(report, until, &set_until)) }
+                <p class="hint" data-testid="history-status" title={shown.map(|it| fill("Read from {0}", &[&it.member]))}>
+                    { shown.map(|report| store_summary(report, &language)) }
+                </p>
+            </div>
+            <div
+                ref={area}
+                class="history-area"
+                tabindex="0"
+                role="group"
+                aria-label={say("Keys against revisions. The arrow keys select a version.")}
+                data-testid="history"
+                data-member={shown.map(|report| report.member.clone())}
+                data-revision={shown.map(|report| report.revision.to_string())}
+                data-compacted={shown.and_then(|report| report.compacted).map(|rev| rev.to_string())}
+                {onkeydown}
+            >
+                <div>
+                    if let Some(report) = shown.filter(|it| it.keys.len() + it.watchers.len() > 0) {
+                        { render_diagram(report, &diagram, width, at, &select) }
+                    }
+                </div>
+                { shown.map(|report| parts::render_leases(report, holders)) }
+                <p class="hint" data-testid="history-notes" hidden={notes.is_empty()}>{ notes.join(" ") }</p>
+            </div>
+            <div class="history-selected" aria-live="polite">
+                if let Some((report, (key, version))) = shown.zip(version) {
+                    { parts::render_version_details(controller, report, key, version, &select) }
+                }
+            </div>
+        </div>
+    }
+}
+
+/// Scrolls a row into the part of the area that the header does not cover.
+fn scroll_to_row(area: &Element, top: f64, height: f64) {
+    let lowest = (top + height + HEADER_HEIGHT) as i32 - area.client_height();
+    area.set_scroll_top(area.scroll_top().max(lowest).min(top as i32));
+}

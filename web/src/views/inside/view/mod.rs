@@ -1,0 +1,433 @@
+//! The Inside view: its headline, the choice of a member, and the controls that follow a request and
+//! cut the power.
+
+mod parts;
+
+use crate::activity::effects::send;
+use crate::activity::update::ActivityEvent;
+use crate::page::language::{current_language, fill, say};
+use crate::session::poll::{Schedule, use_report};
+use crate::session::query::AllFacts;
+use crate::state::State;
+use crate::timeline::branches::SeekTarget;
+use crate::timeline::seek::{fork_with_action, seek, visit};
+use crate::widgets::goals::{click_callback, render_code_spans};
+use crate::widgets::player::{Button, Command, Player, Position};
+use crate::widgets::size::zoom_of;
+use crate::widgets::{ByIdentity, ControllerHandle};
+use draw::inside::{Caption, Picture, PowerCut, Report, Step, Subject, has_just_started, subjects};
+use frame::{Action, Micros, ProcessAction};
+use parts::{Parts, Pointed};
+use std::cell::RefCell;
+use std::rc::Rc;
+use timeline::facts::Facts;
+use web_sys::HtmlSelectElement;
+use yew::prelude::*;
+
+/// Watchers and leases change without a sign in the frame, so the view asks every second, and after
+/// each command. The rest keeps a large store from raising the cost.
+const FACTS_SCHEDULE: Schedule = Schedule {
+    version: |State { frame, branches, .. }| {
+        let grain_us = if frame.held { 1 } else { frame.rate_us.clamp(1, 1_000_000) };
+        [
+            frame.time_us / grain_us,
+            u64::from(branches.applied) + branches.log().results.len() as u64,
+        ]
+    },
+    interval_ticks: 1,
+    idle_interval_ticks: 15,
+    rest_ticks: 4,
+};
+/// The report also follows the progress of each entry.
+const REPORT_SCHEDULE: Schedule = Schedule {
+    version: |state| {
+        let [time, commands] = (FACTS_SCHEDULE.version)(state);
+        let members = state.frame.members.iter();
+        let progress = members
+            .flat_map(|it| [it.status as u64, it.last_index, it.applied, it.disk_unsynced_bytes]);
+        [time, progress.fold(commands, |hash, it| hash.rotate_left(7) ^ it)]
+    },
+    ..FACTS_SCHEDULE
+};
+
+#[derive(Properties, PartialEq)]
+struct Props {
+    controller: ControllerHandle,
+    member: String,
+    names: Vec<String>,
+    epoch: u64,
+    /// The branch, and the number of the commands in it.
+    place: (usize, usize),
+    is_seeking: bool,
+    can_follow: bool,
+    can_start: bool,
+}
+
+pub(super) fn render(controller: ControllerHandle, state: &State) -> Html {
+    let member = &state.inside_member;
+    let members = &state.frame.members;
+    let Some(own) = members.iter().find(|it| it.name == *member).or(members.first()) else {
+        return html! { <p class="inside-download" data-testid="inside">{ say("No member has been started") }</p> };
+    };
+    let has_button =
+        own.machine.is_empty() || draw::members::has_etcd_service(&own.machine, &state.frame);
+    let commands = state.branches.applied_inputs().iter().filter(|it| it.what.command().is_some());
+    let props = Props {
+        member: own.name.clone(),
+        names: members.iter().map(|it| it.name.clone()).collect(),
+        epoch: controller.epoch(),
+        place: (state.branches.current, commands.count()),
+        is_seeking: state.seeking.is_some(),
+        can_follow: state.offers_explanations() && !state.params.is_attached && !state.is_manual(),
+        can_start: own.can_start() && has_button,
+        controller,
+    };
+    let session = props.controller.session_number();
+    html! { <InsideView key={session} ..props /> }
+}
+
+#[derive(Clone, PartialEq)]
+enum Mode {
+    Present,
+    /// It ends with the next command, so it remembers [`Props::place`].
+    Following {
+        subject: Rc<Subject>,
+        /// The reports from the subject's moments, as they arrive.
+        visited: ByIdentity<RefCell<Vec<Report>>>,
+        place: (usize, usize),
+        step: usize,
+    },
+    /// The branch of the power cut, and the one that it left.
+    AfterCut {
+        cut: PowerCut,
+        member: String,
+        branch: usize,
+        parent: usize,
+    },
+}
+
+#[component]
+fn InsideView(props: &Props) -> Html {
+    let Props { controller, member, .. } = props;
+    let language = current_language();
+    let chosen_mode = use_state_eq(|| Mode::Present);
+    let mode = match &*chosen_mode {
+        Mode::Following { place, .. } if *place != props.place => &Mode::Present,
+        Mode::AfterCut { branch, member: own, .. }
+            if own != member || (*branch != props.place.0 && !props.is_seeking) =>
+        {
+            &Mode::Present
+        }
+        mode => mode,
+    };
+    let subject = match mode {
+        Mode::Following { subject, visited, .. } => {
+            Some((ByIdentity(Rc::clone(subject)), visited.clone()))
+        }
+        _ => None,
+    };
+    let query = subject.is_none().then(|| draw::inside::query(member));
+    let facts =
+        use_report(controller, props.epoch, FACTS_SCHEDULE, subject.is_none().then_some(AllFacts));
+    let report = use_report(controller, props.epoch, REPORT_SCHEDULE, query);
+
+    // The last picture stays while the next is on its way.
+    let known = use_mut_ref(|| None);
+    let is_current = !props.is_seeking && facts.is_current && report.is_current;
+    if is_current {
+        known.replace(report.report.zip(facts.report));
+    }
+    let (report, facts) = known.borrow().clone().unzip();
+    let offered = use_memo(
+        (facts.clone().map(ByIdentity), member.clone(), language),
+        |(facts, member, language)| {
+            facts.iter().flat_map(|facts| subjects(facts, member, language)).collect::<Vec<_>>()
+        },
+    );
+    let visit = use_memo(
+        (subject.clone(), props.epoch, props.is_seeking, language),
+        |(subject, _, is_seeking, language)| {
+            let (subject, visited) = subject.as_ref().filter(|_| !is_seeking)?;
+            let reports = visited.borrow().clone();
+            Some((subject.steps(&reports, language), reports))
+        },
+    );
+    let pointed = use_state_eq(|| None::<Pointed>);
+    let choice = use_state_eq(|| None::<(Micros, Micros)>);
+    let root = use_node_ref();
+    use_effect_with((mode.clone(), visit.is_some()), {
+        let root = root.clone();
+        move |_| _ = reveal_active_part(&root)
+    });
+    let (Some(present), Some(facts)) = (report.as_deref(), facts.as_deref()) else {
+        return html! { <p class="inside-download" role="status">{ say("Loading the view…") }</p> };
+    };
+
+    let (steps, reports) =
+        visit.as_ref().as_ref().map_or((&[][..], &[][..]), |it| (&it.0[..], &it.1[..]));
+    let at = match mode {
+        Mode::Following { step, .. } => *step,
+        _ => 0,
+    };
+    let step = steps.get(at);
+    let shown = step.map_or(present, |step| &reports[step.report]);
+    let focus = step
+        .map(|it| it.focus.clone())
+        .or_else(|| offered.iter().find_map(|it| it.present_focus(&language)));
+    let waiting = |title: AttrValue| Caption { title: title.to_string(), detail: String::new() };
+    let caption = pointed.and_then(|it| it.describe(shown, &language)).unwrap_or_else(|| {
+        match (step, mode) {
+            (Some(step), _) => step.caption.clone(),
+            (None, Mode::Following { .. }) if !props.is_seeking => {
+                waiting(say("The lab cannot follow that in this member"))
+            }
+            _ if !is_current => waiting(fill("Reading {0}…", &[member]).into()),
+            (None, Mode::AfterCut { cut, .. }) => cut.describe(present, facts, &language),
+            _ => Caption::headline(present, has_just_started(facts, offered.first()), &language),
+        }
+    });
+    // A newer subject replaces the user's choice.
+    let newest_us = offered.first().map_or(0, |it| it.time_us);
+    let chosen =
+        offered.iter().position(|it| *choice == Some((it.time_us, newest_us))).unwrap_or(0);
+    let set_mode = {
+        let mode = chosen_mode.setter();
+        let pointed = pointed.setter();
+        Callback::from(move |new: Mode| {
+            pointed.set(None);
+            mode.set(new);
+        })
+    };
+    let controls = Controls {
+        props,
+        mode,
+        set_mode,
+        facts,
+        present,
+        offered: &offered,
+        chosen,
+        steps,
+        reports,
+        choice: choice.setter(),
+    };
+    let parts = Parts {
+        controller,
+        member,
+        report: shown,
+        picture: Picture::new(shown, &focus.unwrap_or_default(), &language),
+        active: step.map_or(&[], |it| it.parts),
+        is_present: subject.is_none(),
+        pointed: *pointed,
+        point: pointed.setter(),
+    };
+    html! {
+        <div ref={root} class="inside" data-testid="inside" data-member={shown.disk.member.clone()} data-following={subject.is_some().to_string()}>
+            <div class="inside-head">
+                <div id="inside-caption" aria-live={if step.is_some() { "polite" } else { "off" }}>
+                    <h2 data-testid="inside-title">{ render_code_spans(&caption.title) }</h2>
+                    <p data-testid="inside-detail">{ render_code_spans(&caption.detail) }</p>
+                </div>
+            </div>
+            { parts.render() }
+            { controls.render() }
+        </div>
+    }
+}
+
+/// A narrow pane scrolls to the part that a step is about, between the headline and the controls.
+fn reveal_active_part(root: &NodeRef) -> Option<()> {
+    let root = root.cast::<web_sys::Element>()?;
+    let find = |css: &str| Some(root.query_selector(css).ok()??.get_bounding_client_rect());
+    let part = find(".inside-disk .active").or_else(|| find(".active"))?;
+    let below = (part.bottom() - find(".inside-controls")?.top()).max(0.0);
+    let scroller = root.parent_element()?;
+    let offset = below.min(part.top() - find(".inside-head")?.bottom()) / zoom_of(&root);
+    scroller.set_scroll_top(scroller.scroll_top() + offset as i32);
+    Some(())
+}
+
+struct Controls<'a> {
+    props: &'a Props,
+    mode: &'a Mode,
+    set_mode: Callback<Mode>,
+    facts: &'a Facts,
+    present: &'a Report,
+    offered: &'a [Subject],
+    chosen: usize,
+    choice: UseStateSetter<Option<(Micros, Micros)>>,
+    steps: &'a [Step],
+    reports: &'a [Report],
+}
+
+impl Controls<'_> {
+    fn player(&self) -> Player {
+        let mode = self.mode.clone();
+        let step = if let Mode::Following { step, .. } = mode { Some(step) } else { None };
+        let position = Position { step, count: self.steps.len() };
+        let on_command =
+            self.set_mode.reform(move |command| match (mode.clone(), position.after(command)) {
+                (Mode::Following { subject, visited, place, .. }, Some(step)) => {
+                    Mode::Following { subject, visited, place, step }
+                }
+                _ => Mode::Present,
+            });
+        Player::new("inside", position, on_command)
+    }
+
+    /// It is the same element in every mode, so that it keeps the focus.
+    fn primary_button(&self, player: &Player) -> Button {
+        let Props { controller, member, can_follow, can_start, .. } = self.props;
+        let next = player.button(Command::Next);
+        match self.mode {
+            Mode::Following { .. } => next,
+            _ if *can_start => Button {
+                label: fill("Start {0}", &[member]).into(),
+                testid: "inside-start".into(),
+                is_available: true,
+                command: None,
+                onclick: controller.action_callback(Action::Member {
+                    kind: ProcessAction::Start,
+                    member: member.clone(),
+                }),
+                ..next
+            },
+            _ => {
+                let subject = self.offered.get(self.chosen).filter(|_| *can_follow);
+                Button {
+                    label: say("Follow"),
+                    testid: "inside-follow".into(),
+                    is_available: subject.is_some(),
+                    onclick: subject.map(|it| self.follow_callback(it, member)).unwrap_or_default(),
+                    ..next
+                }
+            }
+        }
+    }
+
+    fn follow_callback(&self, subject: &Subject, member: &str) -> Callback<MouseEvent> {
+        let controller = self.props.controller.clone();
+        let query =
+            mvcc_report::inside::Query { member: member.into(), ..subject.query(self.present) };
+        let subject = Rc::new(subject.clone());
+        let place = self.props.place;
+        let set_mode = self.set_mode.clone();
+        Callback::from(move |_| {
+            let moments = subject.moments(controller.state().moment().time_us);
+            let visited = ByIdentity(Rc::new(RefCell::new(Vec::new())));
+            let ask = || {
+                let visited = visited.clone();
+                controller.ask(query.clone(), move |_, report| visited.borrow_mut().push(report));
+            };
+            if visit(&controller, &moments, &ask) {
+                send(&controller, ActivityEvent::Help);
+                set_mode.emit(Mode::Following {
+                    subject: Rc::clone(&subject),
+                    visited,
+                    place,
+                    step: 0,
+                });
+            }
+        })
+    }
+
+    /// Choosing another member keeps following the same entry, if that member has it.
+    fn render_member(&self, name: &String) -> Html {
+        let same = match self.mode {
+            Mode::Following { subject, .. } => subjects(self.facts, name, &current_language())
+                .into_iter()
+                .find(|it| it.is_same(subject)),
+            _ => None,
+        };
+        let follow = same.map(|subject| self.follow_callback(&subject, name));
+        let controller = self.props.controller.clone();
+        let set_mode = self.set_mode.clone();
+        let member = name.clone();
+        let onclick = move |event| {
+            controller.change_state(|state| state.inside_member.clone_from(&member));
+            set_mode.emit(Mode::Present);
+            follow.iter().for_each(|follow| follow.emit(MouseEvent::clone(&event)));
+        };
+        html! {
+            <button key={name.clone()} translate="no" aria-pressed={(*name == self.props.member).to_string()} data-testid="inside-member" {onclick}>{ name }</button>
+        }
+    }
+
+    fn render_choice(&self) -> Html {
+        let times: Vec<Micros> = self.offered.iter().map(|it| it.time_us).collect();
+        let choice = self.choice.clone();
+        let onchange = move |event: Event| {
+            let at = event.target_unchecked_into::<HtmlSelectElement>().selected_index();
+            choice.set(times.get(at as usize).map(|time_us| (*time_us, times[0])));
+        };
+        let option = |(at, subject): (usize, &Subject)| html! { <option selected={at == self.chosen}>{ &subject.label }</option> };
+        // The key resets the browser's own selection when a newer subject appears.
+        html! {
+            <select key={self.offered.first().map_or(0, |it| it.time_us)} translate="no" aria-label={say("Request to follow")} data-testid="inside-subject" {onchange}>
+                { for self.offered.iter().enumerate().map(option) }
+            </select>
+        }
+    }
+
+    fn cut_callback(&self, subject: &Subject, step: &Step) -> Callback<MouseEvent> {
+        let cut = subject.power_cut(step, &self.reports[step.report]);
+        let member = self.props.member.clone();
+        let parent = self.props.place.0;
+        let set_mode = self.set_mode.clone();
+        click_callback(&self.props.controller, move |controller| {
+            let kill = Action::Member { kind: ProcessAction::Kill, member: member.clone() };
+            if let Some(branch) = fork_with_action(controller, cut.time_us, kill) {
+                set_mode.emit(Mode::AfterCut {
+                    cut: cut.clone(),
+                    member: member.clone(),
+                    branch,
+                    parent,
+                });
+            }
+        })
+    }
+
+    fn render(&self) -> Html {
+        let Props { controller, member, can_follow, can_start, .. } = self.props;
+        let player = self.player();
+        let mut buttons =
+            vec![player.button(Command::Back).render(), self.primary_button(&player).render()];
+        // An empty node keeps the other buttons in their places.
+        buttons.push(
+            player
+                .position
+                .step
+                .map(|_| player.button(Command::Close).render())
+                .unwrap_or_default(),
+        );
+        let rest = match self.mode {
+            Mode::Following { subject, step, .. } => html! {
+                <>
+                    <span class="chip accent" hidden={self.steps.is_empty()} data-testid="inside-step">{ fill("Replay, step {0} of {1}", &[&(step + 1), &self.steps.len()]) }</span>
+                    <button class="danger" hidden={self.steps.is_empty()} data-testid="inside-cut" title={say("Opens a branch of the timeline at this moment")} onclick={self.steps.get(*step).map(|step| self.cut_callback(subject, step))}>
+                        { fill("Cut {0}'s power", &[member]) }
+                    </button>
+                </>
+            },
+            &Mode::AfterCut { parent, .. } => {
+                let undo = click_callback(controller, move |controller| {
+                    let moment = controller.state().branch_log(parent).end();
+                    seek(controller, SeekTarget { branch: parent, moment, plays: true });
+                });
+                html! { <button data-testid="inside-undo" onclick={undo}>{ say("Undo the power cut") }</button> }
+            }
+            Mode::Present => html! {},
+        };
+        let has_choice = *can_follow
+            && !can_start
+            && !self.offered.is_empty()
+            && !matches!(self.mode, Mode::Following { .. });
+        html! {
+            <div class="inside-controls">
+                { player.render("", &buttons) }
+                <>{ for has_choice.then(|| self.render_choice()) }</>
+                { rest }
+                <span class="inside-members" role="group" aria-label={say("Member")}>{ for self.props.names.iter().map(|it| self.render_member(it)) }</span>
+            </div>
+        }
+    }
+}

@@ -1,0 +1,339 @@
+//! The membership view: voters, learners and removed members with their actions, the preview of the
+//! action that is pointed at, and the steps of the present journey.
+
+use crate::page::language::{current_language, fill, say};
+use crate::state::{Event, HOST, State};
+use crate::terminal::TerminalEvent;
+use crate::views::explanation::Question;
+use crate::views::explanation::view::render_why_button;
+use crate::widgets::ControllerHandle;
+use crate::widgets::shapes::render_shapes;
+use draw::members::{
+    Card, Change, DISC_SIZE, Forecast, JourneyStep, Membership, Outcome, Progress, Seat, Seats,
+    memberships, settling_s,
+};
+use yew::prelude::*;
+
+/// A longer name is abbreviated in its disc, and repeated below it.
+const SHORT_NAME_BYTES: usize = 4;
+
+#[derive(Properties, PartialEq)]
+pub(crate) struct Props {
+    controller: ControllerHandle,
+    cluster: Membership,
+    settling_s: u64,
+}
+
+/// Uses the session's own frame, because the diagram's lacks the removed members.
+pub(crate) fn render_membership(controller: ControllerHandle, state: &State) -> Html {
+    let language = current_language();
+    let has_kubeadm = state.params.options.kubernetes;
+    let clusters = memberships(&state.frame, &state.diagram.membership, has_kubeadm, &language);
+    let view = |(index, mut cluster): (usize, Membership)| {
+        cluster.headline = cluster.headline.with_alarms(&state.reports.alarms, &language);
+        html! { <MembershipView key={index} controller={controller.clone()} {cluster} settling_s={settling_s(&state.frame)} /> }
+    };
+    html! { <div class="membership" data-testid="membership">{ for clusters.into_iter().enumerate().map(view) }</div> }
+}
+
+/// Identifies a forecast from frame to frame.
+type ForecastId = (Change, Option<u64>);
+
+struct View<'a> {
+    props: &'a Props,
+    /// The action under the pointer or with the focus.
+    pointed: Option<&'a Forecast>,
+    point: UseStateSetter<Option<ForecastId>>,
+}
+
+#[component]
+fn MembershipView(props: &Props) -> Html {
+    let Props { controller, cluster, .. } = props;
+    let pointed = use_state_eq(|| None::<ForecastId>);
+    // A voter that has been a learner here slides over when it is promoted.
+    let learners = use_mut_ref(Vec::<u64>::new);
+    for card in &cluster.learners {
+        if !learners.borrow().contains(&card.id) {
+            learners.borrow_mut().push(card.id);
+        }
+    }
+    let forecast = cluster.forecasts.iter().find(|it| Some((it.change, it.subject)) == *pointed);
+    let view = View { props, pointed: forecast, point: pointed.setter() };
+    let voter = |card: &Card| {
+        view.render_card(
+            card,
+            cluster.quorum_count > 0 && !card.is_failing,
+            learners.borrow().contains(&card.id),
+        )
+    };
+    let missing = cluster.seats.needed.saturating_sub(cluster.seats.up);
+    let (level, _) = cluster.seats.outcome().chip(&current_language());
+    html! {
+        <div data-crowded={(cluster.voters.len() + cluster.learners.len() > 4).to_string()}>
+            <div class={classes!("membership-head", cluster.headline.is_bad.then_some("bad"))}>
+                <h2 data-testid="membership-headline">{ &cluster.headline.text }</h2>
+                <span>
+                    { for (missing > 0).then(|| render_why_button(controller, Question::Leader, "why-quorum", true)) }
+                    <span class={classes!("chip", level)}>{ fill("Quorum: {0}", &[&cluster.seats.describe(&current_language())]) }</span>
+                </span>
+                <p>{ &cluster.headline.detail }</p>
+            </div>
+            <div class="member-groups">
+                <div class="member-group voters" data-testid="voters">
+                    <h3>{ say("Voters") }<b hidden={missing > 0}>{ say("quorum") }</b>{ render_missing_seats(&cluster.seats) }</h3>
+                    <div class="member-cards">
+                        <>{ for cluster.voters.iter().map(voter) }</>
+                        { view.render_ghost(&[Change::Promote, Change::AddVoter, Change::Join], say("would vote")) }
+                    </div>
+                </div>
+                <div class="member-group learners" data-empty={cluster.learners.is_empty().to_string()}>
+                    <h3>{ say("Learners") }</h3>
+                    <div class="member-cards" hidden={cluster.learners.is_empty()} data-testid="learners">
+                        { for cluster.learners.iter().map(|card| view.render_card(card, false, false)) }
+                    </div>
+                    if cluster.learners.is_empty() {
+                        <div class="member-cards">{ view.render_ghost(&[Change::AddLearner], say("would learn")) }</div>
+                    }
+                </div>
+                { view.render_preview() }
+            </div>
+            { view.render_journey() }
+            { render_forecasts(props) }
+        </div>
+    }
+}
+
+/// The seats that a quorum needs, while some are empty.
+fn render_missing_seats(seats: &Seats) -> Html {
+    let missing = seats.needed.saturating_sub(seats.up);
+    let seat = |at: usize| html! { <i class={if at < seats.up { "seat up" } else { "seat missing" }}></i> };
+    html! {
+        <span class="missing-seats" hidden={missing == 0} data-testid="missing-seats">
+            { for (0..seats.needed).map(seat) }
+            { fill("{0} more needed", &[&missing]) }
+        </span>
+    }
+}
+
+impl View<'_> {
+    /// The line that a click enters.
+    fn command(&self, forecast: &Forecast) -> String {
+        match self.wait_s(forecast) {
+            0 => forecast.command.clone(),
+            wait_s => format!("sleep {wait_s}; {}", forecast.command),
+        }
+    }
+
+    fn wait_s(&self, forecast: &Forecast) -> u64 {
+        let is_accepted = !matches!(forecast.outcome, Outcome::Refused(_));
+        if forecast.needs_stable_links && is_accepted { self.props.settling_s } else { 0 }
+    }
+
+    fn render_action(&self, forecast: &Forecast, text: AttrValue, testid: &'static str) -> Html {
+        let point = |id: Option<ForecastId>| {
+            let point = self.point.clone();
+            Callback::from(move |()| point.set(id))
+        };
+        let enter = point(Some((forecast.change, forecast.subject)));
+        let leave = point(None);
+        let controller = self.props.controller.clone();
+        let command = self.command(forecast);
+        let point = self.point.clone();
+        let onclick = Callback::from(move |event: MouseEvent| {
+            // A second click would hit the action that has taken this one's place.
+            if event.detail() <= 1 {
+                point.set(None);
+                controller.dispatch(TerminalEvent::SwitchConsole(HOST.into()));
+                controller.exec(HOST, command.clone());
+            }
+        });
+        html! {
+            <button
+                key={format!("{testid} {}", forecast.change.labels()[0])}
+                class={(testid == "journey-next").then_some("primary")}
+                aria-label={forecast.label.clone()}
+                data-testid={testid}
+                data-action={forecast.change.labels()[0].to_lowercase().replace(' ', "-")}
+                onpointerenter={enter.reform(|_| ())}
+                onfocus={enter.reform(|_| ())}
+                onpointerleave={leave.reform(|_| ())}
+                onblur={leave.reform(|_| ())}
+                {onclick}
+            >
+                { text }
+            </button>
+        }
+    }
+
+    fn render_card(&self, card: &Card, is_in_quorum: bool, was_promoted: bool) -> Html {
+        let controller = &self.props.controller;
+        let actions = self.props.cluster.forecasts.iter().filter(|it| it.subject == Some(card.id));
+        let preview =
+            self.pointed.filter(|it| it.subject == Some(card.id)).map(|it| match it.change {
+                Change::Start | Change::Resume | Change::Recover => "returning",
+                Change::Promote => "rising",
+                _ => "leaving",
+            });
+        let is_dropped = self
+            .pointed
+            .is_some_and(|it| it.change == Change::Recover && it.subject != Some(card.id));
+        let class = classes!(
+            "member-card",
+            is_in_quorum.then_some("in-quorum"),
+            was_promoted.then_some("promoted"),
+            preview,
+            is_dropped.then_some("leaving")
+        );
+        let select = controller.event_callback(Event::Select(Some(card.name.clone())));
+        html! {
+            <div key={card.id} {class} data-testid="member-card" data-name={card.name.clone()}>
+                <button class="figure" disabled={!card.has_started} title={fill("Select {0}", &[&card.name])} onclick={select}>
+                    <svg viewBox={format!("0 0 {0} {0}", DISC_SIZE as u32)}>{ render_shapes(&card.disc) }</svg>
+                </button>
+                <b translate="no" hidden={card.name.len() <= SHORT_NAME_BYTES}>{ &card.name }</b>
+                <span class="machine" translate="no">{ card.id_text() }</span>
+                <progress max="100" value={card.log_percent.to_string()} data-failing={card.is_failing.to_string()} aria-label={say("Its part of the leader's log")} />
+                <span class={classes!("member-note", card.is_failing.then_some("bad"))}>
+                    { &card.note }
+                    { for (card.is_failing && card.has_started).then(|| render_why_button(controller, Question::Member(card.name.clone()), "why-card", true)) }
+                </span>
+                <div class="member-actions">
+                    { for actions.map(|it| self.render_action(it, say(it.change.labels()[0]), "member-action")) }
+                </div>
+            </div>
+        }
+    }
+
+    /// The place of the member that the pointed action would bring. It is kept free, so that
+    /// pointing moves nothing.
+    fn render_ghost(&self, changes: &[Change], text: AttrValue) -> Html {
+        let forecast = self.pointed.filter(|it| changes.contains(&it.change));
+        html! {
+            <div class="member-ghost" data-shown={forecast.is_some().to_string()} aria-hidden="true">
+                <span><b translate="no">{ forecast.map(|it| it.name.clone()) }</b>{ text }</span>
+            </div>
+        }
+    }
+
+    /// Previews the pointed action, or else the journey's next step.
+    fn render_preview(&self) -> Html {
+        let cluster = &self.props.cluster;
+        let next = cluster.journey.next_forecast().map(|at| &cluster.forecasts[at]);
+        let Some(forecast) = self.pointed.or(next) else {
+            return html! {
+                <div class="member-preview" data-testid="member-preview">
+                    <h3>{ say("The quorum") }</h3>
+                    { render_seats(say("Now"), &cluster.seats, &cluster.seats) }
+                    <p class="hint">{ say("Point at an action to see what it would do. A click runs its command.") }</p>
+                </div>
+            };
+        };
+        let (warning, title) = match forecast.outcome {
+            Outcome::Refused(_) => (true, say("etcd would refuse.")),
+            Outcome::Unsafe => (true, say("This is unsafe.")),
+            Outcome::NoQuorum => (true, say("The cluster would have no quorum.")),
+            Outcome::Survives(_) => (forecast.change == Change::Recover, AttrValue::default()),
+        };
+        let heading = if self.pointed.is_some() {
+            forecast.label.clone()
+        } else {
+            fill("Next: {0}", &[&forecast.label])
+        };
+        html! {
+            <div class="member-preview" data-testid="member-preview" data-pointed={self.pointed.is_some().to_string()} tabindex="0" role="group" aria-label={say("Preview")}>
+                <h3>{ heading }</h3>
+                { render_seats(say("Now"), &cluster.seats, &cluster.seats) }
+                { render_seats(say("Afterwards"), &forecast.after, &cluster.seats) }
+                <p class={warning.then_some("warning")}>
+                    <b>{ title }</b>{ " " }{ &forecast.reason }
+                    if self.wait_s(forecast) > 0 {
+                        { " " }{ say("etcd trusts a connection only after 5 seconds, so the command waits.") }
+                    }
+                </p>
+                <p class="hint">{ say("A click runs") }<code translate="no">{ self.command(forecast) }</code></p>
+            </div>
+        }
+    }
+
+    fn render_journey(&self) -> Html {
+        let cluster = &self.props.cluster;
+        let next = cluster.journey.next_forecast();
+        let step = |step: &JourneyStep| match step.progress {
+            Progress::Next(Some(at)) => {
+                html! { <li class="next">{ self.render_action(&cluster.forecasts[at], step.label.clone().into(), "journey-next") }</li> }
+            }
+            Progress::Next(None) => html! { <li class="next"><span>{ &step.label }</span></li> },
+            Progress::Done => {
+                html! { <li class="done"><span>{ "\u{2713} " }{ &step.label }</span></li> }
+            }
+            Progress::Later => html! { <li><span>{ &step.label }</span></li> },
+        };
+        let others = cluster
+            .forecasts
+            .iter()
+            .enumerate()
+            .filter(|(at, it)| it.subject.is_none() && !it.is_template && Some(*at) != next);
+        let is_full = cluster.forecasts.iter().any(|it| it.is_template)
+            && cluster.forecasts.iter().all(|it| it.change != Change::Join);
+        html! {
+            <div class="journey" data-testid="journey">
+                <b hidden={cluster.journey.steps.is_empty()}>{ &cluster.journey.title }</b>
+                <ol>{ for cluster.journey.steps.iter().map(step) }</ol>
+                <div>
+                    <span class="hint" hidden={cluster.removed.is_empty()} title={say("A removed member cannot rejoin with its old data directory.")} data-testid="removed">
+                        { fill("Removed: {0}", &[&cluster.removed.join(", ")]) }
+                    </span>
+                    <span class="hint" hidden={!is_full}>{ say("No machine is ready for another member.") }</span>
+                    <>{ for others.map(|(_, it)| self.render_action(it, it.label.clone().into(), "cluster-action")) }</>
+                </div>
+            </div>
+        }
+    }
+}
+
+/// A row of the preview. A voter that `before` lacks is marked as new.
+fn render_seats(title: AttrValue, seats: &Seats, before: &Seats) -> Html {
+    let seat = |seat: &Seat| {
+        let is_new = before.voters.iter().all(|it| it.name != seat.name);
+        html! { <i class={classes!("seat", if seat.is_up { "up" } else { "missing" }, is_new.then_some("new"))} title={seat.name.clone()}>{ &seat.initials }</i> }
+    };
+    let (quorum, others) = seats.voters.split_at(seats.needed.min(seats.voters.len()));
+    let (level, outcome) = seats.outcome().chip(&current_language());
+    html! {
+        <div class="seat-row">
+            <span class="muted">{ title }</span>
+            <span class="seats" translate="no" aria-hidden="true"><span class={level}>{ for quorum.iter().map(seat) }</span>{ for others.iter().map(seat) }</span>
+            <span>{ seats.describe(&current_language()) }<b class={level}>{ outcome }</b></span>
+        </div>
+    }
+}
+
+/// All changes side by side. These buttons only put the command into the terminal.
+fn render_forecasts(props: &Props) -> Html {
+    let row = |forecast: &Forecast| {
+        let (class, outcome) = forecast.outcome.chip(&current_language());
+        let onclick =
+            props.controller.event_callback(TerminalEvent::Insert(forecast.command.clone()));
+        html! {
+            <li key={forecast.label.clone()} data-testid="forecast">
+                <button title={forecast.command.clone()} {onclick}>{ &forecast.label }</button>
+                <span class="after-change">{ forecast.after.describe(&current_language()) }</span>
+                <span><span class={classes!("chip", class)}>{ outcome }</span></span>
+                <span class="hint">{ &forecast.reason }</span>
+            </li>
+        }
+    };
+    let note = say(match props.cluster.quorum_count {
+        0 => "Without a quorum, no member can be added or removed.",
+        _ if props.settling_s > 0 => {
+            "Wait a moment: etcd counts a change of connection only after 5 seconds."
+        }
+        _ => "A click puts the command into the terminal.",
+    });
+    html! {
+        <div class="forecasts">
+            <p><b>{ say("What each change would do") }</b>{ " " }<span class="hint">{ note }</span></p>
+            <ul>{ for props.cluster.forecasts.iter().filter(|it| !it.change.is_fault()).map(row) }</ul>
+        </div>
+    }
+}

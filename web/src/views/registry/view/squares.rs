@@ -1,0 +1,225 @@
+//! One square per key, with the path of the key that is pointed at, and the choice of a namespace.
+
+use super::ExplorerHandle;
+use crate::page::language::{current_language, fill, say};
+use crate::views::keys::display_key;
+use crate::widgets::ByIdentity;
+use crate::widgets::shapes::render_shapes;
+use crate::widgets::size::use_size;
+use draw::registry::explorer::{Action, Node};
+use draw::registry::resources::ObjectKey;
+use draw::registry::squares::{Drawing, DrawnSquare, Emphasis, Squares};
+use draw::registry::{ROOT, format_count};
+use draw::{format_coordinate, plural};
+use gloo::timers::callback::Timeout;
+use std::cell::RefCell;
+use std::rc::Rc;
+use web_sys::Element;
+use yew::prelude::*;
+
+/// A lit square is drawn again after this time, until its light is out.
+const RELIGHT_MS: u32 = 625;
+const NAMESPACES_MAX: usize = 200;
+/// A pane of this size is magnified, like its text on a projector.
+const LARGE_FROM_PX: (i32, i32) = (1_100, 480);
+
+#[derive(Properties, PartialEq)]
+pub(super) struct Props {
+    pub(super) explorer: ExplorerHandle,
+    /// Its `namespace` and `selected` are set here.
+    pub(super) emphasis: Emphasis,
+    /// Replaces the number of keys.
+    pub(super) title: Option<AttrValue>,
+    /// The key whose path is shown while none is pointed at.
+    pub(super) subject: Option<String>,
+    pub(super) on_map: Callback<MouseEvent>,
+    /// The controls below the squares.
+    pub(super) children: Html,
+}
+
+#[component]
+pub(super) fn SquaresView(props: &Props) -> Html {
+    let handle = &props.explorer;
+    let explorer = handle.state.borrow();
+    let pane = use_node_ref();
+    let (width, height) = use_size(&pane);
+    let scale = if width >= LARGE_FROM_PX.0 && height >= LARGE_FROM_PX.1 { 1.25 } else { 1.0 };
+    let namespace = use_state_eq(|| None::<String>);
+    let pointed = use_state_eq(|| None::<Rc<[u8]>>);
+    let relights = use_state(|| 0_u32);
+    let squares = use_memo(Rc::as_ptr(&handle.state), |_| RefCell::<Squares>::default());
+    use_memo(
+        (Rc::as_ptr(&squares), explorer.map_version, handle.is_complete && width > 0),
+        |(.., is_due)| {
+            if *is_due {
+                squares.borrow_mut().update(explorer.all_keys(), js_sys::Date::now());
+            }
+        },
+    );
+    props.emphasis.marks.keys().for_each(|key| squares.borrow_mut().reserve(key));
+    let selected =
+        explorer.selected.as_ref().filter(|it| !it.is_directory).map(|it| it.path.clone());
+    let emphasis = Emphasis {
+        namespace: (*namespace).clone(),
+        selected: selected.clone(),
+        ..props.emphasis.clone()
+    };
+    let inputs =
+        (squares.borrow().version, *relights, (width, height), emphasis, current_language());
+    let drawing = use_memo(inputs, |(_, _, _, emphasis, language)| {
+        let size = (f64::from(width) / scale, f64::from(height) / scale);
+        squares.borrow().draw(size, emphasis, js_sys::Date::now(), language)
+    });
+    use_effect_with((drawing.is_lit, *relights), {
+        let relights = relights.setter();
+        move |&(is_lit, count)| {
+            let timeout = is_lit.then(|| Timeout::new(RELIGHT_MS, move || relights.set(count + 1)));
+            move || drop(timeout)
+        }
+    });
+    let square_at = {
+        let drawing = Rc::clone(&drawing);
+        move |event: &MouseEvent| {
+            let index: usize =
+                event.target_dyn_into::<Element>()?.get_attribute("data-index")?.parse().ok()?;
+            drawing.squares.get(index).map(|it| Rc::clone(&it.key))
+        }
+    };
+    let select = handle.on_action.reform(|key: Rc<[u8]>| Action::Select(Node::key(&key)));
+    let onmouseover = {
+        let pointed = pointed.setter();
+        let square_at = square_at.clone();
+        move |event: MouseEvent| {
+            square_at(&event).into_iter().for_each(|key| pointed.set(Some(key)))
+        }
+    };
+    let onmouseleave = {
+        let pointed = pointed.setter();
+        move |_| pointed.set(None)
+    };
+    let onclick = {
+        let select = select.clone();
+        move |event: MouseEvent| square_at(&event).into_iter().for_each(|key| select.emit(key))
+    };
+    let onkeydown = {
+        let drawing = Rc::clone(&drawing);
+        let pointed = pointed.clone();
+        move |event: KeyboardEvent| {
+            match (event.key().as_str(), &*pointed) {
+                ("Enter" | " ", Some(key)) => select.emit(Rc::clone(key)),
+                (arrow, from) if arrow.starts_with("Arrow") => {
+                    pointed.set(drawing.neighbour(from.as_deref(), arrow))
+                }
+                _ => return,
+            }
+            event.prevent_default();
+        }
+    };
+    let find = |key: &[u8]| drawing.squares.iter().find(|it| *it.key == *key);
+    let ring = |square: &DrawnSquare| {
+        let [x, y, side] =
+            [square.x - 2.5, square.y - 2.5, drawing.side + 5.0].map(format_coordinate);
+        html! { <rect class="square-ring" {x} {y} width={side.clone()} height={side} rx="4" /> }
+    };
+    let rings =
+        [pointed.as_deref(), selected.as_deref()].into_iter().flatten().filter_map(find).map(ring);
+    let shown =
+        pointed.as_deref().or(selected.as_deref()).or(props.subject.as_deref().map(str::as_bytes));
+    let total = explorer.all_keys().entries_with_prefix(b"").len() as u64;
+    let count =
+        fill(plural(total, "etcd holds {0} key", "etcd holds {0} keys"), &[&format_count(total)]);
+    let [right, bottom] = [drawing.width, drawing.height].map(format_coordinate);
+    html! {
+        <div class="squares" data-testid="squares">
+            <h2 aria-live={props.title.is_some().then_some("polite")} data-testid="squares-title">{ props.title.clone().unwrap_or(count.into()) }</h2>
+            <button class="link-like" data-testid="registry-treemap" onclick={&props.on_map}>{ say("Tree and treemap") }</button>
+            { render_path(shown, shown.and_then(find).map_or(1, |it| it.keys)) }
+            <div ref={pane} class="squares-pane" tabindex="0" role="application" aria-label={say("One square per key. The arrow keys move, and Enter selects.")} {onkeydown}>
+                if width > 0 {
+                    <svg viewBox={format!("0 0 {right} {bottom}")} aria-hidden="true" {onmouseover} {onmouseleave} {onclick}>
+                        <SquareLayer drawing={ByIdentity(Rc::clone(&drawing))} />
+                        <g>{ for rings }</g>
+                    </svg>
+                }
+            </div>
+            <div class="squares-foot">{ props.children.clone() }{ render_namespaces(&drawing, &namespace) }</div>
+        </div>
+    }
+}
+
+fn render_namespaces(drawing: &Drawing, chosen: &UseStateHandle<Option<String>>) -> Html {
+    let onchange = {
+        let chosen = chosen.setter();
+        move |event: Event| {
+            let value = event.target_unchecked_into::<web_sys::HtmlSelectElement>().value();
+            chosen.set(Some(value).filter(|it| !it.is_empty()));
+        }
+    };
+    let option = |name: &String| html! { <option key={name.clone()} value={name.clone()} selected={chosen.as_ref() == Some(name)}>{ name }</option> };
+    html! {
+        <span class="squares-namespaces" hidden={drawing.namespaces.is_empty()}>
+            <span class="hint" hidden={chosen.is_some()}>{ say("Pale: Kubernetes' own namespaces") }</span>
+            <select aria-label={say("Namespace")} data-testid="registry-namespace" {onchange}>
+                <option value="" selected={chosen.is_none()}>{ say("All namespaces") }</option>
+                <>{ for drawing.namespaces.iter().take(NAMESPACES_MAX).map(option) }</>
+            </select>
+        </span>
+    }
+}
+
+/// A key with its parts in colours, and their names. `keys` is the number that its square stands for.
+fn render_path(key: Option<&[u8]>, keys: usize) -> Html {
+    let text = key.map(display_key).unwrap_or_default();
+    let object = ObjectKey::parse(&text);
+    let parts = [
+        ("of-resource", object.resource, say("resource")),
+        ("of-namespace", object.namespace, say("namespace")),
+        ("of-name", object.name, say("name")),
+    ];
+    let parts = || parts.iter().filter(|it| !it.1.is_empty());
+    html! {
+        <p class="squares-path" role="status" data-testid="squares-path">
+            if key.is_none() {
+                <span class="muted">{ say("Each square is a key, and lights up when it is written. Point at one, or tap it.") }</span>
+            } else if text.starts_with(ROOT) {
+                <code translate="no">{ ROOT.trim_end_matches('/') }{ for parts().map(|(class, value, _)| html! { <>{ "/" }<span class={*class}>{ value }</span></> }) }</code>
+                <span class="legend">{ for parts().map(|(class, _, name)| html! { <span class={*class}>{ name }</span> }) }</span>
+            } else {
+                <code translate="no">{ &text }</code>
+            }
+            if keys > 1 {
+                <span class="muted">{ fill("and the next {0} keys", &[&(keys - 1)]) }</span>
+            } else if keys == 0 {
+                <span class="muted">{ say("deleted") }</span>
+            }
+        </p>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+pub(crate) struct LayerProps {
+    pub(crate) drawing: ByIdentity<Drawing>,
+}
+
+/// It renders only for a new drawing, and not when the pointer moves.
+#[component]
+pub(crate) fn SquareLayer(LayerProps { drawing }: &LayerProps) -> Html {
+    let side = AttrValue::from(format_coordinate(drawing.side));
+    let square = |(index, it): (usize, &DrawnSquare)| {
+        html! {
+            <rect
+                class={classes!("key-square", it.hue, it.look)}
+                x={format_coordinate(it.x)}
+                y={format_coordinate(it.y)}
+                width={&side}
+                height={&side}
+                rx="2.5"
+                data-index={index.to_string()}
+                data-testid={(it.keys > 0).then_some("registry-square")}
+                data-key={display_key(&it.key)}
+                data-keys={(it.keys > 1).then(|| it.keys.to_string())}
+            />
+        }
+    };
+    html! { <><g>{ render_shapes(&drawing.background) }</g><g>{ for drawing.squares.iter().enumerate().map(square) }</g></> }
+}

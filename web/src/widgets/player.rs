@@ -1,0 +1,266 @@
+//! The player of everything that has steps: its position, its buttons and its list of steps.
+//!
+//! The arrow keys and a presenter's remote [`press`] the buttons of the player that is visible, so
+//! they always do what the buttons do.
+
+use super::icons::{Icon, render_icon};
+use super::size::zoom_of;
+use crate::page::language::say;
+use gloo::timers::callback::Timeout;
+use wasm_bindgen::JsCast;
+use web_sys::{Element, HtmlElement};
+use yew::prelude::*;
+
+/// How long **Play all** shows a step that has a sentence to read.
+pub(crate) const STEP_MS: u32 = 2_800;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Command {
+    Back,
+    Next,
+    GoTo(usize),
+    PlayOrPause,
+    /// Returns to the present.
+    Close,
+}
+
+impl Command {
+    /// A presentation remote sends Page Up and Page Down.
+    pub(crate) fn for_key(key: &str) -> Option<Command> {
+        match key {
+            "ArrowLeft" | "PageUp" => Some(Command::Back),
+            "ArrowRight" | "PageDown" => Some(Command::Next),
+            "Escape" => Some(Command::Close),
+            _ => None,
+        }
+    }
+
+    fn as_str(self) -> &'static str {
+        match self {
+            Command::Back => "back",
+            Command::Next => "next",
+            Command::GoTo(_) => "step",
+            Command::PlayOrPause => "play",
+            Command::Close => "close",
+        }
+    }
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Position {
+    /// `None` while the view shows the present.
+    pub(crate) step: Option<usize>,
+    pub(crate) count: usize,
+}
+
+impl Position {
+    /// The step after a command. Beyond either end is the present.
+    pub(crate) fn after(self, command: Command) -> Option<usize> {
+        let step = match command {
+            Command::Back => self.step?.checked_sub(1)?,
+            Command::Next => self.step.map_or(0, |at| at + 1),
+            Command::GoTo(at) => at,
+            Command::PlayOrPause => self.step.filter(|at| at + 1 < self.count).unwrap_or(0),
+            Command::Close => return None,
+        };
+        (step < self.count).then_some(step)
+    }
+}
+
+pub(crate) struct Player {
+    /// The prefix of its test ids, such as `follow` for `follow-next`.
+    name: &'static str,
+    pub(crate) position: Position,
+    pub(crate) is_playing: bool,
+    pub(crate) on_command: Callback<Command>,
+}
+
+/// How a player advances by itself.
+#[derive(Clone, Copy)]
+pub(crate) struct Autoplay {
+    pub(crate) step_ms: u32,
+    /// It stops after this many steps.
+    pub(crate) count: usize,
+}
+
+/// A player that can advance by itself. It passes each new step to `show`.
+#[hook]
+pub(crate) fn use_player(
+    name: &'static str,
+    position: Position,
+    autoplay: Autoplay,
+    show: Callback<Option<usize>>,
+) -> Player {
+    let wants_to_play = use_state_eq(|| false);
+    let next = position.step.map(|at| at + 1).filter(|at| *wants_to_play && *at < autoplay.count);
+    use_effect_with(next, {
+        let show = show.clone();
+        let wants_to_play = wants_to_play.setter();
+        move |_| {
+            wants_to_play.set(next.is_some());
+            let timer = next.map(|_| Timeout::new(autoplay.step_ms, move || show.emit(next)));
+            move || drop(timer)
+        }
+    });
+
+    let is_playing = next.is_some();
+    let on_command = show.reform(move |command| {
+        wants_to_play.set(command == Command::PlayOrPause && !is_playing);
+        position.after(command)
+    });
+    Player { name, position, is_playing, on_command }
+}
+
+/// One button of a player. Its owner may change the defaults.
+pub(crate) struct Button {
+    pub(crate) label: AttrValue,
+    /// Takes the place of the label.
+    pub(crate) icon: Option<Icon>,
+    pub(crate) testid: String,
+    pub(crate) is_primary: bool,
+    pub(crate) is_available: bool,
+    /// Whether it gets the `disabled` attribute while it is unavailable. It then loses the focus.
+    pub(crate) can_be_disabled: bool,
+    /// The command whose key presses it.
+    pub(crate) command: Option<Command>,
+    pub(crate) onclick: Callback<MouseEvent>,
+}
+
+impl Button {
+    pub(crate) fn render(self) -> Html {
+        let Button { label, icon, is_available, .. } = self;
+        let title = icon.is_some().then(|| label.clone());
+        html! {
+            <button
+                class={if icon.is_some() { "quiet square" } else if self.is_primary { "primary" } else { "" }}
+                disabled={self.can_be_disabled && !is_available}
+                aria-disabled={(!is_available).to_string()}
+                aria-label={title.clone()}
+                {title}
+                data-command={self.command.filter(|_| is_available).map(Command::as_str)}
+                data-testid={self.testid}
+                onclick={is_available.then_some(self.onclick)}
+            >
+                { icon.map_or_else(|| label.into(), render_icon) }
+            </button>
+        }
+    }
+}
+
+impl Player {
+    pub(crate) fn new(
+        name: &'static str,
+        position: Position,
+        on_command: Callback<Command>,
+    ) -> Player {
+        Player { name, position, is_playing: false, on_command }
+    }
+
+    pub(crate) fn button(&self, command: Command) -> Button {
+        let (label, is_available) = match command {
+            Command::Back => (say("Back"), self.position.after(command).is_some()),
+            Command::Next | Command::GoTo(_) => {
+                (say("Next"), self.position.after(command).is_some())
+            }
+            Command::PlayOrPause if self.is_playing => (say("Pause"), true),
+            Command::PlayOrPause => (say("Play all"), self.position.count > 1),
+            Command::Close => (say("Back to now"), true),
+        };
+        Button {
+            label,
+            icon: None,
+            testid: format!("{}-{}", self.name, command.as_str()),
+            is_primary: command == Command::Next,
+            is_available,
+            can_be_disabled: false,
+            command: Some(command),
+            onclick: self.on_command.reform(move |_| command),
+        }
+    }
+
+    /// The row of buttons. Until the player has started, the style sheet shows only its primary one.
+    pub(crate) fn render(&self, class: &'static str, buttons: &[Html]) -> Html {
+        let is_started = self.position.step.is_some().to_string();
+        html! {
+            <div class={classes!("player", class)} data-started={is_started}>
+                { for buttons.iter().cloned() }
+            </div>
+        }
+    }
+
+    /// A numbered entry of the list of steps.
+    pub(crate) fn render_step(&self, at: usize, content: Html) -> Html {
+        let Button { testid, onclick, .. } = self.button(Command::GoTo(at));
+        let current = (self.position.step == Some(at)).then_some("step");
+        html! {
+            <li class={self.position.step.is_some_and(|shown| at > shown).then_some("ahead")}>
+                <button aria-current={current} data-testid={testid} {onclick}>
+                    <b>{ at + 1 }</b>{ content }
+                </button>
+            </li>
+        }
+    }
+}
+
+/// Returns the reference for an element that scrolls to keep the current step in its middle. The
+/// first step leaves the text above the list in view.
+#[hook]
+pub(crate) fn use_step_scroller(step: Option<usize>) -> NodeRef {
+    let scroller = use_node_ref();
+    use_effect_with((scroller.clone(), step), |(scroller, _)| {
+        let Some(scroller) = scroller.cast::<Element>() else { return };
+        let middle = |element: &Element| {
+            let edges = element.get_bounding_client_rect();
+            (edges.top() + edges.bottom()) / 2.0 / zoom_of(element)
+        };
+        // `scrollIntoView` would also move the page.
+        let current = scroller.query_selector("li + li > [aria-current]").ok().flatten();
+        let top =
+            current.map(|it| scroller.scroll_top() + (middle(&it) - middle(&scroller)) as i32);
+        scroller.set_scroll_top(top.unwrap_or(0));
+    });
+    scroller
+}
+
+fn find_button(command: Command, is_started: bool) -> Option<HtmlElement> {
+    let selector =
+        format!(".player[data-started={is_started}] > [data-command={}]", command.as_str());
+    let buttons = web_sys::window()?.document()?.query_selector_all(&selector).ok()?;
+    let mut buttons =
+        (0..buttons.length()).filter_map(|at| buttons.get(at)?.dyn_into::<HtmlElement>().ok());
+    buttons.find(|button| button.offset_width() > 0)
+}
+
+/// Presses a button of the visible player. Returns false if none has started, or it cannot do that.
+pub(crate) fn press(command: Command) -> bool {
+    find_button(command, true).inspect(HtmlElement::click).is_some()
+}
+
+/// Starts a visible player that still shows the present. Returns false if there is none.
+pub(crate) fn start() -> bool {
+    find_button(Command::Next, false).inspect(HtmlElement::click).is_some()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::iter::successors;
+
+    #[test]
+    fn next_and_back_visit_every_step_once() {
+        for count in 0..5 {
+            let after = |step, command| Position { step, count }.after(command);
+            let forwards =
+                successors(after(None, Command::Next), |at| after(Some(*at), Command::Next));
+            assert!(forwards.eq(0..count));
+            let backwards = successors(count.checked_sub(1), |at| after(Some(*at), Command::Back));
+            assert!(backwards.eq((0..count).rev()));
+        }
+    }
+
+    #[test]
+    fn play_all_goes_on_from_a_step_and_starts_again_from_the_last() {
+        let play = |step| Position { step, count: 3 }.after(Command::PlayOrPause);
+        assert_eq!([None, Some(1), Some(2)].map(play), [0, 1, 0].map(Some));
+    }
+}

@@ -31,14 +31,18 @@ pub(crate) fn render_terminal_notice(controller: &ControllerHandle, state: &Stat
     let queued = queued_commands(controller);
     let is_waiting = state.activities.learning.demo_run.is_some() || is_holding_lines(controller);
     if progress.is_none() && (queued.is_empty() || !is_waiting) {
-        return html! { <div class="setup-notice" hidden=true></div> };
+        return html! { <div class="setup-notice" hidden=true /> };
     }
     let shown = queued.iter().skip(queued.len().saturating_sub(QUEUED_SHOWN));
     html! {
         <div class="setup-notice" role="status" data-testid="setup">
             { render_progress_bar(progress) }
-            <p>{ say(if queued.is_empty() { "You can already type. Your commands run when it is ready." } else { "Waiting to run:" }) }</p>
-            <ul translate="no" data-testid="setup-queue">{ for shown.map(|line| html! { <li>{ line }</li> }) }</ul>
+            <p>
+                { say(if queued.is_empty() { "You can already type. Your commands run when it is ready." } else { "Waiting to run:" }) }
+            </p>
+            <ul translate="no" data-testid="setup-queue">
+                { for shown.map(|line| html! { <li>{ line }</li> }) }
+            </ul>
         </div>
     }
 }

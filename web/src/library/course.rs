@@ -32,8 +32,12 @@ pub(crate) fn render_card() -> Html {
     html! {
         <li>
             <h3>{ say("Your own lessons") }</h3>
-            <p>{ say("Drop a lesson folder or zip file on this page to check it, try it and share it.") }</p>
-            <button data-testid="course-button" onclick={|_| open_preview(&JsValue::UNDEFINED)}>{ say("Preview") }</button>
+            <p>
+                { say("Drop a lesson folder or zip file on this page to check it, try it and share it.") }
+            </p>
+            <button data-testid="course-button" onclick={|_| open_preview(&JsValue::UNDEFINED)}>
+                { say("Preview") }
+            </button>
         </li>
     }
 }

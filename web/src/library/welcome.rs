@@ -30,7 +30,7 @@ pub(crate) struct Props {
 pub(crate) fn Welcome(props: &Props) -> Html {
     let controller = &props.controller;
     if !props.is_shown {
-        return html! { <section class="welcome" hidden=true></section> };
+        return html! { <section class="welcome" hidden=true /> };
     }
     html! {
         <section class="welcome" aria-label={say("Welcome")} data-testid="welcome">
@@ -42,7 +42,12 @@ pub(crate) fn Welcome(props: &Props) -> Html {
                 <div key="simple" class="welcome-start">
                     { render_button(controller, say("See how it works, in 5 minutes"), "primary", "welcome-story", begin_story) }
                     if props.has_progress {
-                        <button data-testid="invite" onclick={click_callback(controller, continue_learning)}>{ props.next_lesson.clone() }</button>
+                        <button
+                            data-testid="invite"
+                            onclick={click_callback(controller, continue_learning)}
+                        >
+                            { props.next_lesson.clone() }
+                        </button>
                     } else {
                         { render_button(controller, say("Lessons"), "", "welcome-lessons", open_lessons) }
                     }

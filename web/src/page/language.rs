@@ -67,7 +67,11 @@ pub(crate) fn translate_worker_text(
 /// Says that a text is shown in English, if that is not the page's language.
 pub(crate) fn render_fallback_note(text_language: &str) -> Html {
     html! {
-        <p class="hint" data-testid="translation-note" hidden={current_code().starts_with(text_language)}>
+        <p
+            class="hint"
+            data-testid="translation-note"
+            hidden={current_code().starts_with(text_language)}
+        >
             { say("This text is shown in English, because its translation is missing or outdated.") }
         </p>
     }

@@ -90,29 +90,62 @@ fn render_component(part: LazyComponent, controller: &ControllerHandle, state: &
         LazyComponent::Attached if state.params.is_attached => {
             crate::views::diagram::view::attached::render_bar(state)
         }
-        LazyComponent::Attached => html! { <span hidden=true></span> },
+        LazyComponent::Attached => html! { <span hidden=true /> },
         LazyComponent::Blackholes => {
             html! { <Blackholes {controller} frame={state.diagram.stable_frame.clone()} /> }
         }
         LazyComponent::CheatSheet => {
-            html! { <CheatSheet {controller} open={state.page.dialog == Dialog::CheatSheet} cheats={state.page.cheat_sheet.clone()} /> }
+            html! {
+                <CheatSheet
+                    {controller}
+                    open={state.page.dialog == Dialog::CheatSheet}
+                    cheats={state.page.cheat_sheet.clone()}
+                />
+            }
         }
         LazyComponent::BranchControls => {
             let compared = state.timeline.comparison.as_ref().map(|it| it.other);
-            html! { <BranchControls {controller} branches={crate::widgets::ByIdentity(state.branches.clone())} {compared} is_hidden={!state.shows_branches()} /> }
+            html! {
+                <BranchControls
+                    {controller}
+                    branches={crate::widgets::ByIdentity(state.branches.clone())}
+                    {compared}
+                    is_hidden={!state.shows_branches()}
+                />
+            }
         }
         LazyComponent::Comparison => render_comparison(controller, state),
         LazyComponent::Timeline => {
             html! { <Timeline ..TimelineProps::from_state(controller, state) /> }
         }
         LazyComponent::StartDialog => {
-            html! { <StartDialog {controller} open={state.page.dialog == Dialog::Start} frame={state.diagram.stable_frame.clone()} options={state.params.options.clone()} learning={state.activities.learning.clone()} /> }
+            html! {
+                <StartDialog
+                    {controller}
+                    open={state.page.dialog == Dialog::Start}
+                    frame={state.diagram.stable_frame.clone()}
+                    options={state.params.options.clone()}
+                    learning={state.activities.learning.clone()}
+                />
+            }
         }
         LazyComponent::Editor => {
-            html! { <Editor {controller} editing={state.edited_file().cloned()} is_paused={state.diagram.shown_frame.held} /> }
+            html! {
+                <Editor
+                    {controller}
+                    editing={state.edited_file().cloned()}
+                    is_paused={state.diagram.shown_frame.held}
+                />
+            }
         }
         LazyComponent::DrillPanel => {
-            html! { <DrillPanel {controller} drill={state.activities.drill.clone()} setup={state.setup_progress()} /> }
+            html! {
+                <DrillPanel
+                    {controller}
+                    drill={state.activities.drill.clone()}
+                    setup={state.setup_progress()}
+                />
+            }
         }
         LazyComponent::Explanation => {
             crate::views::explanation::view::render_explanation(controller, state)
@@ -132,29 +165,67 @@ fn render_component(part: LazyComponent, controller: &ControllerHandle, state: &
             html! { <Help {controller} open={state.page.dialog == Dialog::Help} /> }
         }
         LazyComponent::WhatIsReal => {
-            html! { <WhatIsRealDialog {controller} open={state.page.dialog == Dialog::WhatIsReal} measure={state.benchmark.clone()} frame={state.diagram.stable_frame.clone()} /> }
+            html! {
+                <WhatIsRealDialog
+                    {controller}
+                    open={state.page.dialog == Dialog::WhatIsReal}
+                    measure={state.benchmark.clone()}
+                    frame={state.diagram.stable_frame.clone()}
+                />
+            }
         }
         LazyComponent::Kubernetes => {
-            html! { <KubernetesView {controller} replies={state.reports.control_plane.clone()} frame={state.diagram.stable_frame.clone()} /> }
+            html! {
+                <KubernetesView
+                    {controller}
+                    replies={state.reports.control_plane.clone()}
+                    frame={state.diagram.stable_frame.clone()}
+                />
+            }
         }
         LazyComponent::KubernetesHeadline => {
-            html! { <KubernetesHeadline session={controller.epoch()} {controller} replies={state.reports.control_plane.clone()} frame={state.diagram.stable_frame.clone()} alarms={state.reports.alarms.clone()} is_setting_up={state.is_setting_up_scene()} /> }
+            html! {
+                <KubernetesHeadline
+                    session={controller.epoch()}
+                    {controller}
+                    replies={state.reports.control_plane.clone()}
+                    frame={state.diagram.stable_frame.clone()}
+                    alarms={state.reports.alarms.clone()}
+                    is_setting_up={state.is_setting_up_scene()}
+                />
+            }
         }
         LazyComponent::LessonPane => {
             html! { <LessonPane ..LessonProps::from_state(controller, state) /> }
         }
         LazyComponent::Machines => {
-            html! { <Machines frame={state.diagram.stable_frame.clone()} selected={state.diagram.selected.clone()} /> }
+            html! {
+                <Machines
+                    frame={state.diagram.stable_frame.clone()}
+                    selected={state.diagram.selected.clone()}
+                />
+            }
         }
         LazyComponent::Linearizability => {
-            html! { <LinearizabilityDialog {controller} open={state.page.dialog == Dialog::Linearizability} /> }
+            html! {
+                <LinearizabilityDialog
+                    {controller}
+                    open={state.page.dialog == Dialog::Linearizability}
+                />
+            }
         }
         LazyComponent::ManualMode => {
             crate::views::board::view::render_manual_mode(controller, state)
         }
         LazyComponent::Story => crate::activity::story::view::render_story(controller, state),
         LazyComponent::StepBar => {
-            html! { <StepBar {controller} learning={state.activities.learning.clone()} hidden={state.activities.drill.open} /> }
+            html! {
+                <StepBar
+                    {controller}
+                    learning={state.activities.learning.clone()}
+                    hidden={state.activities.drill.open}
+                />
+            }
         }
         LazyComponent::PresentBar => render_present_bar(&controller, state),
         LazyComponent::Tab(tab) => super::tab_table::render_tab(tab, controller, state),
@@ -165,13 +236,34 @@ fn render_component(part: LazyComponent, controller: &ControllerHandle, state: &
         }
         LazyComponent::SetupNotice => render_terminal_notice(&controller, state),
         LazyComponent::Snapshot => {
-            html! { <SnapshotExplorer {controller} open={state.page.dialog == Dialog::Snapshot} file={crate::views::snapshot::input::chosen_file()} /> }
+            html! {
+                <SnapshotExplorer
+                    {controller}
+                    open={state.page.dialog == Dialog::Snapshot}
+                    file={crate::views::snapshot::input::chosen_file()}
+                />
+            }
         }
         LazyComponent::Title => {
-            html! { <DocumentTitle puzzle={crate::activity::puzzle::shown_puzzle(&controller)} {controller} learning={state.activities.learning.clone()} drill={state.activities.drill.clone()} params={state.params.clone()} in_library={state.page.library.open} /> }
+            html! {
+                <DocumentTitle
+                    puzzle={crate::activity::puzzle::shown_puzzle(&controller)}
+                    {controller}
+                    learning={state.activities.learning.clone()}
+                    drill={state.activities.drill.clone()}
+                    params={state.params.clone()}
+                    in_library={state.page.library.open}
+                />
+            }
         }
         LazyComponent::NextLesson => {
-            html! { <crate::library::view::NextLesson {controller} library={state.page.library.clone()} learning={state.activities.learning.clone()} /> }
+            html! {
+                <crate::library::view::NextLesson
+                    {controller}
+                    library={state.page.library.clone()}
+                    learning={state.activities.learning.clone()}
+                />
+            }
         }
         LazyComponent::Words => crate::terminal::view::words::render_words(controller, state),
         LazyComponent::Upload => html! { <Upload {controller} /> },
@@ -179,10 +271,24 @@ fn render_component(part: LazyComponent, controller: &ControllerHandle, state: &
             let view = state.view();
             let revision = crate::views::registry::newest_revision(&state.frame)
                 .filter(|_| view.shows_kubernetes_data());
-            html! { <RegistryPanel session={controller.epoch()} {controller} {view} {revision} has_squares={state.has_squares()} /> }
+            html! {
+                <RegistryPanel
+                    session={controller.epoch()}
+                    {controller}
+                    {view}
+                    {revision}
+                    has_squares={state.has_squares()}
+                />
+            }
         }
         LazyComponent::SceneIntro => {
-            html! { <SceneIntro {controller} scene={state.params.scene.clone()} hidden={state.activities.drill.open || state.activities.learning.open} /> }
+            html! {
+                <SceneIntro
+                    {controller}
+                    scene={state.params.scene.clone()}
+                    hidden={state.activities.drill.open || state.activities.learning.open}
+                />
+            }
         }
     }
 }
@@ -266,7 +372,7 @@ pub(crate) fn render_lazy(
 ) -> Html {
     match controller.lazy_functions.get().filter(|_| state.page.has_second_module) {
         Some(code) => (code.render)(part, controller, state),
-        None => html! { <span hidden=true></span> },
+        None => html! { <span hidden=true /> },
     }
 }
 

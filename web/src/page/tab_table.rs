@@ -92,16 +92,20 @@ pub(super) fn render_tab(tab: Tab, controller: ControllerHandle, state: &State) 
         Tab::Events => html! { <Events {controller} {frame} is_visible={is_shown} /> },
         Tab::Sequence => html! { <SequenceTab ..SequenceProps::from_state(controller, state) /> },
         Tab::Metrics => {
-            html! { <MetricsTab {controller} {epoch} {is_shown} has_machines={state.has_machines()} /> }
+            html! {
+                <MetricsTab {controller} {epoch} {is_shown} has_machines={state.has_machines()} />
+            }
         }
         Tab::Log => {
             // During a replay the table shows the same moment as the diagram.
             let is_replayed = is_shown && state.diagram.replays.is_playing();
             let frame = if is_replayed { state.diagram_frame() } else { frame };
-            html! { <RaftLogTab {controller} {frame} started={state.started} is_visible={is_shown} /> }
+            html! {
+                <RaftLogTab {controller} {frame} started={state.started} is_visible={is_shown} />
+            }
         }
 
-        _ if !is_shown => html! { <span hidden=true></span> },
+        _ if !is_shown => html! { <span hidden=true /> },
         Tab::Keys => html! { <KeyPanel {controller} keys={state.keyspace.clone()} /> },
         Tab::History => html! { <HistoryTab ..HistoryProps::from_state(controller, state) /> },
         Tab::Inside => render_inside(controller, state),

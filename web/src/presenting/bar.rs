@@ -9,14 +9,16 @@ use yew::prelude::*;
 
 pub(crate) fn render_present_bar(controller: &ControllerHandle, state: &State) -> Html {
     if !state.page.is_presenting {
-        return html! { <div class="present-bar" hidden=true></div> };
+        return html! { <div class="present-bar" hidden=true /> };
     }
     let learning = &state.activities.learning;
     let lesson = learning.lesson.as_ref().filter(|_| learning.open && !state.activities.drill.open);
     let position = lesson.map(|lesson| {
         html! {
             <>
-                <b>{ format_step_position(lesson, learning.reading.unwrap_or(learning.run_to_render().step_index)) }</b>
+                <b>
+                    { format_step_position(lesson, learning.reading.unwrap_or(learning.run_to_render().step_index)) }
+                </b>
                 <span lang={lesson.language.clone()}>{ &lesson.title }</span>
             </>
         }

@@ -40,7 +40,11 @@ pub(crate) struct Props {
 
 pub(crate) fn render_open_button(controller: &ControllerHandle) -> Html {
     html! {
-        <button title={say("Show notes, the solution and the next step in a second window")} data-testid="presenter-button" onclick={click_callback(controller, open_window)}>
+        <button
+            title={say("Show notes, the solution and the next step in a second window")}
+            data-testid="presenter-button"
+            onclick={click_callback(controller, open_window)}
+        >
             { say("Presenter window") }
         </button>
     }
@@ -159,7 +163,11 @@ pub(crate) fn PresenterWindow(props: &Props) -> Html {
         }
     });
     let body = window.and_then(|window| window.document()?.body());
-    html! { <span hidden=true>{ for body.map(|body| create_portal(render_page(props), body.into())) }</span> }
+    html! {
+        <span hidden=true>
+            { for body.map(|body| create_portal(render_page(props), body.into())) }
+        </span>
+    }
 }
 
 fn render_page(props: &Props) -> Html {
@@ -186,13 +194,28 @@ fn render_page(props: &Props) -> Html {
     };
     let is_lesson = learning.category() == Category::Lessons;
     html! {
-        <div class="presenter" role="main" data-testid="presenter" data-step={lesson.map(|it| it.steps.get(at).map_or("end".into(), |step| step.id.clone()))}>
+        <div
+            class="presenter"
+            role="main"
+            data-testid="presenter"
+            data-step={lesson.map(|it| it.steps.get(at).map_or("end".into(), |step| step.id.clone()))}
+        >
             <div class="presenter-head">
-                <h1 lang={lesson.map(|it| it.language.clone())}>{ lesson.map_or("etcd-lab", |it| &it.title).to_string() }</h1>
-                <span class="hint" data-testid="presenter-place">{ lesson.filter(|_| is_lesson).map(|it| format_step_position(it, at)) }</span>
+                <h1 lang={lesson.map(|it| it.language.clone())}>
+                    { lesson.map_or("etcd-lab", |it| &it.title).to_string() }
+                </h1>
+                <span class="hint" data-testid="presenter-place">
+                    { lesson.filter(|_| is_lesson).map(|it| format_step_position(it, at)) }
+                </span>
                 <button data-testid="presenter-replay">{ say("Replay") }</button>
                 // A disabled button would lose the keyboard focus while a solution runs.
-                <button class="primary" aria-disabled={(props.next == NextAction::Wait).to_string()} data-testid="presenter-next">{ effect }</button>
+                <button
+                    class="primary"
+                    aria-disabled={(props.next == NextAction::Wait).to_string()}
+                    data-testid="presenter-next"
+                >
+                    { effect }
+                </button>
             </div>
             <div class="presenter-body" tabindex="0">{ content }</div>
         </div>
@@ -206,7 +229,10 @@ fn render_step(controller: &ControllerHandle, lesson: &Lesson, at: usize) -> Htm
         html! {
             <div class="presenter-answer">
                 { render_blocks(controller, lang, &question.text) }
-                <p class="right" data-testid="presenter-answer">{ "\u{2713} " }{ for right.map(|it| render_inlines(lang, it)) }</p>
+                <p class="right" data-testid="presenter-answer">
+                    { "\u{2713} " }
+                    { for right.map(|it| render_inlines(lang, it)) }
+                </p>
                 { render_blocks(controller, lang, &question.explanation) }
             </div>
         }
@@ -214,17 +240,30 @@ fn render_step(controller: &ControllerHandle, lesson: &Lesson, at: usize) -> Htm
     let Some(step) = lesson.steps.get(at) else {
         return html! {
             <div key="end" class="presenter-columns">
-                <section hidden={lesson.quiz.is_empty()}><h2>{ say("Quiz answers") }</h2>{ for lesson.quiz.iter().map(answer) }</section>
-                <section><h2>{ say("Summary") }</h2>{ render_blocks(controller, lang, &lesson.debrief) }</section>
+                <section hidden={lesson.quiz.is_empty()}>
+                    <h2>{ say("Quiz answers") }</h2>
+                    { for lesson.quiz.iter().map(answer) }
+                </section>
+                <section>
+                    <h2>{ say("Summary") }</h2>
+                    { render_blocks(controller, lang, &lesson.debrief) }
+                </section>
             </div>
         };
     };
     let upcoming = match lesson.steps.get(at + 1) {
         Some(next) => {
-            html! { <div><h3 {lang}>{ &next.title }</h3>{ render_blocks(controller, lang, &next.text) }</div> }
+            html! {
+                <div>
+                    <h3 {lang}>{ &next.title }</h3>
+                    { render_blocks(controller, lang, &next.text) }
+                </div>
+            }
         }
         None => {
-            html! { <div><h3>{ say(if lesson.quiz.is_empty() { "Summary" } else { "Quiz" }) }</h3></div> }
+            html! {
+                <div><h3>{ say(if lesson.quiz.is_empty() { "Summary" } else { "Quiz" }) }</h3></div>
+            }
         }
     };
     html! {
@@ -237,14 +276,22 @@ fn render_step(controller: &ControllerHandle, lesson: &Lesson, at: usize) -> Htm
                         { render_blocks(controller, lang, if step.notes.is_empty() { &step.after } else { &step.notes }) }
                     </div>
                 </section>
-                <section hidden={step.prediction.is_none()}><h2>{ say("Prediction") }</h2>{ for step.prediction.iter().map(answer) }</section>
+                <section hidden={step.prediction.is_none()}>
+                    <h2>{ say("Prediction") }</h2>
+                    { for step.prediction.iter().map(answer) }
+                </section>
             </div>
             <div>
                 <section class="model-solution">
                     <h2>{ say("Solution") }</h2>
-                    <pre translate="no" data-testid="presenter-solution">{ step.solution.join("\n") }</pre>
+                    <pre translate="no" data-testid="presenter-solution">
+                        { step.solution.join("\n") }
+                    </pre>
                 </section>
-                <section data-testid="presenter-upcoming"><h2>{ say("Next step") }</h2>{ upcoming }</section>
+                <section data-testid="presenter-upcoming">
+                    <h2>{ say("Next step") }</h2>
+                    { upcoming }
+                </section>
             </div>
         </div>
     }

@@ -10,7 +10,7 @@ use yew::prelude::*;
 
 pub(crate) fn render_resume_chip(controller: &ControllerHandle, offer: Option<&Summary>) -> Html {
     let Some(Summary { key, last_command, .. }) = offer.cloned() else {
-        return html! { <span hidden=true></span> };
+        return html! { <span hidden=true /> };
     };
     html! {
         <span class="offer resume" data-testid="resume-offer">

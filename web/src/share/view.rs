@@ -37,9 +37,7 @@ pub(crate) fn Share(props: &Props) -> Html {
     html! {
         <Modal controller={controller.clone()} open={*open} title={say("Share")}>
             <div class="share" data-testid="share">
-                if *open {
-                    <Sections controller={controller.clone()} open=true />
-                }
+                if *open { <Sections controller={controller.clone()} open=true /> }
             </div>
         </Modal>
     }
@@ -114,39 +112,67 @@ fn Sections(props: &Props) -> Html {
             <section>
                 <div class="title-row">
                     <h3>{ say("Link to this moment") }</h3>
-                    <span class={classes!("chip", is_long.then_some("warn"))} data-testid="share-length">
+                    <span
+                        class={classes!("chip", is_long.then_some("warn"))}
+                        data-testid="share-length"
+                    >
                         { fill("{0} characters", &[&group_digits(length as u64)]) }
                     </span>
                 </div>
                 <p class="hint">
                     { fill("Replays your commands and opens paused at {0}. The link contains everything that you typed, including passwords.", &[&time]) }
                 </p>
-                <LinkField controller={controller.clone()} label={say("Link to this moment")} link={snapshot.link.clone()} testid="share-link" is_primary={!is_long} />
+                <LinkField
+                    controller={controller.clone()}
+                    label={say("Link to this moment")}
+                    link={snapshot.link.clone()}
+                    testid="share-link"
+                    is_primary={!is_long}
+                />
                 <div data-testid="share-warnings">
                     { for warnings.into_iter().flatten().map(|text| html! { <p key={text.clone()} class="share-warning">{ text }</p> }) }
                 </div>
             </section>
             <section>
                 <h3>{ say("Link to the start") }</h3>
-                <p class="hint">{ say("Starts the same cluster, scene or lesson step without your commands.") }</p>
-                <LinkField controller={controller.clone()} label={say("Link to the start")} link={controller.session_url()} testid="share-plain" is_primary=false />
+                <p class="hint">
+                    { say("Starts the same cluster, scene or lesson step without your commands.") }
+                </p>
+                <LinkField
+                    controller={controller.clone()}
+                    label={say("Link to the start")}
+                    link={controller.session_url()}
+                    testid="share-plain"
+                    is_primary=false
+                />
             </section>
             <section>
                 <h3>{ say("Files") }</h3>
-                <p class="hint">{ say("A session file holds all branches. A script runs this branch's commands in etcd-lab sh.") }</p>
+                <p class="hint">
+                    { say("A session file holds all branches. A script runs this branch's commands in etcd-lab sh.") }
+                </p>
                 <label class="share-uploads" hidden={!snapshot.has_uploads}>
                     <input ref={includes_uploads} type="checkbox" data-testid="share-uploads" />
                     { say("Include uploaded files in the session file. They may contain secrets.") }
                 </label>
                 <div class="verbs">
-                    <button class={classes!(is_long.then_some("primary"))} data-testid="session-save" onclick={download_file}>
+                    <button
+                        class={classes!(is_long.then_some("primary"))}
+                        data-testid="session-save"
+                        onclick={download_file}
+                    >
                         { say("Download session file") }
                     </button>
                     <label class="file">
                         { say("Open session file") }
                         <input type="file" data-testid="session-load" onchange={open_file} />
                     </label>
-                    <button data-testid="script-save" onclick={click_callback(controller, export_script)}>{ say("Export as script") }</button>
+                    <button
+                        data-testid="script-save"
+                        onclick={click_callback(controller, export_script)}
+                    >
+                        { say("Export as script") }
+                    </button>
                 </div>
             </section>
             <section hidden={snapshot.earlier.is_empty()}>
@@ -232,10 +258,17 @@ fn render_earlier_session(controller: &ControllerHandle, summary: &Summary) -> H
         <li key={summary.key.clone()}>
             <span>
                 <b>{ subject }</b>
-                <span class="hint">{ format!(" \u{b7} {} \u{b7} {}", fill(commands, &[&summary.commands]), saved.replace(' ', "\u{a0}")) }</span>
+                <span class="hint">
+                    { format!(" \u{b7} {} \u{b7} {}", fill(commands, &[&summary.commands]), saved.replace(' ', "\u{a0}")) }
+                </span>
             </span>
             <code translate="no">{ &summary.last_command }</code>
-            <button data-testid="stored-resume" onclick={click_callback(controller, move |controller| resume_stored_session(controller, &key))}>{ say("Resume") }</button>
+            <button
+                data-testid="stored-resume"
+                onclick={click_callback(controller, move |controller| resume_stored_session(controller, &key))}
+            >
+                { say("Resume") }
+            </button>
         </li>
     }
 }

@@ -53,7 +53,11 @@ pub(super) fn SidePane(props: &Props) -> Html {
     let body = match (&props.answers, props.side) {
         (None, _) => html! { <p class="muted">{ say("Correct the text to see the answers.") }</p> },
         (_, Side::Hidden) => {
-            html! { <p class="muted">{ say("Who can win the next election? Which entries can never be lost?") }</p> }
+            html! {
+                <p class="muted">
+                    { say("Who can win the next election? Which entries can never be lost?") }
+                </p>
+            }
         }
         (Some(answers), Side::Questions) => render_questions(props, answers, &chosen),
         (Some(answers), Side::Answers) if answers.violations.is_empty() => {
@@ -68,9 +72,17 @@ pub(super) fn SidePane(props: &Props) -> Html {
         <section class="pane whiteboard-side" aria-label={title.clone()}>
             <div class="board-head">
                 <h2>{ title }</h2>
-                <button class="quiet" data-testid="whiteboard-hide" onclick={props.set_side.reform(move |_| next)}>{ switch }</button>
+                <button
+                    class="quiet"
+                    data-testid="whiteboard-hide"
+                    onclick={props.set_side.reform(move |_| next)}
+                >
+                    { switch }
+                </button>
             </div>
-            <div class="whiteboard-answers" tabindex="0" data-testid="whiteboard-answers">{ body }</div>
+            <div class="whiteboard-answers" tabindex="0" data-testid="whiteboard-answers">
+                { body }
+            </div>
         </section>
     }
 }
@@ -98,7 +110,15 @@ fn render_answer(controller: &ControllerHandle, answers: &Answers, kind: Kind) -
             ),
         };
         let id = Question { kind: Kind::Play(Some(goal)), logs: answers.logs.clone() }.to_id();
-        html! { <button hidden={moves == 0} data-testid={testid} onclick={click_callback(controller, move |it| begin_puzzle(it, id.clone()))}>{ text }</button> }
+        html! {
+            <button
+                hidden={moves == 0}
+                data-testid={testid}
+                onclick={click_callback(controller, move |it| begin_puzzle(it, id.clone()))}
+            >
+                { text }
+            </button>
+        }
     };
     let button = if let Kind::Puzzle(goal) = kind { Some(show(goal)) } else { None };
     html! { <div><h3>{ shown.question }</h3><p>{ shown.text }</p>{ button }</div> }
@@ -115,7 +135,13 @@ fn render_questions(props: &Props, answers: &Answers, chosen: &UseStateHandle<us
             .then(|| say("A puzzle: the learner plays it, or says that it is impossible."));
         html! {
             <label>
-                <input type="radio" name="question" checked={at == current} data-question={at.to_string()} onchange={move |_| chosen.set(at)} />
+                <input
+                    type="radio"
+                    name="question"
+                    checked={at == current}
+                    data-question={at.to_string()}
+                    onchange={move |_| chosen.set(at)}
+                />
                 <span>{ ask(*kind, &current_language()) }<small>{ how }</small></span>
             </label>
         }
@@ -125,12 +151,30 @@ fn render_questions(props: &Props, answers: &Answers, chosen: &UseStateHandle<us
     let assign = controller.event_callback(PageEvent::AssignQuestion(id.clone()));
     html! {
         <div class="whiteboard-questions">
-            <div role="radiogroup" aria-label={say("Question")}>{ for kinds.iter().enumerate().map(option) }</div>
-            <p class="hint">{ say(if answers.violations.is_empty() { "Click a member or a cell to ask about that one." } else { "The other questions need logs without a violation." }) }</p>
-            <div><LinkField key={link.clone()} controller={controller.clone()} label={say("Link to the question")} link={link.clone()} testid="question-link" is_primary=true /></div>
+            <div role="radiogroup" aria-label={say("Question")}>
+                { for kinds.iter().enumerate().map(option) }
+            </div>
+            <p class="hint">
+                { say(if answers.violations.is_empty() { "Click a member or a cell to ask about that one." } else { "The other questions need logs without a violation." }) }
+            </p>
+            <div>
+                <LinkField
+                    key={link.clone()}
+                    controller={controller.clone()}
+                    label={say("Link to the question")}
+                    link={link.clone()}
+                    testid="question-link"
+                    is_primary=true
+                />
+            </div>
             <div class="verbs">
                 <button data-testid="question-assign" onclick={assign}>{ say("Assign") }</button>
-                <button data-testid="question-try" onclick={click_callback(controller, move |it| begin_puzzle(it, id.clone()))}>{ say("Try it") }</button>
+                <button
+                    data-testid="question-try"
+                    onclick={click_callback(controller, move |it| begin_puzzle(it, id.clone()))}
+                >
+                    { say("Try it") }
+                </button>
             </div>
         </div>
     }

@@ -167,7 +167,11 @@ pub(super) fn Whiteboard(Props { controller }: &Props) -> Html {
     });
     let dispatcher = drawing.dispatcher();
     let edit = Callback::from(move |edit| dispatcher.dispatch(edit));
-    let example = |(title, text): (&'static str, &'static str)| html! { <button onclick={edit.reform(move |_| Edit::Type(text.into()))}>{ say(title) }</button> };
+    let example = |(title, text): (&'static str, &'static str)| {
+        html! {
+            <button onclick={edit.reform(move |_| Edit::Type(text.into()))}>{ say(title) }</button>
+        }
+    };
     let shows_answers = !*is_hidden && drawing.error.is_none();
     let is_possible = answers.violations.is_empty();
     let (class, verdict) = if is_possible {
@@ -195,7 +199,11 @@ pub(super) fn Whiteboard(Props { controller }: &Props) -> Html {
     });
     html! {
         <>
-            <section class="pane whiteboard-main" aria-label={say("Whiteboard")} data-testid="whiteboard">
+            <section
+                class="pane whiteboard-main"
+                aria-label={say("Whiteboard")}
+                data-testid="whiteboard"
+            >
                 <div class="board-head">
                     <h2>{ say("Whiteboard") }</h2>
                     { render_menu("whiteboard-examples", say("Examples"), say("Examples"), EXAMPLES.map(example).into_iter().collect()) }
@@ -203,23 +211,67 @@ pub(super) fn Whiteboard(Props { controller }: &Props) -> Html {
                 <div class="whiteboard-body">
                     <div class="whiteboard-title">
                         <p class="headline-text">{ say("Draw any logs, then ask") }</p>
-                        <span class={classes!("chip", class)} hidden={!shows_answers} data-testid="whiteboard-verdict">{ verdict }</span>
+                        <span
+                            class={classes!("chip", class)}
+                            hidden={!shows_answers}
+                            data-testid="whiteboard-verdict"
+                        >
+                            { verdict }
+                        </span>
                     </div>
-                    <p class="muted">{ say("Each cell is an entry, and its number is the term. Click a cell or a member to change it, or type below.") }</p>
+                    <p class="muted">
+                        { say("Each cell is an entry, and its number is the term. Click a cell or a member to change it, or type below.") }
+                    </p>
                     { grid.render() }
                     { render_tools(&drawing, &edit) }
-                    <textarea rows="2" spellcheck="false" autocapitalize="off" translate="no" aria-label={say("The logs as text")} aria-invalid={error.is_some().to_string()} data-testid="whiteboard-text" value={drawing.text.clone()} {oninput} />
-                    <p class={if error.is_some() { "bad" } else { "hint" }} role="status" data-testid="whiteboard-error">
+                    <textarea
+                        rows="2"
+                        spellcheck="false"
+                        autocapitalize="off"
+                        translate="no"
+                        aria-label={say("The logs as text")}
+                        aria-invalid={error.is_some().to_string()}
+                        data-testid="whiteboard-text"
+                        value={drawing.text.clone()}
+                        {oninput}
+                    />
+                    <p
+                        class={if error.is_some() { "bad" } else { "hint" }}
+                        role="status"
+                        data-testid="whiteboard-error"
+                    >
                         { error.clone().unwrap_or_else(|| fill("A quorum is {0} of {1} members. Slashes separate the logs. A log may add leader, term=N and commit=N, and _ is a hole.", &[&drawing.logs.quorum(), &drawing.logs.0.len()])) }
                     </p>
                 </div>
                 <div class="whiteboard-foot">
-                    <button class="primary" disabled={!is_possible || error.is_some()} title={say("Real members start with exactly these logs")} data-testid="whiteboard-play" onclick={click_callback(controller, move |it| begin_puzzle(it, id.clone()))}>{ say("Play from here") }</button>
-                    <button disabled={error.is_some()} data-testid="whiteboard-make" onclick={set_side.reform(|_| Side::Questions)}>{ say("Make it a question") }</button>
-                    <>{ for error.is_none().then(|| html! { <LinkField key={link.clone()} controller={controller.clone()} label={say("Link to these logs")} link={link.clone()} testid="whiteboard-link" is_primary=false /> }) }</>
+                    <button
+                        class="primary"
+                        disabled={!is_possible || error.is_some()}
+                        title={say("Real members start with exactly these logs")}
+                        data-testid="whiteboard-play"
+                        onclick={click_callback(controller, move |it| begin_puzzle(it, id.clone()))}
+                    >
+                        { say("Play from here") }
+                    </button>
+                    <button
+                        disabled={error.is_some()}
+                        data-testid="whiteboard-make"
+                        onclick={set_side.reform(|_| Side::Questions)}
+                    >
+                        { say("Make it a question") }
+                    </button>
+                    <>
+                        { for error.is_none().then(|| html! { <LinkField key={link.clone()} controller={controller.clone()} label={say("Link to these logs")} link={link.clone()} testid="whiteboard-link" is_primary=false /> }) }
+                    </>
                 </div>
             </section>
-            <SidePane controller={controller.clone()} answers={error.is_none().then_some(answers)} selected={drawing.selected} {side} {set_side} />
+            <SidePane
+                controller={controller.clone()}
+                answers={error.is_none().then_some(answers)}
+                selected={drawing.selected}
+                {side}
+                {set_side}
+            />
         </>
     }
 }
@@ -228,15 +280,35 @@ pub(super) fn Whiteboard(Props { controller }: &Props) -> Html {
 fn render_tools(drawing: &Drawing, edit: &Callback<Edit>) -> Html {
     let button = |text: AttrValue, testid: &'static str, action: Edit, is_offered: bool| {
         html! {
-            <button hidden={!is_offered} data-testid={testid} onclick={edit.reform(move |_| action.clone())}>{ text }</button>
+            <button
+                hidden={!is_offered}
+                data-testid={testid}
+                onclick={edit.reform(move |_| action.clone())}
+            >
+                { text }
+            </button>
         }
     };
     let stepper = |text: String, testid: &str, action: fn(i64) -> Edit, is_offered: bool| {
         html! {
             <span role="group" aria-label={text.clone()} hidden={!is_offered}>
-                <button class="square" aria-label={say("Lower")} data-testid={format!("{testid}-down")} onclick={edit.reform(move |_| action(-1))}>{ "\u{2212}" }</button>
+                <button
+                    class="square"
+                    aria-label={say("Lower")}
+                    data-testid={format!("{testid}-down")}
+                    onclick={edit.reform(move |_| action(-1))}
+                >
+                    { "\u{2212}" }
+                </button>
                 { text }
-                <button class="square" aria-label={say("Raise")} data-testid={format!("{testid}-up")} onclick={edit.reform(move |_| action(1))}>{ "+" }</button>
+                <button
+                    class="square"
+                    aria-label={say("Raise")}
+                    data-testid={format!("{testid}-up")}
+                    onclick={edit.reform(move |_| action(1))}
+                >
+                    { "+" }
+                </button>
             </span>
         }
     };
@@ -254,7 +326,14 @@ fn render_tools(drawing: &Drawing, edit: &Callback<Edit>) -> Html {
                 <b>{ title }</b>
                 { stepper(fill("term {0}", &[&term]), "whiteboard-term", Edit::Term, true) }
                 { stepper(fill("commit {0}", &[&log.commit]), "whiteboard-commit", Edit::Commit, is_member) }
-                <button hidden={!is_member} aria-pressed={log.is_leader.to_string()} data-testid="whiteboard-leader" onclick={edit.reform(|_| Edit::ToggleLeader)}>{ say("Leader") }</button>
+                <button
+                    hidden={!is_member}
+                    aria-pressed={log.is_leader.to_string()}
+                    data-testid="whiteboard-leader"
+                    onclick={edit.reform(|_| Edit::ToggleLeader)}
+                >
+                    { say("Leader") }
+                </button>
                 { button(remove, "whiteboard-remove", Edit::Remove, !is_member || logs.0.len() > 1) }
             </>
         }

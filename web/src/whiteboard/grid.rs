@@ -27,11 +27,15 @@ impl Grid<'_> {
             <div class="logs-pane" tabindex="0" role="group" aria-label={say("Raft log")}>
                 <div class="logs" data-testid="logs" data-members={logs.len().to_string()}>
                     <div class="logs-row logs-indexes" aria-hidden="true">
-                        <span class="logs-name">{ say("index") }</span>{ for (1..=columns).map(index) }<span class="logs-facts"></span>
+                        <span class="logs-name">{ say("index") }</span>
+                        { for (1..=columns).map(index) }
+                        <span class="logs-facts" />
                     </div>
                     <>{ for logs.iter().enumerate().map(row) }</>
                 </div>
-                <p class="logs-legend" hidden={self.safe_through() == 0}>{ say("Every future leader has the entries on green") }</p>
+                <p class="logs-legend" hidden={self.safe_through() == 0}>
+                    { say("Every future leader has the entries on green") }
+                </p>
             </div>
         }
     }
@@ -49,7 +53,15 @@ impl Grid<'_> {
             return html! { <b {class} role="img" aria-label={label}>{ text }</b> };
         };
         html! {
-            <button {class} aria-label={label} aria-pressed={(self.selected == Some(place)).to_string()} data-place={format!("{}-{}", name(place.0), place.1)} onclick={select.reform(move |_| place)}>{ text }</button>
+            <button
+                {class}
+                aria-label={label}
+                aria-pressed={(self.selected == Some(place)).to_string()}
+                data-place={format!("{}-{}", name(place.0), place.1)}
+                onclick={select.reform(move |_| place)}
+            >
+                { text }
+            </button>
         }
     }
 
@@ -97,14 +109,25 @@ impl Grid<'_> {
             (log.commit > 0).then(|| fill("commit {0}", &[&log.commit])),
         ];
         let has_chance = self.shows_answers && self.answers.violations.is_empty();
-        let chance = has_chance.then(|| html! {
-            <span class={classes!("chip", logs.can_win(member).then_some("good"))}>{ draw::whiteboard::chance(logs, member, &current_language()) }</span>
+        let chance = has_chance.then(|| {
+            html! {
+                <span class={classes!("chip", logs.can_win(member).then_some("good"))}>
+                    { draw::whiteboard::chance(logs, member, &current_language()) }
+                </span>
+            }
         });
         html! {
             <div key={member} class="logs-row" data-member={own.clone()}>
-                <span class="logs-name" translate="no">{ self.render_place((member, 0), classes!(log.is_leader.then_some("leader")), own.clone(), own.clone()) }</span>
+                <span class="logs-name" translate="no">
+                    { self.render_place((member, 0), classes!(log.is_leader.then_some("leader")), own.clone(), own.clone()) }
+                </span>
                 <>{ for (1..=columns).map(cell) }</>
-                <span class="logs-facts"><span>{ chance }</span><small>{ Vec::from_iter(facts.into_iter().flatten()).join(", ").replace(' ', "\u{a0}").replace(",\u{a0}", ", ") }</small></span>
+                <span class="logs-facts">
+                    <span>{ chance }</span>
+                    <small>
+                        { Vec::from_iter(facts.into_iter().flatten()).join(", ").replace(' ', "\u{a0}").replace(",\u{a0}", ", ") }
+                    </small>
+                </span>
             </div>
         }
     }

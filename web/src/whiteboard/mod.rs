@@ -66,9 +66,9 @@ pub(crate) fn render_page(
             html! { <question::Single {key} {controller} {question} {allows_help} /> }
         }
     };
-    Some(
-        html! { <div key="whiteboard" class="whiteboard" role="main" hidden={is_hidden}>{ page }</div> },
-    )
+    Some(html! {
+        <div key="whiteboard" class="whiteboard" role="main" hidden={is_hidden}>{ page }</div>
+    })
 }
 
 /// The link to one of the whiteboard's pages, without the teacher's own settings.

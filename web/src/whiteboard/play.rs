@@ -15,7 +15,14 @@ use yew::prelude::*;
 
 pub(crate) fn render_back_button(controller: &ControllerHandle, logs: &Logs) -> Html {
     let logs = logs.clone();
-    html! { <button data-testid="whiteboard-back" onclick={click_callback(controller, move |it| open_whiteboard(it, Some(&logs)))}>{ say("Back to the whiteboard") }</button> }
+    html! {
+        <button
+            data-testid="whiteboard-back"
+            onclick={click_callback(controller, move |it| open_whiteboard(it, Some(&logs)))}
+        >
+            { say("Back to the whiteboard") }
+        </button>
+    }
 }
 
 /// The answer, and a button for each of its moves in turn.
@@ -26,7 +33,9 @@ pub(crate) fn render_plan(controller: &ControllerHandle, puzzle: &Puzzle, board:
     let next = plan.get(done).filter(|_| is_followed).cloned();
     let step = |(at, played): (usize, &Move)| {
         html! {
-            <li class={(is_followed && at < done).then_some("muted")}>{ draw::board::move_label(played, true, &current_language()) }</li>
+            <li class={(is_followed && at < done).then_some("muted")}>
+                { draw::board::move_label(played, true, &current_language()) }
+            </li>
         }
     };
     let position = Position { step: Some(done), count: done + 1 + usize::from(next.is_some()) };
@@ -48,9 +57,15 @@ pub(crate) fn render_plan(controller: &ControllerHandle, puzzle: &Puzzle, board:
         <>
             <h2>{ &puzzle.text.title }</h2>
             <p hidden={plan.is_empty()}>{ &puzzle.text.explanation }</p>
-            <ol class="board-plan" hidden={plan.is_empty()}>{ for plan.iter().enumerate().map(step) }</ol>
-            <p class="hint" hidden={plan.iter().all(|it| it.verb() != "restart")}>{ say("A leader neither campaigns nor votes, so it is restarted first.") }</p>
-            <p class="hint" hidden={is_followed}>{ say("You have made other moves. Undo them to return to these.") }</p>
+            <ol class="board-plan" hidden={plan.is_empty()}>
+                { for plan.iter().enumerate().map(step) }
+            </ol>
+            <p class="hint" hidden={plan.iter().all(|it| it.verb() != "restart")}>
+                { say("A leader neither campaigns nor votes, so it is restarted first.") }
+            </p>
+            <p class="hint" hidden={is_followed}>
+                { say("You have made other moves. Undo them to return to these.") }
+            </p>
             <div hidden={plan.is_empty()}>{ player.render("", &buttons) }</div>
         </>
     }
@@ -79,13 +94,30 @@ pub(crate) fn ImpossibleClaim(props: &ClaimProps) -> Html {
     };
     match *was_right {
         None => {
-            html! { <p><button data-testid="puzzle-impossible" {onclick}>{ say("It is impossible") }</button></p> }
+            html! {
+                <p>
+                    <button data-testid="puzzle-impossible" {onclick}>
+                        { say("It is impossible") }
+                    </button>
+                </p>
+            }
         }
         Some(false) => {
-            html! { <p class="callout warn" data-testid="puzzle-possible">{ say("It is possible. Look for the moves.") }</p> }
+            html! {
+                <p class="callout warn" data-testid="puzzle-possible">
+                    { say("It is possible. Look for the moves.") }
+                </p>
+            }
         }
         Some(true) => {
-            html! { <div><p class="puzzle-won" data-testid="puzzle-won">{ say("✓ Solved: you have found the answer") }</p><p>{ &props.explanation }</p></div> }
+            html! {
+                <div>
+                    <p class="puzzle-won" data-testid="puzzle-won">
+                        { say("✓ Solved: you have found the answer") }
+                    </p>
+                    <p>{ &props.explanation }</p>
+                </div>
+            }
         }
     }
 }

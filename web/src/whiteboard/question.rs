@@ -53,7 +53,17 @@ fn Sheet(props: &SheetProps) -> Html {
             result.set(None);
         };
         let class = (is_shown && right.contains(&at)).then_some("right");
-        html! { <button {class} disabled={is_shown} aria-pressed={chosen.contains(&at).to_string()} data-option={at.to_string()} {onclick}>{ text }</button> }
+        html! {
+            <button
+                {class}
+                disabled={is_shown}
+                aria-pressed={chosen.contains(&at).to_string()}
+                data-option={at.to_string()}
+                {onclick}
+            >
+                { text }
+            </button>
+        }
     };
     let finish = |is_right: bool, shows: bool| {
         let result = result.setter();
@@ -73,19 +83,53 @@ fn Sheet(props: &SheetProps) -> Html {
     });
     let logs = question.logs.clone();
     html! {
-        <section class="pane whiteboard-main" aria-label={say("Question")} data-testid="question" data-id={question.to_id()} data-outcome={result.map(|it| if it.0 { "right" } else { "wrong" })}>
+        <section
+            class="pane whiteboard-main"
+            aria-label={say("Question")}
+            data-testid="question"
+            data-id={question.to_id()}
+            data-outcome={result.map(|it| if it.0 { "right" } else { "wrong" })}
+        >
             <div class="whiteboard-body">
                 <h2 class="headline-text">{ shown.question }</h2>
-                <p class="muted">{ say("Each cell is an entry, and its number is the term.") }{ " " }{ takes_several.then(|| say("Choose all that can.")) }</p>
+                <p class="muted">
+                    { say("Each cell is an entry, and its number is the term.") }
+                    { " " }
+                    { takes_several.then(|| say("Choose all that can.")) }
+                </p>
                 { Grid { answers: &answers, shows_answers: is_shown, selected: None, select: None }.render() }
-                <div class="verbs question-options" role="group" aria-label={say("Answers")}>{ for options.iter().enumerate().map(option) }</div>
-                <div role="status" data-testid="question-feedback">{ feedback.map(|(class, text)| html! { <p class={classes!("callout", class)}>{ text }</p> }) }</div>
+                <div class="verbs question-options" role="group" aria-label={say("Answers")}>
+                    { for options.iter().enumerate().map(option) }
+                </div>
+                <div role="status" data-testid="question-feedback">
+                    { feedback.map(|(class, text)| html! { <p class={classes!("callout", class)}>{ text }</p> }) }
+                </div>
             </div>
             <div class="whiteboard-foot">
-                <button class="primary" hidden={is_shown} disabled={chosen.is_empty() || result.is_some()} data-testid="question-check" onclick={finish(is_right, is_right || !props.allows_retry)}>{ say("Check") }</button>
-                <button hidden={is_shown || !props.allows_help || !*has_tried} data-testid="question-reveal" onclick={finish(false, true)}>{ say("Show the answer") }</button>
+                <button
+                    class="primary"
+                    hidden={is_shown}
+                    disabled={chosen.is_empty() || result.is_some()}
+                    data-testid="question-check"
+                    onclick={finish(is_right, is_right || !props.allows_retry)}
+                >
+                    { say("Check") }
+                </button>
+                <button
+                    hidden={is_shown || !props.allows_help || !*has_tried}
+                    data-testid="question-reveal"
+                    onclick={finish(false, true)}
+                >
+                    { say("Show the answer") }
+                </button>
                 <>{ props.children.clone() }</>
-                <button hidden={!is_shown} data-testid="question-whiteboard" onclick={click_callback(controller, move |it| open_whiteboard(it, Some(&logs)))}>{ say("Open on the whiteboard") }</button>
+                <button
+                    hidden={!is_shown}
+                    data-testid="question-whiteboard"
+                    onclick={click_callback(controller, move |it| open_whiteboard(it, Some(&logs)))}
+                >
+                    { say("Open on the whiteboard") }
+                </button>
             </div>
         </section>
     }
@@ -103,7 +147,15 @@ pub(super) fn Single(props: &SingleProps) -> Html {
     let controller = props.controller.clone();
     use_effect_with(controller.clone(), |controller| send(controller, PuzzleEvent::Asked));
     let on_answer = move |is_right| send(&controller, PuzzleEvent::Answered(is_right));
-    html! { <Sheet controller={props.controller.clone()} question={props.question.clone()} allows_help={props.allows_help} allows_retry=true {on_answer} /> }
+    html! {
+        <Sheet
+            controller={props.controller.clone()}
+            question={props.question.clone()}
+            allows_help={props.allows_help}
+            allows_retry=true
+            {on_answer}
+        />
+    }
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -159,12 +211,30 @@ pub(super) fn Drill(DrillProps { controller }: &DrillProps) -> Html {
     let setter = state.setter();
     let set = Callback::from(move |round| setter.set(round));
     let sheet = html! {
-        <Sheet key={round.seed} controller={controller.clone()} question={(*question).clone()} allows_help=true allows_retry=false on_answer={set.reform(move |is_right| round.answered(is_right))}>
-            <button class="primary" hidden={!round.is_answered} data-testid="question-next" onclick={set.reform(move |_| round.next())}>{ say("Next question") }</button>
+        <Sheet
+            key={round.seed}
+            controller={controller.clone()}
+            question={(*question).clone()}
+            allows_help=true
+            allows_retry=false
+            on_answer={set.reform(move |is_right| round.answered(is_right))}
+        >
+            <button
+                class="primary"
+                hidden={!round.is_answered}
+                data-testid="question-next"
+                onclick={set.reform(move |_| round.next())}
+            >
+                { say("Next question") }
+            </button>
             <span class={classes!("chip", is_done.then_some("good"))} data-testid="question-score">
-                { fill("Level {0} of {1}", &[&(round.level + 1), &LEVELS]) }{ " \u{b7} " }{ fill("{0} of {1} right", &[&round.right, &round.answers]) }
+                { fill("Level {0} of {1}", &[&(round.level + 1), &LEVELS]) }
+                { " \u{b7} " }
+                { fill("{0} of {1} right", &[&round.right, &round.answers]) }
             </span>
-            <a href={link_to(controller, &format!("puzzle={}", question.to_id()))}>{ say("Link to the question") }</a>
+            <a href={link_to(controller, &format!("puzzle={}", question.to_id()))}>
+                { say("Link to the question") }
+            </a>
         </Sheet>
     };
     html! { <>{ for [sheet] }</> }

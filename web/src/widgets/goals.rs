@@ -54,7 +54,9 @@ pub(crate) fn render_goal_with_fields(
                 <span {lang}>{ text.unwrap_or_else(|| render_code_spans(&goal.text)) }</span>
                 { fields }
                 <span class="reason" hidden={goal.met || goal.reason.is_empty()}>
-                    { say("Not yet:") }{ " " }<span {lang}>{ render_code_spans(&goal.reason) }</span>
+                    { say("Not yet:") }
+                    { " " }
+                    <span {lang}>{ render_code_spans(&goal.reason) }</span>
                 </span>
             </div>
         </li>
@@ -80,7 +82,16 @@ pub(crate) fn render_button(
     testid: &'static str,
     action: fn(&Rc<Controller>),
 ) -> Html {
-    html! { <button key={testid} {class} data-testid={testid} onclick={click_callback(controller, action)}>{ text }</button> }
+    html! {
+        <button
+            key={testid}
+            {class}
+            data-testid={testid}
+            onclick={click_callback(controller, action)}
+        >
+            { text }
+        </button>
+    }
 }
 
 /// A button that sends an event to the activities' rules.
@@ -91,7 +102,16 @@ pub(crate) fn render_send_button(
     testid: &'static str,
     event: impl Into<ActivityEvent> + Clone + 'static,
 ) -> Html {
-    html! { <button key={testid} {class} data-testid={testid} onclick={send_callback(controller, event)}>{ text }</button> }
+    html! {
+        <button
+            key={testid}
+            {class}
+            data-testid={testid}
+            onclick={send_callback(controller, event)}
+        >
+            { text }
+        </button>
+    }
 }
 
 pub(crate) fn send_callback(

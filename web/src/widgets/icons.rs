@@ -51,7 +51,13 @@ pub(crate) fn render_icon_button(
     onclick: Callback<MouseEvent>,
 ) -> Html {
     html! {
-        <button class="quiet square" title={label.clone()} aria-label={label} data-testid={testid} {onclick}>
+        <button
+            class="quiet square"
+            title={label.clone()}
+            aria-label={label}
+            data-testid={testid}
+            {onclick}
+        >
             { render_icon(shown) }
         </button>
     }

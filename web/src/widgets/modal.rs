@@ -41,7 +41,9 @@ pub(crate) fn Modal(props: &Props) -> Html {
         >
             <div class="title-row">
                 <h2>{ &props.title }</h2>
-                <button class="quiet" onclick={props.controller.event_callback(close)}>{ say("Close") }</button>
+                <button class="quiet" onclick={props.controller.event_callback(close)}>
+                    { say("Close") }
+                </button>
             </div>
             <div class="dialog-body">{ props.children.clone() }</div>
         </dialog>

@@ -195,7 +195,8 @@ impl Player {
         html! {
             <li class={self.position.step.is_some_and(|shown| at > shown).then_some("ahead")}>
                 <button aria-current={current} data-testid={testid} {onclick}>
-                    <b>{ at + 1 }</b>{ content }
+                    <b>{ at + 1 }</b>
+                    { content }
                 </button>
             </li>
         }

@@ -14,13 +14,25 @@ fn render_shape(index: usize, item: &Item) -> Html {
     // Keys differ by shape, so Yew never patches one kind of element into another.
     match &item.shape {
         Shape::Circle { cx, cy, r } => html! {
-            <circle key={format!("c{index}")} {class} cx={format_coordinate(*cx)} cy={format_coordinate(*cy)} r={format_coordinate(*r)} />
+            <circle
+                key={format!("c{index}")}
+                {class}
+                cx={format_coordinate(*cx)}
+                cy={format_coordinate(*cy)}
+                r={format_coordinate(*r)}
+            />
         },
         Shape::Path(d) => html! { <path key={format!("p{index}")} {class} d={d.clone()} /> },
         Shape::Text { x, y, text } => {
             let translate = item.is_data().then_some("no");
             html! {
-                <text key={format!("t{index}")} {class} {translate} x={format_coordinate(*x)} y={format_coordinate(*y)}>
+                <text
+                    key={format!("t{index}")}
+                    {class}
+                    {translate}
+                    x={format_coordinate(*x)}
+                    y={format_coordinate(*y)}
+                >
                     { text }
                 </text>
             }

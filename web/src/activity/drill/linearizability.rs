@@ -123,8 +123,14 @@ pub(crate) struct Props {
 pub(crate) fn LinearizabilityDialog(props: &Props) -> Html {
     let Props { controller, open } = props;
     html! {
-        <Modal controller={controller.clone()} open={*open} title={say("Is this history linearizable?")}>
-            <div>{ open.then(|| html! { <Drill controller={controller.clone()} open=true /> }) }</div>
+        <Modal
+            controller={controller.clone()}
+            open={*open}
+            title={say("Is this history linearizable?")}
+        >
+            <div>
+                { open.then(|| html! { <Drill controller={controller.clone()} open=true /> }) }
+            </div>
         </Modal>
     }
 }
@@ -155,9 +161,18 @@ fn Drill(props: &Props) -> Html {
     let placed = |at: usize| html! { <li key={at}>{ round.history[at].name() }</li> };
     let class = classes!("callout", if round.outcome == Some(true) { "good" } else { "warn" });
     html! {
-        <div class="histories" data-testid="histories" data-seed={round.seed.to_string()} data-outcome={round.outcome.map(|it| if it { "right" } else { "wrong" })}>
-            <p>{ say("Three clients use one key, which starts at 0. Each bar is an operation, from its request to its response. A history is linearizable if every operation can take effect at one moment within its bar, so that each get returns the latest put.") }</p>
-            <p class="hint">{ say("Drag the markers to such moments, or use the arrow keys. Bars that only touch do not overlap. A dashed put has timed out: it may take effect at any later time.") }</p>
+        <div
+            class="histories"
+            data-testid="histories"
+            data-seed={round.seed.to_string()}
+            data-outcome={round.outcome.map(|it| if it { "right" } else { "wrong" })}
+        >
+            <p>
+                { say("Three clients use one key, which starts at 0. Each bar is an operation, from its request to its response. A history is linearizable if every operation can take effect at one moment within its bar, so that each get returns the latest put.") }
+            </p>
+            <p class="hint">
+                { say("Drag the markers to such moments, or use the arrow keys. Bars that only touch do not overlap. A dashed put has timed out: it may take effect at any later time.") }
+            </p>
             <table translate="no">
                 <colgroup><col /><col span={TICKS.to_string()} /></colgroup>
                 <tbody>{ for (0..CLIENTS).map(|client| render_client(&round, client)) }</tbody>
@@ -166,12 +181,29 @@ fn Drill(props: &Props) -> Html {
                 <span class="muted">{ say("Your order:") }</span>
                 <ol translate="no">{ for order(&round.moments).into_iter().map(placed) }</ol>
             </div>
-            <div role="status"><p {class} hidden={round.feedback.is_empty()} data-testid="history-feedback">{ &round.feedback }</p></div>
+            <div role="status">
+                <p {class} hidden={round.feedback.is_empty()} data-testid="history-feedback">
+                    { &round.feedback }
+                </p>
+            </div>
             <div class="verbs">
-                <button class="primary" data-testid={testid} onclick={on_click(step)}>{ text }</button>
-                <button hidden={!is_open} data-testid="history-none" onclick={on_click(|| Step::ClaimNoOrder)}>{ say("No order fits") }</button>
-                <a href={format!("?drill={}&seed={}", super::LINEARIZABILITY, round.seed)}>{ say("Link to this history") }</a>
-                <span class={classes!("chip", round.score.is_enough().then_some("good"))} data-testid="history-score">
+                <button class="primary" data-testid={testid} onclick={on_click(step)}>
+                    { text }
+                </button>
+                <button
+                    hidden={!is_open}
+                    data-testid="history-none"
+                    onclick={on_click(|| Step::ClaimNoOrder)}
+                >
+                    { say("No order fits") }
+                </button>
+                <a href={format!("?drill={}&seed={}", super::LINEARIZABILITY, round.seed)}>
+                    { say("Link to this history") }
+                </a>
+                <span
+                    class={classes!("chip", round.score.is_enough().then_some("good"))}
+                    data-testid="history-score"
+                >
                     { fill("{0} of {1} right", &[&round.score.right, &GOAL.max(round.score.answers)]) }
                 </span>
             </div>
@@ -181,7 +213,7 @@ fn Drill(props: &Props) -> Html {
 
 /// A row with one column for each tick, because the page's policy forbids inline styles.
 fn render_client(round: &UseReducerHandle<Round>, client: usize) -> Html {
-    let gap = |ticks: u64| (ticks > 0).then(|| html! { <td colspan={ticks.to_string()}></td> });
+    let gap = |ticks: u64| (ticks > 0).then(|| html! { <td colspan={ticks.to_string()} /> });
     let mut cells = Vec::new();
     let mut tick = 0;
     for (at, operation) in round.history.iter().enumerate().filter(|(_, it)| it.client == client) {
@@ -202,14 +234,30 @@ fn render_client(round: &UseReducerHandle<Round>, client: usize) -> Html {
         cells.push(html! {
             <td {class} colspan={(tick - operation.start_tick).to_string()}>
                 <label>
-                    <b><span class="unseen">{ client_name(client) }{ ": " }</span>{ operation.label() }</b>
-                    <input type="range" min={operation.slots().start().to_string()} max={operation.slots().end().to_string()} value={round.moments[at].to_string()} disabled={round.outcome.is_some()} data-operation={at.to_string()} {oninput} />
+                    <b>
+                        <span class="unseen">{ client_name(client) }{ ": " }</span>
+                        { operation.label() }
+                    </b>
+                    <input
+                        type="range"
+                        min={operation.slots().start().to_string()}
+                        max={operation.slots().end().to_string()}
+                        value={round.moments[at].to_string()}
+                        disabled={round.outcome.is_some()}
+                        data-operation={at.to_string()}
+                        {oninput}
+                    />
                 </label>
             </td>
         });
     }
     cells.extend(gap(TICKS - tick));
-    html! { <tr key={format!("{}-{client}", round.seed)}><th scope="row">{ client_name(client) }</th>{ for cells }</tr> }
+    html! {
+        <tr key={format!("{}-{client}", round.seed)}>
+            <th scope="row">{ client_name(client) }</th>
+            { for cells }
+        </tr>
+    }
 }
 
 #[cfg(test)]

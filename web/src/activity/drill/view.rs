@@ -46,7 +46,12 @@ pub(crate) fn DrillPanel(props: &Props) -> Html {
         _ if !drill_state.open => Default::default(),
         (Some(drill), Phase::Passed) => (
             render_task(props, drill),
-            html! { <>{ next(say(if drill_state.review.as_ref().is_some_and(Vec::is_empty) { "Finish the review" } else { "Next drill" })) }{ render_reset_button(controller) }</> },
+            html! {
+                <>
+                    { next(say(if drill_state.review.as_ref().is_some_and(Vec::is_empty) { "Finish the review" } else { "Next drill" })) }
+                    { render_reset_button(controller) }
+                </>
+            },
         ),
         (Some(drill), _) => (render_task(props, drill), render_task_actions(props)),
         (_, Phase::Failed(text)) => (
@@ -60,7 +65,12 @@ pub(crate) fn DrillPanel(props: &Props) -> Html {
         ),
     };
     html! {
-        <section class="pane lesson drill" aria-label={say("Drill")} data-testid="drill" hidden={!drill_state.open}>
+        <section
+            class="pane lesson drill"
+            aria-label={say("Drill")}
+            data-testid="drill"
+            hidden={!drill_state.open}
+        >
             <div
                 class="lesson-body"
                 data-drill={running.map(|drill| drill.id.clone())}
@@ -68,7 +78,9 @@ pub(crate) fn DrillPanel(props: &Props) -> Html {
             >
                 if drill_state.open {
                     { render_header(props) }
-                    <div class="lesson-page"><div class="lesson-step" ref={scroller} tabindex="0">{ content }</div></div>
+                    <div class="lesson-page">
+                        <div class="lesson-step" ref={scroller} tabindex="0">{ content }</div>
+                    </div>
                     <div class="lesson-actions" onmousedown={keep_focus}>{ actions }</div>
                 }
             </div>
@@ -90,7 +102,11 @@ fn render_header(props: &Props) -> Html {
         <div class="lesson-head">
             <div class="breadcrumb">
                 { render_button(controller, say("All drills"), "quiet back", "drill-all", |controller| open_library(controller, Category::Drills, None)) }
-                <span class="place" title={say("Drills passed today, and passed in a row without help")} data-testid="drill-counts">
+                <span
+                    class="place"
+                    title={say("Drills passed today, and passed in a row without help")}
+                    data-testid="drill-counts"
+                >
                     { fill(text, &[&progress.passed_count_on(today()), &progress.streak(), &repeat]) }
                 </span>
                 { render_icon_button(Icon::Close, leave, "drill-leave", click_callback(controller, leave_drill)) }
@@ -104,31 +120,51 @@ fn render_introduction(props: &Props) -> Html {
     let drill_state = &props.drill;
     let api = |(api, name): (u8, &'static str)| {
         let onclick = send_callback(&props.controller, DrillEvent::ChooseApi(api));
-        html! { <button key={name} aria-pressed={(drill_state.api == api).to_string()} {onclick}>{ say(name) }</button> }
+        html! {
+            <button key={name} aria-pressed={(drill_state.api == api).to_string()} {onclick}>
+                { say(name) }
+            </button>
+        }
     };
     let repeat = |(id, title): &(String, String)| {
         let again = id.clone();
         let onclick = click_callback(&props.controller, move |controller| {
             start_drill(controller, again.clone(), None)
         });
-        html! { <li key={id.clone()}><button class="link-like" {onclick}>{ translate(title) }</button></li> }
+        html! {
+            <li key={id.clone()}>
+                <button class="link-like" {onclick}>{ translate(title) }</button>
+            </li>
+        }
     };
     html! {
         <>
             <h2>{ say("Practice") }</h2>
             <div class="prose">
-                <p>{ say("Drills are short etcdctl tasks with new values each time. Any correct solution passes, and drills that you miss come back later.") }</p>
-                <p>{ say("Each drill runs on its own cluster. Yours is paused until you return.") }</p>
+                <p>
+                    { say("Drills are short etcdctl tasks with new values each time. Any correct solution passes, and drills that you miss come back later.") }
+                </p>
+                <p>
+                    { say("Each drill runs on its own cluster. Yours is paused until you return.") }
+                </p>
             </div>
             <div class="group" role="group" aria-label={say("API")}>
                 { for texts([(0, "Both APIs"), (2, "v2 only"), (3, "v3 only")]).map(api) }
             </div>
-            <p>{ render_button(&props.controller, say("Choose a drill by topic"), "link-like", "drill-choose", |controller| open_library(controller, Category::Drills, None)) }</p>
-            <p>{ render_button(&props.controller, say("Break Raft in a puzzle"), "link-like", "drill-puzzles", |controller| open_library(controller, Category::Puzzles, None)) }</p>
-            <p>{ render_button(&props.controller, say("Take a timed mock exam"), "link-like", "drill-exams", |controller| open_library(controller, Category::Exams, None)) }</p>
+            <p>
+                { render_button(&props.controller, say("Choose a drill by topic"), "link-like", "drill-choose", |controller| open_library(controller, Category::Drills, None)) }
+            </p>
+            <p>
+                { render_button(&props.controller, say("Break Raft in a puzzle"), "link-like", "drill-puzzles", |controller| open_library(controller, Category::Puzzles, None)) }
+            </p>
+            <p>
+                { render_button(&props.controller, say("Take a timed mock exam"), "link-like", "drill-exams", |controller| open_library(controller, Category::Exams, None)) }
+            </p>
             <div class="repeat" hidden={drill_state.to_repeat.is_empty()}>
                 <h3>{ say("To repeat") }</h3>
-                <ul data-testid="drill-repeat">{ for drill_state.to_repeat.iter().take(12).map(repeat) }</ul>
+                <ul data-testid="drill-repeat">
+                    { for drill_state.to_repeat.iter().take(12).map(repeat) }
+                </ul>
             </div>
         </>
     }
@@ -154,13 +190,20 @@ fn render_task(props: &Props, drill: &Drill) -> Html {
             <h2>{ translate(&drill.title) }</h2>
             <p class="drill-facts">
                 <span class="chip">{ translate(&drill.topic) }</span>
-                <span class="chip" hidden={drill.api == 0}>{ fill("API v{0}", &[&drill.api]) }</span>
+                <span class="chip" hidden={drill.api == 0}>
+                    { fill("API v{0}", &[&drill.api]) }
+                </span>
                 <span class="chip">{ fill("{0} min", &[&drill.minutes]) }</span>
             </p>
-            <p class="prose" data-testid="drill-task">{ render_code_spans(&translate(&drill.task)) }</p>
+            <p class="prose" data-testid="drill-task">
+                { render_code_spans(&translate(&drill.task)) }
+            </p>
             { goals::render_list("drill-goals", false, goals.collect()) }
             <div class="hints" hidden={!drill_state.shows_hint}>
-                <div><h3>{ say("Hint") }</h3><p class="prose">{ render_code_spans(&translate(&drill.hint)) }</p></div>
+                <div>
+                    <h3>{ say("Hint") }</h3>
+                    <p class="prose">{ render_code_spans(&translate(&drill.hint)) }</p>
+                </div>
             </div>
             <div class="model-solution" hidden={!drill_state.shows_solution}>
                 <h3>{ say("One solution") }</h3>
@@ -178,7 +221,12 @@ fn render_task_actions(props: &Props) -> Html {
     let Props { controller, drill: drill_state, .. } = props;
     html! {
         <>
-            <button key="hint" data-testid="drill-hint" disabled={drill_state.shows_hint} onclick={send_callback(controller, DrillEvent::Hint)}>
+            <button
+                key="hint"
+                data-testid="drill-hint"
+                disabled={drill_state.shows_hint}
+                onclick={send_callback(controller, DrillEvent::Hint)}
+            >
                 { say("Hint") }
             </button>
             <button

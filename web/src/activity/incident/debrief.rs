@@ -39,12 +39,21 @@ pub(super) fn render_debrief(
     let taken =
         taken.map(|(resolved_s, paged_s)| format_minutes(resolved_s.saturating_sub(paged_s)));
     let figure = |label: AttrValue, testid: &'static str, value: Option<String>| {
-        html! { <div><dt>{ label }</dt><dd data-testid={testid}>{ value.unwrap_or_else(|| "\u{2013}".into()) }</dd></div> }
+        html! {
+            <div>
+                <dt>{ label }</dt>
+                <dd data-testid={testid}>{ value.unwrap_or_else(|| "\u{2013}".into()) }</dd>
+            </div>
+        }
     };
     let step = lesson.steps.first();
     html! {
         <div class="debrief-page" data-testid="incident-debrief">
-            <p><span class="chip good">{ say(if run.step_index == 0 { "\u{2713} Resolved" } else { "Resolved by the model solution" }) }</span></p>
+            <p>
+                <span class="chip good">
+                    { say(if run.step_index == 0 { "\u{2713} Resolved" } else { "Resolved by the model solution" }) }
+                </span>
+            </p>
             <h2 tabindex="-1" {lang} data-testid="lesson-title">{ &lesson.title }</h2>
             <dl class="impact">
                 { figure(say("Time to resolve"), "incident-time", taken) }
@@ -61,14 +70,25 @@ pub(super) fn render_debrief(
                 { render_availability(&impact, &events) }
                 { render_event_list(&events) }
             </section>
-            <section><h3>{ say("Prevention") }</h3>{ render_blocks(controller, lang, &lesson.debrief) }</section>
+            <section>
+                <h3>{ say("Prevention") }</h3>
+                { render_blocks(controller, lang, &lesson.debrief) }
+            </section>
             <section class="model-solution">
                 <h3>{ say("Model solution") }</h3>
                 <pre translate="no">{ step.map(|step| step.solution.join("\n")) }</pre>
             </section>
             <section>
                 <h3>{ say("Inspired by") }</h3>
-                <a href={incident.source.url.clone()} lang="en" target="_blank" rel="noopener noreferrer" data-testid="incident-source">{ &incident.source.title }</a>
+                <a
+                    href={incident.source.url.clone()}
+                    lang="en"
+                    target="_blank"
+                    rel="noopener noreferrer"
+                    data-testid="incident-source"
+                >
+                    { &incident.source.title }
+                </a>
             </section>
             { render_related_lessons(props, &incident.scenario.lessons) }
         </div>
@@ -84,14 +104,29 @@ fn render_availability(impact: &Impact, events: &[(u64, Event)]) -> Html {
     let x = |time_s: u64| time_s.saturating_sub(*start_s).min(length_s) * BAR_WIDTH / length_s;
     let outage = |(from_s, to_s): &(u64, u64)| {
         let width = x(*to_s).saturating_sub(x(*from_s)).max(4);
-        html! { <rect class="down" x={x(*from_s).to_string()} width={width.to_string()} height="10" /> }
+        html! {
+            <rect class="down" x={x(*from_s).to_string()} width={width.to_string()} height="10" />
+        }
     };
     let commands = events.iter().filter(|(_, event)| matches!(event, Event::Command(_)));
     let tick = |(time_s, _): &(u64, Event)| {
-        html! { <rect class="tick" x={x(*time_s).min(BAR_WIDTH - 6).to_string()} y="12" width="6" height="6" /> }
+        html! {
+            <rect
+                class="tick"
+                x={x(*time_s).min(BAR_WIDTH - 6).to_string()}
+                y="12"
+                width="6"
+                height="6"
+            />
+        }
     };
     html! {
-        <svg class="availability" viewBox={format!("0 0 {BAR_WIDTH} 18")} preserveAspectRatio="none" aria-hidden="true">
+        <svg
+            class="availability"
+            viewBox={format!("0 0 {BAR_WIDTH} 18")}
+            preserveAspectRatio="none"
+            aria-hidden="true"
+        >
             <rect class="up" width={BAR_WIDTH.to_string()} height="10" />
             <g>{ for impact.outages.iter().map(outage) }</g>
             <g>{ for commands.map(tick) }</g>
@@ -129,9 +164,13 @@ fn render_related_lessons(props: &Props, ids: &[String]) -> Html {
         let onclick = click_callback(&props.controller, move |controller| {
             begin_lesson(controller, id.clone())
         });
-        Some(
-            html! { <li><button class="link-like" lang={text.language.clone()} {onclick}>{ &text.title }</button></li> },
-        )
+        Some(html! {
+            <li>
+                <button class="link-like" lang={text.language.clone()} {onclick}>
+                    { &text.title }
+                </button>
+            </li>
+        })
     };
     html! {
         <section class="related" hidden={ids.is_empty()}>

@@ -64,7 +64,9 @@ pub(crate) fn render_incident(
             let actions = html! {
                 <>
                     { render_button(controller, say("More incidents"), "primary wide", "incident-more", exit_to_library) }
-                    <button key="again" data-testid="incident-again" onclick={again}>{ say("Repeat with new details") }</button>
+                    <button key="again" data-testid="incident-again" onclick={again}>
+                        { say("Repeat with new details") }
+                    </button>
                 </>
             };
             (debrief::render_debrief(props, lesson, incident, run), actions)
@@ -72,7 +74,15 @@ pub(crate) fn render_incident(
         None => (render_alert(props, lesson, step, run), render_actions(props, step, run)),
     };
     html! {
-        <div key="incident" class="lesson-body incident" data-testid="incident" data-incident={id} data-lesson={lesson.id.clone()} data-step={step.id.clone()} data-passed={is_over.to_string()}>
+        <div
+            key="incident"
+            class="lesson-body incident"
+            data-testid="incident"
+            data-incident={id}
+            data-lesson={lesson.id.clone()}
+            data-step={step.id.clone()}
+            data-passed={is_over.to_string()}
+        >
             <div class="lesson-head">
                 <div class="breadcrumb">
                     { render_back_button(controller, &crate::page::language::current_code(), &say("Incidents")) }
@@ -81,7 +91,14 @@ pub(crate) fn render_incident(
             </div>
             { render_status(props, run) }
             <div class="lesson-page">
-                <div class="lesson-step" key={format!("{}/{is_over}", lesson.id)} ref={scroller} tabindex="0">{ content }</div>
+                <div
+                    class="lesson-step"
+                    key={format!("{}/{is_over}", lesson.id)}
+                    ref={scroller}
+                    tabindex="0"
+                >
+                    { content }
+                </div>
             </div>
             <div class="lesson-actions" data-end={is_over.to_string()}>{ actions }</div>
         </div>
@@ -101,17 +118,26 @@ fn render_alert(props: &Props, lesson: &Lesson, step: &LessonStep, run: &Run) ->
     html! {
         <>
             <div class="pager">
-                <p><span class="chip bad">{ say("Paged") }</span><code translate="no" data-testid="incident-alert">{ &step.title }</code></p>
+                <p>
+                    <span class="chip bad">{ say("Paged") }</span>
+                    <code translate="no" data-testid="incident-alert">{ &step.title }</code>
+                </p>
                 <h2 tabindex="-1" {lang} data-testid="lesson-title">{ &lesson.title }</h2>
                 { crate::page::language::render_fallback_note(lang) }
             </div>
             <p class="traffic" hidden={run.phase != Phase::Open} data-testid="incident-traffic">
                 <span {class}>{ health }</span>
-                <span class="hint">{ fill("Downtime {0}", &[&format_minutes(impact.downtime_s)]) }</span>
+                <span class="hint">
+                    { fill("Downtime {0}", &[&format_minutes(impact.downtime_s)]) }
+                </span>
             </p>
-            <div class="task" data-testid="lesson-text">{ render_blocks(controller, lang, &step.text) }</div>
+            <div class="task" data-testid="lesson-text">
+                { render_blocks(controller, lang, &step.text) }
+            </div>
             { render_goal_list(props, lang, step, run, false) }
-            <p class="hint" role="status" hidden={!run.is_skipped}>{ say("Running the solution\u{2026}") }</p>
+            <p class="hint" role="status" hidden={!run.is_skipped}>
+                { say("Running the solution\u{2026}") }
+            </p>
             { render_hints(controller, lang, step, run) }
         </>
     }
@@ -126,11 +152,22 @@ fn render_actions(props: &Props, step: &LessonStep, run: &Run) -> Html {
     let is_busy = run.phase != Phase::Open || run.is_skipped;
     html! {
         <>
-            <button key="hint" disabled={hints == 0 || is_busy} data-testid="lesson-hint" onclick={send_callback(controller, LessonEvent::Hint)}>
+            <button
+                key="hint"
+                disabled={hints == 0 || is_busy}
+                data-testid="lesson-hint"
+                onclick={send_callback(controller, LessonEvent::Hint)}
+            >
                 { fill("Hint ({0})", &[&hints]) }
             </button>
             { render_reset_button(controller, say("Start again")) }
-            <button key="skip" title={say("Run the solution and read the debrief")} disabled={is_busy} data-testid="lesson-skip" onclick={send_callback(controller, LessonEvent::Skip)}>
+            <button
+                key="skip"
+                title={say("Run the solution and read the debrief")}
+                disabled={is_busy}
+                data-testid="lesson-skip"
+                onclick={send_callback(controller, LessonEvent::Skip)}
+            >
                 { say("Give up") }
             </button>
         </>

@@ -114,22 +114,35 @@ pub(crate) fn PuzzlePage(props: &Props) -> Html {
     let question = use_memo(puzzle.id.clone(), |id| Question::from_id(id));
     let status = match (verdict, payoff.zip(replayed)) {
         _ if !is_genuine => html! {
-            <p class="callout warn">{ say("This session does not begin at the puzzle's position, so it does not count. Press Restart.") }</p>
+            <p class="callout warn">
+                { say("This session does not begin at the puzzle's position, so it does not count. Press Restart.") }
+            </p>
         },
         (_, Some((payoff, (at, _)))) => render_replay(props, payoff, at, &replay),
         (Some(Verdict::Won(_)), _) => render_win(props, payoff.map(|_| &replay), loss),
         (Some(Verdict::Void), _) => html! {
-            <p class="callout warn" data-testid="puzzle-void">{ say("A command in the terminal has changed the position, so this does not count. Press Restart.") }</p>
+            <p class="callout warn" data-testid="puzzle-void">
+                { say("A command in the terminal has changed the position, so this does not count. Press Restart.") }
+            </p>
         },
         (Some(Verdict::Lost), _) => html! {
             <div class="callout warn" data-testid="puzzle-lost">
-                <p>{ say("This position can no longer be won.") }{ " " }{ if board.offers.is_empty() { fill("No move is left.", &[]) } else { puzzle.text.lost.clone() } }</p>
+                <p>
+                    { say("This position can no longer be won.") }
+                    { " " }
+                    { if board.offers.is_empty() { fill("No move is left.", &[]) } else { puzzle.text.lost.clone() } }
+                </p>
                 { render_button(controller, say("Undo"), "", "puzzle-undo", undo) }
             </div>
         },
         _ => match &*question {
             Some(Question { kind: Kind::Puzzle(goal), logs }) => html! {
-                <ImpossibleClaim controller={controller.clone()} logs={logs.clone()} goal={*goal} explanation={puzzle.text.explanation.clone()} />
+                <ImpossibleClaim
+                    controller={controller.clone()}
+                    logs={logs.clone()}
+                    goal={*goal}
+                    explanation={puzzle.text.explanation.clone()}
+                />
             },
             _ => Html::default(),
         },
@@ -156,21 +169,41 @@ pub(crate) fn PuzzlePage(props: &Props) -> Html {
             best_moves={question.is_none().then_some(puzzle.solution.len())}
             is_hidden={props.is_hidden}
         >
-            <div class="board-text" tabindex="0" data-testid="puzzle" data-puzzle={puzzle.id.clone()} data-verdict={state}>
+            <div
+                class="board-text"
+                tabindex="0"
+                data-testid="puzzle"
+                data-puzzle={puzzle.id.clone()}
+                data-verdict={state}
+            >
                 <p class="hint">{ describe_place(controller, &puzzle.id) }</p>
                 <h2>{ &puzzle.text.title }</h2>
                 { crate::page::language::render_fallback_note(&text_language(controller, &puzzle.id)) }
                 { render_rules(puzzle, replayed.is_some()) }
                 <p hidden={is_won}>{ &puzzle.text.situation }</p>
-                <p hidden={replayed.is_some()}><b>{ say("Your goal:") }</b>{ " " }{ &puzzle.text.goal }</p>
+                <p hidden={replayed.is_some()}>
+                    <b>{ say("Your goal:") }</b>
+                    { " " }
+                    { &puzzle.text.goal }
+                </p>
                 <div role="status" class="puzzle-status">{ status }</div>
-                <ol class="puzzle-hints" aria-live="polite" hidden={is_won} data-testid="puzzle-hints">
+                <ol
+                    class="puzzle-hints"
+                    aria-live="polite"
+                    hidden={is_won}
+                    data-testid="puzzle-hints"
+                >
                     { for puzzle.text.hints.iter().take(*hints).enumerate().map(hint) }
                 </ol>
                 { render_properties(&board, &puzzle.targets) }
             </div>
             <div class="board-text-foot verbs">
-                <button hidden={!props.allows_help || is_won} disabled={hints_left == 0} data-testid="puzzle-hint" onclick={show_hint}>
+                <button
+                    hidden={!props.allows_help || is_won}
+                    disabled={hints_left == 0}
+                    data-testid="puzzle-hint"
+                    onclick={show_hint}
+                >
                     { fill("Hint ({0})", &[&hints_left]) }
                 </button>
                 <button data-testid="puzzle-restart" onclick={restart}>{ say("Restart") }</button>
@@ -260,7 +293,9 @@ fn render_win(props: &Props, replay: Option<&Player>, loss: Option<String>) -> H
     };
     html! {
         <>
-            <p class="puzzle-won" data-testid="puzzle-won">{ fill("\u{2713} Solved in {0}", &[&moves]) }</p>
+            <p class="puzzle-won" data-testid="puzzle-won">
+                { fill("\u{2713} Solved in {0}", &[&moves]) }
+            </p>
             <p hidden={loss.is_none()} data-testid="puzzle-loss">{ loss.clone() }</p>
             <div>{ next }</div>
         </>
@@ -295,7 +330,9 @@ fn render_replay(props: &Props, payoff: &Payoff, at: usize, replay: &Player) -> 
     };
     html! {
         <>
-            <p class="callout" data-testid="puzzle-payoff" data-ended={has_intervened.to_string()}>{ text }</p>
+            <p class="callout" data-testid="puzzle-payoff" data-ended={has_intervened.to_string()}>
+                { text }
+            </p>
             { replay.render("", &buttons) }
             <div>{ has_intervened.then(|| render_explanation(props)) }</div>
         </>
@@ -315,17 +352,29 @@ fn render_explanation(props: &Props) -> Html {
     let is_listed = place.is_some();
     let next = place.and_then(|(.., next)| next).map(|id| {
         let onclick = click_callback(controller, move |it| begin_puzzle(it, id.clone()));
-        html! { <button class="primary" data-focus="" data-testid="puzzle-next" {onclick}>{ say("Next puzzle") }</button> }
+        html! {
+            <button class="primary" data-focus="" data-testid="puzzle-next" {onclick}>
+                { say("Next puzzle") }
+            </button>
+        }
     });
     let next = next.unwrap_or_else(|| {
-        html! { <b hidden={!is_listed}>{ say("That was the last puzzle. To invent your own, choose More \u{2192} Manual mode in the playground.") }</b> }
+        html! {
+            <b hidden={!is_listed}>
+                { say("That was the last puzzle. To invent your own, choose More \u{2192} Manual mode in the playground.") }
+            </b>
+        }
     });
     // A teacher's puzzle is data, and must not be able to link to a script.
     let url = puzzle.source.url.starts_with("https://").then(|| puzzle.source.url.clone());
     html! {
         <div class="puzzle-explanation" lang={current_code()} data-testid="puzzle-explanation">
             <p>{ &puzzle.text.explanation }</p>
-            <p hidden={url.is_none()}><a href={url.clone()} target="_blank" rel="noopener noreferrer" lang="en">{ &puzzle.source.title }</a></p>
+            <p hidden={url.is_none()}>
+                <a href={url.clone()} target="_blank" rel="noopener noreferrer" lang="en">
+                    { &puzzle.source.title }
+                </a>
+            </p>
             <div>{ next }</div>
         </div>
     }

@@ -38,13 +38,25 @@ pub(super) fn StorySquares(props: &Props) -> Html {
     let label = if changes.is_empty() { fill("One square per key", &[]) } else { changes.clone() };
     html! {
         <>
-            <div class="story-picture story-squares" ref={node} aria-busy={props.keys.is_none().to_string()}>
-                <svg viewBox={format!("0 0 {right} {bottom}")} role="img" aria-label={label} data-testid="story-picture">
+            <div
+                class="story-picture story-squares"
+                ref={node}
+                aria-busy={props.keys.is_none().to_string()}
+            >
+                <svg
+                    viewBox={format!("0 0 {right} {bottom}")}
+                    role="img"
+                    aria-label={label}
+                    data-testid="story-picture"
+                >
                     <SquareLayer drawing={ByIdentity(Rc::clone(drawing))} />
                 </svg>
                 <p hidden={props.keys.is_some()}>{ say("Setting up the cluster\u{2026}") }</p>
             </div>
-            <p class="story-command"><code translate="no">{ props.request.map(|it| it.line) }</code><span>{ changes }</span></p>
+            <p class="story-command">
+                <code translate="no">{ props.request.map(|it| it.line) }</code>
+                <span>{ changes }</span>
+            </p>
         </>
     }
 }

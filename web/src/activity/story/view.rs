@@ -54,7 +54,7 @@ struct Moment {
 }
 
 pub(crate) fn render_story(controller: ControllerHandle, state: &State) -> Html {
-    let Some(story) = state.activities.story else { return html! { <span hidden=true></span> } };
+    let Some(story) = state.activities.story else { return html! { <span hidden=true /> } };
     let scene = story.scene();
     let time_us = state.frame.time_us;
     let has_arrived = story.has_session(&controller) && state.seeking.is_none();
@@ -98,9 +98,18 @@ fn StoryPage(props: &Props) -> Html {
         Phase::After => "after",
     };
     html! {
-        <div class="story" data-testid="story" data-scene={(story.place.scene + 1).to_string()} data-phase={phase} data-ready={props.moment.is_some().to_string()}>
+        <div
+            class="story"
+            data-testid="story"
+            data-scene={(story.place.scene + 1).to_string()}
+            data-phase={phase}
+            data-ready={props.moment.is_some().to_string()}
+        >
             <div class="story-head" role="banner">
-                <h1><span translate="no">{ render_logo() }{ PRODUCT_NAME }</span><span>{ say(STORIES[story.place.story].title) }</span></h1>
+                <h1>
+                    <span translate="no">{ render_logo() }{ PRODUCT_NAME }</span>
+                    <span>{ say(STORIES[story.place.story].title) }</span>
+                </h1>
                 { render_progress(props) }
                 <div>
                     { render_language_select(controller, "story-language") }
@@ -109,9 +118,18 @@ fn StoryPage(props: &Props) -> Html {
             </div>
             <div class="story-main" role="main">
                 if story.scene().run.subject == Subject::Squares {
-                    <StorySquares controller={controller.clone()} story={*story} keys={props.moment.as_ref().map(|it| Rc::clone(&it.keys))} request={props.moment.as_ref().and_then(|it| it.request)} />
+                    <StorySquares
+                        controller={controller.clone()}
+                        story={*story}
+                        keys={props.moment.as_ref().map(|it| Rc::clone(&it.keys))}
+                        request={props.moment.as_ref().and_then(|it| it.request)}
+                    />
                 } else {
-                    <Diagram controller={controller.clone()} moment={props.moment.clone()} shows_messages={story.phase == Phase::Running && story.scene().speed_ppm <= MESSAGES_PPM_MAX} />
+                    <Diagram
+                        controller={controller.clone()}
+                        moment={props.moment.clone()}
+                        shows_messages={story.phase == Phase::Running && story.scene().speed_ppm <= MESSAGES_PPM_MAX}
+                    />
                 }
                 { render_words(props) }
                 { render_player(props) }
@@ -215,10 +233,14 @@ fn render_progress(props: &Props) -> Html {
                 aria-label={label.clone()}
                 title={label}
                 {onclick}
-            ></a>
+            />
         }
     };
-    html! { <nav class="story-progress" aria-label={say("Scenes")}>{ for (0..props.scene_count).map(link) }</nav> }
+    html! {
+        <nav class="story-progress" aria-label={say("Scenes")}>
+            { for (0..props.scene_count).map(link) }
+        </nav>
+    }
 }
 
 fn render_words(Props { controller, story, scene_count, moment, .. }: &Props) -> Html {
@@ -235,8 +257,16 @@ fn render_words(Props { controller, story, scene_count, moment, .. }: &Props) ->
             false => ("", "", AttrValue::default()),
         };
         html! {
-            <button key={index} {class} disabled={story.phase != Phase::Before} data-testid="story-option" onclick={send_callback(controller, StoryEvent::Bet(index))}>
-                <span aria-hidden="true">{ sign }</span><span class="unseen">{ verdict }{ " " }</span>{ say(text) }
+            <button
+                key={index}
+                {class}
+                disabled={story.phase != Phase::Before}
+                data-testid="story-option"
+                onclick={send_callback(controller, StoryEvent::Bet(index))}
+            >
+                <span aria-hidden="true">{ sign }</span>
+                <span class="unseen">{ verdict }{ " " }</span>
+                { say(text) }
             </button>
         }
     };
@@ -279,7 +309,9 @@ fn render_words(Props { controller, story, scene_count, moment, .. }: &Props) ->
                 { for sentences.split_inclusive(". ").flat_map(|it| it.split_inclusive("。")).map(|sentence| html! { <span>{ sentence.to_owned() }</span> }) }
             </p>
             <div class="story-options">{ for scene.options.iter().enumerate().map(option) }</div>
-            <dl class="story-ending" hidden={!(is_last && is_over)} data-testid="story-ending">{ for STORIES[story.place.story].ending.iter().map(name) }</dl>
+            <dl class="story-ending" hidden={!(is_last && is_over)} data-testid="story-ending">
+                { for STORIES[story.place.story].ending.iter().map(name) }
+            </dl>
             <p class="story-note" role="status">{ note }</p>
         </div>
     }
@@ -332,8 +364,19 @@ fn Diagram(props: &DiagramProps) -> Html {
     let size =
         format!("0 0 {} {}", format_coordinate(picture.width), format_coordinate(picture.height));
     html! {
-        <div class="figure story-picture" ref={node} aria-busy={props.moment.is_none().to_string()}>
-            <svg viewBox={size} role="img" aria-label={if label.is_empty() { fill("Starting\u{2026}", &[]) } else { label }} data-testid="story-picture">{ for picture.groups.iter().map(|items| html! { <g>{ render_shapes(items) }</g> }) }</svg>
+        <div
+            class="figure story-picture"
+            ref={node}
+            aria-busy={props.moment.is_none().to_string()}
+        >
+            <svg
+                viewBox={size}
+                role="img"
+                aria-label={if label.is_empty() { fill("Starting\u{2026}", &[]) } else { label }}
+                data-testid="story-picture"
+            >
+                { for picture.groups.iter().map(|items| html! { <g>{ render_shapes(items) }</g> }) }
+            </svg>
             <p hidden={props.moment.is_some()}>{ say("Setting up the cluster\u{2026}") }</p>
         </div>
     }

@@ -86,7 +86,11 @@ pub(super) fn AssignDialog(props: &Props) -> Html {
     });
     html! {
         <Modal controller={props.controller.clone()} open={props.open} title={say("Assign work")}>
-            <div class="assign" data-testid="assign" data-enlarged={draft.is_code_enlarged.to_string()}>
+            <div
+                class="assign"
+                data-testid="assign"
+                data-enlarged={draft.is_code_enlarged.to_string()}
+            >
                 if props.open {
                     { render_choices(props, &draft) }
                     <div class="assign-side">
@@ -116,14 +120,24 @@ fn render_choices(
         };
         html! {
             <label>
-                <input type="checkbox" checked={position.is_some()} data-testid={testid} {onchange} />
+                <input
+                    type="checkbox"
+                    checked={position.is_some()}
+                    data-testid={testid}
+                    {onchange}
+                />
                 { title }
                 <span class="hint">{ fill("{0} min", &[&minutes]) }</span>
             </label>
         }
     };
     let group = |title: Html, items: Vec<Item>| {
-        html! { <fieldset hidden={items.is_empty()}><legend>{ title }</legend>{ for items.into_iter().map(choice) }</fieldset> }
+        html! {
+            <fieldset hidden={items.is_empty()}>
+                <legend>{ title }</legend>
+                { for items.into_iter().map(choice) }
+            </fieldset>
+        }
     };
     let own = questions.iter().cloned().map(Item::Puzzle).collect();
     let mut groups = vec![group(say("Your questions").into(), own)];
@@ -166,19 +180,46 @@ fn render_settings(course: &Course, draft: &UseReducerHandle<Draft>) -> Html {
         <div class="assign-settings">
             <label class="field whole">
                 { say("Title") }
-                <input type="text" maxlength={TITLE_CHARS_MAX.to_string()} placeholder={say("Assignment")} value={assignment.title.clone()} data-testid="assign-title" oninput={edit(|draft, input| draft.assignment.title = input.value())} />
+                <input
+                    type="text"
+                    maxlength={TITLE_CHARS_MAX.to_string()}
+                    placeholder={say("Assignment")}
+                    value={assignment.title.clone()}
+                    data-testid="assign-title"
+                    oninput={edit(|draft, input| draft.assignment.title = input.value())}
+                />
             </label>
             <label class="field">
                 { say("Time limit in minutes") }
-                <input type="text" inputmode="numeric" placeholder={no_limit} value={draft.limit.clone()} data-testid="assign-limit" oninput={edit(|draft, input| draft.limit = input.value())} />
+                <input
+                    type="text"
+                    inputmode="numeric"
+                    placeholder={no_limit}
+                    value={draft.limit.clone()}
+                    data-testid="assign-limit"
+                    oninput={edit(|draft, input| draft.limit = input.value())}
+                />
             </label>
             <label class="field">
                 { say("Seed") }
-                <input type="text" inputmode="numeric" value={draft.seed.clone()} data-testid="assign-seed" oninput={edit(|draft, input| draft.seed = input.value())} />
+                <input
+                    type="text"
+                    inputmode="numeric"
+                    value={draft.seed.clone()}
+                    data-testid="assign-seed"
+                    oninput={edit(|draft, input| draft.seed = input.value())}
+                />
             </label>
-            <p class="hint whole">{ say("The seed selects the details of incidents and exams. Lessons do not vary.") }</p>
+            <p class="hint whole">
+                { say("The seed selects the details of incidents and exams. Lessons do not vary.") }
+            </p>
             <label class="whole">
-                <input type="checkbox" checked={assignment.allows_hints} data-testid="assign-hints" oninput={edit(|draft, input| draft.assignment.allows_hints = input.checked())} />
+                <input
+                    type="checkbox"
+                    checked={assignment.allows_hints}
+                    data-testid="assign-hints"
+                    oninput={edit(|draft, input| draft.assignment.allows_hints = input.checked())}
+                />
                 { hints }
             </label>
         </div>
@@ -216,18 +257,42 @@ fn render_link(props: &Props, draft: &UseReducerHandle<Draft>) -> Html {
     let save = move |_| _ = download("etcd-lab-assignment.svg", svg.as_bytes());
     html! {
         <div class="assign-link">
-            <ol key="items" class="assign-order" tabindex="0" aria-label={say("Chosen items")} data-testid="assign-items">
+            <ol
+                key="items"
+                class="assign-order"
+                tabindex="0"
+                aria-label={say("Chosen items")}
+                data-testid="assign-items"
+            >
                 { for assignment.items.iter().map(|item| html! { <li>{ props.course.render_title(item) }</li> }) }
             </ol>
-            <LinkField key={link.clone()} controller={props.controller.clone()} label={say("Link to the assignment")} link={link.clone()} testid="assign-link" is_primary=true />
+            <LinkField
+                key={link.clone()}
+                controller={props.controller.clone()}
+                label={say("Link to the assignment")}
+                link={link.clone()}
+                testid="assign-link"
+                is_primary=true
+            />
             <div key="code" class="assign-code">
-                <img src={source} alt={say("QR code of the link")} hidden={size == 0} data-testid="assign-qr" />
+                <img
+                    src={source}
+                    alt={say("QR code of the link")}
+                    hidden={size == 0}
+                    data-testid="assign-qr"
+                />
                 <div>
                     <h3>{ crate::classroom::display_title(&assignment) }</h3>
-                    <p class="hint" data-testid="assign-summary">{ fill("About {0} min", &[&minutes]) }</p>
+                    <p class="hint" data-testid="assign-summary">
+                        { fill("About {0} min", &[&minutes]) }
+                    </p>
                     <div class="verbs" hidden={size == 0}>
-                        <button data-testid="assign-enlarge" onclick={enlarge}>{ say(if draft.is_code_enlarged { "Back to the form" } else { "Enlarge QR code" }) }</button>
-                        <button data-testid="assign-qr-save" onclick={save}>{ say("Download QR code") }</button>
+                        <button data-testid="assign-enlarge" onclick={enlarge}>
+                            { say(if draft.is_code_enlarged { "Back to the form" } else { "Enlarge QR code" }) }
+                        </button>
+                        <button data-testid="assign-qr-save" onclick={save}>
+                            { say("Download QR code") }
+                        </button>
                     </div>
                 </div>
             </div>

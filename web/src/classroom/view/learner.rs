@@ -52,12 +52,14 @@ pub(super) fn LearnerView(props: &Props) -> Html {
         }
     });
     let Some(active) = &learning.classroom.active else {
-        return html! { <span hidden=true></span> };
+        return html! { <span hidden=true /> };
     };
     let course = Course::from_learning(learning);
     let submission = active.submission(learning);
     let limit_s = course.limit_minutes(&active.assignment).map(|it| u32::from(it) * 60);
-    let clock = |in_bar| html! { <Clock controller={controller.clone()} active={active.clone()} {limit_s} {in_bar} /> };
+    let clock = |in_bar| {
+        html! { <Clock controller={controller.clone()} active={active.clone()} {limit_s} {in_bar} /> }
+    };
     let is_over = active.work.ended_ms.is_some();
     let is_exam = active.assignment.exam().is_some();
     let steps = || submission.iter().flat_map(|it| &it.items).flat_map(|it| &it.steps);
@@ -72,26 +74,46 @@ pub(super) fn LearnerView(props: &Props) -> Html {
         _ => ("chip", fill("{0} of {1} steps", &[&solved, &steps().count()])),
     };
     let body = match (&submission, &learning.index, &learning.practice.catalogue) {
-        _ if !open => html! { <div key="closed"></div> },
+        _ if !open => html! { <div key="closed" /> },
         (Some(submission), ..) => render_sheet(props, active, &course, submission),
         (_, IndexState::Failed(error), _) | (.., Some(Err(error))) => {
-            html! { <p key="failed" class="callout bad" role="alert">{ fill("The assignment could not be loaded: {0}. Reload the page to retry.", &[error]) }</p> }
+            html! {
+                <p key="failed" class="callout bad" role="alert">
+                    { fill("The assignment could not be loaded: {0}. Reload the page to retry.", &[error]) }
+                </p>
+            }
         }
         _ => html! { <p key="loading" class="hint">{ say("Loading\u{2026}") }</p> },
     };
     html! {
         <div class="teaching">
-            <section class="assignment-bar" aria-label={say("Assignment")} data-testid="assignment-bar" data-help={learning.allows_help().to_string()}>
+            <section
+                class="assignment-bar"
+                aria-label={say("Assignment")}
+                data-testid="assignment-bar"
+                data-help={learning.allows_help().to_string()}
+            >
                 <b translate="no">{ display_title(&active.assignment) }</b>
-                <span {class} role="status" data-testid="assignment-status">{ status.clone() }</span>
+                <span {class} role="status" data-testid="assignment-status">
+                    { status.clone() }
+                </span>
                 { clock(true) }
-                <button data-testid="assignment-button" onclick={controller.event_callback(PageEvent::Open(Dialog::Assignment))}>
+                <button
+                    data-testid="assignment-button"
+                    onclick={controller.event_callback(PageEvent::Open(Dialog::Assignment))}
+                >
                     { say(if is_over { "Your result" } else { "Overview" }) }
                 </button>
             </section>
-            <Modal controller={controller.clone()} open={*open} title={display_title(&active.assignment)}>
+            <Modal
+                controller={controller.clone()}
+                open={*open}
+                title={display_title(&active.assignment)}
+            >
                 <div class="assignment-head">
-                    <p class="hint" data-testid="assignment-rules">{ course.format_rules(&active.assignment) }</p>
+                    <p class="hint" data-testid="assignment-rules">
+                        { course.format_rules(&active.assignment) }
+                    </p>
                     <span {class}>{ status }</span>
                     { clock(false) }
                 </div>
@@ -136,20 +158,39 @@ fn render_sheet(
             </ol>
             <div hidden={is_exam || work.started_ms.is_none()}>{ render_legend() }</div>
             <p class="callout">{ note }</p>
-            <p class="callout warn" hidden={props.learning.retention != StorageRetention::Unavailable}>
+            <p
+                class="callout warn"
+                hidden={props.learning.retention != StorageRetention::Unavailable}
+            >
                 { say("This browser does not store data for this page. Hand in before you reload or close it.") }
             </p>
-            <p class="callout warn" hidden={props.learning.retention != StorageRetention::SevenDays}>
+            <p
+                class="callout warn"
+                hidden={props.learning.retention != StorageRetention::SevenDays}
+            >
                 { say("Safari deletes your work after seven days without a visit to this site. Hand in before a longer break.") }
             </p>
             { render_hand_in(controller, active, submission, props.learning.exam.is_grading || ungraded_assigned_exam(controller).is_some()) }
-            <div hidden={!active.has_other_learners()}><EarlierWork controller={controller.clone()} /></div>
+            <div hidden={!active.has_other_learners()}>
+                <EarlierWork controller={controller.clone()} />
+            </div>
             <div class="assignment-foot">
                 { render_disclaimer() }
-                <button class="link-like" hidden={work.started_ms.is_none()} title={say("The work so far stays on this computer, under its name.")} data-testid="assignment-new-learner" onclick={click_callback(controller, |it| send(it, AssignmentEvent::StartAsNewLearner))}>
+                <button
+                    class="link-like"
+                    hidden={work.started_ms.is_none()}
+                    title={say("The work so far stays on this computer, under its name.")}
+                    data-testid="assignment-new-learner"
+                    onclick={click_callback(controller, |it| send(it, AssignmentEvent::StartAsNewLearner))}
+                >
                     { say("Start as another learner") }
                 </button>
-                <button class="link-like" title={say("Your work is kept. Open the link again to continue.")} data-testid="assignment-leave" onclick={click_callback(controller, |it| send(it, AssignmentEvent::Leave))}>
+                <button
+                    class="link-like"
+                    title={say("Your work is kept. Open the link again to continue.")}
+                    data-testid="assignment-leave"
+                    onclick={click_callback(controller, |it| send(it, AssignmentEvent::Leave))}
+                >
                     { say("Leave assignment") }
                 </button>
             </div>
@@ -203,9 +244,20 @@ fn render_row(
     let id = format!("assignment-item-{}", at + 1);
     html! {
         <li key={at} data-testid={id.clone()} data-item={item.name()}>
-            <div><b id={id.clone()}>{ course.render_title(item) }</b><p class="hint">{ facts.join(" \u{b7} ") }</p></div>
-            <div class="outcomes">{ for result.steps.iter().map(|(_, outcome)| render_outcome_mark(*outcome)) }</div>
-            <button class={is_next.then_some("primary")} disabled={found.is_none()} aria-describedby={id} data-testid={format!("assignment-open-{}", at + 1)} onclick={click_callback(controller, move |controller| open_assigned_item(controller, at))}>
+            <div>
+                <b id={id.clone()}>{ course.render_title(item) }</b>
+                <p class="hint">{ facts.join(" \u{b7} ") }</p>
+            </div>
+            <div class="outcomes">
+                { for result.steps.iter().map(|(_, outcome)| render_outcome_mark(*outcome)) }
+            </div>
+            <button
+                class={is_next.then_some("primary")}
+                disabled={found.is_none()}
+                aria-describedby={id}
+                data-testid={format!("assignment-open-{}", at + 1)}
+                onclick={click_callback(controller, move |controller| open_assigned_item(controller, at))}
+            >
                 { verb }
             </button>
         </li>
@@ -237,15 +289,29 @@ fn render_hand_in(
     });
     let reopen = |controller: &Rc<Controller>| send(controller, AssignmentEvent::Reopen);
     let result = match work.ended_ms {
-        None => html! { <div key="none" hidden=true></div> },
+        None => html! { <div key="none" hidden=true /> },
         Some(_) if is_grading => {
-            html! { <p key="grading" class="hint" role="status">{ say("Waiting for the cluster to settle\u{2026}") }</p> }
+            html! {
+                <p key="grading" class="hint" role="status">
+                    { say("Waiting for the cluster to settle\u{2026}") }
+                </p>
+            }
         }
         Some(_) if submission.name.is_empty() => {
-            html! { <p key="name" class="hint" role="status">{ say("Type your name to get your result.") }</p> }
+            html! {
+                <p key="name" class="hint" role="status">
+                    { say("Type your name to get your result.") }
+                </p>
+            }
         }
         Some(_) => {
-            html! { <ResultCode key={submission.to_code()} controller={controller.clone()} submission={submission.clone()} /> }
+            html! {
+                <ResultCode
+                    key={submission.to_code()}
+                    controller={controller.clone()}
+                    submission={submission.clone()}
+                />
+            }
         }
     };
     // The props lag one frame behind the typing.
@@ -257,10 +323,26 @@ fn render_hand_in(
             <div class="hand-in-name">
                 <label class="field">
                     { say("Your name") }
-                    <input type="text" autocomplete="off" maxlength={NAME_CHARS_MAX.to_string()} value={name} data-testid="assignment-name" oninput={rename} />
+                    <input
+                        type="text"
+                        autocomplete="off"
+                        maxlength={NAME_CHARS_MAX.to_string()}
+                        value={name}
+                        data-testid="assignment-name"
+                        oninput={rename}
+                    />
                 </label>
-                <button class={is_done.then_some("primary")} hidden={work.ended_ms.is_some()} data-testid="assignment-hand-in" onclick={finish}>{ say("Hand in") }</button>
-                <span hidden={is_exam || !work.can_reopen(now_ms())}>{ render_button(controller, say("Continue working"), "", "assignment-reopen", reopen) }</span>
+                <button
+                    class={is_done.then_some("primary")}
+                    hidden={work.ended_ms.is_some()}
+                    data-testid="assignment-hand-in"
+                    onclick={finish}
+                >
+                    { say("Hand in") }
+                </button>
+                <span hidden={is_exam || !work.can_reopen(now_ms())}>
+                    { render_button(controller, say("Continue working"), "", "assignment-reopen", reopen) }
+                </span>
             </div>
             <div>{ result }</div>
         </div>
@@ -296,15 +378,24 @@ fn EarlierWork(props: &EarlierProps) -> Html {
     };
     html! {
         <details class="earlier-work">
-            <summary data-testid="assignment-earlier">{ say("Did you already work on this assignment on this computer?") }</summary>
+            <summary data-testid="assignment-earlier">
+                { say("Did you already work on this assignment on this computer?") }
+            </summary>
             <form class="hand-in-name" {onsubmit}>
                 <label class="field">
                     { say("The name that you entered, if any") }
-                    <input ref={field} type="text" autocomplete="off" data-testid="assignment-earlier-name" />
+                    <input
+                        ref={field}
+                        type="text"
+                        autocomplete="off"
+                        data-testid="assignment-earlier-name"
+                    />
                 </label>
                 <button data-testid="assignment-earlier-open">{ say("Show my work") }</button>
             </form>
-            <p class="hint" role="status">{ is_unknown.then(|| say("There is no other work with this name on this computer.")) }</p>
+            <p class="hint" role="status">
+                { is_unknown.then(|| say("There is no other work with this name on this computer.")) }
+            </p>
         </details>
     }
 }
@@ -335,10 +426,22 @@ fn ResultCode(props: &CodeProps) -> Html {
     let save = move |_| _ = download(&submission.file_name(), submission.to_file().as_bytes());
     html! {
         <div class="result-code">
-            <textarea ref={field} readonly=true rows="3" translate="no" aria-label={say("Result code")} value={code} data-testid="assignment-code" />
+            <textarea
+                ref={field}
+                readonly=true
+                rows="3"
+                translate="no"
+                aria-label={say("Result code")}
+                value={code}
+                data-testid="assignment-code"
+            />
             <div class="verbs">
-                <button class="primary" data-testid="assignment-save" onclick={save}>{ say("Download result file") }</button>
-                <button aria-live="polite" data-testid="assignment-copy" onclick={copy}>{ say(if *is_copied { "Copied" } else { "Copy code" }) }</button>
+                <button class="primary" data-testid="assignment-save" onclick={save}>
+                    { say("Download result file") }
+                </button>
+                <button aria-live="polite" data-testid="assignment-copy" onclick={copy}>
+                    { say(if *is_copied { "Copied" } else { "Copy code" }) }
+                </button>
             </div>
         </div>
     }
@@ -376,6 +479,12 @@ fn Clock(props: &ClockProps) -> Html {
     };
     let is_short = is_running && remaining_s.is_some_and(|seconds| seconds < WARNING_S);
     html! {
-        <span class={classes!("clock", is_short.then_some("bad"))} role="timer" data-testid={props.in_bar.then_some("assignment-clock")}>{ text }</span>
+        <span
+            class={classes!("clock", is_short.then_some("bad"))}
+            role="timer"
+            data-testid={props.in_bar.then_some("assignment-clock")}
+        >
+            { text }
+        </span>
     }
 }

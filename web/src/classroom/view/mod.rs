@@ -29,11 +29,31 @@ pub(crate) fn render_teaching(controller: ControllerHandle, state: &State) -> Ht
     let course = Course::from_learning(learning);
     html! {
         <div class="teaching">
-            <div class="teaching">{ crate::activity::exam::view::render_exam_bar(&controller, state) }</div>
-            <learner::LearnerView controller={controller.clone()} learning={learning.clone()} open={dialog == Dialog::Assignment} />
-            <assign::AssignDialog controller={controller.clone()} course={course.clone()} open={dialog == Dialog::Assign} questions={state.page.questions.clone()} />
-            <results::Results controller={controller.clone()} {course} open={dialog == Dialog::Results} takes_drops={state.page.library.shows_lessons_for(Some(TEACHER_AUDIENCE))} />
-            <crate::presenting::window::PresenterWindow next={next_presenter_action(&controller)} {controller} learning={learning.clone()} />
+            <div class="teaching">
+                { crate::activity::exam::view::render_exam_bar(&controller, state) }
+            </div>
+            <learner::LearnerView
+                controller={controller.clone()}
+                learning={learning.clone()}
+                open={dialog == Dialog::Assignment}
+            />
+            <assign::AssignDialog
+                controller={controller.clone()}
+                course={course.clone()}
+                open={dialog == Dialog::Assign}
+                questions={state.page.questions.clone()}
+            />
+            <results::Results
+                controller={controller.clone()}
+                {course}
+                open={dialog == Dialog::Results}
+                takes_drops={state.page.library.shows_lessons_for(Some(TEACHER_AUDIENCE))}
+            />
+            <crate::presenting::window::PresenterWindow
+                next={next_presenter_action(&controller)}
+                {controller}
+                learning={learning.clone()}
+            />
         </div>
     }
 }
@@ -44,18 +64,40 @@ pub(crate) fn render_cards(controller: &ControllerHandle) -> Html {
         <ul class="paths teach-cards">
             <li>
                 <h3>{ say("Assign work") }</h3>
-                <p>{ say("Choose lessons, puzzles, incidents or an exam, and get a link and a QR code for your class.") }</p>
-                <button class="primary" data-testid="assign-button" onclick={controller.event_callback(PageEvent::Open(Dialog::Assign))}>{ say("Assign") }</button>
+                <p>
+                    { say("Choose lessons, puzzles, incidents or an exam, and get a link and a QR code for your class.") }
+                </p>
+                <button
+                    class="primary"
+                    data-testid="assign-button"
+                    onclick={controller.event_callback(PageEvent::Open(Dialog::Assign))}
+                >
+                    { say("Assign") }
+                </button>
             </li>
             <li>
                 <h3>{ say("Collect results") }</h3>
-                <p>{ say("Drop your learners' result files on this page to get a table by learner and step.") }</p>
-                <button data-testid="results-button" onclick={controller.event_callback(PageEvent::Open(Dialog::Results))}>{ say("Results") }</button>
+                <p>
+                    { say("Drop your learners' result files on this page to get a table by learner and step.") }
+                </p>
+                <button
+                    data-testid="results-button"
+                    onclick={controller.event_callback(PageEvent::Open(Dialog::Results))}
+                >
+                    { say("Results") }
+                </button>
             </li>
             <li>
                 <h3>{ say("Whiteboard") }</h3>
-                <p>{ say("Draw the logs of an exam question or a figure. The lab answers, plays on from them, and makes them a question.") }</p>
-                <button data-testid="whiteboard-button" onclick={click_callback(controller, |it| open_whiteboard(it, None))}>{ say("Draw") }</button>
+                <p>
+                    { say("Draw the logs of an exam question or a figure. The lab answers, plays on from them, and makes them a question.") }
+                </p>
+                <button
+                    data-testid="whiteboard-button"
+                    onclick={click_callback(controller, |it| open_whiteboard(it, None))}
+                >
+                    { say("Draw") }
+                </button>
             </li>
             { crate::library::course::render_card() }
         </ul>
@@ -151,12 +193,27 @@ fn outcome_appearance(outcome: Outcome) -> (&'static str, &'static str, AttrValu
 fn render_outcome_mark(outcome: Outcome) -> Html {
     let (class, sign, name) = outcome_appearance(outcome);
     html! {
-        <span class={classes!("outcome", class)} role="img" aria-label={name.clone()} title={name} data-outcome={class}>{ sign }</span>
+        <span
+            class={classes!("outcome", class)}
+            role="img"
+            aria-label={name.clone()}
+            title={name}
+            data-outcome={class}
+        >
+            { sign }
+        </span>
     }
 }
 
 fn render_legend() -> Html {
-    let entry = |outcome| html! { <li><span aria-hidden="true">{ render_outcome_mark(outcome) }</span>{ outcome_appearance(outcome).2 }</li> };
+    let entry = |outcome| {
+        html! {
+            <li>
+                <span aria-hidden="true">{ render_outcome_mark(outcome) }</span>
+                { outcome_appearance(outcome).2 }
+            </li>
+        }
+    };
     html! { <ul class="outcome-legend">{ for Outcome::ALL.map(entry) }</ul> }
 }
 

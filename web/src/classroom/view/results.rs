@@ -120,7 +120,11 @@ pub(super) fn Results(props: &Props) -> Html {
     });
     html! {
         <Modal controller={props.controller.clone()} open={props.open} title={say("Results")}>
-            <div class="results" data-testid="results" data-empty={inbox.collection.entries.is_empty().to_string()}>
+            <div
+                class="results"
+                data-testid="results"
+                data-empty={inbox.collection.entries.is_empty().to_string()}
+            >
                 if props.open {
                     { render_inputs(&inbox) }
                     { render_content(props, &inbox) }
@@ -190,7 +194,10 @@ fn render_inputs(inbox: &UseReducerHandle<Inbox>) -> Html {
                     <input type="file" multiple=true data-testid="results-files" onchange={choose} />
                 </label>
             </div>
-            <PasteField placeholder={say("Paste codes, or whole messages that contain them")} add={inbox.dispatcher()} />
+            <PasteField
+                placeholder={say("Paste codes, or whole messages that contain them")}
+                add={inbox.dispatcher()}
+            />
         </div>
     }
 }
@@ -218,7 +225,14 @@ fn PasteField(props: &PasteProps) -> Html {
     };
     html! {
         <div class="results-paste">
-            <textarea ref={field} rows="2" spellcheck="false" aria-label={props.placeholder.clone()} placeholder={props.placeholder.clone()} data-testid="results-paste" />
+            <textarea
+                ref={field}
+                rows="2"
+                spellcheck="false"
+                aria-label={props.placeholder.clone()}
+                placeholder={props.placeholder.clone()}
+                data-testid="results-paste"
+            />
             <button data-testid="results-add" {onclick}>{ say("Add codes") }</button>
         </div>
     }
@@ -228,7 +242,13 @@ fn render_content(props: &Props, inbox: &UseReducerHandle<Inbox>) -> Html {
     let table = inbox.table();
     let rejected = |(source, rejection): &(&str, Rejection<'_>)| {
         let (code, reason) = explain_rejection(*rejection);
-        html! { <li data-reason={code}><b translate="no">{ ellipsise(source, 240) }</b>{ " " }{ reason }</li> }
+        html! {
+            <li data-reason={code}>
+                <b translate="no">{ ellipsise(source, 240) }</b>
+                { " " }
+                { reason }
+            </li>
+        }
     };
     let count = table.rejected.len() as u64;
     let clear = {
@@ -250,21 +270,41 @@ fn render_content(props: &Props, inbox: &UseReducerHandle<Inbox>) -> Html {
         <div class="results-content" hidden={inbox.collection.entries.is_empty()}>
             <div class="results-head">
                 <div>
-                    <h3 translate="no" data-testid="results-title">{ table.assignment.map(display_title) }</h3>
-                    <p class="hint" role="status" data-testid="results-count" data-count={rows.to_string()}>
+                    <h3 translate="no" data-testid="results-title">
+                        { table.assignment.map(display_title) }
+                    </h3>
+                    <p
+                        class="hint"
+                        role="status"
+                        data-testid="results-count"
+                        data-count={rows.to_string()}
+                    >
                         { fill(plural(rows, "{0} result", "{0} results"), &[&rows]) }
                         { table.assignment.map(|it| format!(" \u{b7} {}", props.course.format_rules(it))) }
                     </p>
                 </div>
                 { render_assignment_select(inbox, table.assignment) }
                 <button data-testid="results-clear" onclick={clear}>{ say("Clear") }</button>
-                <button class="primary" disabled={rows == 0} data-testid="results-csv" onclick={save}>{ say("Download CSV") }</button>
+                <button
+                    class="primary"
+                    disabled={rows == 0}
+                    data-testid="results-csv"
+                    onclick={save}
+                >
+                    { say("Download CSV") }
+                </button>
             </div>
             <div class="results-rejected" hidden={count == 0}>
                 <h3 role="status">{ fill("Not in the table: {0}", &[&count]) }</h3>
-                <ul tabindex="0" data-testid="results-rejected">{ for table.rejected.iter().map(rejected) }</ul>
+                <ul tabindex="0" data-testid="results-rejected">
+                    { for table.rejected.iter().map(rejected) }
+                </ul>
             </div>
-            <Tables controller={props.controller.clone()} course={props.course.clone()} inbox={ByIdentity(Rc::new((**inbox).clone()))} />
+            <Tables
+                controller={props.controller.clone()}
+                course={props.course.clone()}
+                inbox={ByIdentity(Rc::new((**inbox).clone()))}
+            />
         </div>
     }
 }
@@ -278,7 +318,11 @@ fn render_assignment_select(inbox: &UseReducerHandle<Inbox>, shown: Option<&Assi
             &[&ellipsise(&display_title(assignment), 30), &assignment.seed, count],
         );
         let selected = Some(*assignment) == shown;
-        html! { <option key={format!("{at}{selected}")} value={at.to_string()} {selected}>{ text }</option> }
+        html! {
+            <option key={format!("{at}{selected}")} value={at.to_string()} {selected}>
+                { text }
+            </option>
+        }
     };
     let inbox = inbox.dispatcher();
     let onchange = move |event: Event| {
@@ -286,7 +330,12 @@ fn render_assignment_select(inbox: &UseReducerHandle<Inbox>, shown: Option<&Assi
         inbox.dispatch(Action::Choose(at.unwrap_or(0)));
     };
     html! {
-        <select aria-label={say("Assignment")} hidden={assignments.len() < 2} data-testid="results-assignment" {onchange}>
+        <select
+            aria-label={say("Assignment")}
+            hidden={assignments.len() < 2}
+            data-testid="results-assignment"
+            {onchange}
+        >
             { for assignments.iter().enumerate().map(option) }
         </select>
     }

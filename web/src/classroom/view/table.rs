@@ -58,11 +58,19 @@ pub(super) fn Tables(props: &Props) -> Html {
             }
         }
     });
-    let Some(assignment) = table.assignment else { return html! { <div hidden=true></div> } };
+    let Some(assignment) = table.assignment else { return html! { <div hidden=true /> } };
     let view = View { table: &table, assignment, course: &props.course, lessons: &lessons };
     let tab = |text: AttrValue, testid: &'static str, value: bool| {
         let setter = by_step.setter();
-        html! { <button aria-pressed={(*by_step == value).to_string()} data-testid={testid} onclick={move |_| setter.set(value)}>{ text }</button> }
+        html! {
+            <button
+                aria-pressed={(*by_step == value).to_string()}
+                data-testid={testid}
+                onclick={move |_| setter.set(value)}
+            >
+                { text }
+            </button>
+        }
     };
     html! {
         <div class="results-tables">
@@ -111,12 +119,18 @@ impl View<'_> {
         let numbered = || self.column_groups().flat_map(|(_, columns)| columns.iter().enumerate());
         let edge = |at: usize| (at == 0).then_some("first");
         let item = |(item, columns): (&Item, &[Column<'_>])| {
-            html! { <th class="first" scope="colgroup" colspan={columns.len().to_string()}>{ self.course.render_title(item) }</th> }
+            html! {
+                <th class="first" scope="colgroup" colspan={columns.len().to_string()}>
+                    { self.course.render_title(item) }
+                </th>
+            }
         };
         let heading = |(at, column): (usize, &Column<'_>)| {
             let text =
                 if column.part == Part::Quiz { fill("Quiz", &[]) } else { (at + 1).to_string() };
-            html! { <th class={edge(at)} scope="col" title={self.column_title(column)}>{ text }</th> }
+            html! {
+                <th class={edge(at)} scope="col" title={self.column_title(column)}>{ text }</th>
+            }
         };
         let row = |row: &Row<'_>| {
             let (earned, possible) = row.total();
@@ -132,7 +146,9 @@ impl View<'_> {
                 <tr data-testid="results-row" data-name={row.submission.name.clone()}>
                     <th scope="row" title={row.source.to_string()} translate="no">
                         <bdi>{ &row.submission.name }</bdi>
-                        <span class="hint" hidden={!row.shares_name}>{ row.shares_name.then(|| row.source.to_string()) }</span>
+                        <span class="hint" hidden={!row.shares_name}>
+                            { row.shares_name.then(|| row.source.to_string()) }
+                        </span>
                     </th>
                     <td><b>{ format!("{earned}/{possible}") }</b></td>
                     <td>{ format_minutes(row.submission.time_used_s.into()) }</td>
@@ -141,21 +157,31 @@ impl View<'_> {
             }
         };
         let share = |(at, column): (usize, &Column<'_>)| {
-            html! { <td class={edge(at)}>{ fill("{0}%", &[&self.table.summary(*column).percent]) }</td> }
+            html! {
+                <td class={edge(at)}>{ fill("{0}%", &[&self.table.summary(*column).percent]) }</td>
+            }
         };
         html! {
             <table key="learners" class="by-learner" data-testid="results-table">
                 <thead>
                     <tr>
                         <th scope="col" rowspan="2">{ say("Name") }</th>
-                        <th scope="col" rowspan="2">{ say(if self.assignment.exam().is_some() { "Points" } else { "Solved" }) }</th>
+                        <th scope="col" rowspan="2">
+                            { say(if self.assignment.exam().is_some() { "Points" } else { "Solved" }) }
+                        </th>
                         <th scope="col" rowspan="2">{ say("Time used") }</th>
                         { for self.column_groups().map(item) }
                     </tr>
                     <tr>{ for numbered().map(heading) }</tr>
                 </thead>
                 <tbody>{ for self.table.rows.iter().map(row) }</tbody>
-                <tfoot><tr><th scope="row">{ say("Whole class") }</th><td colspan="2"></td>{ for numbered().map(share) }</tr></tfoot>
+                <tfoot>
+                    <tr>
+                        <th scope="row">{ say("Whole class") }</th>
+                        <td colspan="2" />
+                        { for numbered().map(share) }
+                    </tr>
+                </tfoot>
             </table>
         }
     }
@@ -172,7 +198,11 @@ impl View<'_> {
                     summary.outcomes.iter().map(|count| html! { <td>{ count }</td> }).collect()
                 }
                 Part::Quiz => {
-                    html! { <td colspan="4" class="hint">{ fill("Answered by {0}", &[&summary.scored]) }</td> }
+                    html! {
+                        <td colspan="4" class="hint">
+                            { fill("Answered by {0}", &[&summary.scored]) }
+                        </td>
+                    }
                 }
                 Part::Task(_) => html! { <td>{ summary.maximum }</td> },
             };
@@ -181,7 +211,11 @@ impl View<'_> {
                     <th scope="row">{ title }</th>
                     <td>
                         <div class="path-progress">
-                            <progress aria-hidden="true" max="100" value={summary.percent.to_string()} />
+                            <progress
+                                aria-hidden="true"
+                                max="100"
+                                value={summary.percent.to_string()}
+                            />
                             <span>{ fill("{0}%", &[&summary.percent]) }</span>
                         </div>
                     </td>
@@ -198,7 +232,11 @@ impl View<'_> {
         let group = |(item, columns): (&Item, &[Column<'_>])| {
             html! {
                 <tbody>
-                    <tr class="item"><th scope="rowgroup" colspan={width.clone()}>{ self.course.render_title(item) }</th></tr>
+                    <tr class="item">
+                        <th scope="rowgroup" colspan={width.clone()}>
+                            { self.course.render_title(item) }
+                        </th>
+                    </tr>
                     { for columns.iter().enumerate().map(row) }
                 </tbody>
             }
@@ -208,7 +246,9 @@ impl View<'_> {
                 <thead>
                     <tr>
                         <th scope="col">{ say(if is_exam { "Task" } else { "Lesson step" }) }</th>
-                        <th scope="col">{ say(if is_exam { "Average score" } else { "Solved" }) }</th>
+                        <th scope="col">
+                            { say(if is_exam { "Average score" } else { "Solved" }) }
+                        </th>
                         { for headings.into_iter().map(|text| html! { <th scope="col">{ text }</th> }) }
                     </tr>
                 </thead>

@@ -67,9 +67,21 @@ pub(crate) fn Editor(props: &Props) -> Html {
     let mode = session.map(|session| if is_plain { "plain" } else { session.mode() });
     let problem = session.map(|session| warning_text(session, &screen.status, props.is_paused));
     html! {
-        <dialog ref={&nodes.dialog} class="editor" aria-label={say("Editor")} data-testid="editor" data-mode={mode}>
+        <dialog
+            ref={&nodes.dialog}
+            class="editor"
+            aria-label={say("Editor")}
+            data-testid="editor"
+            data-mode={mode}
+        >
             <div class="editor-body">
-                <div ref={&nodes.screen} class="editor-screen" aria-hidden="true" translate="no" data-testid="editor-screen">
+                <div
+                    ref={&nodes.screen}
+                    class="editor-screen"
+                    aria-hidden="true"
+                    translate="no"
+                    data-testid="editor-screen"
+                >
                     { for rows.iter().map(render_row) }
                 </div>
                 <span ref={&nodes.probe} class="editor-probe" aria-hidden="true">{ PROBE }</span>
@@ -85,20 +97,39 @@ pub(crate) fn Editor(props: &Props) -> Html {
                     wrap="off"
                 />
             </div>
-            <p class="unseen" role="status" translate="no" data-testid="editor-status">{ (!is_plain).then_some(screen.status) }</p>
+            <p class="unseen" role="status" translate="no" data-testid="editor-status">
+                { (!is_plain).then_some(screen.status) }
+            </p>
             <p class="ask" role="alert">{ problem }</p>
             <div class="editor-bar">
                 <span class="editor-path" translate="no" title={path.clone()}>{ path }</span>
-                <span id="editor-hint" class="editor-hint">{ render_key_hints(is_plain, program) }</span>
-                <span class={if is_plain { "editor-place" } else { "unseen" }} data-testid="editor-place">{ session.map(format_cursor_position) }</span>
+                <span id="editor-hint" class="editor-hint">
+                    { render_key_hints(is_plain, program) }
+                </span>
+                <span
+                    class={if is_plain { "editor-place" } else { "unseen" }}
+                    data-testid="editor-place"
+                >
+                    { session.map(format_cursor_position) }
+                </span>
                 <div class="editor-buttons">
-                    <button class="editor-switch" data-testid="editor-plain" onclick={on(Handle::toggle_plain)}>
+                    <button
+                        class="editor-switch"
+                        data-testid="editor-plain"
+                        onclick={on(Handle::toggle_plain)}
+                    >
                         { if is_plain { fill("Use {0} keys", &[&program]).into() } else { say("Plain editor") } }
                     </button>
                     <button data-testid="editor-close" onclick={on(Handle::close)}>
                         { say(if is_changed { "Discard changes" } else { "Close" }) }
                     </button>
-                    <button class="editor-save" data-testid="editor-save" onclick={on(Handle::save)}>{ say("Save and close") }</button>
+                    <button
+                        class="editor-save"
+                        data-testid="editor-save"
+                        onclick={on(Handle::save)}
+                    >
+                        { say("Save and close") }
+                    </button>
                 </div>
             </div>
         </dialog>

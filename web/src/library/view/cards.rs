@@ -52,7 +52,9 @@ impl Card<'_> {
                 <button {class} title={tooltip} data-testid={testid} {onclick}>
                     <span class="card-title"><b lang={lang.clone()}>{ title }</b>{ chip }</span>
                     <span class="card-summary" {lang}>{ summary }</span>
-                    <code class="card-match" translate="no" hidden={phrase.is_none()}>{ phrase.map(str::to_owned) }</code>
+                    <code class="card-match" translate="no" hidden={phrase.is_none()}>
+                        { phrase.map(str::to_owned) }
+                    </code>
                     <span class="card-facts">{ facts.join(" \u{b7} ") }</span>
                 </button>
             </li>

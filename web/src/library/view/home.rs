@@ -91,8 +91,12 @@ impl Listing<'_> {
         html! {
             <>
                 <p class="muted" data-testid="home-place">{ above }</p>
-                <h3 data-testid="home-lesson" data-lesson={card.id.clone()}>{ self.title(card) }</h3>
-                <p class="home-summary" lang={text.language}>{ render_code_spans(&text.summary) }</p>
+                <h3 data-testid="home-lesson" data-lesson={card.id.clone()}>
+                    { self.title(card) }
+                </h3>
+                <p class="home-summary" lang={text.language}>
+                    { render_code_spans(&text.summary) }
+                </p>
                 <p class="home-go">
                     { render_button(self.controller, verb, "primary", "home-continue", continue_learning) }
                     <span class="muted">{ time }</span>
@@ -107,7 +111,11 @@ impl Listing<'_> {
         let picture = draw::story::draw_members(frame, &current_language());
         let size = [picture.width, picture.height].map(format_coordinate);
         html! {
-            <div class="figure story-picture" aria-hidden="true" hidden={picture.groups.is_empty()}>
+            <div
+                class="figure story-picture"
+                aria-hidden="true"
+                hidden={picture.groups.is_empty()}
+            >
                 <svg viewBox={format!("0 0 {} {}", size[0], size[1])}>
                     { for picture.groups.iter().map(|items| html! { <g>{ render_shapes(items) }</g> }) }
                 </svg>
@@ -131,9 +139,15 @@ impl Listing<'_> {
                 choose_lesson(controller, id.clone(), Some(path.clone()))
             });
             html! {
-                <li key={at} class={is_done.then_some("done")} aria-current={is_next(card).then_some("step")}>
+                <li
+                    key={at}
+                    class={is_done.then_some("done")}
+                    aria-current={is_next(card).then_some("step")}
+                >
                     <button {onclick} data-testid={format!("home-stop-{}", card.id)}>
-                        <b aria-hidden="true">{ if is_done { "\u{2713}".into() } else { (at + 1).to_string() } }</b>
+                        <b aria-hidden="true">
+                            { if is_done { "\u{2713}".into() } else { (at + 1).to_string() } }
+                        </b>
                         { self.title(card) }
                         <span class="unseen" hidden={!is_done}>{ say("\u{2713} Done") }</span>
                     </button>
@@ -150,7 +164,10 @@ impl Listing<'_> {
                 <ol>
                     { for cards.iter().enumerate().skip(first).take(STOPS_MAX).map(stop) }
                     <li key="more" hidden={more == 0}>
-                        <button onclick={|_| scroll_to_catalogue()}><b aria-hidden="true">{ "\u{2026}" }</b>{ fill("{0} more", &[&more]) }</button>
+                        <button onclick={|_| scroll_to_catalogue()}>
+                            <b aria-hidden="true">{ "\u{2026}" }</b>
+                            { fill("{0} more", &[&more]) }
+                        </button>
                     </li>
                 </ol>
             </section>
@@ -209,7 +226,11 @@ impl Listing<'_> {
         render_card(
             fill(title, &[&items.len()]).into(),
             text.into(),
-            html! { <button data-testid="home-review" {onclick}>{ fill("Review, {0} min", &[&minutes]) }</button> },
+            html! {
+                <button data-testid="home-review" {onclick}>
+                    { fill("Review, {0} min", &[&minutes]) }
+                </button>
+            },
         )
     }
 

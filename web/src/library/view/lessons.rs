@@ -25,7 +25,12 @@ impl Listing<'_> {
             });
             let pressed = (audience == chosen).to_string();
             html! {
-                <button key={name} aria-pressed={pressed} data-testid={format!("library-for-{name}")} {onclick}>
+                <button
+                    key={name}
+                    aria-pressed={pressed}
+                    data-testid={format!("library-for-{name}")}
+                    {onclick}
+                >
                     { text }
                 </button>
             }
@@ -63,14 +68,18 @@ impl Listing<'_> {
         let primary = paths.iter().position(is_own).or_else(|| paths.iter().position(leads_on));
         html! {
             <div key="lessons">
-                <div>{ for is_teach_page.then(|| crate::classroom::view::render_cards(self.controller)) }</div>
+                <div>
+                    { for is_teach_page.then(|| crate::classroom::view::render_cards(self.controller)) }
+                </div>
                 <p class="library-intro" hidden={audience != Some(TEACHER_AUDIENCE)}>
                     { say("Open a demonstration and press Present: the page switches to large text for a projector. Let the class vote on the question, then press \u{2192} to run the step, again to reveal the answer with a slow replay, and again to move on.") }
                 </p>
                 <ul class="paths" hidden={paths.is_empty()}>
                     { for paths.iter().enumerate().map(|(at, path)| self.render_path(path, primary == Some(at))) }
                 </ul>
-                <div>{ for tracks.iter().map(|track| self.render_track(track, audience, next)) }</div>
+                <div>
+                    { for tracks.iter().map(|track| self.render_track(track, audience, next)) }
+                </div>
             </div>
         }
     }
@@ -96,11 +105,20 @@ impl Listing<'_> {
             <li key={path.id.clone()}>
                 <h3 id={testid.clone()}>{ self.render_translated(&path.titles) }</h3>
                 <p>{ self.render_translated(&path.subtitles) }</p>
-                <button class={is_primary.then_some("primary")} aria-describedby={testid.clone()} data-testid={testid} {onclick}>
+                <button
+                    class={is_primary.then_some("primary")}
+                    aria-describedby={testid.clone()}
+                    data-testid={testid}
+                    {onclick}
+                >
                     { verb }
                 </button>
                 <div class="path-progress">
-                    <progress aria-hidden="true" max={cards.len().to_string()} value={done.to_string()} />
+                    <progress
+                        aria-hidden="true"
+                        max={cards.len().to_string()}
+                        value={done.to_string()}
+                    />
                     <span>{ fill("{0} of {1}", &[&done, &cards.len()]) }</span>
                 </div>
             </li>

@@ -48,7 +48,9 @@ impl Listing<'_> {
         html! {
             <div key="drills">
                 <div class="library-intro">
-                    <p>{ fill("{0} short tasks with new values each time. Each runs on its own cluster, and any correct solution passes.", &[&drills.len()]) }</p>
+                    <p>
+                        { fill("{0} short tasks with new values each time. Each runs on its own cluster, and any correct solution passes.", &[&drills.len()]) }
+                    </p>
                     { render_button(self.controller, say("Start a mixed set"), "primary", "library-mixed-drills", |controller| start_drill_series(controller, None)) }
                 </div>
                 <div>{ for drills.chunk_by(|a, b| a.topic == b.topic).map(topic) }</div>
@@ -65,7 +67,11 @@ impl Listing<'_> {
         let onclick = click_callback(self.controller, move |controller| {
             start_drill_series(controller, Some(topic.clone()))
         });
-        html! { <button class="link-like" data-testid={testid} {onclick}>{ say("Practise this topic") }</button> }
+        html! {
+            <button class="link-like" data-testid={testid} {onclick}>
+                { say("Practise this topic") }
+            </button>
+        }
     }
 
     pub(super) fn render_scenes(&self) -> Html {

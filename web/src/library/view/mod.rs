@@ -102,7 +102,12 @@ pub(crate) fn LibraryPage(props: &Props) -> Html {
     let filters =
         listing.filter(|_| has_filters).map(|listing| listing.render_filters(library.audience));
     html! {
-        <div class="library" data-testid="library" tabindex="-1" onkeydown={shortcut_handler(controller)}>
+        <div
+            class="library"
+            data-testid="library"
+            tabindex="-1"
+            onkeydown={shortcut_handler(controller)}
+        >
             <h2 class="unseen" tabindex="-1" data-testid="lesson-title">{ say("Library") }</h2>
             <div>{ home }</div>
             <div class="library-head" data-testid="library-head">
@@ -139,7 +144,11 @@ fn render_tab(props: &Props, category: Category, testid: &'static str, is_search
     let onclick = click_callback(&props.controller, move |controller| {
         open_library(controller, category, None)
     });
-    html! { <button key={testid} aria-pressed={pressed} data-testid={testid} {onclick}>{ category_title(category) }</button> }
+    html! {
+        <button key={testid} aria-pressed={pressed} data-testid={testid} {onclick}>
+            { category_title(category) }
+        </button>
+    }
 }
 
 fn render_search_field(props: &Props) -> Html {
@@ -165,15 +174,21 @@ fn render_search_field(props: &Props) -> Html {
 
 /// The way back to a lesson that is still running behind the library.
 fn render_running_lesson(props: &Props) -> Html {
-    let Some(lesson) = &props.learning.lesson else { return html! { <p hidden=true></p> } };
+    let Some(lesson) = &props.learning.lesson else { return html! { <p hidden=true /> } };
     let id = lesson.id.clone();
     let is_exam = lesson.id.starts_with("exam.");
     let onclick =
         click_callback(&props.controller, move |controller| begin_lesson(controller, id.clone()));
     html! {
         <p class="callout">
-            <span>{ say("Still running:") }{ " " }<b lang={lesson.language.clone()}>{ &lesson.title }</b></span>
-            <button class="link-like" data-testid="library-resume" {onclick}>{ say(if is_exam { "Back to the exam" } else { "Back to the lesson" }) }</button>
+            <span>
+                { say("Still running:") }
+                { " " }
+                <b lang={lesson.language.clone()}>{ &lesson.title }</b>
+            </span>
+            <button class="link-like" data-testid="library-resume" {onclick}>
+                { say(if is_exam { "Back to the exam" } else { "Back to the lesson" }) }
+            </button>
         </p>
     }
 }

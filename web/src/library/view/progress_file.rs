@@ -34,7 +34,11 @@ pub(super) fn render_progress_file(
     };
     html! {
         <div class="keeping">
-            <p class={if learning.retention == StorageRetention::Permanent { "hint" } else { "bad" }}>{ words }</p>
+            <p
+                class={if learning.retention == StorageRetention::Permanent { "hint" } else { "bad" }}
+            >
+                { words }
+            </p>
             <div class="verbs">
                 <button
                     disabled={learning.progress.is_empty() && !progress_file::has_practice(&Stores::of_browser())}
@@ -45,7 +49,12 @@ pub(super) fn render_progress_file(
                 </button>
                 <label class="file">
                     { say("Load progress") }
-                    <input type="file" accept=".txt,text/plain" data-testid="progress-load" onchange={read} />
+                    <input
+                        type="file"
+                        accept=".txt,text/plain"
+                        data-testid="progress-load"
+                        onchange={read}
+                    />
                 </label>
             </div>
         </div>

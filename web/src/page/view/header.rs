@@ -56,16 +56,16 @@ pub(crate) fn Header(props: &Props) -> Html {
             <div class="header-links">
                 { render_nav(controller, props.section) }
                 if props.is_simple {
-                    <div key="menu" class="header-more">{ render_menu("header-more", say("More"), say("More options"), others) }</div>
+                    <div key="menu" class="header-more">
+                        { render_menu("header-more", say("More"), say("More options"), others) }
+                    </div>
                 } else {
                     <div key="row" class="header-others">{ others }</div>
                 }
             </div>
             { render_resume_chip(controller, props.resumable.as_ref()) }
             <div class="header-cluster">
-                if props.offers_release {
-                    { render_release_offer(controller, &frame.profile) }
-                }
+                if props.offers_release { { render_release_offer(controller, &frame.profile) } }
                 <span class="group">
                     { render_release_select(props, &release) }
                     <button
@@ -145,11 +145,18 @@ pub(crate) fn render_language_select(controller: &ControllerHandle, testid: &'st
     };
     let option = |(code, name): (&'static str, &'static str)| {
         html! {
-            <option key={code} lang={code} value={code} selected={present.starts_with(code)}>{ name }</option>
+            <option key={code} lang={code} value={code} selected={present.starts_with(code)}>
+                { name }
+            </option>
         }
     };
     html! {
-        <select class="quiet language" aria-label={say("Language")} data-testid={testid} {onchange}>
+        <select
+            class="quiet language"
+            aria-label={say("Language")}
+            data-testid={testid}
+            {onchange}
+        >
             { for language::languages().take(1).map(option) }
             <optgroup label={say("Translated by a model, not reviewed by a native speaker")}>
                 { for language::languages().skip(1).map(option) }

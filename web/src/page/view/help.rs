@@ -43,9 +43,15 @@ pub(crate) fn Help(props: &Props) -> Html {
     html! {
         <Modal controller={props.controller.clone()} open={props.open} title={say("Help")}>
             <p class="callout manual-links">
-                <a href="manual/" hreflang="en" target="_blank" data-testid="manual-link">{ say("Read the manual") }</a>
-                <a href={crate::terminal::manual_link::errors_page()} target="_blank">{ say("Common etcd errors") }</a>
-                <a href="third-party-notices.txt" hreflang="en" target="_blank">{ say("Third-party licences") }</a>
+                <a href="manual/" hreflang="en" target="_blank" data-testid="manual-link">
+                    { say("Read the manual") }
+                </a>
+                <a href={crate::terminal::manual_link::errors_page()} target="_blank">
+                    { say("Common etcd errors") }
+                </a>
+                <a href="third-party-notices.txt" hreflang="en" target="_blank">
+                    { say("Third-party licences") }
+                </a>
             </p>
             <Offline open={props.open} />
             <div class="columns">

@@ -47,14 +47,26 @@ pub(crate) fn render_main_pane(controller: &ControllerHandle, state: &State) -> 
                 if state.view() != View::Members && state.page.has_second_module && !state.params.is_attached {
                     { render_lazy(controller, state, LazyComponent::KubernetesHeadline) }
                 } else {
-                    <Headline controller={controller.clone()} frame={drawn} {started} is_setting_up={state.is_setting_up_scene()} alarms={state.reports.alarms.clone()} caption={caption.clone()} />
+                    <Headline
+                        controller={controller.clone()}
+                        frame={drawn}
+                        {started}
+                        is_setting_up={state.is_setting_up_scene()}
+                        alarms={state.reports.alarms.clone()}
+                        caption={caption.clone()}
+                    />
                 }
             </div>
             <div class="stage-body">
                 { render_views(controller, state) }
                 { render_detail_tabs(controller, state) }
                 if share.is_some_and(|it| it != Share::All) {
-                    <Splitter key="tabs" controller={controller.clone()} edge={SplitterId::Tabs} panes={state.page.settings.panes} />
+                    <Splitter
+                        key="tabs"
+                        controller={controller.clone()}
+                        edge={SplitterId::Tabs}
+                        panes={state.page.settings.panes}
+                    />
                 }
             </div>
             <div class="stage-actions">
@@ -75,7 +87,12 @@ pub(crate) fn render_main_pane(controller: &ControllerHandle, state: &State) -> 
             if state.params.is_attached {
                 { render_lazy(controller, state, LazyComponent::Blackholes) }
             } else {
-                <TimeControls controller={controller.clone()} is_paused={frame.held} speed={frame.speed} branch_controls={render_lazy(controller, state, LazyComponent::BranchControls)} />
+                <TimeControls
+                    controller={controller.clone()}
+                    is_paused={frame.held}
+                    speed={frame.speed}
+                    branch_controls={render_lazy(controller, state, LazyComponent::BranchControls)}
+                />
                 { render_timeline_row(controller, state) }
             }
         </section>
@@ -91,10 +108,14 @@ fn render_views(controller: &ControllerHandle, state: &State) -> Html {
     html! {
         <div class="views">
             if !state.available_views().is_empty() {
-                <div key="registry" class="view" hidden={!view.shows_kubernetes_data()}>{ render_lazy(controller, state, LazyComponent::Registry) }</div>
+                <div key="registry" class="view" hidden={!view.shows_kubernetes_data()}>
+                    { render_lazy(controller, state, LazyComponent::Registry) }
+                </div>
             }
             if view == View::Kubernetes {
-                <div key="kubernetes" class="view">{ render_lazy(controller, state, LazyComponent::Kubernetes) }</div>
+                <div key="kubernetes" class="view">
+                    { render_lazy(controller, state, LazyComponent::Kubernetes) }
+                </div>
             }
             <div key="members" class="view" hidden={view != View::Members}>
                 <ClusterDiagram
@@ -126,11 +147,22 @@ fn render_detail_tabs(controller: &ControllerHandle, state: &State) -> Html {
         html! { <div key={tab.testid()} class="tab" hidden={is_hidden(*tab)}>{ view }</div> }
     };
     html! {
-        <section class="details" aria-label={state.page.tab.map(Tab::title)} hidden={state.page.tab.is_none()}>
+        <section
+            class="details"
+            aria-label={state.page.tab.map(Tab::title)}
+            hidden={state.page.tab.is_none()}
+        >
             <div class="tab" hidden={is_hidden(Tab::Members)}>
-                <div class="membership-slot">{ for state.shows_membership().then(|| render_lazy(controller, state, LazyComponent::Tab(Tab::Members))) }</div>
+                <div class="membership-slot">
+                    { for state.shows_membership().then(|| render_lazy(controller, state, LazyComponent::Tab(Tab::Members))) }
+                </div>
                 // Not in the second module, because programs read the member table once `ready` resolves.
-                <Inspector controller={controller.clone()} frame={frame.clone()} started={state.started} selected={state.diagram.selected.clone()} />
+                <Inspector
+                    controller={controller.clone()}
+                    frame={frame.clone()}
+                    started={state.started}
+                    selected={state.diagram.selected.clone()}
+                />
                 { render_lazy(controller, state, LazyComponent::Machines) }
             </div>
             <>{ for Tab::ALL.iter().filter(|tab| **tab != Tab::Members).map(render) }</>

@@ -141,7 +141,9 @@ pub(crate) fn App(props: &AppProps) -> Html {
             data-replay={state.diagram.replays.stage().filter(|_| state.view() == crate::page::layout::View::Members)}
             data-spots={state.activities.learning.highlight_tokens()}
         >
-            <button class="unseen skip" onclick={click_callback(controller, focus_console)}>{ say("Skip to the terminal") }</button>
+            <button class="unseen skip" onclick={click_callback(controller, focus_console)}>
+                { say("Skip to the terminal") }
+            </button>
             <Header
                 controller={controller.clone()}
                 frame={state.diagram.stable_frame.clone()}
@@ -151,7 +153,11 @@ pub(crate) fn App(props: &AppProps) -> Html {
                 offers_release={state.should_offer_release()}
                 resumable={resume_offer(controller, &state)}
             />
-            <Banner controller={controller.clone()} notices={state.page.notices.clone()} fatal={state.fatal.clone()} />
+            <Banner
+                controller={controller.clone()}
+                notices={state.page.notices.clone()}
+                fatal={state.fatal.clone()}
+            />
             { render_lazy(controller, &state, LazyComponent::Story) }
             { render_lazy(controller, &state, LazyComponent::Teaching) }
             { render_lazy(controller, &state, LazyComponent::ManualMode) }
@@ -166,7 +172,9 @@ pub(crate) fn App(props: &AppProps) -> Html {
             { render_lazy(controller, &state, LazyComponent::SceneIntro) }
             { render_violations(&state.diagram.shown_frame) }
             <main ref={main} data-slots={grid.slot_names()}>
-                <div class="unseen shortcut-target" tabindex="-1">{ say("Keyboard, in the diagram") }</div>
+                <div class="unseen shortcut-target" tabindex="-1">
+                    { say("Keyboard, in the diagram") }
+                </div>
                 { render_lazy(controller, &state, LazyComponent::LessonPane) }
                 { render_lazy(controller, &state, LazyComponent::DrillPanel) }
                 { render_main_pane(controller, &state) }
@@ -179,7 +187,12 @@ pub(crate) fn App(props: &AppProps) -> Html {
                     { render_lazy(controller, &state, LazyComponent::Editor) }
                 </section>
                 if is_guide_resizable {
-                    <Splitter key="lesson" controller={controller.clone()} edge={SplitterId::Lesson} {panes} />
+                    <Splitter
+                        key="lesson"
+                        controller={controller.clone()}
+                        edge={SplitterId::Lesson}
+                        {panes}
+                    />
                 }
                 if grid.is_resizable {
                     <Splitter key="stage" controller={controller.clone()} {edge} {panes} />
@@ -189,7 +202,9 @@ pub(crate) fn App(props: &AppProps) -> Html {
             { render_lazy(controller, &state, LazyComponent::PresentBar) }
             { render_lazy(controller, &state, LazyComponent::Title) }
             { render_lazy(controller, &state, LazyComponent::Handout) }
-            <div class="unseen" aria-live="polite" data-testid="picture-news">{ &state.diagram.announcement }</div>
+            <div class="unseen" aria-live="polite" data-testid="picture-news">
+                { &state.diagram.announcement }
+            </div>
             <div class="unseen" aria-live="polite">{ &state.terminal.announcement }</div>
             { render_lazy(controller, &state, LazyComponent::WhatIsReal) }
             { render_lazy(controller, &state, LazyComponent::Help) }

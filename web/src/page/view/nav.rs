@@ -61,7 +61,17 @@ fn render_link(
     go: fn(&Rc<Controller>),
 ) -> Html {
     let current = is_current.then_some("page");
-    html! { <button class="quiet" {title} aria-current={current} data-testid={testid} onclick={click_callback(controller, go)}>{ text }</button> }
+    html! {
+        <button
+            class="quiet"
+            {title}
+            aria-current={current}
+            data-testid={testid}
+            onclick={click_callback(controller, go)}
+        >
+            { text }
+        </button>
+    }
 }
 
 pub(crate) fn render_nav(controller: &ControllerHandle, current: Section) -> Html {

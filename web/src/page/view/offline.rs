@@ -149,16 +149,24 @@ pub(crate) fn Offline(props: &Props) -> Html {
                 <h3>{ say("Offline use") }</h3>
                 <div role="status" data-testid="offline-status">
                     <p>{ status.text() }</p>
-                    if state == "complete" && !status.is_persistent {
-                        <p>{ say(EVICTION) }</p>
-                    }
+                    if state == "complete" && !status.is_persistent { <p>{ say(EVICTION) }</p> }
                 </div>
                 if state == "downloading" {
-                    <progress aria-label={say("Downloading\u{2026}")} max={total.max(1).to_string()} value={stored.to_string()} />
+                    <progress
+                        aria-label={say("Downloading\u{2026}")}
+                        max={total.max(1).to_string()}
+                        value={stored.to_string()}
+                    />
                 }
             </div>
             if state != "unavailable" {
-                <button data-testid="offline-download" aria-disabled={is_inactive.to_string()} {onclick}>{ label }</button>
+                <button
+                    data-testid="offline-download"
+                    aria-disabled={is_inactive.to_string()}
+                    {onclick}
+                >
+                    { label }
+                </button>
             }
         </section>
     }

@@ -22,7 +22,7 @@ pub(crate) fn SceneIntro(props: &Props) -> Html {
     let read = use_state_eq(String::new);
     let scene = props.scene.as_ref().filter(|scene| !props.hidden && *read != scene.name);
     let Some((scene, text)) = scene.and_then(|scene| Some((scene, scene_text(scene)?))) else {
-        return html! { <section class="setting" hidden=true></section> };
+        return html! { <section class="setting" hidden=true /> };
     };
     let done = {
         let name = scene.name.clone();
@@ -30,8 +30,17 @@ pub(crate) fn SceneIntro(props: &Props) -> Html {
     };
     html! {
         <section class="setting" aria-label={say("Scene")} data-testid="scene">
-            <p><b lang={text.language.clone()}>{ &text.title }</b>{ " " }{ render_scene_summary(scene) }</p>
-            <button data-testid="scene-again" onclick={click_callback(&props.controller, restart_cluster)}>{ say("Restart scene") }</button>
+            <p>
+                <b lang={text.language.clone()}>{ &text.title }</b>
+                { " " }
+                { render_scene_summary(scene) }
+            </p>
+            <button
+                data-testid="scene-again"
+                onclick={click_callback(&props.controller, restart_cluster)}
+            >
+                { say("Restart scene") }
+            </button>
             <button class="quiet" data-testid="scene-close" onclick={done}>{ say("Close") }</button>
         </section>
     }

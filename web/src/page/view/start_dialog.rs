@@ -56,10 +56,18 @@ pub(crate) fn StartDialog(props: &Props) -> Html {
                     { render_select(say("Members"), "door-members", &members, &counts, &props.options.members.to_string()) }
                     { render_select("etcd".into(), "door-profile", &profile, &PROFILES, &props.options.profile) }
                     <label title={say("The same seed and the same actions give the same run")}>
-                        { say("Seed") }{ " " }
-                        <input ref={seed} inputmode="numeric" value={number.to_string()} data-testid="door-seed" />
+                        { say("Seed") }
+                        { " " }
+                        <input
+                            ref={seed}
+                            inputmode="numeric"
+                            value={number.to_string()}
+                            data-testid="door-seed"
+                        />
                     </label>
-                    <button class="primary" data-testid="new-cluster" onclick={begin}>{ say("New cluster") }</button>
+                    <button class="primary" data-testid="new-cluster" onclick={begin}>
+                        { say("New cluster") }
+                    </button>
                 </div>
                 <h3>{ say("Or start from a scene") }</h3>
                 { render_scenes(props) }
@@ -68,7 +76,11 @@ pub(crate) fn StartDialog(props: &Props) -> Html {
     } else {
         Html::default()
     };
-    html! { <Modal controller={props.controller.clone()} open={props.open} title={say("Cluster")}>{ body }</Modal> }
+    html! {
+        <Modal controller={props.controller.clone()} open={props.open} title={say("Cluster")}>
+            { body }
+        </Modal>
+    }
 }
 
 fn render_status(props: &Props) -> Html {
@@ -84,7 +96,9 @@ fn render_status(props: &Props) -> Html {
         ("Safety checks", format_check_summary(&frame)),
     ]);
     html! {
-        <div title={frame.checkers.join(", ")} data-testid="cluster-status">{ render_facts_list(&facts) }</div>
+        <div title={frame.checkers.join(", ")} data-testid="cluster-status">
+            { render_facts_list(&facts) }
+        </div>
     }
 }
 
@@ -97,10 +111,18 @@ fn render_select(
 ) -> Html {
     let option = |text: &&str| {
         let text = text.to_string();
-        html! { <option key={text.clone()} value={text.clone()} selected={text == present}>{ text }</option> }
+        html! {
+            <option key={text.clone()} value={text.clone()} selected={text == present}>
+                { text }
+            </option>
+        }
     };
     html! {
-        <label>{ label }{ " " }<select ref={list} data-testid={id}>{ for all.iter().map(option) }</select></label>
+        <label>
+            { label }
+            { " " }
+            <select ref={list} data-testid={id}>{ for all.iter().map(option) }</select>
+        </label>
     }
 }
 

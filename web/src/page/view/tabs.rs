@@ -94,7 +94,8 @@ pub(crate) fn Tabs(props: &Props) -> Html {
                     data-testid="present"
                     onclick={click_callback(controller, move |controller| set_presenting(controller, !presents))}
                 >
-                    { render_icon(Icon::Present) }<span>{ say(if presents { "Exit" } else { "Present" }) }</span>
+                    { render_icon(Icon::Present) }
+                    <span>{ say(if presents { "Exit" } else { "Present" }) }</span>
                 </button>
                 { render_icon_button(layout_icon, layout_label, "layout", controller.event_callback(Event::Layout(props.layout.other()))) }
                 { render_maximise_button(controller, Pane::Cluster, props.is_maximised, "maximise-stage") }
@@ -110,7 +111,9 @@ fn render_tab(
     onclick: Callback<MouseEvent>,
 ) -> Html {
     html! {
-        <button key={testid} aria-pressed={is_shown.to_string()} data-testid={testid} {onclick}>{ text }</button>
+        <button key={testid} aria-pressed={is_shown.to_string()} data-testid={testid} {onclick}>
+            { text }
+        </button>
     }
 }
 

@@ -46,5 +46,5 @@ pub(crate) fn DocumentTitle(props: &Props) -> Html {
             document.set_title(title);
         }
     });
-    html! { <span hidden=true></span> }
+    html! { <span hidden=true /> }
 }

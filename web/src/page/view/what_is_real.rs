@@ -94,7 +94,11 @@ pub(crate) fn WhatIsRealDialog(props: &Props) -> Html {
         "The lab's etcd {0} follows etcd's source code, but was not compared with the real binary."
     });
     html! {
-        <Modal controller={props.controller.clone()} open={props.open} title={say("What is real here")}>
+        <Modal
+            controller={props.controller.clone()}
+            open={props.open}
+            title={say("What is real here")}
+        >
             <div class="columns">
                 <section>
                     <h3>{ say("Real") }</h3>
@@ -105,10 +109,7 @@ pub(crate) fn WhatIsRealDialog(props: &Props) -> Html {
                     <dl class="plain">{ for SIMULATED.iter().map(row) }</dl>
                 </section>
             </div>
-            <section>
-                <h3>{ say("Speed") }</h3>
-                { render_benchmark(props) }
-            </section>
+            <section><h3>{ say("Speed") }</h3>{ render_benchmark(props) }</section>
             <p class="hint">
                 { say("The page is static files. It needs no server or account and makes no third-party requests.") }
                 { " " }
@@ -141,7 +142,9 @@ fn render_benchmark(props: &Props) -> Html {
             <dl class="figures">
                 <div>
                     <dt>{ say("This tab") }</dt>
-                    <dd class="figure" data-testid="puts-per-second" aria-live="polite">{ ours }</dd>
+                    <dd class="figure" data-testid="puts-per-second" aria-live="polite">
+                        { ours }
+                    </dd>
                     <dd>{ describe_load(&props.measure) }</dd>
                     <dd>{ say("Excludes a real network, fsync and gRPC.") }</dd>
                 </div>

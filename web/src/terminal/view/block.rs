@@ -161,7 +161,9 @@ fn render_log_line(line: &str) -> Html {
 fn render_text_run(text: &str, class: &'static str) -> Html {
     if binary::has_binary(text) {
         html! {
-            <span {class} data-dots={binary::replace_with_dots(text)}><span hidden=true>{ text }</span></span>
+            <span {class} data-dots={binary::replace_with_dots(text)}>
+                <span hidden=true>{ text }</span>
+            </span>
         }
     } else {
         crate::widgets::cells::render_cells(text)
@@ -180,7 +182,13 @@ fn render_tips(props: &Props) -> Html {
                 { for block.tips.iter().enumerate().map(|(index, text)| html! {
                     <span key={index} class="said">{ current_language().translate_filled(text) }</span>
                 }) }
-                <a {href} {tabindex} target="_blank" aria-label={say("Manual page")} data-testid="tip-manual"></a>
+                <a
+                    {href}
+                    {tabindex}
+                    target="_blank"
+                    aria-label={say("Manual page")}
+                    data-testid="tip-manual"
+                />
             </span>
         </div>
     }

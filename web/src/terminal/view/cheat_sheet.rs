@@ -68,7 +68,9 @@ pub(crate) fn CheatSheet(props: &Props) -> Html {
                         { for TOOLS.iter().map(|tool| html! { <th key={*tool} scope="col" translate="no">{ *tool }</th> }) }
                     </tr>
                 </thead>
-                <tbody>{ for rows.iter().enumerate().flat_map(|(at, row)| render_row(props, &rows, at, row)) }</tbody>
+                <tbody>
+                    { for rows.iter().enumerate().flat_map(|(at, row)| render_row(props, &rows, at, row)) }
+                </tbody>
             </table>
             <p class="hint">
                 { say("Click a command to insert it in the terminal, then press Enter. v2 commands are prefixed with ETCDCTL_API=2.") }

@@ -182,7 +182,13 @@ fn render_text_field(
     html! {
         <div class={if text.is_empty() { "field empty" } else { "field" }}>
             <label class="prompt" for="console-input" translate="no">{ prompt }</label>
-            <div class="ghost" aria-hidden="true" translate="no" data-testid="console-ghost" data-typed={sizing.to_owned()}>
+            <div
+                class="ghost"
+                aria-hidden="true"
+                translate="no"
+                data-testid="console-ghost"
+                data-typed={sizing.to_owned()}
+            >
                 <span class="ghost-typed">{ typed.to_owned() }</span>
                 <span class="ghost-rest">{ suggestion.to_owned() }</span>
             </div>

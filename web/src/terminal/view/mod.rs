@@ -116,21 +116,27 @@ pub(crate) fn ConsolePane(props: &Props) -> Html {
         Callback::from(move |_| end.borrow_mut().scroll_to_end(&list))
     };
     let input = html! {
-            <InputLine
-                controller={props.controller.clone()}
-                history={props.history.clone()}
-                completion_enabled={props.completion_enabled}
-                is_secret={props.console.asks_for_secret()}
-                completion_reply={props.completion_reply.clone()}
-                insert={props.insert.clone()}
-                prompt={props.prompt.clone()}
-                shown={props.shown}
-            />
+        <InputLine
+            controller={props.controller.clone()}
+            history={props.history.clone()}
+            completion_enabled={props.completion_enabled}
+            is_secret={props.console.asks_for_secret()}
+            completion_reply={props.completion_reply.clone()}
+            insert={props.insert.clone()}
+            prompt={props.prompt.clone()}
+            shown={props.shown}
+        />
     };
     html! {
         <div class="console-box" {onclick}>
             { render_title(props) }
-            <div class="terminal-screen" ref={list} {onscroll} {onanimationend} data-testid="terminal-screen">
+            <div
+                class="terminal-screen"
+                ref={list}
+                {onscroll}
+                {onanimationend}
+                data-testid="terminal-screen"
+            >
                 { render_blocks(props) }
                 { render_wait_reason(props) }
                 { input }
@@ -154,7 +160,11 @@ fn render_title(props: &Props) -> Html {
     html! {
         <div class={if props.hosts.len() > 1 { "title-row several" } else { "title-row" }}>
             { render_tabs(props) }
-            <span class="terminal-branch" hidden={props.branch.is_none()} data-testid="terminal-branch">
+            <span
+                class="terminal-branch"
+                hidden={props.branch.is_none()}
+                data-testid="terminal-branch"
+            >
                 { for props.branch.map(|branch| fill("branch {0}", &[&crate::timeline::branches::branch_label(branch)])) }
             </span>
             <div class="terminal-tools">
@@ -221,8 +231,14 @@ fn render_wait_reason(props: &Props) -> Html {
         <div role="status">
             <p class="waiting" hidden={reason.is_empty()}>
                 <span data-testid="console-state">{ &reason }</span>
-                <button class="primary" data-testid="console-play" hidden={!is_paused} onclick={play}>
-                    { render_icon(Icon::Play) }<span>{ say("Play") }</span>
+                <button
+                    class="primary"
+                    data-testid="console-play"
+                    hidden={!is_paused}
+                    onclick={play}
+                >
+                    { render_icon(Icon::Play) }
+                    <span>{ say("Play") }</span>
                 </button>
             </p>
         </div>
@@ -311,13 +327,7 @@ fn render_switch(
     let onchange = Callback::from(move |_: DomEvent| change_settings(&controller, turned));
     html! {
         <label class="switch" {title}>
-            <input
-                type="checkbox"
-                data-testid={testid}
-                checked={on}
-                {disabled}
-                {onchange}
-            />
+            <input type="checkbox" data-testid={testid} checked={on} {disabled} {onchange} />
             { name }
         </label>
     }
@@ -328,7 +338,11 @@ fn render_blocks(props: &Props) -> Html {
     let dropped = props.console.dropped;
     let dividers = |before: Option<u64>| {
         props.dividers.iter().filter(move |it| it.before == before).map(|it| {
-            html! { <li key={it.text.clone()} class="fork-divider" data-testid="fork-divider">{ &it.text }</li> }
+            html! {
+                <li key={it.text.clone()} class="fork-divider" data-testid="fork-divider">
+                    { &it.text }
+                </li>
+            }
         })
     };
     // The list is not a live region. A separate one announces a short summary of each block, so

@@ -49,7 +49,7 @@ pub(crate) fn render_words(controller: ControllerHandle, state: &State) -> Html 
     };
     let console = &state.terminal.console;
     let Some(solution) = solution.filter(|_| has_words(state)) else {
-        return html! { <span hidden=true></span> };
+        return html! { <span hidden=true /> };
     };
     let reply = state.terminal.completion_reply.clone();
     let commands = (console.blocks.len(), console.running_count());
@@ -154,13 +154,39 @@ fn Words(props: &Props) -> Html {
         }
     };
     html! {
-        <div class="words" role="group" aria-label={say("Tap the next word, or open the keyboard")} onmousedown={keep_focus}>
+        <div
+            class="words"
+            role="group"
+            aria-label={say("Tap the next word, or open the keyboard")}
+            onmousedown={keep_focus}
+        >
             <div key={line.clone()} translate="no">{ for words }</div>
             <div key="keys">
-                <button aria-label={say("Open the keyboard")} data-testid="words-keyboard" onclick={|_| show_keyboard()}>{ say("abc") }</button>
-                <button aria-label={say("Previous command")} disabled={previous.is_none()} onclick={put(previous.unwrap_or_default())}>{ "\u{2191}" }</button>
-                <button aria-label={say("Delete the last word")} disabled={line.is_empty()} data-testid="words-delete" onclick={put(without_last_word(&line).into())}>{ "\u{232b}" }</button>
-                <button class="primary" data-testid="words-run" onclick={run}>{ say("Run") }</button>
+                <button
+                    aria-label={say("Open the keyboard")}
+                    data-testid="words-keyboard"
+                    onclick={|_| show_keyboard()}
+                >
+                    { say("abc") }
+                </button>
+                <button
+                    aria-label={say("Previous command")}
+                    disabled={previous.is_none()}
+                    onclick={put(previous.unwrap_or_default())}
+                >
+                    { "\u{2191}" }
+                </button>
+                <button
+                    aria-label={say("Delete the last word")}
+                    disabled={line.is_empty()}
+                    data-testid="words-delete"
+                    onclick={put(without_last_word(&line).into())}
+                >
+                    { "\u{232b}" }
+                </button>
+                <button class="primary" data-testid="words-run" onclick={run}>
+                    { say("Run") }
+                </button>
             </div>
         </div>
     }

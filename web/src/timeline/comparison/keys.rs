@@ -68,9 +68,15 @@ pub(super) fn render_table(reply: Option<&FromLab>, opposite_reply: Option<&From
         html! {
             <tr key={key.clone()} data-key={key.clone()} data-differs={note.is_some().to_string()}>
                 <td translate="no" title={key.clone()}>{ key }</td>
-                <td translate="no">{ truncate_line(&display_bytes(&pair.value, is_cut).0, 80, is_cut) }</td>
+                <td translate="no">
+                    { truncate_line(&display_bytes(&pair.value, is_cut).0, 80, is_cut) }
+                </td>
                 <td>{ pair.mod_revision }</td>
-                <td><span class="chip warn" hidden={note.is_none()}>{ note.unwrap_or_default() }</span></td>
+                <td>
+                    <span class="chip warn" hidden={note.is_none()}>
+                        { note.unwrap_or_default() }
+                    </span>
+                </td>
             </tr>
         }
     };
@@ -80,7 +86,9 @@ pub(super) fn render_table(reply: Option<&FromLab>, opposite_reply: Option<&From
             <table>
                 <thead>
                     <tr>
-                        <th>{ say("Key") }</th><th>{ say("Value") }</th><th>{ say("Revision") }</th>
+                        <th>{ say("Key") }</th>
+                        <th>{ say("Value") }</th>
+                        <th>{ say("Revision") }</th>
                         <th><span class="unseen">{ say("Difference") }</span></th>
                     </tr>
                 </thead>

@@ -31,7 +31,7 @@ pub(crate) struct Props {
 /// The comparison, if there is one. Each session gets its own second conductor.
 pub(crate) fn render_comparison(controller: ControllerHandle, state: &State) -> Html {
     let Some(comparison) = state.timeline.comparison.clone() else {
-        return html! { <span hidden=true></span> };
+        return html! { <span hidden=true /> };
     };
     let props = Props {
         comparison,

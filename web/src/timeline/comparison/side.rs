@@ -115,7 +115,14 @@ pub(super) fn Side(props: &Props) -> Html {
         let it = *it;
         let onclick = props.on_tab.reform(move |_: MouseEvent| it);
         html! {
-            <button key={testid} aria-pressed={(it == *tab).to_string()} data-testid={testid} {onclick}>{ title }</button>
+            <button
+                key={testid}
+                aria-pressed={(it == *tab).to_string()}
+                data-testid={testid}
+                {onclick}
+            >
+                { title }
+            </button>
         }
     };
     let name = branch_label(*branch);
@@ -126,12 +133,21 @@ pub(super) fn Side(props: &Props) -> Html {
             html! { <p key="failure" class="side-note bad" role="alert">{ text }</p> }
         }
         (None, None) => {
-            html! { <p key="waiting" class="side-note">{ fill("Replaying branch {0}\u{2026}", &[&name]) }</p> }
+            html! {
+                <p key="waiting" class="side-note">
+                    { fill("Replaying branch {0}\u{2026}", &[&name]) }
+                </p>
+            }
         }
         (Some(frame), None) => html! {
             <div key="view" class="side-content">
                 <div class="side-headline">
-                    <Headline controller={controller.clone()} frame={frame.clone()} started=true is_setting_up=false />
+                    <Headline
+                        controller={controller.clone()}
+                        frame={frame.clone()}
+                        started=true
+                        is_setting_up=false
+                    />
                 </div>
                 <div class="tab">{ render_tab_content(props, frame) }</div>
             </div>
@@ -219,7 +235,11 @@ fn Diagram(props: &DiagramProps) -> Html {
     let description = draw::wording::describe(&props.frame, &current_language()).join(" ");
     html! {
         <div class="picture" ref={node}>
-            <svg viewBox={format!("0 0 {} {}", format_coordinate(scene.width), format_coordinate(scene.height))} role="img" aria-label={description}>
+            <svg
+                viewBox={format!("0 0 {} {}", format_coordinate(scene.width), format_coordinate(scene.height))}
+                role="img"
+                aria-label={description}
+            >
                 { for scene.groups.iter().map(group) }
             </svg>
         </div>

@@ -218,7 +218,11 @@ pub(crate) fn Timeline(props: &Props) -> Html {
 }
 
 fn render_layout(layout: &Layout, current: usize) -> Html {
-    let part = |part: &TooltipGroup| html! { <><title>{ &part.tooltip }</title>{ render_shapes(&part.items) }</> };
+    let part = |part: &TooltipGroup| {
+        html! {
+            <><title>{ &part.tooltip }</title>{ render_shapes(&part.items) }</>
+        }
+    };
     let labels: Vec<_> = layout.markers.iter().filter_map(|marker| marker.label.clone()).collect();
     html! {
         <g>

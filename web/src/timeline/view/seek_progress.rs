@@ -13,7 +13,7 @@ use yew::prelude::*;
 
 pub(crate) fn render_seek_progress(controller: &ControllerHandle, state: &State) -> Html {
     let Some(PendingSeek { target, progress: Some((from_us, now_us)), .. }) = state.seeking else {
-        return html! { <div class="seek-progress" hidden=true></div> };
+        return html! { <div class="seek-progress" hidden=true /> };
     };
     let end_us = target.moment.time_us;
     let thousandths = now_us.saturating_sub(from_us) / (end_us.saturating_sub(from_us) / 1000 + 1);
@@ -21,10 +21,18 @@ pub(crate) fn render_seek_progress(controller: &ControllerHandle, state: &State)
         <div class="seek-progress" data-testid="seek-progress">
             <p>
                 <b role="status">{ say("Replaying the session\u{2026}") }</b>
-                <span class="hint clock">{ fill("{0} of {1}", &[&format_clock(now_us), &format_clock(end_us)]) }</span>
+                <span class="hint clock">
+                    { fill("{0} of {1}", &[&format_clock(now_us), &format_clock(end_us)]) }
+                </span>
             </p>
-            <progress aria-label={say("Replay progress")} max="1000" value={thousandths.to_string()} />
-            <button data-testid="seek-cancel" onclick={click_callback(controller, cancel)}>{ say("Cancel") }</button>
+            <progress
+                aria-label={say("Replay progress")}
+                max="1000"
+                value={thousandths.to_string()}
+            />
+            <button data-testid="seek-cancel" onclick={click_callback(controller, cancel)}>
+                { say("Cancel") }
+            </button>
         </div>
     }
 }

@@ -36,7 +36,11 @@ pub(crate) fn TimeControls(props: &Props) -> Html {
         let controller = controller.clone();
         Callback::from(move |_: MouseEvent| keyboard::toggle_pause(&controller))
     };
-    let steps = html! { <div class="step-buttons">{ for STEPS.iter().map(|kind| render_step_buttons(controller, kind)) }</div> };
+    let steps = html! {
+        <div class="step-buttons">
+            { for STEPS.iter().map(|kind| render_step_buttons(controller, kind)) }
+        </div>
+    };
     let speeds = SPEEDS
         .into_iter()
         .map(|(name, value)| render_speed_option(controller, *chosen, name, value))
@@ -47,9 +51,15 @@ pub(crate) fn TimeControls(props: &Props) -> Html {
         (Icon::Pause, say("Pause"), say("Pause (Space)"))
     };
     html! {
-        <div class="transport" role="group" aria-label={say("Time")} data-held={is_paused.to_string()}>
+        <div
+            class="transport"
+            role="group"
+            aria-label={say("Time")}
+            data-held={is_paused.to_string()}
+        >
             <button class="hold" data-testid="hold-play" {title} onclick={toggle}>
-                { render_icon(sign) }<span>{ label }</span>
+                { render_icon(sign) }
+                <span>{ label }</span>
             </button>
             { render_menu("speed", speed_label(*chosen).into(), say("Speed"), speeds) }
             { render_menu("step", say("Step"), say("Go to the previous or next event, and pause"), steps) }
@@ -75,16 +85,26 @@ pub(crate) fn render_timeline_row(controller: &ControllerHandle, state: &State) 
     });
     html! {
         <div class="timeline" data-past={is_past.to_string()}>
-            <div class="timeline-track" data-testid="time-tape">{ render_lazy(controller, state, LazyComponent::Timeline) }</div>
+            <div class="timeline-track" data-testid="time-tape">
+                { render_lazy(controller, state, LazyComponent::Timeline) }
+            </div>
             <div class="timeline-clock">
-                <span class="clock" hidden={is_past} title={describe_rate(&state.diagram.shown_frame)}>{ &time }</span>
+                <span
+                    class="clock"
+                    hidden={is_past}
+                    title={describe_rate(&state.diagram.shown_frame)}
+                >
+                    { &time }
+                </span>
                 <button
                     hidden={!is_past}
                     title={fill("You are in the past, where a command starts a new branch. The present is at {0}.", &[&draw::wording::format_time(end.time_us)])}
                     data-testid="back-to-now"
                     onclick={back}
                 >
-                    <span class="clock">{ time }</span>{ " " }<span>{ say("Back to now") }</span>
+                    <span class="clock">{ time }</span>
+                    { " " }
+                    <span>{ say("Back to now") }</span>
                 </button>
             </div>
         </div>
@@ -100,7 +120,8 @@ fn render_step_buttons(
         let step_kind = Action::Step { what: step_kind }.as_command().replace("lab step ", "");
         html! {
             <button data-testid={testid} data-what={step_kind} {onclick}>
-                { say(name) }<kbd aria-hidden="true" translate="no">{ key }</kbd>
+                { say(name) }
+                <kbd aria-hidden="true" translate="no">{ key }</kbd>
             </button>
         }
     };

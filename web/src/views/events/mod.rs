@@ -44,7 +44,13 @@ pub(crate) fn Events(props: &Props) -> Html {
             <p class="empty" hidden={!empty}>
                 { render_code_spans(&say("Elections, commits and faults appear here. Try: `lab kill m1`")) }
             </p>
-            <ol ref={list} {onscroll} tabindex="0" aria-label={say("Event log")} data-testid="event-log">
+            <ol
+                ref={list}
+                {onscroll}
+                tabindex="0"
+                aria-label={say("Event log")}
+                data-testid="event-log"
+            >
                 { for props.frame.log.iter().map(render_line) }
             </ol>
         </div>
@@ -62,7 +68,10 @@ fn render_line(line: &LogLine) -> Html {
     };
     let (text, lang) = translate_worker_text(&line.text, translate_event);
     html! {
-        <li key={line.seq} class={classes!("event", (line.kind == LogKind::Violation).then_some("bad"))}>
+        <li
+            key={line.seq}
+            class={classes!("event", (line.kind == LogKind::Violation).then_some("bad"))}
+        >
             <time>{ draw::wording::format_time(line.time_us) }</time>
             <span class={classes!("chip", class)}>{ say(label) }</span>
             <b translate="no">{ &line.actor }</b>

@@ -42,16 +42,23 @@ pub(crate) fn render_why_button(
 ) -> Html {
     let tabindex = (!is_tab_stop).then_some("-1");
     let onclick = ask_callback(controller, question);
-    html! { <button class="ask-why" aria-label={say("Why?")} data-testid={testid} {tabindex} {onclick}></button> }
+    html! {
+        <button class="ask-why" aria-label={say("Why?")} data-testid={testid} {tabindex} {onclick} />
+    }
 }
 
 pub(crate) fn render_explanation(controller: ControllerHandle, state: &State) -> Html {
     let open = state.diagram.question.as_ref().filter(|_| state.is_explaining());
     match open.and_then(|open| Some((open, open.facts.clone()?))) {
         Some((open, facts)) => html! {
-            <ExplanationPanes key={open.call} {controller} question={open.question.clone()} facts={ByIdentity(facts)} />
+            <ExplanationPanes
+                key={open.call}
+                {controller}
+                question={open.question.clone()}
+                facts={ByIdentity(facts)}
+            />
         },
-        None => html! { <span hidden=true></span> },
+        None => html! { <span hidden=true /> },
     }
 }
 
@@ -128,10 +135,20 @@ fn ExplanationPanes(props: &Props) -> Html {
     let [right, bottom] = [picture.width, picture.height].map(format_coordinate);
     html! {
         <>
-            <section ref={pane} class="pane explanation-picture" tabindex="-1" aria-label={String::from_iter(why::markup::spans(&text_of(&explanation.question)))} data-testid="explanation">
+            <section
+                ref={pane}
+                class="pane explanation-picture"
+                tabindex="-1"
+                aria-label={String::from_iter(why::markup::spans(&text_of(&explanation.question)))}
+                data-testid="explanation"
+            >
                 <div class="explanation-head" aria-live="polite">
-                    <h2 data-testid="explanation-title">{ render_sentence(step.map_or(&explanation.question, |it| &it.text), "") }</h2>
-                    <span class="chip" hidden={step.is_none()}>{ fill("Step {0} of {1}", &[&(at + 1), &count]) }</span>
+                    <h2 data-testid="explanation-title">
+                        { render_sentence(step.map_or(&explanation.question, |it| &it.text), "") }
+                    </h2>
+                    <span class="chip" hidden={step.is_none()}>
+                        { fill("Step {0} of {1}", &[&(at + 1), &count]) }
+                    </span>
                     <p>
                         if let Some(step) = step {
                             { for step.detail.iter().map(|it| render_sentence(it, ".")) }
@@ -140,9 +157,17 @@ fn ExplanationPanes(props: &Props) -> Html {
                         }
                     </p>
                 </div>
-                <div ref={figure} class={classes!("figure", is_too_high.then_some("scrolls"))} tabindex={is_too_high.then_some("0")}>
+                <div
+                    ref={figure}
+                    class={classes!("figure", is_too_high.then_some("scrolls"))}
+                    tabindex={is_too_high.then_some("0")}
+                >
                     if width > 0 && step.is_some() {
-                        <svg viewBox={format!("0 0 {right} {bottom}")} role="img" aria-label={picture.description}>
+                        <svg
+                            viewBox={format!("0 0 {right} {bottom}")}
+                            role="img"
+                            aria-label={picture.description}
+                        >
                             { for picture.groups.iter().map(|items| html! { <g>{ render_shapes(items) }</g> }) }
                         </svg>
                     }
@@ -150,8 +175,12 @@ fn ExplanationPanes(props: &Props) -> Html {
                 { player.render("explanation-controls", &commands.map(|it| player.button(it).render())) }
             </section>
             <section class="pane explanation-steps" aria-label={say("Steps")}>
-                <h2 data-testid="explanation-question">{ render_sentence(&explanation.question, "") }</h2>
-                <div ref={list} tabindex="0" role="group" aria-label={say("Answer")}>{ render_answer(&explanation, &player) }</div>
+                <h2 data-testid="explanation-question">
+                    { render_sentence(&explanation.question, "") }
+                </h2>
+                <div ref={list} tabindex="0" role="group" aria-label={say("Answer")}>
+                    { render_answer(&explanation, &player) }
+                </div>
             </section>
         </>
     }
@@ -166,7 +195,9 @@ fn render_answer(explanation: &Explanation, player: &Player) -> Html {
     };
     html! {
         <>
-            <p class="explanation-summary" data-testid="explanation-summary">{ render_code_spans(&explanation.summary_text(text_of)) }</p>
+            <p class="explanation-summary" data-testid="explanation-summary">
+                { render_code_spans(&explanation.summary_text(text_of)) }
+            </p>
             { for explanation.effect.iter().map(|(effect, text)| html! {
                 <p class="explanation-effect" data-testid="explanation-effect" data-written={effect.as_str()}>
                     <b>{ say("Was it written?") }</b>{ " " }{ render_sentence(text, ".") }

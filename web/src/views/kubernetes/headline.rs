@@ -35,7 +35,12 @@ pub(crate) fn KubernetesHeadline(props: &Props) -> Html {
     };
     let class = classes!("headline", (headline.tone == Tone::Bad).then_some("bad"));
     html! {
-        <div {class} data-testid="headline" data-tone={headline.tone.as_str()} title={headline.detail.clone()}>
+        <div
+            {class}
+            data-testid="headline"
+            data-tone={headline.tone.as_str()}
+            title={headline.detail.clone()}
+        >
             <p class="headline-text">{ headline.text }</p>
             <p class="headline-detail">{ headline.detail }</p>
         </div>

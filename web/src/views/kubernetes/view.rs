@@ -25,7 +25,12 @@ pub(crate) fn KubernetesView(props: &Props) -> Html {
     let size = use_size(&pane);
     let members = props.frame.members.len();
     html! {
-        <div class="kube" ref={pane} data-testid="kubernetes" data-single-member={(members <= 1).to_string()}>
+        <div
+            class="kube"
+            ref={pane}
+            data-testid="kubernetes"
+            data-single-member={(members <= 1).to_string()}
+        >
             if let Some(model) = model.filter(|_| size.0 > 0 && size.1 > 0) {
                 <Drawing controller={props.controller.clone()} {model} size={size} />
             }
@@ -47,7 +52,12 @@ fn Drawing(props: &DrawingProps) -> Html {
     let view_box = format!("0 0 {} {}", diagram.width as i32, diagram.height as i32);
     html! {
         <>
-            <svg viewBox={view_box} role="group" aria-label={say("Kubernetes cluster")} aria-describedby="kube-text">
+            <svg
+                viewBox={view_box}
+                role="group"
+                aria-label={say("Kubernetes cluster")}
+                aria-describedby="kube-text"
+            >
                 { for diagram.groups.iter().map(|it| render_group(&props.controller, it)) }
             </svg>
             <ul id="kube-text" class="unseen" data-testid="kubernetes-text">
@@ -149,7 +159,12 @@ fn render_shape(shape: &Shape) -> Html {
                 is_toned.then_some("kube-state")
             );
             html! {
-                <text {class} x={format_pixels(text.x)} y={format_pixels(text.y)} translate={text.is_data.then_some("no")}>
+                <text
+                    {class}
+                    x={format_pixels(text.x)}
+                    y={format_pixels(text.y)}
+                    translate={text.is_data.then_some("no")}
+                >
                     { &text.text }
                 </text>
             }

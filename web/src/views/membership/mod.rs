@@ -31,9 +31,20 @@ pub(crate) fn render_membership(controller: ControllerHandle, state: &State) -> 
     let clusters = memberships(&state.frame, &state.diagram.membership, has_kubeadm, &language);
     let view = |(index, mut cluster): (usize, Membership)| {
         cluster.headline = cluster.headline.with_alarms(&state.reports.alarms, &language);
-        html! { <MembershipView key={index} controller={controller.clone()} {cluster} settling_s={settling_s(&state.frame)} /> }
+        html! {
+            <MembershipView
+                key={index}
+                controller={controller.clone()}
+                {cluster}
+                settling_s={settling_s(&state.frame)}
+            />
+        }
     };
-    html! { <div class="membership" data-testid="membership">{ for clusters.into_iter().enumerate().map(view) }</div> }
+    html! {
+        <div class="membership" data-testid="membership">
+            { for clusters.into_iter().enumerate().map(view) }
+        </div>
+    }
 }
 
 /// Identifies a forecast from frame to frame.
@@ -74,25 +85,40 @@ fn MembershipView(props: &Props) -> Html {
                 <h2 data-testid="membership-headline">{ &cluster.headline.text }</h2>
                 <span>
                     { for (missing > 0).then(|| render_why_button(controller, Question::Leader, "why-quorum", true)) }
-                    <span class={classes!("chip", level)}>{ fill("Quorum: {0}", &[&cluster.seats.describe(&current_language())]) }</span>
+                    <span class={classes!("chip", level)}>
+                        { fill("Quorum: {0}", &[&cluster.seats.describe(&current_language())]) }
+                    </span>
                 </span>
                 <p>{ &cluster.headline.detail }</p>
             </div>
             <div class="member-groups">
                 <div class="member-group voters" data-testid="voters">
-                    <h3>{ say("Voters") }<b hidden={missing > 0}>{ say("quorum") }</b>{ render_missing_seats(&cluster.seats) }</h3>
+                    <h3>
+                        { say("Voters") }
+                        <b hidden={missing > 0}>{ say("quorum") }</b>
+                        { render_missing_seats(&cluster.seats) }
+                    </h3>
                     <div class="member-cards">
                         <>{ for cluster.voters.iter().map(voter) }</>
                         { view.render_ghost(&[Change::Promote, Change::AddVoter, Change::Join], say("would vote")) }
                     </div>
                 </div>
-                <div class="member-group learners" data-empty={cluster.learners.is_empty().to_string()}>
+                <div
+                    class="member-group learners"
+                    data-empty={cluster.learners.is_empty().to_string()}
+                >
                     <h3>{ say("Learners") }</h3>
-                    <div class="member-cards" hidden={cluster.learners.is_empty()} data-testid="learners">
+                    <div
+                        class="member-cards"
+                        hidden={cluster.learners.is_empty()}
+                        data-testid="learners"
+                    >
                         { for cluster.learners.iter().map(|card| view.render_card(card, false, false)) }
                     </div>
                     if cluster.learners.is_empty() {
-                        <div class="member-cards">{ view.render_ghost(&[Change::AddLearner], say("would learn")) }</div>
+                        <div class="member-cards">
+                            { view.render_ghost(&[Change::AddLearner], say("would learn")) }
+                        </div>
                     }
                 </div>
                 { view.render_preview() }
@@ -106,7 +132,11 @@ fn MembershipView(props: &Props) -> Html {
 /// The seats that a quorum needs, while some are empty.
 fn render_missing_seats(seats: &Seats) -> Html {
     let missing = seats.needed.saturating_sub(seats.up);
-    let seat = |at: usize| html! { <i class={if at < seats.up { "seat up" } else { "seat missing" }}></i> };
+    let seat = |at: usize| {
+        html! {
+            <i class={if at < seats.up { "seat up" } else { "seat missing" }} />
+        }
+    };
     html! {
         <span class="missing-seats" hidden={missing == 0} data-testid="missing-seats">
             { for (0..seats.needed).map(seat) }
@@ -187,12 +217,24 @@ impl View<'_> {
         let select = controller.event_callback(Event::Select(Some(card.name.clone())));
         html! {
             <div key={card.id} {class} data-testid="member-card" data-name={card.name.clone()}>
-                <button class="figure" disabled={!card.has_started} title={fill("Select {0}", &[&card.name])} onclick={select}>
-                    <svg viewBox={format!("0 0 {0} {0}", DISC_SIZE as u32)}>{ render_shapes(&card.disc) }</svg>
+                <button
+                    class="figure"
+                    disabled={!card.has_started}
+                    title={fill("Select {0}", &[&card.name])}
+                    onclick={select}
+                >
+                    <svg viewBox={format!("0 0 {0} {0}", DISC_SIZE as u32)}>
+                        { render_shapes(&card.disc) }
+                    </svg>
                 </button>
                 <b translate="no" hidden={card.name.len() <= SHORT_NAME_BYTES}>{ &card.name }</b>
                 <span class="machine" translate="no">{ card.id_text() }</span>
-                <progress max="100" value={card.log_percent.to_string()} data-failing={card.is_failing.to_string()} aria-label={say("Its part of the leader's log")} />
+                <progress
+                    max="100"
+                    value={card.log_percent.to_string()}
+                    data-failing={card.is_failing.to_string()}
+                    aria-label={say("Its part of the leader's log")}
+                />
                 <span class={classes!("member-note", card.is_failing.then_some("bad"))}>
                     { &card.note }
                     { for (card.is_failing && card.has_started).then(|| render_why_button(controller, Question::Member(card.name.clone()), "why-card", true)) }
@@ -209,7 +251,11 @@ impl View<'_> {
     fn render_ghost(&self, changes: &[Change], text: AttrValue) -> Html {
         let forecast = self.pointed.filter(|it| changes.contains(&it.change));
         html! {
-            <div class="member-ghost" data-shown={forecast.is_some().to_string()} aria-hidden="true">
+            <div
+                class="member-ghost"
+                data-shown={forecast.is_some().to_string()}
+                aria-hidden="true"
+            >
                 <span><b translate="no">{ forecast.map(|it| it.name.clone()) }</b>{ text }</span>
             </div>
         }
@@ -224,7 +270,9 @@ impl View<'_> {
                 <div class="member-preview" data-testid="member-preview">
                     <h3>{ say("The quorum") }</h3>
                     { render_seats(say("Now"), &cluster.seats, &cluster.seats) }
-                    <p class="hint">{ say("Point at an action to see what it would do. A click runs its command.") }</p>
+                    <p class="hint">
+                        { say("Point at an action to see what it would do. A click runs its command.") }
+                    </p>
                 </div>
             };
         };
@@ -240,17 +288,30 @@ impl View<'_> {
             fill("Next: {0}", &[&forecast.label])
         };
         html! {
-            <div class="member-preview" data-testid="member-preview" data-pointed={self.pointed.is_some().to_string()} tabindex="0" role="group" aria-label={say("Preview")}>
+            <div
+                class="member-preview"
+                data-testid="member-preview"
+                data-pointed={self.pointed.is_some().to_string()}
+                tabindex="0"
+                role="group"
+                aria-label={say("Preview")}
+            >
                 <h3>{ heading }</h3>
                 { render_seats(say("Now"), &cluster.seats, &cluster.seats) }
                 { render_seats(say("Afterwards"), &forecast.after, &cluster.seats) }
                 <p class={warning.then_some("warning")}>
-                    <b>{ title }</b>{ " " }{ &forecast.reason }
+                    <b>{ title }</b>
+                    { " " }
+                    { &forecast.reason }
                     if self.wait_s(forecast) > 0 {
-                        { " " }{ say("etcd trusts a connection only after 5 seconds, so the command waits.") }
+                        { " " }
+                        { say("etcd trusts a connection only after 5 seconds, so the command waits.") }
                     }
                 </p>
-                <p class="hint">{ say("A click runs") }<code translate="no">{ self.command(forecast) }</code></p>
+                <p class="hint">
+                    { say("A click runs") }
+                    <code translate="no">{ self.command(forecast) }</code>
+                </p>
             </div>
         }
     }
@@ -260,7 +321,11 @@ impl View<'_> {
         let next = cluster.journey.next_forecast();
         let step = |step: &JourneyStep| match step.progress {
             Progress::Next(Some(at)) => {
-                html! { <li class="next">{ self.render_action(&cluster.forecasts[at], step.label.clone().into(), "journey-next") }</li> }
+                html! {
+                    <li class="next">
+                        { self.render_action(&cluster.forecasts[at], step.label.clone().into(), "journey-next") }
+                    </li>
+                }
             }
             Progress::Next(None) => html! { <li class="next"><span>{ &step.label }</span></li> },
             Progress::Done => {
@@ -280,11 +345,20 @@ impl View<'_> {
                 <b hidden={cluster.journey.steps.is_empty()}>{ &cluster.journey.title }</b>
                 <ol>{ for cluster.journey.steps.iter().map(step) }</ol>
                 <div>
-                    <span class="hint" hidden={cluster.removed.is_empty()} title={say("A removed member cannot rejoin with its old data directory.")} data-testid="removed">
+                    <span
+                        class="hint"
+                        hidden={cluster.removed.is_empty()}
+                        title={say("A removed member cannot rejoin with its old data directory.")}
+                        data-testid="removed"
+                    >
                         { fill("Removed: {0}", &[&cluster.removed.join(", ")]) }
                     </span>
-                    <span class="hint" hidden={!is_full}>{ say("No machine is ready for another member.") }</span>
-                    <>{ for others.map(|(_, it)| self.render_action(it, it.label.clone().into(), "cluster-action")) }</>
+                    <span class="hint" hidden={!is_full}>
+                        { say("No machine is ready for another member.") }
+                    </span>
+                    <>
+                        { for others.map(|(_, it)| self.render_action(it, it.label.clone().into(), "cluster-action")) }
+                    </>
                 </div>
             </div>
         }
@@ -295,14 +369,24 @@ impl View<'_> {
 fn render_seats(title: AttrValue, seats: &Seats, before: &Seats) -> Html {
     let seat = |seat: &Seat| {
         let is_new = before.voters.iter().all(|it| it.name != seat.name);
-        html! { <i class={classes!("seat", if seat.is_up { "up" } else { "missing" }, is_new.then_some("new"))} title={seat.name.clone()}>{ &seat.initials }</i> }
+        html! {
+            <i
+                class={classes!("seat", if seat.is_up { "up" } else { "missing" }, is_new.then_some("new"))}
+                title={seat.name.clone()}
+            >
+                { &seat.initials }
+            </i>
+        }
     };
     let (quorum, others) = seats.voters.split_at(seats.needed.min(seats.voters.len()));
     let (level, outcome) = seats.outcome().chip(&current_language());
     html! {
         <div class="seat-row">
             <span class="muted">{ title }</span>
-            <span class="seats" translate="no" aria-hidden="true"><span class={level}>{ for quorum.iter().map(seat) }</span>{ for others.iter().map(seat) }</span>
+            <span class="seats" translate="no" aria-hidden="true">
+                <span class={level}>{ for quorum.iter().map(seat) }</span>
+                { for others.iter().map(seat) }
+            </span>
             <span>{ seats.describe(&current_language()) }<b class={level}>{ outcome }</b></span>
         </div>
     }
@@ -332,8 +416,14 @@ fn render_forecasts(props: &Props) -> Html {
     });
     html! {
         <div class="forecasts">
-            <p><b>{ say("What each change would do") }</b>{ " " }<span class="hint">{ note }</span></p>
-            <ul>{ for props.cluster.forecasts.iter().filter(|it| !it.change.is_fault()).map(row) }</ul>
+            <p>
+                <b>{ say("What each change would do") }</b>
+                { " " }
+                <span class="hint">{ note }</span>
+            </p>
+            <ul>
+                { for props.cluster.forecasts.iter().filter(|it| !it.change.is_fault()).map(row) }
+            </ul>
         </div>
     }
 }

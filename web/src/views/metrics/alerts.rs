@@ -22,8 +22,16 @@ pub(super) fn render_alert_toggle(
 ) -> Html {
     let (state, text) = summary(rows, &current_language());
     html! {
-        <button class="quiet opens" aria-expanded={lists_all.to_string()} title={say("Show or hide all alerting rules")} data-testid="alerts-all" {onclick}>
-            { say("Alerts") }{ " " }<span class={classes!("chip", state_tone(state))}>{ text }</span>
+        <button
+            class="quiet opens"
+            aria-expanded={lists_all.to_string()}
+            title={say("Show or hide all alerting rules")}
+            data-testid="alerts-all"
+            {onclick}
+        >
+            { say("Alerts") }
+            { " " }
+            <span class={classes!("chip", state_tone(state))}>{ text }</span>
         </button>
     }
 }
@@ -32,9 +40,13 @@ pub(super) fn render_alert_list(rows: &[Row], lists_all: bool) -> Html {
     let is_listed = |row: &&Row| lists_all || (row.state < State::Inactive && !row.is_inhibited);
     html! {
         <>
-            <ul class="alerts" data-all={lists_all.to_string()}>{ for rows.iter().filter(is_listed).map(render_alert) }</ul>
+            <ul class="alerts" data-all={lists_all.to_string()}>
+                { for rows.iter().filter(is_listed).map(render_alert) }
+            </ul>
             if lists_all {
-                <p class="hint">{ say("These are the rules of etcd's Prometheus mixin, evaluated every virtual second. An alert is pending until its condition has held for long enough to fire. Raise the speed to shorten the wait.") }</p>
+                <p class="hint">
+                    { say("These are the rules of etcd's Prometheus mixin, evaluated every virtual second. An alert is pending until its condition has held for long enough to fire. Raise the speed to shorten the wait.") }
+                </p>
             }
         </>
     }
@@ -56,7 +68,8 @@ fn render_alert(row: &Row) -> Html {
         >
             <span class={classes!("chip", state_tone(row.state))}>{ &row.status }</span>
             <span class="alert-name">
-                <b translate="no">{ definition.name }</b>{ " " }
+                <b translate="no">{ definition.name }</b>
+                { " " }
                 if row.members.len() > 2 {
                     <span class="short">{ fill("{0} members", &[&row.members.len()]) }</span>
                     <span class="long" translate="no">{ names }</span>
@@ -64,7 +77,10 @@ fn render_alert(row: &Row) -> Html {
                     <span translate="no">{ names }</span>
                 }
                 if !row.values.is_empty() {
-                    { " " }<span class={(row.rule != AlertRule::MembersDown).then_some("long")}>{ format!("({})", row.values) }</span>
+                    { " " }
+                    <span class={(row.rule != AlertRule::MembersDown).then_some("long")}>
+                        { format!("({})", row.values) }
+                    </span>
                 }
             </span>
             <span class="alert-terms long">{ &row.terms }</span>

@@ -74,7 +74,11 @@ pub(super) fn ChartView(props: &Props) -> Html {
     html! {
         <figure class="chart" data-testid="chart" data-chart={chart.id()}>
             <figcaption>
-                <p class="chart-title"><b>{ say(chart.title()) }</b>{ " " }<span>{ chart.summary(metrics, &language) }</span></p>
+                <p class="chart-title">
+                    <b>{ say(chart.title()) }</b>
+                    { " " }
+                    <span>{ chart.summary(metrics, &language) }</span>
+                </p>
                 { for names.iter().enumerate().map(name) }
             </figcaption>
             <div
@@ -116,7 +120,9 @@ fn render_reading(reading: &Reading) -> Html {
             data-member={reading.member.clone()}
             data-value={reading.value.map(|value| value.to_string())}
         >
-            <span translate="no">{ &reading.member }</span>{ " " }<b>{ &reading.text }</b>
+            <span translate="no">{ &reading.member }</span>
+            { " " }
+            <b>{ &reading.text }</b>
         </li>
     }
 }

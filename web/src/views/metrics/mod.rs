@@ -41,10 +41,22 @@ pub(crate) fn MetricsTab(props: &Props) -> Html {
         Callback::from(move |_| lists_all.set(!*lists_all))
     };
     let chart = |chart: Chart| {
-        html! { <ChartView {chart} metrics={Rc::clone(&metrics)} cursor={*cursor} set_cursor={cursor.setter()} /> }
+        html! {
+            <ChartView
+                {chart}
+                metrics={Rc::clone(&metrics)}
+                cursor={*cursor}
+                set_cursor={cursor.setter()}
+            />
+        }
     };
     html! {
-        <div class="metrics-tab" data-testid="metrics" data-machines={props.has_machines.to_string()} data-end-s={metrics.end_s.to_string()}>
+        <div
+            class="metrics-tab"
+            data-testid="metrics"
+            data-machines={props.has_machines.to_string()}
+            data-end-s={metrics.end_s.to_string()}
+        >
             <div class="metrics-head">
                 <div class="metrics-bar">
                     { render_alert_toggle(&rows, *lists_all, on_toggle) }
@@ -56,9 +68,13 @@ pub(crate) fn MetricsTab(props: &Props) -> Html {
                 { render_alert_list(&rows, *lists_all) }
             </div>
             if metrics.members.is_empty() {
-                <p class="hint">{ say("Charts appear here once a member has run for a second.") }</p>
+                <p class="hint">
+                    { say("Charts appear here once a member has run for a second.") }
+                </p>
             } else {
-                <div class="charts" data-crowded={(metrics.members.len() > 3).to_string()}>{ for Chart::ALL.into_iter().map(chart) }</div>
+                <div class="charts" data-crowded={(metrics.members.len() > 3).to_string()}>
+                    { for Chart::ALL.into_iter().map(chart) }
+                </div>
             }
         </div>
     }
@@ -76,10 +92,17 @@ fn render_range_select(range: &UseStateHandle<TimeRange>) -> Html {
             TimeRange::HalfHour => "Last 30 min",
             TimeRange::FourHours => "Last 4 h",
         });
-        html! { <option value={it.seconds().to_string()} selected={it == **range}>{ say(text) }</option> }
+        html! {
+            <option value={it.seconds().to_string()} selected={it == **range}>{ say(text) }</option>
+        }
     };
     html! {
-        <select class="quiet" aria-label={say("Time range")} data-testid="metrics-range" {onchange}>
+        <select
+            class="quiet"
+            aria-label={say("Time range")}
+            data-testid="metrics-range"
+            {onchange}
+        >
             { for TimeRange::ALL.into_iter().map(option) }
         </select>
     }

@@ -81,7 +81,15 @@ pub(crate) fn RaftLogTab(props: &Props) -> Html {
     };
     html! {
         <>
-            <div ref={node} {onscroll} class={classes!("matrix", has_long_names.then_some("long-names"))} data-testid="logs" tabindex="0" role="group" aria-label={say("Raft logs of the members")}>
+            <div
+                ref={node}
+                {onscroll}
+                class={classes!("matrix", has_long_names.then_some("long-names"))}
+                data-testid="logs"
+                tabindex="0"
+                role="group"
+                aria-label={say("Raft logs of the members")}
+            >
                 if is_empty {
                     <p class="empty">
                         { render_code_spans(&say("No log entries yet. Once etcd runs, every write adds one, such as `etcdctl put name Alice`.")) }
@@ -123,7 +131,14 @@ fn render_table(
         let onclick = ask_callback(controller, Question::Entry { index: *index, term: None });
         html! {
             <th key={*index} scope="col" class={is_narrow.then_some("narrow")}>
-                <button class="why-entry" title={fill("Why is entry {0} in the log?", &[index])} data-testid="why-entry" {onclick}>{ *index }</button>
+                <button
+                    class="why-entry"
+                    title={fill("Why is entry {0} in the log?", &[index])}
+                    data-testid="why-entry"
+                    {onclick}
+                >
+                    { *index }
+                </button>
             </th>
         }
     };
@@ -135,25 +150,27 @@ fn render_table(
     };
     html! {
         <div key={cluster.id.to_string()} class="one-log">
-        <table>
-            <caption class={several.is_none().then_some("unseen")}>{ title }</caption>
-            <thead>
-                <tr>
-                    <th scope="col" class="corner">{ say("Index") }</th>
-                    if let [first, .., last] = early {
-                        <th key="early" scope="col" class="early">{ format!("{first}\u{2013}{last}") }</th>
-                    }
-                    { for columns.iter().map(head) }
-                    { for (0..blanks).map(|_| html! { <td /> }) }
-                </tr>
-            </thead>
-            <tbody>{ for cluster.members.iter().map(row) }</tbody>
-        </table>
-        if folded > 0 {
-            <button class="link-like" onclick={unfold.clone()}>
-                { fill("Show the {0} bootstrap entries", &[&folded]) }
-            </button>
-        }
+            <table>
+                <caption class={several.is_none().then_some("unseen")}>{ title }</caption>
+                <thead>
+                    <tr>
+                        <th scope="col" class="corner">{ say("Index") }</th>
+                        if let [first, .., last] = early {
+                            <th key="early" scope="col" class="early">
+                                { format!("{first}\u{2013}{last}") }
+                            </th>
+                        }
+                        { for columns.iter().map(head) }
+                        { for (0..blanks).map(|_| html! { <td /> }) }
+                    </tr>
+                </thead>
+                <tbody>{ for cluster.members.iter().map(row) }</tbody>
+            </table>
+            if folded > 0 {
+                <button class="link-like" onclick={unfold.clone()}>
+                    { fill("Show the {0} bootstrap entries", &[&folded]) }
+                </button>
+            }
         </div>
     }
 }
@@ -203,21 +220,30 @@ fn render_row(
         let question = cell.map(|it| Question::Entry { index: it.index, term: Some(it.term) });
         let onclick = question.map(|question| ask_callback(controller, question));
         html! {
-            <td key={*index} {onclick} class={cell_classes(member, cell, cluster, matched == Some(*index))} title={cell_tooltip(member, cell)}>
-                <span class="entry-term" translate="no">{ cell.map(|c| format!("t{}", c.term)).unwrap_or_default() }</span>
-                <span class="entry-label" lang="en">{ cell.map(|c| if is_publish(c) { "start".into() } else { shorten_label(&c.label) }).unwrap_or_default() }</span>
-                <span class="unseen">{ say(cell.map_or(texts("none"), |c| cell_state(member, c))) }</span>
+            <td
+                key={*index}
+                {onclick}
+                class={cell_classes(member, cell, cluster, matched == Some(*index))}
+                title={cell_tooltip(member, cell)}
+            >
+                <span class="entry-term" translate="no">
+                    { cell.map(|c| format!("t{}", c.term)).unwrap_or_default() }
+                </span>
+                <span class="entry-label" lang="en">
+                    { cell.map(|c| if is_publish(c) { "start".into() } else { shorten_label(&c.label) }).unwrap_or_default() }
+                </span>
+                <span class="unseen">
+                    { say(cell.map_or(texts("none"), |c| cell_state(member, c))) }
+                </span>
             </td>
         }
     };
     html! {
         <tr key={member.name.clone()}>
-            <th scope="row" translate="no" class={is_leader.then_some("is-leader")}><span>{ &member.name }</span></th>
-            if !early.is_empty() {
-                <td key="early" class="early">
-                    { "\u{2026}" }
-                </td>
-            }
+            <th scope="row" translate="no" class={is_leader.then_some("is-leader")}>
+                <span>{ &member.name }</span>
+            </th>
+            if !early.is_empty() { <td key="early" class="early">{ "\u{2026}" }</td> }
             { for columns.iter().map(cell) }
         </tr>
     }

@@ -36,8 +36,22 @@ pub(crate) fn RequestsTab(Props { controller }: &Props) -> Html {
     html! {
         <div class="requests">
             <div class="history-controls">
-                <input type="search" placeholder={say("Client, method or key")} aria-label={say("Client, method or key")} spellcheck="false" autocapitalize="off" data-testid="requests-search" {oninput} />
-                <button aria-pressed={query.errors_only.to_string()} data-testid="requests-errors" {onclick}>{ say("Errors only") }</button>
+                <input
+                    type="search"
+                    placeholder={say("Client, method or key")}
+                    aria-label={say("Client, method or key")}
+                    spellcheck="false"
+                    autocapitalize="off"
+                    data-testid="requests-search"
+                    {oninput}
+                />
+                <button
+                    aria-pressed={query.errors_only.to_string()}
+                    data-testid="requests-errors"
+                    {onclick}
+                >
+                    { say("Errors only") }
+                </button>
                 <p class="hint">{ fill("Showing {0} of {1}", &[&requests.len(), &total]) }</p>
             </div>
             <p class="request-faults" hidden={faults.is_empty()} data-testid="request-faults">
@@ -47,12 +61,25 @@ pub(crate) fn RequestsTab(Props { controller }: &Props) -> Html {
             <p class="hint" hidden={*total > 0}>
                 { render_code_spans(&say("Point your program at the endpoints above, and its requests appear here. `lab faults` lists the faults that you can inject.")) }
             </p>
-            <div class="request-rows" hidden={*total == 0} tabindex="0" role="group" aria-label={say("Requests")}>
+            <div
+                class="request-rows"
+                hidden={*total == 0}
+                tabindex="0"
+                role="group"
+                aria-label={say("Requests")}
+            >
                 <table data-testid="requests">
-                    <thead><tr>
-                        <th>{ say("Time") }</th><th>{ say("Client") }</th><th>{ say("Method") }</th><th>{ say("Key") }</th>
-                        <th>{ say("Member") }</th><th>{ say("Duration") }</th><th>{ say("Result") }</th>
-                    </tr></thead>
+                    <thead>
+                        <tr>
+                            <th>{ say("Time") }</th>
+                            <th>{ say("Client") }</th>
+                            <th>{ say("Method") }</th>
+                            <th>{ say("Key") }</th>
+                            <th>{ say("Member") }</th>
+                            <th>{ say("Duration") }</th>
+                            <th>{ say("Result") }</th>
+                        </tr>
+                    </thead>
                     <tbody>{ for requests.iter().map(render_row) }</tbody>
                 </table>
             </div>
@@ -67,14 +94,24 @@ fn render_row(request: &Request) -> Html {
         None => ("open", say("in progress")),
     };
     html! {
-        <tr key={request.id} data-testid="request" data-client={request.client.clone()} data-method={request.method.clone()} data-state={state}>
+        <tr
+            key={request.id}
+            data-testid="request"
+            data-client={request.client.clone()}
+            data-method={request.method.clone()}
+            data-state={state}
+        >
             <td class="muted">{ format_time(request.sent_us) }</td>
             <td translate="no"><b>{ &request.client }</b></td>
             <td translate="no">{ &request.method }</td>
             <td translate="no"><code>{ request.subject() }</code></td>
             <td translate="no">{ &request.member }</td>
             <td>{ request.duration_us.map(format_duration) }</td>
-            <td>{ result }{ " " }<span class="chip" hidden={!request.is_injected}>{ say("injected") }</span></td>
+            <td>
+                { result }
+                { " " }
+                <span class="chip" hidden={!request.is_injected}>{ say("injected") }</span>
+            </td>
         </tr>
     }
 }

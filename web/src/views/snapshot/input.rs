@@ -39,6 +39,13 @@ pub(crate) fn file_change_handler(controller: &ControllerHandle) -> Callback<Eve
 /// The input for programs. People use the one in the explorer.
 pub(crate) fn render_snapshot_input(controller: &ControllerHandle) -> Html {
     html! {
-        <input type="file" class="unseen" tabindex="-1" aria-hidden="true" data-testid="open-snapshot" onchange={file_change_handler(controller)} />
+        <input
+            type="file"
+            class="unseen"
+            tabindex="-1"
+            aria-hidden="true"
+            data-testid="open-snapshot"
+            onchange={file_change_handler(controller)}
+        />
     }
 }

@@ -19,7 +19,7 @@ pub(crate) fn render_exam_bar(controller: &ControllerHandle, state: &State) -> H
     let attempt = learning.exam.attempt.clone();
     let Some(attempt) = attempt.filter(|it| is_due && it.is_running() && !it.is_over(now_ms()))
     else {
-        return html! { <span hidden=true></span> };
+        return html! { <span hidden=true /> };
     };
     let resume = {
         let attempt = attempt.clone();

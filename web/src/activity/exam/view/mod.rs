@@ -79,21 +79,41 @@ pub(crate) fn render_exam(props: &Props, lesson: &Lesson, run: &Run) -> Html {
         }
     };
     html! {
-        <div key="exam" class="lesson-body exam" data-testid="exam" data-exam={exam.id.clone()} data-phase={phase} data-lesson={lesson.id.clone()}>
+        <div
+            key="exam"
+            class="lesson-body exam"
+            data-testid="exam"
+            data-exam={exam.id.clone()}
+            data-phase={phase}
+            data-lesson={lesson.id.clone()}
+        >
             <div class="lesson-head">
                 <div class="breadcrumb">
                     { render_back_button(controller, &text.language, &text.title) }
-                    <Clock controller={controller.clone()} attempt={attempt.clone()} hands_in={!is_grading} {is_unsettled} />
+                    <Clock
+                        controller={controller.clone()}
+                        attempt={attempt.clone()}
+                        hands_in={!is_grading}
+                        {is_unsettled}
+                    />
                 </div>
                 { render_task_list(controller, &attempt.tasks[..exam.tasks.len()], position, attempt.started_ms.is_some(), *is_grading) }
             </div>
             { render_status(props, run) }
             <div class="lesson-page">
-                <div class="lesson-step" key={format!("{}/{phase}", lesson.id)} tabindex="0">{ content }</div>
+                <div class="lesson-step" key={format!("{}/{phase}", lesson.id)} tabindex="0">
+                    { content }
+                </div>
             </div>
-            <div class="lesson-actions" data-end={(phase != "running").to_string()}>{ actions }</div>
+            <div class="lesson-actions" data-end={(phase != "running").to_string()}>
+                { actions }
+            </div>
             if attempt.ended_ms.is_some() {
-                <ResultSheet controller={controller.clone()} learning={props.learning.clone()} open={props.shows_exam_result} />
+                <ResultSheet
+                    controller={controller.clone()}
+                    learning={props.learning.clone()}
+                    open={props.shows_exam_result}
+                />
             }
         </div>
     }
@@ -107,22 +127,38 @@ fn render_rules(props: &Props, exam: &Exam, attempt: &Attempt, text: &frame::Car
         let resume = move |controller: &Rc<Controller>| open_exam(controller, other.exam.clone(), Some(other.seed));
         html! {
             <p class="callout" role="status">
-                <span>{ say("Another attempt at this exam is running. It is kept if you start this one.") }</span>
-                <button class="link-like" data-testid="exam-continue-other" onclick={click_callback(&props.controller, resume)}>{ say("Continue that attempt") }</button>
+                <span>
+                    { say("Another attempt at this exam is running. It is kept if you start this one.") }
+                </span>
+                <button
+                    class="link-like"
+                    data-testid="exam-continue-other"
+                    onclick={click_callback(&props.controller, resume)}
+                >
+                    { say("Continue that attempt") }
+                </button>
             </p>
         }
     });
     let facts: [&dyn std::fmt::Display; 3] = [&exam.tasks.len(), &minutes, &exam.pass_percent];
     html! {
         <>
-            <h2 tabindex="-1" lang={text.language.clone()} data-testid="lesson-title">{ &text.title }</h2>
+            <h2 tabindex="-1" lang={text.language.clone()} data-testid="lesson-title">
+                { &text.title }
+            </h2>
             <div class="prose">
                 <p lang={text.language.clone()}>{ &text.summary }</p>
                 <div>{ running }</div>
                 <ul class="dots">
-                    <li>{ fill("You have {1} minutes for {0} tasks, and need {2}% to pass.", &facts) }</li>
-                    <li>{ say("Each task has its own cluster. Take the tasks in any order, and flag those that you want to return to.") }</li>
-                    <li>{ say("There are no hints. Only the state in which you leave a cluster counts, and a partial solution earns part of the points.") }</li>
+                    <li>
+                        { fill("You have {1} minutes for {0} tasks, and need {2}% to pass.", &facts) }
+                    </li>
+                    <li>
+                        { say("Each task has its own cluster. Take the tasks in any order, and flag those that you want to return to.") }
+                    </li>
+                    <li>
+                        { say("There are no hints. Only the state in which you leave a cluster counts, and a partial solution earns part of the points.") }
+                    </li>
                     <li>{ say("The clock keeps running if you reload or close the page.") }</li>
                 </ul>
             </div>
@@ -146,7 +182,9 @@ fn render_task(
     let is_changed = attempt.tasks[position].kept_points.is_some();
     html! {
         <>
-            <h3 data-testid="exam-place">{ fill("Task {0} of {1} \u{b7} weight {2}%", &[&(position + 1), &exam.tasks.len(), &weight]) }</h3>
+            <h3 data-testid="exam-place">
+                { fill("Task {0} of {1} \u{b7} weight {2}%", &[&(position + 1), &exam.tasks.len(), &weight]) }
+            </h3>
             <h2 tabindex="-1" {lang} data-testid="lesson-title">{ &lesson.title }</h2>
             { crate::page::language::render_fallback_note(lang) }
             <p class="callout warn" hidden={!is_changed} data-testid="exam-task-changed">
@@ -156,7 +194,9 @@ fn render_task(
                 <span>{ say("You have reset this task.") }</span>
                 { render_button(controller, say("Undo"), "link-like", "exam-undo-reset", undo_exam_reset) }
             </p>
-            <div class="task" data-testid="lesson-text">{ for lesson.steps.first().map(|step| render_blocks(controller, lang, &step.text)) }</div>
+            <div class="task" data-testid="lesson-text">
+                { for lesson.steps.first().map(|step| render_blocks(controller, lang, &step.text)) }
+            </div>
         </>
     }
 }
@@ -226,14 +266,30 @@ fn render_actions(
     });
     html! {
         <>
-            <button key="flag" aria-pressed={is_flagged.to_string()} data-testid="exam-flag" onclick={click_callback(controller, toggle_exam_flag)}>
+            <button
+                key="flag"
+                aria-pressed={is_flagged.to_string()}
+                data-testid="exam-flag"
+                onclick={click_callback(controller, toggle_exam_flag)}
+            >
                 { say("Flag for later") }
             </button>
             { render_reset_button(controller, say("Reset task")) }
-            <button key="hand-in" class={classes!(is_last.then_some("primary wide"))} data-testid="exam-hand-in" onclick={hand_in}>
+            <button
+                key="hand-in"
+                class={classes!(is_last.then_some("primary wide"))}
+                data-testid="exam-hand-in"
+                onclick={hand_in}
+            >
                 { say("Hand in") }
             </button>
-            <button key="next" class="primary wide" hidden={is_last} data-testid="exam-next" onclick={click_callback(controller, move |controller| switch_exam_task(controller, next))}>
+            <button
+                key="next"
+                class="primary wide"
+                hidden={is_last}
+                data-testid="exam-next"
+                onclick={click_callback(controller, move |controller| switch_exam_task(controller, next))}
+            >
                 { say("Next task") }
             </button>
         </>
@@ -267,6 +323,8 @@ fn Clock(props: &ClockProps) -> Html {
     let class =
         classes!("place", "clock", (is_running && remaining_s < WARNING_S).then_some("bad"));
     html! {
-        <span {class} role="timer" title={say("Time left")} data-testid="exam-clock">{ format_minutes(remaining_s.into()) }</span>
+        <span {class} role="timer" title={say("Time left")} data-testid="exam-clock">
+            { format_minutes(remaining_s.into()) }
+        </span>
     }
 }

@@ -40,7 +40,16 @@ pub(super) fn ResultSheet(props: &Props) -> Html {
     let is_passed = score >= exam.pass_percent.into();
     let row = |(at, (task, result)): (usize, (&Task, &TaskAttempt))| {
         let variant = attempt.variant(exam, at);
-        html! { <TaskResult key={at} controller={controller.clone()} {at} {variant} task={task.clone()} result={result.clone()} /> }
+        html! {
+            <TaskResult
+                key={at}
+                controller={controller.clone()}
+                {at}
+                {variant}
+                task={task.clone()}
+                result={result.clone()}
+            />
+        }
     };
     let title =
         exam.text(&language::current_code()).map(|text| text.title.clone()).unwrap_or_default();
@@ -52,17 +61,30 @@ pub(super) fn ResultSheet(props: &Props) -> Html {
     let used = format_minutes(attempt.elapsed_s(now_ms()).into());
     html! {
         <Modal controller={controller.clone()} open={props.open} {title}>
-            <div class="exam-score" data-testid="exam-result" data-score={score.to_string()} data-passed={is_passed.to_string()}>
+            <div
+                class="exam-score"
+                data-testid="exam-result"
+                data-score={score.to_string()}
+                data-passed={is_passed.to_string()}
+            >
                 <b>{ fill("{0}%", &[&score]) }</b>
                 <div>
                     <p class="verdict">{ say(if is_passed { "Passed" } else { "Not passed" }) }</p>
-                    <p>{ fill("Pass mark {0}% \u{b7} time used {1} \u{b7} seed {2}", &[&exam.pass_percent, &used, &attempt.seed]) }</p>
+                    <p>
+                        { fill("Pass mark {0}% \u{b7} time used {1} \u{b7} seed {2}", &[&exam.pass_percent, &used, &attempt.seed]) }
+                    </p>
                 </div>
             </div>
-            <ol class="exam-results">{ for exam.tasks.iter().zip(&attempt.tasks).enumerate().map(row) }</ol>
-            <p class="hint" hidden={removed_points == 0}>{ fill("The score includes {0} points for tasks that an update has removed.", &[&removed_points]) }</p>
+            <ol class="exam-results">
+                { for exam.tasks.iter().zip(&attempt.tasks).enumerate().map(row) }
+            </ol>
+            <p class="hint" hidden={removed_points == 0}>
+                { fill("The score includes {0} points for tasks that an update has removed.", &[&removed_points]) }
+            </p>
             <div class="exam-result-actions">
-                <button key="new" class="primary" data-testid="exam-new" onclick={another}>{ say("Repeat with new details") }</button>
+                <button key="new" class="primary" data-testid="exam-new" onclick={another}>
+                    { say("Repeat with new details") }
+                </button>
                 { for (!has_assigned_attempt(controller)).then(|| render_button(controller, say("Retake the same exam"), "", "exam-retake", retake_exam)) }
                 { render_button(controller, say("Print"), "", "exam-print", |_| print_page()) }
             </div>
@@ -106,7 +128,9 @@ fn TaskResult(props: &TaskProps) -> Html {
             <details open={!result.is_solved()}>
                 <summary>
                     <b lang={text.language}>{ format!("{}. {}", at + 1, text.title) }</b>
-                    <span {class}>{ fill("{0} of {1} points", &[&points, &result.maximum()]) }</span>
+                    <span {class}>
+                        { fill("{0} of {1} points", &[&points, &result.maximum()]) }
+                    </span>
                 </summary>
                 { details }
             </details>
@@ -128,8 +152,12 @@ fn render_explanation(
     };
     html! {
         <div class="exam-explanation">
-            <p class="hint" hidden={result.session.is_some()}>{ say("You did not start this task.") }</p>
-            <p class="hint" hidden={result.kept_points.is_none()}>{ say("This task changed during your exam. You kept the points that you had earned before.") }</p>
+            <p class="hint" hidden={result.session.is_some()}>
+                { say("You did not start this task.") }
+            </p>
+            <p class="hint" hidden={result.kept_points.is_none()}>
+                { say("This task changed during your exam. You kept the points that you had earned before.") }
+            </p>
             <ul class="goals">{ for step.goals.iter().enumerate().map(check) }</ul>
             if controller.state().activities.learning.allows_help() {
                 { render_blocks(controller, lang, &step.after) }

@@ -33,7 +33,9 @@ pub(crate) fn render_content(props: &Props, lesson: &Lesson) -> Html {
             }),
             testid: "quiz",
         };
-        html! { <div key={at} class="predict">{ question_view.render(&props.controller, lang) }</div> }
+        html! {
+            <div key={at} class="predict">{ question_view.render(&props.controller, lang) }</div>
+        }
     };
     let right = learning.right_answers();
     let outcomes = lesson.steps.iter().map(|step| learning.step_outcome(&step.id));
@@ -42,15 +44,24 @@ pub(crate) fn render_content(props: &Props, lesson: &Lesson) -> Html {
         <>
             <h2 tabindex="-1" data-testid="lesson-title">{ say("Check your understanding") }</h2>
             { for lesson.quiz.iter().enumerate().map(question) }
-            <section class="finish" tabindex="-1" hidden={!learning.is_quiz_answered()} data-testid="lesson-finish">
+            <section
+                class="finish"
+                tabindex="-1"
+                hidden={!learning.is_quiz_answered()}
+                data-testid="lesson-finish"
+            >
                 <span class="finish-mark" aria-hidden="true">{ "\u{2713}" }</span>
                 <h3>{ say("Lesson complete") }</h3>
                 <p lang={lang}>{ &lesson.title }</p>
                 <div class="finish-scores">
-                    <p role="status" data-testid="quiz-result">{ fill("{0} of {1} right", &[&right, &lesson.quiz.len()]) }</p>
+                    <p role="status" data-testid="quiz-result">
+                        { fill("{0} of {1} right", &[&right, &lesson.quiz.len()]) }
+                    </p>
                     <p>{ fill("{0} of {1} steps unaided", &[&unaided, &lesson.steps.len()]) }</p>
                 </div>
-                <div class="debrief" data-testid="lesson-debrief">{ render_blocks(&props.controller, lang, &lesson.debrief) }</div>
+                <div class="debrief" data-testid="lesson-debrief">
+                    { render_blocks(&props.controller, lang, &lesson.debrief) }
+                </div>
             </section>
         </>
     }

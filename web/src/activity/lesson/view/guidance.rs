@@ -30,7 +30,10 @@ pub(crate) fn render_conditions(
             }
         } else {
             html! {
-                <div {key} class="state-hint" data-testid="lesson-state-hint"><h3>{ say("Hint") }</h3>{ text }</div>
+                <div {key} class="state-hint" data-testid="lesson-state-hint">
+                    <h3>{ say("Hint") }</h3>
+                    { text }
+                </div>
             }
         }
     };
@@ -86,7 +89,9 @@ pub(crate) fn AnswerField(props: &Props) -> Html {
                 readonly={props.disabled}
                 data-testid="lesson-answer"
             />
-            <button type="submit" disabled={props.disabled} data-testid="lesson-answer-submit">{ say("Check") }</button>
+            <button type="submit" disabled={props.disabled} data-testid="lesson-answer-submit">
+                { say("Check") }
+            </button>
             <span class="reason" role="status" hidden={!*is_refused}>
                 { say("A command is still running in the terminal. Wait for it or press Ctrl-C there, then try again.") }
             </span>

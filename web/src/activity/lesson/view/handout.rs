@@ -18,7 +18,7 @@ pub(crate) struct Props {
 pub(crate) fn Handout(props: &Props) -> Html {
     let body = match &props.lesson {
         Some(lesson) => render_sheet(&props.controller, lesson),
-        None => html! { <div key="none"></div> },
+        None => html! { <div key="none" /> },
     };
     html! { <div class="handout" aria-hidden="true">{ body }</div> }
 }
@@ -40,14 +40,21 @@ fn render_sheet(controller: &ControllerHandle, lesson: &Lesson) -> Html {
         }
     };
     let solution = |(at, step): (usize, &LessonStep)| {
-        html! { <pre key={at} translate="no">{ format!("{}. {}", at + 1, step.solution.join("\n   ")) }</pre> }
+        html! {
+            <pre key={at} translate="no">
+                { format!("{}. {}", at + 1, step.solution.join("\n   ")) }
+            </pre>
+        }
     };
     html! {
         <div key={lesson.id.clone()}>
             <h1 {lang}>{ format!("etcd-lab: {}", lesson.title) }</h1>
             <p {lang}>{ &lesson.summary }</p>
             { for lesson.steps.iter().enumerate().map(step) }
-            <section><h2>{ say("Questions") }</h2>{ for lesson.quiz.iter().enumerate().map(|(at, question)| render_question(controller, lang, &lesson.id, "quiz", at, question)) }</section>
+            <section>
+                <h2>{ say("Questions") }</h2>
+                { for lesson.quiz.iter().enumerate().map(|(at, question)| render_question(controller, lang, &lesson.id, "quiz", at, question)) }
+            </section>
             <section class="solutions">
                 <h2>{ say("Solutions") }</h2>
                 { for lesson.steps.iter().enumerate().map(solution) }

@@ -91,16 +91,26 @@ pub(crate) fn LessonPane(props: &Props) -> Html {
     let is_hidden = !library.open && (!learning.open || drill.open);
     let body = match lesson {
         _ if library.open => {
-            html! { <LibraryPage key="library" controller={controller.clone()} {library} {learning} {drill} /> }
+            html! {
+                <LibraryPage
+                    key="library"
+                    controller={controller.clone()}
+                    {library}
+                    {learning}
+                    {drill}
+                />
+            }
         }
-        _ if is_hidden => html! { <div key="closed"></div> },
+        _ if is_hidden => html! { <div key="closed" /> },
         Some(lesson) => match learning.category() {
             Category::Incidents => incident::render_incident(props, lesson, &run, &scroller),
             Category::Exams => crate::activity::exam::view::render_exam(props, lesson, &run),
             _ => render_lesson(props, lesson, &run, &scroller),
         },
         None => {
-            html! { <div key="loading" class="lesson-head">{ render_progress_bar(props.setup) }</div> }
+            html! {
+                <div key="loading" class="lesson-head">{ render_progress_bar(props.setup) }</div>
+            }
         }
     };
     let (class, label) = if library.open {
@@ -108,7 +118,11 @@ pub(crate) fn LessonPane(props: &Props) -> Html {
     } else {
         ("pane lesson", say("Lesson"))
     };
-    html! { <section {class} aria-label={label} hidden={is_hidden} data-testid="lesson">{ body }</section> }
+    html! {
+        <section {class} aria-label={label} hidden={is_hidden} data-testid="lesson">
+            { body }
+        </section>
+    }
 }
 
 /// The selector of the part that the learner should read now, if it is not the step's beginning.
@@ -193,9 +207,21 @@ fn render_lesson(props: &Props, lesson: &Lesson, run: &Run, scroller: &NodeRef) 
             { render_header(props, lesson, run) }
             { render_status(props, run) }
             <div class="lesson-page">
-                <div class="lesson-step" key={format!("{}/{id}", lesson.id)} ref={scroller} tabindex="0">{ content }</div>
+                <div
+                    class="lesson-step"
+                    key={format!("{}/{id}", lesson.id)}
+                    ref={scroller}
+                    tabindex="0"
+                >
+                    { content }
+                </div>
             </div>
-            <div class="lesson-actions" data-end={(step.is_none() || props.learning.reading.is_some()).to_string()}>{ actions }</div>
+            <div
+                class="lesson-actions"
+                data-end={(step.is_none() || props.learning.reading.is_some()).to_string()}
+            >
+                { actions }
+            </div>
         </div>
     }
 }
@@ -207,11 +233,15 @@ pub(crate) fn render_status(props: &Props, run: &Run) -> Html {
         <div class="lesson-status">
             { render_progress_bar(props.setup) }
             <p class="callout" role="status" hidden={props.learning.demo_run.is_none()}>
-                <span>{ say("The solution runs on a fresh copy of the cluster, without your changes. The next step goes on from there.") }</span>
+                <span>
+                    { say("The solution runs on a fresh copy of the cluster, without your changes. The next step goes on from there.") }
+                </span>
                 { render_send_button(&props.controller, say("Back to my cluster"), "", "lesson-back", LessonEvent::EndSolution) }
             </p>
             <p class="callout bad" role="alert" hidden={error.is_none()}>
-                { error.clone() }{ " " }{ say("Press Reset step to try again.") }
+                { error.clone() }
+                { " " }
+                { say("Press Reset step to try again.") }
             </p>
         </div>
     }
@@ -247,9 +277,18 @@ fn render_header(props: &Props, lesson: &Lesson, run: &Run) -> Html {
         let is_here = at == run.step_index && (!run.is_explained || at < reached);
         let class = if is_here { "here" } else { class };
         html! {
-            <li key={at} {class} aria-current={(at == run.step_index).then_some("step")} title={label.clone()}>
+            <li
+                key={at}
+                {class}
+                aria-current={(at == run.step_index).then_some("step")}
+                title={label.clone()}
+            >
                 if at <= reached && at != run.step_index {
-                    <button aria-label={label} data-testid="lesson-mark" onclick={send_callback(controller, LessonEvent::Read(at))}></button>
+                    <button
+                        aria-label={label}
+                        data-testid="lesson-mark"
+                        onclick={send_callback(controller, LessonEvent::Read(at))}
+                    />
                 } else {
                     <span class="unseen">{ label }</span>
                 }
@@ -260,16 +299,20 @@ fn render_header(props: &Props, lesson: &Lesson, run: &Run) -> Html {
         <div class="lesson-head">
             <div class="breadcrumb">
                 { render_back_button(controller, &lesson.language, &lesson.title) }
-                <span class="place" data-testid="lesson-place">{ format_step_position(lesson, run.step_index) }</span>
+                <span class="place" data-testid="lesson-place">
+                    { format_step_position(lesson, run.step_index) }
+                </span>
                 <details class="menu more">
-                    <summary class="quiet" title={say("More")} aria-label={say("More")}></summary>
+                    <summary class="quiet" title={say("More")} aria-label={say("More")} />
                     <div class="menu-items">
                         { render_send_button(controller, say("Restart lesson"), "", "lesson-reset", LessonEvent::ResetLesson) }
                         { for props.learning.allows_help().then(|| render_button(controller, say("Print handout"), "", "lesson-print", |_| print_page())) }
                     </div>
                 </details>
             </div>
-            <ol class="marks" aria-label={say("Steps")}>{ for lesson.steps.iter().enumerate().map(mark) }</ol>
+            <ol class="marks" aria-label={say("Steps")}>
+                { for lesson.steps.iter().enumerate().map(mark) }
+            </ol>
         </div>
     }
 }
@@ -311,20 +354,48 @@ fn render_step(props: &Props, lesson: &Lesson, step: &LessonStep, run: &Run) -> 
         <>
             <h2 tabindex="-1" {lang} data-testid="lesson-title">{ &step.title }</h2>
             { crate::page::language::render_fallback_note(lang) }
-            <div class="task" data-testid="lesson-text">{ render_blocks(controller, lang, &step.text) }</div>
-            <div class="predict bet" hidden={!asks_prediction} data-testid="prediction" data-revealed={is_revealed.to_string()}>{ prediction }</div>
+            <div class="task" data-testid="lesson-text">
+                { render_blocks(controller, lang, &step.text) }
+            </div>
+            <div
+                class="predict bet"
+                hidden={!asks_prediction}
+                data-testid="prediction"
+                data-revealed={is_revealed.to_string()}
+            >
+                { prediction }
+            </div>
             { render_pending_experiment(props, run) }
-            <p class="hint" hidden={!awaits_experiment}>{ say("Now do the task. Your cluster will show whether you are right.") }</p>
-            <p class="hint" hidden={!hides_goals}>{ say("Pick an answer to see the goal, or just start typing.") }</p>
+            <p class="hint" hidden={!awaits_experiment}>
+                { say("Now do the task. Your cluster will show whether you are right.") }
+            </p>
+            <p class="hint" hidden={!hides_goals}>
+                { say("Pick an answer to see the goal, or just start typing.") }
+            </p>
             { render_goal_list(props, lang, step, run, hides_goals) }
-            <p class="hint" role="status" hidden={!run.is_skipped}>{ say("Running the solution\u{2026}") }</p>
-            <p class="callout" role="status" hidden={!(is_open && run.is_holding)} data-testid="lesson-hold">
-                <span>{ say("Take your time: the cluster is paused. You can kill, start and partition members now. It runs again when you send it a request.") }</span>
+            <p class="hint" role="status" hidden={!run.is_skipped}>
+                { say("Running the solution\u{2026}") }
+            </p>
+            <p
+                class="callout"
+                role="status"
+                hidden={!(is_open && run.is_holding)}
+                data-testid="lesson-hold"
+            >
+                <span>
+                    { say("Take your time: the cluster is paused. You can kill, start and partition members now. It runs again when you send it a request.") }
+                </span>
                 <button onclick={controller.action_callback(Action::Play)}>{ say("Play") }</button>
             </p>
-            <p class="callout warn" role="status" hidden={!(is_open && props.is_blocked && !run.is_holding)}>
+            <p
+                class="callout warn"
+                role="status"
+                hidden={!(is_open && props.is_blocked && !run.is_holding)}
+            >
                 <span>{ say("Time is paused, so your command cannot finish.") }</span>
-                <button onclick={controller.action_callback(Action::Play)}>{ say("Resume") }</button>
+                <button onclick={controller.action_callback(Action::Play)}>
+                    { say("Resume") }
+                </button>
             </p>
             <p class="hint" hidden={!is_stuck}>
                 { say("Stuck, or already past this step? Reset step restores the cluster to the start of the step, and Skip moves on.") }
@@ -348,7 +419,12 @@ fn render_pending_experiment(props: &Props, run: &Run) -> Html {
         None => "The cluster has not shown the answer to the question yet.",
     });
     html! {
-        <div class="unmarked" role="status" hidden={pending.is_none()} data-testid="predict-pending">
+        <div
+            class="unmarked"
+            role="status"
+            hidden={pending.is_none()}
+            data-testid="predict-pending"
+        >
             <p>{ text }</p>
             { for line.map(|line| render_command(&props.controller, 0, &[line])) }
         </div>
@@ -373,7 +449,9 @@ fn render_verdict(run: &Run, correct_option: u8) -> Html {
         <div class="bet-verdict" data-testid="predict-verdict">
             <b {class} hidden={text.is_empty()}>{ text }</b>
             <pre translate="no" {tabindex} hidden={evidence.is_empty()}>{ dotted }</pre>
-            <p class="hint" hidden={evidence.is_empty() || evidence.contains('\n')}>{ say("It printed nothing.") }</p>
+            <p class="hint" hidden={evidence.is_empty() || evidence.contains('\n')}>
+                { say("It printed nothing.") }
+            </p>
         </div>
     }
 }
@@ -398,7 +476,14 @@ pub(crate) fn render_goal_list(
         let names = answers.iter().filter(|(goal, _)| *goal == at).map(|(_, name)| name);
         let shows_name = names.clone().count() > 1;
         let fields = names.map(|name| {
-            html! { <AnswerField controller={props.controller.clone()} name={name.clone()} {shows_name} {disabled} /> }
+            html! {
+                <AnswerField
+                    controller={props.controller.clone()}
+                    name={name.clone()}
+                    {shows_name}
+                    {disabled}
+                />
+            }
         });
         let tick_waits = run.awaits_explanation() && run.were_met.get(at) != Some(&true);
         goals::render_goal_with_fields(at, &goal, text, lang, tick_waits, fields.collect())
@@ -420,7 +505,12 @@ pub(crate) fn render_hints(
     run: &Run,
 ) -> Html {
     let hint = |(at, hint): (usize, &Vec<frame::Block>)| {
-        html! { <div key={at}><h3>{ fill("Hint {0}", &[&(at + 1)]) }</h3>{ render_blocks(controller, lang, hint) }</div> }
+        html! {
+            <div key={at}>
+                <h3>{ fill("Hint {0}", &[&(at + 1)]) }</h3>
+                { render_blocks(controller, lang, hint) }
+            </div>
+        }
     };
     html! {
         <div class="hints" hidden={run.hints == 0 || run.is_explained}>
@@ -450,7 +540,9 @@ fn render_explanation(props: &Props, lang: &AttrValue, step: &LessonStep, run: &
             }) }
             <div class="model-solution" hidden={!differs}>
                 <h3>{ say("Model solution") }</h3>
-                <pre translate="no">{ for step.solution.iter().filter(|_| differs).map(|line| html! { <div>{ render_command_line(line) }</div> }) }</pre>
+                <pre translate="no">
+                    { for step.solution.iter().filter(|_| differs).map(|line| html! { <div>{ render_command_line(line) }</div> }) }
+                </pre>
             </div>
         </div>
     }
@@ -464,14 +556,30 @@ fn render_step_actions(props: &Props, lesson: &Lesson, step: &LessonStep, run: &
                   disabled: bool,
                   event: LessonEvent| {
         html! {
-            <button key={testid} {title} {disabled} data-testid={testid} onclick={send_callback(&props.controller, event)}>{ text }</button>
+            <button
+                key={testid}
+                {title}
+                {disabled}
+                data-testid={testid}
+                onclick={send_callback(&props.controller, event)}
+            >
+                { text }
+            </button>
         }
     };
     let reset = render_reset_button(&props.controller, say("Reset step"));
     if run.phase == Phase::Passed {
         let button = |text, class, testid, event| {
             html! {
-                <button key={testid} {class} title={say("From the terminal: Esc, then n")} data-testid={testid} onclick={send_callback(&props.controller, event)}>{ text }</button>
+                <button
+                    key={testid}
+                    {class}
+                    title={say("From the terminal: Esc, then n")}
+                    data-testid={testid}
+                    onclick={send_callback(&props.controller, event)}
+                >
+                    { text }
+                </button>
             }
         };
         let next = |text, class| button(text, class, "lesson-next", LessonEvent::NextStep);

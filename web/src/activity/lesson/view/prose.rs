@@ -98,12 +98,21 @@ pub(super) fn render_command(controller: &ControllerHandle, at: usize, lines: &[
     };
     html! {
         <div key={at} class="code-box">
-            <pre translate="no">{ for lines.iter().map(|line| html! { <span>{ whole_words(line) }{ "\n" }</span> }) }</pre>
-            <button class="link-like" title={say("Run it in the terminal")} data-testid="run-command" onclick={run}>
+            <pre translate="no">
+                { for lines.iter().map(|line| html! { <span>{ whole_words(line) }{ "\n" }</span> }) }
+            </pre>
+            <button
+                class="link-like"
+                title={say("Run it in the terminal")}
+                data-testid="run-command"
+                onclick={run}
+            >
                 { say("Run") }
             </button>
             <span aria-hidden="true">{ "\u{b7}" }</span>
-            <button class="link-like" title={say("Copy it to the clipboard")} onclick={copy}>{ say("Copy") }</button>
+            <button class="link-like" title={say("Copy it to the clipboard")} onclick={copy}>
+                { say("Copy") }
+            </button>
         </div>
     }
 }
@@ -125,7 +134,9 @@ pub(crate) fn render_inlines(lang: &AttrValue, words: &[Inline]) -> Html {
         Inline::Emphasis(text) => html! { <em key={at}>{ render_inlines(lang, text) }</em> },
         Inline::Strikethrough(text) => html! { <s key={at}>{ render_inlines(lang, text) }</s> },
         Inline::Link { url, text } => html! {
-            <a key={at} href={url.clone()} target="_blank" rel="noopener noreferrer">{ render_inlines(lang, text) }</a>
+            <a key={at} href={url.clone()} target="_blank" rel="noopener noreferrer">
+                { render_inlines(lang, text) }
+            </a>
         },
         Inline::Image { file, alt } => {
             html! { <img key={at} src={file.clone()} alt={alt.clone()} /> }

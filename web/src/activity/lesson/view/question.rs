@@ -35,7 +35,13 @@ impl QuestionView<'_> {
                 <ul class="options" aria-label={title}>
                     { for self.order.iter().map(|at| self.render_option(*at, lang)) }
                 </ul>
-                <div class="why" role="status" tabindex="-1" data-testid={format!("{testid}-why")} hidden={!is_revealed}>
+                <div
+                    class="why"
+                    role="status"
+                    tabindex="-1"
+                    data-testid={format!("{testid}-why")}
+                    hidden={!is_revealed}
+                >
                     { self.verdict.clone() }
                     { if *is_revealed { render_blocks(controller, lang, &question.explanation) } else { Html::default() } }
                 </div>

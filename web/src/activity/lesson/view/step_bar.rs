@@ -29,12 +29,16 @@ pub(crate) fn StepBar(props: &Props) -> Html {
     let Some((lesson, step)) =
         lesson.and_then(|lesson| Some((lesson, lesson.steps.get(run.step_index)?)))
     else {
-        return html! { <div class="onward" hidden=true></div> };
+        return html! { <div class="onward" hidden=true /> };
     };
     if learning.category() != Category::Lessons {
         return html! {
             <div class="onward" onmousedown={keep_focus}>
-                <button class="link-like" data-testid="onward-read" onclick={controller.event_callback::<MouseEvent>(Event::Show(Pane::Lesson))}>
+                <button
+                    class="link-like"
+                    data-testid="onward-read"
+                    onclick={controller.event_callback::<MouseEvent>(Event::Show(Pane::Lesson))}
+                >
                     { say(if run.phase == Phase::Passed { "Read the debrief" } else { "Show the whole task" }) }
                 </button>
             </div>
@@ -59,7 +63,12 @@ pub(crate) fn StepBar(props: &Props) -> Html {
             } else if learning.demo_run.is_none() && run.phase != Phase::Open {
                 { render_send_button(controller, say("Reset step"), "", "onward-reset", LessonEvent::ResetStep) }
             } else {
-                <button key="hint" hidden={!learning.allows_help()} disabled={hints == 0 || run.phase != Phase::Open} onclick={send_callback(controller, LessonEvent::Hint)}>
+                <button
+                    key="hint"
+                    hidden={!learning.allows_help()}
+                    disabled={hints == 0 || run.phase != Phase::Open}
+                    onclick={send_callback(controller, LessonEvent::Hint)}
+                >
                     { fill("Hint ({0})", &[&hints]) }
                 </button>
             }

@@ -19,18 +19,40 @@ type Draft = UseStateHandle<Option<Move>>;
 impl Table<'_> {
     /// The labels have the structure of a member's row, so that they shrink with its cells.
     fn render_indexes(&self) -> Html {
-        let index = |index: u64| html! { <li key={index}><span class="long">{ fill("index {0}", &[&index]) }</span><span class="short">{ index }</span></li> };
-        html! { <div class="board-indexes" aria-hidden="true"><div class="board-log"><span></span><ol class="board-cells">{ for columns(self.board).map(index) }</ol></div></div> }
+        let index = |index: u64| {
+            html! {
+                <li key={index}>
+                    <span class="long">{ fill("index {0}", &[&index]) }</span>
+                    <span class="short">{ index }</span>
+                </li>
+            }
+        };
+        html! {
+            <div class="board-indexes" aria-hidden="true">
+                <div class="board-log">
+                    <span />
+                    <ol class="board-cells">{ for columns(self.board).map(index) }</ol>
+                </div>
+            </div>
+        }
     }
 
     /// The logs alone. On a phone they stay in view, in place of those in the members' rows.
     pub(super) fn render_strip(&self) -> Html {
         let row = |member: &BoardMember| {
             html! {
-            <div key={member.name.clone()} class="board-log" data-role={role_name(member)}><b translate="no">{ &member.name }</b>{ self.render_cells(member) }</div>
+                <div key={member.name.clone()} class="board-log" data-role={role_name(member)}>
+                    <b translate="no">{ &member.name }</b>
+                    { self.render_cells(member) }
+                </div>
             }
         };
-        html! { <div class="board-strip" data-testid="board-strip">{ self.render_indexes() }<>{ for self.board.members.iter().map(row) }</></div> }
+        html! {
+            <div class="board-strip" data-testid="board-strip">
+                { self.render_indexes() }
+                <>{ for self.board.members.iter().map(row) }</>
+            </div>
+        }
     }
 
     fn render_cells(&self, member: &BoardMember) -> Html {
@@ -52,7 +74,11 @@ impl Table<'_> {
             <div class={classes!("board-members", self.is_dense.then_some("dense"))}>
                 { self.render_indexes() }
                 <ul>{ for self.board.members.iter().map(|it| self.render_member(it, draft)) }</ul>
-                <p class="hint">{ say("A border is dashed until the member knows that the entry is committed. Stripes mean not on disk yet. Each new leader appends an empty entry.") }{ " " }{ (*columns(self.board).start() > 1).then(|| say("Earlier indexes are the same everywhere.")) }</p>
+                <p class="hint">
+                    { say("A border is dashed until the member knows that the entry is committed. Stripes mean not on disk yet. Each new leader appends an empty entry.") }
+                    { " " }
+                    { (*columns(self.board).start() > 1).then(|| say("Earlier indexes are the same everywhere.")) }
+                </p>
             </div>
         }
     }
@@ -88,17 +114,30 @@ impl Table<'_> {
             self.render_peer_picker(offer, chosen, draft)
         });
         html! {
-            <li key={name} class="board-member" tabindex="-1" data-member={name.to_owned()} data-role={role_name(member)}>
+            <li
+                key={name}
+                class="board-member"
+                tabindex="-1"
+                data-member={name.to_owned()}
+                data-role={role_name(member)}
+            >
                 <div class="board-log">
                     <b class="board-name" translate="no">{ name }</b>
                     <p class="board-state">
                         <span>{ member_role(member, &language) }</span>
-                        <span class="hint">{ member_facts(self.board, member, &language).join(" \u{b7} ") }</span>
+                        <span class="hint">
+                            { member_facts(self.board, member, &language).join(" \u{b7} ") }
+                        </span>
                     </p>
                     { self.render_cells(member) }
                 </div>
-                <div class="board-offers" role="group" aria-label={fill("Actions on {0}", &[&name])}>
-                    <div>{ for common.into_iter().map(button) }</div><div>{ menu }</div>
+                <div
+                    class="board-offers"
+                    role="group"
+                    aria-label={fill("Actions on {0}", &[&name])}
+                >
+                    <div>{ for common.into_iter().map(button) }</div>
+                    <div>{ menu }</div>
                 </div>
                 <div class="board-picker">{ picker }</div>
             </li>
@@ -116,7 +155,12 @@ impl Table<'_> {
         let draft = draft.setter();
         let next = (!is_open).then_some(first);
         html! {
-            <button key={offer.verb()} aria-expanded={is_open.to_string()} data-group={offer.verb()} onclick={move |_| draft.set(next.clone())}>
+            <button
+                key={offer.verb()}
+                aria-expanded={is_open.to_string()}
+                data-group={offer.verb()}
+                onclick={move |_| draft.set(next.clone())}
+            >
                 { button_label(offer, true, &language) }
             </button>
         }
@@ -132,7 +176,12 @@ impl Table<'_> {
             let next = with_peers(offer, toggled.cloned().collect());
             html! {
                 <label key={peer.clone()} translate="no">
-                    <input type="checkbox" checked={peers.contains(peer)} data-peer={peer.clone()} onchange={move |_| draft.set(Some(next.clone()))} />
+                    <input
+                        type="checkbox"
+                        checked={peers.contains(peer)}
+                        data-peer={peer.clone()}
+                        onchange={move |_| draft.set(Some(next.clone()))}
+                    />
                     { peer }
                 </label>
             }
@@ -142,7 +191,14 @@ impl Table<'_> {
             <div>
                 <span>{ describe_offer(offer, &current_language()) }</span>
                 <span>{ for all.iter().map(toggle) }</span>
-                <button class="primary" disabled={peers.is_empty()} data-testid="board-play" onclick={self.play.reform(move |_| played.clone())}>{ say("Play the move") }</button>
+                <button
+                    class="primary"
+                    disabled={peers.is_empty()}
+                    data-testid="board-play"
+                    onclick={self.play.reform(move |_| played.clone())}
+                >
+                    { say("Play the move") }
+                </button>
             </div>
         })
     }
@@ -153,7 +209,11 @@ impl Table<'_> {
             let (state, class) = request_state(request, &language);
             let give_up = self.offers.iter().find(|it| **it == Move::GiveUp { request: number });
             html! {
-                <li key={number} data-request={number.to_string()} data-state={request.state.name()}>
+                <li
+                    key={number}
+                    data-request={number.to_string()}
+                    data-state={request.state.name()}
+                >
                     <span class="muted">{ fill("Request {0}", &[&number]) }</span>
                     <span>{ move_label(&request.sent, true, &language) }</span>
                     <span class={classes!("chip", class)}>{ state }</span>
@@ -161,7 +221,11 @@ impl Table<'_> {
                 </li>
             }
         };
-        html! { <ol class="board-requests" aria-label={say("Client requests")}>{ for (1..).zip(&self.board.requests).map(row) }</ol> }
+        html! {
+            <ol class="board-requests" aria-label={say("Client requests")}>
+                { for (1..).zip(&self.board.requests).map(row) }
+            </ol>
+        }
     }
 }
 
@@ -206,7 +270,11 @@ fn render_cell(
     gone: Option<&LogEntry>,
     lost: Option<&LogEntry>,
 ) -> Html {
-    let ghost = gone.map(|it| html! { <i class={format!("term-{}", it.term % TERM_COLOURS)} aria-hidden="true">{ it.term }</i> });
+    let ghost = gone.map(|it| {
+        html! {
+            <i class={format!("term-{}", it.term % TERM_COLOURS)} aria-hidden="true">{ it.term }</i>
+        }
+    });
     let Some(Cell { entry, is_committed, is_durable }) = cell else {
         return html! { <li key={index} aria-hidden="true">{ ghost }</li> };
     };

@@ -14,10 +14,16 @@ impl Table<'_> {
             <section class="pane board-messages" aria-label={say("Messages in flight")}>
                 <div class="board-head">
                     <h2>{ fill("In flight ({0})", &[&messages.len()]) }</h2>
-                    <span>{ deliver_all.map(|offer| self.render_offer(offer, true, "quiet")) }</span>
+                    <span>
+                        { deliver_all.map(|offer| self.render_offer(offer, true, "quiet")) }
+                    </span>
                 </div>
-                <ol tabindex="0" data-testid="board-messages">{ for messages.iter().map(|it| self.render_message(it)) }</ol>
-                <p class="hint">{ say("Nothing happens until you choose it. Heartbeats that change nothing are left out.") }</p>
+                <ol tabindex="0" data-testid="board-messages">
+                    { for messages.iter().map(|it| self.render_message(it)) }
+                </ol>
+                <p class="hint">
+                    { say("Nothing happens until you choose it. Heartbeats that change nothing are left out.") }
+                </p>
             </section>
         }
     }
@@ -36,7 +42,9 @@ impl Table<'_> {
             <li key={message.id} class={classes!("board-message", is_new.then_some("new"))}>
                 <b>{ title.clone() }</b>
                 <p class="hint">{ message_detail(message, &language) }</p>
-                <div role="group" aria-label={title}>{ for self.offers.iter().filter_map(button) }</div>
+                <div role="group" aria-label={title}>
+                    { for self.offers.iter().filter_map(button) }
+                </div>
             </li>
         }
     }

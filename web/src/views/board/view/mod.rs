@@ -98,26 +98,47 @@ fn ManualMode(props: &ManualProps) -> Html {
     if let Some(page) =
         id.and_then(|id| whiteboard::render_page(controller, id, props.allows_help, is_hidden))
     {
-        return html! { <div class="manual"><div></div>{ for [page] }</div> };
+        return html! { <div class="manual"><div />{ for [page] }</div> };
     }
     let free_play =
         id.and_then(|id| Question::from_id(id)).filter(|it| matches!(it.kind, Kind::Play(_)));
     let page = match (&position, puzzle, free_play) {
         (Some(position), Some(puzzle), Some(question)) => html! {
-        <BoardPanes key={puzzle.id.clone()} controller={controller.clone()} board={ByIdentity(Rc::new(position.board.clone()))} {is_hidden}>
-                        { settings::render_settings(controller, &position.board, Some((&puzzle, &question.logs))) }
-                    </BoardPanes>
+            <BoardPanes
+                key={puzzle.id.clone()}
+                controller={controller.clone()}
+                board={ByIdentity(Rc::new(position.board.clone()))}
+                {is_hidden}
+            >
+                { settings::render_settings(controller, &position.board, Some((&puzzle, &question.logs))) }
+            </BoardPanes>
         },
         (Some(position), Some(puzzle), None) => html! {
-            <PuzzlePage key={puzzle.id.clone()} controller={controller.clone()} puzzle={puzzle.clone()} position={position.clone()} allows_help={props.allows_help} hints={props.hints} {is_hidden} />
+            <PuzzlePage
+                key={puzzle.id.clone()}
+                controller={controller.clone()}
+                puzzle={puzzle.clone()}
+                position={position.clone()}
+                allows_help={props.allows_help}
+                hints={props.hints}
+                {is_hidden}
+            />
         },
         (Some(position), None, _) if props.is_shown && props.puzzle_id.is_none() => html! {
-            <BoardPanes key="playground" controller={controller.clone()} board={ByIdentity(Rc::new(position.board.clone()))}>
+            <BoardPanes
+                key="playground"
+                controller={controller.clone()}
+                board={ByIdentity(Rc::new(position.board.clone()))}
+            >
                 { settings::render_settings(controller, &position.board, None) }
             </BoardPanes>
         },
         _ => {
-            html! { <p key="loading" class="board-loading" hidden={is_hidden}>{ say("Setting up the cluster\u{2026}") }</p> }
+            html! {
+                <p key="loading" class="board-loading" hidden={is_hidden}>
+                    { say("Setting up the cluster\u{2026}") }
+                </p>
+            }
         }
     };
     let bar = position.filter(|_| is_hidden).and_then(|it| render_bar(controller, &it.board));
@@ -142,7 +163,12 @@ fn render_bar(controller: &ControllerHandle, board: &Board) -> Option<Html> {
         html! { <button data-testid="rules-restore" {onclick}>{ say("Switch them on") }</button> }
     };
     (!text.is_empty()).then(|| {
-        html! { <p class="notice manual-bar" role="status" data-testid="manual-bar"><span>{ text }</span><span>{ show }</span></p> }
+        html! {
+            <p class="notice manual-bar" role="status" data-testid="manual-bar">
+                <span>{ text }</span>
+                <span>{ show }</span>
+            </p>
+        }
     })
 }
 
@@ -181,7 +207,13 @@ impl Table<'_> {
         let played = offer.clone();
         let title = Some(draw::board::describe_offer(offer, &language)).filter(|it| !it.is_empty());
         html! {
-            <button key={offer.to_string()} {class} {title} data-move={offer.to_string()} onclick={self.play.reform(move |_| played.clone())}>
+            <button
+                key={offer.to_string()}
+                {class}
+                {title}
+                data-move={offer.to_string()}
+                onclick={self.play.reform(move |_| played.clone())}
+            >
                 { draw::board::button_label(offer, is_up, &language) }
             </button>
         }
@@ -236,8 +268,14 @@ pub(crate) fn BoardPanes(props: &PanesProps) -> Html {
         let explained = explained.setter();
         html! {
             <li key={at}>
-                <button aria-pressed={(shown == Some(at)).to_string()} title={played.played.to_string()} onclick={move |_| explained.set(Some(at))}>
-                    <span class="muted">{ at + 1 }</span>{ " " }{ played_label(played, &language) }
+                <button
+                    aria-pressed={(shown == Some(at)).to_string()}
+                    title={played.played.to_string()}
+                    onclick={move |_| explained.set(Some(at))}
+                >
+                    <span class="muted">{ at + 1 }</span>
+                    { " " }
+                    { played_label(played, &language) }
                 </button>
             </li>
         }
@@ -245,16 +283,31 @@ pub(crate) fn BoardPanes(props: &PanesProps) -> Html {
     let best =
         props.best_moves.map(|best| format!(" \u{b7} {}", fill("best known: {0}", &[&best])));
     html! {
-        <div ref={root} class="board" role="main" hidden={props.is_hidden} data-testid="board" data-moves={board.moves.len().to_string()} data-busy={board.is_busy.to_string()} data-replay={props.is_replay.to_string()}>
+        <div
+            ref={root}
+            class="board"
+            role="main"
+            hidden={props.is_hidden}
+            data-testid="board"
+            data-moves={board.moves.len().to_string()}
+            data-busy={board.is_busy.to_string()}
+            data-replay={props.is_replay.to_string()}
+        >
             { table.render_strip() }
-            <section class="pane board-side" aria-label={say("Goal and rules")}>{ props.children.clone() }</section>
+            <section class="pane board-side" aria-label={say("Goal and rules")}>
+                { props.children.clone() }
+            </section>
             <section class="pane board-logs" aria-label={say("Raft log")}>
                 <div class="board-head">
-                    <h2>{ say(if props.is_replay { "Replay with the rule on" } else { "Raft log" }) }</h2>
+                    <h2>
+                        { say(if props.is_replay { "Replay with the rule on" } else { "Raft log" }) }
+                    </h2>
                     { render_button(controller, say("Diagram and terminal"), "quiet", "board-hide", |it| choose_board(it, false)) }
                 </div>
                 <div class="board-body" tabindex="0">
-                    <p class="headline-text" data-testid="board-headline">{ draw::board::headline(board, &language) }</p>
+                    <p class="headline-text" data-testid="board-headline">
+                        { draw::board::headline(board, &language) }
+                    </p>
                     <p class="muted">{ draw::board::describe_network(board, &language) }</p>
                     { table.render_members(&draft) }
                     { table.render_requests() }
@@ -265,11 +318,19 @@ pub(crate) fn BoardPanes(props: &PanesProps) -> Html {
             </section>
             { table.render_messages() }
             <section class="pane board-moves" aria-label={say("Moves")}>
-                <button disabled={board.moves.is_empty() || props.is_replay} data-testid="board-undo" onclick={click_callback(controller, undo)}>
-                    <span aria-hidden="true">{ "\u{21b6} " }</span>{ say("Undo") }
+                <button
+                    disabled={board.moves.is_empty() || props.is_replay}
+                    data-testid="board-undo"
+                    onclick={click_callback(controller, undo)}
+                >
+                    <span aria-hidden="true">{ "\u{21b6} " }</span>
+                    { say("Undo") }
                 </button>
                 <ol>{ for board.moves.iter().enumerate().map(chip) }</ol>
-                <p><b>{ move_count(board.moves.len(), &language) }</b><span class="muted">{ best }</span></p>
+                <p>
+                    <b>{ move_count(board.moves.len(), &language) }</b>
+                    <span class="muted">{ best }</span>
+                </p>
             </section>
         </div>
     }
@@ -309,7 +370,11 @@ fn reveal_picker(root: &Element) {
 
 fn render_explanation(board: &Board, shown: Option<usize>) -> Html {
     let Some((at, played)) = shown.and_then(|at| Some((at, board.moves.get(at)?))) else {
-        return html! { <span>{ say("Choose a move beside a member or under a message. You can undo every move.") }</span> };
+        return html! {
+            <span>
+                { say("Choose a move beside a member or under a message. You can undo every move.") }
+            </span>
+        };
     };
     let sentence = |outcome: &Outcome| {
         let class = match outcome.event {
@@ -317,9 +382,16 @@ fn render_explanation(board: &Board, shown: Option<usize>) -> Html {
             Event::Violated(_) => "bad",
             _ => "",
         };
-        html! { <span {class}>{ " " }{ explain(board, played, outcome, &current_language()) }</span> }
+        html! {
+            <span {class}>{ " " }{ explain(board, played, outcome, &current_language()) }</span>
+        }
     };
-    html! { <span><b>{ fill("Move {0}", &[&(at + 1)]) }</b>{ for played.outcomes.iter().map(sentence) }</span> }
+    html! {
+        <span>
+            <b>{ fill("Move {0}", &[&(at + 1)]) }</b>
+            { for played.outcomes.iter().map(sentence) }
+        </span>
+    }
 }
 
 /// The checked properties. Besides Raft's own four, only a target or a violated one is listed.
@@ -333,11 +405,20 @@ pub(crate) fn render_properties(board: &Board, targets: &[Property]) -> Html {
             None => return None,
         };
         Some(html! {
-            <li key={at} class={is_target.then_some("target")} data-property={property.name()} data-violated={violation.is_some().to_string()}>
+            <li
+                key={at}
+                class={is_target.then_some("target")}
+                data-property={property.name()}
+                data-violated={violation.is_some().to_string()}
+            >
                 <span>{ say(property.title()) }</span>
                 <span class={classes!("chip", class)} title={violation.clone()}>{ state }</span>
             </li>
         })
     };
-    html! { <ul class="board-properties">{ for board.properties.iter().enumerate().filter_map(row) }</ul> }
+    html! {
+        <ul class="board-properties">
+            { for board.properties.iter().enumerate().filter_map(row) }
+        </ul>
+    }
 }

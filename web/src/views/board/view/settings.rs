@@ -21,7 +21,12 @@ pub(super) fn render_settings(
     let checkbox = |id: &str, text: AttrValue, checked: bool, command: Command| {
         let controller = controller.clone();
         let onchange = Callback::from(move |_| send_command(&controller, command.clone()));
-        html! { <label key={id}><input type="checkbox" {checked} data-setting={id.to_owned()} {onchange} /><span>{ text }</span></label> }
+        html! {
+            <label key={id}>
+                <input type="checkbox" {checked} data-setting={id.to_owned()} {onchange} />
+                <span>{ text }</span>
+            </label>
+        }
     };
     let rule = |rule: &Rule| {
         let is_on = !board.rules_off.contains(rule);
@@ -50,8 +55,13 @@ pub(super) fn render_settings(
             <div class="board-text" tabindex="0">
                 { title }
                 <p>{ say("You control every message, timer, disk write and crash.") }</p>
-                <div class="board-rule off" hidden={board.rules_off.is_empty()} data-testid="board-rules-off">
-                    <b>{ say("Rule switched off") }</b>{ for board.rules_off.iter().map(off) }
+                <div
+                    class="board-rule off"
+                    hidden={board.rules_off.is_empty()}
+                    data-testid="board-rules-off"
+                >
+                    <b>{ say("Rule switched off") }</b>
+                    { for board.rules_off.iter().map(off) }
                 </div>
                 { render_properties(board, &[]) }
                 <fieldset class="board-disks">
@@ -59,7 +69,9 @@ pub(super) fn render_settings(
                     { for board.members.iter().map(disk) }
                 </fieldset>
                 <details>
-                    <summary data-testid="board-rules">{ say("Rules: untick one to switch it off") }</summary>
+                    <summary data-testid="board-rules">
+                        { say("Rules: untick one to switch it off") }
+                    </summary>
                     <div class="board-rules">{ for Rule::ALL.iter().map(rule) }</div>
                 </details>
             </div>

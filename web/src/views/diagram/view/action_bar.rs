@@ -44,11 +44,21 @@ pub(crate) fn ActionBar(props: &Props) -> Html {
     html! {
         <div class="verbs-row">
             if let Some(member) = member {
-                <div key="one" class="verbs" role="group" aria-label={fill("Actions on {0}", &[&member.name])}>
+                <div
+                    key="one"
+                    class="verbs"
+                    role="group"
+                    aria-label={fill("Actions on {0}", &[&member.name])}
+                >
                     { render_member_actions(member, props) }
                 </div>
             } else {
-                <div key="all" class="verbs" role="group" aria-label={say("Actions on the cluster")}>
+                <div
+                    key="all"
+                    class="verbs"
+                    role="group"
+                    aria-label={say("Actions on the cluster")}
+                >
                     { render_cluster_actions(props) }
                 </div>
             }
@@ -74,7 +84,8 @@ pub(crate) fn ActionBar(props: &Props) -> Html {
                     data-testid="again"
                     onclick={click_callback(&props.controller, repeat_replay)}
                 >
-                    { render_icon(Icon::Replay) }<span>{ say("Replay") }</span>
+                    { render_icon(Icon::Replay) }
+                    <span>{ say("Replay") }</span>
                 </button>
                 <div key="more" class="more-actions">{ render_more_menu(props, member) }</div>
             </div>
@@ -160,7 +171,9 @@ fn render_member_actions(member: &MemberView, props: &Props) -> Html {
                     { fill("Isolate {0}", &[&member.name]) }
                 </button>
             }) }
-            <span key="why" class="why-slot">{ render_why_button(&props.controller, Question::Member(member.name.clone()), "why-member", true) }</span>
+            <span key="why" class="why-slot">
+                { render_why_button(&props.controller, Question::Member(member.name.clone()), "why-member", true) }
+            </span>
             <button
                 key="all"
                 class="quiet"
@@ -254,7 +267,14 @@ fn render_more_menu(props: &Props, member: Option<&MemberView>) -> Html {
     let switch = |(text, title): ButtonText, testid: &'static str, on: bool, event: Event| {
         let onclick = controller.event_callback::<MouseEvent>(event);
         html! {
-            <button aria-pressed={on.to_string()} title={say(title)} data-testid={testid} {onclick}>{ say(text) }</button>
+            <button
+                aria-pressed={on.to_string()}
+                title={say(title)}
+                data-testid={testid}
+                {onclick}
+            >
+                { say(text) }
+            </button>
         }
     };
     let [heartbeats, keepalives] = texts([
@@ -263,12 +283,20 @@ fn render_more_menu(props: &Props, member: Option<&MemberView>) -> Html {
     ]);
     let items = html! {
         <>
-            <button hidden={member.is_none()} onclick={controller.event_callback(Event::Tab(Some(Tab::Members)))}>
+            <button
+                hidden={member.is_none()}
+                onclick={controller.event_callback(Event::Tab(Some(Tab::Members)))}
+            >
                 { say("Member details and links") }
             </button>
             { switch(heartbeats, "show-heartbeats", props.heartbeats, PageEvent::Heartbeats(!props.heartbeats).into()) }
             { switch(keepalives, "show-keepalives", props.keepalives, PageEvent::Keepalives(!props.keepalives).into()) }
-            <button hidden={!props.frame.members.iter().all(|it| it.machine.is_empty())} title={say("Choose every message, timer and crash yourself")} data-testid="manual-on" onclick={click_callback(controller, enter_manual_mode)}>
+            <button
+                hidden={!props.frame.members.iter().all(|it| it.machine.is_empty())}
+                title={say("Choose every message, timer and crash yourself")}
+                data-testid="manual-on"
+                onclick={click_callback(controller, enter_manual_mode)}
+            >
                 { say("Manual mode") }
             </button>
             { for (!props.is_simple).then(|| crate::page::view::nav::render_view_switch(controller, false)) }

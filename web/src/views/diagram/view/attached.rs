@@ -31,7 +31,8 @@ pub(crate) fn render_bar(state: &State) -> Html {
                 <span>
                     { reason.map_or_else(|| text.clone().into(), say) }
                     if state.started {
-                        { " " }{ say("The page shows the last state that it received.") }
+                        { " " }
+                        { say("The page shows the last state that it received.") }
                     }
                 </span>
                 <button data-testid="reattach" onclick={reload}>{ say("Reconnect") }</button>
@@ -48,12 +49,16 @@ pub(crate) fn render_bar(state: &State) -> Html {
     html! {
         <section class="attached" aria-label={say("Real clients")} data-testid="attached">
             <p>
-                <b>{ fill("etcd {0} is live at", &[&state.diagram.stable_frame.profile]) }</b>{ " " }
+                <b>{ fill("etcd {0} is live at", &[&state.diagram.stable_frame.profile]) }</b>
+                { " " }
                 <code translate="no" data-testid="endpoints">{ endpoints.join(",") }</code>
             </p>
             <p class="attached-note">
-                { say("Real clients keep wall time, so there is no pause, rewind or sharing.") }{ " " }
-                <a href={STANDALONE_URL} target="_blank" data-testid="standalone">{ say("Lessons open in a separate lab") }</a>
+                { say("Real clients keep wall time, so there is no pause, rewind or sharing.") }
+                { " " }
+                <a href={STANDALONE_URL} target="_blank" data-testid="standalone">
+                    { say("Lessons open in a separate lab") }
+                </a>
             </p>
         </section>
     }
@@ -113,5 +118,9 @@ pub(crate) fn Blackholes(Props { controller, frame }: &Props) -> Html {
             { for external_clients::clients(frame).map(|host| row(&host.name, host.name.clone().into())) }
         </>
     };
-    html! { <div class="transport blackholes">{ render_menu("blackhole", say("Blackhole"), about, items) }</div> }
+    html! {
+        <div class="transport blackholes">
+            { render_menu("blackhole", say("Blackhole"), about, items) }
+        </div>
+    }
 }

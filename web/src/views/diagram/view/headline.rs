@@ -50,7 +50,10 @@ pub(crate) fn Headline(props: &Props) -> Html {
     let question = if props.alarms.is_empty() { Question::Leader } else { Question::Alarm };
     html! {
         <div class={classes!("summary", (summary.text.len() > 28).then_some("long-text"))}>
-            <div class={classes!("headline", summary.is_bad.then_some("bad"))} data-testid="headline">
+            <div
+                class={classes!("headline", summary.is_bad.then_some("bad"))}
+                data-testid="headline"
+            >
                 <p class="headline-text">{ summary.text }</p>
                 <p class="headline-detail" title={summary.detail.clone()}>
                     { for summary.detail.split_inclusive(". ").flat_map(|it| it.split_inclusive("。")).map(|sentence| html! { <span>{ sentence }</span> }) }
@@ -69,7 +72,11 @@ fn render_gauge(gauge: Gauge, why: Html) -> Html {
         html! { <i class={classes!(*state, (index + 1 == gauge.needed).then_some("threshold"))} /> }
     };
     html! {
-        <div class={classes!("gauge", gauge.level)} title={gauge.text.clone()} data-testid="quorum">
+        <div
+            class={classes!("gauge", gauge.level)}
+            title={gauge.text.clone()}
+            data-testid="quorum"
+        >
             { why }
             <span class="segments">{ for gauge.segments.iter().enumerate().map(segment) }</span>
             <span class={classes!("chip", "long", gauge.level)}>{ &gauge.text }</span>
@@ -118,7 +125,10 @@ pub(crate) fn render_caption_bar(
     ];
     html! {
         <div class="caption-bar" hidden={caption.is_none()}>
-            <p data-testid={testid} hidden={caption.is_none()}><b hidden={label.is_empty()}>{ label }</b><span>{ text }</span></p>
+            <p data-testid={testid} hidden={caption.is_none()}>
+                <b hidden={label.is_empty()}>{ label }</b>
+                <span>{ text }</span>
+            </p>
             <div class="replay-buttons" hidden={label.is_empty()} onmousedown={keep_focus}>
                 { player.render("", &buttons.map(Button::render)) }
             </div>

@@ -27,7 +27,11 @@ pub(crate) fn Inspector(props: &Props) -> Html {
                 <div key="one" class="one">{ render_detail(member, props) }</div>
             } else {
                 // There may be machines but no members yet.
-                <div key="all" class="all" hidden={props.started && props.frame.members.is_empty()}>
+                <div
+                    key="all"
+                    class="all"
+                    hidden={props.started && props.frame.members.is_empty()}
+                >
                     { render_table(props) }
                 </div>
             }
@@ -70,9 +74,7 @@ fn render_table(props: &Props) -> Html {
                 <td class="number">{ member.revision }</td>
                 <td class="number">{ member.keys }</td>
                 <td class="machine" translate="no">{ endpoint(member) }</td>
-                if several {
-                    <td class="machine" translate="no">{ format_cluster_id(member) }</td>
-                }
+                if several { <td class="machine" translate="no">{ format_cluster_id(member) }</td> }
             </tr>
         }
     };
@@ -87,12 +89,12 @@ fn render_table(props: &Props) -> Html {
                             <th scope="col" class="number">{ say("Term") }</th>
                             <th scope="col" class="number">{ say("Commit") }</th>
                             <th scope="col" class="number">{ say("Applied") }</th>
-                            <th scope="col" class="number" title={say("MVCC revision")}>{ say("Revision") }</th>
+                            <th scope="col" class="number" title={say("MVCC revision")}>
+                                { say("Revision") }
+                            </th>
                             <th scope="col" class="number">{ say("Keys") }</th>
                             <th scope="col">{ say("Endpoint") }</th>
-                            if several {
-                                <th scope="col">{ say("Cluster") }</th>
-                            }
+                            if several { <th scope="col">{ say("Cluster") }</th> }
                         </tr>
                     </thead>
                     <tbody>{ for props.frame.members.iter().map(row) }</tbody>
@@ -118,7 +120,11 @@ fn render_detail(member: &MemberView, props: &Props) -> Html {
     html! {
         <>
             <div class="title-row">
-                <h2 translate="no">{ &member.name }{ " " }<span class="machine muted">{ format!("{:x}", member.id) }</span></h2>
+                <h2 translate="no">
+                    { &member.name }
+                    { " " }
+                    <span class="machine muted">{ format!("{:x}", member.id) }</span>
+                </h2>
                 <button
                     class="quiet"
                     title={say("Back to all members (Esc)")}
@@ -127,7 +133,9 @@ fn render_detail(member: &MemberView, props: &Props) -> Html {
                     { say("All members") }
                 </button>
             </div>
-            <p class="sentence">{ draw::wording::describe_member(member, &props.frame, &current_language()) + "." }</p>
+            <p class="sentence">
+                { draw::wording::describe_member(member, &props.frame, &current_language()) + "." }
+            </p>
             { render_links(member, props) }
             { render_facts(member) }
         </>

@@ -73,10 +73,19 @@ pub(crate) fn ClusterDiagram(props: &Props) -> Html {
     };
     html! {
         <div class="picture" ref={pane} tabindex="-1">
-            <svg viewBox={size} role="group" aria-label={say("Diagram of the cluster")} aria-describedby="diagram-text">
+            <svg
+                viewBox={size}
+                role="group"
+                aria-label={say("Diagram of the cluster")}
+                aria-describedby="diagram-text"
+            >
                 { for scene.groups.into_iter().map(group) }
             </svg>
-            <Description controller={props.controller.clone()} frame={props.current_frame.clone()} started={props.started} />
+            <Description
+                controller={props.controller.clone()}
+                frame={props.current_frame.clone()}
+                started={props.started}
+            />
         </div>
     }
 }

@@ -84,7 +84,9 @@ pub(super) fn render_diagram(
             >
                 <g>{ render_shapes(&diagram.background) }</g>
                 <g>{ for diagram.keys.iter().enumerate().map(key_row) }</g>
-                <g class="watchers">{ for report.watchers.iter().zip(&diagram.watchers).map(watcher_row) }</g>
+                <g class="watchers">
+                    { for report.watchers.iter().zip(&diagram.watchers).map(watcher_row) }
+                </g>
             </svg>
         </>
     }

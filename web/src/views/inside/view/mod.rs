@@ -67,7 +67,11 @@ pub(super) fn render(controller: ControllerHandle, state: &State) -> Html {
     let member = &state.inside_member;
     let members = &state.frame.members;
     let Some(own) = members.iter().find(|it| it.name == *member).or(members.first()) else {
-        return html! { <p class="inside-download" data-testid="inside">{ say("No member has been started") }</p> };
+        return html! {
+            <p class="inside-download" data-testid="inside">
+                { say("No member has been started") }
+            </p>
+        };
     };
     let has_button =
         own.machine.is_empty() || draw::members::has_etcd_service(&own.machine, &state.frame);
@@ -221,7 +225,13 @@ fn InsideView(props: &Props) -> Html {
         point: pointed.setter(),
     };
     html! {
-        <div ref={root} class="inside" data-testid="inside" data-member={shown.disk.member.clone()} data-following={subject.is_some().to_string()}>
+        <div
+            ref={root}
+            class="inside"
+            data-testid="inside"
+            data-member={shown.disk.member.clone()}
+            data-following={subject.is_some().to_string()}
+        >
             <div class="inside-head">
                 <div id="inside-caption" aria-live={if step.is_some() { "polite" } else { "off" }}>
                     <h2 data-testid="inside-title">{ render_code_spans(&caption.title) }</h2>
@@ -348,7 +358,15 @@ impl Controls<'_> {
             follow.iter().for_each(|follow| follow.emit(MouseEvent::clone(&event)));
         };
         html! {
-            <button key={name.clone()} translate="no" aria-pressed={(*name == self.props.member).to_string()} data-testid="inside-member" {onclick}>{ name }</button>
+            <button
+                key={name.clone()}
+                translate="no"
+                aria-pressed={(*name == self.props.member).to_string()}
+                data-testid="inside-member"
+                {onclick}
+            >
+                { name }
+            </button>
         }
     }
 
@@ -359,10 +377,18 @@ impl Controls<'_> {
             let at = event.target_unchecked_into::<HtmlSelectElement>().selected_index();
             choice.set(times.get(at as usize).map(|time_us| (*time_us, times[0])));
         };
-        let option = |(at, subject): (usize, &Subject)| html! { <option selected={at == self.chosen}>{ &subject.label }</option> };
+        let option = |(at, subject): (usize, &Subject)| {
+            html! { <option selected={at == self.chosen}>{ &subject.label }</option> }
+        };
         // The key resets the browser's own selection when a newer subject appears.
         html! {
-            <select key={self.offered.first().map_or(0, |it| it.time_us)} translate="no" aria-label={say("Request to follow")} data-testid="inside-subject" {onchange}>
+            <select
+                key={self.offered.first().map_or(0, |it| it.time_us)}
+                translate="no"
+                aria-label={say("Request to follow")}
+                data-testid="inside-subject"
+                {onchange}
+            >
                 { for self.offered.iter().enumerate().map(option) }
             </select>
         }
@@ -402,8 +428,20 @@ impl Controls<'_> {
         let rest = match self.mode {
             Mode::Following { subject, step, .. } => html! {
                 <>
-                    <span class="chip accent" hidden={self.steps.is_empty()} data-testid="inside-step">{ fill("Replay, step {0} of {1}", &[&(step + 1), &self.steps.len()]) }</span>
-                    <button class="danger" hidden={self.steps.is_empty()} data-testid="inside-cut" title={say("Opens a branch of the timeline at this moment")} onclick={self.steps.get(*step).map(|step| self.cut_callback(subject, step))}>
+                    <span
+                        class="chip accent"
+                        hidden={self.steps.is_empty()}
+                        data-testid="inside-step"
+                    >
+                        { fill("Replay, step {0} of {1}", &[&(step + 1), &self.steps.len()]) }
+                    </span>
+                    <button
+                        class="danger"
+                        hidden={self.steps.is_empty()}
+                        data-testid="inside-cut"
+                        title={say("Opens a branch of the timeline at this moment")}
+                        onclick={self.steps.get(*step).map(|step| self.cut_callback(subject, step))}
+                    >
                         { fill("Cut {0}'s power", &[member]) }
                     </button>
                 </>
@@ -413,7 +451,11 @@ impl Controls<'_> {
                     let moment = controller.state().branch_log(parent).end();
                     seek(controller, SeekTarget { branch: parent, moment, plays: true });
                 });
-                html! { <button data-testid="inside-undo" onclick={undo}>{ say("Undo the power cut") }</button> }
+                html! {
+                    <button data-testid="inside-undo" onclick={undo}>
+                        { say("Undo the power cut") }
+                    </button>
+                }
             }
             Mode::Present => html! {},
         };
@@ -426,7 +468,9 @@ impl Controls<'_> {
                 { player.render("", &buttons) }
                 <>{ for has_choice.then(|| self.render_choice()) }</>
                 { rest }
-                <span class="inside-members" role="group" aria-label={say("Member")}>{ for self.props.names.iter().map(|it| self.render_member(it)) }</span>
+                <span class="inside-members" role="group" aria-label={say("Member")}>
+                    { for self.props.names.iter().map(|it| self.render_member(it)) }
+                </span>
             </div>
         }
     }

@@ -60,7 +60,9 @@ fn render_rows(rows: &[Row], unit: &'static str) -> Html {
     let row = |row: &Row| {
         html! {
             <li class={row_classes(row)} title={row.text.clone()}>
-                <b hidden={row.number == 0}>{ unit }{ row.number }</b><span>{ &row.text }</span>{ render_tombstone(row) }
+                <b hidden={row.number == 0}>{ unit }{ row.number }</b>
+                <span>{ &row.text }</span>
+                { render_tombstone(row) }
             </li>
         }
     };
@@ -68,11 +70,18 @@ fn render_rows(rows: &[Row], unit: &'static str) -> Html {
 }
 
 fn render_panel(panel: &Panel, unit: &'static str) -> Html {
-    html! { <>{ render_rows(&panel.rows, unit) }<p class="inside-note" title={panel.note.clone()}>{ &panel.note }</p></> }
+    html! {
+        <>
+            { render_rows(&panel.rows, unit) }
+            <p class="inside-note" title={panel.note.clone()}>{ &panel.note }</p>
+        </>
+    }
 }
 
 fn render_key(key: &KeyRow) -> Html {
-    let revision = |row: &Row| html! { <b class={row_classes(row)}>{ render_tombstone(row) }{ REVISION }{ row.number }</b> };
+    let revision = |row: &Row| {
+        html! { <b class={row_classes(row)}>{ render_tombstone(row) }{ REVISION }{ row.number }</b> }
+    };
     html! {
         <li>
             <span title={key.key.clone()}><bdi>{ &key.key }</bdi></span>
@@ -141,9 +150,17 @@ impl Parts<'_> {
         let is_on_disk = matches!(part, Part::Snapshots | Part::Wal | Part::Database);
         let is_lost = !is_on_disk && !self.picture.has_memory;
         html! {
-            <div class={classes!("inside-part", testid, self.active.contains(&part).then_some("active"), is_lost.then_some("lost"))} data-testid={testid}>
-                <i class="inside-arrow" hidden={arrow == 0} aria-hidden="true"><b data-number={arrow.to_string()}></b></i>
-                <h4>{ self.render_topic(Topic::Part(part), "inside-topic", title) }<small>{ subtitle }</small></h4>
+            <div
+                class={classes!("inside-part", testid, self.active.contains(&part).then_some("active"), is_lost.then_some("lost"))}
+                data-testid={testid}
+            >
+                <i class="inside-arrow" hidden={arrow == 0} aria-hidden="true">
+                    <b data-number={arrow.to_string()} />
+                </i>
+                <h4>
+                    { self.render_topic(Topic::Part(part), "inside-topic", title) }
+                    <small>{ subtitle }</small>
+                </h4>
                 { content }
             </div>
         }
@@ -186,18 +203,40 @@ impl Parts<'_> {
         let rectangles = bar.segments.iter().zip(SEGMENTS).map(|(segment, (_, class))| {
             let x = units(start_bytes);
             start_bytes += segment.bytes;
-            html! { <rect {class} x={x.to_string()} width={(units(start_bytes) - x).to_string()} height="10" /> }
+            html! {
+                <rect
+                    {class}
+                    x={x.to_string()}
+                    width={(units(start_bytes) - x).to_string()}
+                    height="10"
+                />
+            }
         });
         let labels = bar.segments.iter().zip(SEGMENTS).map(|(segment, (topic, class))| {
             self.render_topic(topic, class, segment.label.clone().into())
         });
         Some(html! {
-            <div class="inside-space" data-testid="inside-space" data-preview={preview.is_some().to_string()} data-size={space.size_bytes.to_string()} data-in-use={space.in_use_bytes.to_string()}>
-                <svg viewBox={format!("0 0 {BAR_UNITS} 10")} preserveAspectRatio="none" aria-hidden="true">
+            <div
+                class="inside-space"
+                data-testid="inside-space"
+                data-preview={preview.is_some().to_string()}
+                data-size={space.size_bytes.to_string()}
+                data-in-use={space.in_use_bytes.to_string()}
+            >
+                <svg
+                    viewBox={format!("0 0 {BAR_UNITS} 10")}
+                    preserveAspectRatio="none"
+                    aria-hidden="true"
+                >
                     <>{ for rectangles }</>
-                    <>{ for now.quota_bytes.map(|bytes| html! { <path class="quota" d={format!("M{} -3v16", units(bytes))} /> }) }</>
+                    <>
+                        { for now.quota_bytes.map(|bytes| html! { <path class="quota" d={format!("M{} -3v16", units(bytes))} /> }) }
+                    </>
                 </svg>
-                <p><>{ for labels }</><span class={space.has_space_alarm.then_some("bad")}>{ &bar.total }</span></p>
+                <p>
+                    <>{ for labels }</>
+                    <span class={space.has_space_alarm.then_some("bad")}>{ &bar.total }</span>
+                </p>
                 <div hidden={!self.is_present}>
                     { self.render_action(Maintenance::Compact, "inside-compact", say("Compact")) }
                     { self.render_action(Maintenance::Defragment, "inside-defragment", say("Defragment")) }
@@ -211,7 +250,9 @@ impl Parts<'_> {
         let picture = &self.picture;
         let keys = html! {
             <>
-                <ul class="inside-keys" translate="no">{ for picture.keys.iter().map(render_key) }</ul>
+                <ul class="inside-keys" translate="no">
+                    { for picture.keys.iter().map(render_key) }
+                </ul>
                 <p class="inside-note">{ &picture.keys_note }</p>
             </>
         };

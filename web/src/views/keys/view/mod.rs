@@ -75,9 +75,13 @@ pub(crate) fn KeyPanel(props: &Props) -> Html {
                 <div class="keys-tools" hidden={is_open}>{ render_toolbar(controller, keys) }</div>
                 <div class="keys-tools" hidden={!is_open}>
                     { render_button(controller, BACK, "key-back", None, KeysEvent::Detail(None)) }
-                    <span key="why" class="why-slot">{ for keys.detail.iter().map(|key| render_why_button(controller, Question::Key(key.to_vec()), "why-key", true)) }</span>
+                    <span key="why" class="why-slot">
+                        { for keys.detail.iter().map(|key| render_why_button(controller, Question::Key(key.to_vec()), "why-key", true)) }
+                    </span>
                 </div>
-                <p class="hint" hidden={is_open} data-testid="keys-status">{ format_status(keys) }</p>
+                <p class="hint" hidden={is_open} data-testid="keys-status">
+                    { format_status(keys) }
+                </p>
             </div>
             { render_rows(controller, keys, grid) }
             <div class="key-detail" hidden={!is_open} data-testid="key-detail">
@@ -207,7 +211,9 @@ fn render_rows(controller: &ControllerHandle, keys: &Keyspace, node: NodeRef) ->
     });
     html! {
         <>
-            <p class="hint" role="status" hidden={!is_empty || is_open || keys.is_stale()}>{ render_code_spans(&empty) }</p>
+            <p class="hint" role="status" hidden={!is_empty || is_open || keys.is_stale()}>
+                { render_code_spans(&empty) }
+            </p>
             <div
                 ref={node}
                 class={column_classes(seen)}

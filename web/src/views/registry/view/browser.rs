@@ -31,14 +31,32 @@ pub(crate) fn KeyBrowser(Props { explorer, status, no_match, inspector }: &Props
     let content =
         inspector.clone().unwrap_or_else(|| html! { <Directory explorer={explorer.clone()} /> });
     html! {
-        <div ref={panel} class={classes!("registry", has_key.then_some("has-key"), shows_tree.then_some("shows-tree"))}>
+        <div
+            ref={panel}
+            class={classes!("registry", has_key.then_some("has-key"), shows_tree.then_some("shows-tree"))}
+        >
             if *has_squares {
                 <div class="squares-slot">
-                    <SquaresView explorer={explorer.clone()} emphasis={Emphasis::default()} title={status.clone()} subject={None::<String>} on_map={&on_squares}><></></SquaresView>
+                    <SquaresView
+                        explorer={explorer.clone()}
+                        emphasis={Emphasis::default()}
+                        title={status.clone()}
+                        subject={None::<String>}
+                        on_map={&on_squares}
+                    >
+                        <></>
+                    </SquaresView>
                 </div>
             }
-            <div class="registry-explorer" hidden={*has_squares}>
-                <KeyTree explorer={explorer.clone()} on_switch={on_switch.clone()} no_match={no_match.clone()} />
+            <div
+                class="registry-explorer"
+                hidden={*has_squares}
+            >
+                <KeyTree
+                    explorer={explorer.clone()}
+                    on_switch={on_switch.clone()}
+                    no_match={no_match.clone()}
+                />
                 <Treemap explorer={explorer.clone()} {status} {on_switch} {on_squares} />
             </div>
             { render_inspector_pane(explorer, has_key, false, content) }

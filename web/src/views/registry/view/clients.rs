@@ -28,8 +28,17 @@ pub(super) fn render_clients(
         let onclick =
             panel.update_callback(move |it, _: MouseEvent| it.client = Some(chosen.clone()));
         html! {
-            <button key={name.clone()} class={classes!("api-card", hue)} aria-pressed={is_selected.to_string()} data-testid="caller" data-name={name} {onclick}>
-                <b>{ label }</b>{ " " }<span>{ detail }</span>
+            <button
+                key={name.clone()}
+                class={classes!("api-card", hue)}
+                aria-pressed={is_selected.to_string()}
+                data-testid="caller"
+                data-name={name}
+                {onclick}
+            >
+                <b>{ label }</b>
+                { " " }
+                <span>{ detail }</span>
             </button>
         }
     };
@@ -77,21 +86,36 @@ pub(super) fn render_clients(
                     </svg>
                 </div>
                 <div class="api-store">
-                    <div>{ card(SERVER.into(), SERVER.into(), fill("REST API", &[]), "hue-grey") }</div>
+                    <div>
+                        { card(SERVER.into(), SERVER.into(), fill("REST API", &[]), "hue-grey") }
+                    </div>
                     <span class="api-grpc" translate="no">{ say("gRPC") }</span>
                     <div>{ card(ETCD.into(), ETCD.into(), members, "hue-teal") }</div>
                 </div>
             </div>
-            <div class="api-about inspected" tabindex="0" role="group" aria-label={say("Explanation")}>
-                <h2 class="plain">{ title.unwrap_or_else(|| fill("Only the API server connects to etcd", &[])) }</h2>
+            <div
+                class="api-about inspected"
+                tabindex="0"
+                role="group"
+                aria-label={say("Explanation")}
+            >
+                <h2 class="plain">
+                    { title.unwrap_or_else(|| fill("Only the API server connects to etcd", &[])) }
+                </h2>
                 <p role="status" data-testid="caller-why">{ render_code_spans(&explanation) }</p>
-                <p class="hint" hidden={selected.is_some()}>{ say("A solid line is a client with open watches. A dashed line is one that only makes single requests.") }</p>
+                <p class="hint" hidden={selected.is_some()}>
+                    { say("A solid line is a client with open watches. A dashed line is one that only makes single requests.") }
+                </p>
                 if let Some(user) = user {
-                    <p class="hint">{ render_code_spans(&fill("Its last request was made as `{0}`.", &[user])) }</p>
+                    <p class="hint">
+                        { render_code_spans(&fill("Its last request was made as `{0}`.", &[user])) }
+                    </p>
                 }
                 if !watched.is_empty() {
                     <p class="hint">{ say("It watches these resources:") }</p>
-                    <p class="chips" translate="no">{ for watched.iter().map(|it| html! { <span class="chip">{ it }</span> }) }</p>
+                    <p class="chips" translate="no">
+                        { for watched.iter().map(|it| html! { <span class="chip">{ it }</span> }) }
+                    </p>
                 }
             </div>
         </div>

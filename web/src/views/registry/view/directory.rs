@@ -48,10 +48,16 @@ fn render_invitation() -> Html {
     html! {
         <div class="inspected" data-testid="registry-invitation">
             <h2 class="plain">{ say("Follow one command") }</h2>
-            <p>{ render_code_spans(&say("Each object is one key under `/registry`. Select a key to see its value.")) }</p>
-            <p>{ say("Run a command that changes something, and its writes are listed here, step by step. For example:") }</p>
+            <p>
+                { render_code_spans(&say("Each object is one key under `/registry`. Select a key to see its value.")) }
+            </p>
+            <p>
+                { say("Run a command that changes something, and its writes are listed here, step by step. For example:") }
+            </p>
             <pre class="range-request" translate="no">{ EXAMPLE }</pre>
-            <p class="hint">{ say("The squares that light up by themselves are leases: the heartbeats of the nodes and the control plane.") }</p>
+            <p class="hint">
+                { say("The squares that light up by themselves are leases: the heartbeats of the nodes and the control plane.") }
+            </p>
         </div>
     }
 }
@@ -63,7 +69,9 @@ fn render_key_pattern(shown: &str, directory: &[u8], explorer: &Explorer) -> Htm
     html! {
         <>
             <span translate="no">{ shown.trim_end_matches('/') }</span>
-            <span class="muted">{ for explorer.key_placeholders(directory).iter().map(placeholder) }</span>
+            <span class="muted">
+                { for explorer.key_placeholders(directory).iter().map(placeholder) }
+            </span>
         </>
     }
 }
@@ -73,17 +81,23 @@ fn render_key_layout(explorer: &Explorer, handle: &ExplorerHandle) -> Html {
         let path = format!("{ROOT}{directory}/");
         let node = Node::directory(path.as_bytes());
         let exists = !explorer.all_keys().entries_with_prefix(&node.path).is_empty();
-        exists.then(|| html! {
-            <li key={directory} class={Category::for_path(&path).class()}>
-                <button onclick={handle.action_callback(Action::Zoom(node))}>{ render_key_pattern(directory, path.as_bytes(), explorer) }</button>
-                <p class="hint">{ render_code_spans(&say(text)) }</p>
-            </li>
+        exists.then(|| {
+            html! {
+                <li key={directory} class={Category::for_path(&path).class()}>
+                    <button onclick={handle.action_callback(Action::Zoom(node))}>
+                        { render_key_pattern(directory, path.as_bytes(), explorer) }
+                    </button>
+                    <p class="hint">{ render_code_spans(&say(text)) }</p>
+                </li>
+            }
         })
     };
     html! {
         <div class="inspected" data-testid="registry-layout">
             <h2 class="plain">{ say("How Kubernetes names its keys") }</h2>
-            <p class="hint">{ render_code_spans(&say("Each object is one key under `/registry`. Select a key to see its value.")) }</p>
+            <p class="hint">
+                { render_code_spans(&say("Each object is one key under `/registry`. Select a key to see its value.")) }
+            </p>
             <ul class="key-forms">{ for KEY_FORMS.into_iter().filter_map(form) }</ul>
         </div>
     }
@@ -105,14 +119,25 @@ fn render_facts(node: &Node, explorer: &Explorer) -> Html {
         <div class="inspected" data-testid="registry-directory">
             <h2>{ render_key_pattern(&title, &node.path, explorer) }</h2>
             <p class="chips">
-                <span class={classes!("chip", "tinted", category.class())} hidden={!path.starts_with(ROOT)}>{ say(category.title()) }</span>
-                <span class="chip">{ fill(plural(totals.keys, "{0} key", "{0} keys"), &[&format_count(totals.keys)]) }</span>
+                <span
+                    class={classes!("chip", "tinted", category.class())}
+                    hidden={!path.starts_with(ROOT)}
+                >
+                    { say(category.title()) }
+                </span>
+                <span class="chip">
+                    { fill(plural(totals.keys, "{0} key", "{0} keys"), &[&format_count(totals.keys)]) }
+                </span>
                 <span class="chip">{ wording::format_bytes(totals.bytes) }</span>
                 <span class="chip">{ fill(writes, &[&format_count(totals.versions)]) }</span>
             </p>
             <p hidden={note.is_none()}>{ note.map(|note| format!("{}.", say(note))) }</p>
-            <p class="hint">{ say("etcd has no directories. These keys only share a prefix, and one range request lists them:") }</p>
-            <pre class="range-request" translate="no">{ format!("etcdctl get {argument} \\\n  --prefix --keys-only") }</pre>
+            <p class="hint">
+                { say("etcd has no directories. These keys only share a prefix, and one range request lists them:") }
+            </p>
+            <pre class="range-request" translate="no">
+                { format!("etcdctl get {argument} \\\n  --prefix --keys-only") }
+            </pre>
         </div>
     }
 }

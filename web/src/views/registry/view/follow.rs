@@ -28,7 +28,15 @@ pub(super) fn render_steps(
     let follow = &registry.follow;
     let chain = follow.chain()?;
     let option = |it: &Chain| {
-        html! { <option key={it.start_us} value={it.start_us.to_string()} selected={it.start_us == chain.start_us}>{ ellipsise(&it.cause, CAUSE_CHARS_MAX) }</option> }
+        html! {
+            <option
+                key={it.start_us}
+                value={it.start_us.to_string()}
+                selected={it.start_us == chain.start_us}
+            >
+                { ellipsise(&it.cause, CAUSE_CHARS_MAX) }
+            </option>
+        }
     };
     let onchange = panel.update_callback(|it, event: Event| {
         it.follow_chain(event.target_unchecked_into::<HtmlSelectElement>().value().parse().ok());
@@ -52,8 +60,12 @@ pub(super) fn render_steps(
     Some(html! {
         <div class="follow" data-testid="follow">
             <h2>{ title }</h2>
-            <select aria-label={say("Cause")} data-testid="follow-cause" {onchange}>{ for follow.chains.iter().rev().map(option) }</select>
-            <StepList position={follow.position()}>{ for chain.steps.iter().enumerate().map(item) }</StepList>
+            <select aria-label={say("Cause")} data-testid="follow-cause" {onchange}>
+                { for follow.chains.iter().rev().map(option) }
+            </select>
+            <StepList position={follow.position()}>
+                { for chain.steps.iter().enumerate().map(item) }
+            </StepList>
             if chain.is_command && follow.step().is_none() {
                 <p class="hint">{ say("The counts include Events and updates of the status.") }</p>
             }
@@ -85,7 +97,10 @@ fn render_object(step: &Step, registry: &Registry) -> Html {
     };
     html! {
         <div class="follow-object" hidden={yaml.is_empty()}>
-            <p><b translate="no">{ ObjectKey::parse(&write.key).name }</b><span class="chip">{ fill("revision {0}", &[&write.revision]) }</span></p>
+            <p>
+                <b translate="no">{ ObjectKey::parse(&write.key).name }</b>
+                <span class="chip">{ fill("revision {0}", &[&write.revision]) }</span>
+            </p>
             <div tabindex="0" role="group" aria-label={say("YAML")} key={write.revision}>
                 <Yaml {yaml} {previous} testid="follow-yaml" is_shown=true />
             </div>

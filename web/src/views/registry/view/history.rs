@@ -24,9 +24,13 @@ pub(super) fn render_history(key: &str, registry: &Registry, panel: &RegistryCon
     let missing = registry.write.as_ref().filter(is_missing);
     writes.extend(missing);
     let Some(open) = registry.write.as_ref().or(writes.first().copied()) else {
-        return html! { <p class="hint">{ say("The write log has no recent write to this key.") }</p> };
+        return html! {
+            <p class="hint">{ say("The write log has no recent write to this key.") }</p>
+        };
     };
-    let step = |(delay, text): &(String, String)| html! { <li><span class="muted">{ delay }</span>{ render_code_spans(text) }</li> };
+    let step = |(delay, text): &(String, String)| {
+        html! { <li><span class="muted">{ delay }</span>{ render_code_spans(text) }</li> }
+    };
     let item = |write: &WriteView| {
         let is_open = write.revision == open.revision;
         let chosen = write.clone();
@@ -40,12 +44,16 @@ pub(super) fn render_history(key: &str, registry: &Registry, panel: &RegistryCon
                     { render_writer_chip(write, None) }
                 </button>
                 if is_open {
-                    <ol class="write-path" data-testid="way">{ for describe_write_steps(write, registry, panel).iter().map(step) }</ol>
+                    <ol class="write-path" data-testid="way">
+                        { for describe_write_steps(write, registry, panel).iter().map(step) }
+                    </ol>
                 }
             </li>
         }
     };
-    html! { <WriteList open={open.revision}>{ for writes.iter().map(|write| item(write)) }</WriteList> }
+    html! {
+        <WriteList open={open.revision}>{ for writes.iter().map(|write| item(write)) }</WriteList>
+    }
 }
 
 #[derive(Properties, PartialEq)]

@@ -105,7 +105,9 @@ pub(super) fn KeyTree(Props { explorer: handle, on_switch, no_match }: &Props) -
                 />
                 <button class="registry-switch" onclick={on_switch}>{ say("Treemap") }</button>
             </div>
-            <p class="hint" role="status" hidden={rows > 0 || explorer.filter.is_empty()}>{ no_match.clone().unwrap_or_else(|| say("No keys match this filter.")) }</p>
+            <p class="hint" role="status" hidden={rows > 0 || explorer.filter.is_empty()}>
+                { no_match.clone().unwrap_or_else(|| say("No keys match this filter.")) }
+            </p>
             <div
                 ref={list}
                 class="key-tree-rows"

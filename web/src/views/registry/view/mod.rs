@@ -198,8 +198,15 @@ pub(crate) fn RegistryPanel(props: &Props) -> Html {
     let pane = use_focus_keeper(has_key);
     let content = match key {
         Some(key) => render_inspector(key, &registry, &panel),
-        None => (props.has_squares.then(|| follow::render_steps(&registry, &panel, &player)).flatten())
-            .unwrap_or_else(|| html! { <directory::Directory explorer={explorer.clone()} has_squares={props.has_squares} /> }),
+        None => (props
+            .has_squares
+            .then(|| follow::render_steps(&registry, &panel, &player))
+            .flatten())
+        .unwrap_or_else(|| {
+            html! {
+                <directory::Directory explorer={explorer.clone()} has_squares={props.has_squares} />
+            }
+        }),
     };
     let status = match props.revision {
         None if view.shows_kubernetes_data() => Some(say("No etcd member is running.")),
@@ -208,13 +215,28 @@ pub(crate) fn RegistryPanel(props: &Props) -> Html {
     let classes =
         classes!("registry", has_key.then_some("has-key"), shows_tree.then_some("shows-tree"));
     html! {
-        <div ref={pane} class={classes} data-open={view.shows_kubernetes_data().to_string()} data-testid="registry">
+        <div
+            ref={pane}
+            class={classes}
+            data-open={view.shows_kubernetes_data().to_string()}
+            data-testid="registry"
+        >
             if props.has_squares {
-                <div class="squares-slot" hidden={view != View::Registry}>{ render_squares(&explorer, &registry, &panel, &player, status.clone()) }</div>
+                <div class="squares-slot" hidden={view != View::Registry}>
+                    { render_squares(&explorer, &registry, &panel, &player, status.clone()) }
+                </div>
             }
-            <div class="registry-explorer" hidden={view != View::Registry || props.has_squares}>
+            <div
+                class="registry-explorer"
+                hidden={view != View::Registry || props.has_squares}
+            >
                 <KeyTree explorer={explorer.clone()} on_switch={on_switch.clone()} />
-                <Treemap explorer={explorer.clone()} {status} {on_switch} on_squares={props.controller.event_callback(PageEvent::Squares(true))} />
+                <Treemap
+                    explorer={explorer.clone()}
+                    {status}
+                    {on_switch}
+                    on_squares={props.controller.event_callback(PageEvent::Squares(true))}
+                />
             </div>
             <WriteLog
                 panel={panel.clone()}

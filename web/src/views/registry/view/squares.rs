@@ -131,18 +131,38 @@ pub(super) fn SquaresView(props: &Props) -> Html {
     let [right, bottom] = [drawing.width, drawing.height].map(format_coordinate);
     html! {
         <div class="squares" data-testid="squares">
-            <h2 aria-live={props.title.is_some().then_some("polite")} data-testid="squares-title">{ props.title.clone().unwrap_or(count.into()) }</h2>
-            <button class="link-like" data-testid="registry-treemap" onclick={&props.on_map}>{ say("Tree and treemap") }</button>
+            <h2 aria-live={props.title.is_some().then_some("polite")} data-testid="squares-title">
+                { props.title.clone().unwrap_or(count.into()) }
+            </h2>
+            <button class="link-like" data-testid="registry-treemap" onclick={&props.on_map}>
+                { say("Tree and treemap") }
+            </button>
             { render_path(shown, shown.and_then(find).map_or(1, |it| it.keys)) }
-            <div ref={pane} class="squares-pane" tabindex="0" role="application" aria-label={say("One square per key. The arrow keys move, and Enter selects.")} {onkeydown}>
+            <div
+                ref={pane}
+                class="squares-pane"
+                tabindex="0"
+                role="application"
+                aria-label={say("One square per key. The arrow keys move, and Enter selects.")}
+                {onkeydown}
+            >
                 if width > 0 {
-                    <svg viewBox={format!("0 0 {right} {bottom}")} aria-hidden="true" {onmouseover} {onmouseleave} {onclick}>
+                    <svg
+                        viewBox={format!("0 0 {right} {bottom}")}
+                        aria-hidden="true"
+                        {onmouseover}
+                        {onmouseleave}
+                        {onclick}
+                    >
                         <SquareLayer drawing={ByIdentity(Rc::clone(&drawing))} />
                         <g>{ for rings }</g>
                     </svg>
                 }
             </div>
-            <div class="squares-foot">{ props.children.clone() }{ render_namespaces(&drawing, &namespace) }</div>
+            <div class="squares-foot">
+                { props.children.clone() }
+                { render_namespaces(&drawing, &namespace) }
+            </div>
         </div>
     }
 }
@@ -155,10 +175,22 @@ fn render_namespaces(drawing: &Drawing, chosen: &UseStateHandle<Option<String>>)
             chosen.set(Some(value).filter(|it| !it.is_empty()));
         }
     };
-    let option = |name: &String| html! { <option key={name.clone()} value={name.clone()} selected={chosen.as_ref() == Some(name)}>{ name }</option> };
+    let option = |name: &String| {
+        html! {
+            <option
+                key={name.clone()}
+                value={name.clone()}
+                selected={chosen.as_ref() == Some(name)}
+            >
+                { name }
+            </option>
+        }
+    };
     html! {
         <span class="squares-namespaces" hidden={drawing.namespaces.is_empty()}>
-            <span class="hint" hidden={chosen.is_some()}>{ say("Pale: Kubernetes' own namespaces") }</span>
+            <span class="hint" hidden={chosen.is_some()}>
+                { say("Pale: Kubernetes' own namespaces") }
+            </span>
             <select aria-label={say("Namespace")} data-testid="registry-namespace" {onchange}>
                 <option value="" selected={chosen.is_none()}>{ say("All namespaces") }</option>
                 <>{ for drawing.namespaces.iter().take(NAMESPACES_MAX).map(option) }</>
@@ -180,10 +212,17 @@ fn render_path(key: Option<&[u8]>, keys: usize) -> Html {
     html! {
         <p class="squares-path" role="status" data-testid="squares-path">
             if key.is_none() {
-                <span class="muted">{ say("Each square is a key, and lights up when it is written. Point at one, or tap it.") }</span>
+                <span class="muted">
+                    { say("Each square is a key, and lights up when it is written. Point at one, or tap it.") }
+                </span>
             } else if text.starts_with(ROOT) {
-                <code translate="no">{ ROOT.trim_end_matches('/') }{ for parts().map(|(class, value, _)| html! { <>{ "/" }<span class={*class}>{ value }</span></> }) }</code>
-                <span class="legend">{ for parts().map(|(class, _, name)| html! { <span class={*class}>{ name }</span> }) }</span>
+                <code translate="no">
+                    { ROOT.trim_end_matches('/') }
+                    { for parts().map(|(class, value, _)| html! { <>{ "/" }<span class={*class}>{ value }</span></> }) }
+                </code>
+                <span class="legend">
+                    { for parts().map(|(class, _, name)| html! { <span class={*class}>{ name }</span> }) }
+                </span>
             } else {
                 <code translate="no">{ &text }</code>
             }
@@ -221,5 +260,10 @@ pub(crate) fn SquareLayer(LayerProps { drawing }: &LayerProps) -> Html {
             />
         }
     };
-    html! { <><g>{ render_shapes(&drawing.background) }</g><g>{ for drawing.squares.iter().enumerate().map(square) }</g></> }
+    html! {
+        <>
+            <g>{ render_shapes(&drawing.background) }</g>
+            <g>{ for drawing.squares.iter().enumerate().map(square) }</g>
+        </>
+    }
 }

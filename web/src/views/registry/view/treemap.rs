@@ -114,7 +114,12 @@ pub(super) fn Treemap(Props { explorer: handle, status, on_switch, on_squares }:
         let onclick =
             handle.action_callback(Action::SizeBy(if is_on { Metric::Keys } else { metric }));
         html! {
-            <button aria-pressed={is_on.to_string()} title={say(metric.explanation())} data-testid={testid} {onclick}>
+            <button
+                aria-pressed={is_on.to_string()}
+                title={say(metric.explanation())}
+                data-testid={testid}
+                {onclick}
+            >
                 { say(title) }
             </button>
         }
@@ -122,16 +127,32 @@ pub(super) fn Treemap(Props { explorer: handle, status, on_switch, on_squares }:
     html! {
         <div class="treemap">
             { render_breadcrumb(&explorer, handle) }
-            <button class="link-like to-squares" data-testid="registry-squares" onclick={on_squares}>{ say("One square per key") }</button>
+            <button
+                class="link-like to-squares"
+                data-testid="registry-squares"
+                onclick={on_squares}
+            >
+                { say("One square per key") }
+            </button>
             <button class="registry-switch" onclick={on_switch}>{ say("Tree") }</button>
             <p class="hint treemap-summary">
-                { summary }{ " " }<span class={status.is_none().then_some("advice")}>{ status.clone().unwrap_or(advice) }</span>
+                { summary }
+                { " " }
+                <span class={status.is_none().then_some("advice")}>
+                    { status.clone().unwrap_or(advice) }
+                </span>
             </p>
             <div class="treemap-metric" role="group" aria-label={say("Size by")}>
-                <span aria-hidden="true">{ say("Size by") }</span>{ for METRICS.map(metric) }
+                <span aria-hidden="true">{ say("Size by") }</span>
+                { for METRICS.map(metric) }
             </div>
             <div ref={pane} class="treemap-pane" tabindex="-1" {onkeydown}>
-                <svg viewBox={format!("0 0 {width} {height}")} role="group" aria-label={say(explorer.metric.explanation())} data-testid="treemap">
+                <svg
+                    viewBox={format!("0 0 {width} {height}")}
+                    role="group"
+                    aria-label={say(explorer.metric.explanation())}
+                    data-testid="treemap"
+                >
                     { for tiles.iter().map(|tile| render_tile(tile, &own, &explorer, &on_action)) }
                 </svg>
             </div>
@@ -159,7 +180,15 @@ fn render_breadcrumb(explorer: &Explorer, handle: &ExplorerHandle) -> Html {
             _ => format!("/{}", node.name()),
         };
         let path = crate::views::keys::display_key(&node.path);
-        html! { <button translate="no" data-key={path} onclick={handle.action_callback(Action::Zoom(node))}>{ name }</button> }
+        html! {
+            <button
+                translate="no"
+                data-key={path}
+                onclick={handle.action_callback(Action::Zoom(node))}
+            >
+                { name }
+            </button>
+        }
     };
     let placeholder =
         |part: &&'static str| html! { <span>{ format!("/\u{2039}{}\u{203a}", say(part)) }</span> };
@@ -168,7 +197,9 @@ fn render_breadcrumb(explorer: &Explorer, handle: &ExplorerHandle) -> Html {
             { for explorer.breadcrumb().into_iter().map(link) }
             { for explorer.key_placeholders(explorer.zoomed_dir()).iter().map(placeholder) }
             if let Some(outer) = zoom_out_target(explorer) {
-                <button class="treemap-out" onclick={handle.action_callback(Action::Zoom(outer))}>{ say("Zoom out") }</button>
+                <button class="treemap-out" onclick={handle.action_callback(Action::Zoom(outer))}>
+                    { say("Zoom out") }
+                </button>
             }
         </nav>
     }
@@ -216,7 +247,9 @@ fn render_tile(
             PADDING - 1.0
         };
     let baseline = |line: usize| format_coordinate(top + 12.0 + line as f64 * LINE_HEIGHT);
-    let line = |(at, line): (usize, &String)| html! { <tspan x={left.clone()} y={baseline(at)}>{ line }</tspan> };
+    let line = |(at, line): (usize, &String)| {
+        html! { <tspan x={left.clone()} y={baseline(at)}>{ line }</tspan> }
+    };
     html! {
         <g
             key={path.clone().unwrap_or_default()}
@@ -230,10 +263,21 @@ fn render_tile(
             {onkeydown}
         >
             <title>{ format!("{} {}", share.label, share.amount) }</title>
-            <rect x={format_coordinate(tile.x + 1.0)} y={format_coordinate(tile.y + 1.0)} width={format_coordinate((tile.width - 2.0).max(0.5))} height={format_coordinate((tile.height - 2.0).max(0.5))} rx="5" />
+            <rect
+                x={format_coordinate(tile.x + 1.0)}
+                y={format_coordinate(tile.y + 1.0)}
+                width={format_coordinate((tile.width - 2.0).max(0.5))}
+                height={format_coordinate((tile.height - 2.0).max(0.5))}
+                rx="5"
+            />
             <text>
                 { for tile.lines.iter().enumerate().map(line) }
-                <tspan class="amount" x={(!tile.is_inline).then(|| left.clone())} y={(!tile.is_inline).then(|| baseline(tile.lines.len()))} dx={tile.is_inline.then_some("6")}>
+                <tspan
+                    class="amount"
+                    x={(!tile.is_inline).then(|| left.clone())}
+                    y={(!tile.is_inline).then(|| baseline(tile.lines.len()))}
+                    dx={tile.is_inline.then_some("6")}
+                >
                     { tile.has_amount.then(|| share.amount.clone()) }
                 </tspan>
             </text>

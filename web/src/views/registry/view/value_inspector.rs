@@ -116,7 +116,11 @@ pub(crate) fn ValueInspector(props: &Props) -> Html {
     let tab_button = |(own, title, testid): (Tab, &'static str, &'static str)| {
         let onclick = show(own, *is_editing);
         let title = if own == Tab::Yaml && is_text { texts("Text") } else { title };
-        html! { <button aria-pressed={(own == tab).to_string()} data-testid={testid} {onclick}>{ say(title) }</button> }
+        html! {
+            <button aria-pressed={(own == tab).to_string()} data-testid={testid} {onclick}>
+                { say(title) }
+            </button>
+        }
     };
     let put = {
         let field = field.clone();
@@ -147,28 +151,70 @@ pub(crate) fn ValueInspector(props: &Props) -> Html {
             { props.actions.clone() }
             <div class="value-tabs">
                 { for TABS.map(tab_button) }
-                <button class="link-like" hidden={!can_edit || *is_editing} data-testid="letter-edit" onclick={show(Tab::Yaml, true)}>
+                <button
+                    class="link-like"
+                    hidden={!can_edit || *is_editing}
+                    data-testid="letter-edit"
+                    onclick={show(Tab::Yaml, true)}
+                >
                     { say("Edit") }
                 </button>
             </div>
-            <div class="value-tab" hidden={tab != Tab::Yaml || *is_editing} tabindex="0" role="group" aria-label={say("YAML")}>
-                <Yaml yaml={shown.clone()} previous={&props.previous} testid="letter-yaml" is_shown={tab == Tab::Yaml} />
-                <p class="hint" hidden={shown == yaml}>{ say("The rest is too long to show here.") }</p>
-                <p class="hint" hidden={loaded.is_none() || !yaml.is_empty()}>{ say("This value cannot be decoded into an object.") }</p>
+            <div
+                class="value-tab"
+                hidden={tab != Tab::Yaml || *is_editing}
+                tabindex="0"
+                role="group"
+                aria-label={say("YAML")}
+            >
+                <Yaml
+                    yaml={shown.clone()}
+                    previous={&props.previous}
+                    testid="letter-yaml"
+                    is_shown={tab == Tab::Yaml}
+                />
+                <p class="hint" hidden={shown == yaml}>
+                    { say("The rest is too long to show here.") }
+                </p>
+                <p class="hint" hidden={loaded.is_none() || !yaml.is_empty()}>
+                    { say("This value cannot be decoded into an object.") }
+                </p>
             </div>
             <div class="value-tab value-editor" hidden={tab != Tab::Yaml || !*is_editing}>
-                <textarea ref={field} spellcheck="false" autocapitalize="off" aria-label={say("The object as YAML")} data-testid="letter-text" />
+                <textarea
+                    ref={field}
+                    spellcheck="false"
+                    autocapitalize="off"
+                    aria-label={say("The object as YAML")}
+                    data-testid="letter-text"
+                />
                 <div class="value-buttons">
                     <p class="hint">{ say("This bypasses the API server and all its checks.") }</p>
-                    <button class="primary" data-testid="letter-put" onclick={put}>{ say("Put into etcd") }</button>
+                    <button class="primary" data-testid="letter-put" onclick={put}>
+                        { say("Put into etcd") }
+                    </button>
                     <button onclick={show(Tab::Yaml, false)}>{ say("Cancel") }</button>
                 </div>
             </div>
-            <div class="value-tab" hidden={tab != Tab::Bytes} tabindex="0" role="group" aria-label={say("Bytes")}>
-                <p class="hint" hidden={!props.is_masked}>{ say("The bytes of a Secret are hidden until you reveal it.") }</p>
+            <div
+                class="value-tab"
+                hidden={tab != Tab::Bytes}
+                tabindex="0"
+                role="group"
+                aria-label={say("Bytes")}
+            >
+                <p class="hint" hidden={!props.is_masked}>
+                    { say("The bytes of a Secret are hidden until you reveal it.") }
+                </p>
                 { for loaded.iter().filter(|_| !props.is_masked).map(|loaded| html! { <HexDump loaded={Rc::clone(loaded)} /> }) }
             </div>
-            <div class="value-tab" hidden={tab != Tab::History || props.value == SelectedValue::Loading} tabindex="0" role="group" aria-label={say("History")}>
+            <div
+                class="value-tab"
+                hidden={tab != Tab::History || props.value == SelectedValue::Loading}
+                tabindex="0"
+                role="group"
+                aria-label={say("History")}
+            >
                 { props.history.clone() }
             </div>
         </div>
@@ -194,7 +240,11 @@ fn render_summary(pair: &PairView, decoded: &DecodedValue, writer: Option<&str>)
             html! { <span class="chip">{ fill("with key {0}", &[key]) }</span> }
         }
         Encoding::Unknown => {
-            html! { <span class="chip warn" hidden={decoded.error.is_empty()}>{ say("Not a Kubernetes object") }</span> }
+            html! {
+                <span class="chip warn" hidden={decoded.error.is_empty()}>
+                    { say("Not a Kubernetes object") }
+                </span>
+            }
         }
     };
     let written = match writer {
@@ -204,13 +254,18 @@ fn render_summary(pair: &PairView, decoded: &DecodedValue, writer: Option<&str>)
     html! {
         <>
             <p class="chips">
-                <span {class} hidden={encoding == Encoding::Unknown && decoded.error.is_empty()}>{ encryption }</span>
+                <span {class} hidden={encoding == Encoding::Unknown && decoded.error.is_empty()}>
+                    { encryption }
+                </span>
                 { format }
                 <span class="chip">{ wording::format_bytes(pair.value_bytes) }</span>
-                <span class="chip" hidden={pair.lease == 0}>{ fill("lease of {0} s", &[&pair.lease_ttl_s]) }</span>
+                <span class="chip" hidden={pair.lease == 0}>
+                    { fill("lease of {0} s", &[&pair.lease_ttl_s]) }
+                </span>
             </p>
             <p class="hint">
-                { written }{ " " }
+                { written }
+                { " " }
                 if encoding != Encoding::Unknown {
                     { render_code_spans(&say("Kubernetes shows this revision as the `resourceVersion`.")) }
                 }
@@ -282,21 +337,29 @@ fn HexDump(props: &BytesProps) -> Html {
     html! {
         <div class={classes!("value-bytes", (sections.len() == 1).then_some("long"))}>
             <div class="hex-dump" translate="no">
-                <pre class="offsets" aria-hidden="true">{ column(&|it| html! { &it.offsets }) }</pre>
+                <pre class="offsets" aria-hidden="true">
+                    { column(&|it| html! { &it.offsets }) }
+                </pre>
                 <pre class="hex" aria-hidden="true">{ column(&|it| runs(it, true)) }</pre>
                 <pre class="text" data-testid="letter-raw">{ column(&|it| runs(it, false)) }</pre>
                 if sections.len() > 1 {
-                    <button class="link-like unfold" translate="yes" onclick={unfold}>{ say("Show the metadata") }</button>
+                    <button class="link-like unfold" translate="yes" onclick={unfold}>
+                        { say("Show the metadata") }
+                    </button>
                 }
             </div>
             <p class="value-note">
-                { render_code_spans(&explanation) }{ " " }
+                { render_code_spans(&explanation) }
+                { " " }
                 <span class="bad" lang="en">{ &decoded.error }</span>
                 if is_exposed {
-                    <a href={ENCRYPTION_LESSON} target="_blank">{ say("Lesson: encrypt Secrets at rest") }</a>
+                    <a href={ENCRYPTION_LESSON} target="_blank">
+                        { say("Lesson: encrypt Secrets at rest") }
+                    </a>
                 }
                 if pair.value.len() > DUMP_MAX {
-                    { " " }{ fill("Only the first {0} are shown.", &[&wording::format_bytes(DUMP_MAX as u64)]) }
+                    { " " }
+                    { fill("Only the first {0} are shown.", &[&wording::format_bytes(DUMP_MAX as u64)]) }
                 }
             </p>
         </div>

@@ -97,7 +97,14 @@ pub(super) fn WriteLog(props: &Props) -> Html {
         let is_own =
             |(revision, _): &(i64, String)| group.writes.iter().any(|it| it.revision == *revision);
         let key = group.id * 2 + u64::from(group.line.is_none());
-        html! { <GroupView {key} panel={panel.clone()} group={Rc::clone(group)} selected={props.selected.clone().filter(is_own)} /> }
+        html! {
+            <GroupView
+                {key}
+                panel={panel.clone()}
+                group={Rc::clone(group)}
+                selected={props.selected.clone().filter(is_own)}
+            />
+        }
     };
     html! {
         <div class="write-log" hidden={!props.is_shown}>
@@ -120,10 +127,18 @@ pub(super) fn WriteLog(props: &Props) -> Html {
                 {onscroll}
                 onkeydown={move_focus}
             >
-                <p class="hint" hidden={!groups.is_empty()}>{ say("The API server has not written anything yet.") }</p>
+                <p class="hint" hidden={!groups.is_empty()}>
+                    { say("The API server has not written anything yet.") }
+                </p>
                 <>{ for groups.iter().map(group) }</>
             </div>
-            <button class="primary write-jump" hidden={*follow != FollowMode::Nothing} onclick={jump}>{ say("Jump to latest") }</button>
+            <button
+                class="primary write-jump"
+                hidden={*follow != FollowMode::Nothing}
+                onclick={jump}
+            >
+                { say("Jump to latest") }
+            </button>
         </div>
     }
 }
@@ -189,7 +204,17 @@ fn GroupView(GroupProps { panel, group, selected }: &GroupProps) -> Html {
         let is_selected =
             selected.as_ref().is_some_and(|it| (it.0, &it.1) == (write.revision, &write.key));
         let key = format!("{}-{}", write.revision, write.key);
-        html! { <Row {key} panel={panel.clone()} write={write.clone()} {timeline} {is_selected} {is_tab_stop} {hidden} /> }
+        html! {
+            <Row
+                {key}
+                panel={panel.clone()}
+                write={write.clone()}
+                {timeline}
+                {is_selected}
+                {is_tab_stop}
+                {hidden}
+            />
+        }
     };
     let toggle = {
         let shows_events = shows_events.clone();
@@ -211,11 +236,18 @@ fn GroupView(GroupProps { panel, group, selected }: &GroupProps) -> Html {
                 } }
                 <strong>{ count }</strong>
             </h2>
-            <p class="chips">{ for writers.iter().map(|(write, count)| render_writer_chip(write, Some(*count))) }</p>
+            <p class="chips">
+                { for writers.iter().map(|(write, count)| render_writer_chip(write, Some(*count))) }
+            </p>
             <ol>
                 <>{ for others.iter().enumerate().map(|(at, write)| row(write, at == 0, false)) }</>
                 <li hidden={events.is_empty()}>
-                    <button class="write-events" aria-expanded={shows_events.to_string()} data-testid="write-events" onclick={toggle}>
+                    <button
+                        class="write-events"
+                        aria-expanded={shows_events.to_string()}
+                        data-testid="write-events"
+                        onclick={toggle}
+                    >
                         { fill(plural(event_count, "{0} event", "{0} events"), &[&event_count]) }
                     </button>
                 </li>
@@ -230,9 +262,7 @@ pub(super) fn render_writer_chip(write: &WriteView, count: Option<usize>) -> Htm
     html! {
         <span class={classes!("chip", "tinted", Writer::from_program(&write.program).class())}>
             { writer_label(write, &current_language()) }
-            if let Some(count) = count {
-                { " " }<b>{ format!("\u{d7}{count}") }</b>
-            }
+            if let Some(count) = count { { " " }<b>{ format!("\u{d7}{count}") }</b> }
         </span>
     }
 }
@@ -263,11 +293,20 @@ fn Row(props: &RowProps) -> Html {
     let (directory, name) = path.split_at(path.rfind('/').map_or(0, |at| at + 1));
     html! {
         <li hidden={props.hidden} data-key={write.key.clone()} data-by={writer_id(write)}>
-            <button class="write-row" aria-current={props.is_selected.then_some("true")} tabindex={(!props.is_tab_stop).then_some("-1")} {onclick}>
+            <button
+                class="write-row"
+                aria-current={props.is_selected.then_some("true")}
+                tabindex={(!props.is_tab_stop).then_some("-1")}
+                {onclick}
+            >
                 <span class="write-revision">{ write.revision }</span>
                 { render_writer_chip(write, None) }
                 { render_verb_label(write.kind) }
-                <span class="write-key" translate="no"><span class="muted">{ directory }</span><wbr />{ name }</span>
+                <span class="write-key" translate="no">
+                    <span class="muted">{ directory }</span>
+                    <wbr />
+                    { name }
+                </span>
                 <span class="write-request" translate="no">{ short_request(&write.request) }</span>
                 { for props.timeline.map(|(start_us, end_us)| render_timing(write, start_us, end_us)) }
             </button>
@@ -282,7 +321,10 @@ fn render_timing(write: &WriteView, start_us: u64, end_us: u64) -> Html {
         AttrValue::from(format!("{}%", delay_us * 100 / end_us.saturating_sub(start_us).max(1)));
     html! {
         <>
-            <svg class={classes!("write-timeline", Writer::from_program(&write.program).class())} aria-hidden="true">
+            <svg
+                class={classes!("write-timeline", Writer::from_program(&write.program).class())}
+                aria-hidden="true"
+            >
                 <line x2={x.clone()} y1="50%" y2="50%" />
                 <circle cx={x} cy="50%" r="4" />
             </svg>

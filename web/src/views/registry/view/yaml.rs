@@ -42,9 +42,22 @@ pub(super) fn Yaml(props: &Props) -> Html {
             let unfold = is_unfolded.setter();
             // The style sheet draws the label, so that the element's text is the whole object.
             let label = fill("{0} lines", &[&text.lines().count()]);
-            html! { <><button class="link-like yaml-fold" aria-label={label} onclick={move |_| unfold.set(true)}></button><span hidden=true>{ text }</span></> }
+            html! {
+                <>
+                    <button
+                        class="link-like yaml-fold"
+                        aria-label={label}
+                        onclick={move |_| unfold.set(true)}
+                    />
+                    <span hidden=true>{ text }</span>
+                </>
+            }
         }
         _ => html! { text },
     };
-    html! { <pre ref={node} class="value-yaml" translate="no" data-testid={props.testid}>{ for parts.iter().map(section) }</pre> }
+    html! {
+        <pre ref={node} class="value-yaml" translate="no" data-testid={props.testid}>
+            { for parts.iter().map(section) }
+        </pre>
+    }
 }

@@ -120,7 +120,9 @@ pub(crate) fn SequenceView(props: &Props) -> Html {
                 {onkeydown}
                 onblur={move |_| blur()}
             >
-                <p class="hint" hidden={!is_empty}>{ say("Messages appear here once a member is running.") }</p>
+                <p class="hint" hidden={!is_empty}>
+                    { say("Messages appear here once a member is running.") }
+                </p>
                 <svg
                     ref={props.svg.clone()}
                     class={classes!("sequence-svg", (is_empty || width == 0).then_some("empty"))}
@@ -136,7 +138,12 @@ pub(crate) fn SequenceView(props: &Props) -> Html {
                     <g class="labels">{ render_shapes(&diagram.foreground) }</g>
                 </svg>
             </div>
-            <p class="sequence-details" role="status" data-testid="sequence-details" data-shown={at.is_some().to_string()}>
+            <p
+                class="sequence-details"
+                role="status"
+                data-testid="sequence-details"
+                data-shown={at.is_some().to_string()}
+            >
                 { at.map(|at| diagram.arrows[at].details.clone()).unwrap_or_default() }
             </p>
         </div>

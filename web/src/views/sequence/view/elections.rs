@@ -65,11 +65,24 @@ pub(super) fn Elections(props: &Props) -> Html {
                 Phase::Failed(_) => "failed",
             };
             html! {
-                <div class="elections" data-testid="elections" data-state={state} data-runs={experiment.runs.len().to_string()}>
+                <div
+                    class="elections"
+                    data-testid="elections"
+                    data-state={state}
+                    data-runs={experiment.runs.len().to_string()}
+                >
                     <p>{ describe_method(controller, &experiment) }</p>
                     <div class="elections-status">
-                        <p role="status" aria-busy={experiment.is_active().to_string()} data-testid="elections-summary">{ format_summary(&experiment) }</p>
-                        <button data-testid="elections-run" onclick={action.reform(drop)}>{ text }</button>
+                        <p
+                            role="status"
+                            aria-busy={experiment.is_active().to_string()}
+                            data-testid="elections-summary"
+                        >
+                            { format_summary(&experiment) }
+                        </p>
+                        <button data-testid="elections-run" onclick={action.reform(drop)}>
+                            { text }
+                        </button>
                     </div>
                     <Plot controller={controller.clone()} {experiment} />
                 </div>
@@ -80,7 +93,13 @@ pub(super) fn Elections(props: &Props) -> Html {
         },
     };
     html! {
-        <Modal controller={controller.clone()} open={props.open} title={fill("{0} elections", &[&RUNS])}>{ body }</Modal>
+        <Modal
+            controller={controller.clone()}
+            open={props.open}
+            title={fill("{0} elections", &[&RUNS])}
+        >
+            { body }
+        </Modal>
     }
 }
 
@@ -271,7 +290,12 @@ fn Plot(props: &PlotProps) -> Html {
                 data-testid="elections-plot"
                 {onkeydown}
             >
-                <svg class="sequence-svg" role="presentation" width={width.to_string()} height={height.to_string()}>
+                <svg
+                    class="sequence-svg"
+                    role="presentation"
+                    width={width.to_string()}
+                    height={height.to_string()}
+                >
                     <g aria-hidden="true">{ render_shapes(&plot.items) }</g>
                     <g role="presentation">{ for plot.dots.iter().map(dot) }</g>
                 </svg>

@@ -81,13 +81,28 @@ pub(crate) fn SequenceTab(props: &Props) -> Html {
     let filter = |text: Html, testid: &'static str, value: bool| {
         let chosen = chosen.setter();
         let onclick = move |_| chosen.set(Some(value));
-        html! { <button aria-pressed={(elections_only == value).to_string()} data-testid={testid} {onclick}>{ text }</button> }
+        html! {
+            <button
+                aria-pressed={(elections_only == value).to_string()}
+                data-testid={testid}
+                {onclick}
+            >
+                { text }
+            </button>
+        }
     };
     let zoom_button = |sign: &'static str, name: AttrValue, testid: &'static str, by: i8| {
         let next = *zoom + by;
         let zoom = zoom.setter();
         html! {
-            <button class="square" title={name.clone()} aria-label={name} data-testid={testid} disabled={!ZOOMS.contains(&next)} onclick={move |_| zoom.set(next)}>
+            <button
+                class="square"
+                title={name.clone()}
+                aria-label={name}
+                data-testid={testid}
+                disabled={!ZOOMS.contains(&next)}
+                onclick={move |_| zoom.set(next)}
+            >
                 <span aria-hidden="true">{ sign }</span>
             </button>
         }
@@ -110,13 +125,22 @@ pub(crate) fn SequenceTab(props: &Props) -> Html {
                     { zoom_button("\u{2212}", say("Zoom out"), "sequence-zoom-out", -1) }
                     { zoom_button("+", say("Zoom in"), "sequence-zoom-in", 1) }
                 </div>
-                <button class="quiet" data-testid="sequence-export" onclick={export}>{ render_label(say("Export SVG"), "SVG".into()) }</button>
-                <button data-testid="elections-open" onclick={controller.event_callback(PageEvent::Open(Dialog::Elections))}>
+                <button class="quiet" data-testid="sequence-export" onclick={export}>
+                    { render_label(say("Export SVG"), "SVG".into()) }
+                </button>
+                <button
+                    data-testid="elections-open"
+                    onclick={controller.event_callback(PageEvent::Open(Dialog::Elections))}
+                >
                     { render_label(fill("Run {0} elections", &[&RUNS]).into(), fill("{0} elections", &[&RUNS]).into()) }
                 </button>
             </div>
             <SequenceView {sequence} zoom={*zoom} {on_seek} {svg} />
-            <Elections controller={controller.clone()} session={controller.session_number()} open={props.shows_experiment} />
+            <Elections
+                controller={controller.clone()}
+                session={controller.session_number()}
+                open={props.shows_experiment}
+            />
         </div>
     }
 }

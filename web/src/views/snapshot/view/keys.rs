@@ -40,7 +40,15 @@ pub(super) fn render_keys(
     };
     let scope = |with_history: bool, text: AttrValue, testid: &'static str| {
         let onclick = inspection.update_callback(move |it, _| it.show_keys(with_history));
-        html! { <button aria-pressed={(snapshot.with_history == with_history).to_string()} data-testid={testid} {onclick}>{ text }</button> }
+        html! {
+            <button
+                aria-pressed={(snapshot.with_history == with_history).to_string()}
+                data-testid={testid}
+                {onclick}
+            >
+                { text }
+            </button>
+        }
     };
     let hides_deleted_keys = !snapshot.with_history && summary.deleted_keys > 0;
     let no_match = hides_deleted_keys.then(|| {
@@ -49,7 +57,12 @@ pub(super) fn render_keys(
     let inspector =
         snapshot.selection.as_ref().map(|selection| render_inspector(selection, inspection));
     html! {
-        <div key="keys" class="snapshot-keys" aria-busy={status.is_some().to_string()} data-testid="snapshot-keys">
+        <div
+            key="keys"
+            class="snapshot-keys"
+            aria-busy={status.is_some().to_string()}
+            data-testid="snapshot-keys"
+        >
             <div class="snapshot-scope">
                 <span class="group">
                     { scope(false, say("Live data"), "snapshot-scope-live") }
@@ -138,7 +151,11 @@ fn render_actions(
                 >
                     { download_text }
                 </button>
-                <button hidden={!object.is_secret} data-testid="snapshot-reveal" onclick={inspection.update_callback(move |it, _| it.set_secret_revealed(is_masked))}>
+                <button
+                    hidden={!object.is_secret}
+                    data-testid="snapshot-reveal"
+                    onclick={inspection.update_callback(move |it, _| it.set_secret_revealed(is_masked))}
+                >
                     { say(if is_masked { "Reveal Secret" } else { "Mask Secret" }) }
                 </button>
             </div>
@@ -157,16 +174,28 @@ fn render_revisions(selection: &Selection, inspection: &SnapshotController) -> H
         };
         html! {
             <li key={revision}>
-                <button disabled={version == 0} aria-pressed={(shown == Some(revision)).to_string()} onclick={inspection.update_callback(move |it, _| it.select_revision(revision))}>
-                    <span>{ fill("Revision {0}", &[&revision]) }</span><span>{ change }</span><span>{ size }</span>
+                <button
+                    disabled={version == 0}
+                    aria-pressed={(shown == Some(revision)).to_string()}
+                    onclick={inspection.update_callback(move |it, _| it.select_revision(revision))}
+                >
+                    <span>{ fill("Revision {0}", &[&revision]) }</span>
+                    <span>{ change }</span>
+                    <span>{ size }</span>
                 </button>
             </li>
         }
     };
     html! {
         <>
-            <ol class="snapshot-revisions" data-testid="snapshot-revisions">{ for selection.revisions.iter().map(item) }</ol>
-            <button class="link-like" hidden={!selection.has_more} onclick={inspection.update_callback(|it, _| it.request_revisions())}>
+            <ol class="snapshot-revisions" data-testid="snapshot-revisions">
+                { for selection.revisions.iter().map(item) }
+            </ol>
+            <button
+                class="link-like"
+                hidden={!selection.has_more}
+                onclick={inspection.update_callback(|it, _| it.request_revisions())}
+            >
                 { say("Show older revisions") }
             </button>
         </>

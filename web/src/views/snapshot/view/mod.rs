@@ -142,7 +142,9 @@ pub(crate) fn SnapshotExplorer(Props { controller, open, file }: &Props) -> Html
     };
     html! {
         <Modal controller={controller.clone()} open={*open} title={say("Snapshot explorer")}>
-            <div ref={root} class="snapshot" data-testid="snapshot" data-state={state}>{ body }</div>
+            <div ref={root} class="snapshot" data-testid="snapshot" data-state={state}>
+                { body }
+            </div>
         </Modal>
     }
 }
@@ -172,25 +174,43 @@ fn render_file_button(
 ) -> Html {
     html! {
         <label class={classes!("snapshot-choose", class)}>
-            { text }<input type="file" data-testid="snapshot-choose" onchange={file_change_handler(controller)} />
+            { text }
+            <input
+                type="file"
+                data-testid="snapshot-choose"
+                onchange={file_change_handler(controller)}
+            />
         </label>
     }
 }
 
 /// Asks for a file, after the error of the last one if there is any.
 fn render_file_prompt(controller: &ControllerHandle, error: Option<(&File, String)>) -> Html {
-    let error = error.map(|(file, text)| html! {
-        <p class="snapshot-error" role="alert" data-testid="snapshot-error"><b translate="no">{ file.name() }</b>{ text }</p>
+    let error = error.map(|(file, text)| {
+        html! {
+            <p class="snapshot-error" role="alert" data-testid="snapshot-error">
+                <b translate="no">{ file.name() }</b>
+                { text }
+            </p>
+        }
     });
     html! {
         <div key="invitation" class="snapshot-start">
             <div>{ error }</div>
             <h3>{ say("See what fills your etcd database") }</h3>
-            <p>{ render_code_spans(&say("Drop a snapshot or a member's `member/snap/db` here, from etcd 3.3 to 3.7.")) }</p>
-            <p class="hint">{ say("It can be in a gzip, zip or tar archive that unpacks to at most 1 GiB.") }</p>
+            <p>
+                { render_code_spans(&say("Drop a snapshot or a member's `member/snap/db` here, from etcd 3.3 to 3.7.")) }
+            </p>
+            <p class="hint">
+                { say("It can be in a gzip, zip or tar archive that unpacks to at most 1 GiB.") }
+            </p>
             { render_file_button(controller, say("Choose a file"), Some("primary")) }
-            <p class="hint">{ say("The file stays in this browser tab. It is not uploaded, saved or put into links.") }</p>
-            <p class="hint">{ render_code_spans(&say("To take a snapshot, run `etcdctl snapshot save backup.db`.")) }</p>
+            <p class="hint">
+                { say("The file stays in this browser tab. It is not uploaded, saved or put into links.") }
+            </p>
+            <p class="hint">
+                { render_code_spans(&say("To take a snapshot, run `etcdctl snapshot save backup.db`.")) }
+            </p>
         </div>
     }
 }
@@ -200,9 +220,21 @@ fn render_progress(controller: &ControllerHandle, file: &File, percent: u8) -> H
     html! {
         <div key="progress" class="snapshot-start">
             <h3>{ fill("Reading {0}\u{2026}", &[&file.name()]) }</h3>
-            <progress max="100" value={percent.to_string()} aria-label={say("Reading the file")} data-testid="snapshot-progress" />
-            <p class="hint">{ fill("{0}% of {1}", &[&percent, &format_bytes(file.size() as u64)]) }</p>
-            <button data-testid="snapshot-cancel" onclick={move |_| open_explorer(&controller, None)}>{ say("Cancel") }</button>
+            <progress
+                max="100"
+                value={percent.to_string()}
+                aria-label={say("Reading the file")}
+                data-testid="snapshot-progress"
+            />
+            <p class="hint">
+                { fill("{0}% of {1}", &[&percent, &format_bytes(file.size() as u64)]) }
+            </p>
+            <button
+                data-testid="snapshot-cancel"
+                onclick={move |_| open_explorer(&controller, None)}
+            >
+                { say("Cancel") }
+            </button>
         </div>
     }
 }
@@ -235,14 +267,29 @@ fn render_toolbar(
     html! {
         <div class="snapshot-toolbar">
             <div class="snapshot-tabs">
-                <button aria-pressed={(!shows_keys).to_string()} data-testid="snapshot-tab-overview" onclick={inspection.update_callback(|it, _| it.shows_keys = false)}>
+                <button
+                    aria-pressed={(!shows_keys).to_string()}
+                    data-testid="snapshot-tab-overview"
+                    onclick={inspection.update_callback(|it, _| it.shows_keys = false)}
+                >
                     { say("Overview") }
                 </button>
-                <button aria-pressed={shows_keys.to_string()} data-testid="snapshot-tab-keys" onclick={inspection.update_callback(|it, _| it.show_keys(it.with_history))}>
+                <button
+                    aria-pressed={shows_keys.to_string()}
+                    data-testid="snapshot-tab-keys"
+                    onclick={inspection.update_callback(|it, _| it.show_keys(it.with_history))}
+                >
                     { say("Keys") }
                 </button>
             </div>
-            <span class="snapshot-name" translate="no" title={file.name()} data-testid="snapshot-name">{ file.name() }</span>
+            <span
+                class="snapshot-name"
+                translate="no"
+                title={file.name()}
+                data-testid="snapshot-name"
+            >
+                { file.name() }
+            </span>
             <div class="verbs">
                 <button
                     hidden={!is_small || is_archive || summary.status.is_none()}
@@ -253,7 +300,12 @@ fn render_toolbar(
                     { say("Start as a cluster") }
                 </button>
                 { render_file_button(controller, say("Open another"), None) }
-                <button data-testid="snapshot-close" onclick={move |_| open_explorer(&lab_to_close, None)}>{ say("Close file") }</button>
+                <button
+                    data-testid="snapshot-close"
+                    onclick={move |_| open_explorer(&lab_to_close, None)}
+                >
+                    { say("Close file") }
+                </button>
             </div>
         </div>
     }
@@ -279,7 +331,12 @@ async fn start_cluster(
 fn render_problems(summary: &Summary, is_brief: bool) -> Html {
     let shown = summary.problems.iter().take(if is_brief { 1 } else { usize::MAX });
     html! {
-        <div class="snapshot-problems" role="alert" hidden={summary.problems.is_empty()} data-testid="snapshot-problems">
+        <div
+            class="snapshot-problems"
+            role="alert"
+            hidden={summary.problems.is_empty()}
+            data-testid="snapshot-problems"
+        >
             { for shown.map(|it| html! { <p>{ describe_problem(*it, &current_language()) }</p> }) }
         </div>
     }

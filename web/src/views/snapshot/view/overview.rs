@@ -21,9 +21,18 @@ pub(super) fn render_overview(summary: &Summary, inspection: &SnapshotController
     let (main, others) = parts.split_at(MAIN_PARTS);
     let part = |part: &FilePart| {
         html! {
-            <li class={format!("part-{}", part.id)} title={say(part.explanation)} data-testid={format!("snapshot-{}", part.id)} data-bytes={part.bytes.to_string()}>
+            <li
+                class={format!("part-{}", part.id)}
+                title={say(part.explanation)}
+                data-testid={format!("snapshot-{}", part.id)}
+                data-bytes={part.bytes.to_string()}
+            >
                 <span class="part-title">{ say(part.title) }</span>
-                <span class="part-size"><b>{ format_bytes(part.bytes) }</b>{ " " }{ format_percent(part.bytes, summary.file_bytes) }</span>
+                <span class="part-size">
+                    <b>{ format_bytes(part.bytes) }</b>
+                    { " " }
+                    { format_percent(part.bytes, summary.file_bytes) }
+                </span>
                 <span class="hint">{ say(part.explanation) }</span>
             </li>
         }
@@ -32,7 +41,14 @@ pub(super) fn render_overview(summary: &Summary, inspection: &SnapshotController
     let savings = snapshot::estimate_savings(summary);
     let status = snapshot::status_fields(summary, &language);
     html! {
-        <div key="overview" class="snapshot-overview" tabindex="0" role="group" aria-label={say("Overview")} data-testid="snapshot-summary">
+        <div
+            key="overview"
+            class="snapshot-overview"
+            tabindex="0"
+            role="group"
+            aria-label={say("Overview")}
+            data-testid="snapshot-summary"
+        >
             <section class="snapshot-space">
                 <h3 data-testid="snapshot-headline">{ snapshot::headline(summary, &language) }</h3>
                 { render_bar(&segments, summary.file_bytes) }
@@ -61,10 +77,22 @@ fn render_bar(segments: &[(&str, u64)], whole: u64) -> Html {
     let segment = |(id, size): &(&str, u64)| {
         let width = (u128::from(*size) * u128::from(BAR_UNITS) / u128::from(whole.max(1))) as u64;
         end += width;
-        html! { <rect class={format!("part-{id}")} x={(end - width).to_string()} width={width.to_string()} height="1" /> }
+        html! {
+            <rect
+                class={format!("part-{id}")}
+                x={(end - width).to_string()}
+                width={width.to_string()}
+                height="1"
+            />
+        }
     };
     html! {
-        <svg class="snapshot-bar" viewBox={format!("0 0 {BAR_UNITS} 1")} preserveAspectRatio="none" aria-hidden="true">
+        <svg
+            class="snapshot-bar"
+            viewBox={format!("0 0 {BAR_UNITS} 1")}
+            preserveAspectRatio="none"
+            aria-hidden="true"
+        >
             { for segments.iter().map(segment) }
         </svg>
     }
@@ -72,7 +100,10 @@ fn render_bar(segments: &[(&str, u64)], whole: u64) -> Html {
 
 fn render_saving(saving: &SpaceSaving) -> Html {
     html! {
-        <div data-testid={format!("snapshot-{}", saving.id)} data-bytes={saving.saved_bytes.to_string()}>
+        <div
+            data-testid={format!("snapshot-{}", saving.id)}
+            data-bytes={saving.saved_bytes.to_string()}
+        >
             <h4>{ say(saving.title) }</h4>
             <p>{ saving.describe(&current_language()) }</p>
             <p class="hint">{ say(saving.caution) }</p>
@@ -82,18 +113,32 @@ fn render_saving(saving: &SpaceSaving) -> Html {
 }
 
 fn render_facts(facts: &[(&'static str, String)], testid: &'static str) -> Html {
-    let fact = |(label, value): &(&'static str, String)| html! { <div><dt>{ say(label) }</dt><dd>{ value }</dd></div> };
+    let fact = |(label, value): &(&'static str, String)| {
+        html! { <div><dt>{ say(label) }</dt><dd>{ value }</dd></div> }
+    };
     html! { <dl data-testid={testid}>{ for facts.iter().map(fact) }</dl> }
 }
 
 /// A row of a list: a link into the keys, a figure and a bar.
 fn render_row(name: Html, figure: Html, bar: Html, onclick: Callback<MouseEvent>) -> Html {
-    html! { <li><button {onclick}><span class="row-name">{ name }</span><span class="row-figure">{ figure }</span>{ bar }</button></li> }
+    html! {
+        <li>
+            <button {onclick}>
+                <span class="row-name">{ name }</span>
+                <span class="row-figure">{ figure }</span>
+                { bar }
+            </button>
+        </li>
+    }
 }
 
 fn render_key_name(name: &inspect_report::Name) -> Html {
     let name = ellipsise(&name.to_string(), KEY_CHARS_MAX);
-    html! { <span translate="no">{ for name.split_inclusive('/').map(|it| html! { <>{ it }<wbr /></> }) }</span> }
+    html! {
+        <span translate="no">
+            { for name.split_inclusive('/').map(|it| html! { <>{ it }<wbr /></> }) }
+        </span>
+    }
 }
 
 fn render_list(title: AttrValue, id: &str, rows: Vec<Html>) -> Html {
@@ -115,7 +160,12 @@ fn render_ranking(ranking: &KeyRanking<'_>, inspection: &SnapshotController) -> 
         let onclick = inspection.update_callback(move |it, _| {
             it.go_to_node(node.clone(), it.with_history || is_deleted)
         });
-        let name = html! { <>{ render_key_name(&usage.key) }<i hidden={!is_deleted}>{ " " }{ say("deleted") }</i></> };
+        let name = html! {
+            <>
+                { render_key_name(&usage.key) }
+                <i hidden={!is_deleted}>{ " " }{ say("deleted") }</i>
+            </>
+        };
         render_row(name, html! { text }, render_bar(&[(part, *figure)], highest), onclick)
     };
     render_list(

@@ -69,7 +69,7 @@ pub(crate) fn next_presenter_action(controller: &Controller) -> NextAction {
     let state = controller.state();
     let learning = &state.activities.learning;
     let run = learning.active_run();
-    let has_replay = state.diagram.replays.last.is_some();
+    let has_replay = state.shows_diagram() && state.diagram.replays.last.is_some();
     let has_question = learning.current_step().is_some_and(|step| step.prediction.is_some());
     match run.phase {
         _ if state.seeking.is_some() => NextAction::Wait,
@@ -119,7 +119,10 @@ pub(crate) fn advance_presentation(controller: &Rc<Controller>) {
         }
         _ if player::start() => {}
         NextAction::Replay => repeat_replay(controller),
-        NextAction::Step => notify(controller, LessonEvent::NextStep),
+        NextAction::Step => {
+            player::press(Command::Close);
+            notify(controller, LessonEvent::NextStep);
+        }
         NextAction::Message => {
             drop(controller.submit_action(Action::Step { what: StepTarget::Message }))
         }
@@ -140,7 +143,8 @@ pub(crate) fn rewind_presentation(controller: &Rc<Controller>) {
 
     match previous.filter(|_| learning.open) {
         Some(at) if replays.is_playing() || !has_replay => {
-            notify(controller, LessonEvent::Read(at))
+            controller.dispatch(Event::Replay(ReplayEvent::Stop));
+            notify(controller, LessonEvent::Read(at));
         }
         _ if has_replay => controller.dispatch(Event::Replay(ReplayEvent::Step(-1))),
         _ => {}

@@ -21,7 +21,7 @@ pub(crate) fn render_main_pane(controller: &ControllerHandle, state: &State) -> 
     let share = state.detail_share();
     let started = state.started;
     let shows_members = state.view() == View::Members;
-    let drawn = if shows_members { state.diagram_frame() } else { frame.clone() };
+    let drawn = if state.shows_diagram() { state.diagram_frame() } else { frame.clone() };
     let caption = state.diagram.replays.caption(frame).filter(|_| shows_members);
     html! {
         <section
@@ -53,7 +53,7 @@ pub(crate) fn render_main_pane(controller: &ControllerHandle, state: &State) -> 
                         {started}
                         is_setting_up={state.is_setting_up_scene()}
                         alarms={state.reports.alarms.clone()}
-                        caption={caption.clone()}
+                        caption={caption.clone().filter(|_| state.shows_diagram())}
                     />
                 }
             </div>

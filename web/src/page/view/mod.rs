@@ -138,7 +138,7 @@ pub(crate) fn App(props: &AppProps) -> Html {
             data-view={if state.page.is_simple { "simple" } else { "full" }}
             data-welcome={needs.is_front_page.to_string()}
             data-faults={state.offers_faults().to_string()}
-            data-replay={state.diagram.replays.stage().filter(|_| state.view() == crate::page::layout::View::Members)}
+            data-replay={state.diagram.replays.stage().filter(|_| state.shows_diagram())}
             data-spots={state.activities.learning.highlight_tokens()}
         >
             <button class="unseen skip" onclick={click_callback(controller, focus_console)}>

@@ -267,7 +267,7 @@ fn arrange_around_stage(needs: &Needs, screen: Screen) -> Grid {
         _ if needs.is_front_page && needs.window.0 < 560 => Grid::only(Stage),
         // The terminal has eight lines, as long as that leaves room for the diagram.
         _ => {
-            Grid::column(&[(Stage, REST), (Terminal, "clamp(60px, 100% - 328px, max(152px, 29%))")])
+            Grid::column(&[(Stage, REST), (Terminal, "clamp(60px, 100% - 300px, max(152px, 29%))")])
         }
     }
 }

@@ -96,9 +96,8 @@ pub(crate) fn next_presenter_action(controller: &Controller) -> NextAction {
 pub(crate) fn advance_presentation(controller: &Rc<Controller>) {
     let next = next_presenter_action(controller);
     let state = controller.state().clone();
-    let learning = &state.activities.learning;
-    if let Some(at) = learning.reading.filter(|_| learning.open) {
-        return notify(controller, LessonEvent::Read(at + 1));
+    if next == NextAction::Step && state.activities.learning.reading.is_some() {
+        return perform_next_action(controller);
     }
 
     // Revealing repeats the replay that has started by itself, so its steps would come twice.
@@ -110,23 +109,34 @@ pub(crate) fn advance_presentation(controller: &Rc<Controller>) {
         return controller.dispatch(Event::CloseExplanation);
     }
 
-    match next {
-        NextAction::Wait => {}
+    let comes_first =
+        matches!(next, NextAction::Wait | NextAction::PlaySolution | NextAction::Reveal);
+    if comes_first || !player::start() {
+        perform_next_action(controller);
+    }
+}
+
+/// Goes on without the player's remaining steps.
+fn perform_next_action(controller: &Rc<Controller>) {
+    let reading = controller.state().activities.learning.reading;
+    match next_presenter_action(controller) {
         NextAction::PlaySolution => notify(controller, LessonEvent::PlaySolution),
         NextAction::Reveal => {
             notify(controller, LessonEvent::Replay);
             repeat_replay(controller);
         }
-        _ if player::start() => {}
         NextAction::Replay => repeat_replay(controller),
         NextAction::Step => {
             player::press(Command::Close);
-            notify(controller, LessonEvent::NextStep);
+            notify(
+                controller,
+                reading.map_or(LessonEvent::NextStep, |at| LessonEvent::Read(at + 1)),
+            );
         }
         NextAction::Message => {
             drop(controller.submit_action(Action::Step { what: StepTarget::Message }))
         }
-        NextAction::Nothing => {}
+        NextAction::Wait | NextAction::Nothing => {}
     }
 }
 

@@ -126,7 +126,7 @@ fn listen(controller: &Rc<Controller>, window: &Window) -> Option<[EventListener
     let click = EventListener::new(window, "click", move |event| {
         let target = event.target().map(JsCast::unchecked_into::<Element>);
         match target.and_then(|it| it.get_attribute("data-testid")).as_deref() {
-            Some("presenter-next") => advance_presentation(&clicked),
+            Some("presenter-next") => super::perform_next_action(&clicked),
             Some("presenter-replay") => repeat_replay(&clicked),
             _ => {}
         }
@@ -211,7 +211,7 @@ fn render_page(props: &Props) -> Html {
                 // A disabled button would lose the keyboard focus while a solution runs.
                 <button
                     class="primary"
-                    aria-disabled={(props.next == NextAction::Wait).to_string()}
+                    aria-disabled={matches!(props.next, NextAction::Wait | NextAction::Nothing).to_string()}
                     data-testid="presenter-next"
                 >
                     { effect }

@@ -9,7 +9,7 @@ use publish::Indexes;
 use serde_json::Value;
 use site::names::{hashed_name, is_hashed_name};
 
-use super::{INDEX, Page, SERVICE_WORKER};
+use super::{Page, SERVICE_WORKER};
 use crate::args;
 use crate::lessons::{describe_problem, describe_unread};
 use crate::output::errln;

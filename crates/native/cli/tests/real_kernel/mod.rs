@@ -104,8 +104,11 @@ fn compare(setup: &Setup, seed: u64) -> Result<Agreement, String> {
             );
             return Ok(Agreement::UntilRefusal);
         }
-        // How much of such a copy GNU cp leaves depends on the order of the inodes.
-        if real[at].contains("into itself") && lab[at].contains("into itself") {
+        // How much of such a copy GNU cp leaves depends on the order of the inodes. With -L it
+        // notices the cycle only when a path gets too long.
+        let is_cyclic =
+            ["into itself", "File name too long"].iter().any(|it| real[at].contains(it));
+        if is_cyclic && lab[at].contains("into itself") {
             return Ok(Agreement::UntilRefusal);
         }
         // GNU tar can overflow its stack in a cycle of links that the lab reports.

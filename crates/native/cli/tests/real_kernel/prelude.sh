@@ -40,6 +40,8 @@ stop() {
 
 crash() {
     [ -n "$running" ] || return 0
+    # On a busy disk, the last batch commit can take much longer than its interval.
+    sleep 2
     kill -9 $running
     wait $job
     running=

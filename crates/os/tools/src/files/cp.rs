@@ -141,9 +141,6 @@ impl Copier<'_> {
         let is_new = existing.is_err();
         let is_onto_directory = existing.is_ok_and(|node| matches!(node.kind, Kind::Directory));
         let real = |path: &ByteString| files.real_path(path).unwrap_or_else(|_| path.clone());
-        // A link that `-L` follows can lead to a directory that this command has just created.
-        let is_own_copy =
-            || directories.iter().find(|it| it.2).is_some_and(|it| real(&it.0) == real(&from));
         Ok(match &node.kind {
             Kind::Directory if !self.is_recursive() => {
                 Err(format!("-r not specified; omitting directory '{source}'"))
@@ -155,7 +152,7 @@ impl Copier<'_> {
                     Err(format!("'{source}' and '{target}' are the same file"))
                 }
             }
-            Kind::Directory if path::is_within(&real(&to), &real(&from)) || is_own_copy() => {
+            Kind::Directory if path::is_within(&real(&to), &real(&from)) => {
                 Err(format!("cannot copy a directory, '{source}', into itself, '{target}'"))
             }
             _ if !is_new && !is_directory && self.options.has('n') => Ok(false),

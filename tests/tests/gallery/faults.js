@@ -119,7 +119,7 @@ function isInSight(element) {
   );
 }
 
-// Goes by the colour, whichever rule has set it.
+// Recognises a primary button by its colour, not by its class.
 /** @type {() => string[]} */
 function findPrimaryButtons() {
   const probe = document.body.appendChild(document.createElement('i'));

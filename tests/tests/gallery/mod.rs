@@ -17,7 +17,7 @@ use xtask::gallery::{DIR_VARIABLE, FILTER_VARIABLE};
 use crate::words::select_language;
 use cases::{Case, KUBERNETES, KUBERNETES_VIEWS, Place, VIEWS, pairwise_cases};
 
-/// Of the sessions, not of the cases.
+/// The test run opens every n-th session, with all its cases.
 const SAMPLING_STEP: usize = 6;
 /// The height that the manual recommends for a frame.
 const FRAME_HEIGHT_PX: u32 = 640;
@@ -128,16 +128,16 @@ fn show(lab: &LabPage, case: &Case) -> Option<&'static str> {
 }
 
 fn find_faults(lab: &LabPage, case: &Case) -> Vec<String> {
-    // A phone is not a projector.
+    // The larger minimum is for projectors, so it does not apply to a phone.
     let is_projected = case.place.is_presented() && !case.is_on_phone();
     let minimum_px = if is_projected { PROJECTED_TEXT_PX_MIN } else { TEXT_PX_MIN };
     let check = || {
-        // The answer comes after those to the view's own queries.
+        // Replies arrive in order, so this waits for the view's pending queries.
         lab.trace_hash();
         lab.await_promise("new Promise((done) => setTimeout(done, 300, true))", vec![]);
         call_checker(lab, &format!("findFaults({minimum_px})"))
     };
-    // A fault must outlast the view's first measurement of its size.
+    // Check again after a fault, because the view may not have measured its size yet.
     if check().is_empty() { Vec::new() } else { check() }
 }
 

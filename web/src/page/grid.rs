@@ -10,7 +10,7 @@ use Slot::{Guide, Stage, Steps, Terminal};
 const REST: &str = "minmax(0, 1fr)";
 const TERMINAL_REST: &str = "minmax(110px, 1fr)";
 const LANE_PX: usize = 32;
-/// A lower phone has no room for both the diagram and the words to tap.
+/// A shorter screen has no room for both the diagram and the words to tap.
 const WORDS_AND_STAGE_PX_MIN: i32 = 780;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -68,7 +68,7 @@ pub(crate) enum Height {
 }
 
 impl Height {
-    /// The user's setting from which it follows, and what it adds to that. Both are in percent.
+    /// The saved splitter position for this height, and the extra height. Both are in percent.
     pub(crate) fn setting(self, sizes: &mut PaneSizes) -> (&mut u8, u8) {
         match self {
             Height::Strip => (&mut sizes.strip, 0),
@@ -191,7 +191,7 @@ fn arrange_large(needs: &Needs) -> Grid {
 
     let grid = match (needs.stage, needs.layout) {
         (StageContent::Nothing, _) => Grid::only(Terminal),
-        // A projector has room for one thing at a time.
+        // With magnified text, the explanation needs the whole screen.
         (StageContent::Explanation, _) if needs.is_presenting => {
             return Grid::only(Stage).with_left(Steps, "30%");
         }

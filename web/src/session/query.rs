@@ -105,7 +105,7 @@ struct OpenQuery {
     call: u64,
     session: u64,
     handler: Handler,
-    /// It waits here while its session is suspended.
+    /// The reply is kept here while its session is suspended.
     reply: Option<FromLab>,
 }
 

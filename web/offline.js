@@ -21,7 +21,7 @@ const container = (() => {
   }
 })();
 
-// `web/src/page/view/offline.rs` shows this.
+// `web/src/app/view/offline.rs` shows this.
 const status = { problem: '', isDownloading: false, hasPage: false, isPersistent: false, storedBytes: 0, totalBytes: 0 };
 // The URLs that this tab and its workers have loaded.
 let loaded = new Set();

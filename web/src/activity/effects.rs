@@ -2,6 +2,10 @@
 //!
 //! The rules are in the second wasm module. Only [`send`] and [`notify`] are in the first.
 
+use super::controller::Controller;
+use super::controller::input_queue::{Input, queued_commands};
+use super::controller::second_module::with_second_module;
+use super::controller::seek::{fork, seek_now};
 use super::lesson::run::{
     focus_title, leave_lesson, open_highlighted_tab, push_history_entry,
     report_lesson_load_failure, restore_lost_focus, start_lesson_session, update_url,
@@ -11,12 +15,8 @@ use super::switch::current_activity;
 use super::update::{ActivityEvent, Effect, Environment, update};
 use super::{drill, exam, puzzle, story};
 use crate::browser::storage::Stores;
-use crate::page::grid::Screen;
-use crate::page::lazy::with_second_module;
-use crate::session::controller::Controller;
-use crate::session::input_queue::{Input, queued_commands};
-use crate::state::HOST;
-use crate::timeline::seek::{fork, seek_now};
+use crate::session::HOST;
+use crate::widgets::size::Screen;
 use gloo::timers::callback::Timeout;
 use std::rc::Rc;
 
@@ -39,12 +39,12 @@ pub(crate) fn notify(controller: &Rc<Controller>, event: impl Into<ActivityEvent
 pub(crate) fn handle_event(controller: &Rc<Controller>, event: ActivityEvent) {
     let env = Environment {
         stores: Stores::of_browser(),
-        session: controller.session_number(),
+        session: controller.connection.session_number(),
         owner: current_activity(controller),
-        last_call: &controller.last_call,
+        last_call: &controller.connection.last_call,
         has_queued_input: !queued_commands(controller).is_empty(),
         is_screen_large: Screen::of(controller.state().page.window) == Screen::Large,
-        now_ms: exam::now_ms(),
+        now_ms: crate::browser::now_ms(),
         today: today(),
     };
     let effects = controller.change_state(|state| update(state, &env, event));
@@ -53,11 +53,11 @@ pub(crate) fn handle_event(controller: &Rc<Controller>, event: ActivityEvent) {
 
 fn perform(controller: &Rc<Controller>, effect: Effect) {
     match effect {
-        Effect::Send(message) => controller.send(&message),
+        Effect::Send(message) => controller.connection.send(&message),
         Effect::Input(input) => drop(controller.perform_input(input)),
         Effect::EnterPlayerLine(line) => {
             controller.perform_input(Input::Line { host: HOST.into(), line });
-            let call = controller.last_call.get();
+            let call = controller.connection.last_call.get();
             handle_event(controller, LessonEvent::PlayerLineEntered(call).into());
         }
         Effect::Seek(target) => drop(seek_now(controller, target)),
@@ -69,10 +69,12 @@ fn perform(controller: &Rc<Controller>, effect: Effect) {
         Effect::UpdateUrl => update_url(controller),
         Effect::PushHistory => push_history_entry(),
         Effect::FocusTitle => focus_title(),
-        Effect::FocusConsole => crate::page::keyboard::focus_console(controller),
+        Effect::FocusConsole => crate::activity::controller::requests::focus_console(controller),
         Effect::RestoreFocus(selector) => restore_lost_focus(selector),
         Effect::Highlight(parts) => open_highlighted_tab(controller, &parts),
-        Effect::CloseEditor => crate::editor::close_first_editor(controller),
+        Effect::CloseEditor => {
+            crate::activity::controller::requests::close_first_editor(controller)
+        }
         Effect::StartLesson(step) => start_lesson_session(controller, step),
         Effect::AbandonLessonLoad(text) => report_lesson_load_failure(controller, text),
         Effect::LeaveLesson => leave_lesson(controller),
@@ -84,7 +86,9 @@ fn perform(controller: &Rc<Controller>, effect: Effect) {
         Effect::FinishStory => story::run::start_lessons(controller),
         Effect::KeepMoves(key) => puzzle::run::keep_moves(controller, &key),
         Effect::LeavePuzzle => puzzle::run::leave_puzzle(controller),
-        Effect::WarnAboutWorkInTab => crate::share::save::warn_about_work_in_tab(controller),
+        Effect::WarnAboutWorkInTab => {
+            crate::activity::share::save::warn_about_work_in_tab(controller)
+        }
     }
 }
 

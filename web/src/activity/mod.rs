@@ -7,24 +7,32 @@
 //!
 //! To add an activity, give it a directory, and add it to [`ActivityKind`] and [`Activities`] here.
 
+pub(crate) mod classroom;
+pub(crate) mod controller;
 pub(crate) mod drill;
 pub(crate) mod effects;
 pub(crate) mod event;
 pub(crate) mod exam;
+pub(crate) mod explanation;
 pub(crate) mod incident;
 pub(crate) mod lesson;
+pub(crate) mod library;
+pub(crate) mod manual;
+pub(crate) mod presenting;
 pub(crate) mod puzzle;
 pub(crate) mod sessions;
 pub(crate) mod setup_progress;
+pub(crate) mod share;
+pub(crate) mod state;
 pub(crate) mod story;
 pub(crate) mod switch;
 pub(crate) mod update;
+pub(crate) mod whiteboard;
 
-use crate::session::controller::Controller;
 use crate::session::params::Params;
-use crate::state::State;
-
+use controller::Controller;
 use sessions::Presence;
+use state::State;
 use std::rc::Rc;
 
 /// The owner of a session.
@@ -60,8 +68,6 @@ pub(crate) struct Activities {
 
 /// How the page drives an activity.
 pub(crate) struct Hooks {
-    /// The URL parameters that name it.
-    pub(crate) parameters: &'static [&'static str],
     /// Adds the activity with this id to a link.
     pub(crate) add_to_link: fn(&State, &str, &mut Params),
     /// Whether its session can continue after missing messages. Otherwise leaving ends it.
@@ -70,12 +76,8 @@ pub(crate) struct Hooks {
     pub(crate) on_transition: fn(&Rc<Controller>, Presence),
 }
 
-const PLAYGROUND: Hooks = Hooks {
-    parameters: &[],
-    add_to_link: |_, _, _| {},
-    can_suspend: |_| true,
-    on_transition: |_, _| {},
-};
+const PLAYGROUND: Hooks =
+    Hooks { add_to_link: |_, _, _| {}, can_suspend: |_| true, on_transition: |_, _| {} };
 
 impl ActivityKind {
     pub(crate) const ALL: [ActivityKind; 5] = [
@@ -94,13 +96,6 @@ impl ActivityKind {
             ActivityKind::Story => &story::HOOKS,
             ActivityKind::Puzzle => &puzzle::HOOKS,
         }
-    }
-
-    /// The kind that a link's query string names.
-    pub(crate) fn of_query(query: &str) -> ActivityKind {
-        let name = query.split('=').next().unwrap_or_default();
-        let is_named = |kind: &ActivityKind| kind.hooks().parameters.contains(&name);
-        ActivityKind::ALL.into_iter().find(is_named).unwrap_or_default()
     }
 
     pub(crate) fn with_id(self, id: &str) -> Activity {

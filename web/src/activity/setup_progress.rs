@@ -1,9 +1,9 @@
 //! The progress of a lesson's or a drill's set-up, and the commands that wait for it.
 
-use crate::page::language::{fill, say};
-use crate::session::input_queue::{SetupProgress, is_holding_lines, queued_commands};
-use crate::state::State;
-use crate::widgets::ControllerHandle;
+use super::controller::handle::ControllerHandle;
+use super::controller::input_queue::{SetupProgress, is_holding_lines, queued_commands};
+use super::state::State;
+use crate::browser::language::{fill, say};
 use yew::prelude::*;
 
 /// The number of queued commands that are listed, counted from the newest.

@@ -3,16 +3,17 @@
 //! A suspended session is paused but keeps its worker and state. Its messages still update that
 //! state, and its promises still settle.
 
+use super::controller::Controller;
+use super::controller::input_queue::{discard_queued_input, poll_setup, start_setup_watchdog};
 use super::lesson::run::update_url;
 use super::sessions::{Outgoing, Presence, Sessions};
+use super::share::save::{offer_last_playground, save_outgoing_session, save_session};
+use super::state::page::PageEvent;
+use super::state::{Event, State};
 use super::{Activity, ActivityKind};
-use crate::page::PageEvent;
 use crate::session::conductor;
-use crate::session::controller::{Controller, Session};
-use crate::session::input_queue::{discard_queued_input, poll_setup, start_setup_watchdog};
+use crate::session::connection::Session;
 use crate::session::params::Params;
-use crate::share::save::{offer_last_playground, save_outgoing_session, save_session};
-use crate::state::{Event, State};
 use frame::{Action, FromLab, Scene, SessionOptions};
 use gloo::timers::callback::Timeout;
 use std::cell::RefCell;
@@ -61,9 +62,9 @@ pub(crate) fn start_activity(
 pub(crate) fn claim_unused_session(controller: &Rc<Controller>, owner: Activity) -> bool {
     let is_unused = {
         let state = controller.state();
-        state.branches.log().inputs.is_empty()
+        state.session.branches.log().inputs.is_empty()
             && state.terminal.console.blocks.is_empty()
-            && state.fatal.is_none()
+            && state.session.fatal.is_none()
     };
     let can_claim = is_unused && current_activity(controller).kind == ActivityKind::Playground;
     if can_claim {
@@ -143,7 +144,7 @@ pub(crate) fn activity_params(controller: &Controller) -> Params {
         story: None,
         puzzle: None,
         is_simple: state.page.is_simple,
-        ..(*state.params).clone()
+        ..(*state.session.params).clone()
     };
     (kind.hooks().add_to_link)(&state, &id, &mut params);
     params
@@ -157,7 +158,7 @@ fn start_playground(controller: &Rc<Controller>) {
         scene,
         is_bare: false,
         is_front_page: false,
-        ..(*controller.state().params).clone()
+        ..(*controller.state().session.params).clone()
     };
     if let Err(text) = start_activity(controller, Activity::default(), params) {
         controller.dispatch(PageEvent::Notice(text));
@@ -166,7 +167,7 @@ fn start_playground(controller: &Rc<Controller>) {
 }
 
 fn remember_playground(controller: &Controller) {
-    let params = &controller.state().params;
+    let params = &controller.state().session.params;
     *controller.switcher.playground.borrow_mut() = (params.options.clone(), params.scene.clone());
 }
 
@@ -175,7 +176,7 @@ fn exchange(controller: &Rc<Controller>, owner: Activity, incoming: State) {
     save_outgoing_session(controller);
     controller.dispatch(Event::LoadingPuzzle(None));
     let previous = current_activity(controller).kind;
-    if previous == ActivityKind::Playground && controller.session_number() != 0 {
+    if previous == ActivityKind::Playground && controller.connection.session_number() != 0 {
         remember_playground(controller);
     }
     let (can_suspend, was_running) = {
@@ -186,16 +187,17 @@ fn exchange(controller: &Rc<Controller>, owner: Activity, incoming: State) {
                 owner.kind,
                 ActivityKind::Lesson | ActivityKind::Story | ActivityKind::Puzzle
             )
-            && !state.is_manual()
+            && !state.session.is_manual()
             && state.consoles().all(|console| console.blocks.is_empty());
-        let can_continue = state.fatal.is_none() && (previous.hooks().can_suspend)(&state);
-        (can_continue && !is_spare, !state.is_paused())
+        let can_continue = state.session.fatal.is_none() && (previous.hooks().can_suspend)(&state);
+        (can_continue && !is_spare, !state.session.is_paused())
     };
     if can_suspend && was_running {
         controller.act_without_echo(Action::Hold);
     }
     let incoming = incoming.with_page_state(&controller.state());
-    let state = State { is_opening: false, ..controller.replace_state(incoming) };
+    let mut state = controller.replace_state(incoming);
+    state.session.is_opening = false;
     let outgoing = controller.take_session().map(|session| Outgoing {
         session: SuspendedSession { session, state, was_running },
         can_suspend,

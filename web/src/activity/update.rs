@@ -1,28 +1,28 @@
 //! The rules of all activities, as `update(state, event) -> effects`. Pure.
 //!
-//! A rule changes the state and asks for effects, which [`super::effects`] carries out in order.
+//! A rule changes the state and asks for effects, which [`crate::activity::effects`] carries out in order.
 //! Storage is not an effect: a write must first read what another tab has stored, without a gap
 //! between the two. It is behind [`Stores`], which tests keep in memory.
 
+use super::classroom::update::AssignmentEvent;
+use super::controller::input_queue::Input;
 use super::drill::update::DrillEvent;
 use super::event::SessionEvent;
 use super::lesson::update::LessonEvent;
 use super::lesson::{LearningState, Run};
 use super::puzzle::update::PuzzleEvent;
+use super::state::State;
+use super::state::page::PageEvent;
 use super::story::update::StoryEvent;
 use super::{Activity, drill, lesson, puzzle, story};
+use crate::browser::language::fill;
 use crate::browser::storage::Stores;
-use crate::classroom::update::AssignmentEvent;
-use crate::page::PageEvent;
-use crate::page::language::fill;
-use crate::session::input_queue::Input;
-use crate::state::State;
-use crate::timeline::branches::SeekTarget;
-use crate::views::explanation::Question;
+use crate::session::branches::SeekTarget;
 use frame::session::{Moment, SessionInput};
 use frame::{Action, GoalView, HighlightTarget, ToLab};
 use std::cell::Cell;
 use std::rc::Rc;
+use why::Question;
 
 pub(crate) enum ActivityEvent {
     /// A message of the shown session, which the reducer has already handled.
@@ -115,9 +115,11 @@ pub(crate) fn update(
         ActivityEvent::Drill(event) => drill::update::update(&mut update, event),
         ActivityEvent::Story(event) => story::update::update(&mut update, event),
         ActivityEvent::Puzzle(event) => puzzle::update::update(&mut update, event),
-        ActivityEvent::Assignment(event) => crate::classroom::update::update(&mut update, event),
-        ActivityEvent::Why(question) => crate::views::explanation::ask(&mut update, question),
-        ActivityEvent::Help => crate::views::explanation::count_as_help(&mut update),
+        ActivityEvent::Assignment(event) => {
+            crate::activity::classroom::update::update(&mut update, event)
+        }
+        ActivityEvent::Why(question) => crate::activity::explanation::ask(&mut update, question),
+        ActivityEvent::Help => crate::activity::explanation::count_as_help(&mut update),
     }
     update.effects
 }
@@ -139,12 +141,12 @@ impl Update<'_> {
     /// Performs an action without echoing it in the console.
     pub(crate) fn act(&mut self, action: Action) {
         let call = self.next_call();
-        self.state.timeline.requested_pace.record(call, &action);
+        self.state.session.timeline.requested_pace.record(call, &action);
         self.send(ToLab::Act { call, action });
     }
 
     pub(crate) fn resume_time(&mut self) {
-        if self.state.is_paused() {
+        if self.state.session.is_paused() {
             self.act(Action::Play);
         }
     }
@@ -152,8 +154,8 @@ impl Update<'_> {
     /// Records that the step's goals were met, since they may not hold any more after a reload. In
     /// the past it is recorded already, and an input would start a branch.
     pub(crate) fn record_step_passed(&mut self) {
-        if !self.state.is_in_the_past() {
-            self.send(ToLab::Input { call: 0, input: SessionInput::StepPassed });
+        if !self.state.session.is_in_the_past() {
+            self.send(ToLab::Input { call: self.next_call(), input: SessionInput::StepPassed });
         }
     }
 

@@ -1,6 +1,6 @@
 //! Fetches resources on demand through `boot.js`, which knows this build's file names.
 
-use crate::page::language::fill;
+use super::language::fill;
 use gloo::events::EventListener;
 use js_sys::{Function, Promise, Reflect};
 use wasm_bindgen::closure::Closure;

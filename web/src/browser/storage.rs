@@ -118,7 +118,7 @@ impl Stores {
 
     /// Writes to the most durable place that has room. Returns whether the value outlives the tab.
     pub(crate) fn write(&self, key: &str, text: &str) -> bool {
-        let is_durable = crate::share::stored::write_making_room(&*self.shared, key, text);
+        let is_durable = crate::browser::stored::write_making_room(&*self.shared, key, text);
         if is_durable {
             self.remove_own(key);
         } else {

@@ -1,6 +1,6 @@
 //! The connection to a conductor worker: postcard messages in transferred buffers.
 
-use crate::page::language::fill;
+use crate::browser::language::fill;
 use frame::{FromLab, ToLab};
 use gloo::events::EventListener;
 use js_sys::{Array, ArrayBuffer, Function, Reflect, Uint8Array};

@@ -1,13 +1,34 @@
-//! The shown session's worker and the page's handle on it. Features use that handle, and keep their
-//! own logic and state in their own directories.
+//! A session as the page knows it: its state, the connection to its conductor, and the handle through
+//! which views query it and act on it. Nothing here knows which activity owns the session.
 
+pub(crate) mod branches;
 pub(crate) mod conductor;
-pub(crate) mod controller;
-pub(crate) mod input_queue;
-pub(crate) mod new_cluster;
+pub(crate) mod connection;
+pub(crate) mod diagram;
+pub(crate) mod handle;
 pub(crate) mod pace;
 pub(crate) mod params;
 pub(crate) mod poll;
 pub(crate) mod query;
-pub(crate) mod settlement;
-pub(crate) mod throttle;
+pub(crate) mod replay;
+pub(crate) mod stable_frame;
+pub(crate) mod state;
+pub(crate) mod timeline;
+pub(crate) mod why_button;
+
+use frame::MemberView;
+
+/// The host whose console the page shows.
+pub(crate) const HOST: &str = "client";
+
+/// The TLS flags for kubeadm's certificate paths on an etcd machine.
+const TLS_FLAGS: &str = "--cacert /etc/kubernetes/pki/etcd/ca.crt --cert /etc/kubernetes/pki/etcd/server.crt \
+    --key /etc/kubernetes/pki/etcd/server.key";
+
+/// The flags that etcdctl needs to reach a member of a kubeadm cluster, each after a space.
+pub(crate) fn connection_flags(member: Option<&MemberView>) -> String {
+    match member.and_then(|member| member.client_urls.first()) {
+        Some(url) if url.starts_with("https") => format!(" --endpoints {url} {TLS_FLAGS}"),
+        _ => String::new(),
+    }
+}

@@ -3,7 +3,8 @@
 //! Views draw the frame. Anything that stores the pace or acts on it must ask here, or a switch or a
 //! reload just after Play would leave the session paused.
 
-use crate::state::State;
+use super::state::SessionState;
+use crate::activity::state::State;
 use frame::{Action, Speed};
 
 /// The newest unanswered requests, each with its call id.
@@ -33,7 +34,7 @@ impl RequestedPace {
     }
 }
 
-impl State {
+impl SessionState {
     pub(crate) fn is_paused(&self) -> bool {
         self.timeline.requested_pace.is_paused.map_or(self.frame.held, |(_, is_paused)| is_paused)
     }
@@ -46,12 +47,12 @@ impl State {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::activity::state::Event;
     use crate::session::params;
-    use crate::state::Event;
     use frame::{Frame, FromLab};
 
     fn receive_frame(state: &mut State, held: bool) {
-        let frame = Box::new(Frame { held, ..(*state.frame).clone() });
+        let frame = Box::new(Frame { held, ..(*state.session.frame).clone() });
         state.reduce(Event::FromLab(FromLab::Frame(frame)));
     }
 
@@ -59,18 +60,21 @@ mod tests {
     fn a_request_outranks_the_frames_until_it_is_answered() {
         let mut state = State::new(params::parse(""));
         let answer = |call| Event::FromLab(FromLab::Acted { call, result: Ok(String::new()) });
-        state.timeline.requested_pace.record(1, &Action::Hold);
-        assert!(state.is_paused());
-        state.timeline.requested_pace.record(2, &Action::Play);
-        state.timeline.requested_pace.record(3, &Action::Speed { value: Speed::Max });
+        state.session.timeline.requested_pace.record(1, &Action::Hold);
+        assert!(state.session.is_paused());
+        state.session.timeline.requested_pace.record(2, &Action::Play);
+        state.session.timeline.requested_pace.record(3, &Action::Speed { value: Speed::Max });
         receive_frame(&mut state, true);
         state.reduce(answer(1));
         state.reduce(answer(frame::session::REPLAYED_CALL_MIN));
-        assert_eq!((state.is_paused(), state.speed()), (false, Speed::Max));
+        assert_eq!((state.session.is_paused(), state.session.speed()), (false, Speed::Max));
         receive_frame(&mut state, false);
         state.reduce(answer(3));
         // A command in the terminal pauses without a request.
         receive_frame(&mut state, true);
-        assert_eq!((state.is_paused(), state.speed()), (true, state.frame.speed));
+        assert_eq!(
+            (state.session.is_paused(), state.session.speed()),
+            (true, state.session.frame.speed)
+        );
     }
 }

@@ -2,8 +2,7 @@
 //! place of the first five `?scene=NAME`, `?lesson=ID`, `?drill=ID`, `?incident=ID`, `?exam=ID`,
 //! `?puzzle=ID`, `?logs=TEXT` or `?story=N`. `view=simple` goes with any of them.
 
-use crate::page::language::{fill, languages};
-use crate::whiteboard::WHITEBOARD;
+use crate::browser::language::{fill, languages};
 use draw::texts;
 use frame::{MEMBERS_MAX, PROFILES, Scene, SessionOptions};
 use std::rc::Rc;
@@ -253,6 +252,8 @@ pub(crate) fn to_query_string(params: &Params) -> String {
     }
     format!("?seed={seed}&members={members}&profile={profile}{v2}{quota}{rest}")
 }
+
+pub(crate) const WHITEBOARD: &str = "logs-whiteboard";
 
 #[cfg(test)]
 mod tests {

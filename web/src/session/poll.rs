@@ -1,8 +1,8 @@
 //! Repeats a view's query whenever its report may have changed.
 
-use super::controller::Controller;
+use super::handle::SessionHandle;
 use super::query::Query;
-use crate::state::State;
+use super::state::SessionState;
 use gloo::timers::callback::Interval;
 use std::rc::Rc;
 use yew::prelude::*;
@@ -13,7 +13,7 @@ const TICK_MS: u32 = 200;
 #[derive(Clone, Copy)]
 pub(crate) struct Schedule {
     /// Changes whenever the report may have changed.
-    pub(crate) version: fn(&State) -> [u64; 2],
+    pub(crate) version: fn(&SessionState) -> [u64; 2],
     /// The least time between two queries, and the same for an idle page.
     pub(crate) interval_ticks: u32,
     pub(crate) idle_interval_ticks: u32,
@@ -40,7 +40,13 @@ struct Poller {
 
 impl Poller {
     /// Whether to query at this tick.
-    fn tick(&mut self, schedule: &Schedule, state: &State, is_awaiting_reply: bool) -> bool {
+    fn tick(
+        &mut self,
+        schedule: &Schedule,
+        state: &SessionState,
+        is_idle: bool,
+        is_awaiting_reply: bool,
+    ) -> bool {
         self.ticks += 1;
         if is_awaiting_reply {
             self.rest_ticks += schedule.rest_ticks;
@@ -51,8 +57,7 @@ impl Poller {
         }
 
         let Schedule { interval_ticks, idle_interval_ticks, .. } = *schedule;
-        let has_waited =
-            self.ticks >= if state.page.is_idle { idle_interval_ticks } else { interval_ticks };
+        let has_waited = self.ticks >= if is_idle { idle_interval_ticks } else { interval_ticks };
         let version = (schedule.version)(state);
         let is_due =
             state.seeking.is_none() && self.version.is_none_or(|it| it != version && has_waited);
@@ -63,20 +68,23 @@ impl Poller {
     }
 }
 
-/// Calls `ask` now and whenever it is due, until the result is dropped. `ask` returns its call's id.
+/// Calls `ask` now and whenever it is due, until the result is dropped.
 pub(crate) fn poll(
-    controller: Rc<Controller>,
+    session: SessionHandle,
     schedule: Schedule,
-    ask: impl Fn(&Controller) -> u64 + 'static,
+    ask: impl Fn(&SessionHandle) + 'static,
 ) -> Interval {
     let mut poller = Poller::default();
     let mut call = None;
     let mut tick = move || {
         let is_hidden =
             web_sys::window().and_then(|it| it.document()).is_some_and(|it| it.hidden());
-        let is_awaiting_reply = call.is_some_and(|call| controller.queries.is_open(call));
-        if !is_hidden && poller.tick(&schedule, &controller.state(), is_awaiting_reply) {
-            call = Some(ask(&controller));
+        let is_awaiting_reply = call.is_some_and(|call| session.connection().queries.is_open(call));
+        if !is_hidden
+            && poller.tick(&schedule, &session.state(), session.is_idle(), is_awaiting_reply)
+        {
+            ask(&session);
+            call = Some(session.connection().last_call.get());
         }
     };
     tick();
@@ -90,10 +98,10 @@ pub(crate) struct Polled<R> {
     pub(crate) is_current: bool,
 }
 
-/// Polls for a report, unless the query is `None`. `epoch` is [`Controller::epoch`].
+/// Polls for a report, unless the query is `None`. `epoch` is that of the session at this render.
 #[hook]
 pub(crate) fn use_report<Q>(
-    controller: &Rc<Controller>,
+    session: &SessionHandle,
     epoch: u64,
     schedule: Schedule,
     query: Option<Q>,
@@ -103,15 +111,14 @@ where
 {
     let newest = use_state(|| None);
     use_effect_with((epoch, query.clone()), {
-        let controller = Rc::clone(controller);
+        let session = session.clone();
         let newest = newest.setter();
         move |(_, query): &(u64, Option<Q>)| {
             let interval = query.clone().map(|query| {
-                poll(controller, schedule, move |controller| {
-                    let asked = (controller.epoch(), Some(query.clone()));
+                poll(session, schedule, move |session| {
+                    let asked = (session.epoch(), Some(query.clone()));
                     let newest = newest.clone();
-                    controller
-                        .ask(query.clone(), move |_, it| newest.set(Some((asked, Rc::new(it)))))
+                    session.ask(query.clone(), move |it| newest.set(Some((asked, Rc::new(it)))))
                 })
             });
             move || drop(interval)
@@ -134,12 +141,12 @@ mod tests {
             (true, ".cccc..", "q..q..q"),
             (false, ".wwccccc", "q......q"),
         ] {
-            let mut state = State::new(crate::session::params::parse(""));
-            state.page.is_idle = is_idle;
+            let mut state = SessionState::new(crate::session::params::parse(""));
+
             let mut poller = Poller::default();
             let run = |tick| {
                 Rc::make_mut(&mut state.branches).applied += u32::from(tick != '.');
-                if poller.tick(&schedule, &state, tick == 'w') { 'q' } else { '.' }
+                if poller.tick(&schedule, &state, is_idle, tick == 'w') { 'q' } else { '.' }
             };
             assert_eq!(ticks.chars().map(run).collect::<String>(), queries, "{ticks}");
         }

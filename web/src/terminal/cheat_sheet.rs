@@ -4,10 +4,6 @@
 //! Each line has five tab-separated cells: topic, task, v2, v3 and etcdutl. A cell that begins with
 //! `-` explains why there is no such command. Lines that begin with `#` are comments.
 
-use crate::page::{Dialog, PageEvent};
-use crate::session::controller::Controller;
-use std::rc::Rc;
-
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) enum CheatSheetState {
     #[default]
@@ -39,7 +35,7 @@ pub(crate) const TOOLS: [&str; 3] = ["etcdctl v2", "etcdctl v3", "etcdutl"];
 impl Row {
     /// Whether the row contains every word of the search.
     pub(crate) fn matches(&self, search: &str) -> bool {
-        let language = crate::page::language::current_language();
+        let language = crate::browser::language::current_language();
         let text = [&self.search_text, language.say(&self.topic), language.say(&self.task)];
         let text = text.join(" ").to_ascii_lowercase();
         search.to_ascii_lowercase().split_whitespace().all(|word| text.contains(word))
@@ -74,30 +70,6 @@ fn parse_cell(text: &str) -> Cell {
 pub(crate) fn command_line(tool: usize, command: &str) -> String {
     let is_v2 = tool == 0 && command.starts_with("etcdctl");
     if is_v2 { format!("ETCDCTL_API=2 {command}") } else { command.into() }
-}
-
-/// Fetches the sheet.
-fn fetch_cheat_sheet(callback: impl Fn(CheatSheetState) + Clone + 'static) {
-    crate::browser::fetch::fetch("fetchCheats", None, move |text| {
-        callback(match text {
-            Ok(text) => CheatSheetState::Loaded(parse(&text.as_string().unwrap_or_default())),
-            Err(text) => CheatSheetState::Failed(text),
-        });
-    });
-}
-
-/// Opens the cheat sheet; its text is fetched the first time.
-pub(crate) fn open_cheat_sheet(controller: &Rc<Controller>) {
-    controller.dispatch(PageEvent::Open(Dialog::CheatSheet));
-    let wanted = matches!(
-        *controller.state().page.cheat_sheet,
-        CheatSheetState::NotLoaded | CheatSheetState::Failed(_)
-    );
-    if wanted {
-        controller.dispatch(PageEvent::CheatSheet(CheatSheetState::Loading));
-        let controller = Rc::clone(controller);
-        fetch_cheat_sheet(move |cheats| controller.dispatch(PageEvent::CheatSheet(cheats)));
-    }
 }
 
 #[cfg(test)]

@@ -38,7 +38,7 @@ conflicting environment variable";
 
 /// A language that has its own page of errors translates this address.
 pub(crate) fn errors_page() -> yew::AttrValue {
-    crate::page::language::say("manual/errors.html")
+    crate::browser::language::say("manual/errors.html")
 }
 
 /// The URL for a command with this output.

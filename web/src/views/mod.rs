@@ -1,4 +1,5 @@
-//! The views of the stage. Each has a directory with its components and its style sheet.
+//! The views of the stage. Each is a directory with its components and its style sheet, and a row in
+//! a table here. A view sees only the session, and imports no other view.
 
 pub(crate) mod board;
 pub(crate) mod diagram;
@@ -14,4 +15,173 @@ pub(crate) mod raft_log;
 pub(crate) mod registry;
 pub(crate) mod requests;
 pub(crate) mod sequence;
-pub(crate) mod snapshot;
+
+use crate::browser::language::say;
+use crate::session::handle::SessionHandle;
+use crate::session::state::SessionState;
+use draw::texts;
+use frame::HighlightTarget;
+use yew::prelude::*;
+
+/// The input of a detail tab's `render` function.
+pub(crate) struct ViewContext<'s> {
+    pub(crate) session: SessionHandle,
+    pub(crate) state: &'s SessionState,
+    /// A hidden tab is rendered too, so that it can keep its choices and programs can read it.
+    pub(crate) is_shown: bool,
+    pub(crate) offers_explanations: bool,
+}
+
+/// A detail tab's share of the stage. The diagram has the rest.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Share {
+    Half,
+    Most,
+    All,
+}
+
+impl Share {
+    pub(crate) fn as_str(self) -> &'static str {
+        match self {
+            Share::Half => "half",
+            Share::Most => "most",
+            Share::All => "all",
+        }
+    }
+}
+
+/// Each row has a tab, its title, its test id, its share of the stage, the stage's height and its
+/// module.
+macro_rules! tabs {
+    ($($tab:ident: $title:expr, $testid:literal, $share:ident, $height:ident, $module:ident;)*) => {
+        /// A detail tab. It opens beside or below a smaller diagram, or in its place.
+        #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+        pub(crate) enum Tab { $($tab),* }
+
+        impl Tab {
+            pub(crate) const ALL: &[Tab] = &[$(Tab::$tab),*];
+
+            pub(crate) fn title(self) -> AttrValue {
+                say(match self { $(Tab::$tab => $title),* })
+            }
+
+            pub(crate) fn testid(self) -> &'static str {
+                match self { $(Tab::$tab => $testid),* }
+            }
+
+            pub(crate) fn share(self) -> Share {
+                match self { $(Tab::$tab => Share::$share),* }
+            }
+
+            /// Only the second module may call this, or the views move into the first.
+            pub(crate) fn render(self, context: ViewContext<'_>) -> Html {
+                match self { $(Tab::$tab => $module::render(context)),* }
+            }
+
+            pub(crate) fn height(self) -> Height {
+                match self { $(Tab::$tab => Height::$height),* }
+            }
+        }
+    };
+}
+
+tabs! {
+    Sequence: texts("Sequence"), "side-sequence", Most, Tall,    sequence;
+    Log:      texts("Raft log"), "side-log",      Half, Strip,   raft_log;
+    Keys:     texts("Keys"),     "side-keys",     Half, Strip,   keys;
+    History:  texts("History"),  "side-history",  Most, Chart,   history;
+    Inside:   texts("Inside"),   "side-inside",   All,  Tallest, inside;
+    Members:  texts("Members"),  "side-members",  Most, Tallest, membership;
+    Metrics:  texts("Metrics"),  "side-metrics",  Most, Chart,   metrics;
+    Events:   texts("Events"),   "side-events",   Half, Strip,   events;
+    Requests: texts("Requests"), "side-requests", Half, Strip,   requests;
+}
+
+impl Tab {
+    /// The tabs of a simulated cluster. Only `etcd-lab up` has real clients' requests.
+    pub(crate) fn simulated() -> impl Iterator<Item = Tab> {
+        Tab::ALL.iter().copied().filter(|tab| *tab != Tab::Requests)
+    }
+}
+
+/// How much height a view asks for while the terminal is below it.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Height {
+    #[default]
+    Strip,
+    Chart,
+    Tall,
+    Tallest,
+}
+
+/// A view of the main pane. All but [`View::Members`] need Kubernetes.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum View {
+    /// The control plane and the workers.
+    #[default]
+    Kubernetes,
+    /// The Raft diagram.
+    Members,
+    /// The keys under `/registry`.
+    Registry,
+    /// The API server's write log.
+    Writes,
+    /// The API server's clients.
+    Clients,
+}
+
+impl View {
+    pub(crate) const ALL: [View; 5] =
+        [View::Kubernetes, View::Members, View::Registry, View::Writes, View::Clients];
+
+    /// The views of a Kubernetes session that stand out.
+    pub(crate) const MAIN: [View; 3] = [View::Kubernetes, View::Registry, View::Writes];
+
+    pub(crate) fn testid(self) -> &'static str {
+        match self {
+            View::Kubernetes => "view-kubernetes",
+            View::Members => "registry-cluster",
+            View::Registry => "registry-map",
+            View::Writes => "registry-ledger",
+            View::Clients => "registry-callers",
+        }
+    }
+
+    pub(crate) fn title(self) -> AttrValue {
+        say(match self {
+            View::Kubernetes => "Kubernetes",
+            View::Members => "etcd members",
+            View::Registry => "/registry",
+            View::Writes => "Writes",
+            View::Clients => "API clients",
+        })
+    }
+
+    /// Whether the view shows Kubernetes' data. Those views need more height than a diagram.
+    pub(crate) fn shows_kubernetes_data(self) -> bool {
+        matches!(self, View::Registry | View::Writes | View::Clients)
+    }
+
+    /// The view that shows what a lesson step or a scene highlights.
+    pub(crate) fn for_highlights(spots: &[HighlightTarget]) -> View {
+        match spots {
+            _ if spots.contains(&HighlightTarget::RegistryKeys) => View::Registry,
+            _ if spots.contains(&HighlightTarget::RegistrySquares) => View::Registry,
+            _ if spots.contains(&HighlightTarget::Membership) => View::Members,
+            _ if spots.contains(&HighlightTarget::Registry) => View::Writes,
+            _ if spots.iter().any(is_about_raft) => View::Members,
+            _ => View::Kubernetes,
+        }
+    }
+}
+
+pub(crate) fn is_about_raft(spot: &HighlightTarget) -> bool {
+    matches!(
+        spot,
+        HighlightTarget::Leader
+            | HighlightTarget::Member(_)
+            | HighlightTarget::Link(..)
+            | HighlightTarget::Quorum
+            | HighlightTarget::Timers
+    )
+}

@@ -1,12 +1,8 @@
-//! Parts shared by drills and lessons: the list of goals, and buttons.
+//! The list of goals of a drill or a lesson step.
 
-use super::ControllerHandle;
-use crate::activity::effects::send;
-use crate::activity::update::ActivityEvent;
-use crate::page::language::say;
-use crate::session::controller::Controller;
+use super::text::render_code_spans;
+use crate::browser::language::say;
 use frame::GoalView;
-use std::rc::Rc;
 use yew::prelude::*;
 
 /// The box that lists a step's or a drill's goals.
@@ -61,76 +57,4 @@ pub(crate) fn render_goal_with_fields(
             </div>
         </li>
     }
-}
-
-/// Renders a text, with backquoted spans as code.
-pub(crate) fn render_code_spans(text: &str) -> Html {
-    let part = |(at, part): (usize, String)| {
-        if at % 2 == 1 {
-            html! { <code key={at} translate="no">{ part }</code> }
-        } else {
-            html! { <span key={at}>{ part }</span> }
-        }
-    };
-    html! { <span>{ for why::markup::spans(text).enumerate().map(part) }</span> }
-}
-
-pub(crate) fn render_button(
-    controller: &ControllerHandle,
-    text: AttrValue,
-    class: &'static str,
-    testid: &'static str,
-    action: fn(&Rc<Controller>),
-) -> Html {
-    html! {
-        <button
-            key={testid}
-            {class}
-            data-testid={testid}
-            onclick={click_callback(controller, action)}
-        >
-            { text }
-        </button>
-    }
-}
-
-/// A button that sends an event to the activities' rules.
-pub(crate) fn render_send_button(
-    controller: &ControllerHandle,
-    text: AttrValue,
-    class: &'static str,
-    testid: &'static str,
-    event: impl Into<ActivityEvent> + Clone + 'static,
-) -> Html {
-    html! {
-        <button
-            key={testid}
-            {class}
-            data-testid={testid}
-            onclick={send_callback(controller, event)}
-        >
-            { text }
-        </button>
-    }
-}
-
-pub(crate) fn send_callback(
-    controller: &ControllerHandle,
-    event: impl Into<ActivityEvent> + Clone + 'static,
-) -> Callback<MouseEvent> {
-    click_callback(controller, move |controller| send(controller, event.clone()))
-}
-
-/// A `mousedown` handler that leaves the focus in the terminal. On a phone with its keyboard open,
-/// losing the focus changes the layout, and the button would move away before the click.
-pub(crate) fn keep_focus(event: MouseEvent) {
-    event.prevent_default();
-}
-
-pub(crate) fn click_callback(
-    controller: &ControllerHandle,
-    action: impl Fn(&Rc<Controller>) + 'static,
-) -> Callback<MouseEvent> {
-    let controller = Rc::clone(controller);
-    Callback::from(move |_| action(&controller))
 }

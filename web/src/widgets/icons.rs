@@ -1,5 +1,6 @@
 //! The page's icons, as strokes on a 24 by 24 grid in the colour of their text.
 
+use crate::browser::language::say;
 use yew::prelude::*;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -73,4 +74,18 @@ pub(crate) fn render_logo() -> Html {
             <circle cx="4" cy="19" r="4" />
         </svg>
     }
+}
+
+/// The button that maximises a pane or restores its size.
+pub(crate) fn render_maximise_button(
+    is_maximised: bool,
+    testid: &'static str,
+    onclick: Callback<MouseEvent>,
+) -> Html {
+    let (icon, label) = if is_maximised {
+        (Icon::Restore, say("Restore size"))
+    } else {
+        (Icon::Maximise, say("Maximise"))
+    };
+    render_icon_button(icon, label, testid, onclick)
 }

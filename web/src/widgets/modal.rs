@@ -1,14 +1,12 @@
 //! A dialog over the page, with the browser's own focus trap and Escape.
 
-use super::ControllerHandle;
-use crate::page::language::say;
-use crate::page::{Dialog, PageEvent};
+use crate::browser::language::say;
 use web_sys::HtmlDialogElement;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    pub(crate) controller: ControllerHandle,
+    pub(crate) on_close: Callback<()>,
     pub(crate) open: bool,
     pub(crate) title: AttrValue,
     pub(crate) children: Children,
@@ -30,18 +28,18 @@ pub(crate) fn Modal(props: &Props) -> Html {
             }
         }
     });
-    let close = PageEvent::Open(Dialog::None);
+
     html! {
         <dialog
             ref={dialog}
             aria-label={props.title.clone()}
             // `close` fires late, when another dialog may be open, so listen only while this one
             // is.
-            onclose={props.open.then(|| props.controller.event_callback(close.clone()))}
+            onclose={props.open.then(|| props.on_close.reform(drop))}
         >
             <div class="title-row">
                 <h2>{ &props.title }</h2>
-                <button class="quiet" onclick={props.controller.event_callback(close)}>
+                <button class="quiet" onclick={props.on_close.reform(drop)}>
                     { say("Close") }
                 </button>
             </div>

@@ -5,7 +5,7 @@
 
 use super::icons::{Icon, render_icon};
 use super::size::zoom_of;
-use crate::page::language::say;
+use crate::browser::language::say;
 use gloo::timers::callback::Timeout;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};

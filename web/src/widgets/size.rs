@@ -68,3 +68,26 @@ pub(crate) fn window_size() -> (i32, i32) {
     let root = web_sys::window().and_then(|it| it.document()?.document_element());
     root.map_or((0, 0), |it| (it.client_width(), it.client_height()))
 }
+
+/// The style sheets use the same limits.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Screen {
+    Large,
+    /// A phone or a tablet, held upright.
+    Narrow,
+    /// A phone in landscape, or a laptop at 200 % zoom.
+    Low,
+    /// A phone with its keyboard open.
+    Tiny,
+}
+
+impl Screen {
+    pub(crate) fn of(window: (i32, i32)) -> Screen {
+        match window {
+            (821.., 600..) => Screen::Large,
+            (_, 600..) => Screen::Narrow,
+            (560.., _) => Screen::Low,
+            _ => Screen::Tiny,
+        }
+    }
+}

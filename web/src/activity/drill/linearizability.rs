@@ -1,11 +1,11 @@
 //! The dialog of the drill "Is this history linearizable?". It needs no cluster.
 
 use super::run::random_seed;
+use crate::activity::controller::handle::ControllerHandle;
 use crate::activity::effects::send;
 use crate::activity::lesson::StepOutcome;
 use crate::activity::puzzle::update::PuzzleEvent;
-use crate::page::language::{current_language, fill, say};
-use crate::widgets::ControllerHandle;
+use crate::browser::language::{current_language, fill, say};
 use crate::widgets::modal::Modal;
 use draw::linearizability_drill::{
     CLIENTS, Operation, TICKS, client_name, explain_violation, find_mistake, find_moments,
@@ -124,7 +124,7 @@ pub(crate) fn LinearizabilityDialog(props: &Props) -> Html {
     let Props { controller, open } = props;
     html! {
         <Modal
-            controller={controller.clone()}
+            on_close={controller.close_dialog_callback()}
             open={*open}
             title={say("Is this history linearizable?")}
         >
@@ -139,13 +139,16 @@ pub(crate) fn LinearizabilityDialog(props: &Props) -> Html {
 fn Drill(props: &Props) -> Html {
     let controller = props.controller.clone();
     let round = use_reducer(|| {
-        let params = Rc::clone(&controller.state().params);
-        let is_linked = params.drill.as_deref() == Some(super::LINEARIZABILITY);
+        let params = Rc::clone(&controller.state().session.params);
+        let is_linked = params.drill.as_deref() == Some(crate::activity::drill::LINEARIZABILITY);
         Round::new(if is_linked { params.options.seed } else { random_seed() }, Score::default())
     });
     use_effect_with(round.score.is_enough(), move |is_done| {
         if *is_done {
-            send(&controller, PuzzleEvent::Solved(super::LINEARIZABILITY, StepOutcome::Unaided));
+            send(
+                &controller,
+                PuzzleEvent::Solved(crate::activity::drill::LINEARIZABILITY, StepOutcome::Unaided),
+            );
         }
     });
     let on_click = |step: fn() -> Step| {
@@ -197,7 +200,7 @@ fn Drill(props: &Props) -> Html {
                 >
                     { say("No order fits") }
                 </button>
-                <a href={format!("?drill={}&seed={}", super::LINEARIZABILITY, round.seed)}>
+                <a href={format!("?drill={}&seed={}", crate::activity::drill::LINEARIZABILITY, round.seed)}>
                     { say("Link to this history") }
                 </a>
                 <span

@@ -31,7 +31,7 @@ pub(crate) struct DrillState {
     /// The active session belongs to the drill.
     pub(crate) has_session: bool,
     /// The moment to replay to once the drill of a recorded session is known.
-    pub(crate) resume_target: Option<crate::timeline::branches::SeekTarget>,
+    pub(crate) resume_target: Option<crate::session::branches::SeekTarget>,
     /// The panel was opened from a lesson, to which leaving it returns.
     returns_to_lesson: bool,
     /// The outcome has been recorded.

@@ -3,31 +3,30 @@
 use super::results::Results;
 use super::update::DrillEvent;
 use super::{DrillState, Phase, Topic};
+use crate::activity::controller::Controller;
+use crate::activity::controller::input_queue::discard_queued_input;
+use crate::activity::controller::requests::focus_console;
 use crate::activity::effects::send;
 use crate::activity::lesson::run::update_url;
 use crate::activity::sessions::Presence;
+use crate::activity::state::Event;
+use crate::activity::state::layout::Pane;
 use crate::activity::switch::{
     current_activity, end_activity, presence_of, show_activity, start_activity,
 };
 use crate::activity::{ActivityKind, Hooks};
 use crate::browser::storage::Stores;
-use crate::page::keyboard;
-use crate::page::layout::Pane;
-use crate::session::controller::Controller;
-use crate::session::input_queue::discard_queued_input;
+use crate::session::branches::SeekTarget;
 use crate::session::params::Params;
-use crate::state::Event;
-use crate::timeline::branches::SeekTarget;
 use std::rc::Rc;
 
 /// Keeps drill seeds short enough to read aloud.
 const SEED_RANGE: f64 = 1_000_000.0;
 
 pub(crate) static HOOKS: Hooks = Hooks {
-    parameters: &["drill"],
     add_to_link: |_, id, params| params.drill = Some(id.into()),
     can_suspend: |state| {
-        state.seeking.is_none()
+        state.session.seeking.is_none()
             && matches!(state.activities.drill.phase, Phase::Open | Phase::Passed)
     },
     on_transition: on_drill_transition,
@@ -55,7 +54,7 @@ fn request_drill(
 ) {
     let before = Rc::clone(&controller.state().activities.drill);
     let owner = current_activity(controller).kind;
-    if before.has_session && controller.state().fatal.is_some() {
+    if before.has_session && controller.state().session.fatal.is_some() {
         end_activity(controller, ActivityKind::Drill, ActivityKind::Playground);
     } else if presence_of(controller, ActivityKind::Drill) == Presence::Suspended {
         end_activity(controller, ActivityKind::Drill, owner);
@@ -76,12 +75,14 @@ fn request_drill(
 pub(crate) fn start_drill_from_url(controller: &Rc<Controller>) {
     update_drill(controller, |state| state.results = Results::load(&Stores::of_browser()));
     let (id, seed) = {
-        let params = Rc::clone(&controller.state().params);
+        let params = Rc::clone(&controller.state().session.params);
         (params.drill.clone(), params.options.seed)
     };
-    if id.as_deref() == Some(super::LINEARIZABILITY) {
-        controller.dispatch(crate::page::PageEvent::Open(crate::page::Dialog::Linearizability));
-    } else if let Some(id) = id.filter(|_| !controller.state().is_opening) {
+    if id.as_deref() == Some(crate::activity::drill::LINEARIZABILITY) {
+        controller.dispatch(crate::activity::state::page::PageEvent::Open(
+            crate::activity::state::page::Dialog::Linearizability,
+        ));
+    } else if let Some(id) = id.filter(|_| !controller.state().session.is_opening) {
         request_drill(controller, Some(id), seed, None);
     }
 }
@@ -126,7 +127,7 @@ pub(crate) fn start_next_drill(controller: &Rc<Controller>) {
         Some(Some((id, profile))) => request_drill(controller, Some(id), random_seed(), profile),
         Some(None) => {
             leave_drill(controller);
-            crate::library::open_lessons(controller);
+            crate::activity::library::open_lessons(controller);
         }
         None => request_drill(controller, None, random_seed(), topic.and_then(|it| it.profile)),
     }
@@ -157,11 +158,12 @@ pub(crate) fn leave_drill(controller: &Rc<Controller>) {
 
 pub(crate) fn start_drill_session(controller: &Rc<Controller>, drill: frame::Drill) {
     let profile = controller.state().activities.drill.profile.clone();
-    let profile = profile.unwrap_or_else(|| controller.state().params.options.profile.clone());
+    let profile =
+        profile.unwrap_or_else(|| controller.state().session.params.options.profile.clone());
     let options = drill.session_options(&profile);
     // The learner's next step is to type a command.
-    keyboard::focus_console(controller);
-    let params = Params { options, scene: None, ..(*controller.state().params).clone() };
+    focus_console(controller);
+    let params = Params { options, scene: None, ..(*controller.state().session.params).clone() };
     let owner = ActivityKind::Drill.with_id(&drill.id);
     let had_session = controller.state().activities.drill.has_session;
     update_drill(controller, |drill_state| *drill_state = drill_state.with_new_drill(drill));

@@ -3,12 +3,12 @@
 
 use super::results::{Outcome, RESULTS_KEY, Results};
 use super::{DrillState, Phase};
+use crate::activity::controller::input_queue::Input;
 use crate::activity::event::{EVALUATION_INTERVAL_US, SessionEvent};
+use crate::activity::state::terminal::TerminalEvent;
 use crate::activity::update::{Effect, Update};
-use crate::page::language::fill;
-use crate::session::input_queue::Input;
-use crate::state::HOST;
-use crate::terminal::TerminalEvent;
+use crate::browser::language::fill;
+use crate::session::HOST;
 use frame::session::{Moment, RecordedInput, SessionInput};
 use frame::{
     Action, Drill, DrillPreferences, DrillQuery, DrillReply, Speed, StepEvaluation, ToLab,
@@ -87,9 +87,9 @@ pub(crate) fn on_session_event(update: &mut Update<'_>, event: &SessionEvent) {
         }
         SessionEvent::Ready if drill.resume_target.is_some() => {
             let id = drill.drill.as_ref().map(|drill| drill.id.clone());
-            request(update, id, update.state.params.options.seed);
+            request(update, id, update.state.session.params.options.seed);
         }
-        _ if update.state.seeking.is_some() || drill.resume_target.is_some() => {}
+        _ if update.state.session.seeking.is_some() || drill.resume_target.is_some() => {}
         _ if !drill.has_session => {}
         SessionEvent::SeekFinished => sync_after_seek(update),
         SessionEvent::Ready if drill.phase == Phase::Preparing => {
@@ -137,7 +137,7 @@ pub(crate) fn on_session_event(update: &mut Update<'_>, event: &SessionEvent) {
 
 fn send_query(update: &mut Update<'_>, build: impl FnOnce(DrillPreferences) -> DrillQuery) {
     let call = update.next_call();
-    let profile = update.state.params.options.profile.clone();
+    let profile = update.state.session.params.options.profile.clone();
     let drill = update.drill_mut();
     drill.request_call = call;
     let wish = DrillPreferences { api: drill.api, profile, results: drill.results.for_choice() };
@@ -194,11 +194,11 @@ fn handle_reply(update: &mut Update<'_>, reply: Result<Box<DrillReply>, String>)
 
 fn reset(update: &mut Update<'_>) {
     let Some(drill) = update.drill().drill.as_deref().cloned() else { return };
-    let branches = &update.state.branches;
+    let branches = &update.state.session.branches;
     let begins = |input: &RecordedInput| matches!(input.what, SessionInput::StepBegins { .. });
     let index = branches.log().inputs.iter().position(begins);
     let start = index.and_then(|index| branches.log().moment_before(index as u32));
-    let Some(start) = start.filter(|_| update.state.fatal.is_none()) else {
+    let Some(start) = start.filter(|_| update.state.session.fatal.is_none()) else {
         return update.push(Effect::StartDrill(Box::new(drill)));
     };
     update.push(Effect::Fork(branches.current, Moment { inputs: start.inputs + 1, ..start }));
@@ -212,7 +212,7 @@ fn sync_after_seek(update: &mut Update<'_>) {
     if update.drill().drill.is_none() {
         return;
     }
-    match update.state.branches.current_step().map(|(_, is_passed)| is_passed) {
+    match update.state.session.branches.current_step().map(|(_, is_passed)| is_passed) {
         Some(is_passed) => {
             restore_help(update);
             let drill = update.drill_mut();
@@ -228,7 +228,7 @@ fn sync_after_seek(update: &mut Update<'_>) {
 
 fn request_evaluation(update: &mut Update<'_>) {
     // The user may have rewound into the set-up.
-    if update.state.branches.current_step().is_some() {
+    if update.state.session.branches.current_step().is_some() {
         let call = update.next_call();
         update.drill_mut().evaluation_call = call;
         update.send(ToLab::EvaluateStep { call });
@@ -240,7 +240,7 @@ fn apply_evaluation(update: &mut Update<'_>, evaluation: &StepEvaluation) {
         restore_help(update);
         update.drill_mut().phase = Phase::Open;
     }
-    let now_us = update.state.frame.time_us;
+    let now_us = update.state.session.frame.time_us;
     let drill = update.drill_mut();
     (drill.evaluation_call, drill.evaluated_us) = (0, now_us);
     drill.goals.clone_from(&evaluation.goals);

@@ -3,17 +3,19 @@
 use super::run::{leave_drill, start_drill, start_next_drill};
 use super::update::DrillEvent;
 use super::{DrillState, Phase};
-use crate::activity::effects::today;
-use crate::activity::setup_progress::render_progress_bar;
-use crate::library::open_library;
-use crate::page::language::{fill, say, translate, translate_worker_text};
-use crate::session::input_queue::SetupProgress;
-use crate::widgets::goals::{
-    click_callback, keep_focus, render_button, render_code_spans, render_send_button, send_callback,
+use crate::activity::controller::handle::{
+    ControllerHandle, click_callback, render_button, render_send_button, send_callback,
 };
+use crate::activity::controller::input_queue::SetupProgress;
+use crate::activity::effects::today;
+use crate::activity::library::open_library;
+use crate::activity::setup_progress::render_progress_bar;
+use crate::browser::dom::keep_focus;
+use crate::browser::language::{fill, say, translate, translate_worker_text};
+use crate::widgets::goals;
 use crate::widgets::icons::{Icon, render_icon_button};
 use crate::widgets::reveal::use_reveal;
-use crate::widgets::{ControllerHandle, goals};
+use crate::widgets::text::render_code_spans;
 use draw::library::Category;
 use draw::texts;
 use draw::worker_texts::translate_reason;
@@ -174,7 +176,7 @@ fn render_task(props: &Props, drill: &Drill) -> Html {
     let drill_state = &props.drill;
     let goals = drill_state.goals.iter().enumerate();
     let goals = goals.map(|(at, goal)| {
-        let lang = crate::page::language::current_code();
+        let lang = crate::browser::language::current_code();
         let text = html! { <span {lang}>{ render_code_spans(&translate(&goal.text)) }</span> };
         let (reason, lang) = translate_worker_text(&goal.reason, translate_reason);
         let goal = frame::GoalView { reason, ..goal.clone() };

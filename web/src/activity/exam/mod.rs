@@ -25,7 +25,3 @@ pub(crate) struct ExamState {
     /// The recording that was replayed last, until its replay has been observed.
     replayed: Option<Rc<str>>,
 }
-
-pub(crate) fn now_ms() -> u64 {
-    js_sys::Date::now() as u64
-}

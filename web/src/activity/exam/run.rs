@@ -1,25 +1,28 @@
 //! Runs an exam: recording the open task, switching between tasks, and handing in.
 
 use super::store::AttemptPlace;
-use super::{ExamState, now_ms, store};
+use super::{ExamState, store};
 use crate::activity::ActivityKind;
+use crate::activity::classroom::{
+    assigned_attempt_place, has_assigned_attempt, record_assigned_attempt,
+};
+use crate::activity::controller::Controller;
+use crate::activity::controller::input_queue::{has_queued_input, hold_lines, release_lines};
 use crate::activity::effects::send;
 use crate::activity::lesson::Phase;
 use crate::activity::lesson::run::{
     begin_lesson, leave_lesson, start_lesson_session, update_learning,
 };
 use crate::activity::lesson::update::LessonEvent;
+use crate::activity::share::save::warn_about_work_in_tab;
+use crate::activity::share::{Source, open_session, session_until_now};
+use crate::activity::state::State;
+use crate::activity::state::page::{Dialog, PageEvent};
 use crate::activity::switch::current_activity;
 use crate::browser::fetch::when_settled;
+use crate::browser::language::fill;
+use crate::browser::now_ms;
 use crate::browser::storage::Stores;
-use crate::classroom::{assigned_attempt_place, has_assigned_attempt, record_assigned_attempt};
-use crate::page::language::fill;
-use crate::page::{Dialog, PageEvent};
-use crate::session::controller::Controller;
-use crate::session::input_queue::{has_queued_input, hold_lines, release_lines};
-use crate::share::save::warn_about_work_in_tab;
-use crate::share::{Source, open_session, session_until_now};
-use crate::state::State;
 use crate::widgets::ByIdentity;
 use frame::session::{RecordedInput, SessionInput};
 use frame::{Action, GoalView, Micros};
@@ -77,7 +80,7 @@ fn hash_prefixes(inputs: &[RecordedInput]) -> impl Iterator<Item = InputsHash> {
 
 /// Whether the last command has ended, and the goals are met or have had `settle_us` since.
 fn is_settled(state: &State, goals: &[GoalView], settle_us: Micros) -> bool {
-    let log = state.branches.log();
+    let log = state.session.branches.log();
     let last_input_us = log.inputs.last().map_or(0, |input| input.time_us);
     let ends = own_inputs(&log.inputs).filter_map(|(at, _)| log.results.get(&at));
     let is_running = state.consoles().any(|console| console.running_count() > 0);
@@ -87,7 +90,7 @@ fn is_settled(state: &State, goals: &[GoalView], settle_us: Micros) -> bool {
         ends.map(|result| result.ended_us).fold(last_input_us, Micros::max)
     };
     let is_solved = !is_running && goals.iter().all(|goal| goal.met);
-    is_solved || state.frame.time_us >= ended_us + settle_us + CHECK_US
+    is_solved || state.session.frame.time_us >= ended_us + settle_us + CHECK_US
 }
 
 /// The first task whose cluster was left before it had settled.
@@ -172,16 +175,18 @@ pub(crate) fn record_exam_task(controller: &Rc<Controller>, goals: Option<&[Goal
     let Some(task) = shown_exam_task(controller) else { return };
     let state = controller.state().clone();
     let learning = &state.activities.learning;
-    let session = controller.session_number();
+    let session = controller.connection.session_number();
     let observed = learning.exam.observed.filter(|(number, _)| *number == session);
-    let is_moving = state.seeking.is_some() || state.is_opening || state.is_in_the_past();
+    let is_moving = state.session.seeking.is_some()
+        || state.session.is_opening
+        || state.session.is_in_the_past();
     let lesson = learning.lesson.as_ref().filter(|it| it.id == task.lesson_id());
     let Some(lesson) = lesson.filter(|_| !is_moving && (goals.is_some() || observed.is_some()))
     else {
         return;
     };
-    let inputs = hash_prefixes(&state.branches.log().inputs).last().unwrap_or_default();
-    let branches = state.branches.all.iter();
+    let inputs = hash_prefixes(&state.session.branches.log().inputs).last().unwrap_or_default();
+    let branches = state.session.branches.all.iter();
     let history: Vec<_> = branches.flat_map(|it| hash_prefixes(&it.log.inputs)).collect();
     let settle_us = Micros::from(task.exam.tasks[task.position].scenario.settle_s) * 1_000_000;
     let mut verdict = None;
@@ -192,7 +197,7 @@ pub(crate) fn record_exam_task(controller: &Rc<Controller>, goals: Option<&[Goal
             history: &history,
             previous_inputs: observed.map(|(_, inputs)| inputs),
             goals,
-            time_us: state.frame.time_us,
+            time_us: state.session.frame.time_us,
             is_settled: goals.is_some_and(|goals| is_settled(&state, goals, settle_us)),
             is_over: attempt.is_over(now_ms()),
             recording: &|| format!("#{}", link::encode(&session_until_now(controller))),
@@ -269,8 +274,8 @@ pub(crate) fn start_exam(controller: &Rc<Controller>) {
     update_attempt(controller, &task, &mut |attempt| {
         _ = attempt.started_ms.get_or_insert(now_ms())
     });
-    crate::page::settings::request_persistence();
-    crate::page::keyboard::focus_console(controller);
+    crate::activity::state::settings::request_persistence();
+    crate::activity::controller::requests::focus_console(controller);
 }
 
 /// Discards the attempt and opens the same tasks again.
@@ -371,7 +376,7 @@ fn is_task_shown(controller: &Controller, task: &TaskRef) -> bool {
 fn is_task_observed(controller: &Controller) -> bool {
     let state = controller.state();
     let observed = state.activities.learning.exam.observed;
-    observed.is_some_and(|(session, _)| session == controller.session_number())
+    observed.is_some_and(|(session, _)| session == controller.connection.session_number())
         && !state.should_queue_input()
 }
 
@@ -402,7 +407,7 @@ async fn settle(controller: &Rc<Controller>, task: &TaskRef, polls_max: usize) -
         is_due
             && is_task_shown(controller, task)
             && is_task_observed(controller)
-            && controller.state().fatal.is_none()
+            && controller.state().session.fatal.is_none()
     };
     if is_settling() {
         send(controller, LessonEvent::FastForward(true));
@@ -431,7 +436,7 @@ async fn settle_all(controller: &Rc<Controller>, mut task: TaskRef) -> bool {
         }
         for _ in 0..HAND_IN_POLLS_MAX {
             let is_loading = controller.state().activities.learning.is_loading();
-            let has_failed = controller.state().fatal.is_some()
+            let has_failed = controller.state().session.fatal.is_some()
                 || matches!(controller.state().activities.learning.run.phase, Phase::Failed(_));
             if !is_loading
                 && (!is_task_shown(controller, &task) || is_task_observed(controller) || has_failed)

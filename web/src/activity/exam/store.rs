@@ -5,7 +5,7 @@
 //! `.SEED`.
 
 use crate::browser::storage::Stores;
-use crate::share::stored::write_making_room;
+use crate::browser::stored::write_making_room;
 use practice::{Attempt, Exam};
 use std::collections::BTreeSet;
 

@@ -1,12 +1,12 @@
 //! An incident's debrief: its impact, root cause and timeline, and the post-mortem that inspired it.
 
+use crate::activity::controller::handle::click_callback;
 use crate::activity::lesson::run::begin_lesson;
 use crate::activity::lesson::view::Props;
 use crate::activity::lesson::view::prose::render_blocks;
 use crate::activity::lesson::{Run, localised_card_text};
-use crate::page::language;
-use crate::page::language::{fill, say};
-use crate::widgets::goals::click_callback;
+use crate::browser::language;
+use crate::browser::language::{fill, say};
 use draw::plural;
 use draw::wording::{ellipsise, format_minutes};
 use frame::Lesson;

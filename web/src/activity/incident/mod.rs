@@ -3,6 +3,7 @@
 
 mod debrief;
 
+use super::controller::handle::{click_callback, render_button, send_callback};
 use super::lesson::run::exit_to_library;
 use super::lesson::scenario::start_incident;
 use super::lesson::update::LessonEvent;
@@ -11,11 +12,10 @@ use super::lesson::view::{
     Props, render_back_button, render_goal_list, render_hints, render_reset_button, render_status,
 };
 use super::lesson::{Phase, Run};
-use crate::page::language::{fill, say};
-use crate::state::State;
-use crate::timeline::branches::Branches;
+use super::state::State;
+use crate::browser::language::{fill, say};
+use crate::session::branches::Branches;
 use crate::widgets::ByIdentity;
-use crate::widgets::goals::{click_callback, render_button, send_callback};
 use draw::library::Category;
 use draw::wording::format_minutes;
 use frame::{Lesson, LessonStep};
@@ -35,9 +35,9 @@ pub(crate) fn debrief_history(
 ) -> Option<(ByIdentity<Branches>, ByIdentity<Vec<u8>>)> {
     let learning = &state.activities.learning;
     (learning.category() == Category::Incidents && is_over(&learning.run)).then(|| {
-        let overview = state.timeline.overviews.get(state.branches.current);
+        let overview = state.session.timeline.overviews.get(state.session.branches.current);
         let overview = overview.map(|it| Rc::clone(&it.encoded)).unwrap_or_default();
-        (ByIdentity(Rc::clone(&state.branches)), ByIdentity(overview))
+        (ByIdentity(Rc::clone(&state.session.branches)), ByIdentity(overview))
     })
 }
 
@@ -85,7 +85,7 @@ pub(crate) fn render_incident(
         >
             <div class="lesson-head">
                 <div class="breadcrumb">
-                    { render_back_button(controller, &crate::page::language::current_code(), &say("Incidents")) }
+                    { render_back_button(controller, &crate::browser::language::current_code(), &say("Incidents")) }
                     <span class="place">{ fill("Seed {0}", &[&seed]) }</span>
                 </div>
             </div>
@@ -123,7 +123,7 @@ fn render_alert(props: &Props, lesson: &Lesson, step: &LessonStep, run: &Run) ->
                     <code translate="no" data-testid="incident-alert">{ &step.title }</code>
                 </p>
                 <h2 tabindex="-1" {lang} data-testid="lesson-title">{ &lesson.title }</h2>
-                { crate::page::language::render_fallback_note(lang) }
+                { crate::browser::language::render_fallback_note(lang) }
             </div>
             <p class="traffic" hidden={run.phase != Phase::Open} data-testid="incident-traffic">
                 <span {class}>{ health }</span>

@@ -31,7 +31,7 @@ pub(super) fn run_line(update: &mut Update<'_>, line: &str) {
     if !is_holding(update) || wants_time(line) {
         return release(update);
     }
-    let until_ms = update.state.frame.time_us / 1000 + COMMAND_MS;
+    let until_ms = update.state.session.frame.time_us / 1000 + COMMAND_MS;
     let call = update.next_call();
     update.run_mut().hold_call = call;
     update.send(ToLab::Act { call, action: Action::Run { until_ms } });

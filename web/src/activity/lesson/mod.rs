@@ -14,11 +14,11 @@ pub(crate) mod scenario;
 pub(crate) mod update;
 pub(crate) mod view;
 
+use super::controller::input_queue::SetupProgress;
 use super::exam::ExamState;
-use crate::page::language::fill;
-use crate::session::input_queue::SetupProgress;
+use crate::browser::language::fill;
+use crate::session::branches::{Branch, SeekTarget};
 use crate::session::params::is_scenario;
-use crate::timeline::branches::{Branch, SeekTarget};
 use crate::widgets::ByIdentity;
 use frame::{
     CardText, GoalView, HighlightTarget, Lesson, LessonCard, LessonIndex, LessonStep, Value,
@@ -57,7 +57,7 @@ pub(crate) struct LearningState {
     pub(crate) retention: StorageRetention,
     pub(crate) practice: Practice,
     pub(crate) exam: ExamState,
-    pub(crate) classroom: crate::classroom::ClassroomState,
+    pub(crate) classroom: crate::activity::classroom::ClassroomState,
 }
 
 #[derive(Debug)]

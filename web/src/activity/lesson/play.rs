@@ -6,27 +6,26 @@
 //! therefore do not carry over. The same happens if a skipped step's solution fails because of
 //! earlier changes.
 
-use super::hold::{self, solution_lines};
+use super::hold::solution_lines;
 use super::progress::Attempt;
 use super::rewind::{
     END_STEP_ID, restart_at, restart_step, step_index, sync_after_seek, sync_step_with_log,
 };
 use super::update::{LessonEvent, record_outcome, save_answers, save_attempt, save_progress};
-use super::{ConsoleStatus, Phase, Player, missing_step_notice};
+use super::{ConsoleStatus, Phase, Player, hold, missing_step_notice};
+use crate::activity::classroom::update::start_assignment_clock;
+use crate::activity::controller::input_queue::Input;
 use crate::activity::event::{EVALUATION_INTERVAL_US, SessionEvent};
+use crate::activity::state::Event;
+use crate::activity::state::layout::Pane;
+use crate::activity::state::page::PageEvent;
+use crate::activity::state::terminal::TerminalEvent;
 use crate::activity::update::{Effect, Update};
-use crate::classroom::update::start_assignment_clock;
-use crate::page::PageEvent;
-use crate::page::language::fill;
-use crate::page::layout::Pane;
-use crate::session::input_queue::Input;
-use crate::state::{Event, HOST};
-use crate::terminal::TerminalEvent;
-use crate::views::keys::KeysEvent;
+use crate::browser::language::fill;
+use crate::session::HOST;
 use draw::library::Category;
-use frame::HighlightTarget;
 use frame::session::SessionInput;
-use frame::{Action, CTRL_C, CTRL_D, Speed, StepEvaluation, ToLab};
+use frame::{Action, CTRL_C, CTRL_D, HighlightTarget, Speed, StepEvaluation, ToLab};
 use practice::Experiment;
 use std::rc::Rc;
 
@@ -48,7 +47,8 @@ pub(crate) fn on_session_event(update: &mut Update<'_>, event: &SessionEvent) {
     let run = learning.active_run();
     let is_shown = learning.lesson.is_some() && run.session == update.env.session;
     // Replies from before a seek describe another moment.
-    if !is_shown || matches!(run.phase, Phase::Failed(_)) || update.state.seeking.is_some() {
+    if !is_shown || matches!(run.phase, Phase::Failed(_)) || update.state.session.seeking.is_some()
+    {
         return;
     }
     let can_evaluate = run.evaluation_call == 0
@@ -81,7 +81,7 @@ pub(crate) fn on_session_event(update: &mut Update<'_>, event: &SessionEvent) {
                 advance_player(update);
             }
             // The simulation may have paused at the very moment that a goal is about.
-            let pause_us = if update.state.frame.held { 1 } else { EVALUATION_INTERVAL_US };
+            let pause_us = if update.state.session.frame.held { 1 } else { EVALUATION_INTERVAL_US };
             let is_due = *now_us >= run.evaluated_us + pause_us;
             if can_evaluate && is_due && update.run().evaluation_call == 0 {
                 request_evaluation(update);
@@ -108,7 +108,7 @@ pub(crate) fn on_session_event(update: &mut Update<'_>, event: &SessionEvent) {
 fn resume_recorded(update: &mut Update<'_>) {
     update.learning_mut().run.is_recorded = false;
     let target = update.learning().run.target;
-    let recorded = update.state.branches.current_step().map(|(id, _)| id.to_string());
+    let recorded = update.state.session.branches.current_step().map(|(id, _)| id.to_string());
     let lesson = update.learning().lesson.as_ref();
     let is_missing = |id: &&String| lesson.is_some_and(|lesson| step_index(lesson, id).is_none());
     if let Some(id) = recorded.as_ref().filter(is_missing) {
@@ -117,7 +117,7 @@ fn resume_recorded(update: &mut Update<'_>) {
     }
     sync_step_with_log(update);
     let is_short = recorded.is_none() || update.learning().run.step_index < target;
-    if is_short && !update.state.is_in_the_past() {
+    if is_short && !update.state.session.is_in_the_past() {
         return restart_at(update, target);
     }
     if let Some(step) = update.learning().current_step() {
@@ -159,7 +159,11 @@ pub(super) fn advance_player(update: &mut Update<'_>) {
         Some(line) if run.player.is_quiet => enter_player_line(update, line, true),
         Some(line) => {
             run.player.mark_scheduled();
-            let due = LessonEvent::PlayerLineDue(update.env.session, update.state.seek_count, line);
+            let due = LessonEvent::PlayerLineDue(
+                update.env.session,
+                update.state.session.seek_count,
+                line,
+            );
             update.push(Effect::After(LINE_DELAY_MS, due));
         }
         None if was_playing && run.player.is_done() => {
@@ -200,7 +204,7 @@ pub(super) fn mark_line_entered(update: &mut Update<'_>, call: u64) {
 }
 
 fn console_status(update: &Update<'_>) -> ConsoleStatus {
-    let frame = &update.state.frame;
+    let frame = &update.state.session.frame;
     let host = frame.hosts.first();
     ConsoleStatus {
         now_us: frame.time_us,
@@ -219,7 +223,7 @@ pub(super) fn begin_step(update: &mut Update<'_>, at: usize) {
 /// Shows a step. With an id it begins now; without one, the session is already at its beginning.
 pub(super) fn show_step(update: &mut Update<'_>, at: usize, id: Option<String>) {
     // Clear the previous step's key filter.
-    update.state.reduce(Event::Keys(KeysEvent::LessonPrefix(None)));
+    update.state.reduce(Event::KeyPrefix(None));
     update.state.reduce(Event::StepChanged);
     // The previous step may have paused the simulation, which would block all commands.
     update.resume_time();
@@ -277,7 +281,8 @@ pub(super) fn resume(update: &mut Update<'_>) {
 
 fn request_evaluation(update: &mut Update<'_>) {
     // The user may have rewound into the set-up, or the lesson is over.
-    if update.state.branches.current_step().is_some() && update.learning().current_step().is_some()
+    if update.state.session.branches.current_step().is_some()
+        && update.learning().current_step().is_some()
     {
         let call = update.next_call();
         update.run_mut().evaluation_call = call;
@@ -286,7 +291,7 @@ fn request_evaluation(update: &mut Update<'_>) {
 }
 
 fn apply_evaluation(update: &mut Update<'_>, evaluation: &StepEvaluation) {
-    let now_us = update.state.frame.time_us;
+    let now_us = update.state.session.frame.time_us;
     // An exam grades the final state, so its tasks are never passed while they are open.
     let is_exam = update.learning().category() == Category::Exams;
     let run = update.run_mut();
@@ -368,7 +373,7 @@ fn on_step_passed(update: &mut Update<'_>) {
         update.push(Effect::Highlight(vec![HighlightTarget::Membership]));
     }
     if let Some(question) = question.filter(|_| is_due) {
-        crate::views::explanation::open(update, question);
+        crate::activity::explanation::open(update, question);
     }
     if update.learning().demo_run.is_some() {
         return;
@@ -384,8 +389,8 @@ fn on_step_passed(update: &mut Update<'_>) {
 
 /// Shows a passed step's explanation once the diagram has caught up, unless the lesson covers it.
 pub(super) fn check_replay(update: &mut Update<'_>, session: u64, at: usize) {
-    let diagram = &update.state.diagram;
-    let is_behind = !Rc::ptr_eq(&update.state.diagram_frame(), &diagram.shown_frame);
+    let diagram = &update.state.session.diagram;
+    let is_behind = !Rc::ptr_eq(&update.state.session.diagram_frame(), &diagram.shown_frame);
     let is_hidden = !update.env.is_screen_large && update.state.page.pane == Pane::Lesson;
     if is_behind && !is_hidden && !diagram.replays.is_paused && update.env.session == session {
         return update.push(Effect::After(REPLAY_POLL_MS, LessonEvent::CheckReplay(session, at)));

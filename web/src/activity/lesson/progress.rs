@@ -48,7 +48,7 @@ pub(crate) struct Progress {
     quizzes: BTreeMap<String, (u8, u8)>,
     /// The day on which a step of each lesson was last done, counted from 1970.
     days: BTreeMap<String, u32>,
-    /// By [`super::LearningState::attempt_key`] and step.
+    /// By [`crate::activity::lesson::LearningState::attempt_key`] and step.
     attempts: BTreeMap<(String, String), Attempt>,
     /// The id of the path that the learner has chosen.
     pub(crate) path: Option<String>,

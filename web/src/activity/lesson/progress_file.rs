@@ -9,10 +9,10 @@ use super::progress::lines_after_header;
 use super::update::save_progress;
 use crate::activity::drill::results::{RESULTS_KEY, Results};
 use crate::activity::exam::store as exams;
+use crate::activity::state::terminal::TerminalEvent;
 use crate::activity::update::Update;
+use crate::browser::language::fill;
 use crate::browser::storage::Stores;
-use crate::page::language::fill;
-use crate::terminal::TerminalEvent;
 use std::collections::BTreeMap;
 
 /// More than a browser stores for one site.

@@ -7,13 +7,12 @@
 use super::play::{restore_speed, show_step, speed_up};
 use super::update::{record_help, record_outcome};
 use super::{Phase, Player, Run, StepOutcome};
+use crate::activity::classroom::update::request_help;
+use crate::activity::state::Event;
+use crate::activity::state::layout::Pane;
+use crate::activity::state::terminal::TerminalEvent;
 use crate::activity::update::{Effect, Update};
-use crate::classroom::update::request_help;
-use crate::page::layout::Pane;
-use crate::state::Event;
-use crate::terminal::TerminalEvent;
-use crate::timeline::branches::{Branch, BranchEvent, SeekTarget};
-use crate::views::keys::KeysEvent;
+use crate::session::branches::{Branch, BranchEvent, SeekTarget};
 use frame::session::{Moment, RecordedInput, SessionInput};
 use frame::{CTRL_C, CTRL_D, Lesson, Micros, ToLab};
 use std::rc::Rc;
@@ -84,9 +83,10 @@ fn find_clean_start(
 fn find_clean_branch(update: &Update<'_>, target: usize) -> Option<(usize, Branch)> {
     let state = &update.state;
     let learning = &state.activities.learning;
-    let branches = &state.branches;
-    let is_usable = learning.run.session == update.env.session && state.fatal.is_none();
-    let lesson = learning.lesson.as_ref().filter(|_| is_usable && state.seeking.is_none())?;
+    let branches = &state.session.branches;
+    let is_usable = learning.run.session == update.env.session && state.session.fatal.is_none();
+    let lesson =
+        learning.lesson.as_ref().filter(|_| is_usable && state.session.seeking.is_none())?;
     let own = branches.all.iter().enumerate().map(|(index, branch)| (Some(index), branch));
     // Of equal starts the last one wins. That should be the oldest branch, so that resets are siblings.
     let candidates = learning.spare_branch.iter().map(|branch| (None, branch)).chain(own.rev());
@@ -106,7 +106,7 @@ fn branch_for_step(update: &mut Update<'_>, target: usize, shows_solution: bool)
     let (step_index, branch) = find_clean_branch(update, target)?;
     let moment = branch.log.end();
     update.state.reduce(Event::Branches(BranchEvent::Add(branch)));
-    let branch = update.state.branches.all.len() - 1;
+    let branch = update.state.session.branches.all.len() - 1;
     update.push(Effect::Seek(SeekTarget { branch, moment, plays: true }));
     Some(Run {
         step_index,
@@ -136,8 +136,9 @@ pub(super) fn start_solution_demo(update: &mut Update<'_>) {
         return;
     }
     let state = &update.state;
-    let branch = state.branches.current;
-    let back = SeekTarget { branch, moment: state.moment(), plays: !state.is_paused() };
+    let branch = state.session.branches.current;
+    let back =
+        SeekTarget { branch, moment: state.session.moment(), plays: !state.session.is_paused() };
     let target = update.learning().run.step_index;
     let Some(copy) = branch_for_step(update, target, true) else { return };
     record_help(update);
@@ -189,7 +190,7 @@ pub(super) fn sync_after_seek(update: &mut Update<'_>) {
     if run.is_returning {
         // The temporary branch may have reached a clean start that no other has.
         let spare = find_clean_branch(update, run.step_index).map(|(_, branch)| branch);
-        let branches = &update.state.branches.all;
+        let branches = &update.state.session.branches.all;
         let newest = branches.last().and_then(|branch| branch.origin);
         let spare = spare.map(|branch| match branch.origin {
             Some((parent, _)) if parent + 1 == branches.len() => {
@@ -207,7 +208,7 @@ pub(super) fn sync_after_seek(update: &mut Update<'_>) {
 /// Shows the step that the applied inputs are in.
 pub(super) fn sync_step_with_log(update: &mut Update<'_>) {
     let Some(lesson) = update.learning().lesson.clone() else { return };
-    let recorded = update.state.branches.current_step();
+    let recorded = update.state.session.branches.current_step();
     let recorded = recorded.and_then(|(id, passed)| Some((step_index(&lesson, id)?, passed)));
     let (at, is_passed) = recorded.unwrap_or_default();
     let is_other = update.run().step_index != at;
@@ -229,7 +230,7 @@ pub(super) fn sync_step_with_log(update: &mut Update<'_>) {
     if is_other {
         let prefix = update.learning().key_prefix();
         update.state.reduce(Event::StepChanged);
-        update.state.reduce(Event::Keys(KeysEvent::LessonPrefix(prefix)));
+        update.state.reduce(Event::KeyPrefix(prefix));
         update.push(Effect::UpdateUrl);
     }
 }

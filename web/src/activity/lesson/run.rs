@@ -7,30 +7,30 @@ use super::{
     IndexState, LearningState, Phase, Progress, highlighted_prefix, localised_card_text,
     missing_step_notice,
 };
+use crate::activity::controller::Controller;
+use crate::activity::controller::input_queue::discard_queued_input;
+use crate::activity::controller::second_module::with_second_module;
 use crate::activity::effects::{notify, send};
 use crate::activity::exam::run::{on_exam_task_shown, replay_exam_task};
+use crate::activity::library::{open_lessons, open_library};
 use crate::activity::sessions::Presence;
+use crate::activity::state::layout::Pane;
+use crate::activity::state::page::PageEvent;
+use crate::activity::state::{Event, settings};
 use crate::activity::story::open_story;
 use crate::activity::switch::{
     claim_unused_session, end_activity, notify_activities, presence_of, show_activity,
     start_activity,
 };
 use crate::activity::{ActivityKind, Hooks};
+use crate::browser::dom::element_by_testid;
 use crate::browser::fetch::fetch;
+use crate::browser::language;
+use crate::browser::language::fill;
 use crate::browser::storage::Stores;
-use crate::library::{open_lessons, open_library};
-use crate::page::language::fill;
-use crate::page::layout::{Pane, Tab, View};
-use crate::page::lazy::with_second_module;
-use crate::page::{PageEvent, keyboard, language, settings};
-use crate::session::controller::Controller;
-use crate::session::input_queue::discard_queued_input;
-use crate::session::params;
 use crate::session::params::{LessonLink, Params};
-use crate::state::{Event, HOST};
-use crate::views::history::show_history;
-use crate::views::keys::KeysEvent;
-use crate::views::keys::run::show_keys_tab;
+use crate::session::{HOST, params};
+use crate::views::{Tab, View};
 use draw::library::Category;
 use frame::{HighlightTarget, Lesson, LessonIndex};
 use gloo::timers::callback::Timeout;
@@ -39,12 +39,13 @@ use std::rc::Rc;
 use wasm_bindgen::JsCast;
 
 pub(crate) static HOOKS: Hooks = Hooks {
-    parameters: &["lesson", "incident", "exam"],
     add_to_link: |state, id, params| {
         let place = state.activities.learning.shown_place().filter(|(lesson, _)| lesson == id);
         params.lesson = Some(LessonLink { lesson: id.into(), step: place.map(|(_, step)| step) });
     },
-    can_suspend: |state| state.seeking.is_none() && !state.activities.learning.run.is_recorded,
+    can_suspend: |state| {
+        state.session.seeking.is_none() && !state.activities.learning.run.is_recorded
+    },
     on_transition: on_lesson_transition,
 };
 
@@ -56,11 +57,11 @@ pub(crate) fn open_lesson_from_url(controller: &Rc<Controller>) {
         learning.progress = progress.unwrap_or_default();
         learning.retention = keeping;
     });
-    if controller.state().is_opening {
+    if controller.state().session.is_opening {
         return;
     }
     let (link, is_front_page) = {
-        let params = Rc::clone(&controller.state().params);
+        let params = Rc::clone(&controller.state().session.params);
         (params.lesson.clone(), params.is_front_page)
     };
     match link {
@@ -69,8 +70,8 @@ pub(crate) fn open_lesson_from_url(controller: &Rc<Controller>) {
             let place = controller.state().activities.learning.progress.last_position.clone();
             if let Some((lesson, step)) = place {
                 open_lesson_at(controller, lesson, Some(step));
-            } else if !controller.state().params.course.is_empty() {
-                crate::library::open_library(controller, Category::Lessons, None);
+            } else if !controller.state().session.params.course.is_empty() {
+                crate::activity::library::open_library(controller, Category::Lessons, None);
             }
         }
         None => {}
@@ -81,14 +82,17 @@ pub(crate) fn open_lesson_from_url(controller: &Rc<Controller>) {
 /// shown without touching the session. If the URL names no lesson, that waits behind the library.
 pub(crate) fn sync_lesson_with_url(controller: &Rc<Controller>) {
     // The `hashchange` event follows and opens that session, unless the URL is rewritten first.
-    if web_sys::window().and_then(|window| crate::share::linked_fragment(&window)).is_some() {
+    if web_sys::window()
+        .and_then(|window| crate::activity::share::linked_fragment(&window))
+        .is_some()
+    {
         return;
     }
     let search = web_sys::window().and_then(|window| window.location().search().ok());
     let Params { lesson: link, story, puzzle, logs, .. } =
         params::parse(&search.unwrap_or_default());
     if !logs.is_empty() {
-        crate::whiteboard::store_logs(controller, logs);
+        crate::activity::whiteboard::store_logs(controller, logs);
     }
     if let Some(scene) = story {
         return open_story(controller, scene);
@@ -101,7 +105,7 @@ pub(crate) fn sync_lesson_with_url(controller: &Rc<Controller>) {
         (Some(id), _) => return crate::activity::puzzle::open_puzzle(controller, id),
         (None, Some(_)) if link.is_none() => {
             show_activity(controller, ActivityKind::Playground);
-            return crate::library::open_library(controller, Category::Puzzles, None);
+            return crate::activity::library::open_library(controller, Category::Puzzles, None);
         }
         _ => {}
     }
@@ -141,7 +145,7 @@ fn on_lesson_transition(controller: &Rc<Controller>, presence: Presence) {
         update_learning(controller, |learning| {
             (learning.open, learning.loading_id) = (false, None)
         });
-        controller.dispatch(Event::Keys(KeysEvent::LessonPrefix(None)));
+        controller.dispatch(Event::KeyPrefix(None));
         if controller.state().page.pane == Pane::Lesson {
             controller.dispatch(Event::Show(Pane::Cluster));
         }
@@ -400,11 +404,11 @@ pub(crate) fn start_lesson_session(controller: &Rc<Controller>, target: usize) {
     let Some(lesson) = controller.state().activities.learning.lesson.clone() else { return };
     update_learning(controller, |learning| learning.begin_run(0, target, false));
     let owner = ActivityKind::Lesson.with_id(&lesson.id);
-    let params = (*controller.state().params).clone();
+    let params = (*controller.state().session.params).clone();
     let fits = target == 0 && params.options == lesson.options && params.scene.is_none();
     let is_claimed = fits && claim_unused_session(controller, owner.clone());
     let started = if is_claimed {
-        Ok(controller.session_number())
+        Ok(controller.connection.session_number())
     } else {
         start_activity(
             controller,
@@ -416,7 +420,7 @@ pub(crate) fn start_lesson_session(controller: &Rc<Controller>, target: usize) {
         Ok(number) => learning.run.session = number,
         Err(text) => learning.run.phase = Phase::Failed(text),
     });
-    if is_claimed && controller.state().ready {
+    if is_claimed && controller.state().session.ready {
         send(controller, LessonEvent::Begin);
     }
     update_url(controller);
@@ -432,7 +436,7 @@ pub(crate) fn adopt_lesson_session(
     update_learning(controller, |learning| {
         learning.open = true;
         learning.load(lesson);
-        learning.begin_run(controller.session_number(), target, true);
+        learning.begin_run(controller.connection.session_number(), target, true);
     });
     controller.dispatch(Event::Show(Pane::Lesson));
 }
@@ -476,14 +480,16 @@ pub(crate) fn open_highlighted_tab(controller: &Rc<Controller>, highlights: &[Hi
     if let Some(HighlightTarget::History(prefix)) =
         highlights.iter().find(|it| matches!(it, HighlightTarget::History(_)))
     {
-        show_history(controller, prefix);
+        controller.change_state(|it| it.session.subjects.history_prefix = prefix.clone().into());
+        controller.dispatch(Event::Tab(Some(Tab::History)));
     } else if let Some(HighlightTarget::Inside(member)) =
         highlights.iter().find(|it| matches!(it, HighlightTarget::Inside(_)))
     {
-        controller.change_state(|state| state.inside_member.clone_from(member));
+        controller.change_state(|state| state.session.subjects.member.clone_from(member));
         controller.dispatch(Event::Tab(Some(Tab::Inside)));
     } else if let Some(prefix) = highlighted_prefix(highlights) {
-        show_keys_tab(controller, prefix);
+        controller.dispatch(Event::KeyPrefix(Some(prefix.into())));
+        controller.dispatch(Event::Tab(Some(Tab::Keys)));
     } else if highlights.contains(&HighlightTarget::Membership) {
         controller.dispatch(Event::Select(None));
         controller.dispatch(Event::Tab(Some(Tab::Members)));
@@ -499,7 +505,7 @@ pub(crate) fn open_highlighted_tab(controller: &Rc<Controller>, highlights: &[Hi
 /// Applies the open step's key filter again, which the library had cleared.
 pub(crate) fn restore_key_filter(controller: &Rc<Controller>) {
     let prefix = controller.state().activities.learning.key_prefix();
-    controller.dispatch(Event::Keys(KeysEvent::LessonPrefix(prefix)));
+    controller.dispatch(Event::KeyPrefix(prefix));
 }
 
 /// Updates the URL to the current session and step.
@@ -559,7 +565,7 @@ const HOLDS_FOCUS: &str =
 /// Puts the focus on the step's title, so that its text is read from there and keys work.
 pub(crate) fn focus_title() {
     Timeout::new(RENDER_DELAY_MS, || {
-        if let Some(title) = keyboard::element_by_testid("lesson-title") {
+        if let Some(title) = element_by_testid("lesson-title") {
             // On a small screen it may not be shown.
             let _ = title.focus();
         }

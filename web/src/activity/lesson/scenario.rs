@@ -4,11 +4,11 @@
 //! Only the second wasm module calls this code.
 
 use super::run::{begin_lesson, store_guidance, update_learning};
+use crate::activity::controller::Controller;
 use crate::activity::exam::run::attempt_place;
 use crate::browser::fetch::fetch;
-use crate::page::language;
-use crate::page::language::fill;
-use crate::session::controller::Controller;
+use crate::browser::language;
+use crate::browser::language::fill;
 use crate::widgets::ByIdentity;
 use frame::Lesson;
 use js_sys::Uint8Array;

@@ -1,12 +1,14 @@
 //! What the learner can do in a lesson, and the progress that it leaves. Pure.
 
-use super::hold::{self, solution_lines};
-use super::play::{self, advance_player, begin_step};
+use super::hold::solution_lines;
+use super::play::{advance_player, begin_step};
 use super::progress::{Attempt, PROGRESS_KEY};
-use super::rewind::{self, adopt_solution_demo, restart_at};
-use super::{Phase, Player, Progress, StepOutcome, progress_id};
+use super::rewind::{adopt_solution_demo, restart_at};
+use super::{Phase, Player, Progress, StepOutcome, hold, play, progress_id, rewind};
+use crate::activity::classroom::update::{
+    record_assigned_answers, record_assigned_step, request_help,
+};
 use crate::activity::update::{Effect, Update};
-use crate::classroom::update::{record_assigned_answers, record_assigned_step, request_help};
 use frame::{Action, Speed};
 
 #[derive(Clone, Debug)]
@@ -95,7 +97,7 @@ pub(crate) fn update(update: &mut Update<'_>, event: LessonEvent) {
         LessonEvent::Read(step) => read(update, step),
         LessonEvent::ChoosePath(id) => save_progress(update, |progress| progress.path = Some(id)),
 
-        LessonEvent::Import(text) => super::progress_file::import(update, &text),
+        LessonEvent::Import(text) => crate::activity::lesson::progress_file::import(update, &text),
         LessonEvent::SavePlace => save_progress(update, |_| {}),
         LessonEvent::Attempt(command) => record_attempt(update, command),
         LessonEvent::LineEntered(line) => hold::run_line(update, &line),
@@ -107,8 +109,9 @@ pub(crate) fn update(update: &mut Update<'_>, event: LessonEvent) {
         LessonEvent::FastForward(true) => play::speed_up(update),
         LessonEvent::FastForward(false) => play::restore_speed(update),
         LessonEvent::PlayerLineDue(session, seeks, line) => {
-            let is_current = (session, seeks) == (update.env.session, update.state.seek_count);
-            if is_current && update.state.seeking.is_none() {
+            let is_current =
+                (session, seeks) == (update.env.session, update.state.session.seek_count);
+            if is_current && update.state.session.seeking.is_none() {
                 play::enter_player_line(update, line, false);
             }
         }
@@ -169,7 +172,7 @@ fn go_to_next_step(update: &mut Update<'_>) {
         let next = run.step_index + 1;
         update.push(Effect::PushHistory);
         // At full speed, the next step's leases would expire before the learner has read it.
-        if update.state.frame.speed == Speed::Max {
+        if update.state.session.frame.speed == Speed::Max {
             update.act(Action::Speed { value: Speed::default() });
         }
         begin_step(update, next);
@@ -187,8 +190,8 @@ fn read(update: &mut Update<'_>, step: usize) {
 }
 
 fn record_attempt(update: &mut Update<'_>, command: String) {
-    if crate::views::explanation::asks_why(&command) {
-        crate::views::explanation::count_as_help(update);
+    if crate::activity::explanation::asks_why(&command) {
+        crate::activity::explanation::count_as_help(update);
     }
     if update.run().session == update.env.session && update.run().phase == Phase::Open {
         let run = update.run_mut();

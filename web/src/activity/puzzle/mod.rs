@@ -1,21 +1,20 @@
 //! Puzzles: a session in manual mode that starts at a prepared position and has a goal.
 //!
-//! The session's owner names the puzzle, and [`crate::views::board`] draws it. Only [`run`] and [`view`] are
+//! The session's owner names the puzzle, and [`crate::activity::manual`] draws it. Only [`run`] and [`view`] are
 //! in the second wasm module.
 
 pub(crate) mod run;
 pub(crate) mod update;
 pub(crate) mod view;
 
+use super::controller::Controller;
+use super::controller::second_module::with_second_module;
+use super::state::Event;
 use super::switch::current_activity;
 use super::{ActivityKind, Hooks};
-use crate::page::lazy::with_second_module;
-use crate::session::controller::Controller;
-use crate::state::Event;
 use std::rc::Rc;
 
 pub(crate) static HOOKS: Hooks = Hooks {
-    parameters: &["puzzle", "logs"],
     add_to_link: |_, id, params| params.puzzle = Some(id.into()),
     can_suspend: |_| true,
     on_transition: |_, _| {},
@@ -28,7 +27,13 @@ pub(crate) fn shown_puzzle(controller: &Controller) -> Option<String> {
 }
 
 pub(crate) fn open_puzzle_from_url(controller: &Rc<Controller>) {
-    let id = controller.state().params.puzzle.clone().filter(|_| !controller.state().is_opening);
+    let id = controller
+        .state()
+        .session
+        .params
+        .puzzle
+        .clone()
+        .filter(|_| !controller.state().session.is_opening);
     id.into_iter().for_each(|id| open_puzzle(controller, id));
 }
 

@@ -2,22 +2,20 @@
 
 use super::open_puzzle;
 use crate::activity::ActivityKind;
-
+use crate::activity::controller::Controller;
+use crate::activity::controller::seek::{Recording, open_recording};
 use crate::activity::lesson::run::{push_history_entry, update_url};
 use crate::activity::lesson::scenario::with_catalogue;
+use crate::activity::library::{close_library, open_library};
+use crate::activity::share::session_until_now;
+use crate::activity::state::Event;
+use crate::activity::state::page::PageEvent;
 use crate::activity::switch::{current_activity, end_activity, session_owner, show_activity};
-
 use crate::browser::fetch::fetch;
+use crate::browser::language::{current_code, fill};
 use crate::browser::storage::Stores;
-use crate::library::{close_library, open_library};
-use crate::page::PageEvent;
-use crate::page::language::{current_code, fill};
-use crate::session::controller::Controller;
+use crate::session::branches::{Branches, SeekTarget};
 use crate::session::params::Params;
-use crate::share::session_until_now;
-use crate::state::Event;
-use crate::timeline::branches::{Branches, SeekTarget};
-use crate::timeline::seek::{Recording, open_recording};
 use draw::library::Category;
 use frame::board::Puzzle;
 use frame::session::SessionLog;
@@ -37,7 +35,7 @@ pub(crate) fn fetch_puzzle(
     id: String,
     then: impl Fn(Result<Puzzle, String>) + Clone + 'static,
 ) {
-    if let Some(puzzle) = crate::whiteboard::find_puzzle(&id) {
+    if let Some(puzzle) = crate::activity::whiteboard::find_puzzle(&id) {
         return then(Ok(puzzle));
     }
     let failed = |error: String| fill("The puzzle could not be loaded: {0}", &[&error]);
@@ -106,8 +104,12 @@ pub(crate) fn restart_puzzle(controller: &Rc<Controller>, puzzle: &Puzzle) {
 }
 
 fn open_log(controller: &Rc<Controller>, puzzle: &Puzzle, log: SessionLog) {
-    let params =
-        Params { scene: None, lesson: None, drill: None, ..(*controller.state().params).clone() };
+    let params = Params {
+        scene: None,
+        lesson: None,
+        drill: None,
+        ..(*controller.state().session.params).clone()
+    };
     let target = SeekTarget { branch: 0, moment: log.end(), plays: false };
     let owner = Some(ActivityKind::Puzzle.with_id(&puzzle.id));
     let recording = Recording { params, branches: Branches::from_log(log), target, owner };

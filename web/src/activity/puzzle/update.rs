@@ -1,10 +1,12 @@
 //! A puzzle's hints, and how a win counts. Pure.
 
 use crate::activity::ActivityKind;
+use crate::activity::classroom::update::{
+    record_assigned_step, request_help, start_assignment_clock,
+};
 use crate::activity::lesson::update::save_progress;
 use crate::activity::lesson::{LearningState, StepOutcome};
 use crate::activity::update::{Effect, Update};
-use crate::classroom::update::{record_assigned_step, request_help, start_assignment_clock};
 use crate::widgets::ByIdentity;
 use frame::board::{Puzzle, PuzzleText, Verdict};
 
@@ -78,8 +80,8 @@ fn on_moved(update: &mut Update<'_>, puzzle: &Puzzle) {
     let state = &update.state;
     // A link may come from another version of the puzzle, or from no puzzle at all.
     let is_genuine = update.env.owner == ActivityKind::Puzzle.with_id(&puzzle.id)
-        && state.branches.log().inputs.starts_with(&puzzle.start().inputs);
-    let verdict = state.board.position.as_ref().and_then(|it| it.verdict.as_ref());
+        && state.session.branches.log().inputs.starts_with(&puzzle.start().inputs);
+    let verdict = state.session.board.position.as_ref().and_then(|it| it.verdict.as_ref());
     let Some(verdict) = verdict.filter(|_| is_genuine) else { return };
     let is_won = matches!(verdict, Verdict::Won(_));
     let session = update.env.session;

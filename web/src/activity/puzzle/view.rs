@@ -2,20 +2,21 @@
 
 use super::run::{begin_puzzle, fetch_puzzle, restart_puzzle};
 use super::update::PuzzleEvent;
+use crate::activity::controller::handle::{
+    ControllerHandle, click_callback, render_button, send_callback,
+};
 use crate::activity::effects::send;
-use crate::views::board::Position;
-use crate::views::board::run::undo;
-use crate::views::board::view::{BoardPanes, render_properties};
-use crate::whiteboard::play::ImpossibleClaim;
-use frame::board::whiteboard::{Kind, Question};
-
-use crate::library::open_library;
-use crate::page::language::{current_code, current_language, fill, say};
-use crate::widgets::goals::{click_callback, render_button, send_callback};
-use crate::widgets::player::{self, Autoplay, Button, Command, Player, use_player};
-use crate::widgets::{ByIdentity, ControllerHandle};
+use crate::activity::library::open_library;
+use crate::activity::manual::run::{board_callback, undo};
+use crate::activity::whiteboard::play::ImpossibleClaim;
+use crate::browser::language::{current_code, current_language, fill, say};
+use crate::session::state::Position;
+use crate::views::board::{BoardPanes, render_properties};
+use crate::widgets::player::{Autoplay, Button, Command, Player, use_player};
+use crate::widgets::{ByIdentity, player};
 use draw::board::{lost_entry, move_count, translate};
 use draw::library::Category;
+use frame::board::whiteboard::{Kind, Question};
 use frame::board::{Board, BoardMember, Move, Payoff, Puzzle, Verdict};
 use gloo::timers::callback::Timeout;
 use std::rc::Rc;
@@ -68,7 +69,8 @@ pub(crate) fn PuzzlePage(props: &Props) -> Html {
     // The step of the replay with the rule on.
     let step = use_state_eq(|| None);
     // A link may come from another version of the puzzle, or from no puzzle at all.
-    let is_genuine = controller.state().branches.log().inputs.starts_with(&puzzle.start().inputs);
+    let is_genuine =
+        controller.state().session.branches.log().inputs.starts_with(&puzzle.start().inputs);
     let verdict = position.verdict.as_ref().filter(|_| is_genuine);
     let payoff = match verdict {
         Some(Verdict::Won(payoff)) => payoff.as_deref(),
@@ -162,7 +164,7 @@ pub(crate) fn PuzzlePage(props: &Props) -> Html {
     };
     html! {
         <BoardPanes
-            controller={controller.clone()}
+            on_event={board_callback(controller)}
             board={ByIdentity(Rc::new(board.clone()))}
             is_locked={is_won}
             is_replay={replayed.is_some()}
@@ -178,7 +180,7 @@ pub(crate) fn PuzzlePage(props: &Props) -> Html {
             >
                 <p class="hint">{ describe_place(controller, &puzzle.id) }</p>
                 <h2>{ &puzzle.text.title }</h2>
-                { crate::page::language::render_fallback_note(&text_language(controller, &puzzle.id)) }
+                { crate::browser::language::render_fallback_note(&text_language(controller, &puzzle.id)) }
                 { render_rules(puzzle, replayed.is_some()) }
                 <p hidden={is_won}>{ &puzzle.text.situation }</p>
                 <p hidden={replayed.is_some()}>
@@ -382,7 +384,7 @@ fn render_explanation(props: &Props) -> Html {
 
 /// A question of the whiteboard has no card, and is in the page's language.
 fn text_language(controller: &ControllerHandle, id: &str) -> String {
-    let language = crate::page::language::current_code();
+    let language = crate::browser::language::current_code();
     let state = controller.state();
     let card = state.activities.learning.practice.catalogue().and_then(|it| it.puzzle(id));
     card.and_then(|card| card.text(&language)).map_or(language, |text| text.language.clone())

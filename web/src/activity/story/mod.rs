@@ -9,10 +9,10 @@ pub(crate) mod update;
 pub(crate) mod view;
 
 use super::Hooks;
+use super::controller::Controller;
+use super::controller::second_module::with_second_module;
 use super::sessions::Presence;
-use crate::page::lazy::with_second_module;
-use crate::session::controller::Controller;
-use crate::state::Event;
+use super::state::Event;
 use draw::story::Place;
 use std::rc::Rc;
 
@@ -35,7 +35,6 @@ pub(crate) enum Phase {
 }
 
 pub(crate) static HOOKS: Hooks = Hooks {
-    parameters: &["story"],
     add_to_link: |state, _, params| params.story = state.activities.story.map(|it| it.place),
     // Its link starts it again.
     can_suspend: |_| false,
@@ -54,7 +53,7 @@ pub(crate) fn begin_story(controller: &Rc<Controller>) {
 
 /// The same for any of [`draw::story::STORIES`].
 pub(crate) fn begin_story_number(controller: &Rc<Controller>, story: usize) {
-    super::lesson::run::push_history_entry();
+    crate::activity::lesson::run::push_history_entry();
     open_story(controller, Place { story, scene: 0 });
 }
 

@@ -3,18 +3,17 @@
 use super::update::{kubernetes_setup, scene_count};
 use super::{Phase, Story};
 use crate::activity::ActivityKind;
-
+use crate::activity::controller::Controller;
+use crate::activity::controller::seek::{Recording, open_recording, seek_now};
 use crate::activity::lesson::run::{push_history_entry, update_url, with_lesson_index};
+use crate::activity::library::{continue_learning, with_library};
+use crate::activity::state::Event;
+use crate::activity::state::page::PageEvent;
 use crate::activity::switch::show_activity;
 use crate::browser::fetch::when_settled;
-use crate::library::{continue_learning, with_library};
-use crate::page::PageEvent;
-use crate::page::language::fill;
-use crate::session::controller::Controller;
+use crate::browser::language::fill;
+use crate::session::branches::{Branches, SeekTarget};
 use crate::session::params::Params;
-use crate::state::Event;
-use crate::timeline::branches::{Branches, SeekTarget};
-use crate::timeline::seek::{Recording, open_recording, seek_now};
 use draw::story::{STORIES, Scene, with_console};
 use frame::session::SessionLog;
 use frame::{Action, Micros, Speed};
@@ -28,7 +27,8 @@ impl Story {
     /// Whether the shown session is the run of this scene.
     pub(super) fn has_session(self, controller: &Controller) -> bool {
         self.opened.is_some_and(|(session, place)| {
-            session == controller.session_number() && place.scene().run == self.scene().run
+            session == controller.connection.session_number()
+                && place.scene().run == self.scene().run
         })
     }
 
@@ -64,12 +64,12 @@ pub(crate) fn show_story_moment(controller: &Rc<Controller>) {
         } else {
             open_log(&handle, log, target, ActivityKind::Story)
         };
-        story.opened = Some((handle.session_number(), story.place));
+        story.opened = Some((handle.connection.session_number(), story.place));
         handle.dispatch(Event::Story(Some(story)));
         update_url(&handle);
         let handle = Rc::clone(&handle);
         when_settled(&arrival.promise, move |result| {
-            let is_due = result.is_ok() && handle.state().seeking.is_none();
+            let is_due = result.is_ok() && handle.state().session.seeking.is_none();
             if is_due && current(&handle).is_some_and(|it| it.phase == Phase::Running) {
                 play(&handle, story.scene());
             }
@@ -83,8 +83,12 @@ fn open_log(
     target: SeekTarget,
     owner: ActivityKind,
 ) -> crate::browser::promise::Deferred {
-    let params =
-        Params { scene: None, lesson: None, drill: None, ..(*controller.state().params).clone() };
+    let params = Params {
+        scene: None,
+        lesson: None,
+        drill: None,
+        ..(*controller.state().session.params).clone()
+    };
     let owner = Some(owner.with_id(""));
     open_recording(
         controller,
@@ -117,9 +121,11 @@ pub(super) fn take_over(controller: &Rc<Controller>) {
     };
     let log = {
         let state = controller.state();
-        let is_moving = story.phase == Phase::Running && state.seeking.is_none();
-        let time_us = if is_moving { state.frame.time_us } else { story.time_us() };
-        with_console(state.branches.log().until(state.branches.log().moment_at(time_us)))
+        let is_moving = story.phase == Phase::Running && state.session.seeking.is_none();
+        let time_us = if is_moving { state.session.frame.time_us } else { story.time_us() };
+        with_console(
+            state.session.branches.log().until(state.session.branches.log().moment_at(time_us)),
+        )
     };
     let target = SeekTarget { branch: 0, moment: log.end(), plays: false };
     leave(controller);

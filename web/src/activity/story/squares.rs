@@ -1,10 +1,11 @@
 //! The picture of a story about `/registry`: the squares, with all that the scene has changed.
 
 use super::{Phase, Story};
-use crate::page::language::{current_language, fill, say};
+use crate::activity::controller::handle::ControllerHandle;
+use crate::browser::language::{current_language, fill, say};
 use crate::views::registry::view::SquareLayer;
+use crate::widgets::ByIdentity;
 use crate::widgets::size::use_size;
-use crate::widgets::{ByIdentity, ControllerHandle};
 use draw::format_coordinate;
 use draw::story::{KeyHistory, Request};
 use frame::PairView;

@@ -2,8 +2,8 @@
 
 use super::{Phase, Story};
 use crate::activity::lesson::IndexState;
+use crate::activity::state::State;
 use crate::activity::update::{Effect, Update};
-use crate::state::State;
 use draw::story::{KUBERNETES_SCENE, Place, STORIES};
 
 #[derive(Clone, Copy, Debug)]

@@ -4,23 +4,21 @@ use super::run::{skip_story, take_over};
 use super::squares::StorySquares;
 use super::update::{StoryEvent, scene_count};
 use super::{Phase, Story, open_story};
+use crate::activity::controller::handle::{ControllerHandle, render_button, send_callback};
 use crate::activity::effects::send;
-use crate::page::keyboard::element_by_testid;
-use crate::page::language::{current_language, fill, say};
-use crate::page::view::header::{PRODUCT_NAME, render_language_select};
+use crate::activity::state::State;
+use crate::app::view::header::render_language_select;
+use crate::browser::dom::element_by_testid;
+use crate::browser::language::{current_language, fill, say};
 use crate::session::query::Encoded;
-use crate::state::State;
-use crate::widgets::ControllerHandle;
-use crate::widgets::goals::{render_button, send_callback};
 use crate::widgets::icons::render_logo;
 use crate::widgets::player::{Button, Command, Player, Position};
 use crate::widgets::shapes::render_shapes;
 use crate::widgets::size::use_size;
+use crate::widgets::text::PRODUCT_NAME;
 use draw::format_coordinate;
-use draw::story::Request;
-use draw::story::{Place, STORIES, Subject};
-use frame::Frame;
-use frame::PairView;
+use draw::story::{Place, Request, STORIES, Subject};
+use frame::{Frame, PairView};
 use std::rc::Rc;
 use why::Facts;
 use yew::prelude::*;
@@ -56,10 +54,10 @@ struct Moment {
 pub(crate) fn render_story(controller: ControllerHandle, state: &State) -> Html {
     let Some(story) = state.activities.story else { return html! { <span hidden=true /> } };
     let scene = story.scene();
-    let time_us = state.frame.time_us;
-    let has_arrived = story.has_session(&controller) && state.seeking.is_none();
+    let time_us = state.session.frame.time_us;
+    let has_arrived = story.has_session(&controller) && state.session.seeking.is_none();
     let is_inside = (scene.start_ms * 1000..=scene.end_ms * 1000).contains(&time_us);
-    let facts: Facts = frame::decode(&state.reports.story_facts).unwrap_or_default();
+    let facts: Facts = frame::decode(&state.session.reports.story_facts).unwrap_or_default();
     // After a seek backwards, the last answer is about the future.
     let facts =
         Rc::new(if facts.now.time_us <= time_us + AHEAD_US_MAX { facts } else { Facts::default() });
@@ -68,12 +66,17 @@ pub(crate) fn render_story(controller: ControllerHandle, state: &State) -> Html 
         Request::new(line, block.map(|block| block.exit_code), &facts)
     });
     let keys = if scene.run.needs_kubernetes() {
-        Rc::clone(&state.reports.story_keys)
+        Rc::clone(&state.session.reports.story_keys)
     } else {
         Rc::default()
     };
-    let moment =
-        Moment { frame: Rc::clone(&state.frame), facts, request, keys, subject: scene.run.subject };
+    let moment = Moment {
+        frame: Rc::clone(&state.session.frame),
+        facts,
+        request,
+        keys,
+        subject: scene.run.subject,
+    };
     let props = Props {
         controller,
         story,
@@ -202,11 +205,12 @@ fn query_subject(controller: &ControllerHandle, subject: Subject) {
     match draw::story::key_query(subject) {
         Some(query) => controller.ask(query, |controller, reply| {
             let keys = reply.into_iter().flat_map(|it| it.ranges).flat_map(|it| it.pairs);
-            controller.change_state(|state| state.reports.story_keys = Rc::new(keys.collect()));
+            controller
+                .change_state(|state| state.session.reports.story_keys = Rc::new(keys.collect()));
         }),
         None => {
             controller.ask(Encoded(timeline::Query::Facts { since_us: 0 }), |controller, facts| {
-                controller.change_state(|state| state.reports.story_facts = Rc::new(facts));
+                controller.change_state(|state| state.session.reports.story_facts = Rc::new(facts));
             })
         }
     };
@@ -341,12 +345,12 @@ fn Diagram(props: &DiagramProps) -> Html {
             let keys = Vec::from_iter(
                 keys.iter()
                     .filter(|_| keys.len() <= KEYS_MAX)
-                    .map(|it| crate::views::keys::display_key(&it.key)),
+                    .map(|it| draw::byte_text::display_key(&it.key)),
             );
             let mut frame = (**frame).clone();
             draw::members::name_added_members(
                 &mut frame,
-                &props.controller.state().diagram.membership,
+                &props.controller.state().session.diagram.membership,
             );
             let moment = draw::story::Moment {
                 subject: *subject,

@@ -5,7 +5,7 @@ use crate::activity::exam::store::AttemptPlace;
 use crate::activity::sessions::{Outgoing, Presence, Sessions};
 use crate::activity::{Activity, ActivityKind};
 use crate::browser::storage::{MemoryStorage, Storage, Stores};
-use crate::share::stored;
+use crate::browser::stored;
 use frame::GoalView;
 use practice::{Exam, InputsHash, Observation, Reference, Scenario, Task, TaskVersion, Verdict};
 use std::collections::BTreeMap;

@@ -1,14 +1,15 @@
 //! Lessons: predictions, hints, finished steps and the learner's place.
 
 use super::page::Page;
+use crate::activity::explanation::asks_why;
 use crate::activity::lesson::update::LessonEvent::*;
 use crate::activity::lesson::{Phase, Progress, StepOutcome, progress_file};
+use crate::activity::state::Event;
+use crate::activity::state::layout::Pane;
 use crate::browser::storage::{MemoryStorage, Storage};
-use crate::page::layout::Pane;
-use crate::state::Event;
-use crate::views::explanation::{Question, asks_why};
 use frame::FromLab;
 use std::rc::Rc;
+use why::Question;
 
 fn at_step(step: usize) -> Page {
     let mut page = Page::new();
@@ -101,7 +102,7 @@ fn a_finished_step_is_read_again_without_touching_the_session() {
     solve(&mut page, "a");
     page.send(Continue);
     page.enter("ls");
-    let log = page.state.branches.clone();
+    let log = page.state.session.branches.clone();
     page.send(Read(0));
     assert_eq!((page.run().step_index, page.run().predicted), (0, Some(1)));
     assert_eq!(page.learning().shown_place(), Some(("v1".into(), "a".into())));
@@ -109,7 +110,7 @@ fn a_finished_step_is_read_again_without_touching_the_session() {
     page.send(Continue);
     assert_eq!((page.run().step_index, page.terminal().len()), (1, 3));
     page.send(Read(2));
-    assert_eq!((page.run().step_index, &page.state.branches), (1, &log));
+    assert_eq!((page.run().step_index, &page.state.session.branches), (1, &log));
 }
 
 #[test]
@@ -125,7 +126,7 @@ fn show_me_runs_on_a_copy_and_counts_as_help() {
     assert_eq!(outcome(&page, "b"), None);
     page.send(EndSolution);
     assert_eq!((page.terminal(), page.run().phase), (vec!["mine"], Phase::Open));
-    assert_eq!(page.state.branches.all.len(), 1);
+    assert_eq!(page.state.session.branches.all.len(), 1);
     page.reload();
     solve(&mut page, "b");
     assert_eq!(outcome(&page, "b"), Some(StepOutcome::Helped));
@@ -271,15 +272,15 @@ fn full_storage_is_reported_once_and_loses_nothing() {
 fn an_explanation_waits_for_its_own_facts_and_ends_with_the_step() {
     let mut page = at_step(0);
     page.send(Question::Leader);
-    let call = page.state.diagram.question.as_ref().expect("it was asked").call;
+    let call = page.state.session.diagram.question.as_ref().expect("it was asked").call;
     let answer = |call| Event::FromLab(FromLab::Timeline { call, answer: Vec::new() });
     page.state.reduce(answer(call + 1));
-    assert!(!page.state.is_explaining());
+    assert!(!page.state.session.is_explaining());
     page.state.reduce(answer(call));
-    assert!(page.state.is_explaining());
+    assert!(page.state.session.is_explaining());
     solve(&mut page, "a");
     page.send(NextStep);
-    assert!(!page.state.is_explaining());
+    assert!(!page.state.session.is_explaining());
 }
 
 #[test]
@@ -291,7 +292,7 @@ fn an_exam_is_never_explained_and_an_incident_only_once_it_is_resolved() {
         let learning = Rc::make_mut(&mut page.state.activities.learning);
         Rc::make_mut(learning.lesson.as_mut().expect("a lesson")).id = id.into();
         page.send(Question::Leader);
-        let is_open = page.state.diagram.question.is_some();
+        let is_open = page.state.session.diagram.question.is_some();
         solve(&mut page, "a");
         assert_eq!([is_open, page.state.offers_explanations()], offers, "{id}");
     }

@@ -2,26 +2,27 @@
 //!
 //! In that model a goal's check is a line that must have run in the step, and so is an experiment.
 
+use crate::activity::classroom::update::AssignmentEvent;
+use crate::activity::drill::results::Results;
 use crate::activity::drill::update::DrillEvent;
-use crate::activity::drill::{self, results::Results};
 use crate::activity::event::SessionEvent;
 use crate::activity::lesson::update::LessonEvent;
 use crate::activity::lesson::{LearningState, Progress, Run};
 use crate::activity::puzzle::update::PuzzleEvent;
+use crate::activity::state::terminal::TerminalEvent;
+use crate::activity::state::{Event, State};
 use crate::activity::update::{ActivityEvent, Effect, Environment, update};
-use crate::activity::{Activity, ActivityKind};
+use crate::activity::{Activity, ActivityKind, drill};
 use crate::browser::storage::{MemoryStorage, Stores};
-use crate::classroom::update::AssignmentEvent;
-use crate::state::{Event, HOST, State};
-use crate::terminal::TerminalEvent;
-use crate::timeline::branches::{BranchEvent, Branches, PendingSeek, SeekTarget};
-use crate::views::board::Position;
+use crate::session::HOST;
+use crate::session::branches::{BranchEvent, Branches, PendingSeek, SeekTarget};
+use crate::session::state::Position;
 use crate::widgets::ByIdentity;
 use frame::board::{Board, Puzzle, Verdict};
-use frame::session::{self, Moment, RecordedInput, SeekResult, SessionInput};
+use frame::session::{Moment, RecordedInput, SeekResult, SessionInput};
 use frame::{
     Drill, DrillQuery, DrillReply, Frame, FromLab, Goal, GoalView, Lesson, LessonStep, Question,
-    Step, StepEvaluation, ToLab, Value,
+    Step, StepEvaluation, ToLab, Value, session,
 };
 use practice::{Experiment, Guidance};
 use std::cell::Cell;
@@ -105,10 +106,10 @@ impl Page {
     pub(super) fn reload(&mut self) {
         let stores = Stores { memory: Rc::new(MemoryStorage::default()), ..self.stores.clone() };
         let old = std::mem::replace(self, Page::load(stores, self.now_ms));
-        let log = old.state.branches.log().until(old.state.moment());
+        let log = old.state.session.branches.log().until(old.state.session.moment());
         let target = SeekTarget { branch: 0, moment: log.end(), plays: true };
         self.start_session(old.owner.clone());
-        self.state.branches = Rc::new(Branches::from_log(log));
+        self.state.session.branches = Rc::new(Branches::from_log(log));
         match old.owner.kind {
             ActivityKind::Lesson => {
                 self.load_lesson();
@@ -153,7 +154,7 @@ impl Page {
     }
 
     fn start_session(&mut self, owner: Activity) {
-        self.state = State::new((*self.state.params).clone()).with_page_state(&self.state);
+        self.state = State::new((*self.state.session.params).clone()).with_page_state(&self.state);
         (self.session, self.owner) = (self.session + 1, owner);
         self.messages.clear();
         if self.owner.kind != ActivityKind::Lesson && self.learning().lesson.is_some() {
@@ -189,7 +190,7 @@ impl Page {
 
     /// Opens a drill that passes after `put ID`.
     pub(super) fn open_drill(&mut self, id: &str, seed: u64) {
-        Rc::make_mut(&mut self.state.params).options.seed = seed;
+        Rc::make_mut(&mut self.state.session.params).options.seed = seed;
         Rc::make_mut(&mut self.state.activities.drill).phase = drill::Phase::Preparing;
         self.send(DrillEvent::Request(Some(id.into()), seed));
     }
@@ -197,19 +198,19 @@ impl Page {
     /// Opens the puzzle at its start, or at a finished solution.
     pub(super) fn open_puzzle(&mut self, is_won: bool) {
         self.start_session(ActivityKind::Puzzle.with_id(PUZZLE));
-        self.state.branches = Rc::new(Branches::from_log(puzzle().start()));
+        self.state.session.branches = Rc::new(Branches::from_log(puzzle().start()));
         self.show_position(is_won);
     }
 
     pub(super) fn show_position(&mut self, is_won: bool) {
         let verdict = Some(if is_won { Verdict::Won(None) } else { Verdict::Open });
         let position = Position { board: Board::default(), verdict };
-        self.state.board.position = Some(ByIdentity(Rc::new(position)));
+        self.state.session.board.position = Some(ByIdentity(Rc::new(position)));
         self.send(PuzzleEvent::Moved(puzzle()));
     }
 
     pub(super) fn is_won(&self) -> bool {
-        let verdict = self.state.board.position.as_ref().and_then(|it| it.verdict.as_ref());
+        let verdict = self.state.session.board.position.as_ref().and_then(|it| it.verdict.as_ref());
         matches!(verdict, Some(Verdict::Won(_)))
     }
 
@@ -229,7 +230,7 @@ impl Page {
     pub(super) fn wait(&mut self) {
         for _ in 0..12 {
             std::mem::take(&mut self.timers).into_iter().for_each(|event| self.send(event));
-            self.messages.push_back(self.frame_at(self.state.frame.time_us + 100_000));
+            self.messages.push_back(self.frame_at(self.state.session.frame.time_us + 100_000));
             self.deliver();
         }
     }
@@ -277,9 +278,9 @@ impl Page {
             }
             Effect::Seek(target) => self.seek(target),
             Effect::Fork(branch, moment) => {
-                let fork = self.state.branches.fork(branch, moment);
+                let fork = self.state.session.branches.fork(branch, moment);
                 self.state.reduce(Event::Branches(BranchEvent::Add(fork)));
-                let branch = self.state.branches.all.len() - 1;
+                let branch = self.state.session.branches.all.len() - 1;
                 self.seek(SeekTarget { branch, moment, plays: true });
             }
             Effect::After(_, event) => self.timers.push(event),
@@ -338,7 +339,7 @@ impl Page {
 
     fn record(&mut self, call: u64, what: SessionInput) {
         let line = line_of(&what).map(String::from);
-        let Moment { time_us, inputs: index } = self.state.moment();
+        let Moment { time_us, inputs: index } = self.state.session.moment();
         let input = RecordedInput { time_us, what };
         let recorded = FromLab::Session(session::Event::Recorded { index, input });
         self.state.reduce(Event::FromLab(recorded));
@@ -351,13 +352,14 @@ impl Page {
 
     /// The lines since the step began, last first.
     pub(super) fn lines_of_step(&self) -> Vec<&str> {
-        let inputs = self.state.branches.applied_inputs().iter().rev().map(|input| &input.what);
+        let inputs =
+            self.state.session.branches.applied_inputs().iter().rev().map(|input| &input.what);
         let inputs = inputs.take_while(|it| !matches!(it, SessionInput::StepBegins { .. }));
         inputs.filter_map(line_of).collect()
     }
 
     fn evaluate(&self) -> StepEvaluation {
-        let step = step(self.state.branches.current_step().expect("a step has begun").0);
+        let step = step(self.state.session.branches.current_step().expect("a step has begun").0);
         let has_run = |line: &String| self.lines_of_step().contains(&line.as_str());
         let goal = |goal: &Goal| GoalView { met: has_run(&goal.check), ..GoalView::default() };
         let save = |(name, line): &(String, String)| {
@@ -371,7 +373,7 @@ impl Page {
     }
 
     fn seek(&mut self, target: SeekTarget) {
-        let inputs = self.state.branches.all[target.branch].log.inputs.clone();
+        let inputs = self.state.session.branches.all[target.branch].log.inputs.clone();
         let seeking = PendingSeek { call: 0, target, inputs_sent: inputs.len(), progress: None };
         self.state.reduce(Event::Branches(BranchEvent::SeekStarted(seeking)));
         let replayed = |(index, input): (u32, RecordedInput)| {

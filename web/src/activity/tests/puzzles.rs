@@ -1,9 +1,9 @@
 //! Puzzles: hints, and how a win counts.
 
 use super::page::{PUZZLE, Page, puzzle};
+use crate::activity::classroom::update::AssignmentEvent;
 use crate::activity::lesson::StepOutcome;
 use crate::activity::puzzle::update::{PuzzleEvent, STEP, progress_name};
-use crate::classroom::update::AssignmentEvent;
 use classroom::{Assignment, Item, Outcome, Work};
 
 /// The lesson and the puzzle, with a time limit.

@@ -5,16 +5,16 @@
 
 use super::page::{PUZZLE, Page, STEPS, puzzle};
 use super::puzzles::{assignment, work};
-use crate::activity::ActivityKind;
+use crate::activity::classroom::update::AssignmentEvent;
 use crate::activity::drill::results::Results;
 use crate::activity::drill::update::DrillEvent;
 use crate::activity::lesson::update::LessonEvent;
 use crate::activity::lesson::{Phase, Progress};
 use crate::activity::puzzle::update::{PuzzleEvent, STEP};
+use crate::activity::story::Story;
 use crate::activity::story::update::StoryEvent;
-use crate::activity::story::{self, Story};
+use crate::activity::{ActivityKind, story};
 use crate::browser::storage::MemoryStorage;
-use crate::classroom::update::AssignmentEvent;
 use classroom::Outcome;
 use primitives::SplitMix64;
 use std::collections::BTreeSet;

@@ -3,15 +3,12 @@
 pub(crate) mod binary;
 mod output;
 mod status_line;
-mod suggestions;
 
-use crate::page::language::fill;
+use crate::browser::language::fill;
+use frame::CommandEnd;
 use output::Output;
 pub(crate) use output::{Kind, Piece};
 pub(crate) use status_line::{has_failed, status_items};
-pub(crate) use suggestions::suggestions;
-
-use frame::CommandEnd;
 use std::rc::Rc;
 
 /// One command and its result.
@@ -109,7 +106,7 @@ impl Console {
     /// Opens a block for an upload. Like a click, it does not wait for the foreground command.
     pub(crate) fn add_upload(&mut self, call: u64, prompt: String, name: &str) {
         let calls = vec![call];
-        let line = crate::terminal::files::format_upload_line(name);
+        let line = format_upload_line(name);
         self.push_block(Block {
             calls,
             prompt,
@@ -292,6 +289,11 @@ pub(crate) fn screen_reader_text(block: &Block) -> String {
             fill("{0} lines, exit {1}. First: {2}", &[&lines, &code, &first.trim_end()])
         }
     }
+}
+
+/// An upload as the terminal shows it. It is a comment, so that a copied transcript still runs.
+pub(crate) fn format_upload_line(name: &str) -> String {
+    format!("# upload {}", name.replace(char::is_control, "?"))
 }
 
 #[cfg(test)]

@@ -1,7 +1,7 @@
 //! The status line of a finished command: its exit status and its last call.
 
 use super::Block;
-use crate::page::language::fill;
+use crate::browser::language::fill;
 use draw::wording::{format_duration, format_time};
 use frame::Outcome;
 

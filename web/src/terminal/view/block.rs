@@ -1,15 +1,14 @@
 //! One command in the terminal: its line, its output and its exit status.
 
-use crate::page::language::{current_language, fill, say};
-use crate::terminal::TerminalEvent;
+use crate::browser::files::write_clipboard;
+use crate::browser::language::{current_language, fill, say};
+use crate::session::why_button::render_why_button;
 use crate::terminal::console::{Block, Kind, Piece, binary, has_failed, status_items};
-use crate::views::explanation::Question;
-use crate::views::explanation::view::render_why_button;
-use crate::widgets::ControllerHandle;
-use js_sys::{Function, Reflect};
+use crate::terminal::{TerminalHandle, TerminalRequest};
 use std::rc::Rc;
-use wasm_bindgen::{JsCast, JsValue};
+use wasm_bindgen::JsCast;
 use web_sys::Element;
+use why::Question;
 use yew::prelude::*;
 
 /// Output with more lines than this gets a copy button.
@@ -26,7 +25,7 @@ const CLIENT_WARNING: &str = "{\"level\":\"warn\"";
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    pub(crate) controller: ControllerHandle,
+    pub(crate) terminal: TerminalHandle,
     pub(crate) block: Rc<Block>,
     pub(crate) shows_tips: bool,
     pub(crate) is_newest: bool,
@@ -210,7 +209,7 @@ fn render_status(props: &Props) -> Html {
                 { for facts.iter().map(|(class, text)| html! {
                     <span class={*class}>{ text }</span>
                 }) }
-                { for question_about(&props.block).map(|it| render_why_button(&props.controller, it, "why-command", props.is_newest)) }
+                { for question_about(&props.block).map(|it| render_why_button(&props.terminal.session(), it, "why-command", props.is_newest)) }
             </div>
         </div>
     }
@@ -246,11 +245,11 @@ fn render_copy_button(props: &Props, pre: NodeRef) -> Html {
 
 /// Copies the output, or selects it if the clipboard is unavailable.
 fn copy_callback(props: &Props, pre: NodeRef) -> Callback<MouseEvent> {
-    let controller = props.controller.clone();
+    let terminal = props.terminal.clone();
     let block = props.block.clone();
     Callback::from(move |event: MouseEvent| {
         event.stop_propagation();
-        let controller = controller.clone();
+        let terminal = terminal.clone();
         let pre = pre.clone();
         let lines = block.output.line_count();
         write_clipboard(&block.output.text(), move |is_written| {
@@ -267,25 +266,7 @@ fn copy_callback(props: &Props, pre: NodeRef) -> Callback<MouseEvent> {
             if let Some(button) = event.target().and_then(|t| t.dyn_into::<Element>().ok()) {
                 button.set_attribute("title", &message).unwrap_or_default();
             }
-            controller.dispatch(TerminalEvent::Announce(message));
+            terminal.request(TerminalRequest::Announce(message));
         });
     })
-}
-
-/// Calls `then` with whether the text was copied. An insecure context has no clipboard, and the
-/// browser may refuse the write, as in a frame.
-pub(crate) fn write_clipboard(text: &str, then: impl Fn(bool) + Clone + 'static) {
-    let write = || {
-        let navigator = web_sys::window()?.navigator();
-        let clipboard = Reflect::get(&navigator, &"clipboard".into()).ok()?;
-        let write: Function =
-            Reflect::get(&clipboard, &"writeText".into()).ok()?.dyn_into().ok()?;
-        write.call1(&clipboard, &JsValue::from_str(text)).ok()?.dyn_into().ok()
-    };
-    match write() {
-        Some(promise) => {
-            crate::browser::fetch::when_settled(&promise, move |result| then(result.is_ok()))
-        }
-        None => then(false),
-    }
 }

@@ -1,6 +1,6 @@
 //! The list of completions below the terminal's input line.
 
-use crate::page::language::{fill, say, translate_worker_text};
+use crate::browser::language::{fill, say, translate_worker_text};
 use crate::terminal::completion::TabCompletion;
 use draw::texts;
 use draw::worker_texts::translate_description;

@@ -6,12 +6,11 @@
 //! the clipboard.
 
 use super::completions::Completions;
-use crate::page::keyboard::focus_diagram;
-use crate::page::language::{fill, say};
-use crate::terminal::TerminalEvent;
+use crate::browser::dom::focus_diagram;
+use crate::browser::language::{fill, say};
 use crate::terminal::completion::{Line, TabCompletion, TabOutcome};
 use crate::terminal::line_editor::{Effect, History, Key, LineEditor};
-use crate::widgets::ControllerHandle;
+use crate::terminal::{TerminalHandle, TerminalRequest};
 use frame::Completion;
 use gloo::timers::callback::Timeout;
 use std::rc::Rc;
@@ -24,7 +23,7 @@ const SUGGESTED_LINE_MAX: usize = 400;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    pub(crate) controller: ControllerHandle,
+    pub(crate) terminal: TerminalHandle,
     pub(crate) history: Rc<History>,
     pub(crate) completion_enabled: bool,
     /// A command asks for a password.
@@ -97,13 +96,13 @@ pub(crate) fn InputLine(props: &Props) -> Html {
     };
     use_effect_with(props.completion_reply.clone(), {
         let change = change.clone();
-        let controller = props.controller.clone();
+        let terminal = props.terminal.clone();
         let typing = typing.clone();
         move |completed: &Option<Rc<(u64, Completion)>>| {
             // The row of words asks for completions too, and writing to the field disturbs typing.
             let is_awaited = matches!(typing.borrow().tab, TabCompletion::Pending { .. });
             if let Some(completed) = completed.as_ref().filter(|_| is_awaited) {
-                change(&|typing| apply_completion(&controller, typing, completed));
+                change(&|typing| apply_completion(&terminal, typing, completed));
             }
         }
     });
@@ -234,7 +233,7 @@ impl Handlers {
         typing: &Rc<std::cell::RefCell<InputState>>,
         redraw: UseForceUpdateHandle,
     ) -> Handlers {
-        let controller = props.controller.clone();
+        let terminal = props.terminal.clone();
         let history = props.history.clone();
         let completion_enabled = props.completion_enabled;
         let is_secret = props.is_secret;
@@ -244,7 +243,7 @@ impl Handlers {
             let Some(field) = target_field(&event) else { return };
             let mut typing = on_key.borrow_mut();
             let pressed = KeyHandler {
-                controller: &controller,
+                terminal: &terminal,
                 history: &history,
                 completion_enabled,
                 is_secret,
@@ -261,11 +260,11 @@ impl Handlers {
             typing.tab = TabCompletion::Idle;
             input_redraw.force_update();
         });
-        let controller = props.controller.clone();
+        let terminal = props.terminal.clone();
         let on_paste = typing.clone();
         let paste_redraw = redraw;
         let paste = Callback::from(move |event: DomEvent| {
-            handle_paste(&controller, &event);
+            handle_paste(&terminal, &event);
             // A paste that runs at once empties the field without an input event.
             if let Some(field) = target_field(&event) {
                 on_paste.borrow_mut().read_from_field(&field);
@@ -282,7 +281,7 @@ fn target_field(event: &DomEvent) -> Option<HtmlTextAreaElement> {
 
 /// The context for handling a key press.
 struct KeyHandler<'a> {
-    controller: &'a ControllerHandle,
+    terminal: &'a TerminalHandle,
     history: &'a History,
     completion_enabled: bool,
     is_secret: bool,
@@ -358,15 +357,15 @@ impl KeyHandler<'_> {
             Effect::Edited => typing.tab = TabCompletion::Idle,
             Effect::Run(line) => {
                 typing.tab = TabCompletion::Idle;
-                self.controller.exec(&self.controller.active_host(), line);
+                self.terminal.request(TerminalRequest::Enter(line));
             }
             Effect::Interrupt(typed) => {
                 typing.tab = TabCompletion::Idle;
                 let typed = if self.is_secret { String::new() } else { typed };
-                self.controller.interrupt(&self.controller.active_host(), Some(typed));
+                self.terminal.request(TerminalRequest::Interrupt { typed });
             }
-            Effect::EndOfInput => self.controller.send_eof(&self.controller.active_host()),
-            Effect::Clear => self.controller.dispatch(TerminalEvent::ClearConsole),
+            Effect::EndOfInput => self.terminal.request(TerminalRequest::EndOfInput),
+            Effect::Clear => self.terminal.request(TerminalRequest::Clear),
             Effect::Leave => {
                 // On a phone this also hides the on-screen keyboard.
                 let _ = field.blur();
@@ -385,7 +384,7 @@ impl KeyHandler<'_> {
         }
         // Swallow Tab: it neither inserts text nor moves the focus. Esc leaves the field.
         if !self.completion_enabled {
-            self.controller.dispatch(TerminalEvent::Announce(fill(
+            self.terminal.request(TerminalRequest::Announce(fill(
                 "Completion is off. Press Esc to leave the terminal.",
                 &[],
             )));
@@ -394,8 +393,8 @@ impl KeyHandler<'_> {
         let line = typing.line();
         match typing.tab.press_tab(line.clone(), back) {
             TabOutcome::Request => {
-                let call = self.controller.request_completions(
-                    &self.controller.active_host(),
+                let call = self.terminal.connection().request_completions(
+                    &self.terminal.active_host(),
                     &line.0,
                     line.1,
                 );
@@ -410,7 +409,7 @@ impl KeyHandler<'_> {
 
 /// Applies a completion response to the line.
 fn apply_completion(
-    controller: &ControllerHandle,
+    terminal: &TerminalHandle,
     typing: &mut InputState,
     completed: &(u64, Completion),
 ) {
@@ -423,7 +422,7 @@ fn apply_completion(
         typing.set_line(line);
     }
     let count = completion.candidates.len();
-    controller.dispatch(TerminalEvent::Announce(match count {
+    terminal.request(TerminalRequest::Announce(match count {
         0 => fill("No completions", &[]),
         1 => fill("Completed: {0}", &[&completion.candidates[0].shown]),
         _ if completion.more => fill("{0} or more completions. Press Tab to list them.", &[&count]),
@@ -463,7 +462,7 @@ pub(crate) fn selected_text() -> String {
 }
 
 /// Several pasted lines run as one entry; one line is pasted as usual.
-fn handle_paste(controller: &ControllerHandle, event: &DomEvent) {
+fn handle_paste(terminal: &TerminalHandle, event: &DomEvent) {
     let Some(event) = event.dyn_ref::<ClipboardEvent>() else { return };
     let pasted = event.clipboard_data().and_then(|data| data.get_data("text").ok());
     let pasted = pasted.unwrap_or_default().replace("\r\n", "\n");
@@ -477,7 +476,7 @@ fn handle_paste(controller: &ControllerHandle, event: &DomEvent) {
         let end = place(field.selection_end().ok().flatten());
         let line = format!("{}{pasted}{}", &text[..start], &text[end.max(start)..]);
         field.set_value("");
-        controller.exec(&controller.active_host(), line);
+        terminal.request(TerminalRequest::Enter(line));
     }
 }
 

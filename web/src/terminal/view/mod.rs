@@ -1,40 +1,32 @@
 //! The terminal: a title bar, the list of commands with their output, and the input line.
 
 pub(crate) mod block;
-pub(crate) mod cheat_sheet;
 pub(crate) mod completions;
 pub(crate) mod input;
 pub(crate) mod upload;
 pub(crate) mod words;
 
-use super::TerminalEvent;
-use super::console::{Console, suggestions};
+use super::console::Console;
 use super::line_editor::History;
-use crate::page::keyboard::focus_console;
-use crate::page::language::{fill, say};
-use crate::page::layout::Pane;
-use crate::page::lazy::{LazyComponent, render_lazy};
-use crate::page::settings::{Settings, change_settings};
-use crate::state::State;
-use crate::timeline::Divider;
-use crate::widgets::ControllerHandle;
+use super::{TerminalHandle, TerminalRequest};
+use crate::browser::language::{fill, say};
+use crate::session::handle::Request;
 use crate::widgets::auto_scroll::{AutoScroll, GrowthDirection, follow_on_resize, scroll_handler};
-use crate::widgets::goals::click_callback;
-use crate::widgets::icons::{Icon, render_icon};
+use crate::widgets::icons::{Icon, render_icon, render_maximise_button};
 use block::BlockView;
 use frame::{Action, Completion};
 use input::{InputLine, selected_text};
 use std::rc::Rc;
 use wasm_bindgen::JsCast;
-use web_sys::{Element, Event as DomEvent};
+use web_sys::Element;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    pub(crate) controller: ControllerHandle,
+    pub(crate) terminal: TerminalHandle,
     pub(crate) console: Rc<Console>,
     pub(crate) history: Rc<History>,
-    pub(crate) settings: Settings,
+    pub(crate) shows_tips: bool,
     pub(crate) completion_enabled: bool,
     /// A URL parameter disables completion.
     pub(crate) completion_forbidden: bool,
@@ -62,34 +54,6 @@ pub(crate) struct Props {
     pub(crate) branch: Option<usize>,
 }
 
-impl Props {
-    pub(crate) fn from_state(controller: &ControllerHandle, state: &State, shown: bool) -> Props {
-        Props {
-            controller: controller.clone(),
-            console: state.terminal.console.clone(),
-            history: state.page.history.clone(),
-            settings: state.page.settings,
-            completion_enabled: state.is_completion_enabled(),
-            completion_forbidden: !state.params.completion,
-            completion_reply: state.terminal.completion_reply.clone(),
-            insert: state.page.insert.clone(),
-            prompt: AttrValue::from(state.line_prompt(&state.terminal.consoles.host)),
-            host: state.terminal.consoles.host.clone(),
-            hosts: state.console_names(),
-            shown,
-            is_maximised: state.maximised == Some(Pane::Console),
-            is_paused: state.diagram.shown_frame.held,
-            is_loading: state.diagram.shown_frame.console_loads,
-            suggestions: suggestions(state),
-            prompt_bytes: state.program_prompt(&state.terminal.consoles.host).len(),
-            upload: render_lazy(controller, state, LazyComponent::Upload),
-            dividers: state.dividers(),
-            branch: (state.branches.all.len() > 1 && state.offers_faults())
-                .then_some(state.branches.current),
-        }
-    }
-}
-
 #[component]
 pub(crate) fn ConsolePane(props: &Props) -> Html {
     let list = use_node_ref();
@@ -105,9 +69,9 @@ pub(crate) fn ConsolePane(props: &Props) -> Html {
         move |()| follow_on_resize(list, end)
     });
     let onclick = {
-        let controller = props.controller.clone();
+        let terminal = props.terminal.clone();
         let list = list.clone();
-        Callback::from(move |event: MouseEvent| focus_unless_selecting(&controller, &list, &event))
+        Callback::from(move |event: MouseEvent| focus_unless_selecting(&terminal, &list, &event))
     };
     let onscroll = scroll_handler(&list, &end);
     // The notice about waiting takes up its space only when its delay ends.
@@ -117,7 +81,7 @@ pub(crate) fn ConsolePane(props: &Props) -> Html {
     };
     let input = html! {
         <InputLine
-            controller={props.controller.clone()}
+            terminal={props.terminal.clone()}
             history={props.history.clone()}
             completion_enabled={props.completion_enabled}
             is_secret={props.console.asks_for_secret()}
@@ -147,15 +111,16 @@ pub(crate) fn ConsolePane(props: &Props) -> Html {
 }
 
 fn render_title(props: &Props) -> Html {
-    let settings = props.settings;
+    let maximise = props.terminal.callback(TerminalRequest::Maximise(!props.is_maximised));
     let completion = say(if props.completion_forbidden {
         "Completion is disabled by this page's URL"
     } else {
         "Complete with Tab, and suggest commands from the history"
     });
-    let interrupt = click_callback(&props.controller, |controller| {
-        controller.interrupt(&controller.active_host(), Some(String::new()));
-        focus_console(controller);
+    let terminal = props.terminal.clone();
+    let interrupt = Callback::from(move |_| {
+        terminal.request(TerminalRequest::Interrupt { typed: String::new() });
+        terminal.request(TerminalRequest::Focus);
     });
     html! {
         <div class={if props.hosts.len() > 1 { "title-row several" } else { "title-row" }}>
@@ -165,7 +130,7 @@ fn render_title(props: &Props) -> Html {
                 hidden={props.branch.is_none()}
                 data-testid="terminal-branch"
             >
-                { for props.branch.map(|branch| fill("branch {0}", &[&crate::timeline::branches::branch_label(branch)])) }
+                { for props.branch.map(|branch| fill("branch {0}", &[&crate::session::branches::branch_label(branch)])) }
             </span>
             <div class="terminal-tools">
                 <button
@@ -186,7 +151,7 @@ fn render_title(props: &Props) -> Html {
                         on: props.completion_enabled,
                         disabled: props.completion_forbidden,
                     },
-                    |on| Settings { completion: on, ..settings },
+                    TerminalRequest::Completion,
                 ) }
                 { render_switch(
                     props,
@@ -194,20 +159,20 @@ fn render_title(props: &Props) -> Html {
                     SwitchView {
                         name: say("Tips"),
                         title: say("Explain common mistakes below the command"),
-                        on: settings.shows_tips,
+                        on: props.shows_tips,
                         disabled: false,
                     },
-                    |on| Settings { shows_tips: on, ..settings },
+                    TerminalRequest::Tips,
                 ) }
                 <button
                     class="quiet"
                     hidden={props.console.blocks.is_empty()}
                     title={say("Clear the terminal (Ctrl-L)")}
-                    onclick={props.controller.event_callback(TerminalEvent::ClearConsole)}
+                    onclick={props.terminal.callback(TerminalRequest::Clear)}
                 >
                     { say("Clear") }
                 </button>
-                { crate::page::view::tabs::render_maximise_button(&props.controller, Pane::Console, props.is_maximised, "maximise-terminal") }
+                { render_maximise_button(props.is_maximised, "maximise-terminal", maximise) }
             </div>
         </div>
     }
@@ -223,9 +188,10 @@ fn render_wait_reason(props: &Props) -> Html {
         true if is_paused => say("Time is paused, so this command is waiting."),
         _ => AttrValue::default(),
     };
-    let play = click_callback(&props.controller, |controller| {
-        controller.submit_action(Action::Play);
-        focus_console(controller);
+    let terminal = props.terminal.clone();
+    let play = Callback::from(move |_| {
+        terminal.session().request(Request::Act(Action::Play));
+        terminal.request(TerminalRequest::Focus);
     });
     html! {
         <div role="status">
@@ -254,7 +220,7 @@ fn render_suggestions(props: &Props) -> Html {
                     key={command.clone()}
                     data-testid="try-command"
                     translate="no"
-                    onclick={props.controller.event_callback(TerminalEvent::Insert(command.clone()))}
+                    onclick={props.terminal.session().callback(Request::Insert(command.clone()))}
                 >
                     { command }
                 </button>
@@ -265,13 +231,7 @@ fn render_suggestions(props: &Props) -> Html {
 
 /// Buttons that switch between terminals or open another on the current machine.
 fn render_tabs(props: &Props) -> Html {
-    let go = |host: String| {
-        let controller = props.controller.clone();
-        Callback::from(move |_: MouseEvent| {
-            controller.dispatch(TerminalEvent::SwitchConsole(host.clone()));
-            focus_console(&controller);
-        })
-    };
+    let go = |host: String| props.terminal.session().callback(Request::OpenTerminal(host));
     let tab = |host: &Rc<str>| {
         html! {
             <button
@@ -319,12 +279,10 @@ fn render_switch(
     props: &Props,
     testid: &'static str,
     view: SwitchView,
-    change: impl Fn(bool) -> Settings,
+    change: fn(bool) -> TerminalRequest,
 ) -> Html {
     let SwitchView { name, title, on, disabled } = view;
-    let controller = props.controller.clone();
-    let turned = change(!on);
-    let onchange = Callback::from(move |_: DomEvent| change_settings(&controller, turned));
+    let onchange = props.terminal.callback(change(!on));
     html! {
         <label class="switch" {title}>
             <input type="checkbox" data-testid={testid} checked={on} {disabled} {onchange} />
@@ -355,9 +313,9 @@ fn render_blocks(props: &Props) -> Html {
             { for props.console.blocks.iter().flat_map(|b| dividers(Some(b.id)).chain([html! {
                 <BlockView
                     key={b.id}
-                    controller={props.controller.clone()}
+                    terminal={props.terminal.clone()}
                     block={b.clone()}
-                    shows_tips={props.settings.shows_tips}
+                    shows_tips={props.shows_tips}
                     is_newest={newest == Some(b.id)}
                     prompt_bytes={if newest == Some(b.id) { props.prompt_bytes } else { 0 }}
                 />
@@ -367,7 +325,7 @@ fn render_blocks(props: &Props) -> Html {
 }
 
 /// A click on the terminal's text or background focuses the input line, unless text is selected.
-fn focus_unless_selecting(controller: &ControllerHandle, screen: &NodeRef, event: &MouseEvent) {
+fn focus_unless_selecting(terminal: &TerminalHandle, screen: &NodeRef, event: &MouseEvent) {
     let target = event.target().and_then(|t| t.dyn_into::<Element>().ok());
     let controls = "button, label, input, summary, .on-request, .folded";
     let on_control = target.is_some_and(|t| t.closest(controls).is_ok_and(|it| it.is_some()));
@@ -377,7 +335,14 @@ fn focus_unless_selecting(controller: &ControllerHandle, screen: &NodeRef, event
     {
         // Focusing scrolls to the input line, but the user may be reading earlier output.
         let top = screen.scroll_top();
-        focus_console(controller);
+        terminal.request(TerminalRequest::Focus);
         screen.set_scroll_top(top);
     }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Divider {
+    /// The id of the block that follows it, or `None` at the end of the terminal.
+    pub(crate) before: Option<u64>,
+    pub(crate) text: String,
 }

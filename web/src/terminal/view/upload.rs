@@ -1,21 +1,15 @@
 //! Uploads files to the active terminal: those dropped on it, and those chosen with its button.
 
-use crate::page::keyboard::{element_by_testid, focus_console};
-use crate::page::language::{fill, say};
-use crate::session::controller::Controller;
-use crate::session::input_queue::{Input, submit_input};
-use crate::state::Event;
-use crate::terminal::TerminalEvent;
-use crate::terminal::files::drag_data;
-use crate::widgets::ControllerHandle;
+use crate::browser::dom::element_by_testid;
+use crate::browser::files::{collect_files, drag_data};
+use crate::browser::language::{fill, say};
+use crate::terminal::{TerminalHandle, TerminalRequest};
 use crate::widgets::icons::{Icon, render_icon};
 use bytes::Bytes;
-use frame::FromLab;
 use gloo::events::{EventListener, EventListenerOptions};
 use js_sys::{Array, Function, Reflect, Uint8Array};
-use std::rc::Rc;
 use wasm_bindgen::{JsCast, JsValue};
-use web_sys::{DataTransfer, DragEvent, File, FileList, HtmlElement, HtmlInputElement, Node};
+use web_sys::{DataTransfer, DragEvent, File, HtmlElement, HtmlInputElement, Node};
 use yew::platform::spawn_local;
 use yew::prelude::*;
 
@@ -26,20 +20,20 @@ const HIGHLIGHT: &str = "data-drop";
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    pub(crate) controller: ControllerHandle,
+    pub(crate) terminal: TerminalHandle,
 }
 
 #[component]
 pub(crate) fn Upload(props: &Props) -> Html {
-    use_effect_with(props.controller.clone(), |controller| {
-        let listeners = element_by_testid("terminal").map(|pane| accept_drops(controller, &pane));
+    use_effect_with(props.terminal.clone(), |terminal| {
+        let listeners = element_by_testid("terminal").map(|pane| accept_drops(terminal, &pane));
         move || drop(listeners)
     });
-    let controller = Rc::clone(&props.controller);
+    let terminal = props.terminal.clone();
     let onchange = Callback::from(move |event: web_sys::Event| {
         let Some(input) = event.target_dyn_into::<HtmlInputElement>() else { return };
         upload(
-            &controller,
+            &terminal,
             collect_files(input.files()).into_iter().map(|file| (file, false)).collect(),
         );
         // Reset the input so that the same file can be chosen again.
@@ -60,9 +54,9 @@ pub(crate) fn Upload(props: &Props) -> Html {
     }
 }
 
-fn accept_drops(controller: &Rc<Controller>, pane: &HtmlElement) -> [EventListener; 4] {
+fn accept_drops(terminal: &TerminalHandle, pane: &HtmlElement) -> [EventListener; 4] {
     ["dragenter", "dragover", "dragleave", "drop"].map(|name| {
-        let controller = Rc::clone(controller);
+        let terminal = terminal.clone();
         let target = pane.clone();
         let options = EventListenerOptions::enable_prevent_default();
         EventListener::new_with_options(pane, name, options, move |event| {
@@ -79,25 +73,21 @@ fn accept_drops(controller: &Rc<Controller>, pane: &HtmlElement) -> [EventListen
             data.set_drop_effect("copy");
             // The attribute's name is valid, so neither call can fail.
             let _ = if is_over {
-                target.set_attribute(HIGHLIGHT, &drop_hint(&controller))
+                target.set_attribute(HIGHLIGHT, &drop_hint(&terminal))
             } else {
                 target.remove_attribute(HIGHLIGHT)
             };
             if name == "drop" {
-                upload(&controller, dropped_files(&data));
-                focus_console(&controller);
+                upload(&terminal, dropped_files(&data));
+                terminal.request(TerminalRequest::Focus);
             }
         })
     })
 }
 
-fn drop_hint(controller: &Controller) -> String {
-    let prompt = controller.state().shell_prompt(&controller.active_host());
+fn drop_hint(terminal: &TerminalHandle) -> String {
+    let prompt = terminal.shell_prompt();
     fill("Drop to upload to {0}", &[&prompt.strip_suffix("$ ").unwrap_or(&prompt)])
-}
-
-pub(crate) fn collect_files(files: Option<FileList>) -> Vec<File> {
-    files.iter().flat_map(|files| (0..files.length()).filter_map(|at| files.get(at))).collect()
 }
 
 /// The dropped files, each with whether it is a directory.
@@ -118,25 +108,15 @@ fn dropped_files(data: &DataTransfer) -> Vec<(File, bool)> {
 }
 
 /// Reads the files one after the other, which keeps them in order.
-fn upload(controller: &Rc<Controller>, files: Vec<(File, bool)>) {
-    let controller = Rc::clone(controller);
-    let host = controller.active_host();
+fn upload(terminal: &TerminalHandle, files: Vec<(File, bool)>) {
+    let terminal = terminal.clone();
+    let host = terminal.active_host();
     spawn_local(async move {
         for (file, is_directory) in files {
             let host = host.to_string();
             let name = file.name();
-            match read_file(&file, is_directory).await {
-                Ok(content) => {
-                    submit_input(&controller, Input::Upload { host, name, content });
-                    submit_input(&controller, Input::ResumeAfterSeek);
-                }
-                // A refused file never reaches the session, so it is not recorded as an input.
-                Err(text) => {
-                    let call = controller.next_call_id();
-                    controller.dispatch(TerminalEvent::Uploading { call, host, name });
-                    controller.dispatch(Event::FromLab(FromLab::Acted { call, result: Err(text) }));
-                }
-            }
+            let content = read_file(&file, is_directory).await;
+            terminal.request(TerminalRequest::Upload { host, name, content });
         }
     });
 }

@@ -3,14 +3,10 @@
 //! It works on the input field from outside, as a keyboard does. The on-screen keyboard stays closed
 //! until the learner asks for it.
 
-use crate::activity::Activities;
-use crate::page::keyboard::element_by_testid;
-use crate::page::language::say;
-use crate::state::State;
+use crate::browser::dom::{element_by_testid, keep_focus};
+use crate::browser::language::say;
 use crate::terminal::words::{flag_query, offer, without_last_word};
-use crate::widgets::ControllerHandle;
-use crate::widgets::goals::keep_focus;
-use draw::library::Category;
+use crate::terminal::{TerminalHandle, TerminalRequest};
 use frame::Completion;
 use gloo::events::EventListener;
 use std::rc::Rc;
@@ -19,46 +15,14 @@ use web_sys::HtmlTextAreaElement;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
-struct Props {
-    controller: ControllerHandle,
-    solution: Vec<String>,
-    reply: Option<Rc<(u64, Completion)>>,
+pub(crate) struct Props {
+    pub(crate) terminal: TerminalHandle,
+    pub(crate) solution: Vec<String>,
+    /// The newest line of the history.
+    pub(crate) previous: Option<String>,
+    pub(crate) reply: Option<Rc<(u64, Completion)>>,
     /// Changes when a command starts or ends, which empties the field or changes the completions.
-    commands: (usize, usize),
-}
-
-pub(crate) fn has_words(state: &State) -> bool {
-    let Activities { learning, drill, .. } = &state.activities;
-    let is_lesson = learning.open && learning.category() == Category::Lessons;
-    let has_task =
-        (drill.open && drill.drill.is_some()) || (is_lesson && learning.current_step().is_some());
-    has_task
-        && state.is_completion_enabled()
-        && !state.terminal.console.asks_for_secret()
-        && is_touch_screen()
-}
-
-pub(crate) fn render_words(controller: ControllerHandle, state: &State) -> Html {
-    let learning = &state.activities.learning;
-    let solution = match &state.activities.drill.drill {
-        Some(drill) if state.activities.drill.open => {
-            Some(drill.solution.lines().map(String::from).collect())
-        }
-        _ if !learning.allows_help() => Some(Vec::new()),
-        _ => learning.current_step().map(|step| step.solution.clone()),
-    };
-    let console = &state.terminal.console;
-    let Some(solution) = solution.filter(|_| has_words(state)) else {
-        return html! { <span hidden=true /> };
-    };
-    let reply = state.terminal.completion_reply.clone();
-    let commands = (console.blocks.len(), console.running_count());
-    html! { <Words {controller} {solution} {reply} {commands} /> }
-}
-
-fn is_touch_screen() -> bool {
-    let query = web_sys::window().and_then(|it| it.match_media("(pointer: coarse)").ok()?);
-    query.is_some_and(|query| query.matches())
+    pub(crate) commands: (usize, usize),
 }
 
 fn field() -> Option<HtmlTextAreaElement> {
@@ -89,8 +53,8 @@ struct Lookup {
 }
 
 #[component]
-fn Words(props: &Props) -> Html {
-    let controller = &props.controller;
+pub(crate) fn Words(props: &Props) -> Html {
+    let terminal = &props.terminal;
     let redraw = use_force_update();
     let lookup = use_mut_ref(Lookup::default);
     use_effect_with((), {
@@ -109,9 +73,9 @@ fn Words(props: &Props) -> Html {
     });
     let line = field().map(|field| field.value()).unwrap_or_default();
     let request = {
-        let controller = controller.clone();
+        let terminal = terminal.clone();
         move |line: &str| {
-            controller.request_completions(&controller.active_host(), line, line.len())
+            terminal.connection().request_completions(&terminal.active_host(), line, line.len())
         }
     };
     use_effect_with((line.clone(), props.commands), {
@@ -144,13 +108,13 @@ fn Words(props: &Props) -> Html {
     let words = offer(&line, completions, &props.solution).into_iter().map(|word| {
         html! { <button data-testid="word" onclick={put(word.line)}>{ word.shown }</button> }
     });
-    let previous = controller.state().page.history.nth_newest(1).map(String::from);
+    let previous = props.previous.clone();
     let run = {
-        let controller = controller.clone();
+        let terminal = terminal.clone();
         let line = line.clone();
         move |_| {
             set_line("");
-            controller.exec(&controller.active_host(), line.trim_end().into());
+            terminal.request(TerminalRequest::Enter(line.trim_end().into()));
         }
     };
     html! {

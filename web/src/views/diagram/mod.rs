@@ -1,67 +1,307 @@
-//! The diagram and the tables beside it: the frames that they show, the selection and replays.
+//! The cluster diagram as SVG, with a text alternative for screen readers.
 
-pub(crate) mod added_members;
-pub(crate) mod alarms;
-pub(crate) mod replay;
-pub(crate) mod stable_frame;
-pub(crate) mod view;
+pub(crate) mod headline;
+pub(crate) mod inspector;
+pub(crate) mod machines;
 
-use frame::{Frame, MemberView};
-use replay::ReplayState;
+use crate::browser::language::{current_language, fill, say};
+use crate::session::handle::{Request, SessionHandle};
+use crate::widgets::shapes::render_shapes;
+use crate::widgets::size::use_size;
+use draw::{Entity, Group, View};
+use frame::{Action, Frame};
 use std::rc::Rc;
+use yew::prelude::*;
 
-#[derive(Clone, Debug, PartialEq)]
-pub(crate) struct DiagramState {
-    /// The frame to draw. With reduced motion it is only updated in steps.
-    pub(crate) shown_frame: Rc<Frame>,
-    /// Like `shown_frame`, but only updated when more than the timing has changed.
-    pub(crate) stable_frame: Rc<Frame>,
-    pub(crate) replays: ReplayState,
-    pub(crate) membership: Rc<draw::members::Report>,
+#[derive(Properties, PartialEq)]
+pub(crate) struct Props {
+    pub(crate) session: SessionHandle,
+    /// The frame to draw. During a replay it is a past one.
+    pub(crate) frame: Rc<Frame>,
+    /// The current frame, used for attributes and the text alternative.
+    pub(crate) current_frame: Rc<Frame>,
+    pub(crate) replaying: bool,
+    pub(crate) kubernetes: bool,
+    pub(crate) draw: Draw,
+    pub(crate) started: bool,
     pub(crate) selected: Option<String>,
-    /// Its explanation is shown in place of the diagram.
-    pub(crate) question: Option<crate::views::explanation::OpenQuestion>,
-    /// The text of the diagram's live region.
-    pub(crate) announcement: String,
+    pub(crate) keepalives: bool,
+    pub(crate) hides_heartbeats: bool,
+    pub(crate) still: bool,
 }
 
-impl DiagramState {
-    pub(crate) fn new(frame: &Rc<Frame>) -> DiagramState {
-        DiagramState {
-            shown_frame: Rc::clone(frame),
-            stable_frame: Rc::clone(frame),
-            replays: ReplayState::default(),
-            membership: Rc::default(),
-            selected: None,
-            question: None,
-            announcement: String::new(),
-        }
-    }
+/// The function that lays the diagram out. The one that adds real clients is in the second module.
+#[derive(Clone, Copy)]
+pub(crate) struct Draw(pub(crate) fn(&Frame, &View) -> draw::Drawing);
 
-    /// Shows a frame, without the members that were removed from their cluster.
-    pub(crate) fn show(&mut self, frame: &Rc<Frame>) {
-        self.shown_frame =
-            draw::members::without_removed(frame).map_or_else(|| Rc::clone(frame), Rc::new);
-        if !self.membership.added.is_empty() {
-            draw::members::name_added_members(
-                Rc::make_mut(&mut self.shown_frame),
-                &self.membership,
-            );
-        }
-        // A frame has the last status of a stopped member, also after its data was deleted.
-        let is_wiped =
-            |it: &MemberView| it.can_start() && it.disk_bytes == 0 && !it.cells.is_empty();
-        if self.shown_frame.members.iter().any(is_wiped) {
-            for it in
-                Rc::make_mut(&mut self.shown_frame).members.iter_mut().filter(|it| is_wiped(it))
-            {
-                (it.term, it.last_index, it.commit, it.applied, it.revision, it.keys) =
-                    Default::default();
-                it.cells.clear();
+impl PartialEq for Draw {
+    fn eq(&self, other: &Draw) -> bool {
+        std::ptr::fn_addr_eq(self.0, other.0)
+    }
+}
+
+#[component]
+pub(crate) fn ClusterDiagram(props: &Props) -> Html {
+    let pane = use_node_ref();
+    // A hidden diagram keeps its last size, because programs read its elements.
+    let size = use_mut_ref(|| (740.0, 400.0));
+    let measured = use_size(&pane);
+    if let (width @ 1.., height @ 1..) = measured {
+        size.replace((width.into(), height.into()));
+    }
+    let (width, height) = *size.borrow();
+    let view = View {
+        width,
+        height,
+        selected: props.selected.clone(),
+        keepalives: props.keepalives,
+        hides_heartbeats: props.hides_heartbeats,
+        still: props.still,
+        replaying: props.replaying,
+        kubernetes: props.kubernetes,
+        starting: !props.started,
+        language: current_language(),
+    };
+    let scene = props.draw.0(&props.frame, &view);
+    let size = format!(
+        "0 0 {} {}",
+        draw::format_coordinate(scene.width),
+        draw::format_coordinate(scene.height)
+    );
+    let group = |mut group: Group| {
+        update_attributes(&mut group.entity, &props.current_frame);
+        let key = group.entity.key();
+        html! { <DiagramGroup {key} session={props.session.clone()} {group} /> }
+    };
+    html! {
+        <div class="picture" ref={pane} tabindex="-1">
+            <svg
+                viewBox={size}
+                role="group"
+                aria-label={say("Diagram of the cluster")}
+                aria-describedby="diagram-text"
+            >
+                { for scene.groups.into_iter().map(group) }
+            </svg>
+            <Description
+                session={props.session.clone()}
+                frame={props.current_frame.clone()}
+                started={props.started}
+            />
+        </div>
+    }
+}
+
+/// Programs read the attributes, so they report the present even during a replay.
+fn update_attributes(sign: &mut Entity, present: &Frame) {
+    match sign {
+        Entity::Member { name, role, status, term, .. } => {
+            if let Some(now) = present.members.iter().find(|member| member.name == *name) {
+                (*role, *status, *term) = (now.role, now.status, now.term);
             }
         }
-        stable_frame::update_if_changed(&mut self.stable_frame, &self.shown_frame);
-        let members = &self.shown_frame.members;
-        self.selected.take_if(|name| members.iter().all(|member| member.name != *name));
+        Entity::Link { from, to, cut } => {
+            *cut =
+                present.links.iter().any(|link| link.cut && link.from == *from && link.to == *to);
+        }
+        _ => {}
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct GroupProps {
+    session: SessionHandle,
+    group: Group,
+}
+
+/// One SVG group. As a component it is rendered only when it has changed.
+///
+/// Members and machines contain text, so their `<title>` names them instead of an `aria-label`.
+#[component]
+fn DiagramGroup(GroupProps { session, group }: &GroupProps) -> Html {
+    let content = html! { <><title>{ &group.title }</title>{ render_shapes(&group.items) }</> };
+    let class = match &group.entity {
+        Entity::Member { name, role, status, term, selected } => {
+            let request = Request::Select((!selected).then(|| name.clone()));
+            let (onclick, onkeydown) =
+                activation_handlers(session, move |session, _| session.request(request.clone()));
+            return html! {
+                <g
+                    class="member"
+                    role="button"
+                    tabindex="0"
+                    aria-pressed={selected.to_string()}
+                    data-testid="member"
+                    data-name={name.clone()}
+                    data-role={role.as_str()}
+                    data-status={status.as_str()}
+                    data-term={term.to_string()}
+                    {onclick}
+                    {onkeydown}
+                >
+                    { content }
+                </g>
+            };
+        }
+        Entity::Link { from, to, cut } => {
+            let a = from.clone();
+            let b = to.clone();
+            let (onclick, onkeydown) = activation_handlers(session, move |session, shift| {
+                toggle_link(session, &a, &b, shift)
+            });
+            // Both directions are clickable, but only one is in the tab order.
+            let tabindex = if from < to { "0" } else { "-1" };
+            return html! {
+                <g
+                    class="link"
+                    role="button"
+                    {tabindex}
+                    aria-pressed={cut.to_string()}
+                    aria-label={group.title.clone()}
+                    data-testid="link"
+                    data-from={from.clone()}
+                    data-to={to.clone()}
+                    data-cut={cut.to_string()}
+                    {onclick}
+                    {onkeydown}
+                >
+                    { content }
+                </g>
+            };
+        }
+        Entity::Machine { name } => {
+            let host = name.clone();
+            let (onclick, onkeydown) = activation_handlers(session, move |session, _| {
+                session.request(Request::OpenTerminal(host.clone()));
+            });
+            return html! {
+                <g
+                    class="machine-box"
+                    role="button"
+                    tabindex="0"
+                    data-testid="machine"
+                    data-name={name.clone()}
+                    {onclick}
+                    {onkeydown}
+                >
+                    { content }
+                </g>
+            };
+        }
+        Entity::Flight { .. } => "flight",
+        Entity::Heartbeats => "flight heartbeats",
+        Entity::Client { .. } => "client",
+        Entity::Region { .. } => "region",
+        Entity::Details { .. } => "member-details",
+        Entity::Unstarted { .. } => "absent",
+    };
+    let opacity = (group.opacity < 1.0).then(|| format!("{}%", (group.opacity * 100.0) as u32));
+    html! { <g {class} {opacity}>{ content }</g> }
+}
+
+/// Click, and Enter or Space; the flag says whether Shift was down.
+fn activation_handlers(
+    session: &SessionHandle,
+    act: impl Fn(&SessionHandle, bool) + 'static,
+) -> (Callback<MouseEvent>, Callback<KeyboardEvent>) {
+    let act = Rc::new(act);
+    let click_lab = session.clone();
+    let click_act = Rc::clone(&act);
+    let key_lab = session.clone();
+    (
+        Callback::from(move |event: MouseEvent| click_act(&click_lab, event.shift_key())),
+        Callback::from(move |event: KeyboardEvent| {
+            if matches!(event.key().as_str(), "Enter" | " ") {
+                event.prevent_default();
+                act(&key_lab, event.shift_key());
+            }
+        }),
+    )
+}
+
+fn toggle_link(session: &SessionHandle, from: &str, to: &str, one_way: bool) {
+    let actions = link_actions(&session.state().frame, from, to, one_way);
+    for action in actions {
+        session.request(Request::Act(action));
+    }
+}
+
+/// Cuts a working link, or heals a cut one in both directions.
+///
+/// `lab heal` heals every link, so the other cuts are reapplied afterwards.
+pub(crate) fn link_actions(frame: &Frame, from: &str, to: &str, one_way: bool) -> Vec<Action> {
+    let is_cut = |a: &str, b: &str| frame.links.iter().any(|l| l.cut && l.from == a && l.to == b);
+    let one = |name: &str| vec![name.to_string()];
+    let cut_one = |a: &str, b: &str| Action::CutOneWay { from: one(a), to: one(b) };
+    let cut_both = |a: &str, b: &str| Action::Cut { groups: vec![one(a), one(b)] };
+    if !is_cut(from, to) {
+        return vec![if one_way { cut_one(from, to) } else { cut_both(from, to) }];
+    }
+    let mut actions = vec![Action::Heal];
+    for link in frame.links.iter().filter(|l| l.cut) {
+        let a = link.from.as_str();
+        let b = link.to.as_str();
+        if (a, b) == (from, to) || (b, a) == (from, to) {
+            continue;
+        }
+        match is_cut(b, a) {
+            false => actions.push(cut_one(a, b)),
+            true if a < b => actions.push(cut_both(a, b)),
+            true => {}
+        }
+    }
+    actions
+}
+
+#[derive(Properties, PartialEq)]
+struct DescriptionProps {
+    /// Only used to re-render when the language changes.
+    session: SessionHandle,
+    frame: Rc<Frame>,
+    started: bool,
+}
+
+/// The diagram's text alternative. It is read on request; changes are announced elsewhere.
+#[component]
+fn Description(props: &DescriptionProps) -> Html {
+    let lines = if props.started {
+        draw::wording::describe(&props.frame, &current_language())
+    } else {
+        vec![fill("The cluster is starting.", &[])]
+    };
+    html! {
+        <ul id="diagram-text" class="unseen" data-testid="picture-words">
+            { for lines.into_iter().enumerate().map(|(i, line)| html! { <li key={i}>{ line }</li> }) }
+        </ul>
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use frame::LinkView;
+
+    fn link_commands(cuts: &[(&str, &str)], one_way: bool) -> Vec<String> {
+        let names = ["m1", "m2", "m3"];
+        let pairs = names.iter().flat_map(|a| names.iter().map(move |b| (*a, *b)));
+        let links = pairs.filter(|(a, b)| a != b).map(|(a, b)| LinkView {
+            from: a.into(),
+            to: b.into(),
+            cut: cuts.contains(&(a, b)),
+            ..Default::default()
+        });
+        let frame = Frame { links: links.collect(), ..Frame::default() };
+        link_actions(&frame, "m1", "m2", one_way).iter().map(Action::as_command).collect()
+    }
+
+    #[test]
+    fn clicking_a_link_cuts_or_heals_only_that_link() {
+        assert_eq!(link_commands(&[], false), ["lab cut 'm1|m2'"]);
+        assert_eq!(link_commands(&[], true), ["lab cut 'm1>m2'"]);
+        assert_eq!(link_commands(&[("m1", "m2"), ("m2", "m1")], false), ["lab heal"]);
+        assert_eq!(
+            link_commands(&[("m1", "m2"), ("m3", "m1"), ("m2", "m3"), ("m3", "m2")], false),
+            ["lab heal", "lab cut 'm2|m3'", "lab cut 'm3>m1'"]
+        );
     }
 }

@@ -1,9 +1,10 @@
 //! The most recent lines of the event log, oldest first.
 
-use crate::page::language::{say, translate_worker_text};
-use crate::widgets::ControllerHandle;
+use super::ViewContext;
+use crate::browser::language::{say, translate_worker_text};
+use crate::session::handle::SessionHandle;
 use crate::widgets::auto_scroll::{AutoScroll, GrowthDirection, follow_on_resize, scroll_handler};
-use crate::widgets::goals::render_code_spans;
+use crate::widgets::text::render_code_spans;
 use draw::texts;
 use draw::worker_texts::translate_event;
 use frame::{Frame, LogKind, LogLine};
@@ -13,7 +14,7 @@ use yew::prelude::*;
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
     /// Only used to re-render when the language changes.
-    pub(crate) controller: ControllerHandle,
+    pub(crate) session: SessionHandle,
     pub(crate) frame: Rc<Frame>,
     /// Whether the tab is visible. Scrolling a hidden tab would force a needless layout.
     pub(crate) is_visible: bool,
@@ -78,4 +79,8 @@ fn render_line(line: &LogLine) -> Html {
             <span class="event-text" {lang}>{ text }</span>
         </li>
     }
+}
+
+pub(crate) fn render(ViewContext { session, state, is_shown, .. }: ViewContext<'_>) -> Html {
+    html! { <Events {session} frame={state.diagram.stable_frame.clone()} is_visible={is_shown} /> }
 }

@@ -1,11 +1,10 @@
-//! The History tab's query and its filter.
+//! The History tab's query .
 
 pub(crate) mod view;
 
-use crate::page::layout::Tab;
-use crate::session::controller::Controller;
+pub(super) use view::render;
+
 use crate::session::query::{Encoded, Query};
-use crate::state::Event;
 use frame::{FromLab, ToLab};
 use mvcc_report::Report;
 use std::rc::Rc;
@@ -31,10 +30,4 @@ impl Query for mvcc_report::Query {
             frame::decode(&answer).or_else(without_holders).ok()?;
         Some(KeyHistory { report: report.map(Rc::new), holders })
     }
-}
-
-/// Opens the History tab, filtered by `prefix`. It does not switch panes on a small screen.
-pub(crate) fn show_history(controller: &Rc<Controller>, prefix: &str) {
-    controller.dispatch(Event::HistoryPrefix(prefix.into()));
-    controller.dispatch(Event::Tab(Some(Tab::History)));
 }

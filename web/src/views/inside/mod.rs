@@ -2,14 +2,14 @@
 
 mod view;
 
-use crate::page::language::say;
-use crate::state::State;
-use crate::widgets::ControllerHandle;
+use super::ViewContext;
+use crate::browser::language::say;
+use crate::session::handle::{Request, SessionHandle};
 use std::cell::Cell;
 use yew::platform::spawn_local;
 use yew::prelude::*;
 
-type Render = fn(ControllerHandle, &State) -> Html;
+type Render = fn(ViewContext<'_>) -> Html;
 
 thread_local! {
     static RENDER: Cell<Option<Render>> = const { Cell::new(None) };
@@ -27,25 +27,26 @@ async fn load() -> Render {
     view::render
 }
 
-pub(crate) fn render_inside(controller: ControllerHandle, state: &State) -> Html {
+pub(crate) fn render(context: ViewContext<'_>) -> Html {
     match RENDER.get() {
-        Some(render) => render(controller, state),
-        None => html! { <Download {controller} /> },
+        _ if !context.is_shown => html! { <span hidden=true /> },
+        Some(render) => render(context),
+        None => html! { <Download session={context.session} /> },
     }
 }
 
 #[derive(Properties, PartialEq)]
 struct Props {
-    controller: ControllerHandle,
+    session: SessionHandle,
 }
 
 #[component]
 fn Download(props: &Props) -> Html {
-    let controller = props.controller.clone();
+    let session = props.session.clone();
     use_effect_with((), move |()| {
         spawn_local(async move {
             RENDER.set(Some(load().await));
-            controller.redraw_after_switch();
+            session.request(Request::Redraw);
         });
     });
     html! { <p class="inside-download" role="status">{ say("Loading the view…") }</p> }

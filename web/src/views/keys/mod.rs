@@ -1,17 +1,13 @@
-//! The key panel's state: which queries to send to the lab, when to send them, and their results.
+//! The key panel's state: the ranges to query, and the results.
 //!
-//! Only visible rows are queried, and only while the panel is shown. Changes to the store cause at
-//! most four queries a second. The lab groups the keys for the tree and counts each prefix. Queries
-//! are not simulation inputs, so the panel never affects a run. This code loads before the first
-//! leader is elected, so it uses few collection types and no maps, to stay small.
+//! Only visible rows are queried. The lab groups the keys for the tree and counts each prefix.
 
 mod rows;
-pub(crate) mod run;
 pub(crate) mod view;
 
-pub(crate) use draw::byte_text::{display_bytes, display_key, truncate_line};
+pub(super) use view::render;
+
 pub(crate) use rows::{Kind, Row};
-pub(crate) use run::KeyQueryTimer;
 
 use frame::{Frame, KeyQueryRange, KeyReply, MemberView, PairView, PairsView, Role, Status};
 use std::rc::Rc;
@@ -25,13 +21,9 @@ const TREE_ROWS_MAX: u32 = 200;
 const OPEN_MAX: usize = 64;
 /// The page size of the sorted view, in rows.
 const PAGE_ROWS: usize = 50;
-/// The minimum interval between queries caused by changes to the store.
-const QUERY_INTERVAL_MS: f64 = 250.0;
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Keyspace {
-    /// The keys tab is selected.
-    pub(crate) is_shown: bool,
     /// Show a sorted list instead of a tree.
     pub(crate) is_sorted: bool,
     /// Show only keys with this prefix.
@@ -47,9 +39,8 @@ pub(crate) struct Keyspace {
     pub(crate) results: Option<Rc<KeyResults>>,
     /// No member is running, so none can be queried.
     pub(crate) all_members_down: bool,
-    /// The latest query, and whether its response is pending.
-    last_query: Option<Rc<SentQuery>>,
-    is_waiting: bool,
+    /// The ranges of the last reply.
+    answered: Vec<KeyQueryRange>,
 }
 
 /// The range of visible rows.
@@ -82,22 +73,11 @@ pub(crate) struct KeyResults {
     pub(crate) detail: Option<PairView>,
 }
 
-#[derive(Debug, PartialEq)]
-struct SentQuery {
-    call: u64,
-    key_ranges: Vec<KeyQueryRange>,
-    version: StoreVersion,
-    at_ms: f64,
-}
-
-/// The id and revision of the member to query. While they are unchanged, so are the keys.
-#[derive(Debug, PartialEq, Eq)]
-struct StoreVersion(u64, i64);
-
 /// An event that changes the panel.
 #[derive(Clone, Debug)]
 pub(crate) enum KeysEvent {
-    Shown(bool),
+    /// The session has changed or been rewound. The settings stay.
+    DropResults,
     Sorted(bool),
     Prefix(String),
     /// Sets the prefix for a lesson step, or clears it with `None` when the step ends.
@@ -109,30 +89,12 @@ pub(crate) enum KeysEvent {
     Detail(Option<Vec<u8>>),
 }
 
-/// When the next query is due.
-#[derive(Debug, PartialEq)]
-pub(crate) enum QueryDue {
-    Not,
-    /// Check again after this many milliseconds.
-    Later(u32),
-    Now(Vec<KeyQueryRange>),
-}
-
 impl Keyspace {
-    /// The same panel settings for a new session, without the results.
-    pub(crate) fn without_results(&self) -> Keyspace {
-        Keyspace {
-            results: None,
-            last_query: None,
-            is_waiting: false,
-            detail: None,
-            ..self.clone()
-        }
-    }
-
     pub(crate) fn reduce(&mut self, event: KeysEvent) {
         match event {
-            KeysEvent::Shown(is_shown) => self.is_shown = is_shown,
+            KeysEvent::DropResults => {
+                (self.results, self.answered, self.detail) = Default::default()
+            }
             KeysEvent::Sorted(is_sorted) => {
                 self.is_sorted = is_sorted;
                 self.reset_position();
@@ -190,44 +152,7 @@ impl Keyspace {
 
     /// True until the results match the current query.
     pub(crate) fn is_stale(&self) -> bool {
-        match &self.last_query {
-            Some(sent) => self.is_waiting || sent.key_ranges != self.query_ranges(),
-            None => true,
-        }
-    }
-
-    /// Decides whether a query is due. `now_ms` is wall time.
-    pub(crate) fn query_due(&self, frame: &Frame, now_ms: f64) -> QueryDue {
-        if !self.is_shown || self.is_waiting {
-            return QueryDue::Not;
-        }
-        let question = self.query_ranges();
-        let Some(sent) = self.last_query.as_ref().filter(|sent| sent.key_ranges == question) else {
-            return QueryDue::Now(question);
-        };
-        if sent.version == store_version(frame) {
-            return QueryDue::Not;
-        }
-        let left_ms = QUERY_INTERVAL_MS - (now_ms - sent.at_ms);
-        // A clock that was set back must not stop the panel.
-        if left_ms > 0.0 && left_ms <= QUERY_INTERVAL_MS {
-            QueryDue::Later(left_ms as u32 + 1)
-        } else {
-            QueryDue::Now(question)
-        }
-    }
-
-    /// Records that a query was sent.
-    pub(crate) fn record_query(
-        &mut self,
-        call: u64,
-        key_ranges: Vec<KeyQueryRange>,
-        frame: &Frame,
-        at_ms: f64,
-    ) {
-        self.last_query =
-            Some(Rc::new(SentQuery { call, key_ranges, version: store_version(frame), at_ms }));
-        self.is_waiting = true;
+        self.answered != self.query_ranges()
     }
 
     fn query_ranges(&self) -> Vec<KeyQueryRange> {
@@ -259,16 +184,20 @@ impl Keyspace {
     }
 
     /// Handles a query response.
-    pub(crate) fn receive_reply(&mut self, call: u64, key_reply: Option<&KeyReply>, frame: &Frame) {
-        let Some(sent) = self.last_query.clone().filter(|sent| sent.call == call) else { return };
-        self.is_waiting = false;
+    pub(crate) fn receive_reply(
+        &mut self,
+        ranges: &[KeyQueryRange],
+        key_reply: Option<&KeyReply>,
+        frame: &Frame,
+    ) {
+        self.answered = ranges.into();
         self.all_members_down = key_reply.is_none();
         let Some((key_reply, first)) =
             key_reply.and_then(|key_reply| Some((key_reply, key_reply.ranges.first()?)))
         else {
             return;
         };
-        if view_identity(&sent.key_ranges) != view_identity(&self.query_ranges()) {
+        if view_identity(ranges) != view_identity(&self.query_ranges()) {
             // The user has switched views meanwhile; a new query follows.
             return;
         }
@@ -280,7 +209,7 @@ impl Keyspace {
         if let Some(key) = &self.detail {
             seen.detail = first.pairs.first().filter(|pair| pair.key == *key).cloned();
         } else {
-            seen.rebuild_rows(&sent.key_ranges, &key_reply.ranges, first);
+            seen.rebuild_rows(ranges, &key_reply.ranges, first);
             seen.unfiltered_count = member.map_or(0, |member| member.keys).max(seen.key_count);
             // Highlight nothing in the first response.
             let since = if before.revision == 0 { i64::MAX } else { before.revision };
@@ -345,12 +274,12 @@ fn view_identity(question: &[KeyQueryRange]) -> Option<(&[u8], bool, bool)> {
     question.first().map(|look| (look.key.as_slice(), look.as_tree, look.limit == 1))
 }
 
-/// The member that would be asked: the leader of the highest term or, without one, the running one
-/// that applied most.
-fn store_version(frame: &Frame) -> StoreVersion {
+/// The id and revision of the member that would be asked: the leader of the highest term or, without
+/// one, the running one that applied most. While they are unchanged, so are the keys.
+fn store_version(frame: &Frame) -> [u64; 2] {
     let running = frame.members.iter().filter(|member| member.status == Status::Running);
     let rank = |member: &&MemberView| (member.role == Role::Leader, member.term, member.applied);
-    running.max_by_key(rank).map_or(StoreVersion(0, 0), |best| StoreVersion(best.id, best.revision))
+    running.max_by_key(rank).map_or([0, 0], |best| [best.id, best.revision as u64])
 }
 
 #[cfg(test)]

@@ -1,6 +1,7 @@
 //! Tests of the key panel's queries, responses and rows.
 
 use super::*;
+use draw::byte_text::display_key;
 
 fn frame(leader: &str, revision: i64) -> Frame {
     let members = ["m1", "m2"].map(|name| MemberView {
@@ -33,27 +34,17 @@ fn viewport_event(first: usize) -> KeysEvent {
 /// A panel that is shown.
 fn shown_panel() -> Keyspace {
     let mut keys = Keyspace::default();
-    keys.reduce(KeysEvent::Shown(true));
+
     keys.reduce(viewport_event(0));
     keys
 }
 
-/// Sends the due query and answers it with these views at this revision.
-fn answer_due_query(
-    keys: &mut Keyspace,
-    call: u64,
-    revision: i64,
-    views: Vec<PairsView>,
-) -> Vec<KeyQueryRange> {
-    let frame = frame("m2", revision);
-    let QueryDue::Now(question) = keys.query_due(&frame, call as f64 * 1000.0) else {
-        panic!("nothing is due: {:?}", keys.query_due(&frame, call as f64 * 1000.0));
-    };
-    keys.record_query(call, question.clone(), &frame, call as f64 * 1000.0);
-    assert!(keys.is_stale());
+/// Answers the panel's query with these views at this revision.
+fn answer_query(keys: &mut Keyspace, revision: i64, views: Vec<PairsView>) -> Vec<KeyQueryRange> {
+    let ranges = keys.query_ranges();
     let key_reply = KeyReply { member_id: 2, revision, ranges: views, ..KeyReply::default() };
-    keys.receive_reply(call, Some(&key_reply), &frame);
-    question
+    keys.receive_reply(&ranges, Some(&key_reply), &frame("m2", revision));
+    ranges
 }
 
 fn row_names(keys: &Keyspace) -> Vec<String> {
@@ -66,57 +57,36 @@ fn row_names(keys: &Keyspace) -> Vec<String> {
 }
 
 #[test]
-fn the_panel_queries_only_when_shown_and_after_a_change() {
-    let mut keys = Keyspace::default();
-    assert_eq!(keys.query_due(&frame("m2", 1), 0.0), QueryDue::Not);
-    keys = shown_panel();
-    answer_due_query(&mut keys, 1, 1, vec![view(vec![], 0)]);
-    assert!(!keys.is_stale());
-    let due = |keys: &Keyspace, leader: &str, revision, now_ms| {
-        keys.query_due(&frame(leader, revision), now_ms)
-    };
-    assert_eq!(due(&keys, "m2", 1, 9000.0), QueryDue::Not, "nothing has changed");
-    assert_eq!(due(&keys, "m2", 2, 1100.0), QueryDue::Later(151), "not so soon");
-    assert!(matches!(due(&keys, "m2", 2, 1250.0), QueryDue::Now(_)));
-    assert!(matches!(due(&keys, "m2", 2, 10.0), QueryDue::Now(_)), "the clock was set back");
-    assert!(matches!(due(&keys, "m1", 1, 9000.0), QueryDue::Now(_)), "another leads");
-    keys.reduce(KeysEvent::Prefix("a".into()));
-    assert!(matches!(due(&keys, "m2", 1, 1001.0), QueryDue::Now(_)), "something else is wanted");
-    keys.reduce(KeysEvent::Shown(false));
-    assert_eq!(due(&keys, "m2", 2, 9000.0), QueryDue::Not);
+fn the_version_changes_with_the_revision_and_the_leader() {
+    let version = |leader, revision| store_version(&frame(leader, revision));
+    assert_eq!(version("m2", 1), store_version(&Frame { time_us: 9, ..frame("m2", 1) }));
+    assert_ne!(version("m2", 1), version("m2", 2));
+    assert_ne!(version("m2", 1), version("m1", 1));
+    assert_ne!(version("m2", 1), store_version(&Frame::default()));
 }
 
 #[test]
-fn only_one_query_is_in_flight_at_a_time() {
+fn a_reply_for_an_earlier_prefix_is_not_shown() {
     let mut keys = shown_panel();
-    let frame = frame("m2", 1);
-    let QueryDue::Now(question) = keys.query_due(&frame, 0.0) else { panic!("the first is due") };
-    keys.record_query(7, question, &frame, 0.0);
+    let ranges = keys.query_ranges();
     keys.reduce(KeysEvent::Prefix("b".into()));
-    assert_eq!(keys.query_due(&frame, 9000.0), QueryDue::Not);
     let key_reply = KeyReply { ranges: vec![view(vec![key("a", 1)], 1)], ..KeyReply::default() };
-    keys.receive_reply(6, Some(&key_reply), &frame);
-    assert_eq!(
-        keys.query_due(&frame, 9000.0),
-        QueryDue::Not,
-        "that was the answer to another call"
-    );
-    keys.receive_reply(7, Some(&key_reply), &frame);
-    assert_eq!(keys.results, None, "the answer came too late to be shown");
-    assert!(matches!(keys.query_due(&frame, 9000.0), QueryDue::Now(_)));
+    keys.receive_reply(&ranges, Some(&key_reply), &frame("m2", 1));
+    assert_eq!(keys.results, None);
+    assert!(keys.is_stale());
 }
 
 #[test]
 fn open_prefixes_have_their_rows_below_them() {
     let mut keys = shown_panel();
     let root = vec![key("/", 2), prefix("/a/", 5, 3), key("z", 1)];
-    answer_due_query(&mut keys, 1, 5, vec![view(root.clone(), 3)]);
+    answer_query(&mut keys, 5, vec![view(root.clone(), 3)]);
     assert_eq!(row_names(&keys), ["/", "/a/", "z"]);
     keys.reduce(KeysEvent::Toggle(b"/a/".to_vec()));
     keys.reduce(KeysEvent::Toggle(b"/a/b/".to_vec()));
     let below = vec![key("/a/", 5), prefix("/a/b/", 4, 2)];
     let views = vec![view(root.clone(), 3), view(below, 2), view(vec![key("/a/b/c", 4)], 301)];
-    let question = answer_due_query(&mut keys, 2, 5, views);
+    let question = answer_query(&mut keys, 5, views);
     let prefixes: Vec<_> = question.iter().map(|look| display_key(&look.key)).collect();
     assert_eq!(prefixes, ["\\x00", "/a/", "/a/b/"]);
     assert_eq!(row_names(&keys), ["/", "/a/", " ", " b/", "  c", "  /a/b/", "z"]);
@@ -124,7 +94,7 @@ fn open_prefixes_have_their_rows_below_them() {
     assert_eq!((seen.rows[5].kind, seen.rows[5].pair.below), (Kind::More, 300));
     assert_eq!((seen.member.as_str(), seen.is_leader, seen.row_count), ("m2", true, 7));
     keys.reduce(KeysEvent::Toggle(b"/a/".to_vec()));
-    let question = answer_due_query(&mut keys, 3, 5, vec![view(root, 3)]);
+    let question = answer_query(&mut keys, 5, vec![view(root, 3)]);
     assert_eq!(question.len(), 1, "what is below a closed prefix is not asked for");
 }
 
@@ -133,16 +103,11 @@ fn a_lone_directory_opens_once_and_names_omit_the_prefix() {
     let mut keys = shown_panel();
     keys.reduce(KeysEvent::Prefix("/registry/pods/".into()));
     let root = || view(vec![prefix("/registry/pods/default/", 2, 1)], 1);
-    answer_due_query(&mut keys, 1, 2, vec![root()]);
-    answer_due_query(
-        &mut keys,
-        2,
-        2,
-        vec![root(), view(vec![key("/registry/pods/default/web", 2)], 1)],
-    );
+    answer_query(&mut keys, 2, vec![root()]);
+    answer_query(&mut keys, 2, vec![root(), view(vec![key("/registry/pods/default/web", 2)], 1)]);
     assert_eq!(row_names(&keys), ["default/", " web"]);
     keys.reduce(KeysEvent::Toggle(b"/registry/pods/default/".to_vec()));
-    answer_due_query(&mut keys, 3, 2, vec![root()]);
+    answer_query(&mut keys, 2, vec![root()]);
     assert!(!keys.is_stale(), "it stays closed");
 }
 
@@ -158,15 +123,11 @@ fn the_sorted_view_queries_only_rows_near_the_viewport() {
         let limit = limit as usize;
         assert!(skip <= first && first + 10 + 20 <= skip + limit, "at {first}");
     }
-    let question =
-        answer_due_query(&mut keys, 1, 9, vec![view(vec![key("k1", 1), key("k2", 9)], 20_000)]);
+    let question = answer_query(&mut keys, 9, vec![view(vec![key("k1", 1), key("k2", 9)], 20_000)]);
     let seen = keys.results.clone().expect("it has come");
     assert_eq!((seen.first_row, seen.row_count), (question[0].skip as usize, 20_000));
-    assert_eq!(
-        keys.query_due(&frame("m2", 9), 9000.0),
-        QueryDue::Not,
-        "scrolling a little asks nothing"
-    );
+    keys.reduce(viewport_event(19_980));
+    assert!(!keys.is_stale(), "scrolling a little asks nothing");
 }
 
 #[test]
@@ -176,27 +137,27 @@ fn a_newly_written_key_is_highlighted_once() {
         seen.rows.iter().map(|row| row.flash).collect::<Vec<_>>()
     };
     let mut keys = shown_panel();
-    answer_due_query(&mut keys, 1, 3, vec![view(vec![key("a", 2), key("b", 3)], 2)]);
+    answer_query(&mut keys, 3, vec![view(vec![key("a", 2), key("b", 3)], 2)]);
     assert_eq!(flashes(&keys), [0, 0], "what was there at first is not new");
-    answer_due_query(&mut keys, 2, 5, vec![view(vec![key("a", 4), key("b", 3), key("c", 5)], 3)]);
+    answer_query(&mut keys, 5, vec![view(vec![key("a", 4), key("b", 3), key("c", 5)], 3)]);
     assert_eq!(flashes(&keys), [1, 0, 1]);
-    answer_due_query(&mut keys, 3, 6, vec![view(vec![key("a", 6), key("b", 3), key("c", 5)], 3)]);
+    answer_query(&mut keys, 6, vec![view(vec![key("a", 6), key("b", 3), key("c", 5)], 3)]);
     assert_eq!(flashes(&keys), [2, 0, 1], "a second write is another mark, and c is the same");
     keys.reduce(viewport_event(0));
     assert_eq!(flashes(&keys), [0, 0, 0], "what is scrolled back into sight is not new again");
     keys.reduce(KeysEvent::Sorted(true));
-    answer_due_query(&mut keys, 4, 7, vec![view(vec![key("a", 6), key("aa", 7), key("c", 5)], 3)]);
+    answer_query(&mut keys, 7, vec![view(vec![key("a", 6), key("aa", 7), key("c", 5)], 3)]);
     assert_eq!(flashes(&keys), [0, 1, 0], "seen in another way, only what is new");
 }
 
 #[test]
 fn the_active_row_follows_its_key() {
     let mut keys = shown_panel();
-    answer_due_query(&mut keys, 1, 2, vec![view(vec![key("b", 1), key("c", 2)], 2)]);
+    answer_query(&mut keys, 2, vec![view(vec![key("b", 1), key("c", 2)], 2)]);
     keys.reduce(KeysEvent::Active(1));
-    answer_due_query(&mut keys, 2, 3, vec![view(vec![key("a", 3), key("b", 1), key("c", 2)], 3)]);
+    answer_query(&mut keys, 3, vec![view(vec![key("a", 3), key("b", 1), key("c", 2)], 3)]);
     assert_eq!(keys.active_row, 2);
-    answer_due_query(&mut keys, 3, 4, vec![view(vec![key("a", 3)], 1)]);
+    answer_query(&mut keys, 4, vec![view(vec![key("a", 3)], 1)]);
     assert_eq!(keys.active_row, 0);
 }
 
@@ -204,33 +165,28 @@ fn the_active_row_follows_its_key() {
 fn details_query_one_key_and_report_its_deletion() {
     let mut keys = shown_panel();
     let all = || vec![view(vec![key("a", 2), key("ab", 1)], 2)];
-    answer_due_query(&mut keys, 1, 2, all());
+    answer_query(&mut keys, 2, all());
     keys.reduce(KeysEvent::Detail(Some(b"a".to_vec())));
-    let question = answer_due_query(&mut keys, 2, 2, vec![view(vec![key("a", 2)], 2)]);
+    let question = answer_query(&mut keys, 2, vec![view(vec![key("a", 2)], 2)]);
     assert_eq!((question.len(), question[0].limit), (1, 1));
     let detail = |keys: &Keyspace| keys.results.as_ref().and_then(|seen| seen.detail.clone());
     assert_eq!(detail(&keys).map(|pair| pair.mod_revision), Some(2));
-    answer_due_query(&mut keys, 3, 3, vec![view(vec![key("ab", 1)], 1)]);
+    answer_query(&mut keys, 3, vec![view(vec![key("ab", 1)], 1)]);
     assert_eq!(detail(&keys), None, "ab is another key");
     assert_eq!(row_names(&keys), ["a", "ab"], "the rows wait as they were");
     keys.reduce(KeysEvent::Detail(None));
-    answer_due_query(&mut keys, 4, 3, vec![view(vec![key("ab", 1)], 1)]);
+    answer_query(&mut keys, 3, vec![view(vec![key("ab", 1)], 1)]);
     assert_eq!(row_names(&keys), ["ab"]);
 }
 
 #[test]
 fn without_members_the_rows_stay_and_are_not_queried_again() {
     let mut keys = shown_panel();
-    answer_due_query(&mut keys, 1, 2, vec![view(vec![key("a", 2)], 1)]);
-    let dead = Frame::default();
-    let QueryDue::Now(question) = keys.query_due(&dead, 9000.0) else {
-        panic!("the members are gone")
-    };
-    keys.record_query(2, question, &dead, 9000.0);
-    keys.receive_reply(2, None, &dead);
+    answer_query(&mut keys, 2, vec![view(vec![key("a", 2)], 1)]);
+    keys.receive_reply(&keys.query_ranges(), None, &Frame::default());
     assert!(keys.all_members_down);
     assert_eq!(row_names(&keys), ["a"]);
-    assert_eq!(keys.query_due(&dead, 99_000.0), QueryDue::Not);
+    assert!(!keys.is_stale());
 }
 
 #[test]
@@ -238,9 +194,8 @@ fn a_new_session_keeps_the_settings_and_drops_the_results() {
     let mut keys = shown_panel();
     keys.reduce(KeysEvent::Sorted(true));
     keys.reduce(KeysEvent::Prefix("/a/".into()));
-    answer_due_query(&mut keys, 1, 2, vec![view(vec![key("/a/b", 2)], 1)]);
-    let other = keys.without_results();
-    assert_eq!((other.prefix.as_str(), other.is_sorted, other.is_shown), ("/a/", true, true));
-    assert_eq!(other.results, None);
-    assert!(matches!(other.query_due(&frame("m2", 2), 0.0), QueryDue::Now(_)));
+    answer_query(&mut keys, 2, vec![view(vec![key("/a/b", 2)], 1)]);
+    keys.reduce(KeysEvent::DropResults);
+    assert_eq!((keys.prefix.as_str(), keys.is_sorted, &keys.results), ("/a/", true, &None));
+    assert!(keys.is_stale());
 }

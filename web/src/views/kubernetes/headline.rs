@@ -1,9 +1,9 @@
-//! The headline of a Kubernetes session. It is shown above every view that needs the control
-//! plane's state, so it also polls for that state.
+//! The headline of a Kubernetes session.
 
-use super::{Replies, use_model, use_polling};
-use crate::page::language::{current_language, fill};
-use crate::widgets::ControllerHandle;
+use super::use_model;
+use crate::browser::language::{current_language, fill};
+use crate::session::handle::SessionHandle;
+use crate::session::state::Replies;
 use draw::kubernetes::{Headline, Tone};
 use frame::Frame;
 use std::rc::Rc;
@@ -11,18 +11,17 @@ use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    pub(crate) controller: ControllerHandle,
-    pub(crate) session: u64,
+    pub(crate) session: SessionHandle,
+
     pub(crate) replies: Replies,
     pub(crate) frame: Rc<Frame>,
-    pub(crate) alarms: crate::views::diagram::alarms::Alarms,
+    pub(crate) alarms: crate::session::state::Alarms,
     /// A scene's setup commands are still running.
     pub(crate) is_setting_up: bool,
 }
 
 #[component]
 pub(crate) fn KubernetesHeadline(props: &Props) -> Html {
-    use_polling(&props.controller, props.session);
     let headline = match use_model(&props.replies, &props.frame) {
         Some(model) if !props.is_setting_up => model.headline.clone(),
         _ => Headline { text: fill("Setting up the cluster\u{2026}", &[]), ..Headline::default() },

@@ -1,10 +1,9 @@
 //! The Kubernetes diagram as SVG, with a text alternative for screen readers.
 
-use super::{Replies, use_model};
-use crate::page::keyboard::focus_console;
-use crate::page::language::say;
-use crate::terminal::TerminalEvent;
-use crate::widgets::ControllerHandle;
+use super::use_model;
+use crate::browser::language::say;
+use crate::session::handle::{Request, SessionHandle};
+use crate::session::state::Replies;
 use crate::widgets::size::use_size;
 use draw::kubernetes::{Anchor, Group, GroupKind, Model, Rect, Shape, layout};
 use frame::Frame;
@@ -13,7 +12,7 @@ use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    pub(crate) controller: ControllerHandle,
+    pub(crate) session: SessionHandle,
     pub(crate) replies: Replies,
     pub(crate) frame: Rc<Frame>,
 }
@@ -32,7 +31,7 @@ pub(crate) fn KubernetesView(props: &Props) -> Html {
             data-single-member={(members <= 1).to_string()}
         >
             if let Some(model) = model.filter(|_| size.0 > 0 && size.1 > 0) {
-                <Drawing controller={props.controller.clone()} {model} size={size} />
+                <Drawing session={props.session.clone()} {model} size={size} />
             }
         </div>
     }
@@ -40,7 +39,7 @@ pub(crate) fn KubernetesView(props: &Props) -> Html {
 
 #[derive(Properties, PartialEq)]
 struct DrawingProps {
-    controller: ControllerHandle,
+    session: SessionHandle,
     model: Rc<Model>,
     size: (i32, i32),
 }
@@ -58,7 +57,7 @@ fn Drawing(props: &DrawingProps) -> Html {
                 aria-label={say("Kubernetes cluster")}
                 aria-describedby="kube-text"
             >
-                { for diagram.groups.iter().map(|it| render_group(&props.controller, it)) }
+                { for diagram.groups.iter().map(|it| render_group(&props.session, it)) }
             </svg>
             <ul id="kube-text" class="unseen" data-testid="kubernetes-text">
                 { for props.model.descriptions().into_iter().map(|text| html! { <li>{ text }</li> }) }
@@ -67,7 +66,7 @@ fn Drawing(props: &DrawingProps) -> Html {
     }
 }
 
-fn render_group(controller: &ControllerHandle, group: &Group) -> Html {
+fn render_group(session: &SessionHandle, group: &Group) -> Html {
     let (class, component) = match group.kind {
         GroupKind::Machine => ("kube-machine", None),
         GroupKind::Node => ("kube-node", None),
@@ -75,13 +74,8 @@ fn render_group(controller: &ControllerHandle, group: &Group) -> Html {
         GroupKind::Connection => ("kube-connection", None),
     };
     let machine = Some(group.machine.clone()).filter(|machine| !machine.is_empty());
-    let open = machine.clone().map(|machine| {
-        let controller = controller.clone();
-        Callback::from(move |()| {
-            controller.dispatch(TerminalEvent::SwitchConsole(machine.clone()));
-            focus_console(&controller);
-        })
-    });
+    let open =
+        machine.clone().map(|machine| session.callback::<()>(Request::OpenTerminal(machine)));
     // A click on a tile also opens the terminal, but only the boxes are in the tab order.
     let is_button = open.is_some() && component.is_none();
     let onkeydown = open.clone().filter(|_| is_button).map(|open| {

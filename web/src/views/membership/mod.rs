@@ -1,17 +1,17 @@
 //! The membership view: voters, learners and removed members with their actions, the preview of the
 //! action that is pointed at, and the steps of the present journey.
 
-use crate::page::language::{current_language, fill, say};
-use crate::state::{Event, HOST, State};
-use crate::terminal::TerminalEvent;
-use crate::views::explanation::Question;
-use crate::views::explanation::view::render_why_button;
-use crate::widgets::ControllerHandle;
+use super::ViewContext;
+use crate::browser::language::{current_language, fill, say};
+use crate::session::HOST;
+use crate::session::handle::{Request, SessionHandle};
+use crate::session::why_button::render_why_button;
 use crate::widgets::shapes::render_shapes;
 use draw::members::{
     Card, Change, DISC_SIZE, Forecast, JourneyStep, Membership, Outcome, Progress, Seat, Seats,
     memberships, settling_s,
 };
+use why::Question;
 use yew::prelude::*;
 
 /// A longer name is abbreviated in its disc, and repeated below it.
@@ -19,13 +19,13 @@ const SHORT_NAME_BYTES: usize = 4;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    controller: ControllerHandle,
+    session: SessionHandle,
     cluster: Membership,
     settling_s: u64,
 }
 
 /// Uses the session's own frame, because the diagram's lacks the removed members.
-pub(crate) fn render_membership(controller: ControllerHandle, state: &State) -> Html {
+pub(crate) fn render(ViewContext { session, state, .. }: ViewContext<'_>) -> Html {
     let language = current_language();
     let has_kubeadm = state.params.options.kubernetes;
     let clusters = memberships(&state.frame, &state.diagram.membership, has_kubeadm, &language);
@@ -34,7 +34,7 @@ pub(crate) fn render_membership(controller: ControllerHandle, state: &State) -> 
         html! {
             <MembershipView
                 key={index}
-                controller={controller.clone()}
+                session={session.clone()}
                 {cluster}
                 settling_s={settling_s(&state.frame)}
             />
@@ -59,7 +59,7 @@ struct View<'a> {
 
 #[component]
 fn MembershipView(props: &Props) -> Html {
-    let Props { controller, cluster, .. } = props;
+    let Props { session, cluster, .. } = props;
     let pointed = use_state_eq(|| None::<ForecastId>);
     // A voter that has been a learner here slides over when it is promoted.
     let learners = use_mut_ref(Vec::<u64>::new);
@@ -84,7 +84,7 @@ fn MembershipView(props: &Props) -> Html {
             <div class={classes!("membership-head", cluster.headline.is_bad.then_some("bad"))}>
                 <h2 data-testid="membership-headline">{ &cluster.headline.text }</h2>
                 <span>
-                    { for (missing > 0).then(|| render_why_button(controller, Question::Leader, "why-quorum", true)) }
+                    { for (missing > 0).then(|| render_why_button(session, Question::Leader, "why-quorum", true)) }
                     <span class={classes!("chip", level)}>
                         { fill("Quorum: {0}", &[&cluster.seats.describe(&current_language())]) }
                     </span>
@@ -166,15 +166,14 @@ impl View<'_> {
         };
         let enter = point(Some((forecast.change, forecast.subject)));
         let leave = point(None);
-        let controller = self.props.controller.clone();
+        let session = self.props.session.clone();
         let command = self.command(forecast);
         let point = self.point.clone();
         let onclick = Callback::from(move |event: MouseEvent| {
             // A second click would hit the action that has taken this one's place.
             if event.detail() <= 1 {
                 point.set(None);
-                controller.dispatch(TerminalEvent::SwitchConsole(HOST.into()));
-                controller.exec(HOST, command.clone());
+                session.request(Request::Run { host: HOST.into(), line: command.clone() });
             }
         });
         html! {
@@ -196,7 +195,7 @@ impl View<'_> {
     }
 
     fn render_card(&self, card: &Card, is_in_quorum: bool, was_promoted: bool) -> Html {
-        let controller = &self.props.controller;
+        let session = &self.props.session;
         let actions = self.props.cluster.forecasts.iter().filter(|it| it.subject == Some(card.id));
         let preview =
             self.pointed.filter(|it| it.subject == Some(card.id)).map(|it| match it.change {
@@ -214,7 +213,7 @@ impl View<'_> {
             preview,
             is_dropped.then_some("leaving")
         );
-        let select = controller.event_callback(Event::Select(Some(card.name.clone())));
+        let select = session.callback(Request::Select(Some(card.name.clone())));
         html! {
             <div key={card.id} {class} data-testid="member-card" data-name={card.name.clone()}>
                 <button
@@ -237,7 +236,7 @@ impl View<'_> {
                 />
                 <span class={classes!("member-note", card.is_failing.then_some("bad"))}>
                     { &card.note }
-                    { for (card.is_failing && card.has_started).then(|| render_why_button(controller, Question::Member(card.name.clone()), "why-card", true)) }
+                    { for (card.is_failing && card.has_started).then(|| render_why_button(session, Question::Member(card.name.clone()), "why-card", true)) }
                 </span>
                 <div class="member-actions">
                     { for actions.map(|it| self.render_action(it, say(it.change.labels()[0]), "member-action")) }
@@ -396,8 +395,7 @@ fn render_seats(title: AttrValue, seats: &Seats, before: &Seats) -> Html {
 fn render_forecasts(props: &Props) -> Html {
     let row = |forecast: &Forecast| {
         let (class, outcome) = forecast.outcome.chip(&current_language());
-        let onclick =
-            props.controller.event_callback(TerminalEvent::Insert(forecast.command.clone()));
+        let onclick = props.session.callback(Request::Insert(forecast.command.clone()));
         html! {
             <li key={forecast.label.clone()} data-testid="forecast">
                 <button title={forecast.command.clone()} {onclick}>{ &forecast.label }</button>

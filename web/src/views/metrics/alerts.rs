@@ -1,6 +1,6 @@
 //! The alerts above the charts: the active ones, or on request all of them.
 
-use crate::page::language::{current_language, fill, say};
+use crate::browser::language::{current_language, fill, say};
 use draw::metrics::alerts::{Row, State, summary};
 use timeline::metrics::AlertRule;
 use yew::prelude::*;

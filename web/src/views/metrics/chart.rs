@@ -1,6 +1,6 @@
 //! One chart, with the members' values at the time under the pointer or chosen with the arrow keys.
 
-use crate::page::language::{current_language, fill, say};
+use crate::browser::language::{current_language, fill, say};
 use crate::widgets::shapes::render_shapes;
 use crate::widgets::size::{pointer_x, use_size};
 use draw::metrics::{Chart, Reading, plot};

@@ -3,9 +3,10 @@
 mod alerts;
 mod chart;
 
-use crate::page::language::say;
+use super::ViewContext;
+use crate::browser::language::say;
+use crate::session::handle::SessionHandle;
 use crate::session::poll::{Schedule, use_report};
-use crate::widgets::ControllerHandle;
 use alerts::{render_alert_list, render_alert_toggle};
 use chart::ChartView;
 use draw::metrics::{Chart, colour_class};
@@ -17,7 +18,7 @@ use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    pub(crate) controller: ControllerHandle,
+    pub(crate) session: SessionHandle,
     pub(crate) epoch: u64,
     pub(crate) is_shown: bool,
     pub(crate) has_machines: bool,
@@ -30,12 +31,12 @@ pub(crate) fn MetricsTab(props: &Props) -> Html {
     // The chart under the pointer or with the focus, and the second that all charts mark.
     let cursor = use_state_eq(|| None::<(Chart, u64)>);
     let query = props.is_shown.then_some(*range);
-    let polled = use_report(&props.controller, props.epoch, Schedule::EVERY_MOMENT, query);
+    let polled = use_report(&props.session, props.epoch, Schedule::EVERY_MOMENT, query);
     let metrics = polled.report.unwrap_or_default();
     if !props.is_shown {
         return Html::default();
     }
-    let rows = draw::metrics::alerts::rows(&metrics, &crate::page::language::current_language());
+    let rows = draw::metrics::alerts::rows(&metrics, &crate::browser::language::current_language());
     let on_toggle = {
         let lists_all = lists_all.clone();
         Callback::from(move |_| lists_all.set(!*lists_all))
@@ -105,5 +106,16 @@ fn render_range_select(range: &UseStateHandle<TimeRange>) -> Html {
         >
             { for TimeRange::ALL.into_iter().map(option) }
         </select>
+    }
+}
+
+pub(crate) fn render(ViewContext { session, state, is_shown, .. }: ViewContext<'_>) -> Html {
+    html! {
+        <MetricsTab
+            epoch={session.epoch()}
+            {session}
+            {is_shown}
+            has_machines={state.has_machines()}
+        />
     }
 }

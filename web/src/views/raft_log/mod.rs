@@ -3,20 +3,21 @@
 //! Cells have the colours of the log tails in the diagram. A tick marks applied entries, and a
 //! triangle the leader's match index for that member.
 
-use crate::page::language::{fill, say};
-use crate::views::explanation::Question;
-use crate::views::explanation::view::ask_callback;
-use crate::widgets::ControllerHandle;
+use super::ViewContext;
+use crate::browser::language::{fill, say};
+use crate::session::handle::SessionHandle;
+use crate::session::why_button::ask_callback;
 use crate::widgets::auto_scroll::{AutoScroll, GrowthDirection, follow_on_resize, scroll_handler};
-use crate::widgets::goals::render_code_spans;
+use crate::widgets::text::render_code_spans;
 use draw::{Cluster, texts};
 use frame::{Frame, LogCell, MemberView};
 use std::rc::Rc;
+use why::Question;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    pub(crate) controller: ControllerHandle,
+    pub(crate) session: SessionHandle,
     pub(crate) frame: Rc<Frame>,
     pub(crate) started: bool,
     /// Whether the tab is visible. Scrolling a hidden tab would force a needless layout.
@@ -96,7 +97,7 @@ pub(crate) fn RaftLogTab(props: &Props) -> Html {
                     </p>
                 } else {
                     { for clusters.iter().zip(&columns).zip(&folds).map(|((cluster, at), folded)| {
-                        render_table(&props.controller, cluster, at, several, *folded, &unfold)
+                        render_table(&props.session, cluster, at, several, *folded, &unfold)
                     }) }
                 }
             </div>
@@ -117,7 +118,7 @@ fn newest_indexes(cluster: &Cluster) -> Vec<u64> {
 /// The logs of one cluster; indexes of different clusters are unrelated. If there are several
 /// clusters, `several` is the column count of the widest table.
 fn render_table(
-    controller: &ControllerHandle,
+    session: &SessionHandle,
     cluster: &Cluster,
     columns: &[u64],
     several: Option<usize>,
@@ -128,7 +129,7 @@ fn render_table(
     let head = |index: &u64| {
         let cells = cluster.members.iter().flat_map(|member| &member.cells);
         let is_narrow = cells.filter(|cell| cell.index == *index).all(is_publish);
-        let onclick = ask_callback(controller, Question::Entry { index: *index, term: None });
+        let onclick = ask_callback(session, Question::Entry { index: *index, term: None });
         html! {
             <th key={*index} scope="col" class={is_narrow.then_some("narrow")}>
                 <button
@@ -143,7 +144,7 @@ fn render_table(
         }
     };
     let (early, columns) = columns.split_at(folded);
-    let row = |member: &&MemberView| render_row(controller, member, early, columns, cluster);
+    let row = |member: &&MemberView| render_row(session, member, early, columns, cluster);
     let title = match several {
         Some(_) => fill("Raft log of cluster {0}", &[&format!("{:x}", cluster.id)]),
         None => fill("Raft log", &[]),
@@ -204,7 +205,7 @@ fn shorten_label(label: &str) -> String {
 }
 
 fn render_row(
-    controller: &ControllerHandle,
+    session: &SessionHandle,
     member: &MemberView,
     early: &[u64],
     columns: &[u64],
@@ -218,7 +219,7 @@ fn render_row(
     let cell = |index: &u64| {
         let cell = member.cells.iter().find(|c| c.index == *index);
         let question = cell.map(|it| Question::Entry { index: it.index, term: Some(it.term) });
-        let onclick = question.map(|question| ask_callback(controller, question));
+        let onclick = question.map(|question| ask_callback(session, question));
         html! {
             <td
                 key={*index}
@@ -280,6 +281,14 @@ fn cell_tooltip(member: &MemberView, cell: Option<&LogCell>) -> Option<String> {
         fill("Entry {1} on {0}, term {2}: {3} ({4})", &[&member.name, index, term, label, &state]);
     let meaning = say("A member publishes its name and client URLs each time it starts.");
     Some(if is_publish(cell) { format!("{text}\n{meaning}") } else { text })
+}
+
+pub(crate) fn render(ViewContext { session, state, is_shown, .. }: ViewContext<'_>) -> Html {
+    // During a replay the table shows the same moment as the diagram.
+    let is_replayed = is_shown && state.diagram.replays.is_playing();
+    let frame =
+        if is_replayed { state.diagram_frame() } else { state.diagram.stable_frame.clone() };
+    html! { <RaftLogTab {session} {frame} started={state.started} is_visible={is_shown} /> }
 }
 
 #[cfg(test)]

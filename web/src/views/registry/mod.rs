@@ -3,28 +3,24 @@
 //! It is only in the second wasm module, and its queries never affect a run. One query is pending
 //! at a time. Nothing is queried while the store does not change or the views are hidden.
 
-mod commands;
 mod follow;
 mod listing;
 mod put;
 pub(crate) mod view;
 
-use crate::page::language::current_language;
-use crate::page::layout::View;
-use crate::state::State;
-use draw::registry::follow::{chains, is_break, owners};
-use follow::Follow;
-use frame::Micros;
-use listing::Listing;
-pub(crate) use put::{build_command as put_line, connection_flags};
-use std::collections::BTreeMap;
-
+use super::View;
+use crate::browser::language::current_language;
 use draw::registry::causes::{Command, WriteGroup, group_writes};
 use draw::registry::explorer::{Action, Explorer, Node};
+use draw::registry::follow::{chains, is_break, owners};
 use draw::registry::writes::{is_lease, merge_views};
+use follow::Follow;
 use frame::kubernetes::{DecodedValue, KubeQuery, KubeReply, ServerView, Versions, WriteView};
-use frame::{Frame, FromLab, KeyQuery, KeyQueryRange, PairView, Status, ToLab};
+use frame::{Frame, FromLab, KeyQuery, KeyQueryRange, Micros, PairView, Status, ToLab};
+use listing::Listing;
+pub(crate) use put::build_command as put_line;
 use std::cell::RefCell;
+use std::collections::BTreeMap;
 use std::rc::Rc;
 
 /// The value of the selected key.
@@ -65,7 +61,7 @@ pub(crate) struct Registry {
     versions: Option<((String, i64), Versions)>,
     /// The write log has changed since the chains were built.
     has_stale_chains: bool,
-    commands: Vec<Command>,
+    commands: Rc<Vec<Command>>,
     listing: Listing,
     /// The store's revision at the last [`Registry::tick`]; `None` before the first.
     revision: Option<Option<i64>>,
@@ -221,11 +217,11 @@ impl Registry {
         Some(message)
     }
 
-    /// Updates the commands from the terminals. `message` is one that `state` has not seen yet.
-    pub(crate) fn collect_commands(&mut self, state: &State, message: Option<&FromLab>) {
-        commands::collect(&mut self.commands, state, message);
-        // Only now is its start known, and so whether the log has all of its writes.
-        if matches!(message, Some(FromLab::Done { .. })) && self.view.shows_kubernetes_data() {
+    pub(crate) fn set_commands(&mut self, commands: &Rc<Vec<Command>>) {
+        let last_end_us = |all: &[Command]| all.iter().filter_map(|it| it.end_us).max();
+        let before = std::mem::replace(&mut self.commands, Rc::clone(commands));
+        // A command's start is known only at its end, and so is whether the log has all of its writes.
+        if last_end_us(&before) != last_end_us(commands) && self.view.shows_kubernetes_data() {
             self.regroup_writes();
         }
     }

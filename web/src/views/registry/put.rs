@@ -1,18 +1,7 @@
 //! Builds the shell command that puts an edited object into etcd, bypassing the API server.
 
+use crate::session::connection_flags;
 use frame::MemberView;
-
-/// The TLS flags for kubeadm's certificate paths on an etcd machine.
-const TLS_FLAGS: &str = "--cacert /etc/kubernetes/pki/etcd/ca.crt --cert /etc/kubernetes/pki/etcd/server.crt \
-    --key /etc/kubernetes/pki/etcd/server.key";
-
-/// The flags that etcdctl needs to reach a member of a kubeadm cluster, each after a space.
-pub(crate) fn connection_flags(member: Option<&MemberView>) -> String {
-    match member.and_then(|member| member.client_urls.first()) {
-        Some(url) if url.starts_with("https") => format!(" --endpoints {url} {TLS_FLAGS}"),
-        _ => String::new(),
-    }
-}
 
 /// If `is_binary`, `auger` encodes the text as protobuf.
 pub(crate) fn build_command(

@@ -1,10 +1,8 @@
 //! Tests of the queries for Kubernetes' data, and of the handling of their responses.
 
 use super::*;
-use crate::state::Event;
-use crate::terminal::TerminalEvent;
 use frame::kubernetes::ValueSegment;
-use frame::{CommandEnd, KeyReply, MemberView, PairsView};
+use frame::{KeyReply, MemberView, PairsView};
 
 fn registry_with_view(view: View) -> Registry {
     let mut registry = Registry::default();
@@ -109,27 +107,6 @@ fn a_late_value_is_not_shown_for_another_key() {
     registry.select_write(write(6, "/registry/pods/a/c"));
     let late = PairView { key: b"/registry/pods/a/b".into(), ..PairView::default() };
     assert!(!registry.receive(&key_reply(1, vec![late]), 0.0));
-}
-
-#[test]
-fn a_command_is_remembered_after_its_terminal_is_cleared() {
-    let mut registry = Registry::default();
-    let mut state = State::new(crate::session::params::parse(""));
-    state.reduce(TerminalEvent::LineSent {
-        call: 1,
-        host: "client".into(),
-        line: "kubectl run a".into(),
-    });
-    registry.collect_commands(&state, None);
-    assert_eq!(registry.commands[0].end_us, None);
-    let after = CommandEnd { time_us: 9, took_us: 2, ..CommandEnd::default() };
-    let done = FromLab::Done { call: 1, code: 0, output: String::new(), after };
-    registry.collect_commands(&state, Some(&done));
-    state.reduce(Event::FromLab(done));
-    state.reduce(TerminalEvent::ClearConsole);
-    registry.collect_commands(&state, None);
-    let line = "kubectl run a".into();
-    assert_eq!(registry.commands, [Command { id: 1, line, start_us: 7, end_us: Some(9) }]);
 }
 
 #[test]

@@ -1,9 +1,10 @@
 //! The Requests tab of an attached page: the requests of the real clients, newest first.
 
-use crate::page::language::{fill, say};
+use super::ViewContext;
+use crate::browser::language::{fill, say};
+use crate::session::handle::SessionHandle;
 use crate::session::poll::{Schedule, use_report};
-use crate::widgets::ControllerHandle;
-use crate::widgets::goals::render_code_spans;
+use crate::widgets::text::render_code_spans;
 use draw::wording::{format_duration, format_time};
 use timeline::requests::{Query, Report, Request};
 use web_sys::HtmlInputElement;
@@ -13,13 +14,13 @@ const SCHEDULE: Schedule = Schedule { idle_interval_ticks: 2, ..Schedule::EVERY_
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    pub(crate) controller: ControllerHandle,
+    pub(crate) session: SessionHandle,
 }
 
 #[component]
-pub(crate) fn RequestsTab(Props { controller }: &Props) -> Html {
+pub(crate) fn RequestsTab(Props { session }: &Props) -> Html {
     let query = use_state_eq(Query::default);
-    let polled = use_report(controller, controller.epoch(), SCHEDULE, Some((*query).clone()));
+    let polled = use_report(session, session.epoch(), SCHEDULE, Some((*query).clone()));
     let report = polled.report.unwrap_or_default();
     let oninput = {
         let query = query.clone();
@@ -114,4 +115,8 @@ fn render_row(request: &Request) -> Html {
             </td>
         </tr>
     }
+}
+
+pub(crate) fn render(ViewContext { session, is_shown, .. }: ViewContext<'_>) -> Html {
+    html! { if is_shown { <RequestsTab {session} /> } }
 }

@@ -1,16 +1,15 @@
 //! The election experiment: replays one moment with many seeds in a scratch conductor, kills the
 //! leader in each run, and measures the time until the next one is elected.
 
+use crate::session::branches::Branch;
 use crate::session::conductor;
 use crate::session::conductor::Conductor;
-use crate::session::controller::Controller;
+use crate::session::handle::{Request, SessionHandle};
 use crate::session::query::Query;
-use crate::state::{Event, State};
-use crate::timeline::branches::{Branch, BranchEvent, SeekTarget};
-use crate::timeline::seek::seek;
+use crate::session::state::SessionState;
 use draw::sequence::elections::{Election, election_after};
-use frame::session::{self, Moment, RecordedInput, Seek, SessionInput, SessionLog};
-use frame::{Action, FromLab, Micros, ProcessAction, ToLab};
+use frame::session::{Moment, RecordedInput, Seek, SessionInput, SessionLog};
+use frame::{Action, FromLab, Micros, ProcessAction, ToLab, session};
 use gloo::timers::callback::Timeout;
 use js_sys::Date;
 use std::cell::RefCell;
@@ -59,7 +58,7 @@ pub(crate) enum Phase {
 }
 
 impl Experiment {
-    fn new(session: u64, state: &State) -> Experiment {
+    fn new(session: u64, state: &SessionState) -> Experiment {
         let ticks = state.frame.members.iter().map(|member| member.election_timeout_ticks).max();
         let limit_us = Micros::from(ticks.unwrap_or(0)) * TICK_US * TIMEOUTS_MAX;
         Experiment {
@@ -89,18 +88,15 @@ impl Experiment {
     }
 
     /// Adds a run to the page's session as a branch, and goes to just after its election.
-    pub(crate) fn open_run(&self, controller: &Rc<Controller>, run: usize) {
+    pub(crate) fn open_run(&self, session: &SessionHandle, run: usize) {
         let took_us =
             self.runs[run].as_ref().map_or(self.limit_us, |it| it.duration_us + AFTERMATH_US);
         let mut log = SessionLog { end_us: self.moment.time_us + took_us, ..(*self.log).clone() };
         log.inputs.extend(self.inputs_for_run(run));
         // The starting branch may have been removed since.
-        let parent = self.branch.min(controller.state().branches.all.len() - 1);
+        let parent = self.branch.min(session.state().branches.all.len() - 1);
         let added = Branch { log: Rc::new(log), origin: Some((parent, self.moment)) };
-        controller.dispatch(Event::Branches(BranchEvent::Add(added)));
-        let branch = controller.state().branches.all.len() - 1;
-        let moment = controller.state().branches.all[branch].log.end();
-        seek(controller, SeekTarget { branch, moment, plays: false });
+        session.request(Request::OpenBranch { branch: added, plays: false });
     }
 }
 
@@ -119,10 +115,10 @@ pub(crate) struct Runner {
 impl Runner {
     /// Starts at the moment that the page shows. `report` receives the results so far.
     pub(crate) fn start(
-        controller: &Controller,
+        session: &SessionHandle,
         report: Callback<Experiment>,
     ) -> Rc<RefCell<Runner>> {
-        let experiment = Experiment::new(controller.session_number(), &controller.state());
+        let experiment = Experiment::new(session.connection().session_number(), &session.state());
         let until_us = experiment.moment.time_us;
         let mut prefix = experiment.log.inputs.clone();
         prefix.push(RecordedInput {

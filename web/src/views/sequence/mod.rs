@@ -2,3 +2,5 @@
 
 pub(crate) mod experiment;
 pub(crate) mod view;
+
+pub(super) use view::render;

@@ -74,7 +74,39 @@ pub fn findings(source: &Source) -> Vec<String> {
         return Vec::new();
     }
     let rules = RULES.iter().filter(|rule| source.path.starts_with(rule.path));
-    rules.flat_map(|rule| rule_findings(rule, &source.path, &source.text)).collect()
+    let found = rules.flat_map(|rule| rule_findings(rule, &source.path, &source.text));
+    found.chain(page_findings(source)).collect()
+}
+
+/// The layers of the page, lowest first. A module may name only itself and lower layers.
+const PAGE_LAYERS: [&[&str]; 6] =
+    [&["browser"], &["widgets"], &["session"], &["terminal", "views"], &["activity"], &["app"]];
+
+fn page_findings(Source { path, text }: &Source) -> Vec<String> {
+    if !path.starts_with("web/src/") || path == "web/src/lib.rs" {
+        return Vec::new();
+    }
+    let layer = |name: &str| PAGE_LAYERS.iter().position(|layer| layer.contains(&name));
+    let module = module_path(path);
+    let Some(own_layer) = layer(&module[1]) else {
+        return vec![format!("{path}:1: move this module into one of the page's layers")];
+    };
+
+    let own_view = module.get(2).filter(|_| module[1] == "views");
+    let problem = |name: &str| match Vec::from_iter(name.split("::"))[..] {
+        ["crate", "views", view, ..] if own_view.is_some_and(|own| own != view) => {
+            // The types of the table of views are for all of them.
+            view.starts_with(char::is_lowercase).then_some("views do not import each other")
+        }
+        ["crate", top, ..] if top != module[1] && layer(top) >= Some(own_layer) => {
+            Some("imports point to lower layers")
+        }
+        _ => None,
+    };
+    let names = referenced_paths(&module, &mask_without_tests(text)).into_iter();
+    names
+        .filter_map(|(line, name)| Some(format!("{path}:{line}: {name}: {}", problem(&name)?)))
+        .collect()
 }
 
 fn rule_findings(rule: &Rule, path: &str, text: &str) -> Vec<String> {
@@ -158,6 +190,23 @@ fn resolve_super(module: &[String], path: Vec<String>) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_imports_of_the_page_point_one_way() {
+        for (file, text, count) in [
+            ("app/a.rs", "use crate::{activity::State, views::keys::Row};", 0),
+            ("activity/a.rs", "fn f() { crate::app::start() }", 1),
+            ("views/mod.rs", "use crate::views::keys;", 0),
+            ("views/keys/a.rs", "use crate::{session::A, views::{keys::B, ViewContext}};", 0),
+            ("views/keys/mod.rs", "use super::history::A;", 1),
+            ("views/keys/a.rs", "use crate::{activity::State, terminal::A};", 2),
+            ("browser/a.rs", "use crate::widgets::A;", 1),
+            ("stranger.rs", "", 1),
+        ] {
+            let found = findings(&Source { path: format!("web/src/{file}"), text: text.into() });
+            assert_eq!(found.len(), count, "{file} {text}: {found:?}");
+        }
+    }
 
     const RULE: Rule = Rule {
         path: "crates/house/src/kitchen/",

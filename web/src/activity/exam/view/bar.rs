@@ -1,13 +1,12 @@
 //! A bar that leads back to a running exam while the page shows something else.
 
 use super::Clock;
-use crate::activity::exam::now_ms;
+use crate::activity::classroom::has_assigned_attempt;
+use crate::activity::controller::handle::{ControllerHandle, click_callback};
 use crate::activity::exam::run::{open_exam, shown_exam_task};
-use crate::classroom::has_assigned_attempt;
-use crate::page::language::say;
-use crate::state::State;
-use crate::widgets::ControllerHandle;
-use crate::widgets::goals::click_callback;
+use crate::activity::state::State;
+use crate::browser::language::say;
+use crate::browser::now_ms;
 use yew::prelude::*;
 
 pub(crate) fn render_exam_bar(controller: &ControllerHandle, state: &State) -> Html {

@@ -8,26 +8,26 @@ use super::run::{
     TaskRef, hand_in_exam, open_exam, shown_exam_task, start_exam, switch_exam_task,
     toggle_exam_flag, undo_exam_reset, unsettled_task,
 };
-use super::{ExamState, now_ms, store};
+use super::{ExamState, store};
+use crate::activity::classroom::has_assigned_attempt;
+use crate::activity::controller::Controller;
+use crate::activity::controller::handle::{ControllerHandle, click_callback, render_button};
 use crate::activity::lesson::Run;
 use crate::activity::lesson::view::prose::render_blocks;
 use crate::activity::lesson::view::{
     Props, render_back_button, render_reset_button, render_status,
 };
+use crate::activity::state::page::{Dialog, PageEvent};
+use crate::browser::language::{fill, say};
 use crate::browser::storage::Stores;
-use crate::classroom::has_assigned_attempt;
-use crate::page::language::{fill, say};
-use crate::page::{Dialog, PageEvent, language};
-use crate::session::controller::Controller;
-use crate::widgets::goals::{click_callback, render_button};
-use crate::widgets::{ByIdentity, ControllerHandle};
+use crate::browser::{language, now_ms};
+use crate::widgets::ByIdentity;
 pub(crate) use bar::render_exam_bar;
-use sheet::ResultSheet;
-
 use draw::wording::format_minutes;
 use frame::Lesson;
 use gloo::timers::callback::Interval;
 use practice::{Attempt, Exam, TaskAttempt};
+use sheet::ResultSheet;
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -186,7 +186,7 @@ fn render_task(
                 { fill("Task {0} of {1} \u{b7} weight {2}%", &[&(position + 1), &exam.tasks.len(), &weight]) }
             </h3>
             <h2 tabindex="-1" {lang} data-testid="lesson-title">{ &lesson.title }</h2>
-            { crate::page::language::render_fallback_note(lang) }
+            { crate::browser::language::render_fallback_note(lang) }
             <p class="callout warn" hidden={!is_changed} data-testid="exam-task-changed">
                 { say("This task has changed since you worked on it. You keep the points that you had earned. Reset task starts its new version, and gives up those points.") }
             </p>

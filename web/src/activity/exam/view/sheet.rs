@@ -1,18 +1,18 @@
 //! An exam's result sheet: the score, and for each task its checks, the reason for each missed one,
 //! and a model solution.
 
-use crate::activity::exam::now_ms;
+use crate::activity::classroom::has_assigned_attempt;
+use crate::activity::controller::handle::{ControllerHandle, click_callback, render_button};
 use crate::activity::exam::run::{open_exam, retake_exam};
 use crate::activity::lesson::LearningState;
 use crate::activity::lesson::scenario::fetch_variant;
 use crate::activity::lesson::view::print_page;
 use crate::activity::lesson::view::prose::{render_blocks, render_inlines};
-use crate::classroom::has_assigned_attempt;
-use crate::page::language::{fill, say};
-use crate::page::{Dialog, PageEvent, language};
-use crate::widgets::goals::{click_callback, render_button};
+use crate::activity::state::page::{Dialog, PageEvent};
+use crate::browser::language::{fill, say};
+use crate::browser::{language, now_ms};
+use crate::widgets::goals;
 use crate::widgets::modal::Modal;
-use crate::widgets::{ControllerHandle, goals};
 use draw::wording::format_minutes;
 use frame::{GoalView, Lesson};
 use practice::{Task, TaskAttempt};
@@ -60,7 +60,7 @@ pub(super) fn ResultSheet(props: &Props) -> Html {
     });
     let used = format_minutes(attempt.elapsed_s(now_ms()).into());
     html! {
-        <Modal controller={controller.clone()} open={props.open} {title}>
+        <Modal on_close={controller.close_dialog_callback()} open={props.open} {title}>
             <div
                 class="exam-score"
                 data-testid="exam-result"

@@ -1,11 +1,10 @@
 //! The parts of a step that react to the learner: answer fields, state hints and dead ends.
 
 use super::prose::render_blocks;
+use crate::activity::controller::handle::{ControllerHandle, render_send_button};
 use crate::activity::lesson::update::LessonEvent;
-use crate::page::language::say;
-use crate::state::HOST;
-use crate::widgets::ControllerHandle;
-use crate::widgets::goals::render_send_button;
+use crate::browser::language::say;
+use crate::session::HOST;
 use practice::Condition;
 use std::rc::Rc;
 use web_sys::HtmlInputElement;
@@ -67,7 +66,8 @@ pub(crate) fn AnswerField(props: &Props) -> Html {
                 return drop(input.focus());
             };
             // A running program would read the line as its input.
-            let is_busy = controller.state().frame.hosts.first().is_some_and(|host| host.busy);
+            let is_busy =
+                controller.state().session.frame.hosts.first().is_some_and(|host| host.busy);
             is_refused.set(is_busy);
             if !is_busy {
                 controller.exec(HOST, line);

@@ -1,8 +1,8 @@
 //! The print version of a lesson: all steps with space for notes, then the solutions.
 
 use super::prose::{render_blocks, render_inlines};
-use crate::page::language::say;
-use crate::widgets::ControllerHandle;
+use crate::activity::controller::handle::ControllerHandle;
+use crate::browser::language::say;
 use draw::library::option_order;
 use frame::{Lesson, LessonStep, Question};
 use std::rc::Rc;

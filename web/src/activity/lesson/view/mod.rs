@@ -11,23 +11,25 @@ pub(crate) mod step_bar;
 use super::run::exit_to_library;
 use super::update::LessonEvent;
 use super::{LearningState, Phase, Run, StepOutcome};
+use crate::activity::controller::handle::{
+    ControllerHandle, click_callback, render_button, render_send_button, send_callback,
+};
+use crate::activity::controller::input_queue::SetupProgress;
 use crate::activity::drill::DrillState;
 use crate::activity::effects::send;
 use crate::activity::incident;
+use crate::activity::library::view::LibraryPage;
+use crate::activity::library::{Library, with_library};
 use crate::activity::setup_progress::render_progress_bar;
-use crate::library::view::LibraryPage;
-use crate::library::{Library, with_library};
-use crate::page::Dialog;
-use crate::page::language::{fill, say};
-use crate::page::layout::Pane;
-use crate::views::explanation::view::ask_callback;
-
-use crate::session::input_queue::SetupProgress;
-use crate::state::State;
-use crate::timeline::branches::Branches;
-use crate::widgets::goals::{click_callback, render_button, render_send_button, send_callback};
+use crate::activity::state::State;
+use crate::activity::state::layout::Pane;
+use crate::activity::state::page::Dialog;
+use crate::browser::language::{fill, say};
+use crate::session::branches::Branches;
+use crate::session::why_button::ask_callback;
 use crate::widgets::reveal::use_reveal;
-use crate::widgets::{ByIdentity, ControllerHandle, goals, render_command_line};
+use crate::widgets::text::render_command_line;
+use crate::widgets::{ByIdentity, goals};
 use draw::library::{Category, option_order};
 use frame::{Action, GoalView, Lesson, LessonStep};
 use guidance::{AnswerField, render_conditions};
@@ -65,7 +67,8 @@ impl Props {
             setup: state.setup_progress(),
             history: incident::debrief_history(state),
             shows_exam_result: state.page.dialog == Dialog::ExamResult,
-            is_blocked: state.frame.held && state.frame.hosts.iter().any(|host| host.busy),
+            is_blocked: state.session.frame.held
+                && state.session.frame.hosts.iter().any(|host| host.busy),
             is_presenting: state.page.is_presenting,
             pane: state.page.pane,
         }
@@ -353,7 +356,7 @@ fn render_step(props: &Props, lesson: &Lesson, step: &LessonStep, run: &Run) -> 
     html! {
         <>
             <h2 tabindex="-1" {lang} data-testid="lesson-title">{ &step.title }</h2>
-            { crate::page::language::render_fallback_note(lang) }
+            { crate::browser::language::render_fallback_note(lang) }
             <div class="task" data-testid="lesson-text">
                 { render_blocks(controller, lang, &step.text) }
             </div>
@@ -536,7 +539,7 @@ fn render_explanation(props: &Props, lang: &AttrValue, step: &LessonStep, run: &
             <h3>{ say("\u{2713} Step complete") }</h3>
             { render_blocks(&props.controller, lang, &step.after) }
             { for question.map(|question| html! {
-                <button class="show-why" data-testid="lesson-why" onclick={ask_callback(&props.controller, question)}>{ say("Show why, step by step") }</button>
+                <button class="show-why" data-testid="lesson-why" onclick={ask_callback(&props.controller.session(), question)}>{ say("Show why, step by step") }</button>
             }) }
             <div class="model-solution" hidden={!differs}>
                 <h3>{ say("Model solution") }</h3>

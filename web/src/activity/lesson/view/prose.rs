@@ -1,8 +1,9 @@
 //! Renders lesson text: paragraphs, lists, tables, images, and commands that can be copied or run.
 
+use crate::activity::controller::handle::ControllerHandle;
 use crate::activity::lesson::run::run_lesson_lines;
-use crate::page::language::say;
-use crate::widgets::{ControllerHandle, render_command_line as whole_words};
+use crate::browser::language::say;
+use crate::widgets::text::render_command_line as whole_words;
 use frame::{Alignment, Block, Inline};
 use js_sys::{Function, Reflect};
 use std::rc::Rc;

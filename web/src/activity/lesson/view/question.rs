@@ -1,8 +1,8 @@
 //! A multiple-choice question: a step's prediction, or one question of the quiz.
 
 use super::prose::{render_blocks, render_inlines};
-use crate::page::language::say;
-use crate::widgets::ControllerHandle;
+use crate::activity::controller::handle::ControllerHandle;
+use crate::browser::language::say;
 use frame::Question;
 use yew::prelude::*;
 

@@ -2,13 +2,13 @@
 //! or the button to continue.
 
 use super::{format_step_position, next_label};
+use crate::activity::controller::handle::{ControllerHandle, render_send_button, send_callback};
 use crate::activity::lesson::update::LessonEvent;
 use crate::activity::lesson::{LearningState, Phase};
-use crate::page::language::{fill, say};
-use crate::page::layout::Pane;
-use crate::state::Event;
-use crate::widgets::ControllerHandle;
-use crate::widgets::goals::{keep_focus, render_send_button, send_callback};
+use crate::activity::state::Event;
+use crate::activity::state::layout::Pane;
+use crate::browser::dom::keep_focus;
+use crate::browser::language::{fill, say};
 use draw::library::Category;
 use std::rc::Rc;
 use yew::prelude::*;

@@ -1,6 +1,6 @@
 //! Renders the History diagram as two SVG elements: the header and the rows.
 
-use crate::page::language::{current_language, fill};
+use crate::browser::language::{current_language, fill};
 use crate::widgets::shapes::render_shapes;
 use draw::byte_text::display_key;
 use draw::history::{Diagram, HEADER_HEIGHT, KeyRow, VersionBar, range_text};

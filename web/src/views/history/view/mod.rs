@@ -3,10 +3,11 @@
 mod diagram;
 mod parts;
 
-use crate::page::language::{current_language, fill, say};
+use crate::browser::language::{current_language, fill, say};
+use crate::session::handle::{Request, SessionHandle};
 use crate::session::poll::{Schedule, use_report};
-use crate::state::{Event, State};
-use crate::widgets::ControllerHandle;
+use crate::session::state::Subjects;
+use crate::views::ViewContext;
 use crate::widgets::size::use_size;
 use diagram::{Selection, render_diagram};
 use draw::history::{
@@ -23,15 +24,9 @@ const SCHEDULE: Schedule = Schedule { idle_interval_ticks: 5, ..Schedule::EVERY_
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    controller: ControllerHandle,
+    session: SessionHandle,
     epoch: u64,
     prefix: AttrValue,
-}
-
-impl Props {
-    pub(crate) fn from_state(controller: ControllerHandle, state: &State) -> Props {
-        Props { epoch: controller.epoch(), controller, prefix: state.history_prefix.clone() }
-    }
 }
 
 /// State that returns to `None` when `scope` changes.
@@ -47,7 +42,7 @@ fn use_scoped_state<T: Clone + PartialEq + 'static>(
 
 #[component]
 pub(crate) fn HistoryTab(props: &Props) -> Html {
-    let controller = &props.controller;
+    let session = &props.session;
     let prefix = &props.prefix;
     // After a seek, the same revision number may belong to another write.
     let scope = (props.epoch, prefix.clone());
@@ -66,8 +61,7 @@ pub(crate) fn HistoryTab(props: &Props) -> Html {
         selected: selected.clone(),
     };
     // The width is 0 while another pane covers the tab.
-    let history =
-        use_report(controller, props.epoch, SCHEDULE, (width > 0.0).then_some(query)).report;
+    let history = use_report(session, props.epoch, SCHEDULE, (width > 0.0).then_some(query)).report;
     let holders = history.as_ref().map_or(&[][..], |it| &it.holders);
     let report = history.as_ref().and_then(|it| it.report.clone());
     let is_down = history.is_some() && report.is_none();
@@ -111,10 +105,12 @@ pub(crate) fn HistoryTab(props: &Props) -> Html {
         }
     };
     let oninput = {
-        let controller = controller.clone();
+        let session = session.clone();
         move |event: InputEvent| {
             let typed = event.target_unchecked_into::<HtmlInputElement>().value();
-            controller.dispatch(Event::HistoryPrefix(typed));
+            let subjects = session.state().subjects.clone();
+            session
+                .request(Request::Subjects(Subjects { history_prefix: typed.into(), ..subjects }));
         }
     };
     let notes = match &report {
@@ -164,7 +160,7 @@ pub(crate) fn HistoryTab(props: &Props) -> Html {
             </div>
             <div class="history-selected" aria-live="polite">
                 if let Some((report, (key, version))) = shown.zip(version) {
-                    { parts::render_version_details(controller, report, key, version, &select) }
+                    { parts::render_version_details(session, report, key, version, &select) }
                 }
             </div>
         </div>
@@ -175,4 +171,8 @@ pub(crate) fn HistoryTab(props: &Props) -> Html {
 fn scroll_to_row(area: &Element, top: f64, height: f64) {
     let lowest = (top + height + HEADER_HEIGHT) as i32 - area.client_height();
     area.set_scroll_top(area.scroll_top().max(lowest).min(top as i32));
+}
+
+pub(crate) fn render(ViewContext { session, state, is_shown, .. }: ViewContext<'_>) -> Html {
+    html! { if is_shown { <HistoryTab epoch={session.epoch()} {session} prefix={&state.subjects.history_prefix} /> } }
 }

@@ -1,10 +1,9 @@
 //! The parts of the History tab around its diagram: paging, leases and the selected version.
 
 use super::diagram::Selection;
-use crate::page::language::{current_language, say};
-use crate::terminal::TerminalEvent;
-use crate::views::registry::connection_flags;
-use crate::widgets::ControllerHandle;
+use crate::browser::language::{current_language, say};
+use crate::session::connection_flags;
+use crate::session::handle::{Request, SessionHandle};
 use draw::history::{describe_version, get_command, lease_text};
 use mvcc_report::{Lease, Report, Version};
 use web_sys::HtmlInputElement;
@@ -73,7 +72,7 @@ pub(super) fn render_leases(report: &Report, holders: &[String]) -> Html {
 }
 
 pub(super) fn render_version_details(
-    controller: &ControllerHandle,
+    session: &SessionHandle,
     report: &Report,
     key: &[u8],
     version: &Version,
@@ -81,7 +80,7 @@ pub(super) fn render_version_details(
 ) -> Html {
     let details = describe_version(key, version, report, &current_language());
     let flags = {
-        let state = controller.state();
+        let state = session.state();
         let members = &state.frame.members;
         // The flags name kubeadm's certificates.
         let member = members.iter().find(|member| member.name == report.member);
@@ -105,7 +104,7 @@ pub(super) fn render_version_details(
                 <pre tabindex="0" role="group" translate="no" aria-label={say("Value")} data-testid="history-value">{ value }</pre>
             }
             <p class="hint" hidden={details.notes.is_empty()}>{ details.notes.join(" ") }</p>
-            <button class="command" title={say("Insert into the terminal")} data-testid="history-command" onclick={controller.event_callback(TerminalEvent::Insert(command.clone()))}>
+            <button class="command" title={say("Insert into the terminal")} data-testid="history-command" onclick={session.callback(Request::Insert(command.clone()))}>
                 <code translate="no">{ command.clone() }</code>
             </button>
         </div>

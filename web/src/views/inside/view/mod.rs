@@ -3,18 +3,17 @@
 
 mod parts;
 
-use crate::activity::effects::send;
-use crate::activity::update::ActivityEvent;
-use crate::page::language::{current_language, fill, say};
+use crate::browser::language::{current_language, fill, say};
+use crate::session::branches::SeekTarget;
+use crate::session::handle::{Request, SessionHandle};
 use crate::session::poll::{Schedule, use_report};
 use crate::session::query::AllFacts;
-use crate::state::State;
-use crate::timeline::branches::SeekTarget;
-use crate::timeline::seek::{fork_with_action, seek, visit};
-use crate::widgets::goals::{click_callback, render_code_spans};
+use crate::session::state::{SessionState, Subjects};
+use crate::views::ViewContext;
+use crate::widgets::ByIdentity;
 use crate::widgets::player::{Button, Command, Player, Position};
 use crate::widgets::size::zoom_of;
-use crate::widgets::{ByIdentity, ControllerHandle};
+use crate::widgets::text::render_code_spans;
 use draw::inside::{Caption, Picture, PowerCut, Report, Step, Subject, has_just_started, subjects};
 use frame::{Action, Micros, ProcessAction};
 use parts::{Parts, Pointed};
@@ -27,7 +26,7 @@ use yew::prelude::*;
 /// Watchers and leases change without a sign in the frame, so the view asks every second, and after
 /// each command. The rest keeps a large store from raising the cost.
 const FACTS_SCHEDULE: Schedule = Schedule {
-    version: |State { frame, branches, .. }| {
+    version: |SessionState { frame, branches, .. }| {
         let grain_us = if frame.held { 1 } else { frame.rate_us.clamp(1, 1_000_000) };
         [
             frame.time_us / grain_us,
@@ -52,7 +51,7 @@ const REPORT_SCHEDULE: Schedule = Schedule {
 
 #[derive(Properties, PartialEq)]
 struct Props {
-    controller: ControllerHandle,
+    session: SessionHandle,
     member: String,
     names: Vec<String>,
     epoch: u64,
@@ -63,8 +62,10 @@ struct Props {
     can_start: bool,
 }
 
-pub(super) fn render(controller: ControllerHandle, state: &State) -> Html {
-    let member = &state.inside_member;
+pub(super) fn render(
+    ViewContext { session, state, offers_explanations, .. }: ViewContext<'_>,
+) -> Html {
+    let member = &state.subjects.member;
     let members = &state.frame.members;
     let Some(own) = members.iter().find(|it| it.name == *member).or(members.first()) else {
         return html! {
@@ -79,15 +80,15 @@ pub(super) fn render(controller: ControllerHandle, state: &State) -> Html {
     let props = Props {
         member: own.name.clone(),
         names: members.iter().map(|it| it.name.clone()).collect(),
-        epoch: controller.epoch(),
+        epoch: session.epoch(),
         place: (state.branches.current, commands.count()),
         is_seeking: state.seeking.is_some(),
-        can_follow: state.offers_explanations() && !state.params.is_attached && !state.is_manual(),
+        can_follow: offers_explanations && !state.params.is_attached && !state.is_manual(),
         can_start: own.can_start() && has_button,
-        controller,
+        session,
     };
-    let session = props.controller.session_number();
-    html! { <InsideView key={session} ..props /> }
+    let key = props.session.connection().session_number();
+    html! { <InsideView {key} ..props /> }
 }
 
 #[derive(Clone, PartialEq)]
@@ -112,7 +113,7 @@ enum Mode {
 
 #[component]
 fn InsideView(props: &Props) -> Html {
-    let Props { controller, member, .. } = props;
+    let Props { session, member, .. } = props;
     let language = current_language();
     let chosen_mode = use_state_eq(|| Mode::Present);
     let mode = match &*chosen_mode {
@@ -132,8 +133,8 @@ fn InsideView(props: &Props) -> Html {
     };
     let query = subject.is_none().then(|| draw::inside::query(member));
     let facts =
-        use_report(controller, props.epoch, FACTS_SCHEDULE, subject.is_none().then_some(AllFacts));
-    let report = use_report(controller, props.epoch, REPORT_SCHEDULE, query);
+        use_report(session, props.epoch, FACTS_SCHEDULE, subject.is_none().then_some(AllFacts));
+    let report = use_report(session, props.epoch, REPORT_SCHEDULE, query);
 
     // The last picture stays while the next is on its way.
     let known = use_mut_ref(|| None);
@@ -215,7 +216,7 @@ fn InsideView(props: &Props) -> Html {
         choice: choice.setter(),
     };
     let parts = Parts {
-        controller,
+        session,
         member,
         report: shown,
         picture: Picture::new(shown, &focus.unwrap_or_default(), &language),
@@ -286,7 +287,7 @@ impl Controls<'_> {
 
     /// It is the same element in every mode, so that it keeps the focus.
     fn primary_button(&self, player: &Player) -> Button {
-        let Props { controller, member, can_follow, can_start, .. } = self.props;
+        let Props { session, member, can_follow, can_start, .. } = self.props;
         let next = player.button(Command::Next);
         match self.mode {
             Mode::Following { .. } => next,
@@ -295,10 +296,10 @@ impl Controls<'_> {
                 testid: "inside-start".into(),
                 is_available: true,
                 command: None,
-                onclick: controller.action_callback(Action::Member {
+                onclick: session.callback(Request::Act(Action::Member {
                     kind: ProcessAction::Start,
                     member: member.clone(),
-                }),
+                })),
                 ..next
             },
             _ => {
@@ -315,28 +316,35 @@ impl Controls<'_> {
     }
 
     fn follow_callback(&self, subject: &Subject, member: &str) -> Callback<MouseEvent> {
-        let controller = self.props.controller.clone();
+        let session = self.props.session.clone();
         let query =
             mvcc_report::inside::Query { member: member.into(), ..subject.query(self.present) };
         let subject = Rc::new(subject.clone());
         let place = self.props.place;
         let set_mode = self.set_mode.clone();
         Callback::from(move |_| {
-            let moments = subject.moments(controller.state().moment().time_us);
-            let visited = ByIdentity(Rc::new(RefCell::new(Vec::new())));
-            let ask = || {
-                let visited = visited.clone();
-                controller.ask(query.clone(), move |_, report| visited.borrow_mut().push(report));
-            };
-            if visit(&controller, &moments, &ask) {
-                send(&controller, ActivityEvent::Help);
-                set_mode.emit(Mode::Following {
-                    subject: Rc::clone(&subject),
-                    visited,
-                    place,
-                    step: 0,
-                });
+            if !session.can_leave_present() {
+                return;
             }
+
+            let times_us = subject.moments(session.state().moment().time_us);
+            let visited = ByIdentity(Rc::new(RefCell::new(Vec::new())));
+            let ask = Rc::new({
+                let session = session.clone();
+                let query = query.clone();
+                let visited = visited.clone();
+                move || {
+                    let visited = visited.clone();
+                    session.ask(query.clone(), move |report| visited.borrow_mut().push(report));
+                }
+            });
+            session.request(Request::Visit { times_us, ask });
+            set_mode.emit(Mode::Following {
+                subject: Rc::clone(&subject),
+                visited,
+                place,
+                step: 0,
+            });
         })
     }
 
@@ -349,11 +357,12 @@ impl Controls<'_> {
             _ => None,
         };
         let follow = same.map(|subject| self.follow_callback(&subject, name));
-        let controller = self.props.controller.clone();
+        let session = self.props.session.clone();
         let set_mode = self.set_mode.clone();
         let member = name.clone();
         let onclick = move |event| {
-            controller.change_state(|state| state.inside_member.clone_from(&member));
+            let subjects = session.state().subjects.clone();
+            session.request(Request::Subjects(Subjects { member: member.clone(), ..subjects }));
             set_mode.emit(Mode::Present);
             follow.iter().for_each(|follow| follow.emit(MouseEvent::clone(&event)));
         };
@@ -399,21 +408,27 @@ impl Controls<'_> {
         let member = self.props.member.clone();
         let parent = self.props.place.0;
         let set_mode = self.set_mode.clone();
-        click_callback(&self.props.controller, move |controller| {
-            let kill = Action::Member { kind: ProcessAction::Kill, member: member.clone() };
-            if let Some(branch) = fork_with_action(controller, cut.time_us, kill) {
-                set_mode.emit(Mode::AfterCut {
-                    cut: cut.clone(),
-                    member: member.clone(),
-                    branch,
-                    parent,
-                });
+        let session = self.props.session.clone();
+        Callback::from(move |_| {
+            if !session.can_leave_present() {
+                return;
             }
+
+            let kill = Action::Member { kind: ProcessAction::Kill, member: member.clone() };
+            let fork = session.state().fork_with_action(cut.time_us, kill);
+            let branch = session.state().branches.all.len();
+            session.request(Request::OpenBranch { branch: fork, plays: true });
+            set_mode.emit(Mode::AfterCut {
+                cut: cut.clone(),
+                member: member.clone(),
+                branch,
+                parent,
+            });
         })
     }
 
     fn render(&self) -> Html {
-        let Props { controller, member, can_follow, can_start, .. } = self.props;
+        let Props { session, member, can_follow, can_start, .. } = self.props;
         let player = self.player();
         let mut buttons =
             vec![player.button(Command::Back).render(), self.primary_button(&player).render()];
@@ -447,9 +462,14 @@ impl Controls<'_> {
                 </>
             },
             &Mode::AfterCut { parent, .. } => {
-                let undo = click_callback(controller, move |controller| {
-                    let moment = controller.state().branch_log(parent).end();
-                    seek(controller, SeekTarget { branch: parent, moment, plays: true });
+                let session = session.clone();
+                let undo = Callback::from(move |_| {
+                    let moment = session.state().branch_log(parent).end();
+                    session.request(Request::Seek(SeekTarget {
+                        branch: parent,
+                        moment,
+                        plays: true,
+                    }));
                 });
                 html! {
                     <button data-testid="inside-undo" onclick={undo}>

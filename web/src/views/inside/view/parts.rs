@@ -1,10 +1,8 @@
 //! The boxes of the Inside view. Pointing at a heading, a label or a button explains it.
 
-use crate::page::language::{current_language, say};
-use crate::state::HOST;
-use crate::terminal::TerminalEvent;
-use crate::widgets::ControllerHandle;
-use crate::widgets::goals::click_callback;
+use crate::browser::language::{current_language, say};
+use crate::session::HOST;
+use crate::session::handle::{Request, SessionHandle};
 use draw::Language;
 use draw::inside::{
     Bar, Caption, KeyRow, Maintenance, Panel, Part, Picture, Report, Row, Tone, Topic,
@@ -31,7 +29,7 @@ impl Pointed {
 }
 
 pub(super) struct Parts<'a> {
-    pub(super) controller: &'a ControllerHandle,
+    pub(super) session: &'a SessionHandle,
     pub(super) member: &'a str,
     pub(super) report: &'a Report,
     pub(super) picture: Picture,
@@ -171,8 +169,9 @@ impl Parts<'_> {
             self.report.memory.as_ref().map(|it| action.arguments(it)).unwrap_or_default();
         let member = self.member.to_owned();
         let point = self.point.clone();
-        let run = click_callback(self.controller, move |controller| {
-            let state = controller.state();
+        let session = self.session.clone();
+        let run = Callback::from(move |_| {
+            let state = session.state();
             let line = draw::members::etcdctl_for(
                 &state.frame,
                 state.params.options.kubernetes,
@@ -181,8 +180,8 @@ impl Parts<'_> {
             );
             drop(state);
             point.set(None);
-            controller.dispatch(TerminalEvent::SwitchConsole(HOST.into()));
-            controller.exec(HOST, line.unwrap_or_else(|| format!("etcdctl {arguments}")));
+            let line = line.unwrap_or_else(|| format!("etcdctl {arguments}"));
+            session.request(Request::Run { host: HOST.into(), line });
         });
         self.render_button(Pointed::Action(action), "", Some(testid), text, Some(run))
     }

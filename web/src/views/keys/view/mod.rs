@@ -3,19 +3,24 @@
 
 pub(crate) mod row;
 
-use super::{KeyResults, KeysEvent, Keyspace, Kind, Row, Viewport};
-use crate::page::keyboard;
-use crate::page::language::{fill, say};
-use crate::state::Event;
-use crate::views::explanation::Question;
-use crate::views::explanation::view::render_why_button;
-use crate::widgets::ControllerHandle;
-use crate::widgets::goals::render_code_spans;
+use super::{KeyResults, KeysEvent, Keyspace, Kind, Row, Viewport, store_version};
+use crate::browser::dom::element_by_testid;
+use crate::browser::language::{fill, say};
+use crate::session::handle::SessionHandle;
+use crate::session::poll::{Schedule, use_report};
+use crate::session::why_button::render_why_button;
+use crate::views::ViewContext;
+use crate::widgets::ByIdentity;
+use crate::widgets::size::use_size;
+use crate::widgets::text::render_code_spans;
 use draw::{plural, texts};
+use frame::KeyQuery;
 use row::{render_detail, render_header, render_row};
+use std::cell::RefCell;
 use std::rc::Rc;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement, HtmlInputElement};
+use why::Question;
 use yew::prelude::*;
 
 /// Extra rows rendered above and below the visible ones.
@@ -23,26 +28,92 @@ const OVERSCAN: usize = 10;
 /// A name with more characters than this, including its indent, takes the space of other columns.
 const LONG_NAME_CHARS: usize = 18;
 
-#[derive(Properties)]
-pub(crate) struct Props {
-    pub(crate) controller: ControllerHandle,
-    pub(crate) keys: Rc<Keyspace>,
+const SCHEDULE: Schedule = Schedule {
+    version: |state| store_version(&state.frame),
+    interval_ticks: 1,
+    idle_interval_ticks: 2,
+    rest_ticks: 1,
+};
+
+#[derive(Properties, PartialEq)]
+struct Props {
+    session: SessionHandle,
+    epoch: u64,
+    is_shown: bool,
+    lesson_prefix: Option<ByIdentity<String>>,
 }
 
-impl PartialEq for Props {
-    fn eq(&self, other: &Self) -> bool {
-        Rc::ptr_eq(&self.keys, &other.keys) && self.controller == other.controller
+pub(crate) fn render(ViewContext { session, state, is_shown, .. }: ViewContext<'_>) -> Html {
+    let lesson_prefix = state.subjects.key_prefix.clone();
+    html! { <KeysTab epoch={session.epoch()} {session} {is_shown} {lesson_prefix} /> }
+}
+
+/// The panel's state. Handlers read it here, because several keys may be pressed between two renders.
+#[derive(Clone)]
+struct Panel {
+    keys: Rc<RefCell<Rc<Keyspace>>>,
+    redraw: UseForceUpdateHandle,
+}
+
+impl PartialEq for Panel {
+    fn eq(&self, other: &Panel) -> bool {
+        Rc::ptr_eq(&self.keys, &other.keys)
     }
 }
 
+impl Panel {
+    fn keys(&self) -> Rc<Keyspace> {
+        self.keys.borrow().clone()
+    }
+
+    fn change(&self, change: impl FnOnce(&mut Keyspace)) {
+        change(Rc::make_mut(&mut self.keys.borrow_mut()));
+        self.redraw.force_update();
+    }
+
+    fn reduce(&self, event: KeysEvent) {
+        self.change(|keys| keys.reduce(event));
+    }
+}
+
+/// Keeps the panel's state, also while it is hidden.
 #[component]
-pub(crate) fn KeyPanel(props: &Props) -> Html {
-    let Props { controller, keys } = props;
+fn KeysTab(props: &Props) -> Html {
+    let panel = Panel { keys: use_mut_ref(Rc::default), redraw: use_force_update() };
+    use_memo(props.epoch, |_| panel.reduce(KeysEvent::DropResults));
+    use_memo(props.lesson_prefix.clone(), |it| {
+        panel.reduce(KeysEvent::LessonPrefix(it.as_deref().cloned()))
+    });
+
+    let query = KeyQuery { ranges: panel.keys().query_ranges(), ..KeyQuery::default() };
+    let polled =
+        use_report(&props.session, props.epoch, SCHEDULE, props.is_shown.then(|| query.clone()));
+    use_memo(polled.report.filter(|_| polled.is_current).map(ByIdentity), |reply| {
+        if let Some(ByIdentity(reply)) = reply {
+            let frame = &props.session.state().frame;
+            panel.change(|keys| keys.receive_reply(&query.ranges, reply.as_deref(), frame));
+        }
+    });
+
+    html! { if props.is_shown { <KeyPanel session={props.session.clone()} keys={ByIdentity(panel.keys())} {panel} /> } else { <span hidden=true /> } }
+}
+
+#[derive(Properties, PartialEq)]
+struct PanelProps {
+    session: SessionHandle,
+    panel: Panel,
+    keys: ByIdentity<Keyspace>,
+}
+
+#[component]
+fn KeyPanel(PanelProps { session, panel, keys: ByIdentity(keys) }: &PanelProps) -> Html {
     let grid = use_node_ref();
+    // A new size renders the panel again, which measures its rows.
+    use_size(&grid);
     let before = use_mut_ref(|| (keys.detail.is_some(), None));
     use_effect({
         let grid = grid.clone();
-        let controller = controller.clone();
+        let panel = panel.clone();
         let keys = Rc::clone(keys);
         move || {
             let now =
@@ -55,14 +126,14 @@ pub(crate) fn KeyPanel(props: &Props) -> Html {
             if was.0 != now.0 {
                 move_focus(now.0, &grid);
             }
-            report_viewport(&grid, &controller);
+            report_viewport(&grid, &panel);
         }
     });
     let onkeydown = {
-        let controller = controller.clone();
+        let panel = panel.clone();
         let grid = grid.clone();
         Callback::from(move |event: KeyboardEvent| {
-            let is_taken = grid.cast().is_some_and(|grid| handle_key(&controller, &grid, &event));
+            let is_taken = grid.cast().is_some_and(|grid| handle_key(&panel, &grid, &event));
             if is_taken {
                 event.prevent_default();
             }
@@ -72,18 +143,18 @@ pub(crate) fn KeyPanel(props: &Props) -> Html {
     html! {
         <div class="keys-panel" data-testid="keys" {onkeydown}>
             <div class="keys-head">
-                <div class="keys-tools" hidden={is_open}>{ render_toolbar(controller, keys) }</div>
+                <div class="keys-tools" hidden={is_open}>{ render_toolbar(panel, keys) }</div>
                 <div class="keys-tools" hidden={!is_open}>
-                    { render_button(controller, BACK, "key-back", None, KeysEvent::Detail(None)) }
+                    { render_button(panel, BACK, "key-back", None, KeysEvent::Detail(None)) }
                     <span key="why" class="why-slot">
-                        { for keys.detail.iter().map(|key| render_why_button(controller, Question::Key(key.to_vec()), "why-key", true)) }
+                        { for keys.detail.iter().map(|key| render_why_button(session, Question::Key(key.to_vec()), "why-key", true)) }
                     </span>
                 </div>
                 <p class="hint" hidden={is_open} data-testid="keys-status">
                     { format_status(keys) }
                 </p>
             </div>
-            { render_rows(controller, keys, grid) }
+            { render_rows(panel, keys, grid) }
             <div class="key-detail" hidden={!is_open} data-testid="key-detail">
                 { for keys.detail.iter().map(|key| render_detail(key, keys)) }
             </div>
@@ -99,13 +170,14 @@ const SORTED: ButtonText = texts(("Sorted", "List all keys in byte order, as get
 const BACK: ButtonText = texts(("\u{2039} All keys", "Back to all keys (Esc)"));
 
 fn render_button(
-    controller: &ControllerHandle,
+    panel: &Panel,
     (text, title): ButtonText,
     testid: &'static str,
     pressed: Option<bool>,
     event: KeysEvent,
 ) -> Html {
-    let onclick = controller.event_callback::<MouseEvent>(Event::Keys(event));
+    let panel = panel.clone();
+    let onclick = move |_| panel.reduce(event.clone());
     let pressed = pressed.map(|pressed| pressed.to_string());
     html! {
         <button
@@ -120,13 +192,13 @@ fn render_button(
     }
 }
 
-fn render_toolbar(controller: &ControllerHandle, keys: &Keyspace) -> Html {
+fn render_toolbar(panel: &Panel, keys: &Keyspace) -> Html {
     let oninput = {
-        let controller = controller.clone();
+        let panel = panel.clone();
         Callback::from(move |event: InputEvent| {
             let input = event.target().and_then(|t| t.dyn_into::<HtmlInputElement>().ok());
             if let Some(input) = input {
-                controller.dispatch(Event::Keys(KeysEvent::Prefix(input.value())));
+                panel.reduce(KeysEvent::Prefix(input.value()));
             }
         })
     };
@@ -144,8 +216,8 @@ fn render_toolbar(controller: &ControllerHandle, keys: &Keyspace) -> Html {
                 {oninput}
             />
             <div class="group" role="group" aria-label={say("Key list view")}>
-                { render_button(controller, TREE, "keys-tree", Some(!sorted), KeysEvent::Sorted(false)) }
-                { render_button(controller, SORTED, "keys-sorted", Some(sorted), KeysEvent::Sorted(true)) }
+                { render_button(panel, TREE, "keys-tree", Some(!sorted), KeysEvent::Sorted(false)) }
+                { render_button(panel, SORTED, "keys-sorted", Some(sorted), KeysEvent::Sorted(true)) }
             </div>
         </>
     }
@@ -174,7 +246,7 @@ fn format_status(keys: &Keyspace) -> String {
     fill(text, &[&count, &seen.member, &seen.revision])
 }
 
-fn render_rows(controller: &ControllerHandle, keys: &Keyspace, node: NodeRef) -> Html {
+fn render_rows(panel: &Panel, keys: &Keyspace, node: NodeRef) -> Html {
     let nothing = KeyResults::default();
     let seen = keys.results.as_deref().unwrap_or(&nothing);
     let count = seen.row_count;
@@ -190,17 +262,17 @@ fn render_rows(controller: &ControllerHandle, keys: &Keyspace, node: NodeRef) ->
         html! { <svg class="space" width="1" height={px.to_string()} aria-hidden="true" /> }
     };
     let onscroll = {
-        let controller = controller.clone();
+        let panel = panel.clone();
         let node = node.clone();
         Callback::from(move |_: yew::Event| {
             if let Some(grid) = node.cast() {
-                report_viewport(&grid, &controller);
+                report_viewport(&grid, &panel);
             }
         })
     };
     let onclick = {
-        let controller = controller.clone();
-        Callback::from(move |event: MouseEvent| handle_click(&controller, &event))
+        let panel = panel.clone();
+        Callback::from(move |event: MouseEvent| handle_click(&panel, &event))
     };
     let is_empty = count == 0;
     let is_open = keys.detail.is_some();
@@ -250,44 +322,44 @@ fn column_classes(seen: &KeyResults) -> Classes {
     )
 }
 
-fn handle_click(controller: &ControllerHandle, event: &MouseEvent) {
+fn handle_click(panel: &Panel, event: &MouseEvent) {
     let target = event.target().and_then(|t| t.dyn_into::<Element>().ok());
     let row = target.and_then(|target| target.closest("[id^=key-row-]").ok().flatten());
     let place = row.and_then(|row| row.id().rsplit('-').next()?.parse().ok());
     if let Some(place) = place {
-        controller.dispatch(Event::Keys(KeysEvent::Active(place)));
-        let seen = controller.state().keyspace.results.clone();
+        panel.reduce(KeysEvent::Active(place));
+        let seen = panel.keys().results.clone();
         if let Some(row) = seen.as_deref().and_then(|seen| seen.row(place)) {
-            activate_row(controller, row);
+            activate_row(panel, row);
         }
     }
 }
 
 /// Handles a click or Enter on a row.
-fn activate_row(controller: &ControllerHandle, row: &Row) {
+fn activate_row(panel: &Panel, row: &Row) {
     let key = row.pair.key.clone();
-    controller.dispatch(Event::Keys(match row.kind {
+    panel.reduce(match row.kind {
         Kind::Key => KeysEvent::Detail(Some(key)),
         Kind::Prefix => KeysEvent::Toggle(key),
         Kind::More => KeysEvent::Sorted(true),
-    }));
+    });
     if row.kind == Kind::More {
         // If the prefix is not valid UTF-8, show all keys.
         let prefix = String::from_utf8(row.pair.key.clone()).unwrap_or_default();
         let prefix = prefix.trim_start_matches('\0').to_string();
-        controller.dispatch(Event::Keys(KeysEvent::Prefix(prefix)));
+        panel.reduce(KeysEvent::Prefix(prefix));
     }
 }
 
 /// Handles a key press on the panel. Returns whether it was consumed.
-fn handle_key(controller: &ControllerHandle, grid: &HtmlElement, event: &KeyboardEvent) -> bool {
+fn handle_key(panel: &Panel, grid: &HtmlElement, event: &KeyboardEvent) -> bool {
     if event.ctrl_key() || event.meta_key() || event.alt_key() {
         return false;
     }
-    let keys = Rc::clone(&controller.state().keyspace);
+    let keys = panel.keys();
     let key = event.key();
     if key == "Escape" && keys.detail.is_some() {
-        controller.dispatch(Event::Keys(KeysEvent::Detail(None)));
+        panel.reduce(KeysEvent::Detail(None));
         return true;
     }
     let target = event.target().and_then(|target| target.dyn_into::<HtmlElement>().ok());
@@ -309,14 +381,14 @@ fn handle_key(controller: &ControllerHandle, grid: &HtmlElement, event: &Keyboar
         "ArrowLeft" | "ArrowRight" | "Enter" => {
             let is_for = |row: &&Row| key == "Enter" || row.kind == Kind::Prefix;
             if let Some(row) = row.filter(is_for) {
-                activate_row(controller, row);
+                activate_row(panel, row);
             }
             return true;
         }
         _ => return false,
     };
     let to = to.min(seen.row_count.max(1) - 1);
-    controller.dispatch(Event::Keys(KeysEvent::Active(to)));
+    panel.reduce(KeysEvent::Active(to));
     scroll_to_row(grid, to as i32, keys.viewport.row_px);
     true
 }
@@ -330,7 +402,7 @@ fn parent_row(seen: &KeyResults, place: usize) -> usize {
 /// Moves the focus to the details when they open, and back to the grid when they close.
 fn move_focus(is_open: bool, grid: &HtmlElement) {
     let Some(document) = grid.owner_document() else { return };
-    let back = keyboard::element_by_testid("key-back");
+    let back = element_by_testid("key-back");
     // Do not steal the focus from elsewhere on the page.
     let is_here = document.active_element().is_none_or(|active| {
         active.tag_name() == "BODY" || active.closest(".keys-panel").is_ok_and(|at| at.is_some())
@@ -343,8 +415,8 @@ fn move_focus(is_open: bool, grid: &HtmlElement) {
 }
 
 /// Reports the range of visible rows if it has changed.
-fn report_viewport(grid: &HtmlElement, controller: &ControllerHandle) {
-    let keys = Rc::clone(&controller.state().keyspace);
+fn report_viewport(grid: &HtmlElement, panel: &Panel) {
+    let keys = panel.keys();
     let row = grid.query_selector("[id^=key-row-]").ok().flatten();
     let row_px = row.map_or(0, |row| row.client_height());
     let height = grid.client_height();
@@ -353,7 +425,7 @@ fn report_viewport(grid: &HtmlElement, controller: &ControllerHandle) {
     let viewport = Viewport { first, count: (height / row_px + 1) as usize, row_px };
     // A hidden grid has no height.
     if height > 0 && viewport != keys.viewport {
-        controller.dispatch(Event::Keys(KeysEvent::Viewport(viewport)));
+        panel.reduce(KeysEvent::Viewport(viewport));
     }
 }
 

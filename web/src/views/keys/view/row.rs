@@ -1,8 +1,9 @@
 //! One row of the key panel's grid, and the details of one key.
 
-use crate::page::language::{fill, say};
-use crate::views::diagram::view::inspector::render_facts_list;
-use crate::views::keys::{Keyspace, Kind, Row, display_bytes, display_key, truncate_line};
+use crate::browser::language::{fill, say};
+use crate::views::keys::{Keyspace, Kind, Row};
+use crate::widgets::text::render_facts_list;
+use draw::byte_text::{display_bytes, display_key, truncate_line};
 use draw::registry::resources::note_for_key;
 use draw::{plural, texts};
 use yew::prelude::*;

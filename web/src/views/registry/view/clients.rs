@@ -2,9 +2,9 @@
 //! right, with an explanation of the selected one.
 
 use super::RegistryController;
-use crate::page::language::{current_language, fill, say};
+use crate::browser::language::{current_language, fill, say};
 use crate::views::registry::Registry;
-use crate::widgets::goals::render_code_spans;
+use crate::widgets::text::render_code_spans;
 use draw::plural;
 use draw::registry::clients::{
     ETCD, SERVER, caller_id, caller_label, callers, explain_etcd_access, link_path,
@@ -61,7 +61,7 @@ pub(super) fn render_clients(
         );
         html! { <path {class} d={link_path(at, callers.len())} /> }
     };
-    let members = panel.controller.state().frame.members.len() as u64;
+    let members = panel.session.state().frame.members.len() as u64;
     let members = fill(plural(members, "{0} member", "{0} members"), &[&members]);
     let caller = callers.iter().find(|caller| selected == Some(caller_id(caller).as_str()));
     let title = caller

@@ -2,8 +2,8 @@
 //! explanation of the key layout.
 
 use super::ExplorerHandle;
-use crate::page::language::{current_language, fill, say};
-use crate::widgets::goals::render_code_spans;
+use crate::browser::language::{current_language, fill, say};
+use crate::widgets::text::render_code_spans;
 use draw::registry::explorer::{Action, Explorer, Node};
 use draw::registry::resources::{Category, note_for_key};
 use draw::registry::{ROOT, format_count};
@@ -104,7 +104,7 @@ fn render_key_layout(explorer: &Explorer, handle: &ExplorerHandle) -> Html {
 }
 
 fn render_facts(node: &Node, explorer: &Explorer) -> Html {
-    let path = crate::views::keys::display_key(&node.path);
+    let path = draw::byte_text::display_key(&node.path);
     let (title, argument) = if path.is_empty() {
         (node.label(&current_language()), "''")
     } else {

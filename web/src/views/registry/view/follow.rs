@@ -2,10 +2,10 @@
 
 use super::RegistryController;
 use super::yaml::Yaml;
-use crate::page::language::{fill, say};
+use crate::browser::language::{fill, say};
 use crate::views::registry::Registry;
-use crate::widgets::goals::render_code_spans;
 use crate::widgets::player::{Button, Command, Player, use_step_scroller};
+use crate::widgets::text::render_code_spans;
 use draw::plural;
 use draw::registry::follow::{Chain, Step};
 use draw::registry::resources::ObjectKey;

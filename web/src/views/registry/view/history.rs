@@ -3,10 +3,10 @@
 
 use super::RegistryController;
 use super::write_log::{render_verb_label, render_writer_chip};
-use crate::page::language::{current_language, fill, say};
+use crate::browser::language::{current_language, fill, say};
 use crate::views::registry::Registry;
-use crate::widgets::goals::render_code_spans;
 use crate::widgets::size::{use_size, zoom_of};
+use crate::widgets::text::render_code_spans;
 use draw::registry::writes::{watchers, writer_label};
 use draw::texts;
 use draw::wording::{format_bytes, format_duration};
@@ -113,7 +113,7 @@ fn describe_write_steps(
         });
         steps.push((delay(write.sent_us), fill(text, &[&format_bytes(write.bytes)])));
     }
-    let committed = texts(match panel.controller.state().frame.members.len() {
+    let committed = texts(match panel.session.state().frame.members.len() {
         1 => "etcd has the write on disk. It is committed as revision {0}.",
         _ => "A quorum has the write on disk. It is committed as revision {0}.",
     });

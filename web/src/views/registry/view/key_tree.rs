@@ -2,7 +2,7 @@
 //! and the row that the keyboard acts on is its active descendant.
 
 use super::ExplorerHandle;
-use crate::page::language::{current_language, say};
+use crate::browser::language::{current_language, say};
 use crate::widgets::size::use_size;
 use draw::registry::explorer::{Action, Explorer, Node, Row};
 use draw::registry::resources::{Category, kubectl_name};
@@ -142,7 +142,7 @@ fn render_row(
 ) -> Html {
     let node = &row.node;
     let is_directory = row.node.is_directory;
-    let path = AttrValue::from(crate::views::keys::display_key(&node.path));
+    let path = AttrValue::from(draw::byte_text::display_key(&node.path));
     let name = node.label(&current_language());
     let is_resource = is_directory && node.parent() == ROOT.as_bytes();
     let alias = kubectl_name(&name).filter(|_| is_resource).map(|alias| format!(" ({alias})"));

@@ -16,41 +16,42 @@ mod write_log;
 mod yaml;
 
 use super::{Registry, SelectedValue, newest_revision, put_line};
-use crate::page::PageEvent;
-use crate::page::language::{current_language, say};
-use crate::page::layout::View;
-use crate::state::HOST;
-use crate::terminal::TerminalEvent;
-use crate::widgets::ControllerHandle;
+use crate::browser::language::{current_language, say};
+use crate::browser::now_ms;
+use crate::session::HOST;
+use crate::session::handle::{Request, SessionHandle};
+use crate::session::poll::{Schedule, poll};
+use crate::views::View;
+use crate::widgets::ByIdentity;
+use crate::widgets::player::{Autoplay, Player, Position, STEP_MS, use_player};
 pub(crate) use browser::KeyBrowser;
+use draw::registry::causes::Command;
+use draw::registry::explorer::{Action, Explorer};
 use draw::registry::squares::Emphasis;
+use draw::registry::writes::writer_label;
 use key_tree::KeyTree;
 pub(crate) use squares::SquareLayer;
 use squares::SquaresView;
+use std::cell::{Cell, RefCell};
+use std::rc::Rc;
 use treemap::Treemap;
 use value_inspector::Edit;
 pub(crate) use value_inspector::ValueInspector;
-use write_log::WriteLog;
-
-use crate::widgets::player::{Autoplay, Player, Position, STEP_MS, use_player};
-use draw::registry::explorer::{Action, Explorer};
-use draw::registry::writes::writer_label;
-use frame::FromLab;
-use gloo::timers::callback::Timeout;
-use std::cell::{Cell, RefCell};
-use std::rc::Rc;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
+use write_log::WriteLog;
 use yew::prelude::*;
 
-/// The minimum interval between queries caused by changes to the store, in milliseconds.
-const TICK_MS: u32 = 250;
+/// Reading the keys takes several queries, so [`Registry::wants_tick`] decides at every tick.
+const SCHEDULE: Schedule =
+    Schedule { version: |_| [now_ms(), 0], idle_interval_ticks: 2, ..Schedule::EVERY_MOMENT };
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    pub(crate) controller: ControllerHandle,
-    /// See [`crate::session::controller::Controller::epoch`]. A new one resets the state.
-    pub(crate) session: u64,
+    pub(crate) session: SessionHandle,
+    /// A new one resets the state.
+    pub(crate) epoch: u64,
+    pub(crate) commands: ByIdentity<Vec<Command>>,
     pub(crate) view: View,
     /// See [`newest_revision`]. It is `None` while these views are hidden.
     pub(crate) revision: Option<i64>,
@@ -84,9 +85,9 @@ impl ExplorerHandle {
 /// Owns the state, sends its queries and redraws the views.
 #[derive(Clone)]
 struct RegistryController {
-    controller: ControllerHandle,
+    session: SessionHandle,
     registry: Rc<RefCell<Registry>>,
-    is_tick_scheduled: Rc<Cell<bool>>,
+
     redraw: UseForceUpdateHandle,
 }
 
@@ -108,75 +109,54 @@ impl RegistryController {
     }
 
     fn tick(&self) {
-        let revision = newest_revision(&self.controller.state().frame);
-        self.registry.borrow_mut().tick(revision, js_sys::Date::now());
+        let revision = newest_revision(&self.session.state().frame);
+        if self.registry.borrow().wants_tick(revision) {
+            self.registry.borrow_mut().tick(revision, js_sys::Date::now());
+        }
         self.send_due_query();
     }
 
-    /// Sends the next query if one is due, and schedules a tick if one is needed.
     fn send_due_query(&self) {
-        let controller = &self.controller;
-        let query = self.registry.borrow_mut().next_query(controller.last_call.get() + 1);
-        if let Some(query) = query {
-            controller.next_call_id();
-            controller.send(&query);
-        }
-        let wants_tick =
-            self.registry.borrow().wants_tick(newest_revision(&controller.state().frame));
-        if wants_tick && !self.is_tick_scheduled.replace(true) {
-            let panel = self.clone();
-            let tick = move || {
-                panel.is_tick_scheduled.set(false);
-                panel.tick();
-            };
-            Timeout::new(TICK_MS, tick).forget();
-        }
-    }
+        let connection = self.session.connection();
+        let call = connection.next_call_id();
+        let Some(query) = self.registry.borrow_mut().next_query(call) else { return };
 
-    fn receive(&self, message: &FromLab) {
-        let mut registry = self.registry.borrow_mut();
-        if matches!(message, FromLab::Done { .. } | FromLab::Kubernetes { .. }) {
-            registry.collect_commands(&self.controller.state(), Some(message));
-        }
-        if registry.receive(message, js_sys::Date::now()) || matches!(message, FromLab::Done { .. })
-        {
-            drop(registry);
-            self.send_due_query();
-            self.redraw.force_update();
-        }
+        let session = self.session.clone();
+        let receive = self.update_callback(move |registry, reply| {
+            registry.set_commands(&session.state().commands);
+            registry.receive(&reply, js_sys::Date::now());
+        });
+        connection.send_query(call, &query, Box::new(move |reply| receive.emit(reply)));
     }
 }
 
 #[component]
 pub(crate) fn RegistryPanel(props: &Props) -> Html {
     let panel = RegistryController {
-        controller: props.controller.clone(),
+        session: props.session.clone(),
         registry: use_mut_ref(Registry::default),
-        is_tick_scheduled: use_memo((), |()| Cell::new(false)),
+
         redraw: use_force_update(),
     };
-    use_effect_with(props.session, {
+    use_effect_with(props.epoch, {
         let panel = panel.clone();
-        move |_| {
-            let listener = panel.clone();
-            panel
-                .controller
-                .set_message_listener(Rc::new(move |message| listener.receive(message)));
-            move || drop(panel.registry.take())
-        }
+        move |_| move || drop(panel.registry.take())
     });
-    use_effect_with((props.session, props.view, props.has_squares), {
+    use_effect_with((props.epoch, props.view, props.has_squares), {
         let panel = panel.clone();
         move |(_, view, has_squares)| {
             panel.registry.borrow_mut().set_squares(*has_squares);
             panel.registry.borrow_mut().set_view(*view);
-            panel.tick();
             panel.redraw.force_update();
+            let interval = view
+                .shows_kubernetes_data()
+                .then(|| poll(panel.session.clone(), SCHEDULE, move |_| panel.tick()));
+            move || drop(interval)
         }
     });
-    use_effect_with(props.revision, {
-        let panel = panel.clone();
-        move |_| panel.send_due_query()
+    use_effect_with((props.epoch, props.commands.clone()), {
+        let update = panel.update_callback(|registry, commands| registry.set_commands(&commands));
+        move |(_, commands)| update.emit(Rc::clone(&commands.0))
     });
     // On a small screen, the tree and the treemap take turns.
     let shows_tree = use_state(|| false);
@@ -235,7 +215,7 @@ pub(crate) fn RegistryPanel(props: &Props) -> Html {
                     explorer={explorer.clone()}
                     {status}
                     {on_switch}
-                    on_squares={props.controller.event_callback(PageEvent::Squares(true))}
+                    on_squares={props.session.callback(Request::Squares(true))}
                 />
             </div>
             <WriteLog
@@ -270,7 +250,7 @@ fn render_squares(
             emphasis={Emphasis { marks, owners: Rc::clone(&registry.owners), ..Emphasis::default() }}
             title={follow.step().map(|step| AttrValue::from(step.title.clone())).or(status)}
             subject={follow.step().map(|step| step.writes[0].key.clone())}
-            on_map={panel.controller.event_callback(PageEvent::Squares(false))}
+            on_map={panel.session.callback(Request::Squares(false))}
         >
             { follow::render_controls(player) }
         </SquaresView>
@@ -343,14 +323,14 @@ fn render_inspector(key: Vec<u8>, registry: &Registry, panel: &RegistryControlle
         _ => None,
     };
     let on_put = {
-        let controller = panel.controller.clone();
+        let session = panel.session.clone();
         let name = name.clone();
-        Callback::from(move |edit: Edit| run_put(&controller, &name, &edit))
+        Callback::from(move |edit: Edit| run_put(&session, &name, &edit))
     };
     html! {
         <ValueInspector
             key={name.clone()}
-            name={crate::views::keys::display_key(&key)}
+            name={draw::byte_text::display_key(&key)}
             value={registry.value.clone()}
             writer={writer.map(|write| writer_label(write, &current_language()))}
             previous={previous.map(|it| it.before.clone()).unwrap_or_default()}
@@ -362,10 +342,9 @@ fn render_inspector(key: Vec<u8>, registry: &Registry, panel: &RegistryControlle
 }
 
 /// Runs the put command on a machine that runs etcd.
-fn run_put(controller: &ControllerHandle, key: &str, edit: &Edit) {
-    let controller = &controller;
+fn run_put(session: &SessionHandle, key: &str, edit: &Edit) {
     let (line, machine) = {
-        let frame = &controller.state().frame;
+        let frame = &session.state().frame;
         let member = frame.members.iter().find(|member| member.status == frame::Status::Running);
         let is_first = |name: &String| frame.hosts.first().is_none_or(|host| host.name == *name);
         let machine = member.map(|member| member.machine.clone()).filter(|name| !name.is_empty());
@@ -375,6 +354,5 @@ fn run_put(controller: &ControllerHandle, key: &str, edit: &Edit) {
         )
     };
     let host = machine.unwrap_or_else(|| HOST.to_string());
-    controller.dispatch(TerminalEvent::SwitchConsole(host.clone()));
-    controller.exec(&host, line);
+    session.request(Request::Run { host, line });
 }

@@ -1,11 +1,11 @@
 //! One square per key, with the path of the key that is pointed at, and the choice of a namespace.
 
 use super::ExplorerHandle;
-use crate::page::language::{current_language, fill, say};
-use crate::views::keys::display_key;
+use crate::browser::language::{current_language, fill, say};
 use crate::widgets::ByIdentity;
 use crate::widgets::shapes::render_shapes;
 use crate::widgets::size::use_size;
+use draw::byte_text::display_key;
 use draw::registry::explorer::{Action, Node};
 use draw::registry::resources::ObjectKey;
 use draw::registry::squares::{Drawing, DrawnSquare, Emphasis, Squares};

@@ -1,7 +1,7 @@
 //! The treemap, with its breadcrumb, its legend and the choice of what the area shows.
 
 use super::ExplorerHandle;
-use crate::page::language::{current_language, fill, say};
+use crate::browser::language::{current_language, fill, say};
 use crate::widgets::size::use_size;
 use draw::registry::explorer::{Action, Explorer, Metric, Node};
 use draw::registry::resources::Category;
@@ -179,7 +179,7 @@ fn render_breadcrumb(explorer: &Explorer, handle: &ExplorerHandle) -> Html {
             b"" | b"/" => node.label(&current_language()),
             _ => format!("/{}", node.name()),
         };
-        let path = crate::views::keys::display_key(&node.path);
+        let path = draw::byte_text::display_key(&node.path);
         html! {
             <button
                 translate="no"
@@ -235,7 +235,7 @@ fn render_tile(
             on_action.emit(action.clone());
         }
     });
-    let path = share.node.as_ref().map(|node| crate::views::keys::display_key(&node.path));
+    let path = share.node.as_ref().map(|node| draw::byte_text::display_key(&node.path));
     let name =
         path.as_ref().map(|path| path.trim_start_matches(ROOT).trim_end_matches('/').to_string());
     let left = AttrValue::from(format_coordinate(tile.x + PADDING));

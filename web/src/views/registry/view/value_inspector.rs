@@ -2,9 +2,9 @@
 //! changed object into etcd. Hidden tabs stay in the document, because programs read them.
 
 use super::yaml::Yaml;
-use crate::page::language::{fill, say};
+use crate::browser::language::{fill, say};
 use crate::views::registry::SelectedValue;
-use crate::widgets::goals::render_code_spans;
+use crate::widgets::text::render_code_spans;
 use draw::registry::value::{
     ByteHighlight, DUMP_MAX, DumpSection, Encoding, detect_encoding, hex_dump, is_secret,
 };

@@ -2,7 +2,7 @@
 //! unless the user has scrolled back.
 
 use super::RegistryController;
-use crate::page::language::{current_language, fill, say};
+use crate::browser::language::{current_language, fill, say};
 use crate::widgets::size::use_size;
 use draw::plural;
 use draw::registry::ROOT;

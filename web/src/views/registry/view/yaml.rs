@@ -1,6 +1,6 @@
 //! An object's YAML, scrolled to the lines that its last write changed.
 
-use crate::page::language::fill;
+use crate::browser::language::fill;
 use draw::registry::yaml::{Look, sections};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};

@@ -1,6 +1,6 @@
 //! Renders a sequence diagram in the space that its parent gives it.
 
-use crate::page::language::{current_language, fill, say};
+use crate::browser::language::{current_language, fill, say};
 use crate::widgets::shapes::render_shapes;
 use crate::widgets::size::{pointer_x, use_size};
 use draw::sequence::{Arrow, View, layout};

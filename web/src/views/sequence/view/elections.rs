@@ -1,9 +1,8 @@
 //! The dialog of the election experiment: its progress, and its runs as a dot histogram.
 
-use crate::page::language::{current_language, fill, say};
-use crate::page::{Dialog, PageEvent};
+use crate::browser::language::{current_language, fill, say};
+use crate::session::handle::SessionHandle;
 use crate::views::sequence::experiment::{Experiment, Phase, RUNS, Runner};
-use crate::widgets::ControllerHandle;
 use crate::widgets::modal::Modal;
 use crate::widgets::shapes::render_shapes;
 use crate::widgets::size::use_size;
@@ -16,33 +15,34 @@ use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
 pub(super) struct Props {
-    pub(super) controller: ControllerHandle,
-    pub(super) session: u64,
+    pub(super) session: SessionHandle,
+    pub(super) session_number: u64,
+    pub(super) on_close: Callback<()>,
     pub(super) open: bool,
 }
 
 #[component]
 pub(super) fn Elections(props: &Props) -> Html {
-    let controller = &props.controller;
+    let session = &props.session;
     let latest = use_state(|| None::<Rc<Experiment>>);
     let runner = use_mut_ref(|| None::<Rc<RefCell<Runner>>>);
-    let experiment = (*latest).clone().filter(|it| it.session == props.session);
-    let obstacle = find_obstacle(&controller.state().diagram.stable_frame);
+    let experiment = (*latest).clone().filter(|it| it.session == props.session_number);
+    let obstacle = find_obstacle(&session.state().diagram.stable_frame);
     let start = {
-        let controller = controller.clone();
+        let session = session.clone();
         let runner = runner.clone();
         let latest = latest.setter();
         Callback::from(move |()| {
             let latest = latest.clone();
             let report = Callback::from(move |it| latest.set(Some(Rc::new(it))));
-            *runner.borrow_mut() = Some(Runner::start(&controller, report));
+            *runner.borrow_mut() = Some(Runner::start(&session, report));
         })
     };
     let stop =
         Callback::from(move |()| runner.borrow().iter().for_each(|it| it.borrow_mut().stop()));
     // Results stay, so that the user can open several runs in turn.
     let has_results = experiment.as_ref().is_some_and(|it| !it.runs.is_empty());
-    use_effect_with((props.open, props.session), {
+    use_effect_with((props.open, props.session_number), {
         let start = start.clone();
         let stop = stop.clone();
         move |(open, _)| {
@@ -71,7 +71,7 @@ pub(super) fn Elections(props: &Props) -> Html {
                     data-state={state}
                     data-runs={experiment.runs.len().to_string()}
                 >
-                    <p>{ describe_method(controller, &experiment) }</p>
+                    <p>{ describe_method(session, &experiment) }</p>
                     <div class="elections-status">
                         <p
                             role="status"
@@ -84,7 +84,7 @@ pub(super) fn Elections(props: &Props) -> Html {
                             { text }
                         </button>
                     </div>
-                    <Plot controller={controller.clone()} {experiment} />
+                    <Plot session={session.clone()} {experiment} on_open={&props.on_close} />
                 </div>
             }
         }
@@ -94,7 +94,7 @@ pub(super) fn Elections(props: &Props) -> Html {
     };
     html! {
         <Modal
-            controller={controller.clone()}
+            on_close={&props.on_close}
             open={props.open}
             title={fill("{0} elections", &[&RUNS])}
         >
@@ -121,9 +121,9 @@ fn find_obstacle(frame: &Frame) -> Option<&'static str> {
 }
 
 /// Explains what the runs do.
-fn describe_method(controller: &ControllerHandle, experiment: &Experiment) -> String {
+fn describe_method(session: &SessionHandle, experiment: &Experiment) -> String {
     let time = wording::format_time(experiment.moment.time_us);
-    let branch = crate::timeline::branches::branch_label(experiment.branch);
+    let branch = crate::session::branches::branch_label(experiment.branch);
     let mut text = fill(
         "Every run starts at {0} of branch {1}, with its own seed for the election timeouts.",
         &[&time, &branch],
@@ -140,7 +140,7 @@ fn describe_method(controller: &ControllerHandle, experiment: &Experiment) -> St
         ),
     };
     text = format!("{text} {action}");
-    if experiment.leader.is_some() && !controller.state().params.options.machines.is_empty() {
+    if experiment.leader.is_some() && !session.state().params.options.machines.is_empty() {
         text = format!(
             "{text} {}",
             say("If systemd or the kubelet restarts the killed member in time, it takes part.")
@@ -199,7 +199,8 @@ fn describe_run(experiment: &Experiment, run: usize) -> String {
 
 #[derive(Properties, PartialEq)]
 struct PlotProps {
-    controller: ControllerHandle,
+    on_open: Callback<()>,
+    session: SessionHandle,
     experiment: Rc<Experiment>,
 }
 
@@ -218,11 +219,12 @@ fn Plot(props: &PlotProps) -> Html {
     let selected = use_state_eq(|| None::<usize>);
     let at = plot.dots.iter().position(|dot| Some(dot.run) == *selected);
     let open = {
-        let controller = props.controller.clone();
+        let session = props.session.clone();
         let experiment = Rc::clone(experiment);
+        let on_open = props.on_open.clone();
         Callback::from(move |run: usize| {
-            controller.dispatch(PageEvent::Open(Dialog::None));
-            experiment.open_run(&controller, run);
+            on_open.emit(());
+            experiment.open_run(&session, run);
         })
     };
     let onkeydown = {

@@ -30,7 +30,7 @@ pub(super) fn download(svg: &Element) {
     );
     write_children(svg, &mut file);
     file += "</svg>\n";
-    crate::terminal::files::download("etcd-lab-sequence.svg", file.as_bytes());
+    crate::browser::files::download("etcd-lab-sequence.svg", file.as_bytes());
 }
 
 fn write_children(parent: &Element, file: &mut String) {

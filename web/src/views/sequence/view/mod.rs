@@ -5,44 +5,26 @@ mod elections;
 mod export;
 
 use super::experiment::RUNS;
-use crate::page::language::{fill, say};
-use crate::page::layout::Tab;
-use crate::page::{Dialog, PageEvent};
-use crate::state::State;
-use crate::timeline::seek::seek_time;
-use crate::widgets::ControllerHandle;
-use crate::widgets::goals::click_callback;
+use crate::browser::language::{fill, say};
+use crate::session::handle::{Request, SessionHandle};
+use crate::session::poll::{Schedule, use_report};
+use crate::session::query::Query;
+use crate::views::ViewContext;
 pub(crate) use diagram::SequenceView;
-use elections::Elections;
-
-use crate::session::poll::{Schedule, poll};
 use draw::sequence::ZOOMS;
-use frame::Micros;
-use std::rc::Rc;
-use timeline::sequence::{Query, Sequence};
+use elections::Elections;
+use frame::{FromLab, Micros, ToLab};
+use timeline::sequence;
+use timeline::sequence::Sequence;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    controller: ControllerHandle,
+    session: SessionHandle,
     epoch: u64,
     is_shown: bool,
     /// Kubernetes' constant requests would push an election out of view within a second.
     prefers_elections: bool,
-    shows_experiment: bool,
-}
-
-impl Props {
-    pub(crate) fn from_state(controller: ControllerHandle, state: &State) -> Props {
-        Props {
-            epoch: controller.epoch(),
-            controller,
-            is_shown: state.page.tab == Some(Tab::Sequence),
-            prefers_elections: state.params.options.kubernetes
-                && state.diagram.stable_frame.members.len() > 1,
-            shows_experiment: state.page.dialog == Dialog::Elections,
-        }
-    }
 }
 
 /// A button's text, and a shorter one for a narrow pane.
@@ -50,33 +32,37 @@ fn render_label(long: AttrValue, short: AttrValue) -> Html {
     html! { <><span class="long">{ long }</span><span class="short">{ short }</span></> }
 }
 
-/// Polls for the messages up to the moment that the diagram shows.
-#[hook]
-fn use_sequence(props: &Props, elections_only: bool) -> Rc<Sequence> {
-    let sequence = use_state(Rc::<Sequence>::default);
-    let controller = Rc::clone(&props.controller);
-    let setter = sequence.setter();
-    use_effect_with((props.epoch, props.is_shown, elections_only), move |(_, is_shown, _)| {
-        let interval = is_shown.then(|| {
-            poll(controller, Schedule::EVERY_MOMENT, move |controller| {
-                let end_us = controller.state().diagram.shown_frame.time_us;
-                let setter = setter.clone();
-                controller
-                    .ask(Query { end_us, elections_only }, move |_, it| setter.set(Rc::new(it)))
-            })
-        });
-        move || drop(interval)
-    });
-    Rc::clone(&sequence)
+/// Asks for the messages up to the moment that the diagram shows when the query is sent.
+#[derive(Clone, PartialEq)]
+struct ShownMessages {
+    session: SessionHandle,
+    elections_only: bool,
+}
+
+impl Query for ShownMessages {
+    type Report = Sequence;
+
+    fn into_message(self, call: u64) -> ToLab {
+        let end_us = self.session.state().diagram.shown_frame.time_us;
+        sequence::Query { end_us, elections_only: self.elections_only }.into_message(call)
+    }
+
+    fn decode(reply: FromLab) -> Option<Sequence> {
+        sequence::Query::decode(reply)
+    }
 }
 
 #[component]
 pub(crate) fn SequenceTab(props: &Props) -> Html {
-    let controller = &props.controller;
+    let session = &props.session;
     let zoom = use_state(|| 0);
     let chosen = use_state(|| None);
     let elections_only = chosen.unwrap_or(props.prefers_elections);
-    let sequence = use_sequence(props, elections_only);
+    let query = props.is_shown.then(|| ShownMessages { session: session.clone(), elections_only });
+    let sequence =
+        use_report(session, props.epoch, Schedule::EVERY_MOMENT, query).report.unwrap_or_default();
+    let shows_experiment = use_state_eq(|| false);
+    let show_experiment = use_callback(shows_experiment.setter(), |is_open, it| it.set(is_open));
     let svg = use_node_ref();
     let filter = |text: Html, testid: &'static str, value: bool| {
         let chosen = chosen.setter();
@@ -107,12 +93,12 @@ pub(crate) fn SequenceTab(props: &Props) -> Html {
             </button>
         }
     };
-    let on_seek = use_callback(controller.clone(), |time_us: Micros, controller| {
-        drop(seek_time(controller, None, time_us))
+    let on_seek = use_callback(session.clone(), |time_us: Micros, session| {
+        session.request(Request::SeekTime(time_us))
     });
     let export = {
         let svg = svg.clone();
-        click_callback(controller, move |_| svg.cast().iter().for_each(export::download))
+        Callback::from(move |_| svg.cast().iter().for_each(export::download))
     };
     html! {
         <div class="sequence-tab">
@@ -130,17 +116,22 @@ pub(crate) fn SequenceTab(props: &Props) -> Html {
                 </button>
                 <button
                     data-testid="elections-open"
-                    onclick={controller.event_callback(PageEvent::Open(Dialog::Elections))}
+                    onclick={show_experiment.reform(|_| true)}
                 >
                     { render_label(fill("Run {0} elections", &[&RUNS]).into(), fill("{0} elections", &[&RUNS]).into()) }
                 </button>
             </div>
             <SequenceView {sequence} zoom={*zoom} {on_seek} {svg} />
             <Elections
-                controller={controller.clone()}
-                session={controller.session_number()}
-                open={props.shows_experiment}
+                session={session.clone()}
+                session_number={session.connection().session_number()} open={*shows_experiment} on_close={show_experiment.reform(|()| false)}
             />
         </div>
     }
+}
+
+pub(crate) fn render(ViewContext { session, state, is_shown, .. }: ViewContext<'_>) -> Html {
+    let prefers_elections =
+        state.params.options.kubernetes && state.diagram.stable_frame.members.len() > 1;
+    html! { <SequenceTab epoch={session.epoch()} {session} {is_shown} {prefers_elections} /> }
 }

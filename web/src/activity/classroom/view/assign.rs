@@ -1,0 +1,325 @@
+//! The Assign dialog: the teacher's choices on the left, and their link and QR code on the right.
+
+use super::{Course, render_disclaimer};
+use crate::activity::controller::handle::ControllerHandle;
+use crate::activity::share::view::LinkField;
+use crate::browser::files::download;
+use crate::browser::language;
+use crate::browser::language::{fill, say};
+use crate::widgets::modal::Modal;
+use classroom::{Assignment, ITEMS_MAX, Item, LIMIT_MINUTES_MAX, TITLE_CHARS_MAX, qr};
+use web_sys::HtmlInputElement;
+use yew::prelude::*;
+
+#[derive(Properties, PartialEq)]
+pub(super) struct Props {
+    pub(super) controller: ControllerHandle,
+    pub(super) course: Course,
+    pub(super) open: bool,
+    /// The ids of the teacher's own questions. A new one is chosen at once.
+    pub(super) questions: std::rc::Rc<Vec<String>>,
+}
+
+/// The form's content. The numbers are kept as typed.
+#[derive(Clone, Debug, Default, PartialEq)]
+struct Draft {
+    assignment: Assignment,
+    seed: String,
+    limit: String,
+    is_code_enlarged: bool,
+}
+
+impl Draft {
+    /// The assignment, or a sentence that says what to correct.
+    fn to_assignment(&self) -> Result<Assignment, String> {
+        let bad_seed = |_| fill("The seed must be a whole number, such as 7.", &[]);
+        let bad_limit = || {
+            fill(
+                "The time limit must be a whole number of minutes from 1 to {0}, or empty.",
+                &[&LIMIT_MINUTES_MAX],
+            )
+        };
+        let seed = self.seed.trim().parse().map_err(bad_seed)?;
+        let limit_minutes = match self.limit.trim() {
+            "" => None,
+            text => {
+                let minutes = text.parse().ok().filter(|it| (1..=LIMIT_MINUTES_MAX).contains(it));
+                Some(minutes.ok_or_else(bad_limit)?)
+            }
+        };
+        let title = self.assignment.title.trim().chars().take(TITLE_CHARS_MAX).collect();
+        let assignment = Assignment { title, seed, limit_minutes, ..self.assignment.clone() };
+        match assignment.items.len() {
+            0 => Err(fill("Choose lessons, puzzles, incidents or an exam to get a link.", &[])),
+            1..=ITEMS_MAX => Ok(assignment),
+            _ => Err(fill("An assignment can have at most {0} items.", &[&ITEMS_MAX])),
+        }
+    }
+}
+
+type DraftEdit = Box<dyn FnOnce(&mut Draft)>;
+
+impl Reducible for Draft {
+    type Action = DraftEdit;
+
+    fn reduce(self: std::rc::Rc<Self>, change: DraftEdit) -> std::rc::Rc<Self> {
+        let mut draft = (*self).clone();
+        change(&mut draft);
+        draft.into()
+    }
+}
+
+#[component]
+pub(super) fn AssignDialog(props: &Props) -> Html {
+    let draft = use_reducer(|| Draft {
+        assignment: Assignment { allows_hints: true, ..Assignment::default() },
+        seed: crate::activity::drill::random_seed().to_string(),
+        ..Draft::default()
+    });
+    use_effect_with(props.questions.last().cloned().map(Item::Puzzle), {
+        let draft = draft.clone();
+        move |item| {
+            if let Some(item) = item.clone().filter(|it| !draft.assignment.items.contains(it)) {
+                draft.dispatch(Box::new(|draft| draft.assignment.toggle(item)));
+            }
+        }
+    });
+    html! {
+        <Modal on_close={props.controller.close_dialog_callback()} open={props.open} title={say("Assign work")}>
+            <div
+                class="assign"
+                data-testid="assign"
+                data-enlarged={draft.is_code_enlarged.to_string()}
+            >
+                if props.open {
+                    { render_choices(props, &draft) }
+                    <div class="assign-side">
+                        { render_settings(&props.course, &draft) }
+                        { render_link(props, &draft) }
+                        { render_disclaimer() }
+                    </div>
+                }
+            </div>
+        </Modal>
+    }
+}
+
+fn render_choices(
+    Props { course, questions, .. }: &Props,
+    draft: &UseReducerHandle<Draft>,
+) -> Html {
+    let choice = |item: Item| {
+        let position = draft.assignment.items.iter().position(|it| *it == item);
+        let minutes = course.find_item(&item).map_or(0, |(_, minutes)| minutes);
+        let title = course.render_title(&item);
+        let testid = format!("assign-{}", item.name().replace('.', "-"));
+        let draft = draft.dispatcher();
+        let onchange = move |_| {
+            let item = item.clone();
+            draft.dispatch(Box::new(|draft| draft.assignment.toggle(item)));
+        };
+        html! {
+            <label>
+                <input
+                    type="checkbox"
+                    checked={position.is_some()}
+                    data-testid={testid}
+                    {onchange}
+                />
+                { title }
+                <span class="hint">{ fill("{0} min", &[&minutes]) }</span>
+            </label>
+        }
+    };
+    let group = |title: Html, items: Vec<Item>| {
+        html! {
+            <fieldset hidden={items.is_empty()}>
+                <legend>{ title }</legend>
+                { for items.into_iter().map(choice) }
+            </fieldset>
+        }
+    };
+    let own = questions.iter().cloned().map(Item::Puzzle).collect();
+    let mut groups = vec![group(say("Your questions").into(), own)];
+    if let Some(index) = &course.index {
+        for track in &index.tracks {
+            let title = track.titles.iter().find(|(it, _)| *it == language::current_code());
+            let (lang, title) = title.or(track.titles.first()).cloned().unwrap_or_default();
+            let cards = index.lessons.iter().filter(|card| card.track == track.id);
+            let items = cards.map(|card| Item::Lesson(card.id.clone())).collect();
+            groups.push(group(html! { <span {lang}>{ title }</span> }, items));
+        }
+    }
+    if let Some(catalogue) = &course.catalogue {
+        let puzzles = catalogue.puzzles.iter().map(|card| Item::Puzzle(card.id.clone()));
+        groups.push(group(say("Puzzles").into(), puzzles.collect()));
+        let incidents = catalogue.incidents.iter().map(|it| Item::Incident(it.scenario.id.clone()));
+        groups.push(group(say("Incidents").into(), incidents.collect()));
+        let exams = catalogue.exams.iter().map(|exam| Item::Exam(exam.id.clone()));
+        groups.push(group(say("Exams (assigned alone)").into(), exams.collect()));
+    }
+    html! { <div class="assign-choices"><div>{ for groups }</div></div> }
+}
+
+fn render_settings(course: &Course, draft: &UseReducerHandle<Draft>) -> Html {
+    let edit = |set: fn(&mut Draft, HtmlInputElement)| {
+        let draft = draft.dispatcher();
+        move |event: InputEvent| {
+            let input = event.target_unchecked_into();
+            draft.dispatch(Box::new(move |draft| set(draft, input)));
+        }
+    };
+    let assignment = &draft.assignment;
+    let no_limit =
+        course.limit_minutes(assignment).map_or_else(|| fill("None", &[]), |it| it.to_string());
+    let hints = say(match assignment.exam() {
+        Some(_) => "Show the solutions after the exam",
+        None => "Allow hints and solutions",
+    });
+    html! {
+        <div class="assign-settings">
+            <label class="field whole">
+                { say("Title") }
+                <input
+                    type="text"
+                    maxlength={TITLE_CHARS_MAX.to_string()}
+                    placeholder={say("Assignment")}
+                    value={assignment.title.clone()}
+                    data-testid="assign-title"
+                    oninput={edit(|draft, input| draft.assignment.title = input.value())}
+                />
+            </label>
+            <label class="field">
+                { say("Time limit in minutes") }
+                <input
+                    type="text"
+                    inputmode="numeric"
+                    placeholder={no_limit}
+                    value={draft.limit.clone()}
+                    data-testid="assign-limit"
+                    oninput={edit(|draft, input| draft.limit = input.value())}
+                />
+            </label>
+            <label class="field">
+                { say("Seed") }
+                <input
+                    type="text"
+                    inputmode="numeric"
+                    value={draft.seed.clone()}
+                    data-testid="assign-seed"
+                    oninput={edit(|draft, input| draft.seed = input.value())}
+                />
+            </label>
+            <p class="hint whole">
+                { say("The seed selects the details of incidents and exams. Lessons do not vary.") }
+            </p>
+            <label class="whole">
+                <input
+                    type="checkbox"
+                    checked={assignment.allows_hints}
+                    data-testid="assign-hints"
+                    oninput={edit(|draft, input| draft.assignment.allows_hints = input.checked())}
+                />
+                { hints }
+            </label>
+        </div>
+    }
+}
+
+fn render_link(props: &Props, draft: &UseReducerHandle<Draft>) -> Html {
+    let assignment = match draft.to_assignment() {
+        Ok(assignment) => assignment,
+        Err(text) => {
+            let class =
+                classes!("assign-problem", (!draft.assignment.items.is_empty()).then_some("bad"));
+            return html! { <p {class} role="status" data-testid="assign-problem">{ text }</p> };
+        }
+    };
+    let page = props.controller.session_url();
+    let link = format!(
+        "{}?assignment={}{}",
+        page.split('?').next().unwrap_or_default(),
+        assignment.to_code(),
+        props.controller.state().session.params.course
+    );
+    let (size, path) = qr::svg_path(&link).unwrap_or_default();
+    let found = assignment.items.iter().filter_map(|item| props.course.find_item(item));
+    let minutes: u32 = found.map(|(_, minutes)| u32::from(minutes)).sum();
+    let enlarge = {
+        let draft = draft.dispatcher();
+        move |_| draft.dispatch(Box::new(|draft| draft.is_code_enlarged ^= true))
+    };
+    // Scanners need dark on light, in both colour schemes.
+    let svg = format!(
+        "<svg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 {size} {size}' shape-rendering='crispEdges'><path d='M0 0H{size}V{size}H0z' fill='white'/><path d='{path}'/></svg>"
+    );
+    let source = format!("data:image/svg+xml,{}", js_sys::encode_uri_component(&svg));
+    let save = move |_| _ = download("etcd-lab-assignment.svg", svg.as_bytes());
+    html! {
+        <div class="assign-link">
+            <ol
+                key="items"
+                class="assign-order"
+                tabindex="0"
+                aria-label={say("Chosen items")}
+                data-testid="assign-items"
+            >
+                { for assignment.items.iter().map(|item| html! { <li>{ props.course.render_title(item) }</li> }) }
+            </ol>
+            <LinkField
+                key={link.clone()}
+                controller={props.controller.clone()}
+                label={say("Link to the assignment")}
+                link={link.clone()}
+                testid="assign-link"
+                is_primary=true
+            />
+            <div key="code" class="assign-code">
+                <img
+                    src={source}
+                    alt={say("QR code of the link")}
+                    hidden={size == 0}
+                    data-testid="assign-qr"
+                />
+                <div>
+                    <h3>{ crate::activity::classroom::display_title(&assignment) }</h3>
+                    <p class="hint" data-testid="assign-summary">
+                        { fill("About {0} min", &[&minutes]) }
+                    </p>
+                    <div class="verbs" hidden={size == 0}>
+                        <button data-testid="assign-enlarge" onclick={enlarge}>
+                            { say(if draft.is_code_enlarged { "Back to the form" } else { "Enlarge QR code" }) }
+                        </button>
+                        <button data-testid="assign-qr-save" onclick={save}>
+                            { say("Download QR code") }
+                        </button>
+                    </div>
+                </div>
+            </div>
+        </div>
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_bad_number_gives_no_link_and_names_its_field() {
+        let assignment =
+            Assignment { items: vec![Item::Lesson("v1".into())], ..Assignment::default() };
+        let finish = |seed: &str, limit: &str| {
+            let assignment = assignment.clone();
+            let seed = seed.into();
+            let limit = limit.into();
+            Draft { assignment, seed, limit, ..Draft::default() }.to_assignment()
+        };
+        assert_eq!(finish(" 7", "30 ").map(|it| (it.seed, it.limit_minutes)), Ok((7, Some(30))));
+        for seed in ["", "-1", "x", "18446744073709551616"] {
+            assert!(finish(seed, "").unwrap_err().contains("seed"), "{seed}");
+        }
+        for limit in ["0", "-5", "1.5", "10081"] {
+            assert!(finish("1", limit).unwrap_err().contains("time limit"), "{limit}");
+        }
+    }
+}

@@ -1,0 +1,228 @@
+//! The classroom: assigning work, doing it, reading the results, and the presenter window.
+
+mod assign;
+mod learner;
+mod results;
+mod table;
+
+use crate::activity::controller::handle::{ControllerHandle, click_callback};
+use crate::activity::lesson::{IndexState, LearningState, localised_card_text};
+use crate::activity::presenting::next_presenter_action;
+pub(crate) use crate::activity::presenting::window::render_open_button as presenter_button;
+use crate::activity::state::State;
+use crate::activity::state::page::{Dialog, PageEvent};
+use crate::activity::whiteboard::{find_puzzle, open_whiteboard};
+use crate::browser::language;
+use crate::browser::language::{fill, say};
+use crate::widgets::ByIdentity;
+use classroom::{Assignment, Item, Outcome};
+use draw::library::TEACHER_AUDIENCE;
+use frame::{CardText, LessonIndex};
+use practice::Catalogue;
+use yew::prelude::*;
+
+const QUESTION_MINUTES: u16 = 3;
+
+/// The assignment's bar, the three dialogs and the presenter window.
+pub(crate) fn render_teaching(controller: ControllerHandle, state: &State) -> Html {
+    let learning = &state.activities.learning;
+    let dialog = state.page.dialog;
+    let course = Course::from_learning(learning);
+    html! {
+        <div class="teaching">
+            <div class="teaching">
+                { crate::activity::exam::view::render_exam_bar(&controller, state) }
+            </div>
+            <learner::LearnerView
+                controller={controller.clone()}
+                learning={learning.clone()}
+                open={dialog == Dialog::Assignment}
+            />
+            <assign::AssignDialog
+                controller={controller.clone()}
+                course={course.clone()}
+                open={dialog == Dialog::Assign}
+                questions={state.page.questions.clone()}
+            />
+            <results::Results
+                controller={controller.clone()}
+                {course}
+                open={dialog == Dialog::Results}
+                takes_drops={state.page.library.shows_lessons_for(Some(TEACHER_AUDIENCE))}
+            />
+            <crate::activity::presenting::window::PresenterWindow
+                next={next_presenter_action(&controller)}
+                {controller}
+                learning={learning.clone()}
+            />
+        </div>
+    }
+}
+
+/// The cards at the top of the library's Teach page.
+pub(crate) fn render_cards(controller: &ControllerHandle) -> Html {
+    html! {
+        <ul class="paths teach-cards">
+            <li>
+                <h3>{ say("Assign work") }</h3>
+                <p>
+                    { say("Choose lessons, puzzles, incidents or an exam, and get a link and a QR code for your class.") }
+                </p>
+                <button
+                    class="primary"
+                    data-testid="assign-button"
+                    onclick={controller.event_callback(PageEvent::Open(Dialog::Assign))}
+                >
+                    { say("Assign") }
+                </button>
+            </li>
+            <li>
+                <h3>{ say("Collect results") }</h3>
+                <p>
+                    { say("Drop your learners' result files on this page to get a table by learner and step.") }
+                </p>
+                <button
+                    data-testid="results-button"
+                    onclick={controller.event_callback(PageEvent::Open(Dialog::Results))}
+                >
+                    { say("Results") }
+                </button>
+            </li>
+            <li>
+                <h3>{ say("Whiteboard") }</h3>
+                <p>
+                    { say("Draw the logs of an exam question or a figure. The lab answers, plays on from them, and makes them a question.") }
+                </p>
+                <button
+                    data-testid="whiteboard-button"
+                    onclick={click_callback(controller, |it| open_whiteboard(it, None))}
+                >
+                    { say("Draw") }
+                </button>
+            </li>
+            { crate::activity::library::course::render_card() }
+        </ul>
+    }
+}
+
+/// The lessons, incidents and exams of this site. A part is `None` until it has loaded.
+#[derive(Clone, PartialEq)]
+struct Course {
+    index: Option<ByIdentity<LessonIndex>>,
+    catalogue: Option<ByIdentity<Catalogue>>,
+}
+
+impl Course {
+    fn from_learning(learning: &LearningState) -> Course {
+        let index = match &learning.index {
+            IndexState::Loaded(index) => Some(ByIdentity(index.clone())),
+            _ => None,
+        };
+        Course { index, catalogue: learning.practice.catalogue.clone().and_then(Result::ok) }
+    }
+
+    /// An item's text and its minutes, if this site has it.
+    fn find_item(&self, item: &Item) -> Option<(CardText, u16)> {
+        let language = language::current_code();
+        if let (Item::Puzzle(_), Some(puzzle)) = (item, find_puzzle(item.id())) {
+            return Some((
+                CardText { language, title: puzzle.text.title, ..CardText::default() },
+                QUESTION_MINUTES,
+            ));
+        }
+        self.find_card(item, &language).map(|(text, minutes)| (text.clone(), minutes))
+    }
+
+    fn find_card(&self, item: &Item, language: &str) -> Option<(&CardText, u16)> {
+        match item {
+            Item::Lesson(id) => {
+                let card = self.index.as_ref()?.lessons.iter().find(|card| card.id == *id)?;
+                Some((localised_card_text(card, language)?, card.minutes.into()))
+            }
+            Item::Incident(id) => {
+                let scenario = &self.catalogue.as_ref()?.incident(id)?.scenario;
+                Some((scenario.text(language)?, scenario.minutes.into()))
+            }
+            Item::Puzzle(id) => {
+                let card = self.catalogue.as_ref()?.puzzle(id)?;
+                // About a minute for each move of the best solution.
+                Some((card.text(language)?, u16::try_from(card.best_moves).ok()?))
+            }
+            Item::Exam(id) => {
+                let exam = self.catalogue.as_ref()?.exam(id)?;
+                Some((exam.text(language)?, exam.minutes))
+            }
+        }
+    }
+
+    fn render_title(&self, item: &Item) -> Html {
+        match self.find_item(item) {
+            Some((text, _)) => html! { <span lang={text.language.clone()}>{ &text.title }</span> },
+            None => html! { <span translate="no">{ item.name() }</span> },
+        }
+    }
+
+    /// The time limit in minutes, which for an exam defaults to its own.
+    fn limit_minutes(&self, assignment: &Assignment) -> Option<u16> {
+        let exam = || Some(self.find_item(&Item::Exam(assignment.exam()?.into()))?.1);
+        assignment.limit_minutes.or_else(exam)
+    }
+
+    /// The assignment's rules in one line.
+    fn format_rules(&self, assignment: &Assignment) -> String {
+        let limit = match self.limit_minutes(assignment) {
+            Some(minutes) => fill("Time limit {0} min", &[&minutes]),
+            None => fill("No time limit", &[]),
+        };
+        let allows_hints = assignment.allows_hints && assignment.exam().is_none();
+        let hints = say(if allows_hints { "Hints allowed" } else { "No hints" });
+        let rules = [&*limit, &hints, &fill("Seed {0}", &[&assignment.seed])];
+        rules.map(|rule| rule.replace(' ', "\u{a0}")).join(" \u{b7} ")
+    }
+}
+
+/// An outcome's class, its sign and its name. The signs make it readable without colour.
+fn outcome_appearance(outcome: Outcome) -> (&'static str, &'static str, AttrValue) {
+    match outcome {
+        Outcome::Alone => ("alone", "\u{2713}", say("Alone")),
+        Outcome::Helped => ("helped", "?", say("With help")),
+        Outcome::Skipped => ("skipped", "\u{bb}", say("Skipped")),
+        Outcome::NotDone => ("not-done", "\u{2013}", say("Not done")),
+    }
+}
+
+fn render_outcome_mark(outcome: Outcome) -> Html {
+    let (class, sign, name) = outcome_appearance(outcome);
+    html! {
+        <span
+            class={classes!("outcome", class)}
+            role="img"
+            aria-label={name.clone()}
+            title={name}
+            data-outcome={class}
+        >
+            { sign }
+        </span>
+    }
+}
+
+fn render_legend() -> Html {
+    let entry = |outcome| {
+        html! {
+            <li>
+                <span aria-hidden="true">{ render_outcome_mark(outcome) }</span>
+                { outcome_appearance(outcome).2 }
+            </li>
+        }
+    };
+    html! { <ul class="outcome-legend">{ for Outcome::ALL.map(entry) }</ul> }
+}
+
+/// Shown to both teachers and learners.
+fn render_disclaimer() -> Html {
+    html! {
+        <p class="hint" data-testid="not-proof">
+            { say("A result is not proof against cheating. The learner's own browser creates it, and its checksum only detects accidental changes.") }
+        </p>
+    }
+}

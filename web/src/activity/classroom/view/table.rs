@@ -1,0 +1,260 @@
+//! The two tables of the Results dialog: one row for each learner, and one for each step.
+
+use super::results::Inbox;
+use super::{Course, outcome_appearance, render_legend, render_outcome_mark};
+use crate::activity::controller::handle::ControllerHandle;
+use crate::activity::lesson::run::fetch_lesson;
+use crate::browser::language;
+use crate::browser::language::{fill, say};
+use crate::widgets::ByIdentity;
+use classroom::{Assignment, Cell, Column, Item, Outcome, Part, Row, Table};
+use draw::wording::format_minutes;
+use frame::Lesson;
+use std::rc::Rc;
+use yew::prelude::*;
+
+#[derive(Properties, PartialEq)]
+pub(super) struct Props {
+    pub(super) controller: ControllerHandle,
+    pub(super) course: Course,
+    pub(super) inbox: ByIdentity<Inbox>,
+}
+
+/// The assigned lessons that have loaded. Only they have the titles of their steps.
+#[derive(Default)]
+struct Lessons(Vec<Rc<Lesson>>);
+
+impl Reducible for Lessons {
+    type Action = Lesson;
+
+    fn reduce(self: Rc<Self>, lesson: Lesson) -> Rc<Self> {
+        let others = self.0.iter().filter(|it| it.id != lesson.id).cloned();
+        let others: Vec<_> = others.collect();
+        Lessons([others, vec![Rc::new(lesson)]].concat()).into()
+    }
+}
+
+struct View<'v> {
+    table: &'v Table<'v>,
+    assignment: &'v Assignment,
+    course: &'v Course,
+    lessons: &'v Lessons,
+}
+
+#[component]
+pub(super) fn Tables(props: &Props) -> Html {
+    let table = props.inbox.table();
+    let lessons = use_reducer(Lessons::default);
+    let by_step = use_state(|| false);
+    use_effect_with((table.assignment.map(|it| it.items.clone()), language::current_code()), {
+        let controller = Rc::clone(&props.controller);
+        let lessons = lessons.dispatcher();
+        move |(items, _)| {
+            for item in items.iter().flatten().filter(|it| matches!(it, Item::Lesson(_))) {
+                let lessons = lessons.clone();
+                // Without the lesson, its steps are shown by id.
+                fetch_lesson(&controller, item.name(), move |it| {
+                    it.into_iter().for_each(|it| lessons.dispatch(it))
+                });
+            }
+        }
+    });
+    let Some(assignment) = table.assignment else { return html! { <div hidden=true /> } };
+    let view = View { table: &table, assignment, course: &props.course, lessons: &lessons };
+    let tab = |text: AttrValue, testid: &'static str, value: bool| {
+        let setter = by_step.setter();
+        html! {
+            <button
+                aria-pressed={(*by_step == value).to_string()}
+                data-testid={testid}
+                onclick={move |_| setter.set(value)}
+            >
+                { text }
+            </button>
+        }
+    };
+    html! {
+        <div class="results-tables">
+            <div class="results-tabs">
+                <div class="group">
+                    { tab(say("By learner"), "results-by-learner", false) }
+                    { tab(say("By step"), "results-by-step", true) }
+                </div>
+                <div hidden={*by_step || assignment.exam().is_some()}>{ render_legend() }</div>
+            </div>
+            <div class="results-scroll" tabindex="0" role="region" aria-label={say("Results")}>
+                { if *by_step { view.render_by_step() } else { view.render_by_learner() } }
+            </div>
+        </div>
+    }
+}
+
+impl View<'_> {
+    /// The columns, grouped by item.
+    fn column_groups(&self) -> impl Iterator<Item = (&Item, &[Column<'_>])> {
+        let groups = self.table.columns.chunk_by(|a, b| a.item == b.item);
+        groups.map(|columns| (&self.assignment.items[columns[0].item], columns))
+    }
+
+    fn column_title(&self, column: &Column<'_>) -> String {
+        let item = &self.assignment.items[column.item];
+        let language = language::current_code();
+        match (item, column.part) {
+            (_, Part::Quiz) => fill("Quiz", &[]),
+            (Item::Incident(_), _) => fill("Resolve the incident", &[]),
+            (Item::Puzzle(_), _) => fill("Solve the puzzle", &[]),
+            (_, Part::Step(id)) => {
+                let lessons = self.lessons.0.iter().filter(|it| it.id == item.id());
+                let step = lessons.flat_map(|it| &it.steps).find(|step| step.id == id);
+                step.map_or(id, |step| &step.title).into()
+            }
+            (_, Part::Task(id)) => {
+                let exam = self.course.catalogue.as_ref().and_then(|it| it.exam(item.id()));
+                let task = exam.and_then(|it| it.tasks.iter().find(|task| task.scenario.id == id));
+                task.and_then(|it| it.scenario.text(&language)).map_or(id, |it| &it.title).into()
+            }
+        }
+    }
+
+    fn render_by_learner(&self) -> Html {
+        let numbered = || self.column_groups().flat_map(|(_, columns)| columns.iter().enumerate());
+        let edge = |at: usize| (at == 0).then_some("first");
+        let item = |(item, columns): (&Item, &[Column<'_>])| {
+            html! {
+                <th class="first" scope="colgroup" colspan={columns.len().to_string()}>
+                    { self.course.render_title(item) }
+                </th>
+            }
+        };
+        let heading = |(at, column): (usize, &Column<'_>)| {
+            let text =
+                if column.part == Part::Quiz { fill("Quiz", &[]) } else { (at + 1).to_string() };
+            html! {
+                <th class={edge(at)} scope="col" title={self.column_title(column)}>{ text }</th>
+            }
+        };
+        let row = |row: &Row<'_>| {
+            let (earned, possible) = row.total();
+            let cell = |(at, column): (usize, &Column<'_>)| {
+                let content = match row.cell(*column) {
+                    Cell::Step(outcome) => render_outcome_mark(outcome),
+                    Cell::Score(score) => format!("{}/{}", score.points, score.maximum).into(),
+                    Cell::Empty => "\u{2013}".into(),
+                };
+                html! { <td class={edge(at)}>{ content }</td> }
+            };
+            html! {
+                <tr data-testid="results-row" data-name={row.submission.name.clone()}>
+                    <th scope="row" title={row.source.to_string()} translate="no">
+                        <bdi>{ &row.submission.name }</bdi>
+                        <span class="hint" hidden={!row.shares_name}>
+                            { row.shares_name.then(|| row.source.to_string()) }
+                        </span>
+                    </th>
+                    <td><b>{ format!("{earned}/{possible}") }</b></td>
+                    <td>{ format_minutes(row.submission.time_used_s.into()) }</td>
+                    { for numbered().map(cell) }
+                </tr>
+            }
+        };
+        let share = |(at, column): (usize, &Column<'_>)| {
+            html! {
+                <td class={edge(at)}>{ fill("{0}%", &[&self.table.summary(*column).percent]) }</td>
+            }
+        };
+        html! {
+            <table key="learners" class="by-learner" data-testid="results-table">
+                <thead>
+                    <tr>
+                        <th scope="col" rowspan="2">{ say("Name") }</th>
+                        <th scope="col" rowspan="2">
+                            { say(if self.assignment.exam().is_some() { "Points" } else { "Solved" }) }
+                        </th>
+                        <th scope="col" rowspan="2">{ say("Time used") }</th>
+                        { for self.column_groups().map(item) }
+                    </tr>
+                    <tr>{ for numbered().map(heading) }</tr>
+                </thead>
+                <tbody>{ for self.table.rows.iter().map(row) }</tbody>
+                <tfoot>
+                    <tr>
+                        <th scope="row">{ say("Whole class") }</th>
+                        <td colspan="2" />
+                        { for numbered().map(share) }
+                    </tr>
+                </tfoot>
+            </table>
+        }
+    }
+
+    fn render_by_step(&self) -> Html {
+        let is_exam = self.assignment.exam().is_some();
+        let row = |(at, column): (usize, &Column<'_>)| {
+            let summary = self.table.summary(*column);
+            let title = self.column_title(column);
+            let title =
+                if column.part == Part::Quiz { title } else { format!("{}. {title}", at + 1) };
+            let counts = match column.part {
+                Part::Step(_) => {
+                    summary.outcomes.iter().map(|count| html! { <td>{ count }</td> }).collect()
+                }
+                Part::Quiz => {
+                    html! {
+                        <td colspan="4" class="hint">
+                            { fill("Answered by {0}", &[&summary.scored]) }
+                        </td>
+                    }
+                }
+                Part::Task(_) => html! { <td>{ summary.maximum }</td> },
+            };
+            html! {
+                <tr data-testid="results-step">
+                    <th scope="row">{ title }</th>
+                    <td>
+                        <div class="path-progress">
+                            <progress
+                                aria-hidden="true"
+                                max="100"
+                                value={summary.percent.to_string()}
+                            />
+                            <span>{ fill("{0}%", &[&summary.percent]) }</span>
+                        </div>
+                    </td>
+                    { counts }
+                </tr>
+            }
+        };
+        let headings = if is_exam {
+            vec![say("Points")]
+        } else {
+            Outcome::ALL.map(|it| outcome_appearance(it).2).into()
+        };
+        let width = (headings.len() + 2).to_string();
+        let group = |(item, columns): (&Item, &[Column<'_>])| {
+            html! {
+                <tbody>
+                    <tr class="item">
+                        <th scope="rowgroup" colspan={width.clone()}>
+                            { self.course.render_title(item) }
+                        </th>
+                    </tr>
+                    { for columns.iter().enumerate().map(row) }
+                </tbody>
+            }
+        };
+        html! {
+            <table key="steps" class="by-step" data-testid="results-summary">
+                <thead>
+                    <tr>
+                        <th scope="col">{ say(if is_exam { "Task" } else { "Lesson step" }) }</th>
+                        <th scope="col">
+                            { say(if is_exam { "Average score" } else { "Solved" }) }
+                        </th>
+                        { for headings.into_iter().map(|text| html! { <th scope="col">{ text }</th> }) }
+                    </tr>
+                </thead>
+                { for self.column_groups().map(group) }
+            </table>
+        }
+    }
+}

@@ -1,0 +1,86 @@
+//! The controller as a prop, and the callbacks and buttons that use it.
+
+use super::Controller;
+use crate::activity::effects::send;
+use crate::activity::state::Event;
+use crate::activity::state::page::{Dialog, PageEvent};
+use crate::activity::update::ActivityEvent;
+use crate::session::handle::Request;
+use crate::widgets::Handle;
+use frame::Action;
+use std::rc::Rc;
+use yew::prelude::*;
+
+pub(crate) type ControllerHandle = Handle<Controller>;
+
+impl ControllerHandle {
+    /// A callback that changes the page's state.
+    pub(crate) fn event_callback<E>(&self, event: impl Into<Event>) -> Callback<E> {
+        let controller = Rc::clone(self);
+        let event = event.into();
+        Callback::from(move |_| controller.dispatch(event.clone()))
+    }
+
+    /// A callback that acts on the cluster and echoes the command.
+    pub(crate) fn action_callback<E>(&self, action: Action) -> Callback<E> {
+        self.session().callback(Request::Act(action))
+    }
+
+    pub(crate) fn close_dialog_callback(&self) -> Callback<()> {
+        self.event_callback(PageEvent::Open(Dialog::None))
+    }
+}
+
+pub(crate) fn render_button(
+    controller: &ControllerHandle,
+    text: AttrValue,
+    class: &'static str,
+    testid: &'static str,
+    action: fn(&Rc<Controller>),
+) -> Html {
+    html! {
+        <button
+            key={testid}
+            {class}
+            data-testid={testid}
+            onclick={click_callback(controller, action)}
+        >
+            { text }
+        </button>
+    }
+}
+
+/// A button that sends an event to the activities' rules.
+pub(crate) fn render_send_button(
+    controller: &ControllerHandle,
+    text: AttrValue,
+    class: &'static str,
+    testid: &'static str,
+    event: impl Into<ActivityEvent> + Clone + 'static,
+) -> Html {
+    html! {
+        <button
+            key={testid}
+            {class}
+            data-testid={testid}
+            onclick={send_callback(controller, event)}
+        >
+            { text }
+        </button>
+    }
+}
+
+pub(crate) fn send_callback(
+    controller: &ControllerHandle,
+    event: impl Into<ActivityEvent> + Clone + 'static,
+) -> Callback<MouseEvent> {
+    click_callback(controller, move |controller| send(controller, event.clone()))
+}
+
+pub(crate) fn click_callback(
+    controller: &ControllerHandle,
+    action: impl Fn(&Rc<Controller>) + 'static,
+) -> Callback<MouseEvent> {
+    let controller = Rc::clone(controller);
+    Callback::from(move |_| action(&controller))
+}

@@ -1,0 +1,187 @@
+//! Carries out the requests of the views and the terminal.
+
+use super::Controller;
+use super::idle::record_activity;
+use super::input_queue::{Input, submit_input};
+use super::seek::{can_seek, seek, seek_time, visit};
+use crate::activity::effects::send;
+use crate::activity::state::Event;
+use crate::activity::state::layout::Pane;
+use crate::activity::state::page::PageEvent;
+use crate::activity::state::settings::{Settings, change_settings};
+use crate::activity::state::terminal::TerminalEvent;
+use crate::activity::update::ActivityEvent;
+use crate::browser::dom::element_by_testid;
+use crate::browser::promise::Deferred;
+use crate::session::branches::{BranchEvent, SeekTarget};
+use crate::session::connection::Connection;
+use crate::session::handle::{Request, SessionHandle, SessionOwner};
+use crate::session::state::SessionState;
+use crate::terminal::editor::OpenFile;
+use crate::terminal::{TerminalHandle, TerminalOwner, TerminalRequest};
+use bytes::Bytes;
+use frame::session::SessionInput;
+use frame::{FromLab, ToLab};
+use std::cell::Ref;
+use std::rc::Rc;
+
+impl Controller {
+    pub(crate) fn session(self: &Rc<Self>) -> SessionHandle {
+        SessionHandle::new(&(Rc::clone(self) as _))
+    }
+
+    pub(crate) fn terminal(self: &Rc<Self>) -> TerminalHandle {
+        TerminalHandle::new(&(Rc::clone(self) as _))
+    }
+}
+
+impl SessionOwner for Controller {
+    fn session_state(&self) -> Ref<'_, SessionState> {
+        Ref::map(self.state(), |state| &state.session)
+    }
+
+    fn connection(&self) -> &Connection {
+        &self.connection
+    }
+
+    fn is_idle(&self) -> bool {
+        self.state().page.is_idle
+    }
+
+    fn can_leave_present(&self) -> bool {
+        can_seek(self) && !self.state().should_queue_input()
+    }
+
+    fn handle_request(self: Rc<Self>, request: Request) {
+        match request {
+            Request::Act(action) => self.submit_button_action(action),
+            Request::Run { host, line } => {
+                self.dispatch(TerminalEvent::SwitchConsole(host.clone()));
+                self.exec(&host, line);
+            }
+            Request::Insert(text) => self.dispatch(TerminalEvent::Insert(text)),
+            Request::OpenTerminal(host) => {
+                self.dispatch(TerminalEvent::SwitchConsole(host));
+                focus_console(&self);
+            }
+            Request::Select(name) => self.dispatch(Event::Select(name)),
+            Request::Subjects(subjects) => self.change_state(|it| it.session.subjects = subjects),
+            Request::Why(question) => send(&self, question),
+            Request::CloseExplanation => self.dispatch(Event::CloseExplanation),
+            Request::Replay(event) => self.dispatch(Event::Replay(event)),
+            Request::SeekTime(time_us) => drop(seek_time(&self, None, time_us)),
+            Request::Seek(target) => drop(seek(&self, target)),
+            Request::OpenBranch { branch, plays } => {
+                let moment = branch.log.end();
+                self.dispatch(Event::Branches(BranchEvent::Add(branch)));
+                let branch = self.session_state().branches.all.len() - 1;
+                seek(&self, SeekTarget { branch, moment, plays });
+            }
+            Request::Visit { times_us, ask } => {
+                visit(&self, &times_us, &*ask);
+                send(&self, ActivityEvent::Help);
+            }
+            Request::Squares(is_on) => self.dispatch(PageEvent::Squares(is_on)),
+            Request::Redraw => self.redraw_after_switch(),
+        }
+    }
+}
+
+impl TerminalOwner for Controller {
+    fn active_host(&self) -> Rc<str> {
+        Rc::clone(&self.state().terminal.consoles.host)
+    }
+
+    fn shell_prompt(&self) -> String {
+        self.state().shell_prompt(&self.active_host())
+    }
+
+    fn edited_file(&self) -> Option<Rc<OpenFile>> {
+        self.state().edited_file().cloned()
+    }
+
+    fn uses_escape(&self) -> bool {
+        self.state().page.is_presenting
+    }
+
+    fn handle_terminal_request(self: Rc<Self>, request: TerminalRequest) {
+        let host = self.active_host();
+        let settings = self.state().page.settings;
+        match request {
+            TerminalRequest::Enter(line) => drop(self.exec(&host, line)),
+            TerminalRequest::Interrupt { typed } => self.interrupt(&host, Some(typed)),
+            TerminalRequest::EndOfInput => self.send_eof(&host),
+            TerminalRequest::Clear => self.dispatch(TerminalEvent::ClearConsole),
+            TerminalRequest::Announce(text) => self.dispatch(TerminalEvent::Announce(text)),
+            TerminalRequest::Focus => focus_console(&self),
+            TerminalRequest::Maximise(is_on) => {
+                self.dispatch(Event::Maximise(is_on.then_some(Pane::Console)))
+            }
+            TerminalRequest::Completion(completion) => {
+                change_settings(&self, Settings { completion, ..settings })
+            }
+            TerminalRequest::Tips(shows_tips) => {
+                change_settings(&self, Settings { shows_tips, ..settings })
+            }
+            TerminalRequest::CloseEditor(file) => self.finish_edit(&file.host, file.edit, None),
+            TerminalRequest::Upload { host, name, content: Ok(content) } => {
+                submit_input(&self, Input::Upload { host, name, content });
+                submit_input(&self, Input::ResumeAfterSeek);
+            }
+            // A refused file never reaches the session, so it is not recorded as an input.
+            TerminalRequest::Upload { host, name, content: Err(text) } => {
+                let call = self.connection.next_call_id();
+                self.dispatch(TerminalEvent::Uploading { call, host, name });
+                self.dispatch(Event::FromLab(FromLab::Acted { call, result: Err(text) }));
+            }
+        }
+    }
+}
+
+/// Shows the console and puts the caret into it.
+pub(crate) fn focus_console(controller: &Rc<Controller>) {
+    let is_hidden = {
+        let state = controller.state();
+        // On a small screen, a detail tab or a view of Kubernetes' data takes the terminal's space.
+        let is_covered = state.page.library.open
+            || state.page.tab.is_some()
+            || state.view().shows_kubernetes_data();
+        state.page.pane == Pane::Lesson || state.maximised == Some(Pane::Cluster) || is_covered
+    };
+    if is_hidden {
+        controller.dispatch(Event::Show(Pane::Console));
+    }
+    let has_editor = controller.state().edited_file().is_some();
+    if let Some(input) = element_by_testid(if has_editor { "editor-text" } else { "console-input" })
+    {
+        // On a small screen the pane appears with the next render and then focuses itself.
+        let _ = input.focus();
+    }
+}
+
+/// Sends a file to the working directory of a terminal, even during a set-up.
+pub(crate) fn upload_now(
+    controller: &Rc<Controller>,
+    host: String,
+    name: String,
+    content: Bytes,
+) -> Deferred {
+    record_activity(controller);
+    let (call, deferred) = controller.register_call();
+    controller.dispatch(TerminalEvent::Uploading { call, host: host.clone(), name: name.clone() });
+    controller.connection.send(&ToLab::Input {
+        call,
+        input: SessionInput::Upload { host, name, content: Some(content) },
+    });
+    deferred
+}
+
+/// Closes the first terminal's editor without saving. A lesson's commands run there, and would
+/// wait for it for ever.
+pub(crate) fn close_first_editor(controller: &Rc<Controller>) {
+    let edits = controller.state().terminal.open_files.clone();
+    let hosts = controller.state().console_names();
+    for open in edits.iter().filter(|open| Some(&open.host) == hosts.first()) {
+        controller.finish_edit(&open.host, open.edit, None);
+    }
+}

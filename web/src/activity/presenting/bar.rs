@@ -1,0 +1,40 @@
+//! The bar at the bottom of presentation mode: the current step and the keys.
+
+use crate::activity::classroom::view::presenter_button;
+use crate::activity::controller::handle::ControllerHandle;
+use crate::activity::lesson::view::format_step_position;
+use crate::activity::state::State;
+use crate::browser::language::say;
+use yew::prelude::*;
+
+pub(crate) fn render_present_bar(controller: &ControllerHandle, state: &State) -> Html {
+    if !state.page.is_presenting {
+        return html! { <div class="present-bar" hidden=true /> };
+    }
+    let learning = &state.activities.learning;
+    let lesson = learning.lesson.as_ref().filter(|_| learning.open && !state.activities.drill.open);
+    let position = lesson.map(|lesson| {
+        html! {
+            <>
+                <b>
+                    { format_step_position(lesson, learning.reading.unwrap_or(learning.run_to_render().step_index)) }
+                </b>
+                <span lang={lesson.language.clone()}>{ &lesson.title }</span>
+            </>
+        }
+    });
+    let key = |key: &'static str, effect: AttrValue| {
+        html! { <li><kbd translate="no">{ key }</kbd>{ effect }</li> }
+    };
+    html! {
+        <section class="present-bar" aria-label={say("Presentation")} data-testid="present-bar">
+            <p>{ position }</p>
+            { presenter_button(controller) }
+            <ul>
+                { key("\u{2192}", say("next")) }
+                { key("\u{2190}", say("back")) }
+                { key("Esc", say("exit")) }
+            </ul>
+        </section>
+    }
+}

@@ -1,0 +1,287 @@
+//! What the page shows, as it follows from the state: the layout, the view and the detail tabs.
+//! The app places them in the window.
+
+use super::State;
+use crate::browser::language::say;
+use crate::session::params::is_scenario;
+use crate::views::{Height, Share, Tab, View, is_about_raft};
+use crate::widgets::size::Screen;
+use frame::{Block, HighlightTarget, Inline, LessonStep};
+use yew::AttrValue;
+
+/// How the main pane and the terminal share a large screen.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Layout {
+    /// A large diagram with the terminal beside it, for Raft.
+    #[default]
+    Diagram,
+    /// A wide terminal with the diagram as a strip above it, for commands and machines.
+    Terminal,
+}
+
+impl Layout {
+    pub(crate) fn as_str(self) -> &'static str {
+        match self {
+            Layout::Diagram => "diagram",
+            Layout::Terminal => "terminal",
+        }
+    }
+
+    pub(crate) fn other(self) -> Layout {
+        match self {
+            Layout::Diagram => Layout::Terminal,
+            Layout::Terminal => Layout::Diagram,
+        }
+    }
+}
+
+/// A pane of the page. A small screen shows one at a time, and a large screen can maximise one.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Pane {
+    Lesson,
+    /// The main pane. On a small screen it has a small terminal below it.
+    #[default]
+    Cluster,
+    /// The terminal. On a small screen it has a small diagram above it.
+    Console,
+}
+
+impl Pane {
+    pub(crate) const ALL: [Pane; 3] = [Pane::Lesson, Pane::Cluster, Pane::Console];
+
+    pub(crate) fn as_str(self) -> &'static str {
+        match self {
+            Pane::Lesson => "lesson",
+            Pane::Cluster => "cluster",
+            Pane::Console => "console",
+        }
+    }
+
+    pub(crate) fn title(self) -> AttrValue {
+        say(match self {
+            Pane::Lesson => "Lesson",
+            Pane::Cluster => "Cluster",
+            Pane::Console => "Terminal",
+        })
+    }
+}
+
+impl Tab {
+    fn is_used_by(self, step: &LessonStep) -> bool {
+        let shows_it = |spot: &HighlightTarget| match spot {
+            HighlightTarget::Log => self == Tab::Log,
+            HighlightTarget::Keys(_) | HighlightTarget::Revision => self == Tab::Keys,
+            HighlightTarget::History(_) => self == Tab::History,
+            HighlightTarget::Membership => self == Tab::Members,
+            HighlightTarget::Inside(_) => self == Tab::Inside,
+            HighlightTarget::Metrics => self == Tab::Metrics,
+            _ => false,
+        };
+        let changes_members = step.solution.iter().any(|line| line.contains(" member "));
+        let names_it = |block: &Block| matches!(block, Block::Paragraph(text) if text.iter().any(|it| matches!(it, Inline::Strong(name) if *name == *self.title())));
+        step.text.iter().chain(&step.after).any(names_it)
+            || step.highlights.iter().any(shows_it)
+            || (self == Tab::Members && changes_members)
+    }
+}
+
+impl State {
+    /// The user's choice, or else the layout that suits the session and the lesson.
+    pub(crate) fn layout(&self) -> Layout {
+        let lesson = self.activities.learning.shown_lesson();
+        // The first step of a lesson about Raft already shows messages or members.
+        let is_about_commands = lesson.is_some_and(|lesson| {
+            let spots = || lesson.steps.iter().flat_map(|step| &step.highlights);
+            let starts_with_messages = spots().next() == Some(&HighlightTarget::Messages);
+            !starts_with_messages && !spots().any(is_about_raft)
+        });
+        match self.chosen_layout {
+            // A comparison arranges the panes itself, and starts from this layout's rules.
+            _ if self.session.timeline.comparison.is_some() => Layout::Diagram,
+            Some(layout) => layout,
+            None if self.session.has_machines()
+                || self.page.tab.is_some_and(|tab| tab.height() == Height::Tallest)
+                || self.view().shows_kubernetes_data()
+                || is_about_commands
+                || self.activities.drill.open =>
+            {
+                Layout::Terminal
+            }
+            None => Layout::Diagram,
+        }
+    }
+
+    /// Whether the Members tab shows the whole membership, rather than one member.
+    pub(crate) fn shows_membership(&self) -> bool {
+        self.page.tab == Some(Tab::Members) && self.session.diagram.selected.is_none()
+    }
+
+    /// Reset step and Show me make branches too. A learner sees them only after using the timeline.
+    pub(crate) fn shows_branches(&self) -> bool {
+        !self.activities.learning.open
+            || self.session.timeline.has_travelled
+            || self.session.timeline.comparison.is_some()
+    }
+
+    /// The number of branches that the timeline shows.
+    pub(crate) fn lane_count(&self) -> usize {
+        match self.session.timeline.comparison {
+            Some(_) => 2,
+            None if !self.shows_branches() => 1,
+            None => self.session.branches.all.len().min(draw::timeline::LANES_MAX),
+        }
+    }
+
+    /// Whether `/registry` is drawn as squares.
+    pub(crate) fn has_squares(&self) -> bool {
+        self.page.chose_squares.unwrap_or(self.page.is_simple)
+    }
+
+    /// The open detail tab's share of the stage.
+    pub(crate) fn detail_share(&self) -> Option<Share> {
+        let tab = self.page.tab?;
+        // Programs click the diagram beside any tab of the full view, so there it stays if possible.
+        let is_cramped = self.page.is_presenting
+            || Screen::of(self.page.window) != Screen::Large
+            || (self.page.is_simple && (tab == Tab::Members || self.session.has_machines()));
+        Some(match tab.share() {
+            _ if tab == Tab::Members && !self.shows_membership() => Share::Half,
+            Share::Most if is_cramped => Share::All,
+            share => share,
+        })
+    }
+
+    /// Whether the detail tab's headline takes the place of the cluster's.
+    pub(crate) fn has_own_headline(&self) -> bool {
+        self.detail_share() == Some(Share::All)
+            && matches!(self.page.tab, Some(Tab::Members | Tab::Inside))
+    }
+
+    /// Whether the Raft diagram is in sight.
+    pub(crate) fn shows_diagram(&self) -> bool {
+        let is_strip =
+            Screen::of(self.page.window) != Screen::Large && self.page.pane == Pane::Console;
+        self.view() == View::Members
+            && self.maximised != Some(Pane::Console)
+            && self.session.timeline.comparison.is_none()
+            && (is_strip || self.detail_share() != Some(Share::All))
+    }
+
+    /// In the simple view of a lesson, its steps up to the current one.
+    fn introduced_steps(&self) -> Option<&[LessonStep]> {
+        let learning = &self.activities.learning;
+        let lesson =
+            learning.shown_lesson().filter(|it| self.page.is_simple && !is_scenario(&it.id))?;
+        Some(&lesson.steps[..lesson.steps.len().min(learning.run_to_render().step_index + 1)])
+    }
+
+    /// The detail tabs that stand out. With the views and the menu of the others, there are at most
+    /// six, and five in a lesson.
+    pub(crate) fn main_tabs(&self) -> Vec<Tab> {
+        if self.session.params.is_attached {
+            return vec![Tab::Requests, Tab::History, Tab::Keys];
+        }
+        let room = if self.session.params.options.kubernetes { 1 } else { 3 };
+        let Some(steps) = self.introduced_steps() else {
+            let count = if room == 1 { 1 } else { 4 };
+            return [Tab::Members, Tab::Log, Tab::Keys, Tab::Inside][..count].into();
+        };
+        // The newest step's tabs come first if there is no room for all.
+        let mut used = Vec::new();
+        for step in steps.iter().rev() {
+            let new = Tab::simulated().filter(|tab| !used.contains(tab) && tab.is_used_by(step));
+            used.extend(Vec::from_iter(new));
+        }
+        used.truncate(room);
+        Tab::simulated().filter(|tab| used.contains(tab)).collect()
+    }
+
+    /// Whether to show the controls for faults and time. A lesson first has to introduce them.
+    pub(crate) fn offers_faults(&self) -> bool {
+        let uses_them = |step: &LessonStep| {
+            step.solution.iter().any(|line| line.contains("lab ") && !line.contains("lab answer"))
+                || step
+                    .highlights
+                    .iter()
+                    .any(|it| is_about_raft(it) || *it == HighlightTarget::Clock)
+        };
+        let is_needed = self.session.frame.held
+            || self.page.is_presenting
+            || self.session.diagram.selected.is_some();
+        is_needed || self.introduced_steps().is_none_or(|steps| steps.iter().any(uses_them))
+    }
+
+    /// The view that the main pane shows.
+    pub(crate) fn view(&self) -> View {
+        if self.available_views().contains(&self.page.chosen_view) {
+            self.page.chosen_view
+        } else {
+            View::Members
+        }
+    }
+
+    /// The views to choose from; none if there is only the Raft diagram. Of a real API server, the
+    /// page knows only the keys.
+    pub(crate) fn available_views(&self) -> &'static [View] {
+        match (self.session.params.options.kubernetes, self.session.params.is_attached) {
+            (true, _) => &View::ALL,
+            (false, true) => &[View::Members, View::Registry],
+            (false, false) => &[],
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::activity::lesson::LearningState;
+    use crate::activity::state::Event;
+    use crate::activity::state::page::PageEvent;
+    use frame::{Lesson, MachineOptions};
+    use std::rc::Rc;
+
+    fn state_in_lesson(spots: &[HighlightTarget]) -> State {
+        let step = LessonStep { highlights: spots.to_vec(), ..LessonStep::default() };
+        let lesson = Rc::new(Lesson { steps: vec![step], ..Lesson::default() });
+        let mut state = State::new(crate::session::params::parse(""));
+        state.activities.learning =
+            Rc::new(LearningState { open: true, lesson: Some(lesson), ..LearningState::default() });
+        state
+    }
+
+    #[test]
+    fn raft_gets_the_diagram_first_and_commands_get_the_terminal() {
+        assert_eq!(State::new(crate::session::params::parse("")).layout(), Layout::Diagram);
+        assert_eq!(
+            state_in_lesson(&[HighlightTarget::Console, HighlightTarget::Leader]).layout(),
+            Layout::Diagram
+        );
+        assert_eq!(
+            state_in_lesson(&[HighlightTarget::Messages, HighlightTarget::Log]).layout(),
+            Layout::Diagram
+        );
+        assert_eq!(
+            state_in_lesson(&[HighlightTarget::Console, HighlightTarget::Log]).layout(),
+            Layout::Terminal
+        );
+        let mut params = crate::session::params::parse("");
+        params.options.machines.push(MachineOptions::default());
+        assert_eq!(State::new(params).layout(), Layout::Terminal);
+    }
+
+    #[test]
+    fn a_chosen_layout_lasts_until_the_next_session() {
+        let mut state = State::new(crate::session::params::parse(""));
+        state.reduce(Event::Layout(Layout::Terminal));
+        assert_eq!(state.layout(), Layout::Terminal);
+        let next = State::new(crate::session::params::parse("?members=5")).with_page_state(&state);
+        assert_eq!(next.layout(), Layout::Diagram);
+    }
+
+    #[test]
+    fn without_kubernetes_the_only_view_is_the_raft_diagram() {
+        let mut state = State::new(crate::session::params::parse(""));
+        state.reduce(PageEvent::View(View::Writes));
+        assert_eq!(state.view(), View::Members);
+    }
+}

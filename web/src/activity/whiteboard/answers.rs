@@ -1,0 +1,180 @@
+//! The pane beside the whiteboard: the lab's answers, or the questions that a teacher can share.
+
+use super::grid::Place;
+use super::link_to;
+use crate::activity::controller::handle::{ControllerHandle, click_callback};
+use crate::activity::puzzle::run::begin_puzzle;
+use crate::activity::share::view::LinkField;
+use crate::activity::state::page::PageEvent;
+use crate::browser::language::{current_language, fill, say};
+use draw::whiteboard::{answer, ask, first_unsafe_entry};
+use frame::board::whiteboard::{Answers, Goal, Kind, Question, Violation};
+use std::rc::Rc;
+use yew::prelude::*;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Side {
+    Answers,
+    /// The grid shows no answers either.
+    Hidden,
+    Questions,
+}
+
+#[derive(Properties, PartialEq)]
+pub(super) struct Props {
+    pub(super) controller: ControllerHandle,
+    /// `None` while the text has a mistake.
+    pub(super) answers: Option<Rc<Answers>>,
+    pub(super) selected: Option<Place>,
+    pub(super) side: Side,
+    pub(super) set_side: Callback<Side>,
+}
+
+/// The five questions. Those about a member and an entry follow the selection.
+fn kinds(answers: &Answers, selected: Option<Place>) -> Vec<Kind> {
+    let loser = (0..answers.logs.0.len()).find(|it| !answers.can_win.contains(it));
+    let member = selected.map(|place| place.0).or(loser).unwrap_or(0);
+    let entry = selected.filter(|place| place.1 > 0).or_else(|| first_unsafe_entry(answers));
+    let mut kinds =
+        vec![Kind::Violation, Kind::Winners, Kind::Puzzle(Goal::Elect { member }), Kind::Safe];
+    kinds.extend(entry.map(|(member, index)| Kind::Puzzle(Goal::Lose { member, index })));
+    kinds
+}
+
+#[component]
+pub(super) fn SidePane(props: &Props) -> Html {
+    let chosen = use_state_eq(|| 0);
+    let (title, switch, next) = match props.side {
+        Side::Answers => (say("Answers"), say("Hide from the class"), Side::Hidden),
+        Side::Hidden => (say("Answers"), say("Show the answers"), Side::Answers),
+        Side::Questions => (say("Make it a question"), say("Close"), Side::Answers),
+    };
+    let body = match (&props.answers, props.side) {
+        (None, _) => html! { <p class="muted">{ say("Correct the text to see the answers.") }</p> },
+        (_, Side::Hidden) => {
+            html! {
+                <p class="muted">
+                    { say("Who can win the next election? Which entries can never be lost?") }
+                </p>
+            }
+        }
+        (Some(answers), Side::Questions) => render_questions(props, answers, &chosen),
+        (Some(answers), Side::Answers) if answers.violations.is_empty() => {
+            kinds(answers, props.selected)[1..]
+                .iter()
+                .map(|kind| render_answer(&props.controller, answers, *kind))
+                .collect()
+        }
+        (Some(answers), Side::Answers) => answers.violations.iter().map(render_violation).collect(),
+    };
+    html! {
+        <section class="pane whiteboard-side" aria-label={title.clone()}>
+            <div class="board-head">
+                <h2>{ title }</h2>
+                <button
+                    class="quiet"
+                    data-testid="whiteboard-hide"
+                    onclick={props.set_side.reform(move |_| next)}
+                >
+                    { switch }
+                </button>
+            </div>
+            <div class="whiteboard-answers" tabindex="0" data-testid="whiteboard-answers">
+                { body }
+            </div>
+        </section>
+    }
+}
+
+fn render_violation(violation: &Violation) -> Html {
+    html! {
+        <div data-invariant={violation.invariant.name()}>
+            <h3 class="bad">{ fill("Violated: {0}.", &[&say(violation.invariant.title())]) }</h3>
+            <p>{ draw::board::translate(&violation.reason, &current_language()) }</p>
+            <p class="hint" translate="no">{ violation.invariant.name() }</p>
+        </div>
+    }
+}
+
+fn render_answer(controller: &ControllerHandle, answers: &Answers, kind: Kind) -> Html {
+    let language = current_language();
+    let shown = answer(answers, kind, &language);
+    let show = |goal: Goal| {
+        let moves = answers.plan(goal).1.len();
+        let (text, testid) = match goal {
+            Goal::Elect { .. } => (fill("Show the election", &[]), "whiteboard-show-election"),
+            Goal::Lose { .. } => (
+                fill("Show how, in {0}", &[&draw::board::move_count(moves, &language)]),
+                "whiteboard-show-loss",
+            ),
+        };
+        let id = Question { kind: Kind::Play(Some(goal)), logs: answers.logs.clone() }.to_id();
+        html! {
+            <button
+                hidden={moves == 0}
+                data-testid={testid}
+                onclick={click_callback(controller, move |it| begin_puzzle(it, id.clone()))}
+            >
+                { text }
+            </button>
+        }
+    };
+    let button = if let Kind::Puzzle(goal) = kind { Some(show(goal)) } else { None };
+    html! { <div><h3>{ shown.question }</h3><p>{ shown.text }</p>{ button }</div> }
+}
+
+fn render_questions(props: &Props, answers: &Answers, chosen: &UseStateHandle<usize>) -> Html {
+    let controller = &props.controller;
+    let mut kinds = kinds(answers, props.selected);
+    kinds.retain(|kind| answers.can_ask(*kind));
+    let current = (**chosen).min(kinds.len() - 1);
+    let option = |(at, kind): (usize, &Kind)| {
+        let chosen = chosen.setter();
+        let how = matches!(kind, Kind::Puzzle(_))
+            .then(|| say("A puzzle: the learner plays it, or says that it is impossible."));
+        html! {
+            <label>
+                <input
+                    type="radio"
+                    name="question"
+                    checked={at == current}
+                    data-question={at.to_string()}
+                    onchange={move |_| chosen.set(at)}
+                />
+                <span>{ ask(*kind, &current_language()) }<small>{ how }</small></span>
+            </label>
+        }
+    };
+    let id = Question { kind: kinds[current], logs: answers.logs.clone() }.to_id();
+    let link = link_to(controller, &format!("puzzle={id}"));
+    let assign = controller.event_callback(PageEvent::AssignQuestion(id.clone()));
+    html! {
+        <div class="whiteboard-questions">
+            <div role="radiogroup" aria-label={say("Question")}>
+                { for kinds.iter().enumerate().map(option) }
+            </div>
+            <p class="hint">
+                { say(if answers.violations.is_empty() { "Click a member or a cell to ask about that one." } else { "The other questions need logs without a violation." }) }
+            </p>
+            <div>
+                <LinkField
+                    key={link.clone()}
+                    controller={controller.clone()}
+                    label={say("Link to the question")}
+                    link={link.clone()}
+                    testid="question-link"
+                    is_primary=true
+                />
+            </div>
+            <div class="verbs">
+                <button data-testid="question-assign" onclick={assign}>{ say("Assign") }</button>
+                <button
+                    data-testid="question-try"
+                    onclick={click_callback(controller, move |it| begin_puzzle(it, id.clone()))}
+                >
+                    { say("Try it") }
+                </button>
+            </div>
+        </div>
+    }
+}

@@ -1,0 +1,123 @@
+//! The whiteboard's part of the board: the lab's own moves towards a goal, and the claim that a goal is
+//! impossible.
+
+use super::open_whiteboard;
+use crate::activity::controller::handle::{ControllerHandle, click_callback};
+use crate::activity::effects::send;
+use crate::activity::manual::run::{send_command, undo};
+use crate::activity::puzzle::update::PuzzleEvent;
+use crate::browser::language::{current_language, say};
+use crate::widgets::player;
+use crate::widgets::player::{Button, Player, Position};
+use frame::board::whiteboard::{Answers, Goal, Logs};
+use frame::board::{Board, Command, Move, Puzzle};
+use yew::prelude::*;
+
+pub(crate) fn render_back_button(controller: &ControllerHandle, logs: &Logs) -> Html {
+    let logs = logs.clone();
+    html! {
+        <button
+            data-testid="whiteboard-back"
+            onclick={click_callback(controller, move |it| open_whiteboard(it, Some(&logs)))}
+        >
+            { say("Back to the whiteboard") }
+        </button>
+    }
+}
+
+/// The answer, and a button for each of its moves in turn.
+pub(crate) fn render_plan(controller: &ControllerHandle, puzzle: &Puzzle, board: &Board) -> Html {
+    let plan = &puzzle.solution;
+    let done = board.moves.len();
+    let is_followed = board.moves.iter().zip(plan).all(|(made, planned)| made.played == *planned);
+    let next = plan.get(done).filter(|_| is_followed).cloned();
+    let step = |(at, played): (usize, &Move)| {
+        html! {
+            <li class={(is_followed && at < done).then_some("muted")}>
+                { draw::board::move_label(played, true, &current_language()) }
+            </li>
+        }
+    };
+    let position = Position { step: Some(done), count: done + 1 + usize::from(next.is_some()) };
+    let controller = controller.clone();
+    let on_command = Callback::from(move |command| match (command, &next) {
+        (player::Command::Next, Some(played)) => {
+            send_command(&controller, Command::Move(played.clone()))
+        }
+        _ => undo(&controller),
+    });
+    let player = Player::new("plan", position, on_command);
+    let forward = Button {
+        label: say("Play the next move"),
+        can_be_disabled: true,
+        ..player.button(player::Command::Next)
+    };
+    let buttons = [player.button(player::Command::Back), forward].map(Button::render);
+    html! {
+        <>
+            <h2>{ &puzzle.text.title }</h2>
+            <p hidden={plan.is_empty()}>{ &puzzle.text.explanation }</p>
+            <ol class="board-plan" hidden={plan.is_empty()}>
+                { for plan.iter().enumerate().map(step) }
+            </ol>
+            <p class="hint" hidden={plan.iter().all(|it| it.verb() != "restart")}>
+                { say("A leader neither campaigns nor votes, so it is restarted first.") }
+            </p>
+            <p class="hint" hidden={is_followed}>
+                { say("You have made other moves. Undo them to return to these.") }
+            </p>
+            <div hidden={plan.is_empty()}>{ player.render("", &buttons) }</div>
+        </>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+pub(crate) struct ClaimProps {
+    pub(crate) controller: ControllerHandle,
+    pub(crate) logs: Logs,
+    pub(crate) goal: Goal,
+    pub(crate) explanation: AttrValue,
+}
+
+#[component]
+pub(crate) fn ImpossibleClaim(props: &ClaimProps) -> Html {
+    let was_right = use_state_eq(|| None::<bool>);
+    let onclick = {
+        let logs = props.logs.clone();
+        let goal = props.goal;
+        let was_right = was_right.setter();
+        click_callback(&props.controller, move |controller| {
+            let is_right = !Answers::new(&logs).is_possible(goal);
+            was_right.set(Some(is_right));
+            send(controller, PuzzleEvent::Answered(is_right));
+        })
+    };
+    match *was_right {
+        None => {
+            html! {
+                <p>
+                    <button data-testid="puzzle-impossible" {onclick}>
+                        { say("It is impossible") }
+                    </button>
+                </p>
+            }
+        }
+        Some(false) => {
+            html! {
+                <p class="callout warn" data-testid="puzzle-possible">
+                    { say("It is possible. Look for the moves.") }
+                </p>
+            }
+        }
+        Some(true) => {
+            html! {
+                <div>
+                    <p class="puzzle-won" data-testid="puzzle-won">
+                        { say("✓ Solved: you have found the answer") }
+                    </p>
+                    <p>{ &props.explanation }</p>
+                </div>
+            }
+        }
+    }
+}

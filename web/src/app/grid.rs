@@ -1,0 +1,304 @@
+//! Places the guide, the stage and the terminal in the window. Pure.
+//!
+//! The result is a CSS grid template. No style sheet moves or hides these panes, apart from printing
+//! and the embedded views that consist of a single pane.
+
+use crate::activity::state::layout::{Layout, Pane};
+use crate::activity::state::settings::PaneSizes;
+use crate::views::Height;
+use crate::widgets::size::Screen;
+use Slot::{Guide, Stage, Steps, Terminal};
+
+const REST: &str = "minmax(0, 1fr)";
+const TERMINAL_REST: &str = "minmax(110px, 1fr)";
+const LANE_PX: usize = 32;
+/// A shorter screen has no room for both the diagram and the words to tap.
+const WORDS_AND_STAGE_PX_MIN: i32 = 780;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Slot {
+    /// A lesson, a drill or an exam's task.
+    Guide,
+    /// The steps of an explanation.
+    Steps,
+    Stage,
+    Terminal,
+}
+
+impl Slot {
+    pub(crate) fn as_str(self) -> &'static str {
+        match self {
+            Guide => "guide",
+            Steps => "steps",
+            Stage => "stage",
+            Terminal => "terminal",
+        }
+    }
+}
+
+impl Height {
+    /// The saved splitter position for this height, and the extra height. Both are in percent.
+    pub(crate) fn setting(self, sizes: &mut PaneSizes) -> (&mut u8, u8) {
+        match self {
+            Height::Strip => (&mut sizes.strip, 0),
+            Height::Chart => (&mut sizes.strip, 19),
+            Height::Tall => (&mut sizes.tall_strip, 0),
+            Height::Tallest => (&mut sizes.tall_strip, 7),
+        }
+    }
+
+    pub(crate) fn percent(self, mut sizes: PaneSizes) -> u8 {
+        let (setting, extra) = self.setting(&mut sizes);
+        (*setting + extra).min(80)
+    }
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum StageContent {
+    #[default]
+    Diagram,
+    /// A detail tab, or Kubernetes' data.
+    Data,
+    Explanation,
+    Comparison,
+    /// During an exam, the diagram would be a hint.
+    Nothing,
+}
+
+/// Everything that the arrangement depends on.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Needs {
+    pub(crate) window: (i32, i32),
+    pub(crate) layout: Layout,
+    pub(crate) sizes: PaneSizes,
+    pub(crate) stage: StageContent,
+    pub(crate) height: Height,
+    /// The rows of the timeline; 0 while it is a thin bar.
+    pub(crate) lanes: usize,
+    pub(crate) maximised: Option<Pane>,
+    /// The pane that the user has chosen on a small screen.
+    pub(crate) pane: Pane,
+    pub(crate) has_guide: bool,
+    pub(crate) is_presenting: bool,
+    pub(crate) is_editing: bool,
+    /// The terminal has a row of words to tap.
+    pub(crate) has_words: bool,
+    /// The task can be solved without the diagram.
+    pub(crate) is_about_commands: bool,
+    /// The simple view's first screen.
+    pub(crate) is_front_page: bool,
+}
+
+#[derive(Debug)]
+pub(crate) struct Grid {
+    /// Each row's slots and its height.
+    rows: Vec<(Vec<Slot>, String)>,
+    columns: String,
+    /// Whether the user can move the border between the stage and the terminal.
+    pub(crate) is_resizable: bool,
+}
+
+impl Grid {
+    fn column(rows: &[(Slot, &str)]) -> Grid {
+        let rows = rows.iter().map(|(slot, height)| (vec![*slot], height.to_string())).collect();
+        Grid { rows, columns: REST.into(), is_resizable: false }
+    }
+
+    fn only(slot: Slot) -> Grid {
+        Grid::column(&[(slot, REST)])
+    }
+
+    fn with_left(mut self, slot: Slot, width: &str) -> Grid {
+        for (slots, _) in &mut self.rows {
+            slots.insert(0, slot);
+        }
+        Grid { columns: format!("{width} {}", self.columns), ..self }
+    }
+
+    pub(crate) fn shows(&self, slot: Slot) -> bool {
+        self.rows.iter().any(|(slots, _)| slots.contains(&slot))
+    }
+
+    /// The names of the shown slots, separated by spaces.
+    pub(crate) fn slot_names(&self) -> String {
+        let shown = [Guide, Steps, Stage, Terminal].into_iter().filter(|it| self.shows(*it));
+        Vec::from_iter(shown.map(Slot::as_str)).join(" ")
+    }
+
+    /// The value of the property `grid-template`.
+    pub(crate) fn template(&self) -> String {
+        let row = |(slots, height): &(Vec<Slot>, String)| {
+            format!(
+                "\"{}\" {height} ",
+                Vec::from_iter(slots.iter().map(|it| it.as_str())).join(" ")
+            )
+        };
+        format!("{}/ {}", String::from_iter(self.rows.iter().map(row)), self.columns)
+    }
+}
+
+pub(crate) fn arrange(needs: &Needs) -> Grid {
+    match (Screen::of(needs.window), needs.pane) {
+        (Screen::Large, _) => arrange_large(needs),
+        (_, Pane::Lesson) if needs.has_guide => Grid::only(Guide),
+        (screen, pane) if pane == Pane::Console || needs.stage == StageContent::Nothing => {
+            arrange_around_terminal(needs, screen)
+        }
+        (screen, _) => arrange_around_stage(needs, screen),
+    }
+}
+
+fn arrange_large(needs: &Needs) -> Grid {
+    let guide_percent = match needs {
+        Needs { has_guide: false, .. } => 0,
+        Needs { is_presenting: true, height: Height::Tallest, .. } => 24,
+        Needs { is_presenting: true, .. } => 33,
+        _ => u32::from(needs.sizes.lesson),
+    };
+    let above_terminal = |height| Grid::column(&[(Stage, REST), (Terminal, height)]);
+    let is_tall = needs.height >= Height::Tall;
+
+    let grid = match (needs.stage, needs.layout) {
+        (StageContent::Nothing, _) => Grid::only(Terminal),
+        // With magnified text, the explanation needs the whole screen.
+        (StageContent::Explanation, _) if needs.is_presenting => {
+            return Grid::only(Stage).with_left(Steps, "30%");
+        }
+        (StageContent::Explanation, _) => {
+            let width = if needs.has_guide { "minmax(0, 1.5fr)" } else { "minmax(0, 1.8fr)" };
+            Grid::column(&[(Steps, "fit-content(74%)"), (Terminal, TERMINAL_REST)])
+                .with_left(Stage, width)
+        }
+        _ if needs.maximised == Some(Pane::Cluster) => Grid::only(Stage),
+        _ if needs.maximised == Some(Pane::Console) => Grid::only(Terminal),
+        (StageContent::Comparison, _) => above_terminal("minmax(110px, 28%)"),
+        (_, Layout::Terminal) if needs.is_editing && is_tall => above_terminal("60%"),
+        (StageContent::Diagram, Layout::Terminal) if needs.is_presenting => above_terminal("38%"),
+        _ if needs.is_presenting && needs.height == Height::Tallest => above_terminal("12%"),
+        _ if needs.is_presenting => above_terminal("minmax(90px, 15%)"),
+        (_, Layout::Terminal) => {
+            let percent = needs.height.percent(needs.sizes);
+            let height = format!("minmax(150px, calc({percent}% + {}px))", needs.lanes * LANE_PX);
+            Grid {
+                is_resizable: true,
+                ..Grid::column(&[(Stage, &height), (Terminal, TERMINAL_REST)])
+            }
+        }
+        (_, Layout::Diagram) => {
+            let width = format!("calc({}% * {} / 100)", 100 - guide_percent, needs.sizes.main_pane);
+            Grid { is_resizable: true, ..Grid::only(Terminal).with_left(Stage, &width) }
+        }
+    };
+    if needs.has_guide { grid.with_left(Guide, &format!("{guide_percent}%")) } else { grid }
+}
+
+/// A small screen on which the user has chosen the terminal.
+fn arrange_around_terminal(needs: &Needs, screen: Screen) -> Grid {
+    let terminal =
+        (Terminal, if needs.has_words { "minmax(330px, 1fr)" } else { "minmax(170px, 1fr)" });
+    let is_crowded = needs.has_words && needs.window.1 < WORDS_AND_STAGE_PX_MIN;
+    let is_exam = needs.stage == StageContent::Nothing;
+
+    match (screen, needs.has_guide) {
+        _ if needs.is_editing || needs.stage == StageContent::Comparison => Grid::only(Terminal),
+        (Screen::Low, true) => Grid::only(Terminal).with_left(Guide, "40%"),
+        (_, true) if screen == Screen::Tiny || is_exam => {
+            Grid::column(&[(Guide, REST), (Terminal, "minmax(170px, 1.25fr)")])
+        }
+        (_, true) if needs.is_about_commands || is_crowded => {
+            Grid::column(&[(Guide, REST), terminal])
+        }
+        (_, true) => Grid::column(&[(Stage, "150px"), (Guide, REST), terminal]),
+        (Screen::Low, false) => Grid::only(Terminal).with_left(Stage, "33%"),
+        (Screen::Tiny, false) => Grid::column(&[(Stage, "110px"), (Terminal, TERMINAL_REST)]),
+        (_, false) => Grid::column(&[(Stage, "150px"), (Terminal, TERMINAL_REST)]),
+    }
+}
+
+/// A small screen on which the user has chosen the stage.
+fn arrange_around_stage(needs: &Needs, screen: Screen) -> Grid {
+    let stage = (Stage, "minmax(150px, 2.4fr)");
+    match (needs.stage, screen, needs.has_guide) {
+        (StageContent::Explanation, Screen::Low, _) => Grid::only(Steps).with_left(Stage, "60%"),
+        (StageContent::Explanation, ..) => {
+            Grid::column(&[(Stage, REST), (Steps, "fit-content(24%)")])
+        }
+        (StageContent::Data | StageContent::Comparison, ..) => Grid::only(Stage),
+        (_, Screen::Low, true) => {
+            Grid::column(&[(Guide, REST), (Terminal, "140px")]).with_left(Stage, REST)
+        }
+        (_, Screen::Low, false) => Grid::only(Terminal).with_left(Stage, "minmax(340px, 1fr)"),
+        (_, Screen::Tiny, true) => {
+            Grid::column(&[(Stage, "130px"), (Guide, REST), (Terminal, "170px")])
+        }
+        (_, Screen::Tiny, false) => Grid::column(&[stage, (Terminal, "minmax(120px, 1fr)")]),
+        (_, _, true) => Grid::column(&[stage, (Guide, REST), (Terminal, "140px")]),
+        _ if needs.is_front_page && needs.window.0 < 560 => Grid::only(Stage),
+        // The terminal has eight lines, as long as that leaves room for the diagram.
+        _ => {
+            Grid::column(&[(Stage, REST), (Terminal, "clamp(60px, 100% - 300px, max(152px, 29%))")])
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use StageContent::*;
+    use test_support::XorShift64;
+
+    fn generate(rng: &mut XorShift64) -> Needs {
+        let stage = [Diagram, Data, Explanation, Comparison, Nothing][rng.below(5)];
+        Needs {
+            window: (320 + rng.below(1000) as i32, 300 + rng.below(700) as i32),
+            layout: [Layout::Diagram, Layout::Terminal][rng.below(2)],
+            stage,
+            height: [Height::Strip, Height::Tallest][rng.below(2)],
+            has_guide: stage == Nothing || rng.below(2) == 0,
+            is_presenting: rng.below(2) == 0,
+            is_editing: rng.below(2) == 0,
+            has_words: rng.below(2) == 0,
+            is_about_commands: rng.below(2) == 0,
+            is_front_page: rng.below(2) == 0,
+            ..Needs::default()
+        }
+    }
+
+    #[test]
+    fn each_pane_appears_when_it_is_chosen_and_never_without_content() {
+        let mut rng = XorShift64(1);
+        for _ in 0..2_000 {
+            let needs = generate(&mut rng);
+            let shows = |pane, slot| arrange(&Needs { pane, ..needs }).shows(slot);
+            for (pane, slot, has_content) in [
+                (Pane::Lesson, Guide, needs.has_guide),
+                (Pane::Cluster, Stage, needs.stage != Nothing),
+                (Pane::Cluster, Steps, needs.stage == Explanation),
+                (Pane::Console, Terminal, true),
+            ] {
+                let gives_way =
+                    pane != Pane::Cluster && needs.is_presenting && needs.stage == Explanation;
+                assert!(!has_content || gives_way || shows(pane, slot), "{slot:?}: {needs:?}");
+                assert!(
+                    has_content || Pane::ALL.iter().all(|it| !shows(*it, slot)),
+                    "{slot:?}: {needs:?}"
+                );
+            }
+        }
+    }
+
+    #[test]
+    fn a_lesson_about_commands_has_the_stage_above_the_terminal() {
+        let needs = Needs {
+            window: (1366, 768),
+            layout: Layout::Terminal,
+            has_guide: true,
+            ..Needs::default()
+        };
+        assert_eq!(
+            arrange(&needs).template(),
+            "\"guide stage\" minmax(150px, calc(39% + 0px)) \"guide terminal\" minmax(110px, 1fr) \
+             / 27% minmax(0, 1fr)"
+        );
+    }
+}

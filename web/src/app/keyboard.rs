@@ -1,0 +1,339 @@
+//! Global keyboard handling. Letters go to the console from anywhere on the page, since every
+//! command starts with one; they are shortcuts only while the diagram has the focus. Tooltips and
+//! the help dialog list each shortcut.
+
+use super::view::cheat_sheet::open_cheat_sheet;
+use crate::activity::controller::Controller;
+use crate::activity::controller::requests::focus_console;
+use crate::activity::controller::timeline::{cycle_branch, step_back, toggle_comparison};
+use crate::activity::drill::run::open_drill_panel;
+use crate::activity::effects::notify;
+use crate::activity::lesson::run::sync_lesson_with_url;
+use crate::activity::lesson::update::LessonEvent;
+use crate::activity::library::toggle_lesson_list;
+use crate::activity::presenting::{advance_presentation, rewind_presentation, set_presenting};
+use crate::activity::state::layout::Pane;
+use crate::activity::state::page::{Dialog, PageEvent};
+use crate::activity::state::{Event, State};
+use crate::browser::dom::{element_by_testid, focus_diagram, has_modal_dialog};
+use crate::views::Tab;
+use crate::widgets::player;
+use crate::widgets::player::Command;
+use draw::texts;
+use frame::{Action, ProcessAction, Status, StepTarget};
+use gloo::events::{EventListener, EventListenerOptions};
+use std::rc::Rc;
+use wasm_bindgen::JsCast;
+use web_sys::{Element, HtmlTextAreaElement, KeyboardEvent};
+
+/// Shortcuts that work everywhere outside text fields, for the help dialog.
+pub(crate) const SHORTCUTS: [(&str, &str); 9] = texts([
+    ("A to Z, /", "go to the terminal"),
+    ("Esc", "go to the diagram and deselect the member"),
+    ("1 to 7", "select a member"),
+    ("Space", "pause or play"),
+    (".", "step to the next event"),
+    (",", "step to the next message"),
+    ("<", "step back to the previous event"),
+    (";", "step back to the previous message"),
+    ("?", "show this help"),
+]);
+
+/// Shortcuts that work while the diagram has the focus.
+pub(crate) const DIAGRAM_KEYS: [(&str, &str); 15] = texts([
+    ("P", "present; then \u{2192} next, \u{2190} back, Esc exit"),
+    ("c, C", "step to the next or previous commit"),
+    ("v, V", "step to the next or previous election"),
+    ("b", "switch to the next branch"),
+    ("B", "compare two branches side by side"),
+    ("s", "stop or start the selected member"),
+    ("k", "kill the selected member"),
+    ("p", "pause or resume the selected member"),
+    ("i", "isolate the selected member"),
+    ("h", "heal all partitions"),
+    ("y", "open or close the Keys tab"),
+    ("e", "open the cheat sheet"),
+    ("l", "open the lessons"),
+    ("n", "go to the lesson's next step"),
+    ("d", "start a drill"),
+]);
+
+/// Keys that work while the timeline has the focus, as do those of the diagram.
+pub(crate) const TIMELINE_KEYS: [(&str, &str); 4] = texts([
+    ("\u{2190} \u{2192}", "go back or forward by 100 ms"),
+    ("Shift-\u{2190} \u{2192}", "go to the previous or next marker"),
+    ("PgDn, PgUp", "go back or forward by a tenth of the branch"),
+    ("Home, End", "go to the start or the end of the branch"),
+]);
+
+/// The console's line editing keys.
+pub(crate) const LINE_KEYS: [(&str, &str); 14] = texts([
+    ("Tab", "complete; press again for a list"),
+    ("\u{2191} \u{2193}", "previous and next command (also Ctrl-P, Ctrl-N)"),
+    ("Ctrl-R", "search the history; Esc cancels"),
+    ("\u{2192} End", "accept the grey suggestion"),
+    ("Ctrl-A E", "move to the start or end of the line"),
+    ("Alt-B F", "move back or forward by a word"),
+    ("Ctrl-K U", "cut to the end or start of the line"),
+    ("Ctrl-W", "cut the previous word; use Alt-W if Ctrl-W closes the tab"),
+    ("Alt-D", "cut the next word"),
+    ("Ctrl-Y", "paste the last cut; Alt-Y pastes an older one"),
+    ("Ctrl-T", "swap two characters; use Alt-T if Ctrl-T opens a tab"),
+    ("Alt-.", "insert the last word of the previous command"),
+    ("Ctrl-C", "interrupt the command, or copy the selection"),
+    ("Ctrl-D", "delete a character, or end the input on an empty line"),
+]);
+
+/// Listens on the document for as long as the page lives.
+pub(crate) fn install(controller: &Rc<Controller>) {
+    let Some(document) = web_sys::window().and_then(|w| w.document()) else { return };
+    let controller = Rc::clone(controller);
+    let options = EventListenerOptions::enable_prevent_default();
+    EventListener::new_with_options(&document, "keydown", options, move |event| {
+        let Some(key) = event.dyn_ref::<KeyboardEvent>() else { return };
+        if key.ctrl_key() || key.meta_key() || key.alt_key() || key.default_prevented() {
+            return;
+        }
+        let target = key.target().and_then(|t| t.dyn_into::<Element>().ok());
+        if handle_player_key(&controller, target.as_ref(), &key.key()) {
+            return key.prevent_default();
+        }
+        if is_handled_elsewhere(target.as_ref(), &key.key(), &controller) {
+            return;
+        }
+        let in_picture =
+            target.is_some_and(|at| at.closest(SHORTCUT_AREAS).is_ok_and(|at| at.is_some()));
+        let is_done = handle_shortcut(&controller, &key.key())
+            || match is_letter(&key.key()) {
+                true if in_picture => handle_diagram_key(&controller, &key.key()),
+                true => forward_to_console(&controller, &key.key()),
+                false => false,
+            };
+        if is_done {
+            key.prevent_default();
+        }
+    })
+    .forget();
+}
+
+/// Handles the browser's Back and Forward buttons.
+pub(crate) fn follow_browser_history(controller: &Rc<Controller>) {
+    let Some(window) = web_sys::window() else { return };
+    let controller = Rc::clone(controller);
+    EventListener::new(&window, "popstate", move |_| sync_lesson_with_url(&controller)).forget();
+}
+
+/// The CSS selector of the elements in which letters are shortcuts.
+const SHORTCUT_AREAS: &str = ".picture, .timeline-slider, .shortcut-target";
+
+/// One letter of any script, not the name of a key such as `Enter`.
+fn is_letter(key: &str) -> bool {
+    let mut chars = key.chars();
+    chars.next().is_some_and(char::is_alphabetic) && chars.next().is_none()
+}
+
+/// Forwards a letter typed elsewhere to the console. Returns true if the browser must not also
+/// insert it.
+fn forward_to_console(controller: &Rc<Controller>, letter: &str) -> bool {
+    focus_console(controller);
+    let Some(field) =
+        element_by_testid("console-input").and_then(|e| e.dyn_into::<HtmlTextAreaElement>().ok())
+    else {
+        return false;
+    };
+    let document = web_sys::window().and_then(|w| w.document());
+    let active = document.and_then(|document| document.active_element());
+    // The browser inserts the letter into the focused field, but a hidden field cannot take the
+    // focus.
+    let is_there = active.is_some_and(|active| field.is_same_node(Some(&active)));
+    if !is_there {
+        field.set_value(&(field.value() + letter));
+    }
+    !is_there
+}
+
+/// Whether the focused element or an open dialog handles this key.
+fn is_handled_elsewhere(target: Option<&Element>, key: &str, controller: &Controller) -> bool {
+    if controller.state().has_open_dialog()
+        || has_modal_dialog()
+        || controller.state().page.library.open
+        || controller.state().activities.story.is_some()
+        || controller.state().shows_board(controller)
+    {
+        return true;
+    }
+    let Some(target) = target else { return false };
+    let on = |selector: &str| target.closest(selector).is_ok_and(|found| found.is_some());
+    // Space activates a focused button.
+    on("input, textarea, select") || (key == " " && on("button, a, summary, [role=button]"))
+}
+
+/// Passes a key to the presentation or the visible player. Returns false if neither takes it.
+fn handle_player_key(controller: &Rc<Controller>, target: Option<&Element>, key: &str) -> bool {
+    let Some(command) = Command::for_key(key) else { return false };
+    let state = controller.state().clone();
+    let is_on =
+        |selector| target.is_some_and(|it| it.closest(selector).is_ok_and(|it| it.is_some()));
+    if state.has_open_dialog()
+        || has_modal_dialog()
+        || state.page.library.open
+        || is_on("input, textarea, select")
+    {
+        return false;
+    }
+
+    let has_own_page = state.activities.story.is_some() || state.shows_board(controller);
+    let is_presenting = state.page.is_presenting && !has_own_page;
+    match command {
+        Command::Next if is_presenting => advance_presentation(controller),
+        Command::Back if is_presenting => rewind_presentation(controller),
+        // Page Up and Page Down scroll these texts.
+        _ if key.starts_with("Page") && is_on(".lesson-step, .console") => return false,
+        Command::Next if has_own_page => return player::press(command) || player::start(),
+        _ => return player::press(command),
+    }
+    true
+}
+
+fn handle_shortcut(controller: &Rc<Controller>, key: &str) -> bool {
+    let presents = controller.state().page.is_presenting;
+    match key {
+        "Escape" if presents => set_presenting(controller, false),
+        " " => toggle_pause(controller),
+        "." => perform_action(controller, Action::Step { what: StepTarget::Event }),
+        "," => perform_action(controller, Action::Step { what: StepTarget::Message }),
+        "<" => step_back(controller, StepTarget::Event),
+        ";" => step_back(controller, StepTarget::Message),
+        "/" => focus_console(controller),
+        "?" => controller.dispatch(PageEvent::Open(Dialog::Help)),
+        "Escape" => {
+            focus_diagram(None);
+            controller.dispatch(Event::Select(None));
+        }
+        "1" | "2" | "3" | "4" | "5" | "6" | "7" => select_member(controller, key),
+        _ => return false,
+    }
+    true
+}
+
+/// Handles a letter while the diagram has the focus.
+fn handle_diagram_key(controller: &Rc<Controller>, key: &str) -> bool {
+    match key {
+        "P" => set_presenting(controller, !controller.state().page.is_presenting),
+        "c" => perform_action(controller, Action::Step { what: StepTarget::Commit }),
+        "C" => step_back(controller, StepTarget::Commit),
+        "v" => perform_action(controller, Action::Step { what: StepTarget::Role }),
+        "V" => step_back(controller, StepTarget::Role),
+        "b" if controller.state().session.branches.all.len() > 1 => cycle_branch(controller),
+        "B" if controller.state().session.branches.all.len() > 1 => toggle_comparison(controller),
+        "h" => perform_action(controller, Action::Heal),
+        "y" => toggle_keys_tab(controller),
+        "e" => open_cheat_sheet(controller),
+        "d" => open_drill_panel(controller),
+        "l" => toggle_lesson_list(controller),
+        "n" if controller.state().activities.learning.reading.is_some() => {
+            notify(controller, LessonEvent::Continue)
+        }
+        "n" => notify(controller, LessonEvent::NextStep),
+        "s" | "k" | "p" | "i" => return act_on_selected(controller, key),
+        _ => return forward_to_console(controller, key),
+    }
+    true
+}
+
+fn perform_action(controller: &Rc<Controller>, action: Action) {
+    controller.submit_button_action(action);
+}
+
+/// Pauses or resumes the simulation.
+pub(crate) fn toggle_pause(controller: &Rc<Controller>) {
+    let is_paused = controller.state().session.is_paused();
+    controller.submit_action(if is_paused { Action::Play } else { Action::Hold });
+}
+
+fn select_member(controller: &Rc<Controller>, key: &str) {
+    let index = key.parse::<usize>().unwrap_or(1).saturating_sub(1);
+    let name = controller.state().session.frame.members.get(index).map(|m| m.name.clone());
+    if let Some(name) = name {
+        focus_diagram(Some(&name));
+        controller.dispatch(Event::Select(Some(name)));
+    }
+}
+
+fn act_on_selected(controller: &Rc<Controller>, key: &str) -> bool {
+    let action = action_for_key(&controller.state(), key);
+    match action {
+        Some(action) => perform_action(controller, action),
+        None => return false,
+    }
+    true
+}
+
+/// The action of a key on the selected member, if it applies.
+fn action_for_key(state: &State, key: &str) -> Option<Action> {
+    let name = state.session.diagram.selected.as_ref()?;
+    let member = state.session.frame.members.iter().find(|m| m.name == *name)?;
+    let kind = match (key, member.status) {
+        ("s", Status::Running) => ProcessAction::Stop,
+        ("s", _) if member.can_start() => ProcessAction::Start,
+        ("k", Status::Running | Status::Paused) => ProcessAction::Kill,
+        ("p", Status::Running) => ProcessAction::Pause,
+        ("p", Status::Paused) => ProcessAction::Resume,
+        ("i", _) => return isolate_action(state, name),
+        _ => return None,
+    };
+    Some(Action::Member { kind, member: name.clone() })
+}
+
+/// The action that partitions one member from all others.
+pub(crate) fn isolate_action(state: &State, name: &str) -> Option<Action> {
+    let names = state.session.frame.members.iter().map(|m| m.name.clone());
+    let others: Vec<String> = names.filter(|n| n != name).collect();
+    let cut = || Action::Cut { groups: vec![vec![name.to_string()], others.clone()] };
+    (!others.is_empty()).then(cut)
+}
+
+/// Opens or closes the keys tab.
+pub(crate) fn toggle_keys_tab(controller: &Rc<Controller>) {
+    let is_shown = controller.state().page.tab == Some(Tab::Keys);
+    controller.dispatch(Event::Tab((!is_shown).then_some(Tab::Keys)));
+    controller.dispatch(Event::Show(Pane::Cluster));
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use frame::{Frame, FromLab, MemberView};
+
+    #[test]
+    fn letters_of_any_script_are_recognised() {
+        for (key, is) in
+            [("e", true), ("\u{436}", true), ("Enter", false), ("1", false), ("", false)]
+        {
+            assert_eq!(is_letter(key), is, "{key}");
+        }
+    }
+
+    #[test]
+    fn shortcuts_depend_on_the_state_of_the_member() {
+        let mut state = State::new(crate::session::params::parse(""));
+        let member =
+            |name: &str, status| MemberView { name: name.into(), status, ..MemberView::default() };
+        let members = vec![member("m1", Status::Running), member("m2", Status::Stopped)];
+        let frame = Frame { members, ..Frame::default() };
+        state.reduce(Event::FromLab(FromLab::Frame(Box::new(frame))));
+        assert_eq!(action_for_key(&state, "s"), None, "nothing is selected");
+        for (name, key, command) in [
+            ("m1", "s", Some("lab stop m1")),
+            ("m2", "s", Some("lab start m2")),
+            ("m1", "k", Some("lab kill m1")),
+            ("m2", "k", None),
+            ("m2", "p", None),
+            ("m1", "i", Some("lab cut 'm1|m2'")),
+        ] {
+            state.reduce(Event::Select(Some(name.into())));
+            let action = action_for_key(&state, key).map(|a| a.as_command());
+            assert_eq!(action.as_deref(), command, "{key} on {name}");
+        }
+    }
+}

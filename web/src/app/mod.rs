@@ -1,0 +1,94 @@
+//! The app: start-up, the layout, the header and dialogs, the keyboard and the page API. It gives each
+//! view and the terminal their data.
+
+pub(crate) mod api;
+pub(crate) mod benchmark;
+pub(crate) mod comparison;
+pub(crate) mod grid;
+pub(crate) mod keyboard;
+pub(crate) mod lazy;
+pub(crate) mod menus;
+pub(crate) mod snapshot;
+pub(crate) mod timeline;
+pub(crate) mod view;
+
+use crate::activity::drill::run::start_drill_from_url;
+use crate::activity::lesson::run::open_lesson_from_url;
+use crate::activity::state::page::PageEvent;
+use gloo::events::EventListener;
+use std::rc::Rc;
+use wasm_bindgen::prelude::*;
+
+/// Runs when the module is instantiated: starts the session, installs the page API, draws.
+#[wasm_bindgen(start)]
+fn start() {
+    let Some(window) = web_sys::window() else { return };
+    crate::session::conductor::initial_translations()
+        .iter()
+        .for_each(crate::browser::language::install_translations);
+    let attached = crate::session::conductor::attached_options();
+    let is_attached = attached.is_some();
+    let search = attached.unwrap_or_else(|| crate::activity::share::url_query(&window));
+    let params =
+        crate::session::params::Params { is_attached, ..crate::session::params::parse(&search) };
+    let story = params.story;
+    let remembered = (
+        crate::activity::state::settings::Settings::load(),
+        crate::activity::state::settings::load_history(),
+    );
+    let controller = crate::activity::controller::Controller::new(
+        params.with_profile(remembered.0.profile),
+        lazy::LOADER,
+    );
+    controller.dispatch(PageEvent::SettingsLoaded(remembered.0, remembered.1));
+    controller.dispatch(PageEvent::WindowResized(crate::widgets::size::window_size()));
+    if is_simple_by_default(&window) && remembered.0.is_simple != Some(false) {
+        controller.dispatch(PageEvent::OfferSimple);
+    }
+    if is_attached {
+        controller.dispatch(crate::activity::state::Event::Tab(Some(crate::views::Tab::Requests)));
+    }
+    crate::app::api::install(&controller);
+    crate::app::menus::install();
+    crate::browser::files::refuse_stray_drops(&window);
+    crate::app::keyboard::install(&controller);
+    crate::app::keyboard::follow_browser_history(&controller);
+    crate::activity::controller::idle::install(&controller);
+    crate::activity::controller::replay::install(&controller);
+    crate::activity::share::install(&controller);
+    watch_reduced_motion(&window, &controller);
+    controller.connect();
+    start_drill_from_url(&controller);
+    open_lesson_from_url(&controller);
+    crate::activity::puzzle::open_puzzle_from_url(&controller);
+    story.into_iter().for_each(|scene| crate::activity::story::open_story(&controller, scene));
+    let root = window.document().and_then(|d| d.get_element_by_id("app"));
+    if let Some(root) = root {
+        let props = crate::app::view::AppProps {
+            controller: crate::activity::controller::handle::ControllerHandle::new(&controller),
+        };
+        yew::Renderer::<crate::app::view::App>::with_root_and_props(root, props).render();
+    }
+}
+
+/// Whether the site was made with `etcd-lab export --view simple`.
+fn is_simple_by_default(window: &web_sys::Window) -> bool {
+    let root = window.document().and_then(|it| it.document_element());
+    root.and_then(|it| it.get_attribute("data-default-view")).as_deref() == Some("simple")
+}
+
+/// Tracks the `prefers-reduced-motion` setting.
+fn watch_reduced_motion(
+    window: &web_sys::Window,
+    controller: &Rc<crate::activity::controller::Controller>,
+) {
+    let media_query = window.match_media("(prefers-reduced-motion: reduce)").ok().flatten();
+    let Some(media_query) = media_query else { return };
+    controller.dispatch(PageEvent::ReducedMotion(media_query.matches()));
+    let target = media_query.clone();
+    let controller = Rc::clone(controller);
+    EventListener::new(&target, "change", move |_| {
+        controller.dispatch(PageEvent::ReducedMotion(media_query.matches()));
+    })
+    .forget();
+}

@@ -1,0 +1,51 @@
+//! The snapshot explorer's file input. Unlike the explorer, it is in the document from the first
+//! screen on.
+
+use crate::activity::controller::handle::ControllerHandle;
+use crate::activity::state::page::{Dialog, PageEvent};
+use std::cell::RefCell;
+use web_sys::{File, HtmlInputElement};
+use yew::prelude::*;
+
+thread_local! {
+    /// The file is kept out of the page's state, which must never contain it.
+    static CHOSEN: RefCell<Option<File>> = const { RefCell::new(None) };
+}
+
+/// The file that the explorer is to show.
+pub(crate) fn chosen_file() -> Option<File> {
+    CHOSEN.with_borrow(Clone::clone)
+}
+
+/// Opens the explorer with this file, or with none.
+pub(crate) fn open_explorer(controller: &ControllerHandle, file: Option<File>) {
+    CHOSEN.set(file);
+    controller.dispatch(PageEvent::Open(Dialog::Snapshot));
+}
+
+/// The `change` handler of a file input.
+pub(crate) fn file_change_handler(controller: &ControllerHandle) -> Callback<Event> {
+    let controller = controller.clone();
+    Callback::from(move |event: Event| {
+        let input: HtmlInputElement = event.target_unchecked_into();
+        if let Some(file) = input.files().and_then(|files| files.get(0)) {
+            // Reset the input so that the same file can be chosen again.
+            input.set_value("");
+            open_explorer(&controller, Some(file));
+        }
+    })
+}
+
+/// The input for programs. People use the one in the explorer.
+pub(crate) fn render_snapshot_input(controller: &ControllerHandle) -> Html {
+    html! {
+        <input
+            type="file"
+            class="unseen"
+            tabindex="-1"
+            aria-hidden="true"
+            data-testid="open-snapshot"
+            onchange={file_change_handler(controller)}
+        />
+    }
+}

@@ -1,0 +1,53 @@
+//! The progress of a long replay, with a button that stops it at the moment that it has reached.
+
+use crate::activity::controller::Controller;
+use crate::activity::controller::handle::{ControllerHandle, click_callback};
+use crate::activity::controller::seek::cancel_seek;
+use crate::activity::state::{Event, State};
+use crate::browser::language::{fill, say};
+use crate::session::branches::{BranchEvent, PendingSeek, SeekTarget};
+use frame::Micros;
+use std::rc::Rc;
+use yew::prelude::*;
+
+pub(crate) fn render_seek_progress(controller: &ControllerHandle, state: &State) -> Html {
+    let Some(PendingSeek { target, progress: Some((from_us, now_us)), .. }) = state.session.seeking
+    else {
+        return html! { <div class="seek-progress" hidden=true /> };
+    };
+    let end_us = target.moment.time_us;
+    let thousandths = now_us.saturating_sub(from_us) / (end_us.saturating_sub(from_us) / 1000 + 1);
+    html! {
+        <div class="seek-progress" data-testid="seek-progress">
+            <p>
+                <b role="status">{ say("Replaying the session\u{2026}") }</b>
+                <span class="hint clock">
+                    { fill("{0} of {1}", &[&format_clock(now_us), &format_clock(end_us)]) }
+                </span>
+            </p>
+            <progress
+                aria-label={say("Replay progress")}
+                max="1000"
+                value={thousandths.to_string()}
+            />
+            <button data-testid="seek-cancel" onclick={click_callback(controller, cancel)}>
+                { say("Cancel") }
+            </button>
+        </div>
+    }
+}
+
+/// Minutes and seconds, such as `12:05`.
+fn format_clock(time_us: Micros) -> String {
+    let seconds = time_us / 1_000_000;
+    format!("{}:{:02}", seconds / 60, seconds % 60)
+}
+
+/// A cancelled replay stays paused, even if it was going to play on.
+fn cancel(controller: &Rc<Controller>) {
+    let Some(seeking) = controller.state().session.seeking.clone() else { return };
+    let target = SeekTarget { plays: false, ..seeking.target };
+    controller
+        .dispatch(Event::Branches(BranchEvent::SeekStarted(PendingSeek { target, ..seeking })));
+    cancel_seek(controller);
+}

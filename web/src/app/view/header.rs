@@ -1,0 +1,213 @@
+//! The page header: the navigation, the reference dialogs, and the cluster's release and menu.
+
+use super::nav::{Section, render_nav, render_other_links};
+use super::release_offer::render_release_offer;
+use crate::activity::controller::Controller;
+use crate::activity::controller::handle::{ControllerHandle, click_callback};
+use crate::activity::controller::new_cluster::switch_profile;
+use crate::activity::controller::second_module::with_second_module;
+use crate::activity::lesson::run::update_url;
+use crate::activity::share::open_share;
+use crate::activity::share::resume::render_resume_chip;
+use crate::activity::state::page::{Dialog, PageEvent};
+use crate::activity::state::settings;
+use crate::browser::fetch::fetch;
+use crate::browser::language;
+use crate::browser::language::{fill, install_translations, say};
+use crate::browser::stored::Summary;
+use crate::widgets::icons::render_logo;
+use crate::widgets::menu::render_menu;
+use crate::widgets::text::{PRODUCT_NAME, group_digits};
+use draw::plural;
+use frame::Frame;
+use std::rc::Rc;
+use web_sys::HtmlSelectElement;
+use yew::prelude::*;
+
+#[derive(Properties, PartialEq)]
+pub(crate) struct Props {
+    pub(crate) controller: ControllerHandle,
+    pub(crate) frame: Rc<Frame>,
+    pub(crate) section: Section,
+    /// The title of the session's scene, if it has one.
+    pub(crate) scene: Option<AttrValue>,
+    pub(crate) is_simple: bool,
+    pub(crate) offers_release: bool,
+    pub(crate) resumable: Option<Summary>,
+}
+
+#[component]
+pub(crate) fn Header(props: &Props) -> Html {
+    let Props { controller, frame, .. } = props;
+    let release = use_node_ref();
+    use_effect_with(frame.profile.clone(), {
+        let release = release.clone();
+        // Once a `select` has been drawn, Firefox ignores its options' `selected` attribute.
+        move |profile| {
+            release.cast::<HtmlSelectElement>().iter().for_each(|it| it.set_value(profile))
+        }
+    });
+    let count = frame.members.len() as u64;
+    let members = || match count {
+        0 => say("Cluster"),
+        _ => fill(plural(count, "{0} member", "{0} members"), &[&count]).into(),
+    };
+    let others = render_other_links(controller, props.section, props.is_simple);
+    html! {
+        <header>
+            <h1 translate="no">{ render_logo() }{ PRODUCT_NAME }</h1>
+            <div class="header-links">
+                { render_nav(controller, props.section) }
+                if props.is_simple {
+                    <div key="menu" class="header-more">
+                        { render_menu("header-more", say("More"), say("More options"), others) }
+                    </div>
+                } else {
+                    <div key="row" class="header-others">{ others }</div>
+                }
+            </div>
+            { render_resume_chip(controller, props.resumable.as_ref()) }
+            <div class="header-cluster">
+                if props.offers_release { { render_release_offer(controller, &frame.profile) } }
+                <span class="group">
+                    { render_release_select(props, &release) }
+                    <button
+                        class="opens"
+                        title={say("This cluster's seed and checks; start a new cluster or a scene")}
+                        data-testid="door-button"
+                        onclick={controller.event_callback(PageEvent::Open(Dialog::Start))}
+                    >
+                        <span>{ props.scene.clone().unwrap_or_else(members) }</span>
+                    </button>
+                </span>
+                <button
+                    title={say("Copy a link to this moment, or save the session")}
+                    data-testid="share-button"
+                    onclick={click_callback(controller, open_share)}
+                >
+                    { say("Share") }
+                </button>
+                <button
+                    class="square"
+                    title={say("Help and shortcuts (?)")}
+                    aria-label={say("Help")}
+                    data-testid="help-button"
+                    onclick={controller.event_callback(PageEvent::Open(Dialog::Help))}
+                >
+                    { "?" }
+                </button>
+            </div>
+        </header>
+    }
+}
+
+/// The etcd release selector. Changing it starts a new session with the same seed.
+fn render_release_select(props: &Props, node: &NodeRef) -> Html {
+    let present = &props.frame.profile;
+    let onchange = {
+        let controller = props.controller.clone();
+        let present = present.clone();
+        Callback::from(move |event: Event| {
+            if let Some(select) = event.target_dyn_into::<HtmlSelectElement>()
+                && !switch_profile(&controller, &select.value())
+            {
+                select.set_value(&present);
+            }
+        })
+    };
+    let option = |profile: &&'static str| {
+        html! {
+            <option key={*profile} translate="no" value={*profile} selected={profile == present}>
+                { format!("etcd {profile}") }
+            </option>
+        }
+    };
+    html! {
+        <select
+            ref={node}
+            aria-label={say("etcd release")}
+            title={say("Changing the release starts a new cluster")}
+            data-testid="profile"
+            {onchange}
+        >
+            { for frame::PROFILES.iter().map(option) }
+        </select>
+    }
+}
+
+/// The language selector, for the page and for lessons that are translated.
+pub(crate) fn render_language_select(controller: &ControllerHandle, testid: &'static str) -> Html {
+    let present = language::current_code();
+    let onchange = {
+        let controller = controller.clone();
+        Callback::from(move |event: Event| {
+            if let Some(select) = event.target_dyn_into::<HtmlSelectElement>() {
+                switch_language(&controller, select.value());
+            }
+        })
+    };
+    let option = |(code, name): (&'static str, &'static str)| {
+        html! {
+            <option key={code} lang={code} value={code} selected={present.starts_with(code)}>
+                { name }
+            </option>
+        }
+    };
+    html! {
+        <select
+            class="quiet language"
+            aria-label={say("Language")}
+            data-testid={testid}
+            {onchange}
+        >
+            { for language::languages().take(1).map(option) }
+            <optgroup label={say("Translated by a model, not reviewed by a native speaker")}>
+                { for language::languages().skip(1).map(option) }
+            </optgroup>
+        </select>
+    }
+}
+
+/// The checkers' result. It is visible only after a violation; the cluster menu always has it.
+pub(crate) fn render_violations(frame: &Frame) -> Html {
+    let class = if frame.violations.is_empty() { "unseen" } else { "notice fatal" };
+    let title = frame.violations.join("\n");
+    html! { <p {class} {title} data-testid="invariants">{ format_check_summary(frame) }</p> }
+}
+
+pub(crate) fn format_check_summary(frame: &Frame) -> String {
+    let count = frame.violations.len();
+    let text = plural(count as u64, "{0} violation in {1} events", "{0} violations in {1} events");
+    fill(text, &[&count, &group_digits(frame.events)])
+}
+
+const LANGUAGE_KEY: &str = "etcd-lab.language";
+
+/// Switches the language and saves the choice. Sessions keep running.
+pub(crate) fn switch_language(controller: &Rc<Controller>, code: String) {
+    let controller = Rc::clone(controller);
+    fetch("fetchWords", Some(code.clone().as_str()), move |words| match words {
+        Ok(words) => {
+            install_translations(&words);
+            settings::write(LANGUAGE_KEY, &code);
+            clear_url_language(&controller);
+            with_second_module(&controller, |controller, code| {
+                (code.switch_course_language)(controller)
+            });
+        }
+        Err(text) => {
+            let text = fill("The language could not be loaded: {0}", &[&text]);
+            controller.dispatch(PageEvent::Notice(text));
+        }
+    });
+}
+
+/// Drops the language parameter from the URL. Always triggers a redraw.
+fn clear_url_language(controller: &Rc<Controller>) {
+    let mut params = (*controller.state().session.params).clone();
+    let was_in_url = !std::mem::take(&mut params.language).is_empty();
+    controller.dispatch(crate::activity::state::Event::Params(params));
+    if was_in_url {
+        update_url(controller);
+    }
+}

@@ -1,0 +1,181 @@
+//! The main pane: its tabs, the headline, the current view, the open detail tab and the controls.
+
+use super::action_bar::ActionBar;
+use super::splitter::{Splitter, SplitterId};
+use super::tabs::Tabs;
+use crate::activity::controller::handle::ControllerHandle;
+use crate::activity::presenting::next_presenter_action;
+use crate::activity::state::State;
+use crate::activity::state::layout::Pane;
+use crate::app::lazy::{LazyComponent, render_lazy};
+use crate::app::timeline::time_controls::{TimeControls, render_timeline_row};
+use crate::browser::language::say;
+use crate::views::diagram::headline::{Headline, render_caption_bar};
+use crate::views::diagram::inspector::Inspector;
+use crate::views::diagram::{ClusterDiagram, Draw};
+use crate::views::{Share, Tab, View};
+use yew::prelude::*;
+
+pub(crate) fn render_main_pane(controller: &ControllerHandle, state: &State) -> Html {
+    let frame = &state.session.diagram.shown_frame;
+    let facts = &state.session.diagram.stable_frame;
+    let share = state.detail_share();
+    let started = state.session.started;
+    let shows_members = state.view() == View::Members;
+    let drawn = if state.shows_diagram() { state.session.diagram_frame() } else { frame.clone() };
+    let caption = state.session.diagram.replays.caption(frame).filter(|_| shows_members);
+    html! {
+        <section
+            class="pane cluster"
+            aria-label={say("Cluster")}
+            data-testid="stage"
+            data-share={share.map(Share::as_str)}
+            data-own-headline={state.has_own_headline().to_string()}
+        >
+            <Tabs
+                controller={controller.clone()}
+                views={state.available_views()}
+                view={state.view()}
+                is_view_covered={share == Some(Share::All)}
+                tab={state.page.tab}
+                main_tabs={state.main_tabs()}
+                is_simple={state.page.is_simple}
+                layout={state.layout()}
+                is_maximised={state.maximised == Some(Pane::Cluster)}
+                is_presenting={state.page.is_presenting}
+            />
+            <div class="stage-head">
+                if state.view() != View::Members && state.page.has_second_module && !state.session.params.is_attached {
+                    { render_lazy(controller, state, LazyComponent::KubernetesHeadline) }
+                } else {
+                    <Headline
+                        session={controller.session()}
+                        frame={drawn}
+                        {started}
+                        is_setting_up={state.session.is_setting_up_scene()}
+                        alarms={state.session.reports.alarms.clone()}
+                        caption={caption.clone().filter(|_| state.shows_diagram())}
+                    />
+                }
+            </div>
+            <div class="stage-body">
+                { render_views(controller, state) }
+                { render_detail_tabs(controller, state) }
+                if share.is_some_and(|it| it != Share::All) {
+                    <Splitter
+                        key="tabs"
+                        controller={controller.clone()}
+                        edge={SplitterId::Tabs}
+                        panes={state.page.settings.panes}
+                    />
+                }
+            </div>
+            <div class="stage-actions">
+                { render_caption_bar(&controller.session(), caption.as_ref(), Some("caption")) }
+                <ActionBar
+                    controller={controller.clone()}
+                    frame={facts.clone()}
+                    is_attached={state.session.params.is_attached}
+                    selected={state.session.diagram.selected.clone()}
+                    has_replay={state.session.diagram.replays.last.is_some()}
+                    heartbeats={!state.page.hides_heartbeats}
+                    keepalives={state.page.keepalives}
+                    is_simple={state.page.is_simple}
+                    next={state.page.is_presenting.then(|| next_presenter_action(controller))}
+                />
+            </div>
+            { render_lazy(controller, state, LazyComponent::Comparison) }
+            if state.session.params.is_attached {
+                { render_lazy(controller, state, LazyComponent::Blackholes) }
+            } else {
+                <TimeControls
+                    controller={controller.clone()}
+                    is_paused={frame.held}
+                    speed={frame.speed}
+                    branch_controls={render_lazy(controller, state, LazyComponent::BranchControls)}
+                />
+                { render_timeline_row(controller, state) }
+            }
+        </section>
+    }
+}
+
+/// The views. Hidden ones stay in the document, because programs read their attributes.
+fn render_views(controller: &ControllerHandle, state: &State) -> Html {
+    let view = state.view();
+    // A hidden diagram skips the message animation.
+    let is_hidden = !state.shows_diagram();
+    let attached = controller.lazy_functions.get().filter(|_| state.session.params.is_attached);
+    let drawn = if is_hidden {
+        state.session.diagram.stable_frame.clone()
+    } else {
+        state.session.diagram_frame()
+    };
+    html! {
+        <div class="views">
+            if !state.available_views().is_empty() {
+                <div key="registry" class="view" hidden={!view.shows_kubernetes_data()}>
+                    { render_lazy(controller, state, LazyComponent::Registry) }
+                </div>
+            }
+            if view == View::Kubernetes {
+                <div key="kubernetes" class="view">
+                    { render_lazy(controller, state, LazyComponent::Kubernetes) }
+                </div>
+            }
+            <div key="members" class="view" hidden={view != View::Members}>
+                <ClusterDiagram
+                    session={controller.session()}
+                    frame={drawn}
+                    current_frame={state.session.diagram.stable_frame.clone()}
+                    replaying={state.session.diagram.replays.is_playing() && !is_hidden}
+                    kubernetes={state.session.params.options.kubernetes}
+                    draw={Draw(attached.map_or(draw::draw, |code| code.draw_attached))}
+                    started={state.session.started}
+                    selected={state.session.diagram.selected.clone()}
+                    keepalives={state.page.keepalives}
+                    hides_heartbeats={state.page.hides_heartbeats}
+                    still={state.should_skip_animation()}
+
+                />
+            </div>
+        </div>
+    }
+}
+
+fn render_detail_tabs(controller: &ControllerHandle, state: &State) -> Html {
+    let is_hidden = |tab: Tab| state.page.tab != Some(tab);
+    // The member details show a running timer, so they need every frame.
+    let has_timer = state.session.diagram.selected.is_some() && !is_hidden(Tab::Members);
+    let frame = if has_timer {
+        &state.session.diagram.shown_frame
+    } else {
+        &state.session.diagram.stable_frame
+    };
+    let render = |tab: &Tab| {
+        let view = render_lazy(controller, state, LazyComponent::Tab(*tab));
+        html! { <div key={tab.testid()} class="tab" hidden={is_hidden(*tab)}>{ view }</div> }
+    };
+    html! {
+        <section
+            class="details"
+            aria-label={state.page.tab.map(Tab::title)}
+            hidden={state.page.tab.is_none()}
+        >
+            <div class="tab" hidden={is_hidden(Tab::Members)}>
+                <div class="membership-slot">
+                    { for state.shows_membership().then(|| render_lazy(controller, state, LazyComponent::Tab(Tab::Members))) }
+                </div>
+                // Not in the second module, because programs read the member table once `ready` resolves.
+                <Inspector
+                    session={controller.session()}
+                    frame={frame.clone()}
+                    started={state.session.started}
+                    selected={state.session.diagram.selected.clone()}
+                />
+                { render_lazy(controller, state, LazyComponent::Machines) }
+            </div>
+            <>{ for Tab::ALL.iter().filter(|tab| **tab != Tab::Members).map(render) }</>
+        </section>
+    }
+}

@@ -1,0 +1,265 @@
+//! The root component. Each render reads one snapshot of the state.
+
+pub(crate) mod action_bar;
+pub(crate) mod attached;
+pub(crate) mod banner;
+pub(crate) mod cheat_sheet;
+pub(crate) mod header;
+pub(crate) mod help;
+pub(crate) mod main_pane;
+pub(crate) mod nav;
+pub(crate) mod offline;
+pub(crate) mod release_offer;
+pub(crate) mod scene_intro;
+pub(crate) mod splitter;
+pub(crate) mod start_dialog;
+pub(crate) mod tabs;
+pub(crate) mod terminal;
+pub(crate) mod title;
+pub(crate) mod what_is_real;
+
+use super::grid::{Grid, Needs, Slot, StageContent, arrange};
+use super::lazy::{LazyComponent, render_lazy, use_second_module};
+use crate::activity::controller::handle::{ControllerHandle, click_callback};
+use crate::activity::controller::reports::use_reports;
+use crate::activity::controller::requests::focus_console;
+use crate::activity::lesson::Phase;
+use crate::activity::library::welcome::Welcome;
+use crate::activity::share::save::resume_offer;
+use crate::activity::state::State;
+use crate::activity::state::layout::{Layout, Pane};
+use crate::activity::state::page::PageEvent;
+use crate::browser::language::say;
+use crate::terminal::view::ConsolePane;
+use crate::views::{Height, Tab, View};
+use crate::widgets::size::{Screen, window_size};
+use banner::Banner;
+use gloo::events::EventListener;
+use header::{Header, render_violations};
+use main_pane::render_main_pane;
+use nav::Section;
+use splitter::{Splitter, SplitterId};
+use std::rc::Rc;
+use terminal::{console_props, has_words};
+use yew::prelude::*;
+
+#[derive(Properties, PartialEq)]
+pub(crate) struct AppProps {
+    pub(crate) controller: ControllerHandle,
+}
+
+/// Returns the reference for the grid's element. The CSP forbids inline styles but allows the CSSOM.
+#[hook]
+fn use_grid(grid: &Grid, diagram_percent: u8) -> NodeRef {
+    let main = use_node_ref();
+    use_effect_with(
+        (main.clone(), grid.template(), diagram_percent),
+        |(main, template, percent)| {
+            if let Some(style) = main.cast::<web_sys::HtmlElement>().map(|it| it.style()) {
+                let _ = style.set_property("grid-template", template);
+                let _ = style.set_property("--tabs", &percent.to_string());
+            }
+        },
+    );
+    main
+}
+
+/// `has_words` says whether the terminal has a row of words to tap.
+fn layout_needs(state: &State, has_words: bool) -> Needs {
+    let is_drilling = state.activities.drill.open;
+    let view_height = match state.view() {
+        View::Registry if state.has_squares() => Height::Tallest,
+        view if view.shows_kubernetes_data() => Height::Tall,
+        _ => Height::Strip,
+    };
+    let stage = match () {
+        () if !is_drilling && state.activities.learning.is_exam_running() => StageContent::Nothing,
+        () if state.session.is_explaining() => StageContent::Explanation,
+        () if state.session.timeline.comparison.is_some() => StageContent::Comparison,
+        () if state.page.tab.is_some() || view_height > Height::Strip => StageContent::Data,
+        () => StageContent::Diagram,
+    };
+    let lanes = state.lane_count();
+
+    Needs {
+        window: state.page.window,
+        layout: state.layout(),
+        sizes: state.page.settings.panes,
+        stage,
+        height: view_height.max(state.page.tab.map(Tab::height).unwrap_or_default()),
+        lanes: if lanes > 1 || state.session.is_in_the_past() { lanes } else { 0 },
+        maximised: state.maximised,
+        pane: state.page.pane,
+        has_guide: is_drilling || state.activities.learning.open,
+        is_presenting: state.page.is_presenting,
+        is_editing: state.edited_file().is_some(),
+        has_words,
+        is_about_commands: is_drilling || (has_words && !state.offers_faults()),
+        is_front_page: state.page.is_simple
+            && state.session.params.is_front_page
+            && state.shows_welcome(),
+    }
+}
+
+/// The part of the page whose primary button is coloured. A screen has only one.
+fn primary_owner(state: &State, needs: &Needs, grid: &Grid) -> &'static str {
+    let learning = &state.activities.learning;
+    let is_guide_due = learning.reading.is_some()
+        || learning.current_step().is_none()
+        || learning.active_run().phase == Phase::Passed;
+    match () {
+        () if grid.shows(Slot::Steps) => "stage",
+        () if needs.is_presenting => "presenter",
+        () if grid.shows(Slot::Guide) && (is_guide_due || !grid.shows(Slot::Stage)) => "guide",
+        () if needs.stage == StageContent::Data || state.session.diagram.selected.is_some() => {
+            "stage"
+        }
+        () => "guide",
+    }
+}
+
+#[component]
+pub(crate) fn App(props: &AppProps) -> Html {
+    let controller = &ControllerHandle::new(&props.controller);
+    let redraw = use_force_update();
+    use_effect_with((), {
+        let controller = controller.clone();
+        move |()| {
+            let redraw = Rc::new(move || redraw.force_update());
+            controller.set_redraw_listener(redraw.clone());
+            // Redraws at once, so that no frame has the new size with the old grid.
+            let listener = web_sys::window().map(|window| {
+                EventListener::new(&window, "resize", move |_| {
+                    controller.dispatch(PageEvent::WindowResized(window_size()));
+                    redraw();
+                })
+            });
+            move || drop(listener)
+        }
+    });
+    let state: State = controller.state().clone();
+    use_second_module(controller, state.needs_second_module());
+    use_reports(controller, &state);
+    use_effect_with(state.page.is_simple, {
+        let controller = controller.clone();
+        move |_| crate::activity::state::settings::remember_view(&controller)
+    });
+
+    let needs = layout_needs(&state, has_words(&state));
+    let Needs { layout, sizes: panes, .. } = needs;
+    let grid = arrange(&needs);
+    let main = use_grid(&grid, panes.tabs);
+    let is_guide_resizable = grid.shows(Slot::Guide) && Screen::of(needs.window) == Screen::Large;
+
+    let console = console_props(controller, &state, state.page.pane == Pane::Console);
+    let scene = state
+        .session
+        .params
+        .scene
+        .as_ref()
+        .and_then(|scene| crate::activity::library::view::cards::scene_text(scene));
+    let edge = match layout {
+        Layout::Diagram => SplitterId::MainPane,
+        Layout::Terminal => SplitterId::Strip(needs.height),
+    };
+    html! {
+        <div
+            class="page"
+            data-layout={layout.as_str()}
+            data-tall={(needs.height >= crate::views::Height::Tall).to_string()}
+            data-primary={primary_owner(&state, &needs, &grid)}
+            data-maximised={state.maximised.map(Pane::as_str)}
+            data-pane={state.page.pane.as_str()}
+            data-drilling={state.activities.drill.open.to_string()}
+            data-comparing={state.session.timeline.comparison.is_some().to_string()}
+            data-explaining={state.session.is_explaining().to_string()}
+            data-explains={state.offers_explanations().to_string()}
+            data-lanes={state.lane_count().to_string()}
+            data-presenting={state.page.is_presenting.to_string()}
+            data-learning={needs.has_guide.to_string()}
+            data-library={state.page.library.open.to_string()}
+            data-story={state.activities.story.is_some().to_string()}
+            data-board={state.shows_board(controller).to_string()}
+            data-view={if state.page.is_simple { "simple" } else { "full" }}
+            data-welcome={needs.is_front_page.to_string()}
+            data-faults={state.offers_faults().to_string()}
+            data-replay={state.session.diagram.replays.stage().filter(|_| state.shows_diagram())}
+            data-spots={state.activities.learning.highlight_tokens()}
+        >
+            <button class="unseen skip" onclick={click_callback(controller, focus_console)}>
+                { say("Skip to the terminal") }
+            </button>
+            <Header
+                controller={controller.clone()}
+                frame={state.session.diagram.stable_frame.clone()}
+                section={Section::new(controller, &state)}
+                scene={scene.map(|text| AttrValue::from(text.title.clone()))}
+                is_simple={state.page.is_simple}
+                offers_release={state.should_offer_release()}
+                resumable={resume_offer(controller, &state)}
+            />
+            <Banner
+                controller={controller.clone()}
+                notices={state.page.notices.clone()}
+                fatal={state.session.fatal.clone()}
+            />
+            { render_lazy(controller, &state, LazyComponent::Story) }
+            { render_lazy(controller, &state, LazyComponent::Teaching) }
+            { render_lazy(controller, &state, LazyComponent::ManualMode) }
+            <Welcome
+                controller={controller.clone()}
+                is_shown={state.shows_welcome()}
+                is_simple={state.page.is_simple}
+                has_progress={!state.activities.learning.progress.is_empty()}
+                next_lesson={render_lazy(controller, &state, LazyComponent::NextLesson)}
+            />
+            { render_lazy(controller, &state, LazyComponent::Attached) }
+            { render_lazy(controller, &state, LazyComponent::SceneIntro) }
+            { render_violations(&state.session.diagram.shown_frame) }
+            <main ref={main} data-slots={grid.slot_names()}>
+                <div class="unseen shortcut-target" tabindex="-1">
+                    { say("Keyboard, in the diagram") }
+                </div>
+                { render_lazy(controller, &state, LazyComponent::LessonPane) }
+                { render_lazy(controller, &state, LazyComponent::DrillPanel) }
+                { render_main_pane(controller, &state) }
+                { render_lazy(controller, &state, LazyComponent::Explanation) }
+                <section class="pane console" aria-label={say("Terminal")} data-testid="terminal">
+                    { render_lazy(controller, &state, LazyComponent::StepBar) }
+                    { render_lazy(controller, &state, LazyComponent::SetupNotice) }
+                    <ConsolePane ..console />
+                    { render_lazy(controller, &state, LazyComponent::Words) }
+                    { render_lazy(controller, &state, LazyComponent::Editor) }
+                </section>
+                if is_guide_resizable {
+                    <Splitter
+                        key="lesson"
+                        controller={controller.clone()}
+                        edge={SplitterId::Lesson}
+                        {panes}
+                    />
+                }
+                if grid.is_resizable {
+                    <Splitter key="stage" controller={controller.clone()} {edge} {panes} />
+                }
+            </main>
+            { tabs::render_bottom_nav(controller, state.page.pane, &state.activities.learning) }
+            { render_lazy(controller, &state, LazyComponent::PresentBar) }
+            { render_lazy(controller, &state, LazyComponent::Title) }
+            { render_lazy(controller, &state, LazyComponent::Handout) }
+            <div class="unseen" aria-live="polite" data-testid="picture-news">
+                { &state.session.diagram.announcement }
+            </div>
+            <div class="unseen" aria-live="polite">{ &state.terminal.announcement }</div>
+            { render_lazy(controller, &state, LazyComponent::WhatIsReal) }
+            { render_lazy(controller, &state, LazyComponent::Help) }
+            { render_lazy(controller, &state, LazyComponent::Linearizability) }
+            { render_lazy(controller, &state, LazyComponent::Snapshot) }
+            { crate::app::snapshot::input::render_snapshot_input(controller) }
+            { render_lazy(controller, &state, LazyComponent::StartDialog) }
+            { render_lazy(controller, &state, LazyComponent::Share) }
+            { render_lazy(controller, &state, LazyComponent::SeekProgress) }
+            { render_lazy(controller, &state, LazyComponent::CheatSheet) }
+        </div>
+    }
+}

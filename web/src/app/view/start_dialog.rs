@@ -1,0 +1,147 @@
+//! The cluster menu: this cluster's seed and checks, and starting a new cluster or a scene.
+
+use super::header::format_check_summary;
+use crate::activity::controller::handle::{ControllerHandle, click_callback};
+use crate::activity::controller::new_cluster::{start_from_query, start_scene};
+use crate::activity::lesson::{IndexState, LearningState};
+use crate::activity::library::view::cards::scene_text;
+use crate::browser::language::{fill, say};
+use crate::widgets::modal::Modal;
+use crate::widgets::text::render_facts_list;
+use draw::texts;
+use frame::{Frame, MEMBERS_MAX, PROFILES, Scene, SessionOptions};
+use std::rc::Rc;
+use web_sys::{HtmlInputElement, HtmlSelectElement};
+use yew::prelude::*;
+
+#[derive(Properties, PartialEq)]
+pub(crate) struct Props {
+    pub(crate) controller: ControllerHandle,
+    pub(crate) open: bool,
+    pub(crate) frame: Rc<Frame>,
+    pub(crate) options: SessionOptions,
+    pub(crate) learning: Rc<LearningState>,
+}
+
+#[component]
+pub(crate) fn StartDialog(props: &Props) -> Html {
+    let [members, profile, seed] = [use_node_ref(), use_node_ref(), use_node_ref()];
+    let body = if props.open {
+        let begin = {
+            let [members, profile, seed] = [members.clone(), profile.clone(), seed.clone()];
+            click_callback(&props.controller, move |controller| {
+                let chosen = |list: &NodeRef| {
+                    list.cast::<HtmlSelectElement>().map(|list| list.value()).unwrap_or_default()
+                };
+                let seed = seed.cast::<HtmlInputElement>().map(|field| field.value());
+                let members = chosen(&members);
+                let profile = chosen(&profile);
+                let seed = seed.unwrap_or_default();
+                start_from_query(
+                    controller,
+                    &format!("members={members}&profile={profile}&seed={seed}"),
+                );
+            })
+        };
+        let counts: Vec<String> = (1..=MEMBERS_MAX).map(|count| count.to_string()).collect();
+        let counts: Vec<&str> = counts.iter().map(String::as_str).collect();
+        let SessionOptions { seed: number, .. } = props.options;
+        html! {
+            <>
+                { render_status(props) }
+                <h3>{ say("Start a new cluster") }</h3>
+                <div class="title-row door">
+                    { render_select(say("Members"), "door-members", &members, &counts, &props.options.members.to_string()) }
+                    { render_select("etcd".into(), "door-profile", &profile, &PROFILES, &props.options.profile) }
+                    <label title={say("The same seed and the same actions give the same run")}>
+                        { say("Seed") }
+                        { " " }
+                        <input
+                            ref={seed}
+                            inputmode="numeric"
+                            value={number.to_string()}
+                            data-testid="door-seed"
+                        />
+                    </label>
+                    <button class="primary" data-testid="new-cluster" onclick={begin}>
+                        { say("New cluster") }
+                    </button>
+                </div>
+                <h3>{ say("Or start from a scene") }</h3>
+                { render_scenes(props) }
+            </>
+        }
+    } else {
+        Html::default()
+    };
+    html! {
+        <Modal on_close={props.controller.close_dialog_callback()} open={props.open} title={say("Cluster")}>
+            { body }
+        </Modal>
+    }
+}
+
+fn render_status(props: &Props) -> Html {
+    // The event count is not one of the facts that cause a render, so read the current one.
+    let frame = Rc::clone(&props.controller.state().session.frame);
+    let first_leader = match frame.first_leader_us {
+        Some(at_us) => draw::wording::format_duration(at_us),
+        None => fill("no leader yet", &[]),
+    };
+    let facts = texts([
+        ("Seed", frame.seed.to_string()),
+        ("First leader after", first_leader),
+        ("Safety checks", format_check_summary(&frame)),
+    ]);
+    html! {
+        <div title={frame.checkers.join(", ")} data-testid="cluster-status">
+            { render_facts_list(&facts) }
+        </div>
+    }
+}
+
+fn render_select(
+    label: AttrValue,
+    id: &'static str,
+    list: &NodeRef,
+    all: &[&str],
+    present: &str,
+) -> Html {
+    let option = |text: &&str| {
+        let text = text.to_string();
+        html! {
+            <option key={text.clone()} value={text.clone()} selected={text == present}>
+                { text }
+            </option>
+        }
+    };
+    html! {
+        <label>
+            { label }
+            { " " }
+            <select ref={list} data-testid={id}>{ for all.iter().map(option) }</select>
+        </label>
+    }
+}
+
+fn render_scenes(props: &Props) -> Html {
+    let scenes = match &props.learning.index {
+        IndexState::Loaded(index) => &index.scenes,
+        IndexState::Failed(text) => return html! { <p class="bad" role="alert">{ text }</p> },
+        _ => return Html::default(),
+    };
+    let line = |scene: &Scene| {
+        let begin = {
+            let scene = scene.clone();
+            click_callback(&props.controller, move |controller| start_scene(controller, &scene))
+        };
+        html! {
+            <li key={scene.name.clone()}>
+                <button data-testid={format!("scene-{}", scene.name)} onclick={begin}>
+                    { scene_text(scene).map(|text| html! { <span lang={text.language.clone()}>{ &text.title }</span> }) }
+                </button>
+            </li>
+        }
+    };
+    html! { <ul class="scenes">{ for scenes.iter().map(line) }</ul> }
+}

@@ -1,0 +1,149 @@
+//! The tab bar of the main pane, and the bottom navigation on small screens.
+
+use crate::activity::controller::handle::{ControllerHandle, click_callback};
+use crate::activity::lesson::{LearningState, Phase};
+use crate::activity::presenting::set_presenting;
+use crate::activity::state::Event;
+use crate::activity::state::layout::{Layout, Pane};
+use crate::activity::state::page::PageEvent;
+use crate::browser::language::say;
+use crate::views::{Tab, View};
+use crate::widgets::icons::{Icon, render_icon, render_icon_button, render_maximise_button};
+use crate::widgets::menu::render_menu;
+use yew::prelude::*;
+
+#[derive(Properties, PartialEq)]
+pub(crate) struct Props {
+    pub(crate) controller: ControllerHandle,
+    /// The views to choose from, and the current one.
+    pub(crate) views: &'static [View],
+    pub(crate) view: View,
+    /// The detail tab has the whole stage.
+    pub(crate) is_view_covered: bool,
+    pub(crate) tab: Option<Tab>,
+    /// The detail tabs that stand out. The simple view has the others in a menu.
+    pub(crate) main_tabs: Vec<Tab>,
+    pub(crate) is_simple: bool,
+    pub(crate) layout: Layout,
+    pub(crate) is_maximised: bool,
+    pub(crate) is_presenting: bool,
+}
+
+#[component]
+pub(crate) fn Tabs(props: &Props) -> Html {
+    let controller = &props.controller;
+    // A view's tab also closes the detail tab, so that the view has the whole pane.
+    let view = |view: View, text: AttrValue, testid: &'static str, is_shown: bool| {
+        let show = click_callback(controller, move |controller| {
+            controller.dispatch(PageEvent::View(view));
+            controller.dispatch(Event::Tab(None));
+        });
+        render_tab(text, testid, is_shown, show)
+    };
+    let is_main = |it: &View| props.views.len() < View::ALL.len() || View::MAIN.contains(it);
+    let views = |are_main: bool| -> Html {
+        let chosen = props.views.iter().filter(|it| is_main(it) == are_main);
+        chosen
+            .map(|it| {
+                view(*it, it.title(), it.testid(), *it == props.view && !props.is_view_covered)
+            })
+            .collect()
+    };
+    let main_views = match props.views {
+        [] => view(View::Members, say("Cluster"), "view-cluster", props.tab.is_none()),
+        _ => views(true),
+    };
+    let detail = |it: Tab| {
+        let show = click_callback(controller, move |controller| {
+            controller.dispatch(Event::Tab(Some(it)));
+            controller.dispatch(Event::Show(Pane::Cluster));
+        });
+        render_tab(it.title(), it.testid(), props.tab == Some(it), show)
+    };
+    let (layout_icon, layout_label) = match props.layout {
+        Layout::Diagram => (Icon::Rows, say("Put the terminal below the diagram")),
+        Layout::Terminal => (Icon::Columns, say("Put the terminal beside the diagram")),
+    };
+    let other_tabs = Tab::simulated().filter(|it| !props.main_tabs.contains(it));
+    let others =
+        html! { <><div>{ views(false) }</div><div>{ for other_tabs.map(detail) }</div></> };
+    // The menu is named after its open entry.
+    let open_view =
+        Some(props.view).filter(|it| !is_main(it) && !props.is_view_covered).map(View::title);
+    let open_other =
+        props.tab.filter(|it| !props.main_tabs.contains(it)).map(Tab::title).or(open_view);
+    let presents = props.is_presenting;
+    let maximise =
+        controller.event_callback(Event::Maximise((!props.is_maximised).then_some(Pane::Cluster)));
+    html! {
+        <div class="tab-bar" data-views={(!props.views.is_empty()).to_string()}>
+            <div class="tab-list" role="group" aria-label={say("Views")}>
+                <div class="view-tabs">{ main_views }</div>
+                <div class="detail-tabs">{ for props.main_tabs.iter().copied().map(detail) }</div>
+                if props.is_simple {
+                    <div key="menu" class="more-tabs" data-open={open_other.is_some().to_string()}>
+                        { render_menu("more-tabs", open_other.unwrap_or_else(|| say("More")), say("More views"), others) }
+                    </div>
+                } else {
+                    <div key="row" class="other-tabs">{ others }</div>
+                }
+            </div>
+            <div class="pane-buttons">
+                <button
+                    class="quiet present"
+                    aria-pressed={presents.to_string()}
+                    title={say("Larger text and fewer controls, for a projector")}
+                    data-testid="present"
+                    onclick={click_callback(controller, move |controller| set_presenting(controller, !presents))}
+                >
+                    { render_icon(Icon::Present) }
+                    <span>{ say(if presents { "Exit" } else { "Present" }) }</span>
+                </button>
+                { render_icon_button(layout_icon, layout_label, "layout", controller.event_callback(Event::Layout(props.layout.other()))) }
+                { render_maximise_button(props.is_maximised, "maximise-stage", maximise) }
+            </div>
+        </div>
+    }
+}
+
+fn render_tab(
+    text: AttrValue,
+    testid: &'static str,
+    is_shown: bool,
+    onclick: Callback<MouseEvent>,
+) -> Html {
+    html! {
+        <button key={testid} aria-pressed={is_shown.to_string()} data-testid={testid} {onclick}>
+            { text }
+        </button>
+    }
+}
+
+/// The bottom navigation that selects the pane on a small screen.
+pub(crate) fn render_bottom_nav(
+    controller: &ControllerHandle,
+    shown: Pane,
+    learning: &LearningState,
+) -> Html {
+    let is_passed = learning.lesson.is_some() && learning.active_run().phase == Phase::Passed;
+    let button = |pane: Pane| {
+        let current = (pane == shown).then_some("page");
+        let done = (is_passed && pane == Pane::Lesson).then_some("done");
+        html! {
+            <button
+                key={pane.as_str()}
+                class={done}
+                aria-current={current}
+                onclick={controller.event_callback::<MouseEvent>(Event::Show(pane))}
+            >
+                { pane.title() }
+            </button>
+        }
+    };
+    let has = |pane: &Pane| learning.open || *pane != Pane::Lesson;
+    html! {
+        <nav class="tabs" aria-label={say("Panes")}>
+            { for Pane::ALL.into_iter().filter(has).map(button) }
+        </nav>
+    }
+}

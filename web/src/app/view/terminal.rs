@@ -1,0 +1,69 @@
+//! Gives the terminal its data.
+
+use crate::activity::Activities;
+use crate::activity::controller::handle::ControllerHandle;
+use crate::activity::state::State;
+use crate::activity::state::layout::Pane;
+use crate::activity::state::suggestions::suggestions;
+use crate::app::lazy::{LazyComponent, render_lazy};
+use crate::browser::dom::is_touch_screen;
+use crate::terminal::view::Props;
+use crate::terminal::view::words::Words;
+use draw::library::Category;
+use yew::prelude::*;
+
+pub(crate) fn console_props(controller: &ControllerHandle, state: &State, shown: bool) -> Props {
+    Props {
+        terminal: controller.terminal(),
+        console: state.terminal.console.clone(),
+        history: state.page.history.clone(),
+        shows_tips: state.page.settings.shows_tips,
+        completion_enabled: state.is_completion_enabled(),
+        completion_forbidden: !state.session.params.completion,
+        completion_reply: state.terminal.completion_reply.clone(),
+        insert: state.page.insert.clone(),
+        prompt: AttrValue::from(state.line_prompt(&state.terminal.consoles.host)),
+        host: state.terminal.consoles.host.clone(),
+        hosts: state.console_names(),
+        shown,
+        is_maximised: state.maximised == Some(Pane::Console),
+        is_paused: state.session.diagram.shown_frame.held,
+        is_loading: state.session.diagram.shown_frame.console_loads,
+        suggestions: suggestions(state),
+        prompt_bytes: state.program_prompt(&state.terminal.consoles.host).len(),
+        upload: render_lazy(controller, state, LazyComponent::Upload),
+        dividers: state.dividers(),
+        branch: (state.session.branches.all.len() > 1 && state.offers_faults())
+            .then_some(state.session.branches.current),
+    }
+}
+
+pub(crate) fn has_words(state: &State) -> bool {
+    let Activities { learning, drill, .. } = &state.activities;
+    let is_lesson = learning.open && learning.category() == Category::Lessons;
+    let has_task =
+        (drill.open && drill.drill.is_some()) || (is_lesson && learning.current_step().is_some());
+    has_task
+        && state.is_completion_enabled()
+        && !state.terminal.console.asks_for_secret()
+        && is_touch_screen()
+}
+
+pub(crate) fn render_words(controller: ControllerHandle, state: &State) -> Html {
+    let learning = &state.activities.learning;
+    let solution = match &state.activities.drill.drill {
+        Some(drill) if state.activities.drill.open => {
+            Some(drill.solution.lines().map(String::from).collect())
+        }
+        _ if !learning.allows_help() => Some(Vec::new()),
+        _ => learning.current_step().map(|step| step.solution.clone()),
+    };
+    let console = &state.terminal.console;
+    let Some(solution) = solution.filter(|_| has_words(state)) else {
+        return html! { <span hidden=true /> };
+    };
+    let reply = state.terminal.completion_reply.clone();
+    let commands = (console.blocks.len(), console.running_count());
+    let previous = state.page.history.nth_newest(1).map(String::from);
+    html! { <Words terminal={controller.terminal()} {previous} {solution} {reply} {commands} /> }
+}

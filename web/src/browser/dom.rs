@@ -1,0 +1,59 @@
+//! Finding and focusing elements, and the properties of JavaScript objects.
+
+use js_sys::{Object, Reflect};
+use wasm_bindgen::{JsCast, JsValue};
+use web_sys::{HtmlElement, MouseEvent};
+
+/// Whether a modal dialog is open. It owns the keys.
+pub(crate) fn has_modal_dialog() -> bool {
+    web_sys::window().and_then(|it| it.document()?.query_selector("dialog:modal").ok()?).is_some()
+}
+
+/// The element with this test id.
+pub(crate) fn element_by_testid(testid: &str) -> Option<HtmlElement> {
+    let document = web_sys::window()?.document()?;
+    let found = document.query_selector(&format!("[data-testid={testid}]")).ok()??;
+    found.dyn_into().ok()
+}
+
+/// The CSS selector of the diagram.
+const DIAGRAM_SELECTOR: &str = ".picture";
+
+/// Focuses the diagram, or one member in it, which makes letters act as shortcuts.
+pub(crate) fn focus_diagram(member: Option<&str>) {
+    let member = member.map(|name| format!("{DIAGRAM_SELECTOR} [data-name=\"{name}\"]"));
+    let document = web_sys::window().and_then(|w| w.document());
+    let find = |selector| document.as_ref()?.query_selector(selector).ok()?;
+    // A hidden diagram cannot take the focus.
+    let found = find(member.as_deref().unwrap_or(DIAGRAM_SELECTOR))
+        .filter(|it| it.get_bounding_client_rect().width() > 0.0)
+        .or_else(|| find(".shortcut-target"));
+    if let Some(found) = found {
+        // SVG elements have the same `focus` method.
+        let _ = found.unchecked_into::<HtmlElement>().focus();
+    }
+}
+
+/// A `mousedown` handler that leaves the focus in the terminal. On a phone with its keyboard open,
+/// losing the focus changes the layout, and the button would move away before the click.
+pub(crate) fn keep_focus(event: MouseEvent) {
+    event.prevent_default();
+}
+
+pub(crate) fn get_property(object: &JsValue, name: &str) -> JsValue {
+    if object.is_object() {
+        Reflect::get(object, &name.into()).unwrap_or(JsValue::UNDEFINED)
+    } else {
+        JsValue::UNDEFINED
+    }
+}
+
+pub(crate) fn set_property(object: &Object, name: &str, value: impl Into<JsValue>) {
+    // Setting a property of a plain object does not fail.
+    let _ = Reflect::set(object, &name.into(), &value.into());
+}
+
+pub(crate) fn is_touch_screen() -> bool {
+    let query = web_sys::window().and_then(|it| it.match_media("(pointer: coarse)").ok()?);
+    query.is_some_and(|query| query.matches())
+}

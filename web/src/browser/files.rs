@@ -1,0 +1,75 @@
+//! Moves data between the user's computer and the page: downloads, drops and the clipboard.
+
+use gloo::events::{EventListener, EventListenerOptions};
+use gloo::timers::callback::Timeout;
+use js_sys::{Array, Function, Reflect, Uint8Array};
+use wasm_bindgen::{JsCast, JsValue};
+use web_sys::{Blob, DataTransfer, DragEvent, Element, File, FileList, HtmlAnchorElement, Url};
+
+/// Saves bytes as a file on the user's computer.
+pub(crate) fn download(name: &str, content: &[u8]) -> Option<()> {
+    let blob = Blob::new_with_u8_array_sequence(&Array::of1(&Uint8Array::from(content))).ok()?;
+    // Without this type, a browser may add `.txt` to the name.
+    let size = blob.size();
+    let binary = "application/octet-stream";
+    let blob = blob.slice_with_f64_and_f64_and_content_type(0.0, size, binary).ok()?;
+    let anchor = web_sys::window()?.document()?.create_element("a").ok()?;
+    let anchor: HtmlAnchorElement = anchor.unchecked_into();
+    let url = Url::create_object_url_with_blob(&blob).ok()?;
+    anchor.set_href(&url);
+    anchor.set_download(name);
+    anchor.click();
+    // Revoke the URL later, since the browser is still reading it.
+    Timeout::new(10_000, move || drop(Url::revoke_object_url(&url))).forget();
+    Some(())
+}
+
+/// The data of a drag, if it has this type.
+pub(crate) fn drag_data(event: &web_sys::Event, kind: &str) -> Option<DataTransfer> {
+    let data = event.dyn_ref::<DragEvent>()?.data_transfer()?;
+    data.types().includes(&kind.into(), 0).then_some(data)
+}
+
+/// Refuses a dropped file or link that nothing on the page takes. The browser would open it in place
+/// of the session.
+pub(crate) fn refuse_stray_drops(window: &web_sys::Window) {
+    let refuse = |event: &web_sys::Event| {
+        let (data, takers) = match drag_data(event, "Files") {
+            Some(data) => (Some(data), "input[type=file]"),
+            None => (drag_data(event, "text/uri-list"), "input, textarea"),
+        };
+        let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
+        let is_taken = event.default_prevented()
+            || target.is_some_and(|target| target.matches(takers).unwrap_or(false));
+        if let Some(data) = data.filter(|_| !is_taken) {
+            data.set_drop_effect("none");
+            event.prevent_default();
+        }
+    };
+    for name in ["dragover", "drop"] {
+        let options = EventListenerOptions::enable_prevent_default();
+        EventListener::new_with_options(window, name, options, refuse).forget();
+    }
+}
+
+/// Calls `then` with whether the text was copied. An insecure context has no clipboard, and the
+/// browser may refuse the write, as in a frame.
+pub(crate) fn write_clipboard(text: &str, then: impl Fn(bool) + Clone + 'static) {
+    let write = || {
+        let navigator = web_sys::window()?.navigator();
+        let clipboard = Reflect::get(&navigator, &"clipboard".into()).ok()?;
+        let write: Function =
+            Reflect::get(&clipboard, &"writeText".into()).ok()?.dyn_into().ok()?;
+        write.call1(&clipboard, &JsValue::from_str(text)).ok()?.dyn_into().ok()
+    };
+    match write() {
+        Some(promise) => {
+            crate::browser::fetch::when_settled(&promise, move |result| then(result.is_ok()))
+        }
+        None => then(false),
+    }
+}
+
+pub(crate) fn collect_files(files: Option<FileList>) -> Vec<File> {
+    files.iter().flat_map(|files| (0..files.length()).filter_map(|at| files.get(at))).collect()
+}

@@ -1,0 +1,72 @@
+//! The frames that the diagram and its tables show, the selected member, and the open question.
+
+use super::replay::ReplayState;
+use super::stable_frame;
+use frame::{Frame, MemberView};
+use std::rc::Rc;
+use why::Question;
+
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct DiagramState {
+    /// The frame to draw. With reduced motion it is only updated in steps.
+    pub(crate) shown_frame: Rc<Frame>,
+    /// Like `shown_frame`, but only updated when more than the timing has changed.
+    pub(crate) stable_frame: Rc<Frame>,
+    pub(crate) replays: ReplayState,
+    pub(crate) membership: Rc<draw::members::Report>,
+    pub(crate) selected: Option<String>,
+    /// Its explanation is shown in place of the diagram.
+    pub(crate) question: Option<OpenQuestion>,
+    /// The text of the diagram's live region.
+    pub(crate) announcement: String,
+}
+
+impl DiagramState {
+    pub(crate) fn new(frame: &Rc<Frame>) -> DiagramState {
+        DiagramState {
+            shown_frame: Rc::clone(frame),
+            stable_frame: Rc::clone(frame),
+            replays: ReplayState::default(),
+            membership: Rc::default(),
+            selected: None,
+            question: None,
+            announcement: String::new(),
+        }
+    }
+
+    /// Shows a frame, without the members that were removed from their cluster.
+    pub(crate) fn show(&mut self, frame: &Rc<Frame>) {
+        self.shown_frame =
+            draw::members::without_removed(frame).map_or_else(|| Rc::clone(frame), Rc::new);
+        if !self.membership.added.is_empty() {
+            draw::members::name_added_members(
+                Rc::make_mut(&mut self.shown_frame),
+                &self.membership,
+            );
+        }
+        // A frame has the last status of a stopped member, also after its data was deleted.
+        let is_wiped =
+            |it: &MemberView| it.can_start() && it.disk_bytes == 0 && !it.cells.is_empty();
+        if self.shown_frame.members.iter().any(is_wiped) {
+            for it in
+                Rc::make_mut(&mut self.shown_frame).members.iter_mut().filter(|it| is_wiped(it))
+            {
+                (it.term, it.last_index, it.commit, it.applied, it.revision, it.keys) =
+                    Default::default();
+                it.cells.clear();
+            }
+        }
+        stable_frame::update_if_changed(&mut self.stable_frame, &self.shown_frame);
+        let members = &self.shown_frame.members;
+        self.selected.take_if(|name| members.iter().all(|member| member.name != *name));
+    }
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct OpenQuestion {
+    pub(crate) question: Rc<Question>,
+    /// The call that fetches the facts.
+    pub(crate) call: u64,
+    /// Encoded, once they have arrived.
+    pub(crate) facts: Option<Rc<Vec<u8>>>,
+}

@@ -1,0 +1,87 @@
+//! A view's access to the shown session. It can read the session's state, query its conductor and
+//! send requests. The page decides how to carry those out.
+
+use super::branches::{Branch, SeekTarget};
+use super::connection::Connection;
+use super::query::Query;
+use super::replay::ReplayEvent;
+use super::state::{SessionState, Subjects};
+use crate::widgets::Handle;
+use frame::{Action, Micros};
+use std::cell::Ref;
+use std::rc::Rc;
+use why::Question;
+use yew::Callback;
+
+#[derive(Clone)]
+pub(crate) enum Request {
+    /// Acts on the cluster, and echoes the command.
+    Act(Action),
+    /// Shows a host's terminal, and enters a line there.
+    Run {
+        host: String,
+        line: String,
+    },
+    /// Puts a text into the terminal's input line.
+    Insert(String),
+    /// Shows and focuses a host's terminal.
+    OpenTerminal(String),
+    Select(Option<String>),
+    Subjects(Subjects),
+    Why(Question),
+    CloseExplanation,
+    Replay(ReplayEvent),
+    /// Pauses at this time of the current branch.
+    SeekTime(Micros),
+    Seek(SeekTarget),
+    /// Adds a branch and goes to its end.
+    OpenBranch {
+        branch: Branch,
+        plays: bool,
+    },
+    /// Calls `ask` at earlier times, and returns to the present. It counts as an explanation.
+    Visit {
+        times_us: Vec<Micros>,
+        ask: Rc<dyn Fn()>,
+    },
+    /// Shows `/registry` as squares, or else as the tree and the treemap.
+    Squares(bool),
+    Redraw,
+}
+
+/// The page, as far as a view sees it.
+pub(crate) trait SessionOwner {
+    fn session_state(&self) -> Ref<'_, SessionState>;
+    fn connection(&self) -> &Connection;
+    /// The user has not touched the page for a while.
+    fn is_idle(&self) -> bool;
+    /// No set-up, solution or seek is running, so a branch can be opened or the past visited.
+    fn can_leave_present(&self) -> bool;
+    fn handle_request(self: Rc<Self>, request: Request);
+
+    /// Changes with the session and with every seek. State derived from earlier frames is keyed by it.
+    fn epoch(&self) -> u64 {
+        self.connection().session_number() << 32 | u64::from(self.session_state().seek_count)
+    }
+}
+
+pub(crate) type SessionHandle = Handle<dyn SessionOwner>;
+
+impl SessionHandle {
+    pub(crate) fn state(&self) -> Ref<'_, SessionState> {
+        self.session_state()
+    }
+
+    pub(crate) fn request(&self, request: Request) {
+        Rc::clone(self).handle_request(request);
+    }
+
+    pub(crate) fn callback<E>(&self, request: Request) -> Callback<E> {
+        let session = self.clone();
+        Callback::from(move |_| session.request(request.clone()))
+    }
+
+    pub(crate) fn ask<Q: Query>(&self, query: Q, then: impl FnOnce(Q::Report) + 'static) {
+        self.connection().ask(query, then);
+    }
+}

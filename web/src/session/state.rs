@@ -1,0 +1,129 @@
+//! The state of one session, which views may read. Pure.
+
+use super::branches::{Branches, PendingSeek};
+use super::diagram::DiagramState;
+use super::params::Params;
+use super::timeline::Timeline;
+use crate::widgets::ByIdentity;
+use draw::registry::causes::Command;
+use frame::Frame;
+use frame::board::{Board, Verdict};
+use std::rc::Rc;
+
+/// Cloning is cheap, because the parts are shared.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct SessionState {
+    pub(crate) params: Rc<Params>,
+    pub(crate) frame: Rc<Frame>,
+    /// False until the first frame.
+    pub(crate) started: bool,
+    /// The cluster is running.
+    pub(crate) ready: bool,
+    pub(crate) fatal: Option<String>,
+    pub(crate) timeline: Timeline,
+    pub(crate) branches: Rc<Branches>,
+    pub(crate) seeking: Option<PendingSeek>,
+    /// The seeks of a [visit](super::handle::Request::Visit) that have not arrived yet.
+    pub(crate) visits_left: usize,
+    /// A recorded session is about to replace this one.
+    pub(crate) is_opening: bool,
+    /// The number of seeks that have arrived. Anything derived from earlier frames is then stale.
+    pub(crate) seek_count: u32,
+    pub(crate) diagram: DiagramState,
+    pub(crate) board: BoardState,
+    pub(crate) reports: Reports,
+    pub(crate) subjects: Subjects,
+    /// The command lines that the write log groups by. Clearing a terminal does not remove them.
+    pub(crate) commands: Rc<Vec<Command>>,
+}
+
+/// The keys and the member that views show. Lessons and scenes choose them too.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(crate) struct Subjects {
+    /// A lesson step's filter for the keys. Each new one replaces the user's own.
+    pub(crate) key_prefix: Option<ByIdentity<String>>,
+    /// The filter for the keys' history, as typed.
+    pub(crate) history_prefix: yew::AttrValue,
+    /// If the cluster has no member of that name, the first is shown.
+    pub(crate) member: String,
+}
+
+/// The conductor's newest reports that several components read.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(crate) struct Reports {
+    pub(crate) control_plane: Replies,
+    pub(crate) alarms: Alarms,
+    pub(crate) story_keys: Rc<Vec<frame::PairView>>,
+    pub(crate) story_facts: Rc<Vec<u8>>,
+}
+
+/// Each alarm's member id and type.
+pub(crate) type Alarms = Rc<Vec<(u64, String)>>;
+
+/// Each machine's encoded state of Kubernetes. They are replaced only when they differ.
+pub(crate) type Replies = Rc<Vec<Vec<u8>>>;
+
+#[derive(Debug)]
+pub(crate) struct Position {
+    pub(crate) board: Board,
+    pub(crate) verdict: Option<Verdict>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(crate) struct BoardState {
+    pub(crate) position: Option<ByIdentity<Position>>,
+    /// The user's choice between the board and the diagram with its terminal.
+    pub(crate) is_chosen: Option<bool>,
+}
+
+impl SessionState {
+    pub(crate) fn new(params: Params) -> SessionState {
+        let mut frame = Frame {
+            seed: params.options.seed,
+            profile: params.options.profile.clone(),
+            ..draw::placeholder_frame(params.options.members)
+        };
+        // A scene's script is echoed on this host before the first frame arrives.
+        if let (Some(host), Some(machine)) =
+            (frame.hosts.first_mut(), params.options.machines.first())
+        {
+            host.name.clone_from(&machine.name);
+        }
+        let frame = Rc::new(frame);
+        SessionState {
+            diagram: DiagramState::new(&frame),
+            frame,
+            branches: Rc::new(Branches::new(&params.options)),
+            params: Rc::new(params),
+            started: false,
+            ready: false,
+            fatal: None,
+            timeline: Timeline::default(),
+            seeking: None,
+            visits_left: 0,
+            is_opening: false,
+            seek_count: 0,
+            board: BoardState::default(),
+            reports: Reports::default(),
+            subjects: Subjects::default(),
+            commands: Rc::default(),
+        }
+    }
+
+    pub(crate) fn is_explaining(&self) -> bool {
+        self.diagram.question.as_ref().is_some_and(|open| open.facts.is_some())
+    }
+
+    /// Whether a scene's setup commands are still running.
+    pub(crate) fn is_setting_up_scene(&self) -> bool {
+        !self.ready && self.params.scene.as_ref().is_some_and(|scene| !scene.script.is_empty())
+    }
+
+    pub(crate) fn is_manual(&self) -> bool {
+        self.board.position.as_ref().is_some_and(|it| it.board.is_manual)
+    }
+
+    pub(crate) fn has_machines(&self) -> bool {
+        self.params.options.kubernetes || !self.params.options.machines.is_empty()
+    }
+}

@@ -1,0 +1,304 @@
+//! The board's rows: each member with its log and its moves, and the clients' requests.
+
+use super::{TERM_COLOURS, Table};
+use crate::browser::language::{current_language, fill, say};
+use crate::widgets::menu::render_menu;
+use draw::board::{
+    button_label, columns, describe_offer, entry_label, lost_entry, member_facts, member_role,
+    move_label, request_state,
+};
+use frame::Role;
+use frame::board::{BoardMember, Cell, GroupAction, LogEntry, MemberAction, Move, Request};
+use yew::prelude::*;
+
+/// A row with more moves keeps the rare ones in a menu.
+const BUTTONS_MAX: usize = 5;
+
+type Draft = UseStateHandle<Option<Move>>;
+
+impl Table<'_> {
+    /// The labels have the structure of a member's row, so that they shrink with its cells.
+    fn render_indexes(&self) -> Html {
+        let index = |index: u64| {
+            html! {
+                <li key={index}>
+                    <span class="long">{ fill("index {0}", &[&index]) }</span>
+                    <span class="short">{ index }</span>
+                </li>
+            }
+        };
+        html! {
+            <div class="board-indexes" aria-hidden="true">
+                <div class="board-log">
+                    <span />
+                    <ol class="board-cells">{ for columns(self.board).map(index) }</ol>
+                </div>
+            </div>
+        }
+    }
+
+    /// The logs alone. On a phone they stay in view, in place of those in the members' rows.
+    pub(super) fn render_strip(&self) -> Html {
+        let row = |member: &BoardMember| {
+            html! {
+                <div key={member.name.clone()} class="board-log" data-role={role_name(member)}>
+                    <b translate="no">{ &member.name }</b>
+                    { self.render_cells(member) }
+                </div>
+            }
+        };
+        html! {
+            <div class="board-strip" data-testid="board-strip">
+                { self.render_indexes() }
+                <>{ for self.board.members.iter().map(row) }</>
+            </div>
+        }
+    }
+
+    fn render_cells(&self, member: &BoardMember) -> Html {
+        let before =
+            self.before.iter().find(|it| it.name == member.name).map_or(&[][..], |it| &it.log);
+        let lost = lost_entry(self.board).map(|(_, entry)| entry);
+        let cell = |index| {
+            let [cell, old] =
+                [&member.log[..], before].map(|log| log.iter().find(|it| it.entry.index == index));
+            let gone =
+                old.map(|it| &it.entry).filter(|old| cell.is_none_or(|it| it.entry != **old));
+            render_cell(index, cell, gone, lost)
+        };
+        html! { <ol class="board-cells">{ for columns(self.board).map(cell) }</ol> }
+    }
+
+    pub(super) fn render_members(&self, draft: &Draft) -> Html {
+        html! {
+            <div class={classes!("board-members", self.is_dense.then_some("dense"))}>
+                { self.render_indexes() }
+                <ul>{ for self.board.members.iter().map(|it| self.render_member(it, draft)) }</ul>
+                <p class="hint">
+                    { say("A border is dashed until the member knows that the entry is committed. Stripes mean not on disk yet. Each new leader appends an empty entry.") }
+                    { " " }
+                    { (*columns(self.board).start() > 1).then(|| say("Earlier indexes are the same everywhere.")) }
+                </p>
+            </div>
+        }
+    }
+
+    fn render_member(&self, member: &BoardMember, draft: &Draft) -> Html {
+        let language = current_language();
+        let name = member.name.as_str();
+        let offers: Vec<&Move> =
+            self.offers.iter().filter(|it| it.member() == Some(name)).collect();
+        let mut main = offers.clone();
+        frame::sort_by(&mut main, |one, other| rank(one, member).cmp(&rank(other, member)));
+        main.truncate(2);
+
+        let is_rare = |offer: &&Move| match offer {
+            _ if self.is_dense => !main.contains(offer),
+            _ if offers.len() <= BUTTONS_MAX => false,
+            Move::Member { action: MemberAction::Flush, .. } | Move::Remove { .. } => true,
+            Move::Member { action: MemberAction::Restart, .. } => member.is_up,
+            Move::Put { .. } | Move::Get { .. } => member.role != Role::Leader,
+            _ => false,
+        };
+        let (rare, common): (Vec<&Move>, Vec<&Move>) = offers.iter().copied().partition(is_rare);
+        let button = |offer: &Move| match offer {
+            Move::Group { .. } => self.render_group_button(offer, draft),
+            _ => self.render_offer(offer, member.is_up, ""),
+        };
+        let menu = (!rare.is_empty()).then(|| {
+            let items = rare.into_iter().map(button).collect();
+            render_menu("board-more", say("More"), say("More options"), items)
+        });
+        let picker = draft.as_ref().and_then(|chosen| {
+            let offer = offers.iter().find(|offer| is_same_group_move(offer, chosen))?;
+            self.render_peer_picker(offer, chosen, draft)
+        });
+        html! {
+            <li
+                key={name}
+                class="board-member"
+                tabindex="-1"
+                data-member={name.to_owned()}
+                data-role={role_name(member)}
+            >
+                <div class="board-log">
+                    <b class="board-name" translate="no">{ name }</b>
+                    <p class="board-state">
+                        <span>{ member_role(member, &language) }</span>
+                        <span class="hint">
+                            { member_facts(self.board, member, &language).join(" \u{b7} ") }
+                        </span>
+                    </p>
+                    { self.render_cells(member) }
+                </div>
+                <div
+                    class="board-offers"
+                    role="group"
+                    aria-label={fill("Actions on {0}", &[&name])}
+                >
+                    <div>{ for common.into_iter().map(button) }</div>
+                    <div>{ menu }</div>
+                </div>
+                <div class="board-picker">{ picker }</div>
+            </li>
+        }
+    }
+
+    /// Opens the choice of peers, with none chosen yet unless there is only one.
+    fn render_group_button(&self, offer: &Move, draft: &Draft) -> Html {
+        let language = current_language();
+        let is_open = draft.as_ref().is_some_and(|chosen| is_same_group_move(offer, chosen));
+        let first = match offer {
+            Move::Group { peers, .. } if peers.len() == 1 => offer.clone(),
+            _ => with_peers(offer, Vec::new()),
+        };
+        let draft = draft.setter();
+        let next = (!is_open).then_some(first);
+        html! {
+            <button
+                key={offer.verb()}
+                aria-expanded={is_open.to_string()}
+                data-group={offer.verb()}
+                onclick={move |_| draft.set(next.clone())}
+            >
+                { button_label(offer, true, &language) }
+            </button>
+        }
+    }
+
+    fn render_peer_picker(&self, offer: &Move, chosen: &Move, draft: &Draft) -> Option<Html> {
+        let (Move::Group { peers: all, .. }, Move::Group { peers, .. }) = (offer, chosen) else {
+            return None;
+        };
+        let toggle = |peer: &String| {
+            let toggled = all.iter().filter(|it| peers.contains(it) != (*it == peer));
+            let draft = draft.setter();
+            let next = with_peers(offer, toggled.cloned().collect());
+            html! {
+                <label key={peer.clone()} translate="no">
+                    <input
+                        type="checkbox"
+                        checked={peers.contains(peer)}
+                        data-peer={peer.clone()}
+                        onchange={move |_| draft.set(Some(next.clone()))}
+                    />
+                    { peer }
+                </label>
+            }
+        };
+        let played = chosen.clone();
+        Some(html! {
+            <div>
+                <span>{ describe_offer(offer, &current_language()) }</span>
+                <span>{ for all.iter().map(toggle) }</span>
+                <button
+                    class="primary"
+                    disabled={peers.is_empty()}
+                    data-testid="board-play"
+                    onclick={self.play.reform(move |_| played.clone())}
+                >
+                    { say("Play the move") }
+                </button>
+            </div>
+        })
+    }
+
+    pub(super) fn render_requests(&self) -> Html {
+        let language = current_language();
+        let row = |(number, request): (u32, &Request)| {
+            let (state, class) = request_state(request, &language);
+            let give_up = self.offers.iter().find(|it| **it == Move::GiveUp { request: number });
+            html! {
+                <li
+                    key={number}
+                    data-request={number.to_string()}
+                    data-state={request.state.name()}
+                >
+                    <span class="muted">{ fill("Request {0}", &[&number]) }</span>
+                    <span>{ move_label(&request.sent, true, &language) }</span>
+                    <span class={classes!("chip", class)}>{ state }</span>
+                    <span>{ give_up.map(|offer| self.render_offer(offer, true, "")) }</span>
+                </li>
+            }
+        };
+        html! {
+            <ol class="board-requests" aria-label={say("Client requests")}>
+                { for (1..).zip(&self.board.requests).map(row) }
+            </ol>
+        }
+    }
+}
+
+fn role_name(member: &BoardMember) -> &'static str {
+    match member.role {
+        _ if !member.is_up => "down",
+        Role::Leader => "leader",
+        Role::Candidate | Role::PreCandidate => "candidate",
+        Role::Follower | Role::Learner => "follower",
+    }
+}
+
+/// The moves that a member most likely needs next come first.
+fn rank(offer: &Move, member: &BoardMember) -> u8 {
+    match offer {
+        Move::Group { action: GroupAction::Elect | GroupAction::Exchange, .. } => 0,
+        Move::Put { .. } | Move::Member { action: MemberAction::Heartbeat, .. }
+            if member.role == Role::Leader =>
+        {
+            1
+        }
+        Move::Member { action: MemberAction::Crash, .. } => 2,
+        _ => 3,
+    }
+}
+
+fn is_same_group_move(one: &Move, other: &Move) -> bool {
+    (one.verb(), one.member()) == (other.verb(), other.member())
+}
+
+fn with_peers(offer: &Move, peers: Vec<String>) -> Move {
+    match offer.clone() {
+        Move::Group { action, member, .. } => Move::Group { action, member, peers },
+        other => other,
+    }
+}
+
+/// `gone` is the entry that the cell had before, and `lost` a committed one that the leader lacks.
+fn render_cell(
+    index: u64,
+    cell: Option<&Cell>,
+    gone: Option<&LogEntry>,
+    lost: Option<&LogEntry>,
+) -> Html {
+    let ghost = gone.map(|it| {
+        html! {
+            <i class={format!("term-{}", it.term % TERM_COLOURS)} aria-hidden="true">{ it.term }</i>
+        }
+    });
+    let Some(Cell { entry, is_committed, is_durable }) = cell else {
+        return html! { <li key={index} aria-hidden="true">{ ghost }</li> };
+    };
+    let class = classes!(
+        (lost == Some(entry)).then_some("lost"),
+        format!("term-{}", entry.term % TERM_COLOURS),
+        is_committed.then_some("committed"),
+        (!is_durable).then_some("unsynced"),
+        (entry.label == "empty").then_some("empty"),
+    );
+    let state = say(match (is_committed, is_durable) {
+        (_, false) => "not on disk",
+        (true, _) => "committed",
+        (false, _) => "not committed",
+    });
+    let label = entry_label(&entry.label, &current_language());
+    html! {
+        <li key={format!("{index}-{}", entry.term)} {class} title={label.clone()}>
+            <span class="unseen">{ fill("index {0}", &[&index]) }</span>
+            <span class="long">{ fill("term {0}", &[&entry.term]) }</span>
+            <span class="short" aria-hidden="true">{ entry.term }</span>
+            <b>{ label }</b>
+            <span class="unseen">{ state }</span>
+            { ghost }
+        </li>
+    }
+}

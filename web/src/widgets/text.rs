@@ -1,0 +1,53 @@
+//! Renders texts that have code in them, and lists of facts.
+
+use crate::browser::language::say;
+use yew::prelude::*;
+
+/// The same in every language.
+pub(crate) const PRODUCT_NAME: &str = "etcd-lab";
+
+/// `48 212`, with thin spaces.
+pub(crate) fn group_digits(number: u64) -> String {
+    let digits = number.to_string();
+    let mut text = String::new();
+    for (index, digit) in digits.chars().enumerate() {
+        if index > 0 && (digits.len() - index).is_multiple_of(3) {
+            text.push('\u{2009}');
+        }
+        text.push(digit);
+    }
+    text
+}
+
+/// Renders a text, with backquoted spans as code.
+pub(crate) fn render_code_spans(text: &str) -> Html {
+    let part = |(at, part): (usize, String)| {
+        if at % 2 == 1 {
+            html! { <code key={at} translate="no">{ part }</code> }
+        } else {
+            html! { <span key={at}>{ part }</span> }
+        }
+    };
+    html! { <span>{ for why::markup::spans(text).enumerate().map(part) }</span> }
+}
+
+/// Renders a command line without line breaks at the hyphens of flags, since users retype it.
+pub(crate) fn render_command_line(line: &str) -> Html {
+    if !line.contains('-') || line.contains('\n') {
+        return html! { line.to_owned() };
+    }
+    let word = |(at, word): (usize, &str)| {
+        html! { <span key={at} class="word">{ word.to_owned() }</span> }
+    };
+    line.split_inclusive(' ').enumerate().map(word).collect()
+}
+
+pub(crate) fn render_facts_list(facts: &[(&'static str, String)]) -> Html {
+    html! {
+        <dl class="facts-list">
+            { for facts.iter().map(|(name, value)| html! {
+                <div key={*name}><dt>{ say(name) }</dt><dd>{ value }</dd></div>
+            }) }
+        </dl>
+    }
+}

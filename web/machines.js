@@ -176,7 +176,7 @@ export class Machines {
   // Leaves the waiting machine trapped, so that the page goes back to before its command.
   cancelWaiting() {
     this.waiting = null;
-    this.trap = 'cancelled';
+    this.trap = undefined;
   }
 
   // A map from machines to held images. It is empty before the module has loaded.

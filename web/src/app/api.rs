@@ -6,12 +6,13 @@ use crate::activity::controller::input_queue::{Input, submit_input};
 use crate::activity::effects::notify;
 use crate::activity::lesson::update::LessonEvent;
 use crate::activity::share::{link_to_moment, open_session};
-use crate::activity::state::State;
+use crate::activity::state::{Event, State};
 use crate::browser::dom::{get_property, set_property};
 use crate::browser::language::current_language;
 use crate::browser::promise::{Deferred, rejected_promise};
 use crate::session::HOST;
 use crate::session::branches::branch_label;
+use crate::session::replay::ReplayEvent;
 use frame::{
     Action, FromLab, LoadKind, Measurement, MemberView, ProcessAction, SPEED_PPM_MAX,
     SPEED_PPM_MIN, Speed, StepTarget, ToLab,
@@ -146,7 +147,7 @@ pub(crate) fn notify_listeners(controller: &Controller, message: &FromLab) {
     match message {
         FromLab::Output { text, .. } => set_property(&event, "text", text),
         FromLab::Hint { text, .. } => {
-            set_property(&event, "tip", &*current_language().translate_filled(text));
+            set_property(&event, "tip", &*current_language().translate(text));
         }
         FromLab::LineReport { report, .. } => {
             set_property(&event, "has_exited", report.has_exited);
@@ -175,7 +176,7 @@ fn exec(controller: &Rc<Controller>, line: &JsValue, options: &JsValue) -> Promi
     let console = number_option(options, "console").filter(|console| *console > 0);
     let host = console.map_or(host.clone(), |console| format!("{host}:{console}"));
     notify(controller, LessonEvent::ReleaseHold);
-    submit_input(controller, Input::Line { host, line }).promise
+    submit_unattended(controller, Input::Line { host, line }).promise
 }
 
 fn perform_action(controller: &Rc<Controller>, action: &JsValue) -> Result<Deferred, String> {
@@ -189,9 +190,9 @@ fn perform_action(controller: &Rc<Controller>, action: &JsValue) -> Result<Defer
         }
         Some("step") if get_property(action, "back").is_truthy() => {
             let step_kind = parse_step_kind(get_string(action, "what").as_deref())?;
-            Ok(submit_input(controller, Input::StepBack { step_kind, is_by_user: false }))
+            Ok(submit_unattended(controller, Input::StepBack { step_kind, is_by_user: false }))
         }
-        _ => Ok(submit_input(controller, Input::Action(parse_action(action)?))),
+        _ => Ok(submit_unattended(controller, Input::Action(parse_action(action)?))),
     }
 }
 
@@ -407,4 +408,10 @@ fn strings_from_js(value: &JsValue) -> Vec<String> {
         return Vec::new();
     }
     Array::from(value).iter().filter_map(|word| word.as_string()).collect()
+}
+
+fn submit_unattended(controller: &Rc<Controller>, input: Input) -> Deferred {
+    let deferred = submit_input(controller, input);
+    controller.dispatch(Event::Replay(ReplayEvent::Unattended));
+    deferred
 }

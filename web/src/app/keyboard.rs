@@ -17,6 +17,7 @@ use crate::activity::state::page::{Dialog, PageEvent};
 use crate::activity::state::{Event, State};
 use crate::browser::dom::{element_by_testid, focus_diagram, has_modal_dialog};
 use crate::views::Tab;
+use crate::views::diagram::choices::isolate_action;
 use crate::widgets::player;
 use crate::widgets::player::Command;
 use draw::texts;
@@ -49,7 +50,7 @@ pub(crate) const DIAGRAM_KEYS: [(&str, &str); 15] = texts([
     ("s", "stop or start the selected member"),
     ("k", "kill the selected member"),
     ("p", "pause or resume the selected member"),
-    ("i", "isolate the selected member"),
+    ("i", "cut off the selected member"),
     ("h", "heal all partitions"),
     ("y", "open or close the Keys tab"),
     ("e", "open the cheat sheet"),
@@ -279,18 +280,10 @@ fn action_for_key(state: &State, key: &str) -> Option<Action> {
         ("k", Status::Running | Status::Paused) => ProcessAction::Kill,
         ("p", Status::Running) => ProcessAction::Pause,
         ("p", Status::Paused) => ProcessAction::Resume,
-        ("i", _) => return isolate_action(state, name),
+        ("i", _) => return isolate_action(&state.session.frame, name),
         _ => return None,
     };
     Some(Action::Member { kind, member: name.clone() })
-}
-
-/// The action that partitions one member from all others.
-pub(crate) fn isolate_action(state: &State, name: &str) -> Option<Action> {
-    let names = state.session.frame.members.iter().map(|m| m.name.clone());
-    let others: Vec<String> = names.filter(|n| n != name).collect();
-    let cut = || Action::Cut { groups: vec![vec![name.to_string()], others.clone()] };
-    (!others.is_empty()).then(cut)
 }
 
 /// Opens or closes the keys tab.

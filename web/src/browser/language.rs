@@ -39,19 +39,16 @@ pub(crate) fn fill(english: &'static str, values: &[&dyn Display]) -> String {
     current_language().fill(english, values)
 }
 
-/// An English text from another module or a file, such as a drill's, in the page's language.
+/// An English text from a file, such as a drill's title, in the page's language.
 pub(crate) fn translate(english: &str) -> String {
-    current_language().translate_filled(english)
+    current_language().say(english).into()
 }
 
-/// A worker's text as `translator` translates it, or else in English, and the code of its language.
-pub(crate) fn translate_worker_text(
-    english: &str,
-    translator: fn(&str, &Language) -> Option<String>,
-) -> (String, String) {
-    match translator(english, &current_language()) {
+/// A sentence in the page's language, or else wholly in English, and the code of its language.
+pub(crate) fn translate_or_english(sentence: &frame::Sentence) -> (String, String) {
+    match current_language().try_translate(sentence) {
         Some(text) => (text, current_code()),
-        None => (english.into(), "en".into()),
+        None => (sentence.to_string(), "en".into()),
     }
 }
 

@@ -123,3 +123,6 @@ fn boot_object() -> Option<JsValue> {
     let boot = Reflect::get(&js_sys::global(), &"etcdlabBoot".into()).ok()?;
     boot.is_object().then_some(boot)
 }
+
+/// The reason for a trap that has no text of its own.
+pub(crate) const NO_DOWNLOAD: &str = "the download of the machines' programs was cancelled";

@@ -17,6 +17,11 @@ use yew::Callback;
 pub(crate) enum Request {
     /// Acts on the cluster, and echoes the command.
     Act(Action),
+    /// Plays a `lab` command at once. Paused time then runs this long, so that the effect shows.
+    Intervene {
+        line: String,
+        run_ms: u64,
+    },
     /// Shows a host's terminal, and enters a line there.
     Run {
         host: String,

@@ -36,6 +36,9 @@ impl Query for Encoded {
 #[derive(Clone, PartialEq)]
 pub(crate) struct AllFacts;
 pub(crate) struct Membership;
+
+#[derive(Clone, PartialEq)]
+pub(crate) struct EventSentences;
 /// Asks for the time of the previous event of a kind.
 pub(crate) struct PreviousStep(pub(crate) frame::StepTarget);
 
@@ -59,6 +62,7 @@ macro_rules! timeline_queries {
 
 timeline_queries! {
     AllFacts => facts::Facts, |_| timeline::Query::Facts { since_us: 0 };
+    EventSentences => timeline::events::Events, |_| timeline::Query::Events;
     Membership => draw::members::Report, |_| timeline::Query::Membership;
     PreviousStep => Option<Micros>,
         |it| timeline::Query::Overview(overview::Query::PreviousStep(it.0));

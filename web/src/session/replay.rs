@@ -1,20 +1,21 @@
-//! Decides when a [`Replay`] starts and ends, and holds the caption beside the diagram.
+//! Decides when a [`Replay`] starts, advances and ends, and provides its caption.
 //!
 //! The terminal and the page API do not wait for a replay. When a call returns, or a user's action
 //! has led to a new leader or a repaired log, the page asks for the facts, from which `why::replay`
-//! chooses the steps. The next command or click ends a replay at once. It can be paused, stepped
-//! through, and repeated more slowly until the next command or action.
+//! chooses the steps. Each step moves and then waits, unless the replay plays by itself. The next
+//! command or click ends it at once.
 
 use super::state::SessionState;
 use crate::activity::state::{Event, State};
 use crate::browser::language::{current_language, fill};
-use crate::widgets::player::Position;
-use draw::{MembershipChange, Replay, ReplayContext};
-use frame::{CommandEnd, Frame, MemberView, Micros, Speed, Status};
+use crate::widgets::player::{MOVE_MS, Position, STEP_MS};
+use draw::{Highlights, MembershipChange, Replay};
+use frame::{CommandEnd, Frame, MemberView, Micros, Role, Speed, Status};
 use std::rc::Rc;
 
-/// The slowdown factor of a repeated replay.
-const REPEAT_SLOWDOWN: f64 = 2.0;
+/// How long a step is shown if the replay has started to play by itself.
+const REQUEST_STEP_MS: f64 = 1_200.0;
+const ELECTION_STEP_MS: f64 = 1_800.0;
 /// An election later than this after a user action is not attributed to it.
 const CAUSE_WINDOW_US: Micros = 10_000_000;
 
@@ -28,28 +29,36 @@ const CHANGE_CAPTION_US: Micros = 30_000_000;
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct ReplayState {
     /// The frame at the last user action.
-    pub(crate) action: Option<Rc<Frame>>,
+    action: Option<Rc<Frame>>,
     /// That action may still lead to an election, or to the repair of a log.
     awaits_recovery: bool,
     pub(crate) facts: FactsQuery,
     /// The replay of the last command or action, if it has one.
     pub(crate) last: Option<Rc<Replay>>,
-    /// The slowdown factor; `None` while no replay is playing.
-    slowdown: Option<f64>,
-    /// How much of it has been played, from 0 to 1.
-    part: f64,
-    /// The wall-clock time of the last tick; `None` until a frame has been drawn.
-    ticked_ms: Option<f64>,
-    /// The user has paused it, or steps through it.
-    pub(crate) is_paused: bool,
-    /// The replay's current frame, for the diagram.
-    frame: Option<Rc<Frame>>,
+    /// A leader has been elected since. Its replay is built when the user asks for it.
+    has_election: bool,
+    wants_election: bool,
+    /// A program or a lesson has acted, and would not press Next.
+    is_unattended: bool,
+    shown: Option<ShownStep>,
+    /// The time for each step. `None` while the steps wait for the user.
+    step_ms: Option<f64>,
     /// The frame at which a command was entered. The diagram freezes on it while a replay may
     /// follow, so that the outcome is not shown before the replay starts.
     frozen: Option<Rc<Frame>>,
 
     /// The latest membership change, and the virtual time at which it was seen.
     change: Option<Rc<(MembershipChange, Micros)>>,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+struct ShownStep {
+    at: usize,
+    /// The wall-clock time of its first tick.
+    began_ms: Option<f64>,
+    is_moving: bool,
+    frame: Rc<Frame>,
+    highlights: Rc<Highlights>,
 }
 
 /// The query for the facts of the next replay.
@@ -70,6 +79,8 @@ pub(crate) enum ReplayEvent {
     Built(Option<Rc<Replay>>),
     /// The user entered a command or clicked an action.
     UserActed,
+    /// Nobody is going to press Next in the replay of the last action.
+    Unattended,
     /// The current wall-clock time, in milliseconds.
     Tick(f64),
     Repeat,
@@ -80,46 +91,70 @@ pub(crate) enum ReplayEvent {
     Stop,
 }
 
-/// The text in the caption bar.
-#[derive(Clone, Debug, PartialEq, Eq)]
+/// The text that takes the place of the headline, or of its detail.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Caption {
     /// `Replay 2/4`, or empty for a membership change.
     pub(crate) label: String,
     pub(crate) text: String,
+    pub(crate) detail: String,
     pub(crate) position: Position,
     pub(crate) is_paused: bool,
 }
 
 impl ReplayState {
     pub(crate) fn is_playing(&self) -> bool {
-        self.slowdown.is_some()
+        self.shown.is_some()
     }
 
-    fn begin(&mut self, slower: f64) {
-        self.end();
-        let Some(replay) = &self.last else { return };
-        // The very next render shows the replay's first frame.
-        self.frame = Some(Rc::new(replay.frame_at(0.0)));
-        self.slowdown = Some(slower);
+    pub(crate) fn is_paused(&self) -> bool {
+        self.is_playing() && self.step_ms.is_none()
+    }
+
+    pub(crate) fn needs_ticks(&self) -> bool {
+        self.shown.as_ref().is_some_and(|it| it.is_moving || self.step_ms.is_some())
+    }
+
+    pub(crate) fn can_repeat(&self) -> bool {
+        self.last.is_some() || self.has_election
+    }
+
+    pub(crate) fn highlights(&self) -> Option<Rc<Highlights>> {
+        self.shown.as_ref().map(|it| Rc::clone(&it.highlights))
+    }
+
+    /// The time from which the next replay needs the facts.
+    pub(crate) fn facts_since_us(&self) -> Micros {
+        self.action.as_ref().filter(|_| !self.wants_election).map_or(0, |it| it.time_us).max(1)
     }
 
     fn end(&mut self) {
-        (self.slowdown, self.ticked_ms, self.frame, self.frozen) = (None, None, None, None);
-        (self.part, self.is_paused) = (0.0, false);
+        (self.shown, self.step_ms, self.frozen) = (None, None, None);
+    }
+
+    /// Shows a step after `part` of its movement. The step after the last is the present.
+    fn show(&mut self, at: usize, part: f64, began_ms: Option<f64>) {
+        let Some(replay) = self.last.as_ref().filter(|it| at < it.step_count()) else {
+            return self.end();
+        };
+        let (frame, highlights) = replay.picture(at, part);
+        self.shown = Some(ShownStep {
+            at,
+            began_ms,
+            is_moving: part < 1.0,
+            frame: frame.into(),
+            highlights,
+        });
     }
 
     /// For the style sheet: `reply` in the step that produced the command's output.
     pub(crate) fn stage(&self) -> Option<&'static str> {
-        let (replay, frame) = self.last.as_ref().zip(self.frame.as_ref())?;
-        Some(if replay.shows_reply(frame) { "reply" } else { "playing" })
-    }
-
-    /// Shows the replay at `part`, or at the middle of that step. It ends outside 0 to 1.
-    fn go_to(&mut self, part: f64, in_steps: bool) {
-        let replay = self.last.as_ref().filter(|_| self.is_playing() && (0.0..1.0).contains(&part));
-        let Some(replay) = replay else { return self.end() };
-        let shown = if in_steps { replay.middle_of_step(part, 0) } else { part };
-        (self.part, self.frame) = (part, Some(Rc::new(replay.frame_at(shown))));
+        let (replay, shown) = self.last.as_ref().zip(self.shown.as_ref())?;
+        Some(if replay.is_about_request() && shown.at + 1 == replay.step_count() {
+            "reply"
+        } else {
+            "playing"
+        })
     }
 
     /// Freezes the diagram on `drawn` when a command is entered.
@@ -129,7 +164,7 @@ impl ReplayState {
 
     /// Handles a finished command.
     pub(crate) fn command_finished(&mut self, after: &CommandEnd, now: &Frame) {
-        if after.last_call.is_some() && is_real_time(now) {
+        if after.last_call.is_some() && is_real_time(now) && !self.is_paused() {
             self.facts = FactsQuery::Due(after.time_us);
         } else {
             self.frozen = None;
@@ -145,12 +180,26 @@ impl ReplayState {
         } else if self.facts == FactsQuery::None {
             self.frozen.take_if(|frozen| is_late(frozen));
         }
+        let is_new_leader = |it: &MemberView| {
+            it.role == Role::Leader
+                && !previous
+                    .members
+                    .iter()
+                    .any(|was| (was.role, was.id, was.term) == (it.role, it.id, it.term))
+        };
+        if now.members.iter().any(is_new_leader) {
+            self.has_election = true;
+            self.last.take_if(|_| self.shown.is_none());
+        }
+
         let Some(before) = self.action.as_ref().filter(|_| self.awaits_recovery) else { return };
         if now.time_us > before.time_us + CAUSE_WINDOW_US {
             self.awaits_recovery = false;
-        } else if is_real_time(now) && has_recovered(before, now) {
+        } else if has_recovered(before, now) {
             self.awaits_recovery = false;
-            self.facts = FactsQuery::Due(0);
+            if is_real_time(now) {
+                self.facts = FactsQuery::Due(0);
+            }
         }
     }
 
@@ -183,60 +232,77 @@ impl ReplayState {
 
     /// The caption of the replay's current step, or else of a recent membership change.
     pub(crate) fn caption(&self, now: &Frame) -> Option<Caption> {
-        if let (Some(replay), Some(frame)) = (&self.last, &self.frame) {
-            let draw::Caption { step, steps, text } = replay.caption(frame, &current_language());
+        if let (Some(replay), &Some(ShownStep { at, .. })) = (&self.last, &self.shown) {
+            let draw::Caption { text, detail } = replay.caption(at, &current_language());
+            let count = replay.step_count();
             return Some(Caption {
-                label: fill("Replay {0}/{1}", &[&step, &steps]),
+                label: fill("Replay {0}/{1}", &[&(at + 1), &count]),
                 text,
-                position: Position { step: Some(step - 1), count: steps },
-                is_paused: self.is_paused,
+                detail,
+                position: Position { step: Some(at), count },
+                is_paused: self.is_paused(),
             });
         }
         let (change, _) = self.change.as_deref().filter(|_| self.frozen.is_none())?;
-        Some(Caption {
-            label: String::new(),
-            text: change.describe(now, &current_language()),
-            position: Position::default(),
-            is_paused: false,
-        })
+        Some(Caption { text: change.describe(now, &current_language()), ..Caption::default() })
     }
 
-    pub(crate) fn reduce(&mut self, event: ReplayEvent, now: &Rc<Frame>, in_steps: bool) {
+    pub(crate) fn reduce(&mut self, event: ReplayEvent, now: &Rc<Frame>, reduced_motion: bool) {
+        let start = if reduced_motion { 1.0 } else { 0.0 };
         match event {
             ReplayEvent::FactsRequested => self.facts = FactsQuery::Sent,
             ReplayEvent::Built(replay) => {
                 (self.facts, self.frozen) = (FactsQuery::None, None);
-                if replay.is_some() {
-                    self.last = replay;
-                    self.begin(1.0);
-                }
+                let was_asked_for = std::mem::take(&mut self.wants_election);
+                self.has_election &= !was_asked_for;
+                let Some(replay) = replay else { return };
+                // Someone who types one command after another must not be held up by each.
+                self.step_ms = if replay.is_about_request() {
+                    Some(REQUEST_STEP_MS)
+                } else {
+                    (self.is_unattended && !was_asked_for).then_some(ELECTION_STEP_MS)
+                };
+                self.last = Some(replay);
+                self.show(0, start, None);
             }
             ReplayEvent::UserActed => {
-                self.end();
-                (self.facts, self.last) = (FactsQuery::None, None);
-                (self.action, self.awaits_recovery) = (Some(Rc::clone(now)), true);
+                *self = ReplayState {
+                    action: Some(Rc::clone(now)),
+                    awaits_recovery: true,
+                    change: self.change.take(),
+                    ..ReplayState::default()
+                }
             }
+            ReplayEvent::Unattended => self.is_unattended = true,
             ReplayEvent::Tick(now_ms) => {
-                let (Some(replay), Some(slower)) = (&self.last, self.slowdown) else { return };
-                if !self.is_paused {
-                    let passed_ms = now_ms - self.ticked_ms.replace(now_ms).unwrap_or(now_ms);
-                    self.go_to(self.part + passed_ms / (replay.duration_ms() * slower), in_steps);
+                let Some(shown) = &mut self.shown else { return };
+                let began_ms = *shown.began_ms.get_or_insert(now_ms);
+                let at = shown.at;
+                if self.step_ms.is_some_and(|it| now_ms >= began_ms + it) {
+                    self.show(at + 1, start, Some(now_ms));
+                } else if shown.is_moving {
+                    self.show(at, (now_ms - began_ms) / MOVE_MS, Some(began_ms));
                 }
             }
-            ReplayEvent::Pause => (self.is_paused, self.ticked_ms) = (self.is_playing(), None),
-            ReplayEvent::Resume => self.is_paused = false,
+            ReplayEvent::Pause => self.step_ms = None,
+            ReplayEvent::Resume => self.step_ms = Some(STEP_MS.into()),
             ReplayEvent::Step(offset) => {
-                if !self.is_playing() && offset < 0 {
-                    self.begin(1.0);
-                    self.part = 1.0;
-                }
-                let Some(replay) = &self.last else { return };
-                let part =
-                    replay.middle_of_step(self.part, offset).max(replay.middle_of_step(0.0, 0));
-                (self.is_paused, self.ticked_ms) = (true, None);
-                self.go_to(part, true);
+                let count = self.last.as_ref().map_or(0, |it| it.step_count());
+                let at = self
+                    .shown
+                    .as_ref()
+                    .map_or(count, |it| it.at)
+                    .saturating_add_signed(offset.into());
+                self.step_ms = None;
+                self.show(at, if offset < 0 { 1.0 } else { start }, None);
             }
-            ReplayEvent::Repeat => self.begin(REPEAT_SLOWDOWN),
+            ReplayEvent::Repeat if self.last.is_none() && self.has_election => {
+                (self.facts, self.wants_election) = (FactsQuery::Due(0), true)
+            }
+            ReplayEvent::Repeat => {
+                self.end();
+                self.show(0, start, None);
+            }
             ReplayEvent::Stop => self.end(),
         }
     }
@@ -250,7 +316,10 @@ fn leader(frame: &Frame) -> Option<&MemberView> {
 /// Whether there is a new leader, or a member that was behind has caught up.
 fn has_recovered(before: &Frame, now: &Frame) -> bool {
     let Some(new) = leader(now) else { return false };
-    let Some(old) = leader(before).filter(|old| old.name == new.name) else { return true };
+    let Some(old) = leader(before).filter(|old| (&old.name, old.term) == (&new.name, new.term))
+    else {
+        return true;
+    };
     let has_caught_up = |member: &MemberView| {
         let was = before.members.iter().find(|it| it.name == member.name);
         member.status == Status::Running
@@ -265,15 +334,14 @@ fn has_recovered(before: &Frame, now: &Frame) -> bool {
 /// Only the second module may call this, or the explanations move into the first.
 pub(crate) fn build_replay(state: &SessionState) -> Option<Replay> {
     let replays = &state.diagram.replays;
-    let (FactsQuery::Answered(facts), Some(before)) = (&replays.facts, &replays.action) else {
-        return None;
+    let FactsQuery::Answered(facts) = &replays.facts else { return None };
+    let facts = frame::decode(facts).ok()?;
+    let explanation = if replays.wants_election {
+        why::replay_election(&facts)
+    } else {
+        why::replay(&facts, replays.action.as_ref()?.time_us)
     };
-    let explanation = why::replay(&frame::decode(facts).ok()?, before.time_us)?;
-    let change = replays.change.as_deref().filter(|(_, seen_us)| *seen_us > before.time_us);
-    let change = change.map(|(change, _)| change);
-    let mut now = (*state.frame).clone();
-    draw::members::name_added_members(&mut now, &state.diagram.membership);
-    Some(Replay::new(&explanation, ReplayContext { before, now: &now, change }))
+    Some(state.replay_of(&explanation?))
 }
 
 /// Whether the simulation runs in real time. At lower speeds a replay adds nothing, and at higher
@@ -283,10 +351,22 @@ fn is_real_time(frame: &Frame) -> bool {
 }
 
 impl SessionState {
+    pub(crate) fn replay_of(&self, explanation: &why::Explanation) -> Replay {
+        let mut now = (*self.frame).clone();
+        draw::members::name_added_members(&mut now, &self.diagram.membership);
+        Replay::new(explanation, self.diagram.replays.action.as_deref().unwrap_or(&now), &now)
+    }
+
     /// The frame for the diagram: the replay's, the frozen one before a replay, or the current one.
     pub(crate) fn diagram_frame(&self) -> Rc<Frame> {
-        let ReplayState { frame, frozen, .. } = &self.diagram.replays;
-        Rc::clone(frame.as_ref().or(frozen.as_ref()).unwrap_or(&self.diagram.shown_frame))
+        let ReplayState { shown, frozen, .. } = &self.diagram.replays;
+        Rc::clone(
+            shown
+                .as_ref()
+                .map(|it| &it.frame)
+                .or(frozen.as_ref())
+                .unwrap_or(&self.diagram.shown_frame),
+        )
     }
 }
 
@@ -383,10 +463,11 @@ mod tests {
             replays.caption(&now).map(|caption| caption.label).unwrap_or_default()
         };
         assert_eq!(label(ReplayEvent::Tick(1_000.0)), "Replay 1/2");
+        assert_eq!(label(ReplayEvent::Tick(2_500.0)), "Replay 2/2");
         assert_eq!(label(ReplayEvent::Tick(4_500.0)), "", "it is over");
         assert_eq!(label(ReplayEvent::Repeat), "Replay 1/2", "from its start");
         assert_eq!(label(ReplayEvent::Tick(5_000.0)), "Replay 1/2");
-        assert_eq!(label(ReplayEvent::Tick(9_000.0)), "Replay 2/2", "slower");
+        assert_eq!(label(ReplayEvent::Tick(9_000.0)), "Replay 1/2", "it waits");
         assert_eq!(label(ReplayEvent::Stop), "");
         assert_eq!(label(ReplayEvent::Repeat), "Replay 1/2", "it can still be repeated");
     }
@@ -404,7 +485,7 @@ mod tests {
             (ReplayEvent::Step(-1), "Replay 1/2"),
             (ReplayEvent::Resume, "Replay 1/2"),
             (ReplayEvent::Tick(100_000.0), "Replay 1/2"),
-            (ReplayEvent::Tick(101_500.0), "Replay 2/2"),
+            (ReplayEvent::Tick(103_000.0), "Replay 2/2"),
             (ReplayEvent::Step(1), ""),
             (ReplayEvent::Step(-1), "Replay 2/2"),
         ] {

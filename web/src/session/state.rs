@@ -7,7 +7,7 @@ use super::timeline::Timeline;
 use crate::widgets::ByIdentity;
 use draw::registry::causes::Command;
 use frame::Frame;
-use frame::board::{Board, Verdict};
+use frame::board::{Board, Refusal, Verdict};
 use std::rc::Rc;
 
 /// Cloning is cheap, because the parts are shared.
@@ -74,6 +74,8 @@ pub(crate) struct BoardState {
     pub(crate) position: Option<ByIdentity<Position>>,
     /// The user's choice between the board and the diagram with its terminal.
     pub(crate) is_chosen: Option<bool>,
+    /// The last refused command's call, and the reason.
+    pub(crate) refusal: Option<(u64, Refusal)>,
 }
 
 impl SessionState {

@@ -111,7 +111,7 @@ mod tests {
         let candidate = |text: &str| Candidate {
             text: format!("{text} "),
             shown: text.into(),
-            about: String::new(),
+            about: Default::default(),
         };
         let completion =
             Completion { start: 8, candidates: ["del", "put"].map(candidate).into(), more: false };

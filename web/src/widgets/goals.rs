@@ -1,7 +1,7 @@
 //! The list of goals of a drill or a lesson step.
 
-use super::text::render_code_spans;
-use crate::browser::language::say;
+use super::text::{escape_values, render_code_spans};
+use crate::browser::language::{say, translate_or_english};
 use frame::GoalView;
 use yew::prelude::*;
 
@@ -41,6 +41,10 @@ pub(crate) fn render_goal_with_fields(
     } else {
         ("open", "", say("To do:"))
     };
+    let (reason, reason_lang) = match goal.sentence.as_ref().filter(|_| !goal.reason.is_empty()) {
+        Some(sentence) => translate_or_english(&escape_values(sentence)),
+        None => (goal.reason.clone(), lang.into()),
+    };
     let lang = &AttrValue::from(lang.to_string());
     html! {
         <li key={at} {class} data-met={goal.met.to_string()}>
@@ -52,7 +56,7 @@ pub(crate) fn render_goal_with_fields(
                 <span class="reason" hidden={goal.met || goal.reason.is_empty()}>
                     { say("Not yet:") }
                     { " " }
-                    <span {lang}>{ render_code_spans(&goal.reason) }</span>
+                    <span lang={reason_lang}>{ render_code_spans(&reason) }</span>
                 </span>
             </div>
         </li>

@@ -5,6 +5,7 @@
 
 pub(crate) mod auto_scroll;
 pub(crate) mod cells;
+pub(crate) mod figure;
 pub(crate) mod goals;
 pub(crate) mod icons;
 pub(crate) mod menu;

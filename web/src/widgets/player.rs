@@ -13,6 +13,8 @@ use yew::prelude::*;
 
 /// How long **Play all** shows a step that has a sentence to read.
 pub(crate) const STEP_MS: u32 = 2_800;
+/// How long the messages of a step travel.
+pub(crate) const MOVE_MS: f64 = 900.0;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Command {

@@ -1,6 +1,7 @@
 //! Renders texts that have code in them, and lists of facts.
 
-use crate::browser::language::say;
+use crate::browser::language::{current_language, say};
+use frame::Sentence;
 use yew::prelude::*;
 
 /// The same in every language.
@@ -49,5 +50,18 @@ pub(crate) fn render_facts_list(facts: &[(&'static str, String)]) -> Html {
                 <div key={*name}><dt>{ say(name) }</dt><dd>{ value }</dd></div>
             }) }
         </dl>
+    }
+}
+
+/// Renders a sentence in the page's language. Only its template's backquotes enclose code.
+pub(crate) fn render_sentence(sentence: &Sentence) -> Html {
+    render_code_spans(&current_language().translate(&escape_values(sentence)))
+}
+
+pub(crate) fn escape_values(Sentence { template, values, parts }: &Sentence) -> Sentence {
+    Sentence {
+        template: template.clone(),
+        values: values.iter().map(|it| why::markup::escape(it)).collect(),
+        parts: parts.iter().map(|(name, part)| (name.clone(), escape_values(part))).collect(),
     }
 }

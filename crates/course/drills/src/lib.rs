@@ -177,6 +177,11 @@ impl Pattern {
                 saves: pairs(self.saves),
                 goals: pairs(self.goals).into_iter().map(goal).collect(),
             },
+            sentences: host_query::DrillSentences {
+                task: values.sentence(self.task),
+                hint: values.sentence(self.hint),
+                goals: self.goals.iter().map(|goal| values.sentence(goal.0)).collect(),
+            },
             v2: !kubernetes,
             quota_backend_bytes: self.quota_backend_bytes,
             kubernetes,

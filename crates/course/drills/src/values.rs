@@ -14,6 +14,7 @@
 //! | `d`, `x`, `y` | a directory of the v2 store, and two nodes in it |
 //! | `lock` | a name for a lock |
 
+use primitives::Sentence;
 use rand_chacha::ChaCha8Rng;
 use rand_chacha::rand_core::{RngCore, SeedableRng};
 
@@ -119,26 +120,14 @@ impl Values {
 
     /// Substitutes the placeholders. Other braces, such as awk's, are kept.
     pub(crate) fn fill_placeholders(&self, text: &str) -> String {
-        let mut filled = String::new();
-        let mut rest = text;
-        while let Some((before, after)) = rest.split_once('{') {
-            filled.push_str(before);
-            let named = after.split_once('}').and_then(|(name, after)| {
-                let found = self.named.iter().find(|(other, _)| *other == name)?;
-                Some((&found.1, after))
-            });
-            match named {
-                Some((value, after)) => {
-                    filled.push_str(value);
-                    rest = after;
-                }
-                None => {
-                    filled.push('{');
-                    rest = after;
-                }
-            }
-        }
-        filled + rest
+        self.sentence(text).to_string()
+    }
+
+    pub(crate) fn sentence(&self, template: &str) -> Sentence {
+        let used = self.named.iter().filter(|(name, _)| template.contains(&format!("{{{name}}}")));
+        used.fold(template.into(), |sentence, (name, value)| {
+            sentence.with(name, Sentence::verbatim(value))
+        })
     }
 }
 

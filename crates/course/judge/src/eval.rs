@@ -3,6 +3,7 @@
 use host_query::{CheckContext, MemberFacts, RemoteTerm, Value};
 use key_query::{KeyQuery, KeyQueryRange, KeyReply, NodeView, PairView, PairsView};
 use primitives::{Role, Status};
+use primitives::{Sentence, fill};
 
 use crate::terms::{Call, Function, Term};
 use crate::traffic::Traffic;
@@ -31,7 +32,7 @@ pub(crate) enum Op {
 }
 
 /// The reason given when the stored state is unknown.
-const NO_RUNNING_MEMBER: &str = "no member of the cluster runs";
+const NO_RUNNING_MEMBER: &str = reasons::texts("no member of the cluster runs");
 
 impl Check {
     /// Adds the cluster state that this check needs to `look`.
@@ -65,7 +66,7 @@ impl Check {
     }
 
     /// `Ok` if the check is met, otherwise the reason.
-    pub(crate) fn evaluate(&self, facts: &Facts<'_>) -> Result<(), String> {
+    pub(crate) fn evaluate(&self, facts: &Facts<'_>) -> Result<(), Sentence> {
         match self {
             Check::All(checks) => checks.iter().try_for_each(|check| check.evaluate(facts)),
             Check::Any(checks) => {
@@ -77,7 +78,11 @@ impl Check {
                     }
                 }
                 reasons.dedup();
-                Err(reasons.join(", and "))
+                Err(reasons
+                    .into_iter()
+                    .rev()
+                    .reduce(|rest, it| reasons::join(it, rest))
+                    .unwrap_or_default())
             }
             // If a check cannot be evaluated, neither it nor its negation holds.
             Check::Not(check, text) if check.is_known(facts) => {
@@ -86,7 +91,7 @@ impl Check {
                     (Ok(()), Check::Truthy(term)) => {
                         Err(reasons::still_true_reason(term, &term.evaluate(facts)?))
                     }
-                    (Ok(()), _) => Err(format!("this condition must be false: {text}")),
+                    (Ok(()), _) => Err(fill("this condition must be false: {0}", &[text])),
                 }
             }
             Check::Not(..) => Err(NO_RUNNING_MEMBER.into()),
@@ -145,7 +150,7 @@ pub(crate) fn is_truthy(value: &Value) -> bool {
     }
 }
 
-fn compare(facts: &Facts<'_>, left: &Term, op: Op, right: &Term) -> Result<(), String> {
+fn compare(facts: &Facts<'_>, left: &Term, op: Op, right: &Term) -> Result<(), Sentence> {
     let value = left.evaluate(facts)?;
     if let (Op::Matches, Term::Pattern(pattern)) = (op, right) {
         let met = value != Value::None && pattern.regex.is_match(&format_value(&value));
@@ -211,7 +216,7 @@ impl Term {
     }
 
     /// The term's current value, or the reason why it is unknown.
-    fn evaluate(&self, facts: &Facts<'_>) -> Result<Value, String> {
+    fn evaluate(&self, facts: &Facts<'_>) -> Result<Value, Sentence> {
         match self {
             Term::Value(value) => Ok(value.clone()),
             Term::Pattern(pattern) => Ok(Value::Text(pattern.source.clone())),
@@ -320,7 +325,7 @@ impl Call {
         })
     }
 
-    fn evaluate(&self, facts: &Facts<'_>) -> Result<Value, String> {
+    fn evaluate(&self, facts: &Facts<'_>) -> Result<Value, Sentence> {
         let situation = facts.situation;
         if let Some(value) = self.evaluate_cluster(situation) {
             return Ok(value);

@@ -203,19 +203,18 @@ impl StepEvaluator {
         let goals = self.goals.iter().map(|(goal, check)| {
             let reason = check.evaluate(&facts).err();
             let met = reason.is_none();
-            let own = |reason: String| match goal.because.as_str() {
-                "" => reason,
-                because => {
-                    let ends =
-                        [", not ", ", which is not ", "; it must be "].map(|end| reason.find(end));
-                    let end = ends.into_iter().flatten().min().unwrap_or(reason.len());
-                    because
-                        .replace(REASON_PLACEHOLDER, &reason)
-                        .replace(ACTUAL_PLACEHOLDER, &reason[..end])
-                }
+            let text = |reason: &primitives::Sentence| match goal.because.as_str() {
+                "" => reason.to_string(),
+                because => because
+                    .replace(REASON_PLACEHOLDER, &reason.to_string())
+                    .replace(ACTUAL_PLACEHOLDER, &reasons::actual(reason).to_string()),
             };
-            let reason = reason.map(own).unwrap_or_default();
-            GoalView { text: goal.text.clone(), met, reason }
+            GoalView {
+                text: goal.text.clone(),
+                met,
+                reason: reason.as_ref().map(text).unwrap_or_default(),
+                sentence: reason.filter(|_| goal.because.is_empty()),
+            }
         });
         let saves = self.saves.iter().map(|(name, check)| (name.clone(), check.value(&facts)));
         StepEvaluation { goals: goals.collect(), saves: saves.collect() }

@@ -129,6 +129,10 @@ pub struct LessonStep {
     pub highlights: Vec<HighlightTarget>,
     /// Time stays paused while the learner injects faults, until the first request.
     pub holds_time: bool,
+    /// The solution injects a fault or controls time, so the step introduces those controls.
+    pub uses_faults: bool,
+    /// The solution runs `etcdctl member`.
+    pub uses_members: bool,
 }
 
 /// Solution lines that represent Ctrl-C and Ctrl-D.

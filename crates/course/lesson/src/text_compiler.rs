@@ -113,6 +113,10 @@ impl TextCompiler<'_> {
         for finding in findings.into_iter().flatten() {
             self.add_problem(step.line, &finding);
         }
+        let words = row.solution.iter().flat_map(|it| it.split([' ', ';', '(', '\'', '"']));
+        let runs = |is: fn(&str, &str) -> bool| {
+            words.clone().zip(words.clone().skip(1)).any(|it| is(it.0, it.1))
+        };
         let (texts, goals) = goals.into_iter().unzip();
         LessonStep {
             id: row.id.clone(),
@@ -127,6 +131,8 @@ impl TextCompiler<'_> {
             notes,
             highlights: row.diagram.clone(),
             holds_time: row.holds_time,
+            uses_faults: runs(|program, verb| program == "lab" && verb != "answer"),
+            uses_members: runs(|word, _| word == "member"),
         }
     }
 

@@ -52,6 +52,12 @@ const UPDATE_NODE: i32 = 2;
 const ADD_LEARNER_NODE: i32 = 3;
 
 impl Change {
+    /// The label of the log entry that removes this member.
+    #[doc(hidden)]
+    pub fn removal_label(id: u64) -> String {
+        format!("remove {id:x}")
+    }
+
     /// The entry that adds an initial member. Every member computes the same bootstrap entries.
     pub(crate) fn marshal_bootstrap(member: &MemberInfo) -> Bytes {
         let context = serde_json::to_vec(member).expect("a member is plain data");
@@ -114,7 +120,7 @@ impl Change {
                 format!("add learner {}", display_name(member))
             }
             Kind::Add { member, .. } => format!("add {}", display_name(member)),
-            Kind::Remove => format!("remove {:x}", self.node_id),
+            Kind::Remove => Change::removal_label(self.node_id),
             Kind::Update { .. } => format!("update {:x}", self.node_id),
             Kind::Nothing => "conf change".into(),
         }

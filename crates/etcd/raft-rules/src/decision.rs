@@ -5,6 +5,8 @@ use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Decision {
+    /// It has counted a vote or a pre-vote, and still campaigns. These members have granted theirs.
+    Tallied(Vec<u64>),
     /// Its election timer runs without a heartbeat. Reported at each tick.
     Waiting {
         elapsed_ticks: u32,

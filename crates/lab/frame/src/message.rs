@@ -231,7 +231,7 @@ pub enum FromLab {
     /// A tip about that call's command. It is not part of the tool's output.
     Hint {
         call: u64,
-        text: String,
+        text: crate::Sentence,
     },
     /// Precedes that call's [`FromLab::Done`] if there is something to report.
     LineReport {

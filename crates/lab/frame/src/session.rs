@@ -52,7 +52,8 @@ pub enum Event {
     /// A seek has ended, and a frame of its moment was sent just before.
     Arrived(Box<SeekResult>),
     /// A program on a machine trapped. Time stands still until the next seek.
-    Trapped { text: String },
+    /// There is no text if the user cancelled the download of its programs.
+    Trapped { text: Option<String> },
 }
 
 /// The end of a seek.

@@ -30,7 +30,7 @@ impl Observer for Listeners {
         self.activity.record_traffic(now_us, call, traffic);
     }
 
-    fn on_input_wait(&self, exec: u64) -> Option<String> {
+    fn on_input_wait(&self, exec: u64) -> Option<primitives::Sentence> {
         self.tips.waiting_for_input_tip(exec)
     }
 }

@@ -29,8 +29,14 @@ pub type Recorded = crate::RecordedInput;
 /// The command of manual mode that an input holds. [`SessionInput`] is frozen and stored, so it
 /// carries one as a hidden line.
 pub(crate) fn manual_command(input: &SessionInput) -> Option<Command> {
-    let SessionInput::HiddenExec { line, .. } = input else { return None };
-    Command::parse_line(line).ok()
+    match input {
+        SessionInput::HiddenExec { line, .. } => Command::parse_line(line).ok(),
+        // A click in the diagram, which the terminal shows.
+        SessionInput::Exec { host, line } if host == frame::session::DIRECT_HOST => {
+            Command::parse_line(line).ok()
+        }
+        _ => None,
+    }
 }
 
 impl Lab {

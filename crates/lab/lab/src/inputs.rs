@@ -106,15 +106,20 @@ impl Lab {
             self.world.tell_host(CLIENT, HostInput::Exec { exec, line: line.clone() });
             return Ok(Applied::Started(exec));
         }
+        // Played directly, so that it waits neither for a foreground command nor for time to run.
+        if let Some(command) = manual_command(session_input) {
+            let result = self
+                .world
+                .intervene(&command)
+                .unwrap_or_else(|| self.world.play(&command).map_err(|it| it.to_string()));
+            return result
+                .map(|()| Applied::Done(String::new()))
+                .map_err(|text| LabErrorKind::UnsupportedAction.error(text));
+        }
         let began = session_input.host().map(|host| self.console_named(host)).transpose()?;
         let began = began.unwrap_or_default();
         let (machine, _) = self.consoles.current_console(began);
-        // Played directly, so that a move does not wait behind the terminal's foreground command.
-        if let Some(command) = manual_command(session_input) {
-            let played = self.world.play(&command).map(|()| Applied::Done(String::new()));
-            return played
-                .map_err(|refusal| LabErrorKind::UnsupportedAction.error(refusal.to_string()));
-        }
+
         match session_input {
             SessionInput::Act(action) => {
                 let result = self.world.try_act(action);

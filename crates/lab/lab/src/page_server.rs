@@ -142,6 +142,8 @@ pub trait PageServer {
             return None;
         }
         let is_line = input.command().is_some() || matches!(input, SessionInput::Upload { .. });
+        let is_click = matches!(input, SessionInput::Exec { .. })
+            && crate::compat::manual_command(&input).is_some();
         let applied = self.apply_input(input);
         let (_, answers) = self.session();
         match applied {
@@ -149,6 +151,7 @@ pub trait PageServer {
                 answers.exec(exec, call);
                 return Some(exec);
             }
+            result if is_click => answers.acted(call, result.map(Applied::into_output)),
             Err(text) if is_line => {
                 let output = format!("{text}\n");
                 answers.with_frame(FromLab::Done {

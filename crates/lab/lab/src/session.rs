@@ -113,6 +113,8 @@ pub struct Lab {
     pub(crate) outputs: BTreeMap<u64, Vec<u8>>,
     /// The latest reports that have not been taken, by exec ID.
     line_reports: BTreeMap<u64, LineReport>,
+    /// The newest first. [`LabEvent::Hint`] is part of the stable API, and has only their English.
+    tips: Vec<frame::Sentence>,
     /// When those were entered.
     pub(crate) entered_us: BTreeMap<u64, Micros>,
     /// When a line ended last.
@@ -195,6 +197,7 @@ impl Lab {
             direct_commands: Vec::new(),
             outputs: BTreeMap::new(),
             line_reports: BTreeMap::new(),
+            tips: Vec::new(),
             entered_us: BTreeMap::new(),
             ended_us: 0,
             inputs: InputLog::default(),
@@ -431,7 +434,12 @@ impl Lab {
             HostOutput::Download { exec, name, content } => {
                 LabEvent::Download { exec, name, content }
             }
-            HostOutput::Hint { exec, text } => LabEvent::Hint { exec, text },
+            HostOutput::Hint { exec, text: tip } => {
+                let text = tip.to_string();
+                self.tips.truncate(LINE_REPORTS_MAX);
+                self.tips.insert(0, tip);
+                LabEvent::Hint { exec, text }
+            }
             HostOutput::LineReport { exec, report } => {
                 if self.line_reports.len() == LINE_REPORTS_MAX {
                     self.line_reports.pop_first();
@@ -487,6 +495,12 @@ impl Lab {
     #[doc(hidden)]
     pub fn take_line_report(&mut self, exec: u64) -> Option<LineReport> {
         self.line_reports.remove(&exec)
+    }
+
+    /// The template and the values of a recent [`LabEvent::Hint`].
+    #[doc(hidden)]
+    pub fn tip_sentence(&self, text: &str) -> frame::Sentence {
+        self.tips.iter().find(|it| it.to_string() == text).cloned().unwrap_or_else(|| text.into())
     }
 
     /// Takes the events since the last call, in order.

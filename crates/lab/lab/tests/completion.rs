@@ -171,7 +171,8 @@ fn flags_have_descriptions_and_lists_have_a_limit() {
     let mut session = session();
     let flags = complete(&session, "etcdctl get --");
     assert!(
-        flags.candidates.len() > 20 && flags.candidates.iter().all(|one| !one.about.is_empty())
+        flags.candidates.len() > 20
+            && flags.candidates.iter().all(|one| !one.about.template.is_empty())
     );
     assert_eq!(flags.start, 12);
     run(&mut session, "for n in $(seq 1 300); do etcdctl put many$n x; done");

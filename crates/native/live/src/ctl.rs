@@ -29,6 +29,8 @@ Members:
   corrupt MEMBER         change the newest value in its database
   upgrade MEMBER 3.7     upgrade or downgrade a stopped member
   clock client +1h       move the members' wall clock
+  timeout MEMBER         let its election timeout run out now
+  latency m1 m2 80ms|off set the one-way latency between members
   reseed NUMBER          use another seed for timeouts
 
 Network:

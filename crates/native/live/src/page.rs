@@ -112,7 +112,7 @@ impl Page {
         let Driver { cluster, clients, calls, .. } = driver;
         let world = cluster.lab().world();
         let now = Instant::now();
-        events.into_iter().for_each(|event| self.forward_event(event));
+        events.into_iter().for_each(|event| self.forward_event(cluster.lab(), event));
         let members = 0..world.member_count() as u16;
         members.filter(|it| !world.process(*it).is_alive()).for_each(|it| self.answers.ended(it));
         self.answers.check_health(|port| world.is_settled(port));
@@ -136,13 +136,15 @@ impl Page {
     }
 
     /// Passes on an event of a terminal. Those of an earlier page's lines have no call.
-    fn forward_event(&mut self, event: LabEvent) {
+    fn forward_event(&mut self, lab: &lab::Lab, event: LabEvent) {
         let call_of = |exec| self.answers.call_of(exec);
         let message = match event {
             LabEvent::Output { exec, stderr, text } => {
                 call_of(exec).map(|call| FromLab::Output { call, stderr, text })
             }
-            LabEvent::Hint { exec, text } => call_of(exec).map(|call| FromLab::Hint { call, text }),
+            LabEvent::Hint { exec, text } => {
+                call_of(exec).map(|call| FromLab::Hint { call, text: lab.tip_sentence(&text) })
+            }
             LabEvent::Unfinished { exec } => call_of(exec).map(|call| FromLab::Unfinished { call }),
             LabEvent::Taken { exec, by } => {
                 let by = call_of(by).unwrap_or(0);

@@ -82,22 +82,3 @@ fn the_search_finds_a_lesson_for_every_error_of_the_manual_and_for_chinese_words
         assert!(hits.iter().any(|hit| hit.category == Category::Lessons), "{query}");
     }
 }
-
-/// The page finds a drill's template from its filled text.
-#[test]
-fn a_filled_drill_gets_the_translation_of_its_own_template() {
-    for code in ["de", "zh"] {
-        let language = Language::parse(test_support::catalogue::read_table(code));
-        for (seed, pattern) in (1..).zip(drills::patterns()) {
-            let fill = |task| drills::Pattern { task, ..*pattern }.instantiate(seed).task;
-            let goals = pattern.goals.iter().map(|goal| goal.0);
-            let templates = goals.chain([pattern.task, pattern.hint]);
-            for template in templates.filter(|it| language.say(it) != *it) {
-                assert_eq!(
-                    language.translate_filled(&fill(template)),
-                    fill(language.say(template))
-                );
-            }
-        }
-    }
-}

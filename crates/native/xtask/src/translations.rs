@@ -15,7 +15,9 @@ pub const DIR: &str = "web/words/";
 /// The functions whose literal arguments are translatable.
 const TRANSLATION_FUNCTIONS: [&str; 4] = ["say", "fill", "plural", "texts"];
 /// The directories of the Rust sources whose texts the page translates.
-pub const SOURCE_DIRS: [&str; 8] = [
+pub const SOURCE_DIRS: [&str; 10] = [
+    "crates/course/judge/src/",
+    "crates/sim/cluster/src/",
     "crates/course/drills/src/",
     "web/src/",
     "crates/sim/why/src/",

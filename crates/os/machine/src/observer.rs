@@ -21,7 +21,7 @@ pub trait Observer {
     fn on_stream_event(&self, now_us: Micros, call: u64, traffic: StreamEvent<'_>);
 
     /// A program of this exec is waiting for input. Returns a tip for the user, if any.
-    fn on_input_wait(&self, exec: u64) -> Option<String>;
+    fn on_input_wait(&self, exec: u64) -> Option<primitives::Sentence>;
 }
 
 impl Observer for () {
@@ -29,7 +29,7 @@ impl Observer for () {
 
     fn on_stream_event(&self, _: Micros, _: u64, _: StreamEvent<'_>) {}
 
-    fn on_input_wait(&self, _: u64) -> Option<String> {
+    fn on_input_wait(&self, _: u64) -> Option<primitives::Sentence> {
         None
     }
 }

@@ -1,26 +1,16 @@
 //! The texts of manual mode's board: its headline, members, messages, moves and client requests.
 
-use std::fmt::Display;
 use std::ops::RangeInclusive;
 
 use frame::board::{
     Board, BoardMember, Event, GroupAction, LogEntry, MemberAction, Message, MessageAction, Move,
-    Outcome, PlayedMove, Property, Request, RequestState, Sentence,
+    Outcome, PlayedMove, Property, Request, RequestState,
 };
 use frame::{MessageKind, Role};
 
 use crate::{Language, plural, texts};
 
 const COLUMNS_MAX: u64 = 12;
-
-/// A sentence in the page's language. A value may itself be the title of a property.
-pub fn translate(sentence: &Sentence, language: &Language) -> String {
-    let is_title = |value: &str| Property::ALL.iter().any(|it| it.title() == value);
-    let values = sentence.values.iter().map(|it| if is_title(it) { language.say(it) } else { it });
-    let values: Vec<&str> = values.collect();
-    language
-        .fill(sentence.template, &values.iter().map(|it| it as &dyn Display).collect::<Vec<_>>())
-}
 
 /// The most important fact about a position.
 pub fn headline(board: &Board, language: &Language) -> String {
@@ -294,7 +284,7 @@ pub fn explain(
             language.say("With the rule on, this move would have gone differently.").into()
         }
         _ if is_receipt(outcome) && !played.outcomes.iter().all(is_receipt) => String::new(),
-        _ => translate(&outcome.sentence(), language),
+        _ => language.translate(&outcome.sentence()),
     }
 }
 

@@ -6,7 +6,7 @@ use crate::{
     Context, Entity, Group, Item, Language, fitted_text, group, path_item, text_item, texts,
     wording,
 };
-use frame::{CallView, MemberView, MessageKind, Outcome};
+use frame::{CallView, MemberView, Outcome};
 
 /// The endpoint that etcdctl uses unless told otherwise.
 const DEFAULT_ENDPOINT: &str = "127.0.0.1:2379";
@@ -14,29 +14,17 @@ const DEFAULT_ENDPOINT: &str = "127.0.0.1:2379";
 pub(crate) fn draw(context: &Context) -> Option<Group> {
     let Context { frame, language, layout, view, .. } = context;
     let host = frame.hosts.first()?;
-    let cell = layout.client?;
+    let cell = layout.client.filter(|_| !view.is_plain)?;
+    if view.replaying {
+        return Some(draw_replayed(&host.name, cell, context));
+    }
+
     let call = host.last_call.as_ref();
     let endpoint = call.map_or(DEFAULT_ENDPOINT, |call| &call.endpoint);
     let target = frame.members.iter().find(|member| serves_endpoint(member, endpoint));
     let mut items = Vec::new();
     if let Some(route) = target.and_then(|member| layout.route(None, Some(&member.name))) {
         items.push(path_item("connection", route.svg_path(1.0)));
-        // While a replayed request waits for its response, it labels a straight, level line.
-        let is_open = call.is_some_and(|call| call.outcome == Outcome::Open);
-        let sent = frame.flights.iter().find(|flight| flight.kind == MessageKind::Call);
-        let sent = sent.filter(|sent| view.replaying && is_open && sent.arrives_us < frame.time_us);
-        if let Some(label) =
-            sent.map(|sent| &sent.text).filter(|_| (route.via.y - route.from.y).abs() < 1.0)
-        {
-            let width = route.from.distance(route.to) - 24.0;
-            items.extend(fitted_text(
-                "payload request",
-                route.via.x,
-                route.via.y - 8.0,
-                width,
-                &[label.replacen('=', " ", 1)],
-            ));
-        }
     }
     // These are the calls of curl, ssh and scp.
     let is_other = |call: &CallView| ["http", "login", "copy"].contains(&&*call.method);
@@ -45,6 +33,26 @@ pub(crate) fn draw(context: &Context) -> Option<Group> {
     let title = draw_box(name, call, cell, language, &mut items)
         .unwrap_or_else(|| language.say("The client. Commands in the terminal run here").into());
     Some(group(Entity::Client { name: host.name.clone() }, title, items))
+}
+
+/// In a replay the client shows the step's request, because its last call may be a later one.
+fn draw_replayed(name: &str, cell: Rect, context: &Context) -> Group {
+    let usual =
+        (if context.view.kubernetes { "client" } else { "etcdctl" }, String::new(), String::new());
+    let (program, request, member) = context.view.highlights.client.as_ref().unwrap_or(&usual);
+    let route = context.layout.route(None, Some(member));
+    let mut items = Vec::from_iter(route.map(|it| path_item("connection", it.svg_path(1.0))));
+    items.push(path_item("client-box", rounded_rect_path(cell, 8.0)));
+
+    let centre = cell.centre();
+    let y = centre.y + if request.is_empty() { 4.5 } else { -3.0 };
+    items.push(text_item("client-name", centre.x, y, *program));
+    let variants = [request, request.split(' ').next().unwrap_or_default()].map(String::from);
+    items.extend(
+        fitted_text("payload request", centre.x, y + 15.0, cell.width - 2.0, &variants)
+            .filter(|_| !request.is_empty()),
+    );
+    group(Entity::Client { name: name.into() }, format!("{program} {request}"), items)
 }
 
 /// Adds a client's box, with its name and the state of its last call. Returns that call in words.

@@ -9,7 +9,7 @@
 //! The effective leader is the one that reaches a quorum and so can commit. The other side of a
 //! partition may have a stale leader or a candidate with a higher term, and neither can write.
 
-use frame::{Frame, LinkView, MemberView, PeerView, Role, Status};
+use frame::{Frame, LinkTls, LinkView, MemberView, PeerView, Role, Status};
 
 /// The members of one cluster, in the order of the frame.
 #[derive(Clone, Debug, PartialEq)]
@@ -114,9 +114,10 @@ impl<'a> Cluster<'a> {
     }
 
     /// The number of voters that can work together: those that the effective leader reaches, or
-    /// else those on the largest side.
+    /// else the most that any voter reaches.
     pub(crate) fn available_voters(&self) -> usize {
-        let largest = || self.partition_sides().iter().map(|side| side.votes).max().unwrap_or(0);
+        let voters = self.members.iter().filter(|it| self.is_running_voter(it));
+        let largest = || voters.map(|it| self.reachable_voters(it)).max().unwrap_or(0);
         self.leader_with_quorum().map_or_else(largest, |leader| self.reachable_voters(leader))
     }
 
@@ -138,9 +139,14 @@ impl<'a> Cluster<'a> {
 
     /// The number of running voters with working links both to and from a member, including itself.
     pub(crate) fn reachable_voters(&self, from: &MemberView) -> usize {
-        let is_cut = |to: &str| self.is_cut(&from.name, to) || self.is_cut(to, &from.name);
-        let is_reachable = |m: &&&MemberView| m.name == from.name || !is_cut(&m.name);
+        let is_reachable = |m: &&&MemberView| !self.is_blocked(&from.name, &m.name);
         self.members.iter().filter(|m| self.is_running_voter(m)).filter(is_reachable).count()
+    }
+
+    /// Whether a cut in either direction, or a certificate, keeps two members from working together.
+    pub(crate) fn is_blocked(&self, one: &str, other: &str) -> bool {
+        let mut failing = self.links.iter().filter(|it| it.cut || it.lock == LinkTls::Broken);
+        failing.any(|it| (it.from == one && it.to == other) || (it.from == other && it.to == one))
     }
 
     pub(crate) fn is_cut(&self, from: &str, to: &str) -> bool {

@@ -6,24 +6,25 @@ use crate::measure::Style;
 use crate::member::Appearance;
 use crate::ring::{DetailsSide, LINE_HEIGHT, LOG_HEIGHT, Slot};
 use crate::{
-    Context, Entity, Group, Item, fitted_text, group, is_slow_motion, log, text_item, texts,
+    Context, Entity, Group, Item, fitted_text, group, is_slow_motion, log, text_item, texts, votes,
     wording,
 };
 use frame::{MemberView, Role};
 
 /// One line: its CSS class, and its variants from longest to shortest.
-type Note = (&'static str, Vec<String>);
+pub(crate) type Note = (&'static str, Vec<String>);
 
 pub(crate) fn draw(context: &Context, groups: &mut Vec<Group>) {
     let Context { layout, language, view, .. } = context;
     // The log and the ring are each labelled once, at the first member that has space.
     let mut labels_log = true;
     let mut labels_timer = !layout.size.is_small();
-    for cluster in context.clusters.iter().filter(|_| !view.starting) {
+    for cluster in context.clusters.iter().filter(|_| !view.starting && !view.is_plain) {
         for member in &cluster.members {
             let Some(slot) = layout.slot(&member.name) else { continue };
             let look = Appearance::for_member(member, cluster);
             let size = layout.size;
+            let has_slots = votes::has_slots(member, cluster, context);
             let is_selected = view.selected.as_ref() == Some(&member.name);
             let mut all = member_notes(member, look, cluster, context);
             if is_selected {
@@ -32,10 +33,19 @@ pub(crate) fn draw(context: &Context, groups: &mut Vec<Group>) {
             // The selected member's numbers may need the log's space.
             let shows_log = size.has_log && !(is_selected && all.len() > size.lines as usize);
             let mut is_labelled = false;
-            let mut items =
-                if shows_log { log::draw_tail(member, cluster, slot, layout) } else { Vec::new() };
+            let mut items = if shows_log {
+                let marked = view.highlights.entries.iter().find(|it| it.0 == member.name);
+                log::draw_tail(member, cluster, slot, layout, marked.map(|it| it.1))
+            } else {
+                Vec::new()
+            };
             if labels_log && !items.is_empty() {
-                let label = [("note", vec![language.say("Raft log").to_string()])];
+                let label = [(
+                    "note",
+                    texts(["Raft log, by index", "log indexes"])
+                        .map(|it| language.say(it).into())
+                        .into(),
+                )];
                 let y = slot.details.y - LINE_HEIGHT - 2.0;
                 let above = Rect { y, height: LINE_HEIGHT, ..slot.details };
                 if slot.details_side != DetailsSide::Below
@@ -44,18 +54,22 @@ pub(crate) fn draw(context: &Context, groups: &mut Vec<Group>) {
                 {
                     items.extend(draw_notes(&label, slot, y, 1));
                     (labels_log, is_labelled) = (false, true);
-                } else if all.is_empty() {
+                } else if all.is_empty() && !has_slots {
                     all.extend(label);
                     labels_log = false;
                 }
             }
             let y = slot.details.y + if shows_log { LOG_HEIGHT } else { 0.0 };
-            items.extend(draw_notes(
-                &all,
-                slot,
-                y,
-                size.lines + u32::from(size.has_log && !shows_log),
-            ));
+            let lines = size.lines + u32::from(size.has_log && !shows_log);
+            // The note of a replay's step must keep its line.
+            let has_note = view.highlights.notes.iter().any(|it| it.0 == member.name);
+            let room = (slot, y, lines - u32::from(has_note));
+            let used = if has_slots {
+                votes::draw_slots(member, cluster, room, context, &mut items)
+            } else {
+                0
+            };
+            items.extend(draw_notes(&all, slot, y + f64::from(used) * LINE_HEIGHT, lines - used));
             if labels_timer && look == Appearance::Follower && !is_labelled {
                 let label = draw_timer_label(slot, context);
                 labels_timer = label.is_empty();
@@ -98,28 +112,32 @@ fn member_notes(
 ) -> Vec<Note> {
     let language = context.language;
     let size = context.layout.size;
-    let mut all: Vec<Note> = state_note(member, look, cluster, context).into_iter().collect();
+    let own = context.view.highlights.notes.iter().filter(|it| it.0 == member.name);
+    let mut all = Vec::from_iter(own.map(|(_, class, variants)| {
+        (*class, variants.iter().map(|it| language.translate(it)).collect())
+    }));
+    all.extend(
+        (look == Appearance::Follower).then(|| votes::note(member, cluster, context)).flatten(),
+    );
+
+    // These matter more than the role, which the colour shows too.
+    let urgent = all.len();
+    all.extend(state_note(member, look, cluster, context));
     if !look.is_label_inside(size, language) {
         let label = look.label(language).to_string();
-        match all.first_mut().filter(|_| size.lines < 2) {
+        match all.get_mut(urgent).filter(|_| size.lines < 2) {
             Some((_, variants)) => {
-                let mut joined: Vec<String> =
-                    variants.iter().map(|note| format!("{label}: {note}")).collect();
-                // The colour already says that it is a candidate, and the votes matter more.
-                if look == Appearance::PreCandidate {
-                    joined.clear();
-                }
-                if matches!(look, Appearance::Candidate | Appearance::PreCandidate) {
-                    joined.append(variants);
-                }
-                joined.push(label);
-                *variants = joined;
+                *variants = variants
+                    .iter()
+                    .map(|note| format!("{label}: {note}"))
+                    .chain([label.clone()])
+                    .collect()
             }
-            None => all.insert(0, ("note", vec![label])),
+            None => all.insert(urgent, ("note", vec![label])),
         }
     }
-    if member.term != cluster.term() && member.term > 0 && look != Appearance::Removed {
-        all.push(("note", vec![language.fill("term {0}", &[&member.term])]));
+    if !member.zone.is_empty() && !crate::region::shows_zones(context.clusters) {
+        all.push(("note", vec![language.fill("zone {0}", &[&member.zone])]));
     }
     if cluster.members.iter().any(|other| other.version != member.version) {
         all.push(("service", vec![format!("etcd {}", member.version)]));
@@ -141,8 +159,7 @@ fn state_note(
     let language = context.language;
     let leader = cluster.leader_with_quorum();
     let behind = leader.map_or(0, |leader| leader.last_index.saturating_sub(member.last_index));
-    let votes = cluster.votes_for(member);
-    let voters = cluster.voter_names().len();
+
     // At real speed an entry is uncommitted for milliseconds, and a note on that would flicker.
     let is_waiting =
         member.last_index > member.commit && (is_slow_motion(context.frame) || leader.is_none());
@@ -154,10 +171,7 @@ fn state_note(
             ];
             return Some(("note bad", reasons.map(|reason| wording::ellipsise(reason, 40)).into()));
         }
-        Appearance::Candidate => ("note votes", &texts(["{0} of {1} votes", "{0}/{1} votes"])),
-        Appearance::PreCandidate => {
-            ("note votes", &texts(["{0} of {1} pre-votes", "{0}/{1} votes"]))
-        }
+
         Appearance::StaleLeader => {
             ("note bad", &texts(["stale: cannot commit", "stale leader", "stale"]))
         }
@@ -171,32 +185,32 @@ fn state_note(
             ("note good", &texts(["not committed yet", "uncommitted"]))
         }
         Appearance::Follower if behind > 2 => {
-            ("note warn", &texts(["{2} entries behind", "{2} behind"]))
+            ("note warn", &texts(["{0} entries behind", "{0} behind"]))
         }
         _ => return None,
     };
-    let fill = |variant: &&'static str| language.fill(variant, &[&votes, &voters, &behind]);
+    let fill = |variant: &&'static str| language.fill(variant, &[&behind]);
     Some((class, variants.iter().map(fill).collect()))
 }
 
-/// Replaces the notes of the selected member with its term, commit index and applied index.
-fn with_indexes(all: Vec<Note>, member: &MemberView, slot: Slot, context: &Context) -> Vec<Note> {
-    let MemberView { term, commit, applied, .. } = member;
-    let [term, commit, applied] = texts(["term {0}", "commit {1}", "applied {2}"])
-        .map(|text| context.language.fill(text, &[term, commit, applied]));
-    let indexes = format!("{commit}, {applied}");
-    let fits = |text: &str| Style::for_class("note").width(text) <= slot.details.width;
-    if !fits(&indexes) {
-        let both = format!("{term}, {commit}");
-        let lines = match context.layout.size.lines {
-            2 if !fits(&both) => vec![vec![term], vec![commit], vec![applied]],
-            _ => vec![vec![both, commit], vec![applied]],
-        };
-        return lines.into_iter().map(|variants| ("note strong", variants)).collect();
-    }
-    let first = all.into_iter().next().map(|(_, variants)| variants).unwrap_or_default();
-    let first = first.iter().filter(|note| **note != term).map(|note| format!("{note}, {term}"));
-    vec![("note strong", first.chain([term.clone()]).collect()), ("note strong", vec![indexes])]
+/// Replaces the lesser notes of the selected member with its commit index and applied index.
+fn with_indexes(
+    mut all: Vec<Note>,
+    member: &MemberView,
+    slot: Slot,
+    context: &Context,
+) -> Vec<Note> {
+    let commit = context.language.fill("commit {0}", &[&member.commit]);
+    let applied = context.language.fill("applied {0}", &[&member.applied]);
+    let both = format!("{commit}, {applied}");
+    let lines = if Style::for_class("note").width(&both) <= slot.details.width {
+        vec![both]
+    } else {
+        vec![commit, applied]
+    };
+    all.truncate((context.layout.size.lines as usize).saturating_sub(lines.len()));
+    all.extend(lines.into_iter().map(|it| ("note strong", vec![it])));
+    all
 }
 
 /// The words "election timeout" next to a member's ring, on a side where no link passes.

@@ -32,7 +32,7 @@ pub fn is_cut(frame: &Frame, client: &str, member: &str) -> bool {
 
 /// Like [`crate::draw`], with the column of clients.
 pub fn draw(frame: &Frame, view: &View) -> Drawing {
-    crate::draw_with_column(frame, view, Some(draw_column))
+    crate::draw_with_extras(frame, view, Some(&draw_column))
 }
 
 /// The clients' boxes and lines, and their messages.

@@ -5,21 +5,23 @@
 //! exact.
 
 use crate::client::etcdctl_verb;
-use crate::geometry::{Point, Rect, Route, cross_path, dot_path, rounded_rect_path};
+use crate::geometry::{Point, Rect, Route, cross_path, dot_path, polyline_path, rounded_rect_path};
 use crate::link::is_across_partition;
 use crate::measure::Style;
 use crate::{
-    Context, Entity, Group, Item, group, is_slow_motion, path_item, plural, text_item, texts,
-    wording,
+    Context, Entity, Group, Item, Language, group, is_slow_motion, path_item, plural, text_item,
+    texts, wording,
 };
-use frame::{FLIGHT_LINGER_WALL_MS, Flight, Frame, MessageKind as K, Micros, Speed};
+use frame::{FLIGHT_LINGER_WALL_MS, Flight, Frame, MessageKind as K, Micros, Speed, Status};
 
 /// Only this many of the newest messages are drawn. At high speed more would be a blur.
 const FLIGHTS_MAX: usize = 32;
 /// How long an arrived message takes to fade, in virtual time.
-pub(crate) const FADE_US: Micros = 4_000;
-/// The fraction of its route at which a lost message ends.
+const FADE_US: Micros = 4_000;
+/// The fraction of its route at which a cut link has its cross.
 const LOST_AT: f64 = 0.5;
+/// In a replay the arrow goes on to the receiver, and the label stays at one of these places.
+const RESTS: [f64; 5] = [0.5, 0.65, 0.35, 0.8, 0.2];
 const PILL_HEIGHT: f64 = 21.0;
 
 /// All heartbeats as one path, so that a frame of a quiet cluster changes a single attribute.
@@ -27,7 +29,7 @@ pub(crate) fn draw_heartbeats(context: &Context) -> Option<Group> {
     let Context { frame, view, .. } = context;
     let is_shown = |flight: &&Flight| match flight.kind {
         K::LinkHeartbeat => view.keepalives,
-        kind => kind.is_heartbeat() && !view.hides_heartbeats && !view.replaying,
+        kind => kind.is_heartbeat() && !view.hides_heartbeats && !view.replaying && !view.is_plain,
     };
     let mut dots = String::new();
     for link in &frame.links {
@@ -44,7 +46,11 @@ pub(crate) fn draw_heartbeats(context: &Context) -> Option<Group> {
         }
         for flight in flights {
             if let Some(Phase::Moving(part)) = phase(flight, frame) {
-                dots += &dot_path(route.point_at(if flight.lost { part * LOST_AT } else { part }));
+                dots += &dot_path(route.point_at(if flight.lost {
+                    part * lost_at(flight, route, context)
+                } else {
+                    part
+                }));
             }
         }
     }
@@ -52,16 +58,26 @@ pub(crate) fn draw_heartbeats(context: &Context) -> Option<Group> {
     (!dots.is_empty()).then(|| group(Entity::Heartbeats, title, vec![path_item("beat", dots)]))
 }
 
-/// All other messages. One whose pill would cover another pill is drawn as a dot.
+/// All other messages, and heartbeats while they can be clicked. One whose pill would cover another pill is drawn as a dot.
 pub(crate) fn draw(context: &Context) -> Vec<Group> {
-    let is_shown = |flight: &&Flight| context.view.replaying || !flight.kind.is_heartbeat();
+    let Context { frame, view, .. } = context;
+    let is_shown = |flight: &&Flight| match flight.kind {
+        K::HeartbeatReply | K::PreVote | K::PreVoteReply if view.is_plain => false,
+        K::Heartbeat | K::HeartbeatReply if !view.replaying && !view.is_plain => {
+            frame.held && !view.hides_heartbeats && !flight.lost
+        }
+        K::LinkHeartbeat => false,
+        // While members glide, the partition is not yet between them.
+        _ => !flight.lost || view.glide.is_none(),
+    };
     let flights: Vec<&Flight> = context.frame.flights.iter().filter(is_shown).collect();
     let newest = &flights[flights.len().saturating_sub(FLIGHTS_MAX)..];
     let mut pills = Vec::new();
     let groups =
         newest.iter().filter_map(|flight| draw_message(flight, newest, &mut pills, context));
-    // Dots go behind pills.
-    let (mut dots, pills): (Vec<Group>, _) = groups.partition(|group| group.items.len() == 1);
+    // Dots and bare arrows go behind pills.
+    let (mut dots, pills): (Vec<Group>, _) =
+        groups.partition(|group| group.items.iter().all(|it| it.text_box().is_none()));
     dots.extend(pills);
     dots
 }
@@ -77,80 +93,184 @@ fn route(flight: &Flight, context: &Context) -> Option<Route> {
     }
 }
 
+/// The part of its route at which a message was lost: where the user dropped it, at the partition, at
+/// the cross of a cut link, or at a receiver that is down.
+fn lost_at(flight: &Flight, route: Route, context: &Context) -> f64 {
+    let is_beyond = |at: Point, [one, other]: &[Point; 2]| {
+        if one.x == other.x { at.x > one.x } else { at.y > one.y }
+    };
+    let has_crossed = |part: &f64| {
+        context
+            .walls
+            .iter()
+            .any(|it| is_beyond(route.from, it) != is_beyond(route.point_at(*part), it))
+    };
+    let is_cut = context.clusters.iter().any(|it| it.is_cut(&flight.from, &flight.to));
+    let is_down =
+        context.frame.members.iter().any(|it| it.name == flight.to && it.status != Status::Running);
+    match flight.dropped_percent {
+        Some(percent) => 0.2 + 0.006 * f64::from(percent),
+        None if is_cut => {
+            (1..128).map(|it| f64::from(it) / 128.0).find(has_crossed).unwrap_or(LOST_AT)
+        }
+        None if is_down => (1.0 - 14.0 / route.from.distance(route.to)).max(LOST_AT),
+        None => LOST_AT,
+    }
+}
+
+/// The label that fits a route. A replay has a longer one, such as the reason for a refusal.
+fn fitted_label(
+    flight: &Flight,
+    route: Route,
+    context: &Context,
+) -> (&'static str, &'static str, String) {
+    let (tone, class, label) = label(flight, context);
+    let style = Style::for_class(class);
+    let length = route.from.distance(route.to);
+    let fitted = if class == "payload" {
+        // On a short route, only the verb or the key is left of a request.
+        let start = label.split([' ', '=']).next().unwrap_or_default().to_string();
+        style.fit_or_truncate(length.max(44.0), &[wording::ellipsise(&label, 18), start])
+    } else {
+        let own = context.view.highlights.labels.iter().find(|it| it.0 == flight.id);
+        own.and_then(|it| style.first_fitting(length - 30.0, &[context.language.translate(&it.1)]))
+    };
+    (if flight.rejected { "refused" } else { tone }, class, fitted.unwrap_or(label))
+}
+
 fn draw_message(
     flight: &Flight,
     all: &[&Flight],
     pills: &mut Vec<Rect>,
     context: &Context,
 ) -> Option<Group> {
-    let Context { frame, language, layout, .. } = context;
-    let (part, opacity) = match phase(flight, frame)? {
+    let Context { frame, language, layout, view, .. } = context;
+    let (progress, opacity) = match phase(flight, frame)? {
         Phase::Moving(part) => (part, 1.0),
         Phase::Fading(faded) => (1.0, 1.0 - faded),
     };
-    let route = route(flight, context)?;
-    let (tone, label_class, label) = label(flight, context);
-    let tone = if flight.rejected || (flight.lost && part > 0.6) { "refused" } else { tone };
-    let label = match label_class {
-        // On a short route, only the verb or the key is left of a request.
-        "payload" => {
-            let start = label.split([' ', '=']).next().unwrap_or_default().to_string();
-            let space = f64::max(route.from.distance(route.to), 44.0);
-            Style::for_class(label_class)
-                .fit_or_truncate(space, &[wording::ellipsise(&label, 18), start])
-                .unwrap_or_default()
-        }
-        _ => label,
-    };
-    let width = Style::for_class(label_class).width(&label) + 16.0;
-    // A pill starts and ends next to a disc instead of on it.
-    let (sin, cos) = route.angle().sin_cos();
-    let clearance = (width / 2.0 * cos.abs() + PILL_HEIGHT / 2.0 * sin.abs()) + 6.0;
-    let margin = (clearance / route.from.distance(route.to)).min(0.42);
-    let end = if flight.lost { LOST_AT } else { 1.0 - margin };
-    let part = margin + (end - margin) * part;
     let is_oncoming = |other: &&Flight| {
         other.from == flight.to
             && other.to == flight.from
             && other.sent_us < flight.arrives_us
             && flight.sent_us < other.arrives_us
     };
-    let at = route.shifted(if all.iter().any(is_oncoming) { 12.0 } else { 0.0 }).point_at(part);
+    let is_beat = flight.kind.is_heartbeat() && !view.replaying && !view.is_plain;
+    let route = route(flight, context)?.shifted(if !is_beat && all.iter().any(is_oncoming) {
+        13.0
+    } else {
+        0.0
+    });
+    let (tone, label_class, label) = fitted_label(flight, route, context);
+
+    // A pill starts and ends next to a disc instead of on it.
+    let width = Style::for_class(label_class).width(&label) + 16.0;
+    let (sin, cos) = route.angle().sin_cos();
+    let clearance = (width / 2.0 * cos.abs() + PILL_HEIGHT / 2.0 * sin.abs()) + 6.0;
+    let margin = if is_beat { 0.0 } else { (clearance / route.from.distance(route.to)).min(0.42) };
+    let end = match () {
+        () if flight.lost => lost_at(flight, route, context),
+        () if view.replaying => 1.0,
+        () => 1.0 - margin,
+    };
+    let part = margin.min(end) + (end - margin).max(0.0) * progress;
+    let at = route.point_at(part);
+
     let inside = Rect::from_centre(
         layout.pane.centre(),
         layout.pane.width - width,
         layout.pane.height - PILL_HEIGHT,
     );
-    let cell = Rect::from_centre(inside.nearest_point(at), width, PILL_HEIGHT);
+    let cell_at =
+        |part| Rect::from_centre(inside.nearest_point(route.point_at(part)), width, PILL_HEIGHT);
+    let is_apart = |cell: &Rect| !pills.iter().any(|other| other.overlaps(cell.inset(-2.0)));
     // Stretched flights overlap in time, so routine ones would crowd out those that matter.
     let is_stretched = !has_exact_timing(frame) && !is_slow_motion(frame);
     let is_empty =
         matches!(flight.kind, K::AppendReply | K::Append | K::Reply) && flight.entries == 0;
-    let is_routine = is_stretched && (is_empty || flight.lost);
-    let mut items = Vec::new();
-    if flight.lost && opacity < 1.0 {
-        items.push(path_item("cut-mark", cross_path(at, 6.0)));
-    } else if is_routine || pills.iter().any(|other| other.overlaps(cell.inset(-4.0))) {
-        items.push(path_item(format!("dot {tone}"), dot_path(at)));
+    let cell = if view.replaying {
+        let rest = RESTS.into_iter().find(|it| {
+            !flight.lost && is_apart(&cell_at(*it)) && layout.is_free(cell_at(*it).inset(1.0))
+        });
+        pills.extend(rest.map(cell_at));
+        rest.map(|it| cell_at(it.min(part)))
     } else {
+        let cell = Some(cell_at(part))
+            .filter(|it| !(is_beat || is_stretched && (is_empty || flight.lost)) && is_apart(it));
         // A fading pill gives way to the message that it has caused.
-        pills.extend((opacity == 1.0).then_some(cell));
-        items.extend(
-            (!is_stretched).then(|| path_item(format!("trail {tone}"), route.svg_path(part))),
-        );
-        items.extend(draw_pill(tone, label_class, &label, cell.centre()));
+        pills.extend(cell.filter(|_| progress < 1.0));
+        cell
+    };
+
+    let mut items = Vec::new();
+    if view.replaying || (cell.is_some() && !is_stretched) {
+        items.push(path_item(
+            format!("trail {tone}{}", if flight.lost { " lost" } else { "" }),
+            route.svg_path(part),
+        ));
     }
+    if flight.lost && progress == 1.0 {
+        items.push(path_item("cut-mark", cross_path(at, 6.0)));
+    } else {
+        if view.replaying {
+            let barb =
+                |side: f64| at.offset_polar(at.angle_to(route.point_at(part - 0.05)) + side, 12.0);
+            items.push(path_item(
+                format!("arrowhead {tone}"),
+                polyline_path(&[at, barb(0.45), barb(-0.45)], true),
+            ));
+        } else if cell.is_none() {
+            items.push(path_item(format!("dot {tone}"), dot_path(at)));
+        }
+        items.extend(cell.iter().flat_map(|it| draw_pill(tone, label_class, &label, it.centre())));
+    }
+
     let text = if flight.text.is_empty() { &label } else { &flight.text };
     let title = language.fill("{0} to {1}: {2}", &[&flight.from, &flight.to, text]);
-    let entity = Entity::Flight { id: flight.id, kind: flight.kind };
-    Some(Group { entity, title, opacity: (opacity * 100.0).round() / 100.0, items })
+    let can_be_clicked = is_slow_motion(frame)
+        && !view.replaying
+        && !flight.lost
+        && frame.time_us < flight.arrives_us;
+    Some(Group {
+        entity: Entity::Flight { id: flight.id, kind: flight.kind },
+        title,
+        opacity: (opacity * 100.0).round() / 100.0,
+        items,
+        target: can_be_clicked.then_some((at.x, at.y, 14.0)),
+    })
+}
+
+/// A message's content in words.
+pub fn describe_message(flight: &Flight, language: &Language) -> String {
+    let Flight { from, to, term, entries, log_position: (index, log_term), .. } = flight;
+    let text = texts(match (flight.kind, flight.rejected) {
+        (K::PreVote, _) => {
+            "{0} asks {1} for a pre-vote for term {2}. Its last entry is {3}, of term {4}."
+        }
+        (K::Vote, _) => {
+            "{0} asks {1} for its vote in term {2}. Its last entry is {3}, of term {4}."
+        }
+        (K::PreVoteReply, false) => "{0} would vote for {1} in term {2}.",
+        (K::PreVoteReply, true) => "{0} would not vote for {1}.",
+        (K::VoteReply, false) => "{0} votes for {1} in term {2}.",
+        (K::VoteReply, true) => "{0} refuses to vote for {1} in term {2}.",
+        (K::Append, _) if *entries > 0 => "{0} sends {1} its log after index {3}, up to index {5}.",
+        (K::AppendReply, false) if *index > 0 => {
+            "{0} tells {1} that it has stored the log up to index {3}."
+        }
+        (K::AppendReply, true) => "{0} tells {1} that their logs differ at index {3}.",
+        (K::Heartbeat, _) => "{0} sends {1} a heartbeat as the leader of term {2}.",
+        (K::HeartbeatReply, _) => "{0} answers a heartbeat of {1}.",
+        _ => return language.fill("{0} to {1}: {2}", &[from, to, &flight.text]),
+    });
+    language.fill(text, &[from, to, term, index, log_term, &(index + u64::from(*entries))])
 }
 
 pub(crate) fn draw_pill(tone: &str, class: &str, label: &str, at: Point) -> [Item; 2] {
     let cell = Rect::from_centre(at, Style::for_class(class).width(label) + 16.0, PILL_HEIGHT);
     [
         path_item(format!("pill {tone}"), rounded_rect_path(cell, PILL_HEIGHT)),
-        text_item(class, at.x, at.y + 4.0, label),
+        text_item(if tone == "pre-vote" { "label votes" } else { class }, at.x, at.y + 4.0, label),
     ]
 }
 
@@ -160,6 +280,9 @@ fn label(flight: &Flight, context: &Context) -> (&'static str, &'static str, Str
     let data = match flight.kind {
         // In a replay, a message's text is the data that it carries.
         _ if context.view.replaying => Some(entry_name(&flight.text)).filter(|it| !it.is_empty()),
+        K::Append if context.view.is_plain => {
+            entry_label(flight, frame).filter(|it| flight.entries > 0 && it.contains('='))
+        }
         K::Append if flight.entries == 1 => entry_label(flight, frame),
         K::Call => frame.hosts.first().and_then(|h| h.last_call.as_ref()).map(etcdctl_verb),
         _ => None,
@@ -171,14 +294,17 @@ fn label(flight: &Flight, context: &Context) -> (&'static str, &'static str, Str
         return ("request", "payload", pair.map_or_else(|| data.replacen('=', " ", 1), Into::into));
     }
     let (tone, text) = match flight.kind {
-        K::PreVote => ("vote", texts("pre-vote?")),
+        K::PreVote => ("pre-vote", texts("pre-vote?")),
         K::Vote => ("vote", texts("vote?")),
+        K::PreVoteReply if !flight.rejected => ("pre-vote", texts("yes")),
         K::PreVoteReply | K::VoteReply => {
             ("reply", texts(if flight.rejected { "no" } else { "yes" }))
         }
         K::Append if flight.entries == 0 => ("request", texts("commit")),
+        K::Append if context.view.is_plain => ("request", texts("log")),
         K::Append => ("request", plural(flight.entries.into(), "{0} entry", "{0} entries")),
         K::AppendReply if flight.rejected => ("reply", texts("reject")),
+        K::AppendReply if context.view.is_plain => ("reply", texts("stored")),
         K::AppendReply | K::HeartbeatReply => ("reply", texts("ack")),
         K::Heartbeat | K::LinkHeartbeat => ("request", texts("heartbeat")),
         K::ReadIndex => ("request", texts("read index?")),
@@ -192,15 +318,9 @@ fn label(flight: &Flight, context: &Context) -> (&'static str, &'static str, Str
     (tone, "label", language.fill(text, &[&flight.entries]))
 }
 
-/// The index of the first entry of an append, whose text is `MsgApp term 2 after index 8 …`.
-fn first_index(append: &Flight) -> Option<u64> {
-    let (_, rest) = append.text.split_once("after index ")?;
-    Some(rest.split(' ').next()?.parse::<u64>().ok()? + 1)
-}
-
 /// The label of the first entry of an append, if its sender's log tail still has that entry.
-pub(crate) fn entry_label<'f>(append: &Flight, frame: &'f Frame) -> Option<&'f str> {
-    let index = first_index(append)?;
+fn entry_label<'f>(append: &Flight, frame: &'f Frame) -> Option<&'f str> {
+    let index = append.log_position.0 + 1;
     let sender = frame.members.iter().find(|m| m.name == append.from)?;
     Some(entry_name(&sender.cells.iter().find(|cell| cell.index == index)?.label))
 }

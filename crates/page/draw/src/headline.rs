@@ -37,24 +37,6 @@ impl Headline {
     }
 }
 
-/// The headline for a frame of a replay. The terminal already shows the result, so it says that
-/// this is the past.
-pub fn replay_headline(frame: &Frame, language: &Language) -> Headline {
-    let clusters = clusters(frame);
-    let uncommitted = clusters.iter().find_map(|cluster| {
-        let leader = cluster.leader_with_quorum()?;
-        let copies = count_copies(leader, cluster);
-        let needed = cluster.quorum();
-        let text = texts("At this point, entry {0} had {1} of the {2} copies needed to commit it.");
-        (copies < needed).then(|| language.fill(text, &[&leader.last_index, &copies, &needed]))
-    });
-    Headline {
-        text: language.say("Replay in slow motion").into(),
-        detail: uncommitted.unwrap_or_else(|| language.say("This has already happened.").into()),
-        is_bad: false,
-    }
-}
-
 /// How long lost writes stay in the headline.
 const LOSS_US: Micros = 30_000_000;
 
@@ -120,6 +102,9 @@ pub(crate) fn summarise_cluster(cluster: &Cluster, is_slow: bool, language: &Lan
         }
         _ if cluster.running_voters() < needed => {
             ["Quorum lost", "Writes fail until {2} of the {3} voters are running."]
+        }
+        _ if up < needed && cluster.partition_sides().len() == 1 => {
+            ["Quorum lost", "Writes fail: fewer than {2} voters can reach each other."]
         }
         _ if up < needed => {
             ["Quorum lost", "Writes fail: no side of the partition has {2} voters."]
@@ -199,7 +184,7 @@ fn describe_health(leader: &MemberView, cluster: &Cluster, language: &Language) 
     let is_cut_off = |m: &MemberView| {
         let a = &m.name;
         let b = &leader.name;
-        m.status == Status::Running && (cluster.is_cut(a, b) || cluster.is_cut(b, a))
+        m.status == Status::Running && cluster.is_blocked(a, b)
     };
     let unstarted = cluster.unstarted_peers().filter(|peer| !peer.learner).map(peer_name).collect();
     let [cut_off, down, paused, absent] = texts([

@@ -5,6 +5,7 @@
 //! with the translations under `web/words/`. Left out: grammatical gender and case, and more than
 //! two plural forms.
 
+use frame::Sentence;
 use std::fmt::Display;
 
 /// A table from English texts to those of another language; the empty one is English.
@@ -40,80 +41,39 @@ impl Language {
 
     /// Translates the text and substitutes `values` for `{0}`, `{1}` and so on.
     pub fn fill(&self, english: &'static str, values: &[&dyn Display]) -> String {
-        substitute(self.say(english), &|place| values.get(place.parse::<usize>().ok()?).copied())
+        self.translate(&frame::fill(english, values))
     }
 
-    /// Translates an English text whose placeholders are already filled, such as a tip or a drill.
-    /// The values stay as they are.
-    pub fn translate_filled(&self, text: &str) -> String {
-        if let Some((_, translation)) = self.pairs.iter().find(|(english, _)| *english == text) {
-            return (*translation).into();
-        }
-        match best_match(&mut self.pairs.iter().map(|pair| pair.0), text) {
-            Some((template, values)) => substitute_captured(self.say(template), &values),
-            None => text.into(),
-        }
+    pub fn translate(&self, sentence: &Sentence) -> String {
+        let mut text = String::new();
+        sentence.render(&|english| self.say(english), &mut |piece| append(&mut text, piece));
+        text
+    }
+
+    /// `None` if any of its words would stay English.
+    pub fn try_translate(&self, sentence: &Sentence) -> Option<String> {
+        self.covers(sentence).then(|| self.translate(sentence))
+    }
+
+    fn covers(&self, Sentence { template, parts, .. }: &Sentence) -> bool {
+        let has_words = template.split(['{', '}']).step_by(2).any(|it| !it.trim_ascii().is_empty());
+        let is_known = self.pairs.binary_search_by(|(key, _)| (*key).cmp(template)).is_ok();
+        let mut used = parts.iter().filter(|(name, _)| template.contains(&format!("{{{name}}}")));
+        (is_known || !has_words) && used.all(|(_, part)| self.covers(part))
     }
 }
 
-/// Pairs of a placeholder and its value.
-type Captures<'t> = Vec<(&'t str, &'t str)>;
-
-/// Of the templates that match `text`, the one with the most literal text, and its values.
-pub(crate) fn best_match<'t>(
-    templates: &mut dyn Iterator<Item = &'t str>,
-    text: &'t str,
-) -> Option<(&'t str, Captures<'t>)> {
-    let matches = templates.filter_map(|it| Some((it, capture(it, text)?)));
-    let (template, (_, values)) = matches.max_by_key(|(_, (literal_bytes, _))| *literal_bytes)?;
-    Some((template, values))
-}
-
-pub(crate) fn substitute_captured(template: &str, values: &[(&str, &str)]) -> String {
-    substitute(template, &|place| values.iter().find(|it| it.0 == place).map(|it| &it.1 as _))
-}
-
-fn substitute<'v>(template: &str, value: &dyn Fn(&str) -> Option<&'v dyn Display>) -> String {
-    let mut parts = template.split('{');
-    let mut filled = parts.next().unwrap_or_default().to_string();
-    for part in parts {
-        let (place, rest) = part.split_once('}').unwrap_or((part, ""));
-        let value = value(place).map(ToString::to_string).unwrap_or_default();
-        // Chinese has spaces around a name or a number, but none between its own words.
-        let is_chinese = |c: char| ('\u{2e80}'..'\u{a000}').contains(&c);
-        for next in [&value, rest] {
-            if filled.trim_ascii_end().ends_with(is_chinese)
-                && next.trim_ascii_start().starts_with(is_chinese)
-            {
-                filled.truncate(filled.trim_ascii_end().len());
-                filled += next.trim_ascii_start();
-            } else {
-                filled += next;
-            }
-        }
+/// Chinese has spaces around a name or a number, but none between its own words.
+fn append(text: &mut String, next: &str) {
+    let is_chinese = |c: char| ('\u{2e80}'..'\u{a000}').contains(&c);
+    if text.trim_ascii_end().ends_with(is_chinese)
+        && next.trim_ascii_start().starts_with(is_chinese)
+    {
+        text.truncate(text.trim_ascii_end().len());
+        *text += next.trim_ascii_start();
+    } else {
+        *text += next;
     }
-    filled
-}
-
-/// If `text` is a filled `template`: the length of the template's literal text, and the values by
-/// placeholder. A value ends at the first occurrence of the literal text that follows it.
-fn capture<'t>(template: &'t str, text: &'t str) -> Option<(usize, Captures<'t>)> {
-    let mut parts = template.split('{').peekable();
-    let prefix = parts.next()?;
-    let mut rest = text.strip_prefix(prefix)?;
-    let mut literal_bytes = prefix.len();
-    let mut values = Vec::new();
-    while let Some(part) = parts.next() {
-        let (place, literal) = part.split_once('}')?;
-        let value;
-        (value, rest) = match parts.peek() {
-            Some(_) => rest.split_once(literal)?,
-            None => (rest.strip_suffix(literal)?, ""),
-        };
-        values.push((place, value));
-        literal_bytes += literal.len();
-    }
-    rest.is_empty().then_some((literal_bytes, values))
 }
 
 /// Chooses the singular or plural text.

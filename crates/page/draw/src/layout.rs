@@ -12,11 +12,12 @@ use crate::ring::{DetailsSide, GroupArea, MemberSize, Slot};
 use std::f64::consts::PI;
 
 /// The levels of detail, largest first. The last two are only for very low panes and crowded diagrams.
-const SIZES: [MemberSize; 7] = [
-    MemberSize { radius: 38.0, width: 112.0, lines: 2, has_log: true },
-    MemberSize { radius: 31.0, width: 104.0, lines: 2, has_log: true },
-    MemberSize { radius: 31.0, width: 104.0, lines: 1, has_log: true },
-    MemberSize { radius: 21.0, width: 92.0, lines: 1, has_log: true },
+const SIZES: [MemberSize; 8] = [
+    MemberSize { radius: 42.0, width: 112.0, lines: 2, has_log: true },
+    MemberSize { radius: 35.0, width: 104.0, lines: 2, has_log: true },
+    MemberSize { radius: 35.0, width: 104.0, lines: 1, has_log: true },
+    MemberSize { radius: 26.0, width: 96.0, lines: 2, has_log: true },
+    MemberSize { radius: 22.0, width: 92.0, lines: 1, has_log: true },
     MemberSize { radius: 19.0, width: 65.0, lines: 1, has_log: true },
     MemberSize { radius: 17.0, width: 58.0, lines: 1, has_log: false },
     MemberSize { radius: 15.0, width: 42.0, lines: 1, has_log: false },
@@ -25,10 +26,22 @@ const SIZES: [MemberSize; 7] = [
 const UNSCALED: (f64, f64) = (560.0, 380.0);
 /// Panes at least this high show three or more members as a ring if possible.
 const RING_HEIGHT: f64 = 205.0;
+/// The box of a story's reader, and the width of a member's value there.
+const READER_SIZE: (f64, f64) = (172.0, 52.0);
+const VALUE_WIDTH: f64 = 136.0;
 /// The height of one caption of a region.
 pub(crate) const CAPTION_HEIGHT: f64 = 19.0;
 /// The height of one line at the bottom of a machine's box.
 pub(crate) const FOOTER_LINE: f64 = 17.0;
+
+/// Where the members are in a drawing.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Places {
+    /// The members of each region. When that changes, members have new places.
+    pub regions: Vec<Vec<String>>,
+    /// Each centre as a part of the pane's width and height.
+    centres: Vec<(String, Point)>,
+}
 
 #[derive(Clone)]
 pub(crate) struct Layout {
@@ -39,6 +52,8 @@ pub(crate) struct Layout {
     pub(crate) client: Option<Rect>,
     /// Whether the left edge is kept free for a column of clients, in place of the one client.
     pub(crate) has_column: bool,
+    /// The size of the client in a story, which is zero if it has none.
+    pub(crate) reader_size: Option<(f64, f64)>,
     /// Keyed by member name. There are few, and a map would add 6 KB of code.
     pub(crate) slots: Vec<(String, Slot)>,
 }
@@ -48,8 +63,11 @@ impl Layout {
         regions: &[Region],
         machines: &[Machine],
         view: &View,
-        has_column: bool,
+        has_extras: bool,
     ) -> Layout {
+        let has_column = has_extras && !view.is_plain;
+        let reader_size =
+            view.is_plain.then_some(if has_extras { READER_SIZE } else { (0.0, 0.0) });
         let width = view.width.max(200.0);
         let height = view.height.max(60.0);
         let mut scale = 1.0 / (width / UNSCALED.0).min(height / UNSCALED.1).max(1.0);
@@ -59,6 +77,7 @@ impl Layout {
             cells: vec![],
             client: None,
             has_column,
+            reader_size,
             slots: vec![],
         };
         loop {
@@ -68,6 +87,15 @@ impl Layout {
             // A row is a poor substitute for a ring, so first try rings at every size.
             for rows in [false, true].into_iter().filter(|rows| *rows || wants_ring) {
                 for size in SIZES.into_iter().filter(|size| size.has_log || (is_tight && rows)) {
+                    let size = match (view.is_plain, has_extras) {
+                        (false, _) => size,
+                        (true, true) => {
+                            MemberSize { width: VALUE_WIDTH, lines: 2, has_log: true, ..size }
+                        }
+                        (true, false) => {
+                            MemberSize { width: 0.0, lines: 0, has_log: false, ..size }
+                        }
+                    };
                     let mut layout = empty(pane, size);
                     let fits = if machines.is_empty() {
                         layout.place_regions(regions, rows)
@@ -87,7 +115,7 @@ impl Layout {
     }
 
     fn client_size(&self) -> (f64, f64) {
-        if self.size.is_small() { (66.0, 36.0) } else { (104.0, 44.0) }
+        self.reader_size.unwrap_or(if self.size.is_small() { (66.0, 36.0) } else { (104.0, 44.0) })
     }
 
     pub(crate) fn column_width(&self) -> f64 {
@@ -103,7 +131,12 @@ impl Layout {
         let mut client =
             Rect { x: margin, y: free.y + size.outer_radius() - height / 2.0, width, height };
         let is_ring = !rows && matches!(regions, [only] if only.names.len() > 2);
-        let is_above = regions.len() > 1 && self.pane.width < 2.2 * self.pane.height;
+        // A story's reader is too wide to stand beside a member on a phone.
+        let is_above = if regions.len() > 1 {
+            self.pane.width < 2.2 * self.pane.height
+        } else {
+            self.pane.width < 2.6 * width && self.reader_size.is_some()
+        };
         if self.has_column {
             (free.x, free.width) = (self.column_width(), free.right() - self.column_width());
             client.x = -width;
@@ -125,7 +158,7 @@ impl Layout {
         };
         let weights: Vec<f64> = regions.iter().map(weight).collect();
         self.cells = divide_rect(free, &weights, is_stacked, 14.0);
-        if is_above && !is_stacked && !self.has_column {
+        if is_above && regions.len() > 1 && !is_stacked && !self.has_column {
             client.x = self.cells[0].right() + 7.0 - width / 2.0;
         }
         for (region, cell) in regions.iter().zip(self.cells.clone()) {
@@ -197,6 +230,25 @@ impl Layout {
             client.y = first.at.y - client.height / 2.0;
         }
         Some(())
+    }
+
+    /// Moves the members back towards their earlier places, and returns where they then are.
+    pub(crate) fn glide(&mut self, regions: &[Region], glide: Option<&(Places, f64)>) -> Places {
+        let Rect { width, height, .. } = self.pane;
+        let mut centres = Vec::new();
+        for (name, slot) in &mut self.slots {
+            if let Some((earlier, part)) = glide
+                && let Some((_, from)) = earlier.centres.iter().find(|it| it.0 == *name)
+            {
+                let eased = part * part * (3.0 - 2.0 * part);
+                let at = Point { x: from.x * width, y: from.y * height }.lerp(slot.at, eased);
+                slot.details.x += at.x - slot.at.x;
+                slot.details.y += at.y - slot.at.y;
+                slot.at = at;
+            }
+            centres.push((name.clone(), Point { x: slot.at.x / width, y: slot.at.y / height }));
+        }
+        Places { regions: regions.iter().map(|it| it.names.clone()).collect(), centres }
     }
 
     pub(crate) fn slot(&self, name: &str) -> Option<Slot> {

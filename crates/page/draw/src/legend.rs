@@ -18,7 +18,7 @@ pub fn legend(language: &Language) -> Vec<LegendEntry> {
     let size = MemberSize { radius: 15.0, width: 0.0, lines: 0, has_log: false };
     let member = |look: Appearance| {
         let ring = look.has_timer().then(|| draw_timer(at(0.0), size, 0.7)).into_iter().flatten();
-        ring.chain(draw_disc(look, at(0.0), size, 0, 0)).collect()
+        ring.chain(draw_disc(look, at(0.0), size)).collect()
     };
     let cells = |classes: [&str; 2], first: u64| {
         let cell = |class, index, x| {
@@ -45,7 +45,7 @@ pub fn legend(language: &Language) -> Vec<LegendEntry> {
         (member(Appearance::Paused), texts("A paused member.")),
         (
             cells(["earlier", "committed"], 7),
-            texts("Committed log entries. Those of an earlier term are pale."),
+            texts("Committed log entries, numbered by index. Those of an earlier term are pale."),
         ),
         (
             cells(["pending", "conflict"], 9),

@@ -14,7 +14,7 @@ pub mod byte_text;
 mod client;
 mod cluster;
 mod details;
-pub mod explanation;
+
 pub mod external_clients;
 mod flight;
 mod geometry;
@@ -45,20 +45,22 @@ pub mod sequence;
 pub mod snapshot;
 pub mod story;
 pub mod timeline;
+mod votes;
 pub mod whiteboard;
 pub mod wording;
-pub mod worker_texts;
 
 pub use cluster::{Cluster, ConfigRole, PartitionSide, cluster_of, clusters};
+pub use flight::describe_message;
 pub use geometry::format_coordinate;
-pub use headline::{Headline, headline, replay_headline};
+pub use headline::{Headline, headline};
 pub use language::{Language, plural, pseudo_localise, texts};
+pub use layout::Places;
 pub use legend::{LegendEntry, legend};
 pub use log::entry_class;
 pub use measure::TextBox;
 pub use membership::MembershipChange;
 pub use quorum::{Gauge, gauge};
-pub use replay::{Caption, Replay, ReplayContext};
+pub use replay::{Caption, Highlights, Replay};
 
 use frame::{Frame, MemberView, MessageKind, Role, Status};
 use geometry::Point;
@@ -80,6 +82,11 @@ pub struct View {
     pub still: bool,
     /// The frame belongs to a replay, in which every message has a label.
     pub replaying: bool,
+    pub highlights: std::rc::Rc<Highlights>,
+    /// Leaves out terms, logs and pre-votes, which the stories have not introduced.
+    pub is_plain: bool,
+    /// The places that the members are leaving, and the part of their way that they have covered.
+    pub glide: Option<(Places, f64)>,
     /// Kubernetes calls etcd too, so a call need not come from etcdctl.
     pub kubernetes: bool,
     /// No frame has arrived yet, so members are drawn as placeholders.
@@ -96,6 +103,7 @@ pub struct Drawing {
     pub width: f64,
     pub height: f64,
     pub groups: Vec<Group>,
+    pub places: Places,
 }
 
 /// Shapes that belong together and have one name.
@@ -107,6 +115,8 @@ pub struct Group {
     /// 0 to 1.
     pub opacity: f64,
     pub items: Vec<Item>,
+    /// The circle that a click hits and a menu points at: its centre and its radius.
+    pub target: Option<(f64, f64, f64)>,
 }
 
 /// The entity that a group represents.
@@ -131,6 +141,11 @@ pub enum Entity {
         from: String,
         to: String,
         cut: bool,
+    },
+    /// The button that opens the menu of a link.
+    LinkHandle {
+        from: String,
+        to: String,
     },
     Client {
         name: String,
@@ -161,6 +176,7 @@ impl Entity {
             Entity::Heartbeats => "heartbeats".into(),
             Entity::Unstarted { id } => format!("absent-{id:x}"),
             Entity::Link { from, to, .. } => format!("link-{from}-{to}"),
+            Entity::LinkHandle { from, to } => format!("handle-{from}-{to}"),
             Entity::Client { name } => format!("client-{name}"),
             Entity::Machine { name } => format!("machine-{name}"),
             Entity::Member { name, .. } => format!("member-{name}"),
@@ -179,7 +195,7 @@ pub struct Item {
 impl Item {
     /// Whether the text is data that is not translated, such as a name or an etcd method.
     pub fn is_data(&self) -> bool {
-        ["name", "short-name", "client-name", "address", "service", "payload"]
+        ["name", "short-name", "client-name", "address", "service", "payload", "voter"]
             .contains(&self.class.split(' ').next().unwrap_or_default())
             || self.class.contains(" member-name ")
     }
@@ -199,31 +215,39 @@ struct Context<'a> {
     language: &'a Language,
     clusters: &'a [Cluster<'a>],
     layout: &'a layout::Layout,
+    /// The ends of the red lines between the sides of a partition.
+    walls: &'a [[Point; 2]],
 }
 
 /// Draws one frame.
 pub fn draw(frame: &Frame, view: &View) -> Drawing {
-    draw_with_column(frame, view, None)
+    draw_with_extras(frame, view, None)
 }
 
-/// Draws a column of clients: the groups behind the members, and those in front of them.
-type DrawColumnFn = fn(&Context) -> (Vec<Group>, Vec<Group>);
+/// Draws the real clients, or a story's own parts: the groups behind the members, and those in front of them.
+type DrawExtras<'a> = &'a dyn Fn(&Context) -> (Vec<Group>, Vec<Group>);
 
-/// `column` is a parameter so that its code stays out of the page's first download.
-fn draw_with_column(frame: &Frame, view: &View, column: Option<DrawColumnFn>) -> Drawing {
+/// `extras` is a parameter so that its code stays out of the page's first download.
+fn draw_with_extras(frame: &Frame, view: &View, extras: Option<DrawExtras>) -> Drawing {
     let clusters = &clusters(frame);
     let language = &view.language;
     let regions = region::regions(clusters, language);
     let machines = machines::machines(frame, clusters);
-    let layout = &layout::Layout::new(&regions, &machines, view, column.is_some());
-    let context = &Context { frame, view, language, clusters, layout };
+    let mut layout = layout::Layout::new(&regions, &machines, view, extras.is_some());
+    let places = layout.glide(&regions, view.glide.as_ref());
+    let layout = &layout;
+    let areas = region::areas(&regions, &machines, layout);
+    let walls = &region::walls(&areas);
+    let context = &Context { frame, view, language, clusters, layout, walls };
+
     let mut groups = machines::draw(&machines, &regions, context);
-    groups.extend(region::draw(&regions, &machines, context));
-    let (boxes, calls) = column.map(|column| column(context)).unwrap_or_default();
+    groups.extend(region::draw(&areas, !machines.is_empty(), context));
+    let (boxes, calls) = extras.map(|draw| draw(context)).unwrap_or_default();
     groups.extend(boxes);
     groups.extend(client::draw(context));
     groups.extend(frame.links.iter().filter_map(|link| link::draw(link, context)));
     groups.extend(flight::draw_heartbeats(context));
+    groups.extend(frame.links.iter().filter_map(|link| link::draw_handle(link, context)));
     details::draw(context, &mut groups);
     for cluster in clusters {
         groups.extend(
@@ -233,7 +257,7 @@ fn draw_with_column(frame: &Frame, view: &View, column: Option<DrawColumnFn>) ->
     }
     groups.extend(flight::draw(context));
     groups.extend(calls);
-    Drawing { width: layout.pane.width, height: layout.pane.height, groups }
+    Drawing { width: layout.pane.width, height: layout.pane.height, groups, places }
 }
 
 /// Whether time passes slowly enough to read a text about a state that lasts milliseconds.
@@ -292,5 +316,5 @@ fn fitted_text(class: &str, x: f64, y: f64, width: f64, texts: &[String]) -> Opt
 }
 
 fn group(entity: Entity, title: String, items: Vec<Item>) -> Group {
-    Group { entity, title, opacity: 1.0, items }
+    Group { entity, title, opacity: 1.0, items, target: None }
 }

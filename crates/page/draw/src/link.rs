@@ -1,8 +1,11 @@
 //! Links: one line per pair of members, with a separate click target for each direction.
 
 use crate::cluster::{Cluster, ConfigRole};
-use crate::geometry::{Point, Route, cross_path, polyline_path, relative_path};
-use crate::{Context, Entity, Group, Item, Language, group, path_item, texts};
+use crate::geometry::{
+    Point, Rect, Route, cross_path, dot_path, polyline_path, relative_path, rounded_rect_path,
+};
+use crate::measure::Style;
+use crate::{Context, Entity, Group, Item, Language, group, path_item, text_item, texts};
 use frame::{LinkTls, LinkView};
 use std::f64::consts::PI;
 
@@ -12,7 +15,7 @@ const LANE_OFFSET: f64 = 6.0;
 /// Draws one direction of a link. Members of different clusters and removed members exchange no
 /// messages, so their links are drawn only when cut, so that they can be healed.
 pub(crate) fn draw(link: &LinkView, context: &Context) -> Option<Group> {
-    let LinkView { from, to, cut, lock } = link;
+    let LinkView { from, to, cut, lock, .. } = link;
     let cluster = context.clusters.iter().find(|cluster| is_within_cluster(cluster, link));
     if !cut && cluster.is_none() {
         return None;
@@ -28,12 +31,86 @@ pub(crate) fn draw(link: &LinkView, context: &Context) -> Option<Group> {
         (true, false) => items.extend(draw_cut_marks(route.shifted(LANE_OFFSET), true)),
         (false, false) if from > to => {}
         (false, _) => {
-            items.push(path_item("lane", route.svg_path(1.0)));
+            items.push(path_item(
+                if link.latency_ms.is_some() { "lane slow" } else { "lane" },
+                route.svg_path(1.0),
+            ));
             items.extend(draw_padlock(*lock, route.point_at(0.5)));
         }
     }
     let sign = Entity::Link { from: from.clone(), to: to.clone(), cut: *cut };
     Some(group(sign, title(link, context.language), items))
+}
+
+/// The button for a link's menu, which shows the latency if one is set. Among many links, only those
+/// of the selected member have one.
+pub(crate) fn draw_handle(link: &LinkView, context: &Context) -> Option<Group> {
+    let Context { frame, view, language, .. } = context;
+    let LinkView { from, to, latency_ms, .. } = link;
+    let is_selected = |name: &String| view.selected.as_ref() == Some(name);
+    let is_first_of_its_kind = || {
+        let zone = |name: &String| {
+            frame
+                .members
+                .iter()
+                .find(|it| it.name == *name)
+                .map(|it| if it.zone.is_empty() { &it.name } else { &it.zone })
+        };
+        let kind = |it: &LinkView| {
+            (it.latency_ms, zone(&it.from).min(zone(&it.to)), zone(&it.from).max(zone(&it.to)))
+        };
+        frame.links.iter().find(|it| it.from < it.to && kind(it) == kind(link)) == Some(link)
+    };
+    let is_shown = frame.members.len() <= 3
+        || is_selected(from)
+        || is_selected(to)
+        || (latency_ms.is_some() && is_first_of_its_kind());
+    let is_used = || {
+        context.clusters.iter().any(|it| is_within_cluster(it, link))
+            && !is_across_partition(from, to, context)
+    };
+    if from > to
+        || !is_shown
+        || view.is_plain
+        || view.starting
+        || (view.replaying && latency_ms.is_none())
+        || !is_used()
+    {
+        return None;
+    }
+
+    // The middle stays free, because a click there cuts the link.
+    let route = context.layout.route(Some(from), Some(to))?;
+    let parts = if is_selected(from) { [0.7, 0.3, 0.5] } else { [0.3, 0.7, 0.5] };
+    let label = latency_ms.map(|it| format!("{it} ms"));
+    let width = label.as_ref().map_or(20.0, |it| Style::for_class("note").width(it) + 10.0);
+    let is_free = |cell: &Rect| {
+        context.layout.is_free(*cell)
+            && (label.is_some() || cell.centre().distance(route.point_at(0.5)) > 18.0)
+    };
+    let cell = parts
+        .map(|part| Rect::from_centre(route.point_at(part), width, 18.0))
+        .into_iter()
+        .find(is_free)?;
+    let Point { x, y } = cell.centre();
+    let outline = rounded_rect_path(cell, 9.0);
+    let items = match label {
+        Some(label) => {
+            vec![path_item("handle slow", outline), text_item("note warn", x, y + 4.0, label)]
+        }
+        None => vec![
+            path_item("handle", outline),
+            path_item(
+                "handle-dots",
+                [-4.5, 0.0, 4.5].map(|dx| dot_path(Point { x: x + dx, y })).concat(),
+            ),
+        ],
+    };
+    let entity = Entity::LinkHandle { from: from.clone(), to: to.clone() };
+    Some(Group {
+        target: Some((x, y, 12.0)),
+        ..group(entity, language.fill("Link between {0} and {1}", &[from, to]), items)
+    })
 }
 
 fn is_within_cluster(cluster: &Cluster, link: &LinkView) -> bool {
@@ -96,7 +173,7 @@ pub(crate) fn draw_padlock(lock: LinkTls, at: Point) -> Vec<Item> {
 }
 
 fn title(link: &LinkView, language: &Language) -> String {
-    let LinkView { from, to, cut, lock } = link;
+    let LinkView { from, to, cut, lock, .. } = link;
     let text = texts(match cut {
         false if *lock == LinkTls::Broken => {
             "{0} and {1} reject each other's certificates. Their logs give the reason"

@@ -4,7 +4,7 @@ use crate::cluster::Cluster;
 use crate::geometry::{Rect, rounded_rect_path};
 use crate::layout::Layout;
 use crate::measure::Style;
-use crate::ring::{DetailsSide, Slot};
+use crate::ring::Slot;
 use crate::{Item, path_item, text_item};
 use frame::{LogCell, MemberView};
 
@@ -38,24 +38,29 @@ pub(crate) fn draw_tail(
     cluster: &Cluster,
     slot: Slot,
     layout: &Layout,
+    marked: Option<u64>,
 ) -> Vec<Item> {
     let Some(last) = member.cells.last() else { return Vec::new() };
-    let newest = cluster.leader().map_or(0, |leader| leader.last_index).max(last.index);
+    let newest = cluster
+        .leader()
+        .map_or(0, |leader| leader.last_index)
+        .max(last.index)
+        .max(marked.unwrap_or(0));
     let digits = "0".repeat(newest.to_string().len());
     let width = f64::max(HEIGHT, Style::for_class("index").width(&digits) + 5.0);
-    let space = slot.details;
+
     let narrowest = layout.slots.iter().map(|(_, slot)| slot.details.width).fold(140.0, f64::min);
     let count = (((narrowest + GAP) / (width + GAP)) as usize).min(CELLS_MAX);
     let missing = (newest - last.index).min(count as u64 / 2) as usize;
     let entries = &member.cells[member.cells.len().saturating_sub(count - missing)..];
     let whole = (entries.len() + missing) as f64 * (width + GAP) - GAP;
-    let left = match slot.details_side {
-        DetailsSide::Below => space.centre().x - whole / 2.0,
-        DetailsSide::Left => space.right() - whole,
-        DetailsSide::Right => space.x,
+    let left = slot.left_edge(whole);
+    let cell = |at: usize| Rect {
+        x: left + at as f64 * (width + GAP),
+        y: slot.details.y,
+        width,
+        height: HEIGHT,
     };
-    let cell =
-        |at: usize| Rect { x: left + at as f64 * (width + GAP), y: space.y, width, height: HEIGHT };
     let mut items = Vec::new();
     for (at, entry) in entries.iter().enumerate() {
         items.extend(draw_entry_cell(entry_class(entry, member, cluster), entry.index, cell(at)));
@@ -63,6 +68,10 @@ pub(crate) fn draw_tail(
     let empty = (entries.len()..entries.len() + missing)
         .map(|at| rounded_rect_path(cell(at).inset(0.5), 4.0));
     items.extend((missing > 0).then(|| path_item("cell missing", empty.collect())));
+    let place =
+        marked.zip(entries.first()).and_then(|(index, first)| index.checked_sub(first.index));
+    let place = place.map(|it| it as usize).filter(|it| *it < entries.len() + missing);
+    items.extend(place.map(|at| path_item("marked", rounded_rect_path(cell(at).inset(-1.5), 6.0))));
     items
 }
 

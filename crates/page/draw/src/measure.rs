@@ -74,7 +74,7 @@ impl Style {
             "note" | "call" | "service" | "address" | "disc-role" | "band-text" => {
                 (12.0, Font::Regular)
             }
-            "index" => (12.0, Font::Bold),
+            "index" | "disc-term" | "voter" => (12.0, Font::Bold),
             "payload" | "label" => (12.0, Font::Mono),
             _ => (13.0, Font::Regular),
         };

@@ -1,7 +1,7 @@
-//! A member's disc: its colour, symbol, name, role and election timeout ring.
+//! A member's disc: its colour, symbol, name, role, term and election timeout ring.
 
 use crate::cluster::{Cluster, ConfigRole};
-use crate::geometry::{Point, arc_path, cross_path, dot_path, relative_path};
+use crate::geometry::{Point, arc_path, cross_path, relative_path};
 use crate::measure::Style;
 use crate::ring::MemberSize;
 use crate::{
@@ -74,7 +74,7 @@ impl Appearance {
     /// Whether the label fits into the disc. Otherwise it is a note.
     pub(crate) fn is_label_inside(self, size: MemberSize, language: &Language) -> bool {
         !size.is_small()
-            && Style::for_class("disc-role").width(self.label(language)) <= 1.66 * size.radius
+            && Style::for_class("disc-role").width(self.label(language)) <= 1.8 * size.radius
     }
 
     pub(crate) fn has_timer(self) -> bool {
@@ -87,18 +87,22 @@ pub(crate) fn draw(member: &MemberView, cluster: &Cluster, context: &Context) ->
     let MemberView { name, role, status, term, .. } = member;
     let at = layout.slot(name)?.at;
     let size = layout.size;
-    let look =
-        if view.starting { Appearance::Unstarted } else { Appearance::for_member(member, cluster) };
+    let look = match Appearance::for_member(member, cluster) {
+        _ if view.starting => Appearance::Unstarted,
+        Appearance::PreCandidate if view.is_plain => Appearance::Candidate,
+        look => look,
+    };
     let mut items = vec![circle("focus-mark", at, size.outer_radius() + 2.0)];
     if look.has_timer() && member.election_timeout_ticks > 0 {
         items.extend(draw_timer(at, size, timeout_fraction_left(member, context)));
     }
-    items.extend(draw_disc(look, at, size, cluster.votes_for(member), cluster.voter_names().len()));
+    items.extend(draw_disc(look, at, size));
     // The machine's box already shows a name that is too long for the disc.
     let short = if *name == member.machine { "etcd".into() } else { initials(name) };
     items.extend(draw_labels(
         &[name.clone(), short],
         (!view.starting).then_some(look),
+        (*term > 0 && !view.is_plain).then_some(*term),
         at,
         size,
         language,
@@ -111,7 +115,7 @@ pub(crate) fn draw(member: &MemberView, cluster: &Cluster, context: &Context) ->
     } else {
         wording::describe_cluster_member(member, cluster, language)
     };
-    Some(group(sign, title, items))
+    Some(Group { target: Some((at.x, at.y, size.outer_radius())), ..group(sign, title, items) })
 }
 
 /// The placeholder for a member that is in the configuration but has never started.
@@ -119,11 +123,11 @@ pub(crate) fn draw_unstarted(peer: &PeerView, context: &Context) -> Option<Group
     let layout = context.layout;
     let language = context.language;
     let slot = layout.slot(&format_id(peer.id))?;
-    let mut items = draw_disc(Appearance::Unstarted, slot.at, layout.size, 0, 0);
+    let mut items = draw_disc(Appearance::Unstarted, slot.at, layout.size);
     let look = if peer.learner { Appearance::Learner } else { Appearance::Unstarted };
     let name = if peer.name.is_empty() { language.say("new").into() } else { peer.name.clone() };
     let short = if peer.name.is_empty() { "?".into() } else { initials(&name) };
-    items.extend(draw_labels(&[name, short], Some(look), slot.at, layout.size, language));
+    items.extend(draw_labels(&[name, short], Some(look), None, slot.at, layout.size, language));
     let effect = texts(if peer.learner {
         ["does not vote", "no vote"]
     } else {
@@ -161,22 +165,23 @@ pub(crate) fn initials(name: &str) -> String {
     parts.map(short).collect()
 }
 
-/// The disc with the symbol in its upper part. A candidate's symbol is one dot per voter.
-pub(crate) fn draw_disc(
-    look: Appearance,
-    at: Point,
-    size: MemberSize,
-    votes: usize,
-    voters: usize,
-) -> Vec<Item> {
+/// The disc with the symbol in its upper part.  A small disc has no room, and wears its crown on top.
+pub(crate) fn draw_disc(look: Appearance, at: Point, size: MemberSize) -> Vec<Item> {
     let mut items = vec![circle(format!("disc {}", look.class()), at, size.radius)];
-    let top = Point { x: at.x, y: at.y - size.radius * if size.is_small() { 0.5 } else { 0.6 } };
-    let unit = size.radius / 36.0;
+    let top = Point {
+        x: at.x,
+        y: at.y - if size.is_small() { size.radius + 1.0 } else { 0.68 * size.radius },
+    };
+    let unit = if size.is_small() { 0.6 } else { size.radius / 48.0 };
     match look {
         Appearance::Leader | Appearance::StaleLeader => {
             let crown = [(-10, 6), (-12, -5), (-5, 0), (0, -8), (5, 0), (12, -5), (10, 6)];
-            items.push(path_item("crown", relative_path(top, unit, &crown)));
+            items.push(path_item(
+                if size.is_small() { "crown worn" } else { "crown" },
+                relative_path(top, unit, &crown),
+            ));
         }
+        _ if size.is_small() => {}
         Appearance::Stopped | Appearance::Crashed => {
             items.push(path_item("symbol", cross_path(top, 5.5 * unit)))
         }
@@ -184,15 +189,7 @@ pub(crate) fn draw_disc(
             let bar = |x| relative_path(top, unit, &[(x, -5), (x, 5)]);
             items.push(path_item("symbol", bar(-4) + &bar(4)));
         }
-        Appearance::Candidate | Appearance::PreCandidate if !size.is_small() && voters > 0 => {
-            let pitch = f64::min(10.0, 1.3 * size.radius / voters as f64);
-            let x = |index: usize| (index as f64 - (voters as f64 - 1.0) / 2.0) * pitch;
-            let dots = |from, to| {
-                (from..to).map(|index| dot_path(top.offset_polar(0.0, x(index)))).collect()
-            };
-            items.push(path_item("votes granted", dots(0, votes)));
-            items.push(path_item("votes", dots(votes, voters)));
-        }
+
         _ => {}
     }
     items
@@ -209,40 +206,51 @@ pub(crate) fn draw_portrait(
     at: Point,
     language: &Language,
 ) -> Vec<Item> {
-    let mut items = draw_disc(look, at, PORTRAIT, 0, 0);
-    items.extend(draw_labels(&[name.into(), initials(name)], Some(look), at, PORTRAIT, language));
+    let mut items = draw_disc(look, at, PORTRAIT);
+    items.extend(draw_labels(
+        &[name.into(), initials(name)],
+        Some(look),
+        None,
+        at,
+        PORTRAIT,
+        language,
+    ));
     items
 }
 
-/// The name and role inside a disc.
+/// The name, the role and the term inside a disc.
 fn draw_labels(
     names: &[String],
     look: Option<Appearance>,
+    term: Option<u64>,
     at: Point,
     size: MemberSize,
     language: &Language,
 ) -> Vec<Item> {
-    let label = look.filter(|look| look.is_label_inside(size, language));
-    let has_symbol = matches!(
-        look,
-        Some(
-            Appearance::Leader
-                | Appearance::StaleLeader
-                | Appearance::Stopped
-                | Appearance::Crashed
-                | Appearance::Paused
-        )
-    );
-    let (class, down) = match size.is_small() {
-        true => ("short-name", if has_symbol { 9.0 } else { 5.0 }),
-        false if label.is_none() => ("name", 7.0),
-        false if size.radius < 35.0 => ("name", 2.5),
-        false => ("name", if has_symbol { 6.0 } else { 3.0 }),
-    };
-    let name = fitted_text(class, at.x, at.y + down, 2.0 * size.radius - 2.0, names);
-    let label =
-        label.map(|look| text_item("disc-role", at.x, at.y + down + 14.0, look.label(language)));
-    name.into_iter().chain(label).collect()
+    let role = look.filter(|look| look.is_label_inside(size, language));
+    let lines = u8::from(role.is_some()) + u8::from(term.is_some());
+    let class =
+        if size.is_small() || (lines == 2 && size.radius < 40.0) { "short-name" } else { "name" };
+    let mut y = at.y
+        + match lines {
+            0 => 5.5,
+            _ if size.is_small() => -1.5,
+            1 => 3.0,
+            _ => size.radius / 2.0 - 21.5,
+        };
+    let mut items = Vec::from_iter(fitted_text(class, at.x, y, 2.0 * size.radius - 2.0, names));
+    y += if class == "name" { 14.0 } else { 13.0 };
+    if let Some(role) = role {
+        items.push(text_item("disc-role", at.x, y, role.label(language)));
+        y += 13.0;
+    }
+    if let Some(term) = term {
+        let chord = 2.0 * (size.radius * size.radius - (y - at.y) * (y - at.y)).sqrt();
+        let text = Style::for_class("disc-term")
+            .first_fitting(chord - 2.0, &[language.fill("term {0}", &[&term])]);
+        items.push(text_item("disc-term", at.x, y, text.unwrap_or_else(|| format!("t{term}"))));
+    }
+    items
 }
 
 /// The part of its election timeout that is left. A heartbeat fills the ring, and a shorter timeout

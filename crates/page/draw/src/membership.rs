@@ -88,11 +88,4 @@ impl MembershipChange {
         let voters = language.fill(plural(voters, "{0} voter", "{0} voters"), &[&voters]);
         language.fill(effect, &[&action, &voters, &old_quorum, &quorum, &tolerance])
     }
-
-    /// Takes the change back in a frame of its replay.
-    pub(crate) fn undo(&self, frame: &mut Frame) {
-        for member in frame.members.iter_mut().filter(|member| member.cluster_id == self.cluster) {
-            member.peers.clone_from(&self.before);
-        }
-    }
 }

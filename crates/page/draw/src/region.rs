@@ -1,9 +1,9 @@
-//! Regions of the diagram: one per cluster, or one per side of a network partition.
+//! Regions of the diagram: one per cluster, per side of a network partition, or else per zone.
 
 use crate::cluster::{Cluster, PartitionSide};
 use crate::geometry::{Point, Rect, polyline_path, rounded_rect_path};
 use crate::headline::summarise_cluster;
-use crate::layout::CAPTION_HEIGHT;
+use crate::layout::{CAPTION_HEIGHT, Layout};
 use crate::machines::Machine;
 use crate::measure::Style;
 use crate::{
@@ -22,9 +22,16 @@ pub(crate) struct Region {
     pub(crate) captions: Vec<(&'static str, Vec<String>)>,
     /// In a partition, whether this side can commit writes.
     pub(crate) can_write: Option<bool>,
+    is_zone: bool,
 }
 
 pub(crate) fn regions(clusters: &[Cluster], language: &Language) -> Vec<Region> {
+    if let [cluster] = clusters
+        && shows_zones(clusters)
+    {
+        return zones(cluster, language);
+    }
+
     let mut regions = Vec::new();
     for (index, cluster) in clusters.iter().enumerate() {
         let sides = cluster.partition_sides();
@@ -55,7 +62,35 @@ pub(crate) fn regions(clusters: &[Cluster], language: &Language) -> Vec<Region> 
                 captions.push(("note", vec![wording::cluster_name(cluster, language)]));
             }
             let can_write = is_partitioned.then_some(side.leader.is_some());
-            regions.push(Region { cluster: index, names, captions, can_write });
+            regions.push(Region { cluster: index, names, captions, can_write, is_zone: false });
+        }
+    }
+    regions
+}
+
+/// Whether the regions are zones. Otherwise a note names each member's zone.
+pub(crate) fn shows_zones(clusters: &[Cluster]) -> bool {
+    let [cluster] = clusters else { return false };
+    cluster.members.iter().any(|it| it.zone != cluster.members[0].zone)
+        && cluster.partition_sides().len() == 1
+}
+
+fn zones(cluster: &Cluster, language: &Language) -> Vec<Region> {
+    let started = cluster.members.iter().map(|it| (it.zone.as_str(), it.name.clone()));
+    let unstarted = cluster.unstarted_peers().map(|it| ("", crate::format_id(it.id)));
+    let mut regions: Vec<Region> = Vec::new();
+    for (zone, name) in started.chain(unstarted) {
+        let caption = language.fill(if zone.is_empty() { "no zone" } else { "zone {0}" }, &[&zone]);
+        let captions = vec![("side", vec![caption])];
+        match regions.iter_mut().find(|it| it.captions == captions) {
+            Some(region) => region.names.push(name),
+            None => regions.push(Region {
+                cluster: 0,
+                names: vec![name],
+                captions,
+                can_write: None,
+                is_zone: true,
+            }),
         }
     }
     regions
@@ -71,16 +106,24 @@ fn side_caption(side: &PartitionSide, cluster: &Cluster, language: &Language) ->
     variants.map(|variant| language.fill(variant, &[&side.votes, &voters])).into()
 }
 
-/// The backgrounds and captions of the regions, and the red line of a partition.
-pub(crate) fn draw(regions: &[Region], machines: &[Machine], context: &Context) -> Vec<Group> {
+/// A region's rectangle, with the name of its first member.
+type Area<'a> = (&'a Region, &'a str, Rect);
+
+pub(crate) fn areas<'a>(
+    regions: &'a [Region],
+    machines: &'a [Machine],
+    layout: &Layout,
+) -> Vec<Area<'a>> {
     if regions.len() < 2 {
         return Vec::new();
     }
     // Machines keep their places, so a side can consist of several runs of adjacent machines.
-    let mut areas: Vec<(&Region, &str, Rect)> = Vec::new();
-    for (index, cell) in context.layout.cells.iter().enumerate() {
+    let mut areas: Vec<Area> = Vec::new();
+    for (index, cell) in layout.cells.iter().enumerate() {
         let found = match machines.get(index) {
-            Some(machine) => machine.region(regions).filter(|region| region.can_write.is_some()),
+            Some(machine) => machine
+                .region(regions)
+                .filter(|region| region.can_write.is_some() || region.is_zone),
             None => regions.get(index),
         };
         let Some(region) = found else { continue };
@@ -90,35 +133,49 @@ pub(crate) fn draw(regions: &[Region], machines: &[Machine], context: &Context) 
             _ => areas.push((region, first.map_or("", String::as_str), *cell)),
         }
     }
+    areas
+}
+
+pub(crate) fn walls(areas: &[Area]) -> Vec<[Point; 2]> {
+    areas.windows(2).filter_map(|pair| wall(&pair[0], &pair[1])).collect()
+}
+
+fn wall(&(one, _, before): &Area, &(other, _, after): &Area) -> Option<[Point; 2]> {
+    let x = (before.right() + after.x) / 2.0;
+    let y = (before.bottom() + after.y) / 2.0;
+    (one.cluster == other.cluster && !one.is_zone).then_some(if after.x > before.x {
+        [Point { x, y: after.y }, Point { x, y: after.bottom() }]
+    } else {
+        [Point { x: after.x, y }, Point { x: after.right(), y }]
+    })
+}
+
+/// The backgrounds and captions of the regions, and the red line of a partition.
+pub(crate) fn draw(areas: &[Area], has_machines: bool, context: &Context) -> Vec<Group> {
     let mut groups = Vec::new();
     for (index, (region, first, cell)) in areas.iter().enumerate() {
-        let mut items = if machines.is_empty() {
-            draw_background(region, *cell)
-        } else {
+        let mut items = if has_machines {
             draw_badge(region, *cell, context)
+        } else {
+            draw_background(region, *cell, context)
         };
-        let before = index.checked_sub(1).map(|before| &areas[before]);
-        if let Some((_, _, other)) = before.filter(|before| before.0.cluster == region.cluster) {
-            items.push(path_item("partition", divider_path(*other, *cell)));
+        if region.is_zone {
+            items.insert(0, path_item("zone", rounded_rect_path(cell.inset(-1.0), 12.0)));
         }
+        let ends = index.checked_sub(1).and_then(|before| wall(&areas[before], &areas[index]));
+        items.extend(ends.map(|ends| path_item("partition", polyline_path(&ends, false))));
         let captions: Vec<&str> = region.captions.iter().map(|(_, all)| all[0].as_str()).collect();
         groups.push(group(Entity::Region { first: (*first).into() }, captions.join(". "), items));
     }
     groups
 }
 
-fn divider_path(before: Rect, after: Rect) -> String {
-    let x = (before.right() + after.x) / 2.0;
-    let y = (before.bottom() + after.y) / 2.0;
-    let ends = if after.x > before.x {
-        [Point { x, y: after.y }, Point { x, y: after.bottom() }]
-    } else {
-        [Point { x: after.x, y }, Point { x: after.right(), y }]
-    };
-    polyline_path(&ends, false)
-}
+fn draw_background(region: &Region, cell: Rect, context: &Context) -> Vec<Item> {
+    // A story asks the reader which side can write.
+    if context.view.is_plain {
+        return vec![path_item("hull", rounded_rect_path(cell, 12.0))];
+    }
 
-fn draw_background(region: &Region, cell: Rect) -> Vec<Item> {
     let class = if region.can_write == Some(true) { "hull writes" } else { "hull" };
     let mut items = vec![path_item(class, rounded_rect_path(cell, 12.0))];
     let mut y = cell.bottom() - CAPTION_HEIGHT * region.captions.len() as f64 + 12.0;
@@ -138,7 +195,7 @@ fn draw_badge(region: &Region, run: Rect, context: &Context) -> Vec<Item> {
         return Vec::new();
     };
     let at = Point { x: run.centre().x, y: run.y - 1.0 };
-    let tone = if region.can_write == Some(true) { "good" } else { "bad" };
+    let tone = region.can_write.map_or("neutral", |it| if it { "good" } else { "bad" });
     let pill = rounded_rect_path(Rect::from_centre(at, style.width(&caption) + 16.0, 19.0), 10.0);
     vec![
         path_item(format!("badge {tone}"), pill),

@@ -1,22 +1,24 @@
-//! The steps of an explanation as a slow animation of the diagram.
+//! The steps of an explanation as frames, which are drawn like any other.
 //!
-//! At real speed a write takes 25 ms, so the request, appends, acknowledgements and response appear
-//! at once. A replay gives each step the same time. Its frames are the present one with the members'
-//! recorded states, and are drawn like any other.
+//! A step moves from the instant before it to its own: timers run out, and messages travel to their
+//! receivers or to where they were lost. Roles, terms, votes, logs and links come from the recorded
+//! facts. The frames around the replay supply only names, machines and the labels of entries.
 
-use frame::{Flight, Frame, LogCell, MemberView, MessageKind, Micros, Outcome, Status};
-use why::{ClusterState, Explanation, Mark, MemberState, Message, ProcessState, Sentence, Tone};
+use std::rc::Rc;
 
-use crate::explanation::translate;
-use crate::flight::FADE_US;
-use crate::{Language, MembershipChange};
+use frame::{
+    Flight, Frame, LOG_CELLS_MAX, LinkTls, LogCell, MemberView, MessageKind, Micros, PeerView,
+    Role, Status, fill,
+};
+use why::{
+    ClusterState, Explanation, Mark, MemberState, Message, ProcessState, Sentence, Tone,
+    format_seconds,
+};
 
-/// The real duration of a step, which is long enough to read its caption.
-const STEP_MS: f64 = 1_600.0;
-/// The duration of a step in the replay's frames. Its messages arrive after `TRAVEL_US`, and their
-/// effect is shown for the rest of the step.
-const STEP_US: Micros = TRAVEL_US + FADE_US;
-const TRAVEL_US: Micros = 14_000;
+use crate::Language;
+
+/// The time of a step's last frame.
+const TRAVEL_US: Micros = 10_000;
 /// The unit of the timers in a replay's frames, which is fine enough for a smooth ring.
 const TIMER_TICK_US: Micros = 10_000;
 
@@ -27,312 +29,314 @@ pub struct Replay {
 
 #[derive(Clone, Debug, PartialEq)]
 struct Step {
-    caption: Sentence,
-    /// While the messages travel, and after they have arrived.
-    frames: [Frame; 2],
+    text: Sentence,
+    details: Vec<Sentence>,
+    /// While the step moves, and once it has come to rest.
+    pictures: [(Frame, Rc<Highlights>); 2],
     /// In a race of the timers, the ticks that pass during the step.
     race_ticks: u32,
 }
 
-/// The caption of a replay's current step.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Caption {
-    /// Counted from 1.
-    pub step: usize,
-    pub steps: usize,
-    pub text: String,
+/// The parts of a step's picture that a frame cannot carry.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Highlights {
+    /// By the id of a flight.
+    pub(crate) labels: Vec<(u64, Sentence)>,
+    /// A member, and the index that is outlined in its log.
+    pub(crate) entries: Vec<(String, u64)>,
+    /// A member, a CSS class, and the variants of a note from longest to shortest.
+    pub(crate) notes: Vec<(String, &'static str, Vec<Sentence>)>,
+    /// The program, its request, and the member that it calls.
+    pub(crate) client: Option<(&'static str, String, String)>,
 }
 
-/// The frames around a replay, which supply everything that the facts leave out.
-#[derive(Clone, Copy)]
-pub struct ReplayContext<'a> {
-    /// At the user's input. It has the entries that were overwritten since.
-    pub before: &'a Frame,
-    pub now: &'a Frame,
-    /// The membership change that the input made.
-    pub change: Option<&'a MembershipChange>,
+/// A step's sentence and its detail, in which backticks enclose code.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Caption {
+    pub text: String,
+    pub detail: String,
 }
 
 impl Replay {
-    pub fn new(explanation: &Explanation, context: ReplayContext) -> Replay {
-        let builder = Builder::new(explanation, context);
-        let mut steps: Vec<Step> = Vec::new();
-        for step in &explanation.steps {
-            let sent_us = steps.len() as u64 * STEP_US;
-            let mut arrived = builder.frame(step);
-            let previous = steps.last().map(|it| &it.frames[1]);
-            let mut flights = builder.flights(step, previous);
-            for (id, flight) in (sent_us + 1..).zip(&mut flights) {
-                (flight.id, flight.sent_us, flight.arrives_us) = (id, sent_us, sent_us + TRAVEL_US);
-            }
-            // The request stays, because it labels the client's connection.
-            let earlier = previous.iter().flat_map(|it| &it.flights);
-            arrived.flights = earlier.filter(|it| it.kind == MessageKind::Call).cloned().collect();
-            arrived.flights.extend(flights.iter().cloned());
-            let mut travelling = arrived.clone();
-            for flight in &flights {
-                let is_receiver = |it: &MemberView| it.name == flight.to;
-                let old =
-                    previous.unwrap_or(context.before).members.iter().find(|it| is_receiver(it));
-                if let Some((new, old)) =
-                    travelling.members.iter_mut().find(|it| is_receiver(it)).zip(old)
-                {
-                    *new =
-                        MemberView { status: new.status, peers: new.peers.clone(), ..old.clone() };
-                }
-            }
-            let is_answered = flights.iter().any(|it| it.kind == MessageKind::Reply);
-            if step.marks.iter().any(|it| matches!(it, Mark::Client { .. })) {
-                reopen_call(&mut travelling);
-                if !is_answered && steps.len() + 1 < explanation.steps.len() {
-                    reopen_call(&mut arrived);
-                }
-            }
-            let race_us = step.marks.iter().find_map(|mark| match mark {
-                Mark::Race { timeout_us, .. } => Some(timeout_us),
-                _ => None,
-            });
-            let race_ticks = race_us.map_or(0, |us| (us / TIMER_TICK_US) as u32);
-            steps.push(Step {
-                caption: step.text.clone(),
-                frames: [travelling, arrived],
-                race_ticks,
-            });
-        }
-        Replay { steps }
+    /// `before` is any earlier frame. It may have the labels of entries that were overwritten since.
+    pub fn new(explanation: &Explanation, before: &Frame, now: &Frame) -> Replay {
+        let mut builder =
+            Builder { names: &explanation.names, before, now, is_request_sent: false };
+        Replay { steps: explanation.steps.iter().map(|it| builder.step(it)).collect() }
     }
 
-    /// The replay's duration in real time.
-    pub fn duration_ms(&self) -> f64 {
-        self.steps.len() as f64 * STEP_MS
+    pub fn step_count(&self) -> usize {
+        self.steps.len()
     }
 
-    /// The middle of the step that is `offset` steps from the one that `part` is in. It is outside
-    /// 0 to 1 if there is no such step.
-    pub fn middle_of_step(&self, part: f64, offset: i8) -> f64 {
-        let steps = self.steps.len() as f64;
-        ((part * steps).floor() + f64::from(offset) + 0.4) / steps
+    /// Whether it follows a client's request, and not an election or the repair of a log.
+    pub fn is_about_request(&self) -> bool {
+        self.steps.last().is_some_and(|it| it.pictures[1].1.client.is_some())
     }
 
-    /// Whether a frame of this replay is in the step that answers the client.
-    pub fn shows_reply(&self, frame: &Frame) -> bool {
-        frame.flights.iter().any(|flight| flight.kind == MessageKind::Reply)
+    pub fn caption(&self, at: usize, language: &Language) -> Caption {
+        let Step { text, details, .. } = &self.steps[at];
+        let details = details.iter().map(|it| language.fill("{0}.", &[&language.translate(it)]));
+        Caption { text: language.translate(text), detail: Vec::from_iter(details).join(" ") }
     }
 
-    fn index_at(&self, time_us: Micros) -> usize {
-        ((time_us / STEP_US) as usize).min(self.steps.len() - 1)
-    }
-
-    /// The caption for a frame of this replay.
-    pub fn caption(&self, frame: &Frame, language: &Language) -> Caption {
-        let at = self.index_at(frame.time_us);
-        let sentence = translate(&self.steps[at].caption, language) + ".";
-        let text = why::markup::spans(&sentence).collect();
-        Caption { step: at + 1, steps: self.steps.len(), text }
-    }
-
-    /// The frame at `part` of the replay, from 0 to 1.
-    pub fn frame_at(&self, part: f64) -> Frame {
-        let time_us = (part * (self.steps.len() as u64 * STEP_US) as f64) as Micros;
-        let at = self.index_at(time_us);
+    /// A step's picture after `part` of its movement. From 1 on, it is at rest.
+    pub fn picture(&self, at: usize, part: f64) -> (Frame, Rc<Highlights>) {
         let step = &self.steps[at];
-        let left_us = (at as u64 * STEP_US + TRAVEL_US).saturating_sub(time_us);
-        let mut frame = step.frames[usize::from(left_us == 0)].clone();
-        frame.time_us = time_us;
-        let early_ticks = (u64::from(step.race_ticks) * left_us / TRAVEL_US) as u32;
+        let (mut frame, highlights) = step.pictures[usize::from(part >= 1.0)].clone();
+        frame.time_us = (part.min(1.0) * TRAVEL_US as f64) as Micros;
+        let early_ticks = (f64::from(step.race_ticks) * (1.0 - part)) as u32;
         for member in &mut frame.members {
             member.election_elapsed_ticks =
                 member.election_elapsed_ticks.saturating_sub(early_ticks);
         }
-        frame
-    }
-}
-
-fn reopen_call(frame: &mut Frame) {
-    if let Some(call) = frame.hosts.first_mut().and_then(|host| host.last_call.as_mut()) {
-        (call.outcome, call.took_us) = (Outcome::Open, 0);
+        (frame, highlights)
     }
 }
 
 struct Builder<'a> {
     names: &'a [String],
-    context: ReplayContext<'a>,
-    /// The index of the entry that the client's request became.
-    entry: Option<u64>,
+    before: &'a Frame,
+    now: &'a Frame,
+    is_request_sent: bool,
 }
 
 impl<'a> Builder<'a> {
-    fn new(explanation: &'a Explanation, context: ReplayContext<'a>) -> Builder<'a> {
-        let has_client =
-            |it: &&why::Step| it.marks.iter().any(|it| matches!(it, Mark::Client { .. }));
-        let mut marks = explanation.steps.iter().filter(has_client).flat_map(|step| &step.marks);
-        let entry = marks.find_map(|mark| match mark {
-            Mark::Entry { index, .. } => Some(*index),
-            _ => None,
-        });
-        Builder { names: &explanation.names, context, entry }
-    }
-
     fn name(&self, member: u16) -> String {
         self.names.get(usize::from(member)).cloned().unwrap_or_default()
     }
 
-    fn cell(&self, index: u64, term: u64) -> Option<&'a LogCell> {
-        let members = self.context.now.members.iter().chain(&self.context.before.members);
-        members.flat_map(|it| &it.cells).find(|cell| (cell.index, cell.term) == (index, term))
+    fn known_members(&self) -> impl Iterator<Item = &'a MemberView> {
+        self.now.members.iter().chain(&self.before.members)
     }
 
-    /// The label of an entry in a member's log.
-    fn label(&self, state: &ClusterState, member: u16, index: u64) -> Option<String> {
-        let term = state.members.get(usize::from(member))?.term_at(index)?;
-        Some(self.cell(index, term)?.label.clone())
+    fn cell(&self, member: &MemberState, index: u64) -> Option<LogCell> {
+        let term = member.term_at(index)?;
+        let mut cells = self
+            .known_members()
+            .filter(|it| it.cluster_id == member.cluster_id)
+            .flat_map(|it| &it.cells);
+        let known = cells.find(|it| (it.index, it.term) == (index, term));
+        Some(LogCell { index, term, label: known.map(|it| it.label.clone()).unwrap_or_default() })
     }
 
-    /// The step's state, without messages.
-    fn frame(&self, step: &why::Step) -> Frame {
-        let state = &step.state;
-        let mut frame = Frame { held: true, ..self.context.now.clone() };
-        // The headline finds recent losses by time, which a replay does not keep.
-        frame.losses.clear();
-        let index_of = |name: &String| (0..).zip(self.names).find(|it| it.1 == name).map(|it| it.0);
-        for link in &mut frame.links {
-            link.cut = index_of(&link.from)
-                .zip(index_of(&link.to))
-                .is_some_and(|it| state.cuts.contains(&it));
-        }
-        for member in &mut frame.members {
-            let index: Option<u16> = index_of(&member.name);
-            if let Some((index, own)) =
-                index.and_then(|at| Some((at, state.members.get(usize::from(at))?)))
-            {
-                self.rewind(member, index, own, step);
+    fn step(&mut self, step: &why::Step) -> Step {
+        // Until a message has arrived or a timer has run out, its member is as it was before.
+        let mut moving = step.state.clone();
+        let mut rest = self.frame(&step.state);
+        let mut highlights = Highlights::default();
+        let mut details = Vec::from_iter(step.detail.clone());
+        let mut race_us = 0;
+        for (id, mark) in (1..).zip(&step.marks) {
+            let flight = self.flight(mark, &step.state);
+            rest.flights.extend(flight.map(|it| Flight { id, arrives_us: TRAVEL_US, ..it }));
+            match mark {
+                Mark::Message { to, message, is_lost, .. } => {
+                    highlights.labels.push((id, message.label()));
+                    if !is_lost && !matches!(message, Message::VoteRequest { .. }) {
+                        rewind(&mut moving, &step.before, usize::from(*to));
+                    }
+                }
+                Mark::Client { program, request, member, .. } => {
+                    let member = member.map(|it| self.name(it)).unwrap_or_default();
+                    highlights.client = Some((program, why::markup::unescape(request), member));
+                }
+                // A leader has forgotten the votes with which it has just won.
+                Mark::Votes { candidate, granted, .. } => {
+                    let has_won = |it: &&mut MemberView| {
+                        it.name == self.name(*candidate) && it.role == Role::Leader
+                    };
+                    if let Some(winner) = rest.members.iter_mut().find(has_won) {
+                        winner.votes_granted = granted.iter().map(|it| self.name(*it)).collect();
+                    }
+                }
+                Mark::Entry { member, index, note } => {
+                    highlights.entries.push((self.name(*member), *index));
+                    highlights
+                        .notes
+                        .extend(note.clone().map(|it| (self.name(*member), "note warn", vec![it])));
+                }
+                Mark::Race { first, timeout_us } => {
+                    race_us = *timeout_us;
+                    self.mark_race(step, (*first, race_us), &mut moving, &mut highlights);
+                }
+                Mark::Caption(text) => details.insert(0, text.clone()),
             }
         }
-        let is_committed = state.members.iter().any(|it| Some(it.commit) >= self.entry);
-        match self.context.change {
-            Some(change) if !is_committed => change.undo(&mut frame),
-            // The subject of a removal stays for its replay.
-            Some(_) => {}
-            None => frame = crate::members::without_removed(&frame).unwrap_or(frame),
+
+        let moving = Frame { flights: rest.flights.clone(), ..self.frame(&moving) };
+        let early = Highlights { notes: Vec::new(), ..highlights.clone() };
+        Step {
+            text: step.text.clone(),
+            details,
+            pictures: [(moving, early.into()), (rest, highlights.into())],
+            race_ticks: (race_us / TIMER_TICK_US) as u32,
         }
-        frame
     }
 
-    fn rewind(&self, member: &mut MemberView, index: u16, own: &MemberState, step: &why::Step) {
-        let state = &step.state;
-        member.status = match own.process {
+    fn mark_race(
+        &self,
+        step: &why::Step,
+        (first, timeout_us): (u16, Micros),
+        moving: &mut ClusterState,
+        highlights: &mut Highlights,
+    ) {
+        let time_us = step.state.time_us;
+        for (at, (own, before)) in (0..).zip(step.state.members.iter().zip(&step.before.members)) {
+            let is_campaigning = matches!(own.role, Role::Candidate | Role::PreCandidate);
+            if at == first || (is_campaigning && (own.role, own.term) != (before.role, before.term))
+            {
+                rewind(moving, &step.before, at.into());
+                moving.members[usize::from(at)].timer =
+                    Some(why::Timer { due_us: time_us, timeout_us });
+            } else if let Some(timer) =
+                own.timer.filter(|it| it.due_us > time_us && own.process == ProcessState::Running)
+            {
+                let left = format_seconds(timer.due_us - time_us);
+                let variants =
+                    vec![fill("had {0} to go", &[&left]), Sentence::verbatim(&format!("+{left}"))];
+                highlights.notes.push((self.name(at), "note strong", variants));
+            }
+        }
+    }
+
+    /// The members and links of a state, without messages.
+    fn frame(&self, state: &ClusterState) -> Frame {
+        let member = |(own, name): (&MemberState, &String)| {
+            Some(self.member(own, self.known_members().find(|it| it.name == *name)?, state))
+        };
+        let mut frame = Frame {
+            held: true,
+            members: state.members.iter().zip(self.names).filter_map(member).collect(),
+            links: self.now.links.clone(),
+            hosts: self.now.hosts.clone(),
+            ..Frame::default()
+        };
+        // The facts do not say in which state the services were.
+        frame.hosts.iter_mut().for_each(|host| (host.services, host.listens) = Default::default());
+
+        let index_of = |name: &String| (0..).zip(self.names).find(|it| it.1 == name).map(|it| it.0);
+        for link in &mut frame.links {
+            let Some(ends) = index_of(&link.from).zip(index_of(&link.to)) else { continue };
+            link.cut = state.cuts.contains(&ends);
+            link.latency_ms = state.latencies_ms.iter().find(|it| it.0 == ends).map(|it| it.1);
+            link.lock = match link.lock {
+                _ if state.broken.contains(&ends) => LinkTls::Broken,
+                LinkTls::Broken => LinkTls::Closed,
+                lock => lock,
+            };
+        }
+        crate::members::without_removed(&frame).unwrap_or(frame)
+    }
+
+    fn member(&self, own: &MemberState, known: &MemberView, state: &ClusterState) -> MemberView {
+        let status = match own.process {
             ProcessState::Running => Status::Running,
             ProcessState::Paused => Status::Paused,
             ProcessState::Crashed => Status::Crashed,
             _ => Status::Stopped,
         };
-        // A member reports its log only once it has started.
-        if own.term == 0 {
-            return;
-        }
-        let leader = (0..).zip(&state.members).find(|(_, it)| it.id == own.leader);
-        member.leader = leader.map(|(at, _)| self.name(at)).unwrap_or_default();
-        member.role = own.role;
-        member.term = own.term;
-        member.last_index = own.last_index;
-        member.commit = own.commit;
-        member.applied = member.applied.min(own.commit);
-        let first = member.cells.first().map_or(1, |cell| cell.index);
-        let cell = |index: u64| {
-            let term = own.term_at(index)?;
-            Some(self.cell(index, term).cloned().unwrap_or(LogCell {
-                index,
-                term,
-                label: String::new(),
-            }))
+        let all = || (0..).zip(&state.members);
+        let name_of = |id: &u64| {
+            all()
+                .find(|it| it.1.id == *id && *id != 0)
+                .map(|it| self.name(it.0))
+                .unwrap_or_default()
         };
-        member.cells = (first.min(own.last_index)..=own.last_index).filter_map(cell).collect();
-        // A leader learns of the copies through the acknowledgements that commit the entry.
-        let matched = |it: &MemberState| {
-            if it.id == own.id { it.last_index } else { it.last_index.min(own.commit) }
-        };
-        member.matches =
-            (0..).zip(&state.members).map(|(at, it)| (self.name(at), matched(it))).collect();
-        member.votes_granted.clear();
-        for mark in &step.marks {
-            if let Mark::Votes { candidate, granted, .. } = mark
-                && *candidate == index
-            {
-                member.votes_granted = granted.iter().map(|voter| self.name(*voter)).collect();
-            }
-        }
-        member.election_elapsed_ticks = 0;
-        if let Some(timer) = own.timer {
-            let elapsed_us =
-                timer.timeout_us.saturating_sub(timer.due_us.saturating_sub(state.time_us));
-            member.election_timeout_ticks = (timer.timeout_us / TIMER_TICK_US) as u32;
-            member.election_elapsed_ticks = (elapsed_us / TIMER_TICK_US) as u32;
+        let is_in = |set: u64, at: u16| set.checked_shr(at.into()).is_some_and(|it| it & 1 == 1);
+        let started = all().filter(|it| is_in(own.voters | own.learners, it.0)).map(|(at, it)| {
+            PeerView { id: it.id, name: self.name(at), learner: is_in(own.learners, at) }
+        });
+        let unstarted = own.unstarted.iter().map(|&(id, learner)| {
+            let listed = self.known_members().flat_map(|it| &it.peers).find(|it| it.id == id);
+            PeerView { id, learner, name: listed.map(|it| it.name.clone()).unwrap_or_default() }
+        });
+
+        let (left_us, timeout_us) = own.timer.map_or((TIMER_TICK_US, TIMER_TICK_US), |it| {
+            (it.due_us.saturating_sub(state.time_us), it.timeout_us)
+        });
+        let first_index = (own.last_index + 1).saturating_sub(LOG_CELLS_MAX as u64);
+        MemberView {
+            id: own.id,
+            cluster_id: own.cluster_id,
+            peers: started.chain(unstarted).collect(),
+            role: if own.process.is_alive() { own.role } else { Role::Follower },
+            status,
+            reason: if status == known.status && own.term == known.term {
+                known.reason.clone()
+            } else {
+                String::new()
+            },
+            term: own.term,
+            vote: name_of(&own.vote),
+            leader: name_of(&own.leader),
+            commit: own.commit,
+            applied: own.commit,
+            last_index: own.last_index,
+            election_elapsed_ticks: (timeout_us.saturating_sub(left_us) / TIMER_TICK_US) as u32,
+            election_timeout_ticks: (timeout_us / TIMER_TICK_US) as u32,
+            votes_granted: own.votes.iter().map(name_of).collect(),
+            votes_refused: Vec::new(),
+            // A leader learns of the copies through the acknowledgements that commit the entry.
+            matches: all()
+                .map(|(at, it)| {
+                    (
+                        self.name(at),
+                        if it.id == own.id { it.last_index } else { it.last_index.min(own.commit) },
+                    )
+                })
+                .collect(),
+            cells: (first_index..=own.last_index)
+                .filter_map(|index| self.cell(own, index))
+                .collect(),
+            ..known.clone()
         }
     }
 
-    /// The step's messages, without their times. The text of each is the data that it carries.
-    fn flights(&self, step: &why::Step, previous: Option<&Frame>) -> Vec<Flight> {
-        let state = &step.state;
-        let client =
-            self.context.now.hosts.first().map(|host| host.name.clone()).unwrap_or_default();
-        let is_sent =
-            previous.is_some_and(|it| it.flights.iter().any(|it| it.kind == MessageKind::Call));
-        let request = || {
-            let cells = self.context.now.members.iter().flat_map(|it| &it.cells);
-            let entry =
-                cells.filter(|cell| Some(cell.index) == self.entry).min_by_key(|it| it.term);
-            let typed = step.marks.iter().find_map(|mark| match mark {
-                Mark::Client { request, .. } => Some(request.clone()),
-                _ => None,
-            });
-            entry.map(|cell| cell.label.clone()).or(typed).unwrap_or_default()
-        };
-        let flight =
-            |mark: &Mark| {
-                Some(match mark {
-                    Mark::Message { from, to, message, is_lost } => {
-                        let (entries, text) = match *message {
-                            Message::Entries(first, last) if first == last => {
-                                (1, self.label(state, *from, first))
-                            }
-                            Message::Entries(first, last) => ((last - first + 1) as u32, None),
-                            Message::Proposal => (1, Some(request())),
-                            _ => (0, None),
-                        };
-                        Flight {
-                            from: self.name(*from),
-                            to: self.name(*to),
-                            kind: message.kind(),
-                            entries,
-                            rejected: message.tone() == Tone::Refused,
-                            lost: *is_lost,
-                            text: text.unwrap_or_default(),
-                            ..Flight::default()
-                        }
+    /// A mark's message, without its times. Its text is the data that it carries.
+    fn flight(&mut self, mark: &Mark, state: &ClusterState) -> Option<Flight> {
+        let client = self.now.hosts.first().map(|host| host.name.clone()).unwrap_or_default();
+        let between = |from, to, kind| Flight { from, to, kind, ..Flight::default() };
+        Some(match mark {
+            Mark::Message { from, to, message, is_lost } => {
+                let (entries, cell) = match *message {
+                    Message::Entries(first, last) if first == last => {
+                        (1, self.cell(state.members.get(usize::from(*from))?, first))
                     }
-                    Mark::Client {
-                        member: Some(member), tone: Tone::Request | Tone::Lost, ..
-                    } if !is_sent => Flight {
-                        from: client.clone(),
-                        to: self.name(*member),
-                        kind: MessageKind::Call,
-                        text: request(),
-                        ..Flight::default()
-                    },
-                    Mark::Client {
-                        member: Some(member),
-                        tone: tone @ (Tone::Reply | Tone::Refused),
-                        ..
-                    } => Flight {
-                        from: self.name(*member),
-                        to: client.clone(),
-                        kind: MessageKind::Reply,
-                        rejected: *tone == Tone::Refused,
-                        ..Flight::default()
-                    },
-                    _ => return None,
-                })
-            };
-        step.marks.iter().filter_map(flight).collect()
+                    Message::Entries(first, last) => ((last - first + 1) as u32, None),
+                    _ => (0, None),
+                };
+                Flight {
+                    entries,
+                    rejected: message.tone() == Tone::Refused,
+                    lost: *is_lost,
+                    text: cell.map(|it| it.label).unwrap_or_default(),
+                    ..between(self.name(*from), self.name(*to), message.kind())
+                }
+            }
+            Mark::Client {
+                member: Some(member),
+                tone: tone @ (Tone::Reply | Tone::Refused),
+                ..
+            } => Flight {
+                rejected: *tone == Tone::Refused,
+                ..between(self.name(*member), client, MessageKind::Reply)
+            },
+            Mark::Client { member: Some(member), tone, request, .. } if !self.is_request_sent => {
+                self.is_request_sent = true;
+                Flight {
+                    text: why::markup::unescape(request),
+                    lost: *tone == Tone::Lost,
+                    ..between(client, self.name(*member), MessageKind::Call)
+                }
+            }
+            _ => return None,
+        })
+    }
+}
+
+fn rewind(state: &mut ClusterState, before: &ClusterState, at: usize) {
+    if let Some((own, earlier)) = state.members.get_mut(at).zip(before.members.get(at)) {
+        *own = MemberState { process: own.process, ..earlier.clone() };
     }
 }

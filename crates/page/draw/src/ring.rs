@@ -79,6 +79,15 @@ impl Slot {
         Slot { at, details_side, details: Rect { x, y, width, height } }
     }
 
+    /// Where something of this width begins in the details, next to the disc or centred below it.
+    pub(crate) fn left_edge(self, width: f64) -> f64 {
+        match self.details_side {
+            DetailsSide::Below => self.details.centre().x - width / 2.0,
+            DetailsSide::Left => self.details.right() - width,
+            DetailsSide::Right => self.details.x,
+        }
+    }
+
     fn widened(mut self, by: f64) -> Slot {
         self.details.width += by;
         self.details.x -= match self.details_side {

@@ -3,7 +3,6 @@
 use frame::board::whiteboard::{Answers, Goal, Kind, Logs, Question, name};
 use frame::board::{Puzzle, PuzzleText};
 
-use crate::board::translate;
 use crate::{Language, texts};
 
 /// Titles and logs. The first is shown at the start.
@@ -54,7 +53,7 @@ pub fn ask(kind: Kind, language: &Language) -> String {
 pub fn answer(answers: &Answers, kind: Kind, language: &Language) -> Answer {
     let text = match kind {
         Kind::Violation | Kind::Play(None) => match answers.violations.first() {
-            Some(violation) => translate(&violation.reason, language),
+            Some(violation) => language.translate(&violation.reason),
             None => language.say("No invariant is violated.").into(),
         },
         Kind::Winners => language.fill(

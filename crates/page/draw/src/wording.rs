@@ -263,3 +263,18 @@ pub fn ellipsise(text: &str, chars: usize) -> String {
     let kept: String = text.chars().take(chars.saturating_sub(1)).collect();
     format!("{}\u{2026}", kept.trim_end())
 }
+
+/// Each member's role, term and last entry: the text alternative of an explanation's picture.
+pub fn describe_briefly(frame: &Frame, language: &Language) -> String {
+    let mut sentences = Vec::new();
+    for cluster in clusters(frame) {
+        for member in &cluster.members {
+            let role = crate::member::Appearance::for_member(member, &cluster).label(language);
+            sentences.push(language.fill(
+                "{0}: {1}, term {2}, last entry {3}.",
+                &[&member.name, &role, &member.term, &member.last_index],
+            ));
+        }
+    }
+    sentences.join(" ")
+}

@@ -58,7 +58,7 @@ extern "C" {
     pub(crate) fn ask_machine(machine: u16, bytes: Vec<u8>) -> Option<Vec<u8>>;
 
     /// The text of the machines' newest trap.
-    pub(crate) fn machine_trap() -> String;
+    pub(crate) fn machine_trap() -> Option<String>;
 
     /// Once the current call has returned, copies the memory of all instances, including this one.
     /// Then calls `conductor_checkpointed`.

@@ -23,7 +23,9 @@ impl Conductor {
         self.control.pending_inputs.clear();
         self.control.replayed_inputs = self.control.replayed_inputs.min(index);
         self.transcript.push(entry);
-        if let SessionInput::Act(_) = new_input {
+        if let (SessionInput::Act(_) | SessionInput::Exec { .. }, Applied::Done(_)) =
+            (&new_input, &applied)
+        {
             let call = REPLAYED_CALL_MIN + u64::from(index);
             self.transcript
                 .push(FromLab::Acted { call, result: Ok(applied.clone().into_output()) });
@@ -180,6 +182,7 @@ impl Conductor {
                     });
                 }
                 LabEvent::Hint { exec, text } => {
+                    let text = self.lab.tip_sentence(&text);
                     self.report_line(exec, |call| FromLab::Hint { call, text: text.clone() });
                 }
                 LabEvent::Profile { profile } if self.answers.has_new_line() => {

@@ -33,6 +33,16 @@ pub enum Command {
     ShowRules,
     ShowBoard,
     ShowMoves,
+    /// Sets the one-way latency between two lists of members, machines or zones. `None` restores it.
+    Latency {
+        ends: [Vec<String>; 2],
+        latency_ms: Option<u32>,
+    },
+    /// Exactly these members or machines are in the zone.
+    Zone {
+        name: String,
+        members: Vec<String>,
+    },
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -260,7 +270,10 @@ impl Offer {
 }
 
 /// The number of leading [`session_input::MANUAL_VERBS`] that are not moves.
-const SETTING_VERBS: usize = 7;
+const SETTING_VERBS: usize = 9;
+
+/// The least is the ordinary latency of every link.
+const LATENCIES_MS: std::ops::RangeInclusive<u32> = 5..=10_000;
 
 impl Command {
     /// Parses a whole line, which begins with `lab`. It must not need a shell's quoting or expansion.
@@ -302,6 +315,16 @@ impl Command {
             ["logs", ref text @ ..] => {
                 Logs::parse(&text.join(" ")).map(Command::Logs).map_err(|error| error.to_string())
             }
+            ["latency", one, other, time] => Ok(Command::Latency {
+                ends: [one, other].map(parse_list),
+                latency_ms: parse_latency(time)?,
+            }),
+            ["latency", ..] => Err(usage("latency", "MEMBERS MEMBERS 80ms|off")),
+            ["zone", name, members] if !name.contains(',') => {
+                let members = if members == "none" { Vec::new() } else { parse_list(members) };
+                Ok(Command::Zone { name: name.into(), members })
+            }
+            ["zone", ..] => Err(usage("zone", "NAME MEMBERS|none")),
             ["board"] => Ok(Command::ShowBoard),
             ["moves"] => Ok(Command::ShowMoves),
             [verb @ ("board" | "moves"), ..] => Err(format!("{verb} takes no argument")),
@@ -325,6 +348,15 @@ fn parse_list(word: &str) -> Vec<String> {
 
 fn parse_number(word: &str) -> Result<u32, String> {
     word.parse().ok().filter(|it| *it > 0).ok_or_else(|| format!("'{word}' is not a number from 1"))
+}
+
+fn parse_latency(word: &str) -> Result<Option<u32>, String> {
+    let in_unit = |unit, ms: u32| word.strip_suffix(unit)?.parse::<u32>().ok()?.checked_mul(ms);
+    match in_unit("ms", 1).or(in_unit("s", 1000)) {
+        Some(latency_ms) if LATENCIES_MS.contains(&latency_ms) => Ok(Some(latency_ms)),
+        _ if word == "off" => Ok(None),
+        _ => Err(format!("a latency is a whole number from 5ms to 10s, or off, not '{word}'")),
+    }
 }
 
 fn parse_kind(word: &str) -> Result<MessageKind, String> {
@@ -378,6 +410,14 @@ impl Display for Command {
                 })
             }
             Command::Logs(logs) => write!(f, "lab logs {logs:#}"),
+            Command::Latency { ends: [one, other], latency_ms } => {
+                let time = latency_ms.map_or("off".into(), |it| format!("{it}ms"));
+                write!(f, "lab latency {} {} {time}", one.join(","), other.join(","))
+            }
+            Command::Zone { name, members } if members.is_empty() => {
+                write!(f, "lab zone {name} none")
+            }
+            Command::Zone { name, members } => write!(f, "lab zone {name} {}", members.join(",")),
             Command::ShowRules => f.write_str("lab rule"),
             Command::ShowBoard => f.write_str("lab board"),
             Command::ShowMoves => f.write_str("lab moves"),
@@ -391,7 +431,8 @@ mod tests {
 
     #[test]
     fn every_verb_has_a_command_that_prints_as_it_was_written() {
-        let lines = "manual on;rule off pre-vote;hold-writes m1,m2;begin crash:m1 deliver;board;moves;\
+        let lines = "latency m1 m2,m3 80ms;zone a m1,m2;\
+            manual on;rule off pre-vote;hold-writes m1,m2;begin crash:m1 deliver;board;moves;\
                      logs 1,_,leader/-,term=2,commit=1;\
                      deliver m1 m2 append;reply m1 m2 vote 2;drop m2 m1 vote-reply;duplicate m1 m2 heartbeat;\
                      exchange m1 m2,m3;timeout m1;vote m1 m2;elect m1 m3;heartbeat m1;sync m1;flush m1;\

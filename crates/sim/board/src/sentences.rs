@@ -5,16 +5,8 @@ use std::fmt::{self, Display};
 
 use crate::{Event, Outcome, Property, Refusal, RequestState, VoteRefusal, message_name};
 
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Sentence {
-    /// With `{0}`, `{1}` and so on for the values.
-    pub template: &'static str,
-    pub values: Vec<String>,
-}
-
-pub(crate) fn fill(template: &'static str, values: &[&dyn Display]) -> Sentence {
-    Sentence { template, values: values.iter().map(ToString::to_string).collect() }
-}
+pub use primitives::Sentence;
+pub(crate) use primitives::fill;
 
 /// Marks texts for translation.
 pub(crate) const fn texts(text: &'static str) -> &'static str {
@@ -127,7 +119,9 @@ impl Outcome {
             Event::Waived(rule) => {
                 fill("With the rule {0} on, this would have gone differently.", &[&rule.name()])
             }
-            Event::Violated(property) => fill("Violated: {0}.", &[property]),
+            Event::Violated(property) => {
+                fill("Violated: {property}.", &[]).with("property", property.title().into())
+            }
         }
     }
 }
@@ -180,7 +174,7 @@ impl RequestState {
 impl Refusal {
     pub fn sentence(&self) -> Sentence {
         match self {
-            Refusal::Syntax(text) => Sentence { template: "{0}", values: vec![text.clone()] },
+            Refusal::Syntax(text) => Sentence::verbatim(text),
             Refusal::NotManual => fill("manual mode is off; use 'lab manual on'", &[]),
             Refusal::Unsupported => {
                 fill("manual mode needs a simulated cluster without machines", &[])
@@ -221,20 +215,6 @@ impl Property {
             Property::NoCrashes => "No member crashes by itself",
             Property::IsolatedLeaderStepsDown => "An isolated leader steps down",
             Property::IsolatedMemberKeepsTerm => "An isolated member keeps its term",
-        })
-    }
-}
-
-impl Display for Sentence {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.template.split('{').try_for_each(|part| {
-            let value = part.split_once('}').and_then(|(place, rest)| {
-                Some((self.values.get(place.parse::<usize>().ok()?)?, rest))
-            });
-            match value {
-                Some((value, rest)) => write!(f, "{value}{rest}"),
-                None => f.write_str(part),
-            }
         })
     }
 }

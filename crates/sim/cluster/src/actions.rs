@@ -2,6 +2,7 @@
 //! network partitions.
 
 use member::{Input, MemberConfig, TICK_US, Trace};
+use primitives::fill;
 use proto::Profile;
 use session_input::{Action, ProcessAction};
 use timeline::sequence::ProcessState;
@@ -74,7 +75,7 @@ impl World {
                     self.external_clients.iter_mut().for_each(ExternalClients::heal);
                     self.resend_held(time);
                 }
-                self.log.record_action(time, "lab", "all partitions are healed");
+                self.log.record_action(time, "lab", fill("all partitions are healed", &[]));
                 self.log_remaining_firewalls(time);
             }
             Action::Disk { member, fault } => {
@@ -107,7 +108,7 @@ impl World {
             let event = Event::Member { incarnation: slot.incarnation, from: None, input };
             self.queue.push(at, Some(ActorId::Member(actor)), event);
         }
-        self.log.record_action(time, "lab", &format!("election timeouts now use seed {seed}"));
+        self.log.record_action(time, "lab", fill("election timeouts now use seed {0}", &[&seed]));
     }
 
     /// Index of the member with this name. `leader` names the current leader.
@@ -225,7 +226,7 @@ impl World {
             }
             (ProcessAction::Wipe, Process::Stopped | Process::Crashed) => {
                 self.members[usize::from(actor)].disk.wipe();
-                self.log.record_action(time, &name, "its data directory was deleted");
+                self.log.record_action(time, &name, fill("its data directory was deleted", &[]));
             }
             (ProcessAction::Wipe, _) => {
                 return Err(
@@ -238,7 +239,7 @@ impl World {
             (ProcessAction::Kill, _) => self.end_process(time, actor, MemberEnd::Killed),
             (ProcessAction::Pause, Process::Running) => {
                 self.members[usize::from(actor)].process = Process::Paused;
-                self.log.record_action(time, &name, "paused (SIGSTOP)");
+                self.log.record_action(time, &name, fill("paused (SIGSTOP)", &[]));
                 self.record_state(time, actor);
                 self.notify_paused(time, actor, true);
             }
@@ -250,10 +251,10 @@ impl World {
                 return Err(WrongProcessState.error(format!("{name} is not paused")));
             }
             (ProcessAction::Stop, _) => {
-                self.signal_process(time, actor, Input::Stop, "told to stop (SIGTERM)")
+                self.signal_process(time, actor, Input::Stop, fill("told to stop (SIGTERM)", &[]))
             }
             (ProcessAction::Trap, _) => {
-                self.signal_process(time, actor, Input::Trap, "told to trap")
+                self.signal_process(time, actor, Input::Trap, fill("told to trap", &[]))
             }
         }
         Ok(())
@@ -316,8 +317,9 @@ impl World {
         }
         let first_tick = (at / TICK_US + 1) * TICK_US;
         self.queue.push(first_tick, target, Event::Tick { incarnation });
-        self.log.record_action(time, &name, "started");
+        self.log.record_action(time, &name, fill("started", &[]));
         self.record_start(time, actor);
+        self.spread_latencies();
         if self.has_firewall() {
             self.filter_peer_links(Some(actor));
             self.record_firewalls(time, self.members[usize::from(actor)].machine);
@@ -326,9 +328,15 @@ impl World {
         self.push_notice(WorldEvent::Started { actor });
     }
 
-    pub(crate) fn signal_process(&mut self, time: Micros, actor: u16, input: Input, text: &str) {
+    pub(crate) fn signal_process(
+        &mut self,
+        time: Micros,
+        actor: u16,
+        input: Input,
+        text: primitives::Sentence,
+    ) {
         if matches!(input, Input::Stop | Input::Trap) {
-            self.note_signal(actor);
+            self.note_signal(actor, matches!(input, Input::Trap));
         }
         let slot = &self.members[usize::from(actor)];
         let event = Event::Member { incarnation: slot.incarnation, from: None, input };
@@ -360,7 +368,7 @@ impl World {
         }
         let slot = &mut self.members[actor];
         (slot.config.profile, slot.config.release) = (profile, None);
-        self.log.record_action(time, member, &format!("etcd {release} replaces its program"));
+        self.log.record_action(time, member, fill("etcd {0} replaces its program", &[&release]));
         Ok(())
     }
 
@@ -377,7 +385,7 @@ impl World {
             let event = Event::Member { incarnation, from: None, input };
             self.queue.push(at, Some(ActorId::Member(actor)), event);
         }
-        self.log.record_action(time, &name, "resumed (SIGCONT)");
+        self.log.record_action(time, &name, fill("resumed (SIGCONT)", &[]));
         self.record_state(time, actor);
         self.notify_paused(time, actor, false);
     }
@@ -440,7 +448,7 @@ impl World {
         if failed && !is_expected {
             self.checkers.record_crash(time, actor, end.reason());
         }
-        self.log.record_fault(time, &name, end.reason());
+        self.log.record_fault(time, &name, end.reason().into());
         self.record_state(time, actor);
         self.record_manual_exit(time, actor, &end);
         self.break_connections(time, actor, id);
@@ -509,7 +517,7 @@ impl World {
         }
         self.record_cut(time, &sides, false);
         let text: Vec<String> = groups.iter().map(|group| group.join(",")).collect();
-        self.log.record_action(time, "lab", &format!("cut {}", text.join(" | ")));
+        self.log.record_action(time, "lab", fill("cut {0}", &[&text.join(" | ")]));
         Ok(())
     }
 
@@ -526,13 +534,17 @@ impl World {
         }
         self.cut_links(&sources, &targets);
         self.record_cut(time, &[sources, targets], true);
-        self.log.record_action(time, "lab", &format!("cut {} > {}", from.join(","), to.join(",")));
+        self.log.record_action(
+            time,
+            "lab",
+            fill("cut {0}", &[&[from.join(","), to.join(",")].join(" > ")]),
+        );
         Ok(())
     }
 
     /// Resolves names to network endpoints. If machines have separate addresses, a name (even a
     /// member's) selects everything that runs on that machine. Otherwise it selects one member.
-    fn actors_named(&self, names: &[String]) -> Result<Vec<ActorId>, LabError> {
+    pub(crate) fn actors_named(&self, names: &[String]) -> Result<Vec<ActorId>, LabError> {
         let mut found = Vec::new();
         for name in names {
             if !self.has_network() {
@@ -571,13 +583,14 @@ impl World {
                 let text = format_role_change(role, term, &id_name(leader));
                 let slot = &mut self.members[usize::from(actor)];
                 slot.facts = crate::slot::RaftState { role, term, leader, ..slot.facts };
-                self.log.record_role_change(time, &slot.name, &text);
+                self.log.record_role_change(time, &slot.name, text);
                 self.record_state(time, actor);
             }
             Trace::Voted { term, vote } => {
-                let text = format!("votes for {} in term {term}", id_name(vote));
+                let text = fill("votes for {0} in term {1}", &[&id_name(vote), &term]);
                 let name = self.members[usize::from(actor)].name.clone();
-                self.log.record_role_change(time, &name, &text);
+                self.log.record_role_change(time, &name, text);
+                self.members[usize::from(actor)].notes.vote = (term, vote);
                 // A candidate's vote for itself is not sent.
                 if vote != self.members[usize::from(actor)].id {
                     self.maybe_crash_after_vote(time, actor);
@@ -601,8 +614,9 @@ impl World {
             Trace::Installed { index, revision } => {
                 let slot = &mut self.members[usize::from(actor)];
                 (slot.facts.applied, slot.revision) = (index, revision);
-                let text = format!("installs a snapshot: index {index}, revision {revision}");
-                self.log.record_role_change(time, &slot.name, &text);
+                let text =
+                    fill("installs a snapshot: index {0}, revision {1}", &[&index, &revision]);
+                self.log.record_role_change(time, &slot.name, text);
             }
             Trace::Membership { cluster_id, ref members, ref version } => {
                 let slot = &mut self.members[usize::from(actor)];

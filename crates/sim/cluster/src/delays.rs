@@ -6,6 +6,7 @@
 //! after a message of a given kind has arrived ([`Trigger`]).
 
 use primitives::MessageKind;
+use primitives::fill;
 use session_input::{Action, ProcessAction};
 
 use crate::queue::Event;
@@ -79,14 +80,19 @@ impl World {
     pub(crate) fn start_delay(&mut self, time: Micros, delay: Delay) {
         let until_us = time + delay.duration_us;
         let name = |member: u16| self.members[usize::from(member)].name.clone();
-        let (from, to, effect) = match delay.kind {
+        let link = |from, to| format!("{} > {}", name(from), name(to));
+        let duration_ms = delay.duration_us / 1_000;
+        let text = match delay.kind {
             DelayKind::SlowLink { from, to, extra_us } => {
                 self.network.slow(ActorId::Member(from), ActorId::Member(to), extra_us, until_us);
-                (from, to, format!("is {} ms slower", extra_us / 1_000))
+                fill(
+                    "the link {0} is {1} ms slower for {2} ms",
+                    &[&link(from, to), &(extra_us / 1_000), &duration_ms],
+                )
             }
             DelayKind::HoldLink { from, to, gap_us } => {
                 self.network.hold(ActorId::Member(from), ActorId::Member(to), gap_us, until_us);
-                (from, to, "holds its messages".into())
+                fill("the link {0} holds its messages for {1} ms", &[&link(from, to), &duration_ms])
             }
             DelayKind::Pause { member } => {
                 let [pause, resume] = [ProcessAction::Pause, ProcessAction::Resume]
@@ -97,8 +103,7 @@ impl World {
                 return;
             }
         };
-        let duration_ms = delay.duration_us / 1_000;
-        let text = format!("the link {} > {} {effect} for {duration_ms} ms", name(from), name(to));
-        self.log.record_action(time, "lab", &text);
+
+        self.log.record_action(time, "lab", text);
     }
 }

@@ -6,6 +6,7 @@
 
 use member::rng::{Purpose, random_range};
 use member::{DiskOp, Input, MemberBug, Output};
+use primitives::fill;
 use session_input::{Action, DiskFault, ProcessAction};
 
 use crate::LabErrorKind::InvalidDiskFault;
@@ -86,11 +87,11 @@ impl World {
         let text = match fault {
             DiskFault::Slow { latency_ms } => {
                 slot.disk_latency_us = Some((u64::from(latency_ms) * 1000).max(lookahead_us));
-                format!("its disk takes up to {latency_ms} ms for each operation")
+                fill("its disk takes up to {0} ms for each operation", &[&latency_ms])
             }
             DiskFault::Full { room_bytes } => {
                 slot.disk.set_free_bytes(Some(room_bytes));
-                format!("its disk has room for {room_bytes} more bytes")
+                fill("its disk has room for {0} more bytes", &[&room_bytes])
             }
             DiskFault::Rot { .. } if slot.disk.durable_bits() == 0 => {
                 return Err(
@@ -111,24 +112,24 @@ impl World {
                     .corrupt_bit(bit)
                     .ok_or_else(|| InvalidDiskFault.error("there is no such bit on its disk"))?;
                 self.disk_tally.rotten += 1;
-                format!("bit {bit} of its disk was flipped, in {path}")
+                fill("bit {0} of its disk was flipped, in {1}", &[&bit, &path])
             }
             DiskFault::Heal => {
                 slot.disk_latency_us = None;
                 slot.disk.set_free_bytes(None);
                 slot.disk.repair_corruption();
-                "its disk is healthy again".into()
+                fill("its disk is healthy again", &[])
             }
         };
         let name = slot.name.clone();
-        self.log.record_action(time, &name, &text);
+        self.log.record_action(time, &name, text);
         Ok(())
     }
 
     /// Damages the newest value in a member's database. The file stays valid, so only etcd's
     /// corruption checks or a comparison of hashes find it.
     pub(crate) fn corrupt_database(&mut self, time: Micros, actor: u16) -> Result<(), LabError> {
-        let text = "the newest value in its database is corrupted";
+        let text = fill("the newest value in its database is corrupted", &[]);
         let slot = &mut self.members[usize::from(actor)];
         let name = slot.name.clone();
         let is_alive = slot.process.is_alive();
@@ -203,13 +204,18 @@ impl World {
         slot.disk.wipe();
         slot.disk_is_lost = true;
         let name = slot.name.clone();
-        self.log.record_action(time, &name, "its disk is lost");
+        self.log.record_action(time, &name, fill("its disk is lost", &[]));
         self.disk_tally.lost += 1;
     }
 
     /// Makes a running member write its database without waiting for its next batch commit.
     pub fn commit_backend(&mut self, actor: u16) {
-        self.signal_process(self.now(), actor, Input::Commit, "told to write its database");
+        self.signal_process(
+            self.now(),
+            actor,
+            Input::Commit,
+            fill("told to write its database", &[]),
+        );
     }
 
     /// Cuts a member's power, and starts it once with `--force-new-cluster`. If no other member runs,

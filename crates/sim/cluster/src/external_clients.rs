@@ -7,6 +7,7 @@
 //! it. The owner enforces it at the socket, so that HTTP/2 pings go unanswered too.
 
 use member::Input;
+use primitives::fill;
 use session_input::Action;
 use world_view::LinkView;
 
@@ -265,8 +266,9 @@ impl World {
                         known.push(blackhole);
                     }
                 }
-                let text = format!("cut {client} {sign} {}", self.name(ActorId::Member(member)));
-                self.log.record_action(time, "lab", &text);
+                let link = format!("{client} {sign} {}", self.name(ActorId::Member(member)));
+                let text = fill("cut {0}", &[&link]);
+                self.log.record_action(time, "lab", text);
             }
         }
         Ok(())

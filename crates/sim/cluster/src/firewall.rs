@@ -11,6 +11,7 @@
 //! outliving a new rule because an earlier rule accepts them by state.
 
 use core::net::Ipv4Addr;
+use primitives::fill;
 
 use actor::Socket;
 use actor::firewall::{Firewall, Packet, Verdict};
@@ -40,8 +41,11 @@ impl World {
         if slot.firewall == firewall {
             return;
         }
-        let text =
-            if firewall.is_some() { "iptables rules changed" } else { "iptables rules removed" };
+        let text = if firewall.is_some() {
+            fill("iptables rules changed", &[])
+        } else {
+            fill("iptables rules removed", &[])
+        };
         slot.firewall = firewall;
         self.log.record_action(time, &slot.name, text);
         self.filter_peer_links(None);
@@ -56,7 +60,7 @@ impl World {
             self.log.record_action(
                 time,
                 &host.name,
-                "its iptables rules still apply; 'iptables -F' removes them",
+                fill("its iptables rules still apply; 'iptables -F' removes them", &[]),
             );
         }
     }

@@ -19,6 +19,8 @@ pub(crate) struct FlightRecord {
     pub(crate) sent_us: Micros,
     pub(crate) arrives_us: Micros,
     pub(crate) lost: bool,
+    /// When `lab drop` dropped it.
+    pub(crate) dropped_us: Option<Micros>,
 }
 
 #[derive(Default)]
@@ -44,6 +46,21 @@ impl Flights {
         {
             self.records.pop_front();
         }
+    }
+
+    /// The messages on a link that have not arrived before `time`, oldest first.
+    pub(crate) fn under_way(
+        &mut self,
+        time: Micros,
+        from: ActorId,
+        to: ActorId,
+    ) -> impl Iterator<Item = &mut FlightRecord> {
+        let on_link = self
+            .records
+            .iter_mut()
+            .map(|it| &mut it.1)
+            .filter(move |it| (it.from, it.to) == (from, to));
+        on_link.filter(move |it| it.arrives_us >= time && !it.lost && it.dropped_us.is_none())
     }
 
     /// Whether any message other than a heartbeat is in flight.

@@ -19,6 +19,7 @@ mod facts;
 mod firewall;
 mod flights;
 mod in_process;
+mod interventions;
 mod line_calls;
 mod machines;
 mod manual;

@@ -1,6 +1,7 @@
 //! Faults of whole machines: clock changes and total loss.
 
 use member::Input;
+use primitives::fill;
 
 use crate::LabErrorKind::{UnknownHost, UnsupportedAction};
 use crate::MemberEnd;
@@ -27,7 +28,8 @@ impl World {
         let host = self.machine_named(machine)?;
         let input = HostInput::Clock { by_us: by_s.saturating_mul(1_000_000) };
         self.queue.push(time, Some(ActorId::Host(host)), Event::Host(input));
-        self.log.record_action(time, machine, &format!("its clock is moved by {by_s:+} s"));
+        let seconds = format!("{by_s:+}");
+        self.log.record_action(time, machine, fill("its clock is moved by {0} s", &[&seconds]));
         Ok(())
     }
 
@@ -79,7 +81,11 @@ impl World {
         self.break_machine_calls(time, host);
         self.set_firewall(time, host, Default::default());
         self.queue.push(time, Some(ActorId::Host(host)), Event::Host(HostInput::Lost));
-        self.log.record_fault(time, name, "the machine was lost and replaced by an empty one");
+        self.log.record_fault(
+            time,
+            name,
+            fill("the machine was lost and replaced by an empty one", &[]),
+        );
         Ok(())
     }
 

@@ -2,6 +2,7 @@
 //! the program learns that they have ended.
 
 use member::{Input, MemberConfig, MemberInfo};
+use primitives::fill;
 use session_input::{Action, ProcessAction};
 
 use crate::data_dirs::DirKey;
@@ -185,7 +186,7 @@ impl World {
         if kill {
             self.end_process(time, actor, MemberEnd::Killed);
         } else {
-            self.signal_process(time, actor, Input::Stop, "told to stop (SIGTERM)");
+            self.signal_process(time, actor, Input::Stop, fill("told to stop (SIGTERM)", &[]));
         }
     }
 

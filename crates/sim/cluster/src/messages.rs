@@ -3,6 +3,7 @@
 use bytes::Bytes;
 use member::{CallId, Input};
 use primitives::MessageKind;
+use primitives::fill;
 use proto::{Metadata, Profile, Status};
 
 use crate::flights::FlightRecord;
@@ -125,8 +126,15 @@ impl World {
                 self.add_remote(from, to);
             }
         }
-        let flight =
-            FlightRecord { from: source, to: target, label, sent_us: time, arrives_us, lost };
+        let flight = FlightRecord {
+            from: source,
+            to: target,
+            label,
+            sent_us: time,
+            arrives_us,
+            lost,
+            dropped_us: None,
+        };
         self.add_flight(flight, CallLabel::default());
     }
 
@@ -187,11 +195,9 @@ impl World {
             let other = &self.members[usize::from(from)];
             let theirs = other.cluster_id;
             let ours = self.members[usize::from(to)].cluster_id;
-            let text = format!(
-                "refuses {}: request cluster ID mismatch (got {theirs:x} want {ours:x})",
-                other.name
-            );
-            self.log.record_action(time, &name, &text);
+            let error = format!("request cluster ID mismatch (got {theirs:x} want {ours:x})");
+            let text = fill("refuses {0}: {1}", &[&other.name, &error]);
+            self.log.record_action(time, &name, text);
         }
         // The refusal takes a round trip, so it follows the lines about the message itself.
         self.log_cluster_id_mismatch(time + self.options.network.latency_us, from, to);
@@ -534,6 +540,7 @@ fn call_flight(
         sent_us,
         arrives_us,
         lost: matches!(delivery, Delivery::Lost(_)),
+        dropped_us: None,
     }
 }
 

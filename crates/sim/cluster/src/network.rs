@@ -43,6 +43,8 @@ struct Link {
     last_arrival_us: Micros,
     /// Partitioned by the lab.
     cut: bool,
+    /// From `lab latency`. It stands for distance, so healing does not change it.
+    latency_us: Option<Micros>,
     /// Healing does not change this.
     filter: Filter,
     /// A snapshot came in the opposite direction, and its response uses the same connection.
@@ -149,7 +151,7 @@ impl Network {
         let rng = |purpose, ppm| {
             ppm > 0 && random_range(seed, purpose, stream_id, number, 0, 1_000_000) < ppm
         };
-        let mut arrives = now + options.latency_us;
+        let mut arrives = now + link.latency_us.unwrap_or(options.latency_us);
         if now < link.slow_until_us {
             arrives += link.extra_latency_us;
         }
@@ -185,9 +187,23 @@ impl Network {
         if link.is_cut() {
             return Delivery::Lost(now + latency_us / 2);
         }
-        let arrives = (now + latency_us).max(link.last_arrival_us);
+        let arrives = (now + link.latency_us.unwrap_or(latency_us)).max(link.last_arrival_us);
         link.last_arrival_us = arrives;
         Delivery::Arrives(arrives)
+    }
+
+    pub(crate) fn latency(&self, from: ActorId, to: ActorId) -> Option<Micros> {
+        self.links.get(&(from, to))?.latency_us
+    }
+
+    /// Sets it in both directions. No link becomes faster than the lookahead allows.
+    pub(crate) fn set_latency(&mut self, one: ActorId, other: ActorId, latency_us: Option<Micros>) {
+        if latency_us != self.latency(one, other) {
+            for ends in [(one, other), (other, one)] {
+                self.links.entry(ends).or_default().latency_us =
+                    latency_us.map(|it| it.max(self.options.latency_us));
+            }
+        }
     }
 
     pub(crate) fn slow(&mut self, from: ActorId, to: ActorId, extra_us: Micros, until_us: Micros) {

@@ -5,11 +5,12 @@
 
 use std::collections::VecDeque;
 
+use crate::events::Line;
 use member::Input;
-use primitives::Role;
+use primitives::{Role, Sentence};
 use session_input::StepTarget;
 use timeline::overview::{LeaderSpan, Mark, MarkKind, Overview, Query};
-use world_view::{LogKind, LogLine};
+use world_view::LogKind;
 
 use crate::slot::{Process, RaftState};
 use crate::{ActorId, Micros, World};
@@ -52,10 +53,11 @@ impl Recorder {
     }
 
     /// Inserts in time order, because the checkers report their findings late.
-    fn add_mark(&mut self, kind: MarkKind, line: &LogLine) {
+    fn add_mark(&mut self, kind: MarkKind, line: &Line) {
         let text = match line.actor.as_str() {
             "lab" => line.text.clone(),
-            actor => format!("{actor} {}", line.text),
+            actor => Sentence { values: vec![actor.into()], .."{0} {event}".into() }
+                .with("event", line.text.clone()),
         };
         let at = self.marks.partition_point(|mark| mark.at_us <= line.time_us);
         self.marks.insert(at, Mark { at_us: line.time_us, kind, text });
@@ -109,7 +111,7 @@ impl World {
                 if after.role == Role::Leader {
                     let actor = self.name(ActorId::Member(actor)).to_string();
                     let text = crate::events::format_role_change(after.role, after.term, "");
-                    let line = LogLine { time_us: time, actor, text, ..LogLine::default() };
+                    let line = Line { time_us: time, actor, text, ..Line::default() };
                     self.overview.add_mark(MarkKind::Election, &line);
                 }
             }
@@ -139,7 +141,7 @@ impl World {
 
     /// Logs a checker's finding and marks it.
     pub(crate) fn record_finding(&mut self, time_us: Micros, kind: LogKind, text: String) {
-        let line = LogLine { time_us, actor: "lab".into(), text, ..LogLine::default() };
+        let line = Line { time_us, actor: "lab".into(), text: text.into(), ..Line::default() };
         let is_violation = kind == LogKind::Violation;
         self.overview
             .add_mark(if is_violation { MarkKind::Violation } else { MarkKind::Fault }, &line);

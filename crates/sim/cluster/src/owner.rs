@@ -22,7 +22,7 @@ impl World {
 
     /// Adds a command to the event log.
     pub fn log_command(&mut self, text: &str) {
-        self.log.record_action(self.now(), "lab", text);
+        self.log.record_action(self.now(), "lab", text.into());
     }
 
     /// Gives a member an input, ahead of any call that is sent from now on.

@@ -5,7 +5,7 @@
 
 use member::{LogEvent, LogMessage};
 
-use crate::{MemberEvent, Micros, World};
+use crate::{ActorId, MemberEvent, Micros, World};
 
 /// Clocks that differ by more than this are logged.
 const CLOCK_DRIFT_US_MAX: Micros = 1_000_000;
@@ -34,12 +34,13 @@ impl World {
     }
 
     fn check_clock_drift(&mut self, time: Micros, actor: u16, peer: u16) {
+        let latency_us = self.network.latency(ActorId::Member(actor), ActorId::Member(peer));
         let [own, peer] = [actor, peer].map(|at| &self.members[usize::from(at)]);
         let drift_us = own.config.epoch_us.abs_diff(peer.config.epoch_us);
         if drift_us <= CLOCK_DRIFT_US_MAX {
             return;
         }
-        let round_trip_us = 2 * self.options.network.latency_us;
+        let round_trip_us = 2 * latency_us.unwrap_or(self.options.network.latency_us);
         let values =
             vec![format!("{:x}", peer.id), drift_us.to_string(), round_trip_us.to_string()];
         let event = LogEvent { message: LogMessage::ClockDrift, values };

@@ -82,16 +82,33 @@ impl Queue {
 
     /// Takes the first of the world's own events at that time.
     pub(crate) fn pop_action(&mut self, time: Micros) -> Option<Event> {
+        self.remove(time, None, 0)
+    }
+
+    fn remove(&mut self, time: Micros, actor: Option<ActorId>, at: usize) -> Option<Event> {
         let instant = self.instants.get_mut(&time)?;
-        let acts = instant.get_mut(&None)?;
-        let act = acts.pop_front();
-        if acts.is_empty() {
-            instant.remove(&None);
+        let events = instant.get_mut(&actor)?;
+        let event = events.remove(at);
+        if events.is_empty() {
+            instant.remove(&actor);
         }
         if instant.is_empty() {
             self.instants.remove(&time);
         }
-        act
+        event
+    }
+
+    /// Removes the matching event that has `later` matching ones after it at the same instant.
+    pub(crate) fn remove_from_back(
+        &mut self,
+        time: Micros,
+        actor: ActorId,
+        matches: &dyn Fn(&Event) -> bool,
+        later: usize,
+    ) -> Option<Event> {
+        let events = self.instants.get(&time)?.get(&Some(actor))?;
+        let at = (0..events.len()).rev().filter(|at| matches(&events[*at])).nth(later)?;
+        self.remove(time, Some(actor), at)
     }
 
     /// Takes the next actor's events at the earliest instant, if that is before `end`.

@@ -101,6 +101,17 @@ pub(crate) struct Recorder {
 }
 
 impl Recorder {
+    pub(crate) fn mark_lost(&mut self, flight: &FlightRecord) {
+        let wanted =
+            (flight.sent_us, flight.from, flight.to, flight.label.kind, flight.label.index);
+        let mut records = self.elections.records.iter_mut().chain(&mut self.traffic.records);
+        if let Some(record) = records
+            .find(|it| !it.is_lost && (it.sent_us, it.from, it.to, it.kind, it.index) == wanted)
+        {
+            record.is_lost = true;
+        }
+    }
+
     pub(crate) fn label_call(&mut self, path: &str, request: Option<&[u8]>) -> CallLabel {
         let name = match path {
             proto::http::METHOD => "HTTP",
@@ -126,7 +137,7 @@ impl Recorder {
 
     pub(crate) fn add_message(&mut self, flight: &FlightRecord, call: CallLabel) {
         use MessageKind as K;
-        let FlightRecord { from, to, ref label, sent_us, arrives_us, lost } = *flight;
+        let FlightRecord { from, to, ref label, sent_us, arrives_us, lost, .. } = *flight;
         let is_between_hosts = matches!((from, to), (ActorId::Host(_), ActorId::Host(_)));
         if is_between_hosts || label.kind == K::LinkHeartbeat {
             return;

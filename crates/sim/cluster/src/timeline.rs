@@ -17,6 +17,9 @@ impl World {
             Ok(Query::Metrics(range)) => primitives::encode(&self.metrics.query_range(range)),
             Ok(Query::Sequence(query)) => primitives::encode(&self.sequence(&query)),
             Ok(Query::Facts { since_us }) => self.encode_facts(since_us, self.now()),
+            Ok(Query::Events) => {
+                primitives::encode(&self.log.sentences(crate::view::LOG_LINES_MAX))
+            }
             Ok(Query::Membership) => self.encode_membership_report(),
             Ok(Query::History(_) | Query::Inside(_) | Query::Requests(_)) | Err(_) => Vec::new(),
         }

@@ -11,7 +11,7 @@ use crate::slot::{MemberSlot, Process, RaftState};
 use crate::{ActorId, Micros, World};
 
 /// Maximum event log lines and flights in a frame.
-const LOG_LINES_MAX: usize = 60;
+pub(crate) const LOG_LINES_MAX: usize = 60;
 const FLIGHTS_MAX: usize = 96;
 
 impl World {
@@ -33,7 +33,7 @@ impl World {
             violations: self.violations().to_vec(),
             losses: self.losses().to_vec(),
             checkers: self.checkers.property_names(),
-            members: (0..).zip(statuses).map(|(at, status)| self.member_view(at, status)).collect(),
+            members: (0..statuses.len() as u16).map(|at| self.member_view(at, statuses)).collect(),
             links: self.link_views(),
             flights,
             log: self.log.tail(LOG_LINES_MAX),
@@ -187,6 +187,7 @@ impl World {
         cuts.extend(self.blackhole_links().map(|link| format!("{}>{}", link.from, link.to)));
         let cuts = if cuts.is_empty() { "none".to_string() } else { cuts.join(" ") };
         text += &format!("cut links: {cuts}\n");
+        text += &self.format_distances();
         text += &self.format_external_clients();
         text += &format!("time: {} ms\n", self.now() / 1000);
         text
@@ -222,7 +223,55 @@ impl World {
         format!("{}:{}", host.unwrap_or(Ipv4Addr::LOCALHOST), slot.client_port())
     }
 
-    fn member_view(&self, at: u16, status_now: &MemberStatus) -> MemberView {
+    /// The status of a member when its process ended. Its last report is older if it ran in a
+    /// worker, which reports only for frames.
+    #[cold]
+    fn final_status(&self, at: u16, statuses: &[MemberStatus]) -> MemberStatus {
+        let slot = &self.members[usize::from(at)];
+        let state = self.member_state(at, self.now());
+        let peers = || {
+            self.members
+                .iter()
+                .zip(statuses)
+                .filter(|it| it.0.cluster_id == slot.cluster_id)
+                .map(|it| it.1)
+        };
+        let cell = |index| {
+            let term = state.term_at(index)?;
+            let known =
+                peers().flat_map(|it| &it.cells).find(|it| (it.index, it.term) == (index, term));
+            Some(member::StatusCell {
+                index,
+                term,
+                label: known.map(|it| it.label.clone()).unwrap_or_default(),
+            })
+        };
+
+        let mut status = statuses[usize::from(at)].clone();
+        let RaftState { term, commit, applied, last_index, .. } = slot.facts;
+        if (status.term, status.commit, status.last_index) == (term, commit, last_index)
+            || term == 0
+        {
+            return status;
+        }
+        let first_index = (last_index + 1).saturating_sub(primitives::LOG_CELLS_MAX as u64);
+        status.cells = (first_index..=last_index).filter_map(cell).collect();
+        status.keys =
+            peers().find(|it| it.revision == slot.revision).map_or(status.keys, |it| it.keys);
+        MemberStatus {
+            term,
+            commit,
+            applied,
+            last_index,
+            revision: slot.revision,
+            vote: state.vote,
+            ..status
+        }
+    }
+
+    fn member_view(&self, at: u16, statuses: &[MemberStatus]) -> MemberView {
+        let final_status = (!self.process(at).is_alive()).then(|| self.final_status(at, statuses));
+        let status_now = final_status.as_ref().unwrap_or(&statuses[usize::from(at)]);
         let slot = &self.members[usize::from(at)];
         let name = |id: u64| {
             let found = self.members.iter().find(|slot| slot.id == id && id != 0);
@@ -268,6 +317,7 @@ impl World {
             peer_url: slot.config.peer_urls().first().cloned().unwrap_or_default(),
             disk_bytes: slot.disk.used_bytes(),
             disk_unsynced_bytes: slot.disk.unsynced_bytes(),
+            zone: self.zone_of(at).into(),
         }
     }
 
@@ -285,6 +335,7 @@ impl World {
                     from: self.name(from).to_string(),
                     to: self.name(to).to_string(),
                     cut: self.network.is_cut(from, to),
+                    latency_ms: self.network.latency(from, to).map(|it| (it / 1000) as u32),
                 }
             })
             .collect()
@@ -302,8 +353,13 @@ impl World {
             term: label.term,
             text: describe_flight(record),
             sent_us: record.sent_us,
-            arrives_us: record.arrives_us,
-            lost: record.lost,
+            arrives_us: record.dropped_us.unwrap_or(record.arrives_us),
+            lost: record.lost || record.dropped_us.is_some(),
+            log_position: (label.index, label.log_term),
+            dropped_percent: record.dropped_us.map(|it| {
+                (it.saturating_sub(record.sent_us) * 100 / (record.arrives_us - record.sent_us))
+                    as u8
+            }),
         }
     }
 }

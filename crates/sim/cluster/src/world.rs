@@ -155,6 +155,8 @@ pub struct World {
     pub(crate) flights: Flights,
     pub(crate) sequence: crate::sequence::Recorder,
     pub(crate) recorder: crate::facts::Recorder,
+    /// The zone of each machine or member that is in one.
+    pub(crate) zones: Vec<(ActorId, String)>,
     /// The seed of the last `lab reseed`, for members that start later.
     pub(crate) new_seed: Option<u64>,
     /// The name in each `member add` command, by the id that it got.
@@ -210,6 +212,7 @@ impl World {
             sequence: Default::default(),
             recorder: Default::default(),
             new_seed: None,
+            zones: Vec::new(),
             given_names: Vec::new(),
             log: EventLog::default(),
             overview: Default::default(),

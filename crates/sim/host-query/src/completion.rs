@@ -19,5 +19,5 @@ pub struct Candidate {
     /// The text shown in a list.
     pub shown: String,
     /// A few words, such as a flag's meaning; may be empty.
-    pub about: String,
+    pub about: primitives::Sentence,
 }

@@ -117,6 +117,8 @@ pub struct GoalView {
     pub met: bool,
     /// Why the goal is not met. Empty when it is.
     pub reason: String,
+    /// The same for translation, unless the goal has a message of its own.
+    pub sentence: Option<primitives::Sentence>,
 }
 
 impl StepEvaluation {

@@ -10,6 +10,10 @@ usage: lab kill|stop|start|pause|resume|wipe|trap MEMBER
        lab cut 'm1|m2,m3'     partition the network (also: lab partition)
        lab cut 'm1>m2'        cut one direction only
        lab heal               heal all partitions
+       lab latency m1 m2 80ms|off     set the one-way latency of a link
+       lab zone NAME m1,m2|none       group members into a zone
+       lab timeout m2[,m3]    let election timeouts run out now
+       lab drop m1 m2 append  drop a message that is in flight
        lab disk MEMBER slow 200ms|full [BYTES]|rot|heal
        lab corrupt MEMBER     change the newest value in its database
        lab upgrade MEMBER 3.7         upgrade or downgrade a stopped member
@@ -34,7 +38,9 @@ usage: lab kill|stop|start|pause|resume|wipe|trap MEMBER
 ";
 
 /// The `lab` commands of manual mode. The world parses them, with crate `board`.
-pub const MANUAL_VERBS: [&str; 26] = [
+pub const MANUAL_VERBS: [&str; 28] = [
+    "latency",
+    "zone",
     "manual",
     "rule",
     "hold-writes",

@@ -34,6 +34,8 @@ pub struct Facts {
     /// Each member's copy of the entries of the user's requests, and of expired leases.
     pub copies: VecDeque<EntryCopy>,
     pub snapshots: VecDeque<SnapshotFact>,
+    /// By member: its state after each of its latest turns that changed it.
+    pub histories: Vec<VecDeque<(Micros, MemberState)>>,
     /// Changes of keys up to this time may be missing.
     pub writes_complete_us: Micros,
 }
@@ -61,6 +63,10 @@ pub struct ClusterState {
     pub members: Vec<MemberState>,
     /// The links between members that carry no messages.
     pub cuts: Vec<Link>,
+    /// The links whose TLS handshake fails.
+    pub broken: Vec<Link>,
+    /// Those that `lab latency` has set.
+    pub latencies_ms: Vec<(Link, u32)>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -82,6 +88,14 @@ pub struct MemberState {
     pub voters: u64,
     /// The number of its voters that have never run.
     pub unstarted_voters: u8,
+    /// Its learners, like `voters`.
+    pub learners: u64,
+    /// The id of each member in its list that has never run, and whether that is a learner.
+    pub unstarted: Vec<(u64, bool)>,
+    /// The id of the member that it has voted for in its term, or 0.
+    pub vote: u64,
+    /// While it campaigns, the ids of the members whose votes or pre-votes it has received.
+    pub votes: Vec<u64>,
     /// Its election timer, while no heartbeats reset it.
     pub timer: Option<Timer>,
 }
@@ -144,6 +158,8 @@ pub enum FaultKind {
         end: ProcessState,
         error: String,
         failed_start_us: Micros,
+        /// It crashed because of `lab trap`.
+        is_trap: bool,
     },
     Paused {
         member: u16,
@@ -194,6 +210,19 @@ pub enum FaultKind {
         machine: u16,
         path: String,
         is_api_server: bool,
+    },
+    /// `lab timeout`. It is over at once, as is `Dropped`.
+    Timeout {
+        member: u16,
+    },
+    Dropped {
+        link: Link,
+        kind: primitives::MessageKind,
+    },
+    /// In both directions.
+    Latency {
+        link: Link,
+        latency_us: Micros,
     },
 }
 

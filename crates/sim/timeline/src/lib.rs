@@ -4,6 +4,7 @@
 //! Queries and answers cross `frame` as bytes, so that a change here does not rebuild the simulated
 //! machines.
 
+pub mod events;
 pub mod facts;
 
 pub mod membership;
@@ -36,4 +37,6 @@ pub enum Query {
     Membership,
     /// Answered by one member and the world, with [`mvcc_report::inside::Report`].
     Inside(mvcc_report::inside::Query),
+    /// Answered with [`events::Events`].
+    Events,
 }

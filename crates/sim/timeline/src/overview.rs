@@ -38,7 +38,7 @@ pub struct Mark {
     pub at_us: Micros,
     pub kind: MarkKind,
     /// The line of the event log, such as `m1 becomes leader of term 2`.
-    pub text: String,
+    pub text: primitives::Sentence,
 }
 
 /// In ascending order of importance.

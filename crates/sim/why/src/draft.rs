@@ -1,7 +1,7 @@
 //! An explanation while it is being built, and the steps that tell of faults.
 
 use primitives::Micros;
-use timeline::facts::{ClusterState, Facts, Fault, FaultKind, Link, TypedLine};
+use timeline::facts::{ClusterState, Facts, Fault, FaultKind, Link, MemberState, TypedLine};
 use timeline::sequence::ProcessState;
 
 use crate::{Check, Explanation, Mark, Message, Sentence, Step, fill, format_seconds, markup};
@@ -111,7 +111,14 @@ impl<'f> Draft<'f> {
     }
 
     pub(crate) fn finish(mut self) -> Explanation {
-        self.out.steps.sort_by_key(|step| step.state.time_us);
+        crate::interventions::annotate(&mut self);
+        let mut steps = std::mem::take(&mut self.out.steps);
+        for step in &mut steps {
+            self.complete_instant(&mut step.state);
+            step.before = self.state_at(step.state.time_us.saturating_sub(1));
+        }
+        steps.sort_by_key(|step| step.state.time_us);
+        self.out.steps = steps;
         self.out.causes.sort_by_key(|cause| cause.time_us);
         self.out
     }
@@ -129,7 +136,13 @@ impl<'f> Draft<'f> {
     }
 
     pub(crate) fn step(&mut self, state: &ClusterState, text: Sentence) -> &mut Step {
-        self.out.steps.push(Step { text, detail: None, state: state.clone(), marks: Vec::new() });
+        self.out.steps.push(Step {
+            text,
+            detail: None,
+            state: state.clone(),
+            before: ClusterState::default(),
+            marks: Vec::new(),
+        });
         self.out.steps.last_mut().expect("it was just pushed")
     }
 
@@ -177,7 +190,20 @@ impl<'f> Draft<'f> {
             .chain(writes.iter().map(|it| &it.state))
             .chain([now]);
         let latest = states.filter(|it| it.time_us <= time_us).max_by_key(|it| it.time_us);
-        ClusterState { time_us, ..latest.unwrap_or(now).clone() }
+        let mut state = ClusterState { time_us, ..latest.unwrap_or(now).clone() };
+        self.complete_instant(&mut state);
+        state
+    }
+
+    /// A fact is recorded in the middle of its instant, and other members may have changed since the
+    /// latest fact. This gives each member its state at the end of the instant.
+    fn complete_instant(&self, state: &mut ClusterState) {
+        for (member, history) in state.members.iter_mut().zip(&self.facts.histories) {
+            if let Some((_, known)) = history.iter().rfind(|it| it.0 <= state.time_us) {
+                let MemberState { process, timer, synced_us, .. } = *member;
+                *member = MemberState { process, timer, synced_us, ..known.clone() };
+            }
+        }
     }
 
     /// Blames the faults' inputs, and begins the summary and the steps with them.
@@ -245,7 +271,9 @@ impl<'f> Draft<'f> {
 
     /// Adds a step for a member that is still down because its last start failed.
     fn tell_failed_start(&mut self, down: &Fault, faults: &[&Fault]) {
-        let FaultKind::Down { member, end, error, failed_start_us } = &down.kind else { return };
+        let FaultKind::Down { member, end, error, failed_start_us, .. } = &down.kind else {
+            return;
+        };
         if error.is_empty() || down.repair.is_some() {
             return;
         }
@@ -265,13 +293,17 @@ impl<'f> Draft<'f> {
     }
 
     /// `group` holds all members that went down in the same way, if they share the step.
-    fn describe_fault(&self, fault: &Fault, group: &[u16]) -> (Sentence, Option<Sentence>) {
+    pub(crate) fn describe_fault(
+        &self,
+        fault: &Fault,
+        group: &[u16],
+    ) -> (Sentence, Option<Sentence>) {
         let text = match &fault.kind {
-            FaultKind::Down { member, end, error, .. } => {
+            FaultKind::Down { member, end, error, is_trap, .. } => {
                 let name =
                     if group.is_empty() { self.name(*member).into() } else { self.names(group) };
                 let text = match end {
-                    ProcessState::Crashed if error.ends_with("told to trap") => {
+                    ProcessState::Crashed if *is_trap => {
                         fill("You made {0} crash, with `lab trap`", &[&name])
                     }
                     ProcessState::Crashed => fill("{0} exited with an error", &[&name]),
@@ -336,6 +368,17 @@ impl<'f> Draft<'f> {
             FaultKind::Unstarted { .. } => {
                 fill("You added a member that has not started, but counts for the quorum", &[])
             }
+            FaultKind::Timeout { member } => {
+                fill("You made the timer of {0} run out", &[&self.name(*member)])
+            }
+            FaultKind::Dropped { link: (from, to), kind } => fill(
+                "You dropped a message from {0} to {1}: `{2}`",
+                &[&self.name(*from), &self.name(*to), &board::message_name(*kind)],
+            ),
+            FaultKind::Latency { link: (one, other), latency_us } => fill(
+                "You set the latency between {0} and {1} to {2} ms",
+                &[&self.name(*one), &self.name(*other), &(latency_us / 1000)],
+            ),
             FaultKind::Clock { machine } => {
                 fill("You moved the clock of {0}", &[&self.machine(*machine)])
             }

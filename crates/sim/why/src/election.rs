@@ -1,5 +1,6 @@
 //! Explains the leadership: why the last leader lost it, and each round of the election after it.
 
+use crate::interventions::{forced_timeouts, latency};
 use primitives::{Micros, Role};
 use timeline::facts::{
     CampaignTrigger, ClusterState, Facts, Fault, FaultKind, RaftDecision, RaftEvent, RaftFact,
@@ -278,7 +279,25 @@ fn tell_root_cause<'f>(
     let has_stepped_down = candidate == old_leader || decisions.next_back() == Some(true);
     let for_disks =
         || find(time_us, true).or_else(|| find(time_us.saturating_sub(silence_us), true));
-    match blamed.or_else(|| for_disks().filter(|_| has_stepped_down)) {
+    // A rise in latency leaves a gap between two heartbeats, and between two of their responses.
+    let for_latency = || {
+        let peers = voters_of(&state.members[usize::from(old_leader)])
+            .into_iter()
+            .filter(|it| has_stepped_down || *it == candidate);
+        let slow = peers.filter_map(|it| latency(facts, (old_leader, it), time_us));
+        let gaps = slow.filter(|(latency_us, fault)| {
+            2 * latency_us >= SLOW_DISK_US
+                && time_us < fault.state.time_us + 2 * latency_us + 2 * silence_us
+        });
+        Some(Vec::from_iter(gaps.map(|it| it.1))).filter(|it| !it.is_empty())
+    };
+    // `tell_timer` names that cause.
+    let is_forced = forced_timeouts(facts, time_us).iter().any(|it| it.0 == candidate);
+    match blamed
+        .or_else(|| for_disks().filter(|_| has_stepped_down))
+        .or_else(|| for_latency().filter(|_| !is_forced))
+    {
+        None if is_forced => {}
         Some(blamed) => {
             draft.blame(&blamed);
             draft.tell_repairs(&blamed, end_us);
@@ -410,17 +429,22 @@ fn tell_timer(
     let Some(timeout_us) = timeout_us(draft, round) else { return };
     let first = round.candidate();
     let name = draft.name(first);
-    // The picture shows the instant before the campaign.
-    let mut state = round.campaign.state.clone();
-    let own = &mut state.members[usize::from(first)];
-    own.term = round.term - 1;
-    own.role = Role::Follower;
-    own.timer = Some(crate::Timer { due_us: round.time_us(), timeout_us });
-    if let Some(tied) = tied {
-        let timer = self::timeout_us(draft, tied)
-            .map(|timeout_us| crate::Timer { due_us: tied.time_us(), timeout_us });
-        state.members[usize::from(tied.candidate())].timer = timer;
+    let state = &round.campaign.state;
+    let (forced, faults): (Vec<u16>, Vec<&Fault>) =
+        forced_timeouts(draft.facts, round.time_us()).into_iter().unzip();
+    if forced.contains(&first) {
+        let text = match forced.len() {
+            1 => fill("You made the timer of {0} run out", &[&name]),
+            _ => fill(
+                "You made the timers of {0} run out at the same time",
+                &[&draft.names(&forced)],
+            ),
+        };
+        faults.iter().for_each(|it| draft.blame_line(it.inputs.last()));
+        draft.main_step(state, text).typed(faults[0].inputs.last()).mark(round.votes(0));
+        return;
     }
+
     let text = match tied {
         Some(tied) => fill(
             "The timers of {0} and {1} ran out at the same time",
@@ -436,7 +460,7 @@ fn tell_timer(
         None if order == TimerOrder::Next => fill("The timer of {0} ran out next", &[&name]),
         None => fill("The timer of {0} ran out", &[&name]),
     };
-    let step = draft.step(&state, text).mark(Mark::Race { first, timeout_us });
+    let step = draft.step(state, text).mark(Mark::Race { first, timeout_us });
     step.detail(fill(
         "Each member waits for a heartbeat for a time that it chooses at random",
         &[],

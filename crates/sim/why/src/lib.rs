@@ -10,6 +10,7 @@
 mod access;
 mod draft;
 mod election;
+mod interventions;
 mod keys;
 mod kubectl;
 pub mod markup;
@@ -24,15 +25,15 @@ mod unavailable;
 
 use std::fmt::{self, Display};
 
-pub use board::Sentence;
-use primitives::Micros;
+pub use primitives::Sentence;
+use primitives::{Micros, fill};
 pub use timeline::facts::{ClusterState, Facts, MemberState, Timer, TypedLine};
 pub use timeline::sequence::ProcessState;
 
 use draft::Draft;
 pub use message::Message;
 pub use narration::{has_slow_disk, narrate, was_refused};
-pub use replay::replay;
+pub use replay::{replay, replay_election};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Question {
@@ -132,6 +133,8 @@ pub struct Step {
     pub text: Sentence,
     pub detail: Option<Sentence>,
     pub state: ClusterState,
+    /// The instant before, from which the step's picture moves on.
+    pub before: ClusterState,
     pub marks: Vec<Mark>,
 }
 
@@ -193,10 +196,6 @@ pub fn explain(facts: &Facts, question: &Question) -> Explanation {
         Question::Alarm => keys::explain_alarm(&mut draft),
     }
     draft.finish()
-}
-
-fn fill(template: &'static str, values: &[&dyn Display]) -> Sentence {
-    Sentence { template, values: values.iter().map(ToString::to_string).collect() }
 }
 
 /// `1.2 s`, or `40 ms` below a tenth of a second.

@@ -174,7 +174,10 @@ pub(crate) fn explain_recovery(draft: &mut Draft<'_>, member: u16) {
         let left_us = blamed.iter().map(|it| it.state.time_us).min().unwrap_or(0);
         let meanwhile =
             || facts.raft.iter().filter(|it| (left_us..=start_us).contains(&it.state.time_us));
-        let win = meanwhile().rfind(|it| election::is_win(it) && it.member != member);
+        // An election after its return is not the one in whose term the others committed.
+        let win = meanwhile().rfind(|it| {
+            election::is_win(it) && it.member != member && it.state.time_us <= state.time_us
+        });
         if let Some(win) = win {
             let term = win.state.members[usize::from(win.member)].term;
             let text = fill(

@@ -25,6 +25,8 @@ pub enum Message {
     /// A reply that deposes a leader.
     HigherTerm(u64),
     Transfer,
+    /// The user has dropped it.
+    Dropped(MessageKind),
 }
 
 impl Message {
@@ -42,6 +44,7 @@ impl Message {
             Message::VoteRequest { .. } => MessageKind::Vote,
             Message::Vote | Message::Refusal(_) => MessageKind::VoteReply,
             Message::Transfer => MessageKind::TimeoutNow,
+            Message::Dropped(kind) => *kind,
         }
     }
 
@@ -72,6 +75,7 @@ impl Message {
             Message::Vote => fill("Yes", &[]),
             Message::Refusal(reason) => reason.clone(),
             Message::HigherTerm(term) => fill("I am in term {0}", &[term]),
+            Message::Dropped(kind) => Sentence::verbatim(board::message_name(*kind)),
             Message::Transfer => fill("Campaign now", &[]),
         }
     }

@@ -76,6 +76,9 @@ pub(crate) fn faults_between(
         FaultKind::DamagedData { .. }
         | FaultKind::Corruption { .. }
         | FaultKind::Clock { .. }
+        | FaultKind::Timeout { .. }
+        | FaultKind::Dropped { .. }
+        | FaultKind::Latency { .. }
         | FaultKind::Edit { .. } => false,
         _ => true,
     };

@@ -27,6 +27,20 @@ pub fn replay(facts: &Facts, input_us: Micros) -> Option<Explanation> {
         (None, Some(repair)) => member::explain_recovery(&mut draft, repair.member),
         (None, None) => request::explain_run(&mut draft, Some(run?)),
     }
+    moving_steps(draft, input_us)
+}
+
+/// The steps of the last election, whatever caused it.
+pub fn replay_election(facts: &Facts) -> Option<Explanation> {
+    let mut draft = Draft::new(facts);
+    election::explain_leader(
+        &mut draft,
+        facts.raft.iter().rfind(|it| election::is_win(it))?.member,
+    );
+    moving_steps(draft, 0)
+}
+
+fn moving_steps(draft: Draft<'_>, input_us: Micros) -> Option<Explanation> {
     let mut explanation = draft.finish();
     explanation.steps.retain(|step| step.state.time_us >= input_us);
     // The user has just seen the input itself.

@@ -130,6 +130,8 @@ pub struct MemberView {
     /// Bytes on its simulated disk, and those not yet synced.
     pub disk_bytes: u64,
     pub disk_unsynced_bytes: u64,
+    /// From `lab zone`; empty for none.
+    pub zone: String,
 }
 
 impl MemberView {
@@ -165,6 +167,8 @@ pub struct LinkView {
     pub to: String,
     pub cut: bool,
     pub lock: LinkTls,
+    /// The one-way latency, if `lab latency` has set it.
+    pub latency_ms: Option<u32>,
 }
 
 /// The TLS state of a link between members.
@@ -196,6 +200,10 @@ pub struct Flight {
     /// When it arrives or, if `lost`, when it is dropped.
     pub arrives_us: Micros,
     pub lost: bool,
+    /// The index and the term of the sender's last entry or, in an append, of the entry before its first.
+    pub log_position: (u64, u64),
+    /// How much of its way it had covered when `lab drop` dropped it, in percent.
+    pub dropped_percent: Option<u8>,
 }
 
 /// A line of the event log.

@@ -322,6 +322,7 @@ impl Controller {
     pub(crate) fn perform_input(self: &Rc<Self>, input: Input) -> Deferred {
         match input {
             Input::Line { host, line } => return self.exec_now(&host, line),
+            Input::Intervention { line, run_ms } => return requests::intervene(self, line, run_ms),
             Input::Action(action) => return self.perform_action(action),
             Input::Seek { branch, time_us } => return seek_time(self, branch, time_us),
             Input::Upload { host, name, content } => return upload_now(self, host, name, content),
@@ -357,6 +358,7 @@ impl Controller {
         self.dispatch(Event::Replay(match action {
             Action::Hold => ReplayEvent::Pause,
             Action::Play => ReplayEvent::Resume,
+            _ if action.is_about_time() => ReplayEvent::Stop,
             _ => ReplayEvent::UserActed,
         }));
         let (call, deferred) = self.register_call();
@@ -511,7 +513,7 @@ impl Controller {
         };
         self.dispatch(Event::FromLab(message));
         arriving.iter().for_each(|seeking| on_seek_finished(self, seeking));
-        trap.iter().for_each(|text| recover_from_trap(self, text));
+        trap.iter().for_each(|text| recover_from_trap(self, text.as_deref()));
         handle_log_change(self, log_change);
         self.apply_settlement(answer, calls);
         if fatal {

@@ -15,7 +15,8 @@ use wasm_bindgen::JsCast;
 const TICK_MS: u32 = 300;
 
 /// The parts of the page in which a pointer press is not an action on the cluster.
-const KEEPS_REPLAY: &str = ".caption-bar, .hold, .lesson-step, .present-next";
+const KEEPS_REPLAY: &str =
+    ".headline, .replay-buttons, .stage-note,  .hold, .lesson-step, .present-next";
 
 /// Any other pointer press ends a replay, since a user who acts needs to see the current state.
 pub(crate) fn install(controller: &Rc<Controller>) {
@@ -45,7 +46,7 @@ fn prepare_replay(controller: &Rc<Controller>) {
     let event = match (&replays.facts, controller.lazy_functions.get()) {
         (FactsQuery::Due(_), None) => ReplayEvent::Built(None),
         (FactsQuery::Due(time_us), _) if *time_us <= state.session.frame.time_us => {
-            let since_us = replays.action.as_ref().map_or(0, |it| it.time_us).max(1);
+            let since_us = replays.facts_since_us();
             controller.ask(Encoded(timeline::Query::Facts { since_us }), |controller, facts| {
                 controller.change_state(|state| state.session.diagram.replays.receive_facts(facts));
             });
@@ -63,9 +64,7 @@ fn prepare_replay(controller: &Rc<Controller>) {
 /// Advances the replay, if one is playing. Called after every render.
 pub(crate) fn advance_replay(controller: &Rc<Controller>) {
     prepare_replay(controller);
-    if !controller.state().session.diagram.replays.is_playing()
-        || controller.state().session.diagram.replays.is_paused
-    {
+    if !controller.state().session.diagram.replays.needs_ticks() {
         return;
     }
     let next = {

@@ -4,7 +4,8 @@ use super::Controller;
 use super::idle::record_activity;
 use super::input_queue::{Input, submit_input};
 use super::seek::{can_seek, seek, seek_time, visit};
-use crate::activity::effects::send;
+use crate::activity::effects::{notify, send};
+use crate::activity::lesson::update::LessonEvent;
 use crate::activity::state::Event;
 use crate::activity::state::layout::Pane;
 use crate::activity::state::page::PageEvent;
@@ -12,16 +13,18 @@ use crate::activity::state::settings::{Settings, change_settings};
 use crate::activity::state::terminal::TerminalEvent;
 use crate::activity::update::ActivityEvent;
 use crate::browser::dom::element_by_testid;
+use crate::browser::fetch::when_settled;
 use crate::browser::promise::Deferred;
 use crate::session::branches::{BranchEvent, SeekTarget};
 use crate::session::connection::Connection;
 use crate::session::handle::{Request, SessionHandle, SessionOwner};
+use crate::session::replay::ReplayEvent;
 use crate::session::state::SessionState;
 use crate::terminal::editor::OpenFile;
 use crate::terminal::{TerminalHandle, TerminalOwner, TerminalRequest};
 use bytes::Bytes;
-use frame::session::SessionInput;
-use frame::{FromLab, ToLab};
+use frame::session::{DIRECT_HOST, SessionInput};
+use frame::{Action, FromLab, ToLab};
 use std::cell::Ref;
 use std::rc::Rc;
 
@@ -55,6 +58,9 @@ impl SessionOwner for Controller {
     fn handle_request(self: Rc<Self>, request: Request) {
         match request {
             Request::Act(action) => self.submit_button_action(action),
+            Request::Intervene { line, run_ms } => {
+                drop(submit_input(&self, Input::Intervention { line, run_ms }))
+            }
             Request::Run { host, line } => {
                 self.dispatch(TerminalEvent::SwitchConsole(host.clone()));
                 self.exec(&host, line);
@@ -184,4 +190,24 @@ pub(crate) fn close_first_editor(controller: &Rc<Controller>) {
     for open in edits.iter().filter(|open| Some(&open.host) == hosts.first()) {
         controller.finish_edit(&open.host, open.edit, None);
     }
+}
+
+pub(super) fn intervene(controller: &Rc<Controller>, line: String, run_ms: u64) -> Deferred {
+    record_activity(controller);
+    controller.dispatch(Event::Replay(ReplayEvent::UserActed));
+    let (call, deferred) = controller.register_call();
+    controller.dispatch(TerminalEvent::ActionSent { call, line: line.clone() });
+    notify(controller, LessonEvent::Attempt(line.clone()));
+    controller
+        .connection
+        .send(&ToLab::Input { call, input: SessionInput::Exec { host: DIRECT_HOST.into(), line } });
+
+    let (controller, epoch) = (Rc::clone(controller), controller.epoch());
+    when_settled(&deferred.promise, move |result| {
+        let frame = Rc::clone(&controller.state().session.frame);
+        if result.is_ok() && frame.held && run_ms > 0 && controller.epoch() == epoch {
+            controller.act_without_echo(Action::Run { until_ms: frame.time_us / 1000 + run_ms });
+        }
+    });
+    deferred
 }

@@ -12,6 +12,7 @@ use crate::activity::{Activity, ActivityKind};
 use crate::browser::language::fill;
 use crate::browser::promise::Deferred;
 use crate::session::branches::{BranchEvent, Branches, PendingSeek, SeekTarget};
+use crate::session::conductor::NO_DOWNLOAD;
 use crate::session::params::Params;
 use frame::session::{Moment, RecordedInput, Seek, SessionInput};
 use frame::{Action, FromLab, Micros, ToLab, session};
@@ -254,7 +255,7 @@ pub(crate) fn on_seek_finished(controller: &Rc<Controller>, seeking: &PendingSee
 }
 
 /// After a trap on a machine, goes back to just before the command that was running.
-pub(crate) fn recover_from_trap(controller: &Rc<Controller>, text: &str) {
+pub(crate) fn recover_from_trap(controller: &Rc<Controller>, text: Option<&str>) {
     let (branch, log) = {
         let state = controller.state();
         (state.session.branches.current, state.session.branch_log(state.session.branches.current))
@@ -265,20 +266,21 @@ pub(crate) fn recover_from_trap(controller: &Rc<Controller>, text: &str) {
         !matches!(input.what, SessionInput::Act(_)) && !log.results.contains_key(index)
     };
     let Some((index, input)) = commands.iter().rfind(is_running).or(commands.last()) else {
-        return controller.dispatch(Event::Fatal(fill("The simulation crashed: {0}", &[&text])));
+        return controller.dispatch(Event::Fatal(fill(
+            "The simulation crashed: {0}",
+            &[&text.unwrap_or(NO_DOWNLOAD)],
+        )));
     };
     let command = draw::wording::ellipsise(&input.what.command().unwrap_or_default(), 60);
-    // `web/machines.js` reports this text.
-    let notice = if text == "cancelled" {
-        fill(
+    let notice = match text {
+        None => fill(
             "The command \u{2018}{0}\u{2019} needs programs that could not be downloaded. The session is back at the moment before it.",
             &[&command],
-        )
-    } else {
-        fill(
+        ),
+        Some(text) => fill(
             "A bug in the lab crashed the command \u{2018}{0}\u{2019} ({1}). The session is back at the moment before it.",
             &[&command, &text],
-        )
+        ),
     };
     controller.dispatch(PageEvent::Notice(notice));
     fork(controller, branch, Moment { time_us: input.time_us, inputs: *index });

@@ -11,14 +11,13 @@ use crate::activity::effects::today;
 use crate::activity::library::open_library;
 use crate::activity::setup_progress::render_progress_bar;
 use crate::browser::dom::keep_focus;
-use crate::browser::language::{fill, say, translate, translate_worker_text};
+use crate::browser::language::{fill, say, translate};
 use crate::widgets::goals;
 use crate::widgets::icons::{Icon, render_icon_button};
 use crate::widgets::reveal::use_reveal;
-use crate::widgets::text::render_code_spans;
+use crate::widgets::text::render_sentence;
 use draw::library::Category;
 use draw::texts;
-use draw::worker_texts::translate_reason;
 use frame::Drill;
 use std::rc::Rc;
 use yew::prelude::*;
@@ -177,10 +176,12 @@ fn render_task(props: &Props, drill: &Drill) -> Html {
     let goals = drill_state.goals.iter().enumerate();
     let goals = goals.map(|(at, goal)| {
         let lang = crate::browser::language::current_code();
-        let text = html! { <span {lang}>{ render_code_spans(&translate(&goal.text)) }</span> };
-        let (reason, lang) = translate_worker_text(&goal.reason, translate_reason);
-        let goal = frame::GoalView { reason, ..goal.clone() };
-        goals::render_goal(at, &goal, Some(text), &lang, false)
+        let text = drill
+            .sentences
+            .goals
+            .get(at)
+            .map(|it| html! { <span {lang}>{ render_sentence(it) }</span> });
+        goals::render_goal(at, goal, text, "en", false)
     });
     let outcome = say(match (drill_state.shows_solution, drill_state.shows_hint) {
         (true, _) => "You used the solution, so this drill will come back soon.",
@@ -197,14 +198,12 @@ fn render_task(props: &Props, drill: &Drill) -> Html {
                 </span>
                 <span class="chip">{ fill("{0} min", &[&drill.minutes]) }</span>
             </p>
-            <p class="prose" data-testid="drill-task">
-                { render_code_spans(&translate(&drill.task)) }
-            </p>
+            <p class="prose" data-testid="drill-task">{ render_sentence(&drill.sentences.task) }</p>
             { goals::render_list("drill-goals", false, goals.collect()) }
             <div class="hints" hidden={!drill_state.shows_hint}>
                 <div>
                     <h3>{ say("Hint") }</h3>
-                    <p class="prose">{ render_code_spans(&translate(&drill.hint)) }</p>
+                    <p class="prose">{ render_sentence(&drill.sentences.hint) }</p>
                 </div>
             </div>
             <div class="model-solution" hidden={!drill_state.shows_solution}>

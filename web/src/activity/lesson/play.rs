@@ -392,7 +392,7 @@ pub(super) fn check_replay(update: &mut Update<'_>, session: u64, at: usize) {
     let diagram = &update.state.session.diagram;
     let is_behind = !Rc::ptr_eq(&update.state.session.diagram_frame(), &diagram.shown_frame);
     let is_hidden = !update.env.is_screen_large && update.state.page.pane == Pane::Lesson;
-    if is_behind && !is_hidden && !diagram.replays.is_paused && update.env.session == session {
+    if is_behind && !is_hidden && !diagram.replays.is_paused() && update.env.session == session {
         return update.push(Effect::After(REPLAY_POLL_MS, LessonEvent::CheckReplay(session, at)));
     }
     let learning = update.learning_mut();

@@ -27,8 +27,8 @@ pub(crate) fn send_command(controller: &Rc<Controller>, command: Command) {
     when_settled(&deferred.promise, move |result| match result {
         // The session is stored only while it is paused.
         Ok(_) => save_session(&controller),
-        Err(text) if controller.epoch() != epoch || text == Refusal::Busy.to_string() => {}
-        Err(text) => controller.show_notice(current_language().translate_filled(&text)),
+        Err(_) if controller.epoch() != epoch => {}
+        Err(text) => show_refusal(&controller, call, text),
     });
 }
 
@@ -64,7 +64,7 @@ pub(crate) fn set_manual_mode(controller: &Rc<Controller>, is_on: bool) {
     let controller = Rc::clone(controller);
     when_settled(&deferred.promise, move |result| match result {
         Ok(_) => choose_board(&controller, is_on),
-        Err(text) => controller.show_notice(current_language().translate_filled(&text)),
+        Err(text) => show_refusal(&controller, call, text),
     });
 }
 
@@ -86,4 +86,15 @@ pub(crate) fn board_callback(controller: &Rc<Controller>) -> Callback<BoardEvent
         BoardEvent::Undo => undo(&controller),
         BoardEvent::Hide => choose_board(&controller, false),
     })
+}
+
+fn show_refusal(controller: &Rc<Controller>, call: u64, english: String) {
+    let refusal = controller.state().session.board.refusal.clone().filter(|it| it.0 == call);
+    match refusal {
+        Some((_, Refusal::Busy)) => {}
+        Some((_, refusal)) => {
+            controller.show_notice(current_language().translate(&refusal.sentence()))
+        }
+        None => controller.show_notice(english),
+    }
 }

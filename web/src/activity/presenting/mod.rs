@@ -29,7 +29,7 @@ use std::rc::Rc;
 pub(crate) enum NextAction {
     /// Play the step's solution visibly.
     PlaySolution,
-    /// Reveal the answer to the step's question, and replay its effects slowly.
+    /// Reveal the answer to the step's question, and replay its effects step by step.
     Reveal,
     /// Outside a lesson: replay the last command.
     Replay,
@@ -145,7 +145,8 @@ fn perform_next_action(controller: &Rc<Controller>) {
 
 /// Handles the "back" key. An earlier step of a lesson is shown for reading, with the cluster as it is.
 pub(crate) fn rewind_presentation(controller: &Rc<Controller>) {
-    if player::press(Command::Back) || player::press(Command::Close) {
+    let is_replaying = controller.state().session.diagram.replays.is_playing();
+    if player::press(Command::Back) || (!is_replaying && player::press(Command::Close)) {
         return;
     }
     let state = controller.state().clone();

@@ -14,7 +14,7 @@ use crate::session::state::Position;
 use crate::views::board::{BoardPanes, render_properties};
 use crate::widgets::player::{Autoplay, Button, Command, Player, use_player};
 use crate::widgets::{ByIdentity, player};
-use draw::board::{lost_entry, move_count, translate};
+use draw::board::{lost_entry, move_count};
 use draw::library::Category;
 use frame::board::whiteboard::{Kind, Question};
 use frame::board::{Board, BoardMember, Move, Payoff, Puzzle, Verdict};
@@ -322,7 +322,7 @@ fn render_replay(props: &Props, payoff: &Payoff, at: usize, replay: &Player) -> 
         }
         Some(refusal) => fill(
             "With the rule on, move {0} is impossible: {1}.",
-            &[&payoff.move_number, &translate(&refusal.sentence(), &current_language())],
+            &[&payoff.move_number, &current_language().translate(&refusal.sentence())],
         ),
         None => format!(
             "{} {}",
@@ -345,7 +345,7 @@ fn render_replay(props: &Props, payoff: &Payoff, at: usize, replay: &Player) -> 
 fn describe_intervention(board: &Board) -> String {
     let outcomes = board.moves.last().into_iter().flat_map(|played| &played.outcomes);
     let decided = outcomes.filter(|outcome| outcome.event.rule().is_some());
-    decided.map(|it| translate(&it.sentence(), &current_language())).collect::<Vec<_>>().join(" ")
+    decided.map(|it| current_language().translate(&it.sentence())).collect::<Vec<_>>().join(" ")
 }
 
 fn render_explanation(props: &Props) -> Html {

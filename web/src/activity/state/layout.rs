@@ -77,11 +77,11 @@ impl Tab {
             HighlightTarget::Metrics => self == Tab::Metrics,
             _ => false,
         };
-        let changes_members = step.solution.iter().any(|line| line.contains(" member "));
+
         let names_it = |block: &Block| matches!(block, Block::Paragraph(text) if text.iter().any(|it| matches!(it, Inline::Strong(name) if *name == *self.title())));
         step.text.iter().chain(&step.after).any(names_it)
             || step.highlights.iter().any(shows_it)
-            || (self == Tab::Members && changes_members)
+            || (self == Tab::Members && step.uses_members)
     }
 }
 
@@ -199,7 +199,7 @@ impl State {
     /// Whether to show the controls for faults and time. A lesson first has to introduce them.
     pub(crate) fn offers_faults(&self) -> bool {
         let uses_them = |step: &LessonStep| {
-            step.solution.iter().any(|line| line.contains("lab ") && !line.contains("lab answer"))
+            step.uses_faults
                 || step
                     .highlights
                     .iter()

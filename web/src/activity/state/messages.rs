@@ -54,7 +54,7 @@ impl State {
             FromLab::Editor { call, edit, event } => {
                 Rc::make_mut(&mut self.terminal.open_files).receive(call, edit, event);
             }
-            FromLab::Hint { call, text } => self.console_for_call(call).add_tip(call, &text),
+            FromLab::Hint { call, text } => self.console_for_call(call).add_tip(call, text),
             FromLab::Completed { call, completion } => {
                 self.terminal.completion_reply = Some(Rc::new((call, completion)));
             }
@@ -67,13 +67,13 @@ impl State {
             FromLab::Board { board, verdict, .. } => {
                 self.session.board.position = Some(ByIdentity(Rc::new(Position { board: *board, verdict })));
             }
+            FromLab::Refused { call, refusal } => self.session.board.refusal = Some((call, refusal)),
             FromLab::Session(event) => self.receive_session_event(event),
             // Answers to the page API alone.
             FromLab::Checkpoints { .. } => {}
             FromLab::Download { .. } | FromLab::LineReport { .. } => {}
             FromLab::TraceHash { .. }
             | FromLab::Measured { .. }
-            | FromLab::Refused { .. }
             | FromLab::Workers { .. }
             | FromLab::Profile { .. }
             | FromLab::Drill { .. }
@@ -91,7 +91,7 @@ impl State {
         if let Some(block) = console.block(call) {
             let mut announcement = screen_reader_text(block);
             if teaches && !block.tips.is_empty() {
-                let tips = block.tips.iter().map(|tip| current_language().translate_filled(tip));
+                let tips = block.tips.iter().map(|tip| current_language().translate(tip));
                 let tips = Vec::from_iter(tips).join(" ");
                 announcement = fill("{0} Tip: {1}", &[&announcement, &tips]);
             }

@@ -192,6 +192,13 @@ impl State {
             Event::Benchmark(measure) => self.benchmark = measure,
             Event::Replay(event) => {
                 self.session.diagram.question.take_if(|_| matches!(event, ReplayEvent::UserActed));
+                // These have their own next step, and a replay out of sight has no buttons.
+                let is_unattended = self.activities.learning.open
+                    || self.activities.drill.open
+                    || !self.shows_diagram();
+                if is_unattended && matches!(event, ReplayEvent::Built(_)) {
+                    self.reduce(Event::Replay(ReplayEvent::Unattended));
+                }
                 let is_hidden = matches!(event, ReplayEvent::Built(_))
                     && self.session.diagram.question.is_some();
                 self.session.diagram.replays.reduce(
@@ -347,7 +354,7 @@ mod tests {
             state.reduce(PageEvent::Settings(Settings { shows_tips, ..Settings::default() }));
             send(&mut state, 1, "etcdctl gte a");
             let text = "Did you mean get?".to_string();
-            state.reduce(Event::FromLab(FromLab::Hint { call: 1, text }));
+            state.reduce(Event::FromLab(FromLab::Hint { call: 1, text: text.into() }));
             state.reduce(done_event(1));
             assert_eq!(
                 state.terminal.announcement.contains("Tip: Did you mean"),
@@ -355,7 +362,7 @@ mod tests {
                 "{}",
                 state.terminal.announcement
             );
-            assert_eq!(state.terminal.console.blocks[0].tips, ["Did you mean get?"]);
+            assert_eq!(state.terminal.console.blocks[0].tips, ["Did you mean get?".into()]);
         }
     }
 

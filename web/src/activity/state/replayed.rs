@@ -1,7 +1,7 @@
 //! The part of the reducer that follows the input log: recorded and replayed inputs, and seeks.
 
 use super::{Event, State};
-use frame::session::{REPLAYED_CALL_MIN, SeekResult, SessionInput};
+use frame::session::{DIRECT_HOST, REPLAYED_CALL_MIN, SeekResult, SessionInput};
 use frame::{HostView, session};
 use std::rc::Rc;
 
@@ -74,6 +74,11 @@ impl State {
         let prompt = crate::activity::state::consoles::terminal_prompt(terminal);
         let host = terminal.name.as_str();
         match input {
+            SessionInput::Exec { host: target, line }
+                if target == DIRECT_HOST && line.starts_with("lab ") =>
+            {
+                self.console_for_host(host).echo_action(call, prompt, line)
+            }
             SessionInput::Exec { line, .. } => {
                 self.console_for_host(host).add_line(call, prompt, line);
                 self.collect_commands();

@@ -11,12 +11,11 @@ use crate::app::view::header::render_language_select;
 use crate::browser::dom::element_by_testid;
 use crate::browser::language::{current_language, fill, say};
 use crate::session::query::Encoded;
+use crate::widgets::figure::{render_figure, use_drawing};
 use crate::widgets::icons::render_logo;
 use crate::widgets::player::{Button, Command, Player, Position};
-use crate::widgets::shapes::render_shapes;
 use crate::widgets::size::use_size;
 use crate::widgets::text::PRODUCT_NAME;
-use draw::format_coordinate;
 use draw::story::{Place, Request, STORIES, Subject};
 use frame::{Frame, PairView};
 use std::rc::Rc;
@@ -298,7 +297,7 @@ fn render_words(Props { controller, story, scene_count, moment, .. }: &Props) ->
         (Phase::Running, None) => say(scene.running_text),
         (Phase::Running, Some(news)) => format!(
             "{} {}",
-            fill("{0}.", &[&draw::explanation::translate(&news, &current_language())]),
+            fill("{0}.", &[&current_language().translate(&news)]),
             say(scene.running_text)
         )
         .into(),
@@ -338,49 +337,36 @@ fn Diagram(props: &DiagramProps) -> Html {
         last.borrow_mut().clone_from(&props.moment);
     }
     let language = current_language();
-    let (picture, label) = last.borrow().as_ref().map_or_else(
-        Default::default,
-        |Moment { frame, facts, request, keys, subject }| {
-            let options = (2 * width < 3 * height, props.shows_messages);
-            let keys = Vec::from_iter(
-                keys.iter()
-                    .filter(|_| keys.len() <= KEYS_MAX)
-                    .map(|it| draw::byte_text::display_key(&it.key)),
-            );
-            let mut frame = (**frame).clone();
-            draw::members::name_added_members(
-                &mut frame,
-                &props.controller.state().session.diagram.membership,
-            );
-            let moment = draw::story::Moment {
-                subject: *subject,
-                frame: &frame,
-                facts,
-                request: *request,
-                keys: &keys,
-            };
-            (
-                draw::story::draw(moment, options, &language),
-                draw::story::describe(moment, &language),
-            )
-        },
+    let last = last.borrow();
+    let mut frame = last.as_ref().map(|it| Frame::clone(&it.frame)).unwrap_or_default();
+    draw::members::name_added_members(
+        &mut frame,
+        &props.controller.state().session.diagram.membership,
     );
-    let size =
-        format!("0 0 {} {}", format_coordinate(picture.width), format_coordinate(picture.height));
+    let pairs = last.iter().filter(|it| it.keys.len() <= KEYS_MAX).flat_map(|it| it.keys.iter());
+    let keys = Vec::from_iter(pairs.map(|it| draw::byte_text::display_key(&it.key)));
+    let moment = last.as_ref().map(|it| draw::story::Moment {
+        subject: it.subject,
+        frame: &frame,
+        facts: &it.facts,
+        request: it.request,
+        keys: &keys,
+    });
+
+    let view =
+        draw::View { width: width.into(), height: height.into(), language, ..Default::default() };
+    let drawing = use_drawing(view, &|view| {
+        moment.map(|it| draw::story::draw(it, props.shows_messages, view)).unwrap_or_default()
+    });
+    let label = moment
+        .map_or_else(|| fill("Starting\u{2026}", &[]), |it| draw::story::describe(it, &language));
     html! {
         <div
             class="figure story-picture"
             ref={node}
             aria-busy={props.moment.is_none().to_string()}
         >
-            <svg
-                viewBox={size}
-                role="img"
-                aria-label={if label.is_empty() { fill("Starting\u{2026}", &[]) } else { label }}
-                data-testid="story-picture"
-            >
-                { for picture.groups.iter().map(|items| html! { <g>{ render_shapes(items) }</g> }) }
-            </svg>
+            { render_figure(&drawing, label, Some("story-picture")) }
             <p hidden={props.moment.is_some()}>{ say("Setting up the cluster\u{2026}") }</p>
         </div>
     }

@@ -90,7 +90,7 @@ fn render_violation(violation: &Violation) -> Html {
     html! {
         <div data-invariant={violation.invariant.name()}>
             <h3 class="bad">{ fill("Violated: {0}.", &[&say(violation.invariant.title())]) }</h3>
-            <p>{ draw::board::translate(&violation.reason, &current_language()) }</p>
+            <p>{ current_language().translate(&violation.reason) }</p>
             <p class="hint" translate="no">{ violation.invariant.name() }</p>
         </div>
     }

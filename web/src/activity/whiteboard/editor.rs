@@ -188,7 +188,7 @@ pub(super) fn Whiteboard(Props { controller }: &Props) -> Html {
         Edit::Type(event.target_unchecked_into::<HtmlTextAreaElement>().value())
     });
     let id = Question { kind: Kind::Play(None), logs: drawing.logs.clone() }.to_id();
-    let error = drawing.error.as_ref().map(|it| draw::board::translate(it, &current_language()));
+    let error = drawing.error.as_ref().map(|it| current_language().translate(it));
     let link = link_to(controller, &format!("logs={encoded}"));
     let set_side = Callback::from(move |new| {
         if side != Side::Questions && new != Side::Questions {

@@ -4,7 +4,7 @@ use crate::activity::controller::Controller;
 use crate::activity::controller::timeline::OVERVIEW;
 use crate::activity::state::Event;
 use crate::session::conductor;
-use crate::session::conductor::Conductor;
+use crate::session::conductor::{Conductor, NO_DOWNLOAD};
 use crate::session::query::Query;
 use crate::session::timeline::{TimelineEvent, has_overview_changes};
 use crate::widgets::ByIdentity;
@@ -138,8 +138,10 @@ impl Follower {
             Ok(reply @ (FromLab::Timeline { .. } | FromLab::Looked { .. })) => {
                 self.report(TimelineEvent::OtherReply(Rc::new(reply)))
             }
-            Ok(FromLab::Fatal(text) | FromLab::Session(session::Event::Trapped { text }))
-            | Err(text) => self.report(TimelineEvent::OtherFailed(text)),
+            Ok(FromLab::Session(session::Event::Trapped { text })) => {
+                self.report(TimelineEvent::OtherFailed(text.unwrap_or(NO_DOWNLOAD.into())))
+            }
+            Ok(FromLab::Fatal(text)) | Err(text) => self.report(TimelineEvent::OtherFailed(text)),
             Ok(_) => {}
         }
     }

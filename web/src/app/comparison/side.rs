@@ -9,9 +9,9 @@ use crate::session::query::Query;
 use crate::views::diagram::headline::Headline;
 use crate::views::raft_log::RaftLogTab;
 use crate::views::sequence::view::SequenceView;
-use crate::widgets::shapes::render_shapes;
+use crate::widgets::figure::{render_figure, use_drawing};
 use crate::widgets::size::use_size;
-use draw::{Entity, Group, View, format_coordinate};
+use draw::View;
 use frame::{Frame, FromLab, ToLab};
 use std::rc::Rc;
 use yew::prelude::*;
@@ -193,7 +193,9 @@ fn render_tab_content(props: &Props, frame: &Rc<Frame>) -> Html {
             html! { <SequenceView sequence={Rc::new(sequence)} /> }
         }
         SideTab::Log => {
-            html! { <RaftLogTab session={controller.session()} {frame} started=true is_visible=true /> }
+            html! {
+                <RaftLogTab session={controller.session()} {frame} started=true is_visible=true />
+            }
         }
         SideTab::Keys => {
             keys::render_table(props.reply.as_deref(), props.opposite_reply.as_deref())
@@ -221,28 +223,7 @@ fn Diagram(props: &DiagramProps) -> Html {
         language: current_language(),
         ..View::default()
     };
-    let scene =
-        if width > 0 && height > 0 { draw::draw(&props.frame, &view) } else { Default::default() };
-    let group = |group: &Group| {
-        let class = match group.entity {
-            Entity::Member { .. } => "member",
-            Entity::Machine { .. } => "machine-box",
-            Entity::Client { .. } => "client",
-            _ => "",
-        };
-        let opacity = (group.opacity < 1.0).then(|| format!("{}%", (group.opacity * 100.0) as u32));
-        html! { <g key={group.entity.key()} {class} {opacity}>{ render_shapes(&group.items) }</g> }
-    };
+    let drawing = use_drawing(view, &|view| draw::draw(&props.frame, view));
     let description = draw::wording::describe(&props.frame, &current_language()).join(" ");
-    html! {
-        <div class="picture" ref={node}>
-            <svg
-                viewBox={format!("0 0 {} {}", format_coordinate(scene.width), format_coordinate(scene.height))}
-                role="img"
-                aria-label={description}
-            >
-                { for scene.groups.iter().map(group) }
-            </svg>
-        </div>
-    }
+    html! { <div class="picture" ref={node}>{ render_figure(&drawing, description, None) }</div> }
 }

@@ -7,10 +7,10 @@ use crate::activity::controller::second_module::with_second_module;
 use crate::activity::presenting::{NextAction, advance_presentation};
 use crate::activity::state::Event;
 use crate::activity::state::page::PageEvent;
-use crate::app::keyboard;
 use crate::browser::language::{fill, say};
 use crate::session::why_button::render_why_button;
 use crate::views::Tab;
+use crate::views::diagram::choices::{is_startable, isolate_action};
 use crate::widgets::icons::{Icon, render_icon};
 use crate::widgets::menu::render_menu;
 use draw::texts;
@@ -80,7 +80,7 @@ pub(crate) fn ActionBar(props: &Props) -> Html {
                     key="again"
                     class="replay-again"
                     disabled={!props.has_replay}
-                    title={say("Replay the last command slowly")}
+                    title={say("Replay the last command or election step by step")}
                     data-testid="again"
                     onclick={click_callback(&props.controller, repeat_replay)}
                 >
@@ -109,13 +109,6 @@ fn render_cluster_actions(props: &Props) -> Html {
             { for gone.map(|member| render_member_button(ProcessAction::Start, member, &props.controller, None)) }
         </>
     }
-}
-
-/// Whether a button can start the member. On a machine that needs an `etcd.service`; the kubelet
-/// restarts a static pod by itself.
-fn is_startable(member: &MemberView, frame: &Frame) -> bool {
-    let has_unit = draw::members::has_etcd_service(&member.machine, frame);
-    member.can_start() && (member.machine.is_empty() || has_unit)
 }
 
 type ButtonText = (&'static str, &'static str);
@@ -156,7 +149,7 @@ fn render_member_actions(member: &MemberView, props: &Props) -> Html {
     let is_possible = |kind: &&ProcessAction| {
         **kind != ProcessAction::Start || is_startable(member, &props.frame)
     };
-    let isolated = keyboard::isolate_action(&props.controller.state(), &member.name);
+    let isolated = isolate_action(&props.frame, &member.name);
     html! {
         <>
             { for available_actions(member).iter().filter(is_possible).map(|kind| render_member_button(*kind, member, &props.controller, Some("act"))) }
@@ -168,7 +161,7 @@ fn render_member_actions(member: &MemberView, props: &Props) -> Html {
                     title={say("Partition it from all other members (i)")}
                     onclick={props.controller.action_callback(action)}
                 >
-                    { fill("Isolate {0}", &[&member.name]) }
+                    { fill("Cut off {0}", &[&member.name]) }
                 </button>
             }) }
             <span key="why" class="why-slot">

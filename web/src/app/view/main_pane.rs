@@ -10,7 +10,7 @@ use crate::activity::state::layout::Pane;
 use crate::app::lazy::{LazyComponent, render_lazy};
 use crate::app::timeline::time_controls::{TimeControls, render_timeline_row};
 use crate::browser::language::say;
-use crate::views::diagram::headline::{Headline, render_caption_bar};
+use crate::views::diagram::headline::{Headline, render_note};
 use crate::views::diagram::inspector::Inspector;
 use crate::views::diagram::{ClusterDiagram, Draw};
 use crate::views::{Share, Tab, View};
@@ -21,9 +21,15 @@ pub(crate) fn render_main_pane(controller: &ControllerHandle, state: &State) -> 
     let facts = &state.session.diagram.stable_frame;
     let share = state.detail_share();
     let started = state.session.started;
-    let shows_members = state.view() == View::Members;
+
     let drawn = if state.shows_diagram() { state.session.diagram_frame() } else { frame.clone() };
-    let caption = state.session.diagram.replays.caption(frame).filter(|_| shows_members);
+    let caption = state
+        .session
+        .diagram
+        .replays
+        .caption(frame)
+        .filter(|_| state.shows_diagram())
+        .unwrap_or_default();
     html! {
         <section
             class="pane cluster"
@@ -54,7 +60,7 @@ pub(crate) fn render_main_pane(controller: &ControllerHandle, state: &State) -> 
                         {started}
                         is_setting_up={state.session.is_setting_up_scene()}
                         alarms={state.session.reports.alarms.clone()}
-                        caption={caption.clone().filter(|_| state.shows_diagram())}
+                        caption={caption.clone()}
                     />
                 }
             </div>
@@ -71,13 +77,15 @@ pub(crate) fn render_main_pane(controller: &ControllerHandle, state: &State) -> 
                 }
             </div>
             <div class="stage-actions">
-                { render_caption_bar(&controller.session(), caption.as_ref(), Some("caption")) }
+                <div class="note-slot">
+                    { for (state.shows_diagram() && state.session.diagram.selected.is_none()).then(|| render_note(&caption, frame)) }
+                </div>
                 <ActionBar
                     controller={controller.clone()}
                     frame={facts.clone()}
                     is_attached={state.session.params.is_attached}
                     selected={state.session.diagram.selected.clone()}
-                    has_replay={state.session.diagram.replays.last.is_some()}
+                    has_replay={state.session.diagram.replays.can_repeat()}
                     heartbeats={!state.page.hides_heartbeats}
                     keepalives={state.page.keepalives}
                     is_simple={state.page.is_simple}
@@ -128,7 +136,7 @@ fn render_views(controller: &ControllerHandle, state: &State) -> Html {
                     session={controller.session()}
                     frame={drawn}
                     current_frame={state.session.diagram.stable_frame.clone()}
-                    replaying={state.session.diagram.replays.is_playing() && !is_hidden}
+                    highlights={state.session.diagram.replays.highlights().filter(|_| !is_hidden)}
                     kubernetes={state.session.params.options.kubernetes}
                     draw={Draw(attached.map_or(draw::draw, |code| code.draw_attached))}
                     started={state.session.started}
@@ -136,7 +144,6 @@ fn render_views(controller: &ControllerHandle, state: &State) -> Html {
                     keepalives={state.page.keepalives}
                     hides_heartbeats={state.page.hides_heartbeats}
                     still={state.should_skip_animation()}
-
                 />
             </div>
         </div>

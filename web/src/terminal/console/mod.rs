@@ -5,7 +5,7 @@ mod output;
 mod status_line;
 
 use crate::browser::language::fill;
-use frame::CommandEnd;
+use frame::{CommandEnd, Sentence};
 use output::Output;
 pub(crate) use output::{Kind, Piece};
 pub(crate) use status_line::{has_failed, status_items};
@@ -27,7 +27,7 @@ pub(crate) struct Block {
     /// The cluster state when the command ended; `None` if it was not a shell command.
     pub(crate) after: Option<CommandEnd>,
     /// Tips about the command.
-    pub(crate) tips: Vec<String>,
+    pub(crate) tips: Vec<Sentence>,
     /// The block echoes a click rather than a typed line.
     pub(crate) is_echo: bool,
     /// The echo is that of an upload.
@@ -201,9 +201,15 @@ impl Console {
         }
     }
 
-    pub(crate) fn add_tip(&mut self, call: u64, text: &str) {
+    pub(crate) fn add_tip(&mut self, call: u64, tip: Sentence) {
         if let Some(block) = self.block_mut(call).filter(|b| b.tips.len() < TIPS_MAX) {
-            block.tips.push(draw::wording::ellipsise(text.trim(), TIP_BYTES_MAX));
+            let text = tip.to_string();
+            let is_short = text.len() <= TIP_BYTES_MAX;
+            block.tips.push(if is_short {
+                tip
+            } else {
+                Sentence::verbatim(&draw::wording::ellipsise(&text, TIP_BYTES_MAX))
+            });
         }
     }
 

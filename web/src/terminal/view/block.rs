@@ -179,7 +179,7 @@ fn render_tips(props: &Props) -> Html {
             <b>{ say("Tip") }</b>
             <span>
                 { for block.tips.iter().enumerate().map(|(index, text)| html! {
-                    <span key={index} class="said">{ current_language().translate_filled(text) }</span>
+                    <span key={index} class="said">{ current_language().translate(text) }</span>
                 }) }
                 <a
                     {href}

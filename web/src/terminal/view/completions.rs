@@ -1,9 +1,8 @@
 //! The list of completions below the terminal's input line.
 
-use crate::browser::language::{fill, say, translate_worker_text};
+use crate::browser::language::{fill, say, translate_or_english};
 use crate::terminal::completion::TabCompletion;
 use draw::texts;
-use draw::worker_texts::translate_description;
 use frame::Candidate;
 use web_sys::HtmlElement;
 use yew::prelude::*;
@@ -66,7 +65,7 @@ fn render_option(props: &Props, index: usize, candidate: &Candidate, chosen: boo
         let pick = props.pick.clone();
         Callback::from(move |_: MouseEvent| pick.emit(index))
     };
-    let (about, lang) = translate_worker_text(&candidate.about, translate_description);
+    let (about, lang) = translate_or_english(&candidate.about);
     html! {
         <li
             key={index}

@@ -1,5 +1,5 @@
 //! The headline above the diagram: a one-sentence status, a line of detail and the quorum gauge.
-//! Also the caption bar of a replay.
+//! During a replay, the step's sentence and the player take their place.
 
 use crate::browser::dom::keep_focus;
 use crate::browser::language::{current_language, fill, say};
@@ -8,6 +8,7 @@ use crate::session::replay::{Caption, ReplayEvent};
 use crate::session::why_button::render_why_button;
 use crate::widgets::icons::Icon;
 use crate::widgets::player::{Button, Command, Player};
+use crate::widgets::text::render_code_spans;
 use draw::{Gauge, Headline as Summary};
 use frame::Frame;
 use std::rc::Rc;
@@ -24,21 +25,26 @@ pub(crate) struct Props {
     pub(crate) alarms: crate::session::state::Alarms,
     /// A scene's setup commands are still running.
     pub(crate) is_setting_up: bool,
-    /// Shown here when there is no space for it beside the actions.
+    /// `None` in a comparison, which has no replays.
     #[prop_or_default]
     pub(crate) caption: Option<Caption>,
 }
 
 #[component]
 pub(crate) fn Headline(props: &Props) -> Html {
+    let caption = props.caption.as_ref();
+    let is_replay = caption.is_some_and(|it| it.position.step.is_some());
+    let has_caption = caption.is_some_and(|it| !it.text.is_empty());
     let summary = match props.started {
         true if props.is_setting_up => Summary {
             text: fill("Setting up the cluster\u{2026}", &[]),
             detail: fill("The terminal shows the commands.", &[]),
             ..Summary::default()
         },
-        true if props.caption.as_ref().is_some_and(|it| !it.label.is_empty()) => {
-            draw::replay_headline(&props.frame, &current_language())
+        true if is_replay => {
+            let now = draw::headline(&props.session.state().frame, &current_language())
+                .with_alarms(&props.alarms, &current_language());
+            Summary { text: fill("Now: {0}", &[&now.text]), ..now }
         }
         true => draw::headline(&props.frame, &current_language())
             .with_alarms(&props.alarms, &current_language()),
@@ -48,18 +54,26 @@ pub(crate) fn Headline(props: &Props) -> Html {
     let quorum = is_ready.then(|| draw::gauge(&props.frame, &current_language())).flatten();
     let question = if props.alarms.is_empty() { Question::Leader } else { Question::Alarm };
     html! {
-        <div class={classes!("summary", (summary.text.len() > 28).then_some("long-text"))}>
+        <div
+            class={classes!("summary", (summary.text.len() > 28).then_some("long-text"), is_replay.then_some("replay"))}
+        >
             <div
                 class={classes!("headline", summary.is_bad.then_some("bad"))}
                 data-testid="headline"
             >
-                <p class="headline-text">{ summary.text }</p>
-                <p class="headline-detail" title={summary.detail.clone()}>
+                { for caption.map(|Caption { label, text, .. }| html! {
+    <p class={classes!("caption", (text.len() > 48).then_some("long-text"))} data-testid="caption" hidden={!has_caption}>
+    <b hidden={!is_replay}>{ label }</b>{ render_code_spans(text) }</p> }) }
+                <p class={if is_replay { "unseen" } else { "headline-text" }}>{ summary.text }</p>
+                <p
+                    class={if has_caption { "unseen" } else { "headline-detail" }}
+                    title={summary.detail.clone()}
+                >
                     { for summary.detail.split_inclusive(". ").flat_map(|it| it.split_inclusive("。")).map(|sentence| html! { <span>{ sentence }</span> }) }
                 </p>
             </div>
             <div class="beside-headline">
-                { render_caption_bar(&props.session, props.caption.as_ref(), None) }
+                { for caption.map(|it| render_player(&props.session, it)) }
                 { for quorum.map(|gauge| render_gauge(gauge, render_why_button(&props.session, question, "why-cluster", true))) }
             </div>
         </div>
@@ -84,14 +98,8 @@ fn render_gauge(gauge: Gauge, why: Html) -> Html {
     }
 }
 
-/// The caption bar. It is rendered in two places, and the style sheet shows the one that fits.
-pub(crate) fn render_caption_bar(
-    session: &SessionHandle,
-    caption: Option<&Caption>,
-    testid: Option<&'static str>,
-) -> Html {
-    let (label, text) = caption.map_or(("", ""), |caption| (&caption.label, &caption.text));
-    let (icon, toggle_label, toggle) = if caption.is_some_and(|caption| caption.is_paused) {
+fn render_player(session: &SessionHandle, caption: &Caption) -> Html {
+    let (icon, toggle_label, toggle) = if caption.is_paused {
         (Icon::Play, say("Resume the replay"), ReplayEvent::Resume)
     } else {
         (Icon::Pause, say("Pause the replay"), ReplayEvent::Pause)
@@ -101,11 +109,11 @@ pub(crate) fn render_caption_bar(
         session.request(Request::Replay(match command {
             Command::Back => ReplayEvent::Step(-1),
             Command::Next => ReplayEvent::Step(1),
+            Command::Close => ReplayEvent::Stop,
             _ => toggle.clone(),
         }));
     });
-    let player =
-        Player::new("replay", caption.map(|it| it.position).unwrap_or_default(), on_command);
+    let player = Player::new("replay", caption.position, on_command);
 
     // The position changes by itself, so no button may become unavailable under the pointer.
     let button =
@@ -120,17 +128,38 @@ pub(crate) fn render_caption_bar(
             testid: "replay-pause".into(),
             ..button(Command::PlayOrPause, icon)
         },
-        button(Command::Next, Icon::Next),
+        Button { is_available: true, is_primary: false, ..player.button(Command::Next) },
+        // While it plays by itself, Escape keeps its other meanings.
+        Button {
+            command: caption.is_paused.then_some(Command::Close),
+            ..button(Command::Close, Icon::Close)
+        },
     ];
     html! {
-        <div class="caption-bar" hidden={caption.is_none()}>
-            <p data-testid={testid} hidden={caption.is_none()}>
-                <b hidden={label.is_empty()}>{ label }</b>
-                <span>{ text }</span>
-            </p>
-            <div class="replay-buttons" hidden={label.is_empty()} onmousedown={keep_focus}>
-                { player.render("", &buttons.map(Button::render)) }
-            </div>
+        <div
+            class="replay-buttons"
+            hidden={caption.position.step.is_none()}
+            data-paused={caption.is_paused.to_string()}
+            onmousedown={keep_focus}
+        >
+            { player.render("", &buttons.map(Button::render)) }
         </div>
+    }
+}
+
+/// The line below the diagram: the detail of a replay's step, or what can be clicked.
+pub(crate) fn render_note(caption: &Caption, now: &Frame) -> Html {
+    let text = match caption.position.step {
+        Some(_) if caption.detail.is_empty() => {
+            fill("Now: {0}", &[&draw::headline(now, &current_language()).text])
+        }
+        Some(_) => caption.detail.clone(),
+        None if now.held => fill("Time is paused. Click a member, a message or a link.", &[]),
+        None => String::new(),
+    };
+    html! {
+        <p class="stage-note" title={why::markup::spans(&text).collect::<String>()}>
+            { render_code_spans(&text) }
+        </p>
     }
 }

@@ -1,11 +1,14 @@
 //! The cluster diagram as SVG, with a text alternative for screen readers.
 
+pub(crate) mod choices;
 pub(crate) mod headline;
 pub(crate) mod inspector;
 pub(crate) mod machines;
+mod menu;
 
 use crate::browser::language::{current_language, fill, say};
 use crate::session::handle::{Request, SessionHandle};
+use crate::widgets::figure::{render_group, use_drawing, view_box};
 use crate::widgets::shapes::render_shapes;
 use crate::widgets::size::use_size;
 use draw::{Entity, Group, View};
@@ -20,7 +23,8 @@ pub(crate) struct Props {
     pub(crate) frame: Rc<Frame>,
     /// The current frame, used for attributes and the text alternative.
     pub(crate) current_frame: Rc<Frame>,
-    pub(crate) replaying: bool,
+    /// `None` outside a replay.
+    pub(crate) highlights: Option<Rc<draw::Highlights>>,
     pub(crate) kubernetes: bool,
     pub(crate) draw: Draw,
     pub(crate) started: bool,
@@ -57,21 +61,51 @@ pub(crate) fn ClusterDiagram(props: &Props) -> Html {
         keepalives: props.keepalives,
         hides_heartbeats: props.hides_heartbeats,
         still: props.still,
-        replaying: props.replaying,
+        replaying: props.highlights.is_some(),
+        highlights: props.highlights.clone().unwrap_or_default(),
         kubernetes: props.kubernetes,
         starting: !props.started,
         language: current_language(),
+        ..View::default()
     };
-    let scene = props.draw.0(&props.frame, &view);
-    let size = format!(
-        "0 0 {} {}",
-        draw::format_coordinate(scene.width),
-        draw::format_coordinate(scene.height)
+    let scene = use_drawing(view, &|view| props.draw.0(&props.frame, view));
+    let size = view_box(&scene);
+
+    // The message or the link whose menu is open. Otherwise the selected member's is.
+    let opened = use_state_eq(|| None::<Entity>);
+    let open = use_callback(opened.setter(), |entity, opened| opened.set(entity));
+    let targets = || scene.groups.iter().filter_map(|it| Some((&it.entity, it.target?)));
+    let subject = targets().find(|it| Some(it.0) == opened.as_ref());
+    use_effect_with((subject.is_none() && opened.is_some(), open.clone()), |(is_gone, open)| {
+        if *is_gone {
+            open.emit(None)
+        }
+    });
+    let subject = subject
+        .or_else(|| targets().find(|it| matches!(it.0, Entity::Member { selected: true, .. })));
+    let menu = subject.filter(|_| props.started && props.highlights.is_none()).map(
+        |(entity, (x, y, _))| {
+            let anchor = (x / scene.width * width, y / scene.height * height);
+            let (title, choices) = choices::offer(entity, &props.session.state());
+            html! {
+                <menu::Menu
+                    key={entity.key()}
+                    session={props.session.clone()}
+                    entity={entity.clone()}
+                    {title}
+                    {choices}
+                    {anchor}
+                    pane={(width, height)}
+                    open={&open}
+                />
+            }
+        },
     );
+
     let group = |mut group: Group| {
         update_attributes(&mut group.entity, &props.current_frame);
         let key = group.entity.key();
-        html! { <DiagramGroup {key} session={props.session.clone()} {group} /> }
+        html! { <DiagramGroup {key} session={props.session.clone()} {group} open={&open} /> }
     };
     html! {
         <div class="picture" ref={pane} tabindex="-1">
@@ -83,6 +117,7 @@ pub(crate) fn ClusterDiagram(props: &Props) -> Html {
             >
                 { for scene.groups.into_iter().map(group) }
             </svg>
+            <div>{ for menu }</div>
             <Description
                 session={props.session.clone()}
                 frame={props.current_frame.clone()}
@@ -112,20 +147,24 @@ fn update_attributes(sign: &mut Entity, present: &Frame) {
 struct GroupProps {
     session: SessionHandle,
     group: Group,
+    open: Callback<Option<Entity>>,
 }
 
 /// One SVG group. As a component it is rendered only when it has changed.
 ///
 /// Members and machines contain text, so their `<title>` names them instead of an `aria-label`.
 #[component]
-fn DiagramGroup(GroupProps { session, group }: &GroupProps) -> Html {
+fn DiagramGroup(GroupProps { session, group, open }: &GroupProps) -> Html {
     let content = html! { <><title>{ &group.title }</title>{ render_shapes(&group.items) }</> };
-    let class = match &group.entity {
+    let open = open.clone();
+    match &group.entity {
         Entity::Member { name, role, status, term, selected } => {
             let request = Request::Select((!selected).then(|| name.clone()));
-            let (onclick, onkeydown) =
-                activation_handlers(session, move |session, _| session.request(request.clone()));
-            return html! {
+            let (onclick, onkeydown) = activation_handlers(session, move |session, _| {
+                open.emit(None);
+                session.request(request.clone());
+            });
+            html! {
                 <g
                     class="member"
                     role="button"
@@ -141,7 +180,7 @@ fn DiagramGroup(GroupProps { session, group }: &GroupProps) -> Html {
                 >
                     { content }
                 </g>
-            };
+            }
         }
         Entity::Link { from, to, cut } => {
             let a = from.clone();
@@ -151,7 +190,7 @@ fn DiagramGroup(GroupProps { session, group }: &GroupProps) -> Html {
             });
             // Both directions are clickable, but only one is in the tab order.
             let tabindex = if from < to { "0" } else { "-1" };
-            return html! {
+            html! {
                 <g
                     class="link"
                     role="button"
@@ -167,14 +206,14 @@ fn DiagramGroup(GroupProps { session, group }: &GroupProps) -> Html {
                 >
                     { content }
                 </g>
-            };
+            }
         }
         Entity::Machine { name } => {
             let host = name.clone();
             let (onclick, onkeydown) = activation_handlers(session, move |session, _| {
                 session.request(Request::OpenTerminal(host.clone()));
             });
-            return html! {
+            html! {
                 <g
                     class="machine-box"
                     role="button"
@@ -186,17 +225,39 @@ fn DiagramGroup(GroupProps { session, group }: &GroupProps) -> Html {
                 >
                     { content }
                 </g>
-            };
+            }
         }
-        Entity::Flight { .. } => "flight",
-        Entity::Heartbeats => "flight heartbeats",
-        Entity::Client { .. } => "client",
-        Entity::Region { .. } => "region",
-        Entity::Details { .. } => "member-details",
-        Entity::Unstarted { .. } => "absent",
-    };
-    let opacity = (group.opacity < 1.0).then(|| format!("{}%", (group.opacity * 100.0) as u32));
-    html! { <g {class} {opacity}>{ content }</g> }
+        entity => {
+            let Some((cx, cy, r)) = group.target else { return render_group(group) };
+            let is_message = matches!(entity, Entity::Flight { .. });
+            let entity = entity.clone();
+            let (onclick, onkeydown) = activation_handlers(session, move |session, _| {
+                if is_message && !session.state().is_paused() {
+                    session.request(Request::Act(Action::Hold));
+                }
+                open.emit(Some(entity.clone()));
+            });
+            // A moving message has left the pointer by the time the button is released.
+            let onpointerdown =
+                is_message.then(|| onclick.reform(|event: PointerEvent| event.into()));
+            let area =
+                draw::Item { class: "target".into(), shape: draw::Shape::Circle { cx, cy, r } };
+            html! {
+                <g
+                    class={if is_message { "flight has-menu" } else { "has-menu" }}
+                    role="button"
+                    tabindex="0"
+                    data-testid={if is_message { "message" } else { "link-menu" }}
+                    {onclick}
+                    {onpointerdown}
+                    {onkeydown}
+                >
+                    { render_shapes(&[area]) }
+                    { content }
+                </g>
+            }
+        }
+    }
 }
 
 /// Click, and Enter or Space; the flag says whether Shift was down.

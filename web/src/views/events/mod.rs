@@ -1,19 +1,20 @@
 //! The most recent lines of the event log, oldest first.
 
 use super::ViewContext;
-use crate::browser::language::{say, translate_worker_text};
+use crate::browser::language::{current_language, say, translate_or_english};
 use crate::session::handle::SessionHandle;
+use crate::session::poll::{Schedule, use_report};
+use crate::session::query::EventSentences;
+use crate::session::state::SessionState;
 use crate::widgets::auto_scroll::{AutoScroll, GrowthDirection, follow_on_resize, scroll_handler};
 use crate::widgets::text::render_code_spans;
 use draw::texts;
-use draw::worker_texts::translate_event;
-use frame::{Frame, LogKind, LogLine};
+use frame::{Frame, LogKind, LogLine, Sentence};
 use std::rc::Rc;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    /// Only used to re-render when the language changes.
     pub(crate) session: SessionHandle,
     pub(crate) frame: Rc<Frame>,
     /// Whether the tab is visible. Scrolling a hidden tab would force a needless layout.
@@ -39,6 +40,20 @@ pub(crate) fn Events(props: &Props) -> Html {
             }
         }
     });
+    let is_translated = props.is_visible && current_language() != draw::Language::ENGLISH;
+    let version = |state: &SessionState| [state.frame.log.last().map_or(0, |it| it.seq), 0];
+    let schedule = Schedule { version, idle_interval_ticks: 1, ..Schedule::EVERY_MOMENT };
+    let sentences = use_report(
+        &props.session,
+        props.session.epoch(),
+        schedule,
+        is_translated.then_some(EventSentences),
+    );
+    let sentences = sentences.report.filter(|_| sentences.is_current).unwrap_or_default();
+    let render = |line: &LogLine| {
+        render_line(line, sentences.iter().find(|it| it.0 == line.seq).map(|it| &it.1))
+    };
+
     let empty = props.frame.log.is_empty();
     html! {
         <div class="events">
@@ -52,13 +67,13 @@ pub(crate) fn Events(props: &Props) -> Html {
                 aria-label={say("Event log")}
                 data-testid="event-log"
             >
-                { for props.frame.log.iter().map(render_line) }
+                { for props.frame.log.iter().map(render) }
             </ol>
         </div>
     }
 }
 
-fn render_line(line: &LogLine) -> Html {
+fn render_line(line: &LogLine, sentence: Option<&Sentence>) -> Html {
     let (label, class) = match line.kind {
         LogKind::Act => (texts("Action"), "accent"),
         LogKind::Role => (texts("Role"), "leader"),
@@ -67,7 +82,8 @@ fn render_line(line: &LogLine) -> Html {
         LogKind::Fault => (texts("Fault"), "bad"),
         LogKind::Violation => (texts("Violation"), "bad"),
     };
-    let (text, lang) = translate_worker_text(&line.text, translate_event);
+    let (text, lang) =
+        sentence.map_or_else(|| (line.text.clone(), "en".into()), translate_or_english);
     html! {
         <li
             key={line.seq}

@@ -4,14 +4,12 @@ use crate::browser::language::{current_language, fill, say};
 use crate::session::handle::{Request, SessionHandle};
 use crate::session::state::SessionState;
 use crate::widgets::ByIdentity;
+use crate::widgets::figure::{render_figure, use_drawing, use_motion};
 use crate::widgets::player::{
-    Autoplay, Command, Player, Position, STEP_MS, use_player, use_step_scroller,
+    Autoplay, Command, MOVE_MS, Player, Position, STEP_MS, use_player, use_step_scroller,
 };
-use crate::widgets::shapes::render_shapes;
 use crate::widgets::size::use_size;
 use crate::widgets::text::render_code_spans;
-use draw::explanation::translate;
-use draw::format_coordinate;
 use gloo::timers::callback::Timeout;
 use std::rc::Rc;
 use wasm_bindgen::JsCast;
@@ -42,7 +40,7 @@ struct Props {
 }
 
 fn text_of(sentence: &Sentence) -> String {
-    translate(sentence, &current_language())
+    current_language().translate(sentence)
 }
 
 fn render_sentence(sentence: &Sentence, end: &str) -> Html {
@@ -76,6 +74,7 @@ fn ExplanationPanes(props: &Props) -> Html {
     let explanation = use_memo((), |()| {
         why::explain(&frame::decode(&props.facts).unwrap_or_default(), &props.question)
     });
+    let replay = use_memo((), |()| props.session.state().replay_of(&explanation));
     let shown = use_state_eq(|| 0);
     let at = *shown;
     let count = explanation.steps.len();
@@ -89,22 +88,13 @@ fn ExplanationPanes(props: &Props) -> Html {
     let commands = [Command::Back, Command::Next, Command::PlayOrPause, Command::Close];
 
     let pane = use_node_ref();
-    let figure = use_node_ref();
+
     let list = use_step_scroller(Some(at));
-    let (width, height) = use_size(&figure);
+
     use_focus(&pane);
 
     let step = explanation.steps.get(at);
-    let draw = |height| {
-        draw::explanation::draw(&explanation, at, (width.into(), height), &current_language())
-    };
-    let mut picture = draw(height.into());
-    // In a low pane the picture scrolls, because shrinking would make its text too small.
-    let is_too_high = picture.height > f64::from(height + 1);
-    if is_too_high {
-        picture = draw(picture.height.ceil());
-    }
-    let [right, bottom] = [picture.width, picture.height].map(format_coordinate);
+
     html! {
         <>
             <section
@@ -122,26 +112,20 @@ fn ExplanationPanes(props: &Props) -> Html {
                         { fill("Step {0} of {1}", &[&(at + 1), &count]) }
                     </span>
                     <p>
-                        if let Some(step) = step {
-                            { for step.detail.iter().map(|it| render_sentence(it, ".")) }
+                        if step.is_some() {
+                            { render_code_spans(&replay.caption(at, &current_language()).detail) }
                         } else {
                             { render_code_spans(&explanation.summary_text(text_of)) }
                         }
                     </p>
                 </div>
-                <div
-                    ref={figure}
-                    class={classes!("figure", is_too_high.then_some("scrolls"))}
-                    tabindex={is_too_high.then_some("0")}
-                >
-                    if width > 0 && step.is_some() {
-                        <svg
-                            viewBox={format!("0 0 {right} {bottom}")}
-                            role="img"
-                            aria-label={picture.description}
-                        >
-                            { for picture.groups.iter().map(|items| html! { <g>{ render_shapes(items) }</g> }) }
-                        </svg>
+                <div class="figure">
+                    if step.is_some() {
+                        <StepPicture
+                            session={props.session.clone()}
+                            replay={ByIdentity(replay.clone())}
+                            {at}
+                        />
                     }
                 </div>
                 { player.render("explanation-controls", &commands.map(|it| player.button(it).render())) }
@@ -181,4 +165,40 @@ fn render_answer(explanation: &Explanation, player: &Player) -> Html {
             }) }
         </>
     }
+}
+
+#[derive(Properties, PartialEq)]
+struct PictureProps {
+    session: SessionHandle,
+    replay: ByIdentity<draw::Replay>,
+    at: usize,
+}
+
+/// A step moves if the user goes on to it. Going back or jumping shows its end.
+#[component]
+fn StepPicture(PictureProps { replay, at, .. }: &PictureProps) -> Html {
+    let node = use_node_ref();
+    let (width, height) = use_size(&node);
+    let steps = use_mut_ref(|| (None, None));
+    let (previous, current) = &mut *steps.borrow_mut();
+    let is_new = *current != Some(*at);
+    if is_new {
+        *previous = current.replace(*at);
+    }
+    let part = use_motion(is_new, MOVE_MS);
+
+    let (frame, highlights) =
+        replay.picture(*at, if *previous == at.checked_sub(1) { part } else { 1.0 });
+    let language = current_language();
+    let view = draw::View {
+        width: width.into(),
+        height: height.into(),
+        replaying: true,
+        highlights,
+        language,
+        ..Default::default()
+    };
+    let drawing = use_drawing(view, &|view| draw::draw(&frame, view));
+    let description = draw::wording::describe_briefly(&replay.picture(*at, 1.0).0, &language);
+    html! { <div ref={node}>{ render_figure(&drawing, description, None) }</div> }
 }

@@ -3,7 +3,7 @@
 
 use crate::session::branches::Branch;
 use crate::session::conductor;
-use crate::session::conductor::Conductor;
+use crate::session::conductor::{Conductor, NO_DOWNLOAD};
 use crate::session::handle::{Request, SessionHandle};
 use crate::session::query::Query;
 use crate::session::state::SessionState;
@@ -185,8 +185,10 @@ impl Runner {
                 Ok(sequence) => self.advance(&sequence),
                 Err(text) => self.set_phase(Phase::Failed(text)),
             },
-            Ok(FromLab::Fatal(text) | FromLab::Session(session::Event::Trapped { text }))
-            | Err(text) => self.set_phase(Phase::Failed(text)),
+            Ok(FromLab::Session(session::Event::Trapped { text })) => {
+                self.set_phase(Phase::Failed(text.unwrap_or(NO_DOWNLOAD.into())))
+            }
+            Ok(FromLab::Fatal(text)) | Err(text) => self.set_phase(Phase::Failed(text)),
             Ok(_) => {}
         }
     }

@@ -96,6 +96,11 @@ impl Node {
         if is_elected || (self.raw.raft.state == StateRole::Candidate && self.term() > before.term)
         {
             self.record_campaign(before, trigger, votes);
+        } else if matches!(
+            kind,
+            MessageType::MsgRequestVoteResponse | MessageType::MsgRequestPreVoteResponse
+        ) {
+            self.decisions.push(Decision::Tallied(self.votes().0));
         }
     }
 

@@ -2,6 +2,7 @@
 
 use bash::scan::{LastWord, Quote};
 use host_query::{Candidate, Completion};
+use primitives::Sentence;
 
 /// The maximum number of candidates returned.
 const CANDIDATES_MAX: usize = 200;
@@ -35,7 +36,7 @@ pub(super) enum Suffix {
 struct RawCandidate {
     value: String,
     label: String,
-    description: String,
+    description: Sentence,
     end: Suffix,
     /// Shell syntax, which must not be quoted.
     is_syntax: bool,
@@ -55,7 +56,7 @@ impl Candidates {
     }
 
     /// Adds a value if it starts with the typed text and has no control characters.
-    pub(super) fn add(&mut self, value: &str, about: &str, end: Suffix) {
+    pub(super) fn add(&mut self, value: &str, about: impl Into<Sentence>, end: Suffix) {
         self.add_labelled(value, value, about, end);
     }
 
@@ -63,7 +64,7 @@ impl Candidates {
         &mut self,
         value: &str,
         label: &str,
-        description: &str,
+        description: impl Into<Sentence>,
         end: Suffix,
     ) {
         if value.starts_with(&self.typed) && !value.contains(|c: char| c.is_control()) {
@@ -79,7 +80,7 @@ impl Candidates {
         if name.starts_with(&self.typed) {
             let value = if braces { format!("{name}}}") } else { name.to_string() };
             let label = name.to_string();
-            let description = String::new();
+            let description = Sentence::default();
             self.items.push(RawCandidate {
                 value,
                 label,

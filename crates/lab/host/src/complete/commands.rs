@@ -76,7 +76,7 @@ pub(super) fn complete_command_word(
 pub(super) fn complete_command_name(typed: Prefix<'_>, state: &State<'_>) -> Candidates {
     let mut offers = Candidates::new(typed);
     for (name, text) in &state.names.aliases {
-        offers.add(name, &format!("alias for {text}"), Suffix::Space);
+        offers.add(name, primitives::fill("alias for {0}", &[text]), Suffix::Space);
     }
     for name in command_names(state.profile) {
         let about = DESCRIPTIONS.iter().find(|(of, _)| *of == name).map_or("", |(_, about)| about);

@@ -4,6 +4,7 @@
 use bash::scan::SimpleCommand;
 use etcdctl::outline::{self, Api, FlagSummary};
 use key_query::{KeyQuery, KeyReply};
+use primitives::Sentence;
 
 use super::candidates::{Candidates, Prefix, Suffix};
 use super::others::{self, EntryFilter, add_paths, complete_path};
@@ -135,7 +136,7 @@ fn complete_endpoint(
         for url in &member.client_urls {
             let plain = url.strip_prefix("http://").filter(|_| api == Api::V3).unwrap_or(url);
             if !taken.contains(&plain) {
-                offers.add(plain, &member.name, Suffix::Space);
+                offers.add(plain, Sentence::verbatim(&member.name), Suffix::Space);
             }
         }
     }
@@ -146,8 +147,8 @@ fn complete_lease(typed: Prefix<'_>, lookup: &mut ClusterLookup<'_>) -> Option<C
     let key_reply = lookup.get_or_request(|| KeyQuery { leases: true, ..KeyQuery::default() })?;
     let mut offers = Candidates::new(typed);
     for lease in &key_reply.leases {
-        let about = format!("{} s, {} keys", lease.granted_ttl_s, lease.keys.len());
-        offers.add(&format!("{:016x}", lease.id), &about, Suffix::Space);
+        let about = primitives::fill("{0} s, {1} keys", &[&lease.granted_ttl_s, &lease.keys.len()]);
+        offers.add(&format!("{:016x}", lease.id), about, Suffix::Space);
     }
     Some(offers)
 }
@@ -158,7 +159,7 @@ fn complete_member_id(typed: Prefix<'_>, lookup: &mut ClusterLookup<'_>) -> Opti
     for member in &key_reply.members {
         let about =
             if member.name.is_empty() { member.peer_urls.join(",") } else { member.name.clone() };
-        offers.add(&format!("{:x}", member.id), &about, Suffix::Space);
+        offers.add(&format!("{:x}", member.id), about, Suffix::Space);
     }
     Some(offers)
 }

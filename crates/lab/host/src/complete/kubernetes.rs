@@ -70,7 +70,7 @@ pub(super) fn complete_word(
     }
     if !place.commands.is_empty() {
         let mut offers = Candidates::new(typed);
-        place.commands.iter().for_each(|(name, about)| offers.add(name, about, Suffix::Space));
+        place.commands.iter().for_each(|(name, about)| offers.add(name, &**about, Suffix::Space));
         return Some(offers);
     }
     if tool == "kubectl" { complete_argument(typed, &place, state, lookup) } else { None }
@@ -185,7 +185,7 @@ fn add_objects(
         (None, None) => {
             for resource in builtin() {
                 let about = resource.short_names.join(", ");
-                offers.add(&resource.plural, &about, Suffix::Space);
+                offers.add(&resource.plural, about, Suffix::Space);
             }
             return Some(());
         }

@@ -4,6 +4,7 @@ use bash::scan::split_assignment;
 use etcdctl::outline::{self, Api};
 use key_query::{KeyQuery, KeyQueryRange, KeyReply};
 use posix::{path, to_strings};
+use primitives::Sentence;
 
 use super::candidates::{Candidates, Prefix, Suffix};
 use super::{ClusterLookup, State, etcdctl as tool};
@@ -126,6 +127,10 @@ const LAB_COMMANDS: &[(&str, &str)] = &[
     ("heal", texts("heal all partitions")),
     ("disk", texts("make a member's disk slow, full or corrupt")),
     ("corrupt", texts("change the newest value in a member's database")),
+    ("timeout", texts("let election timeouts run out now")),
+    ("latency", texts("set the one-way latency of a link")),
+    ("zone", texts("group members into a zone")),
+    ("drop", texts("drop a message that is in flight")),
     ("reseed", texts("use another seed for timeouts and network delays")),
     ("manual", texts("choose every event yourself: on or off")),
     ("moves", texts("list the possible moves in manual mode")),
@@ -158,7 +163,7 @@ pub(super) fn complete_lab(
     let mut offers = Candidates::new(typed);
     let choices: &[&str] = match words[..] {
         [] => {
-            LAB_COMMANDS.iter().for_each(|(verb, about)| offers.add(verb, about, Suffix::Space));
+            LAB_COMMANDS.iter().for_each(|(verb, about)| offers.add(verb, *about, Suffix::Space));
             return Some(offers);
         }
         ["kill" | "stop" | "start" | "pause" | "resume" | "wipe" | "trap" | "disk" | "wait"]
@@ -181,7 +186,7 @@ pub(super) fn complete_lab(
 /// The members by name: those of the cluster, and those that have a data directory here.
 fn add_members(offers: &mut Candidates, state: &State<'_>, key_reply: &KeyReply) {
     for member in key_reply.members.iter().filter(|member| !member.name.is_empty()) {
-        offers.add(&member.name, &member.client_urls.join(","), Suffix::Space);
+        offers.add(&member.name, Sentence::verbatim(&member.client_urls.join(",")), Suffix::Space);
     }
     for name in lab_members(state.files) {
         offers.add(&name, "", Suffix::Space);
@@ -262,7 +267,7 @@ pub(super) fn add_paths(offers: &mut Candidates, typed: Prefix<'_>, paths: &[&st
     }
     for (part, count) in groups {
         if count > 1 || (!whole && part.ends_with('/')) {
-            offers.add(part, &format!("{count} keys"), Suffix::Open);
+            offers.add(part, primitives::fill("{0} keys", &[&count]), Suffix::Open);
         } else {
             offers.add(part, "", Suffix::Space);
         }

@@ -5,6 +5,7 @@ use super::State;
 use super::candidates::{Candidates, Prefix, Suffix};
 use super::others::{EntryFilter, complete_path};
 use crate::tips::texts;
+use primitives::Sentence;
 
 /// The verbs of `systemctl`, with whether they take units, and their descriptions.
 const VERBS: &[(&str, bool, &str)] = &[
@@ -98,7 +99,7 @@ fn add_hosts(offers: &mut Candidates, typed: Prefix<'_>, suffix: &str, state: &S
     let end = if suffix.is_empty() { Suffix::Space } else { Suffix::Open };
     let hosts = state.files.read(b"/etc/hosts").unwrap_or_default();
     for (name, address) in machine::parse_hosts(&String::from_utf8_lossy(&hosts)) {
-        offers.add(&format!("{user}{name}{suffix}"), &address, end);
+        offers.add(&format!("{user}{name}{suffix}"), Sentence::verbatim(&address), end);
     }
 }
 
@@ -109,7 +110,7 @@ fn complete_systemctl(
 ) -> Option<Candidates> {
     let Some(verb) = operands.first() else {
         let mut offers = Candidates::new(typed);
-        VERBS.iter().for_each(|(verb, _, about)| offers.add(verb, about, Suffix::Space));
+        VERBS.iter().for_each(|(verb, _, about)| offers.add(verb, *about, Suffix::Space));
         return Some(offers);
     };
     let takes_units = VERBS.iter().any(|(known, takes_units, _)| known == verb && *takes_units);

@@ -24,6 +24,7 @@ pub(super) fn classify(name: &str, process: &Process) -> Option<Program> {
             let verb = if has_any(&["exec"]) { "exec".into() } else { String::new() };
             Program::Client(Client { is_kubectl: true, verb, ..Client::default() })
         }
+        "lab" if has_any(&["timeout", "drop", "latency"]) => Program::Control,
         "lab" => Program::Lab(session_input::parse_lab_words(&process.text_arguments()).ok()?),
         "ssh" => Program::Remote,
         "systemctl" | "service" if has_any(&["start", "stop", "restart", "kill", "--now"]) => {

@@ -2,6 +2,7 @@
 //! releases have.
 
 use etcdctl::outline::{self, Api};
+use primitives::Sentence;
 
 use super::finished_line::{EtcdctlCall, FinishedLine};
 use super::spelling::closest_name;
@@ -21,7 +22,7 @@ pub(super) const RULES: &[Rule] = &[
     missing_shell_tip,
 ];
 
-fn unsupported_version_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn unsupported_version_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     let line = case.output.lines().find(|line| line.starts_with("unsupported API version"))?;
     let value = line.rsplit(' ').next().unwrap_or_default();
     Some(fill(
@@ -31,7 +32,7 @@ fn unsupported_version_tip(case: &FinishedLine<'_>) -> Option<String> {
 }
 
 /// `etcdctl set` under API 3.
-fn v2_command_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn v2_command_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     let name = case.output_between("Error: unknown command \"", "\" for \"etcdctl\"")?;
     let replace_with = |new: &str| {
         fill("{0} is a v2 command, but etcdctl is using API v3. Use {1}.", &[&name, &new])
@@ -61,7 +62,7 @@ fn v2_command_tip(case: &FinishedLine<'_>) -> Option<String> {
 }
 
 /// `etcdctl endpoint-health`
-fn hyphenated_command_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn hyphenated_command_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     let name = case.output_between("Error: unknown command \"", "\" for \"etcdctl\"")?;
     let words: Vec<String> = name.splitn(2, ['-', '_']).map(String::from).collect();
     let place = outline::completion_context(case.profile, Api::V3, &words)?;
@@ -70,7 +71,7 @@ fn hyphenated_command_tip(case: &FinishedLine<'_>) -> Option<String> {
 }
 
 /// `etcdctl put` under API 2.
-fn v3_command_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn v3_command_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     let name = case.output_between("No help topic for '", "'")?;
     if name == "version" {
         return Some(say("In API v2, use the flag: etcdctl --version"));
@@ -90,7 +91,7 @@ fn v3_command_tip(case: &FinishedLine<'_>) -> Option<String> {
 }
 
 /// `--ca-file` under API 3.
-fn v2_flag_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn v2_flag_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     let name = flag_in_error(case, "Error: unknown flag: --")?;
     let replace_with = |new: &str| {
         fill("--{0} is a v2 flag, but etcdctl is using API v3. Use {1}.", &[&name, &new])
@@ -122,7 +123,7 @@ fn v2_flag_tip(case: &FinishedLine<'_>) -> Option<String> {
 }
 
 /// `--cacert` under API 2.
-fn v3_flag_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn v3_flag_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     let name = flag_in_error(case, "flag provided but not defined: -")?;
     let replace_with = |old: &str| {
         fill("--{0} is a v3 flag, but etcdctl is using API v2. Use {1}.", &[&name, &old])
@@ -153,7 +154,7 @@ pub(super) fn flag_in_error<'a>(case: &FinishedLine<'a>, before: &str) -> Option
 }
 
 /// `etcdctl get /` under API 2.
-fn v2_directory_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn v2_directory_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     let call = case
         .etcdctl_calls()
         .find(|call| call.api == Some(Api::V2) && call.words.iter().any(|word| word == "get"))?;
@@ -175,7 +176,7 @@ fn v2_directory_tip(case: &FinishedLine<'_>) -> Option<String> {
 }
 
 /// The members do not serve the v2 API.
-fn v2_disabled_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn v2_disabled_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     let failed =
         case.code != 0 && case.etcdctl_calls().any(|call: EtcdctlCall| call.api == Some(Api::V2));
     let off = case.output_contains("404 page not found")
@@ -190,7 +191,7 @@ fn v2_disabled_tip(case: &FinishedLine<'_>) -> Option<String> {
 }
 
 /// `etcdctl snapshot restore` where only etcdutl has it.
-fn moved_to_etcdutl_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn moved_to_etcdutl_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     let call = case.etcdctl_calls().find(|call| {
         let words: Vec<&str> = call.words.iter().map(String::as_str).collect();
         matches!(words[..], ["snapshot", "restore" | "status", ..])
@@ -205,7 +206,7 @@ fn moved_to_etcdutl_tip(case: &FinishedLine<'_>) -> Option<String> {
 }
 
 /// `etcdctl member lst`: the tool shows its help.
-fn wrong_subcommand_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn wrong_subcommand_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     let call =
         case.etcdctl_calls().find(|call| call.api == Some(Api::V3) && call.subcommand.is_none())?;
     let at = (1..call.words.len()).find(|at| {
@@ -247,7 +248,7 @@ fn wrong_subcommand_tip(case: &FinishedLine<'_>) -> Option<String> {
 }
 
 /// `kubectl exec etcd-NODE -- sh -c "etcdctl ..."` with an image that has only etcd's programs.
-fn missing_shell_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn missing_shell_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     let program = case.output_between("unable to start container process: exec: \"", "\"")?;
     let is_exec = |words: &Vec<&str>| words.contains(&"exec") && words.contains(&program);
     let mut all = case.commands.iter().map(|simple| {

@@ -2,6 +2,7 @@
 
 use bash::scan::SimpleCommand;
 use etcdctl::outline::Api;
+use primitives::Sentence;
 
 use super::finished_line::{EtcdctlCall, FinishedLine};
 use super::{Rule, fill, quote_word, say};
@@ -20,7 +21,7 @@ pub(super) const RULES: &[Rule] = &[
 ];
 
 /// A certificate or `https` for a member that serves plain HTTP.
-fn tls_to_plain_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn tls_to_plain_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     let has_error = case.output_contains("first record does not look like a TLS handshake")
         || case.output_contains("server gave HTTP response to HTTPS client");
     has_error.then(|| {
@@ -34,7 +35,7 @@ fn is_connection_closed(case: &FinishedLine<'_>) -> bool {
         || case.output_contains("error reading server preface")
 }
 
-fn plain_to_tls_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn plain_to_tls_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     let call = failed_call(case)?;
     let given = ["cacert", "cert", "key"].iter().any(|flag| call.has_flag(flag))
         || case.names.exported_variable("ETCDCTL_CACERT").is_some();
@@ -45,7 +46,7 @@ fn plain_to_tls_tip(case: &FinishedLine<'_>) -> Option<String> {
 }
 
 /// `kubectl exec etcd-NODE -- etcdctl get /` without certificates.
-fn etcd_pod_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn etcd_pod_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     const FLAGS: [(&str, &str); 3] =
         [("--cacert", "ca.crt"), ("--cert", "server.crt"), ("--key", "server.key")];
     let (mut command, at) = case.commands.iter().find_map(|command| {
@@ -65,14 +66,14 @@ fn etcd_pod_tip(case: &FinishedLine<'_>) -> Option<String> {
     ))
 }
 
-fn server_certificate_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn server_certificate_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     case.output_contains("certificate signed by unknown authority").then(|| {
         say("The client does not trust the CA that signed the member's certificate. Pass the CA \
              certificate with --cacert=FILE")
     })
 }
 
-fn client_certificate_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn client_certificate_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     let alerts = [
         "tls: bad certificate",
         "tls: certificate required",
@@ -121,7 +122,7 @@ fn uses_tls(case: &FinishedLine<'_>, call: &EtcdctlCall) -> bool {
 }
 
 /// A TLS connection failed without a more specific error.
-fn tls_failure_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn tls_failure_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     let call = failed_call(case)?;
     let wants = call.api == Some(Api::V3) && uses_tls(case, &call);
     // A server that does not speak TLS hangs up in the middle of the handshake.
@@ -134,7 +135,7 @@ fn tls_failure_tip(case: &FinishedLine<'_>) -> Option<String> {
 }
 
 /// `--endpoints=m2`
-fn member_name_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn member_name_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     let call = failed_call(case).filter(|_| is_connect_failure(case))?;
     let address = |endpoint: &String| {
         let name = endpoint.trim_start_matches("http://").split(':').next()?;
@@ -149,7 +150,7 @@ fn member_name_tip(case: &FinishedLine<'_>) -> Option<String> {
 }
 
 /// Nothing is listening on the endpoint.
-fn refused_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn refused_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     let call = failed_call(case)?;
     if !is_connect_failure(case) || call.api != Some(Api::V3) || uses_tls(case, &call) {
         return None;
@@ -238,7 +239,7 @@ fn command_text(command: &SimpleCommand) -> String {
 }
 
 /// The server reports a timeout or no leader.
-fn no_quorum_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn no_quorum_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     let has_error = case.output_contains("etcdserver: request timed out")
         || case.output_contains("etcdserver: no leader");
     has_error.then(|| {
@@ -248,7 +249,7 @@ fn no_quorum_tip(case: &FinishedLine<'_>) -> Option<String> {
 }
 
 /// No answer at all.
-fn deadline_exceeded_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn deadline_exceeded_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     failed_call(case)?;
     let has_error = case.output_contains("context deadline exceeded");
     has_error.then(|| {

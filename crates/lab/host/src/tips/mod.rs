@@ -6,8 +6,7 @@
 //! wins.
 //!
 //! Every tip is one whole template in [`say`], [`fill`] or [`texts`], so that `cargo xtask tidy`
-//! demands its translation. The host emits English, and the page translates a tip by matching it
-//! against the templates. Values are not translated, so they must not contain prose.
+//! demands its translation. Values are not translated, so they must not contain prose.
 
 mod api_versions;
 mod connection;
@@ -17,8 +16,8 @@ mod shell;
 mod spelling;
 mod usage;
 
+use primitives::{Sentence, fill};
 use std::cell::{Cell, Ref, RefCell};
-use std::fmt::Display;
 
 use bash::Shell;
 
@@ -26,7 +25,7 @@ use crate::shell_snapshot::{ShellSnapshot, lab_members};
 use finished_line::FinishedLine;
 
 /// Returns a tip if the rule matches.
-type Rule = fn(&FinishedLine<'_>) -> Option<String>;
+type Rule = fn(&FinishedLine<'_>) -> Option<Sentence>;
 
 /// All rules, the most specific first.
 const RULES: &[&[Rule]] =
@@ -45,7 +44,7 @@ pub(crate) struct Tips {
     command: RefCell<String>,
     output: RefCell<Vec<u8>>,
     /// The tip to show when the entry ends.
-    pending_tip: RefCell<Option<String>>,
+    pending_tip: RefCell<Option<Sentence>>,
     /// The last entry that got the waiting-for-input tip.
     last_waiting_exec: Cell<u64>,
 }
@@ -107,7 +106,7 @@ impl Tips {
 
     /// The tip for a program in this entry that is waiting for input. A user who forgot the value
     /// would otherwise see nothing happen, and the next line typed would become the value.
-    pub(crate) fn waiting_for_input_tip(&self, exec: u64) -> Option<String> {
+    pub(crate) fn waiting_for_input_tip(&self, exec: u64) -> Option<Sentence> {
         let is_write = {
             let command = self.command.borrow();
             let mut words = command.split_whitespace().skip_while(|word| *word != "etcdctl");
@@ -122,23 +121,14 @@ impl Tips {
     }
 
     /// Takes the tip to show before the entry's end is reported.
-    pub(crate) fn take_pending(&self) -> Option<String> {
+    pub(crate) fn take_pending(&self) -> Option<Sentence> {
         self.pending_tip.take()
     }
 }
 
 /// A tip without values.
-fn say(tip: &'static str) -> String {
-    tip.into()
-}
-
-/// A tip with `values` in place of `{0}`, `{1}` and so on.
-fn fill(template: &'static str, values: &[&dyn Display]) -> String {
-    let fill_part = |part: &str| {
-        let (place, rest) = part.split_once('}')?;
-        Some(format!("{}{rest}", values.get(place.parse::<usize>().ok()?)?))
-    };
-    template.split('{').map(|part| fill_part(part).unwrap_or_else(|| part.into())).collect()
+fn say(tip: &'static str) -> Sentence {
+    fill(tip, &[])
 }
 
 /// A word as it can be typed.
@@ -156,7 +146,7 @@ pub(crate) const fn texts(text: &'static str) -> &'static str {
     text
 }
 
-fn find_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn find_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     RULES.iter().flat_map(|rules| rules.iter()).find_map(|rule| rule(case))
 }
 

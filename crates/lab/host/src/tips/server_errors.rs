@@ -2,6 +2,7 @@
 
 use super::finished_line::FinishedLine;
 use super::{Rule, fill, say, texts};
+use primitives::Sentence;
 
 pub(super) const RULES: &[Rule] = &[known_error_tip, v2_error_tip, permission_tip, restore_dir_tip];
 
@@ -174,7 +175,7 @@ const ERROR_TIPS: &[(&str, &str)] = &[
     ),
 ];
 
-fn known_error_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn known_error_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     // With several commands, an earlier one may have failed even if the last succeeded. 3.4 only
     // warns about credentials when authentication is off.
     let warned = case.output_contains("authentication is not enabled");
@@ -182,11 +183,11 @@ fn known_error_tip(case: &FinishedLine<'_>) -> Option<String> {
     let is_tool = failed && case.etcdctl_calls().next().is_some();
     let output_contains = |text: &str| case.output.lines().any(|line| line.contains(text));
     let (_, hint) = ERROR_TIPS.iter().find(|(text, _)| is_tool && output_contains(text))?;
-    Some((*hint).to_string())
+    Some((*hint).into())
 }
 
 /// Errors of the v2 API.
-fn v2_error_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn v2_error_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     case.etcdctl_calls().next()?;
     let line = case.output.lines().find(|line| line.starts_with("Error:  "))?;
     let text = |code: &str| line.starts_with(&format!("Error:  {code}: "));
@@ -214,7 +215,7 @@ fn v2_error_tip(case: &FinishedLine<'_>) -> Option<String> {
     })
 }
 
-fn permission_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn permission_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     case.etcdctl_calls().next()?;
     case.output_contains("etcdserver: permission denied").then(|| {
         say("This user lacks permission. root can grant key access to one of the user's roles: \
@@ -224,7 +225,7 @@ fn permission_tip(case: &FinishedLine<'_>) -> Option<String> {
 }
 
 /// A restore into an existing directory.
-fn restore_dir_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn restore_dir_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     let path = case.output_between("Error: data-dir \"", "\" exists")?;
     Some(fill(
         "A restore creates a new directory, but {0} already exists. Choose another with --data-dir \

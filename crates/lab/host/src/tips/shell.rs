@@ -3,6 +3,7 @@
 
 use bash::scan::SimpleCommand;
 use etcdctl::outline::{self, Api};
+use primitives::Sentence;
 
 use super::finished_line::FinishedLine;
 use super::spelling::closest_name;
@@ -44,7 +45,7 @@ fn unknown_command_name<'a>(case: &FinishedLine<'a>) -> Option<&'a str> {
 }
 
 /// `$ etcdctl get x`
-fn pasted_prompt_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn pasted_prompt_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     let name = unknown_command_name(case)?;
     let is_prompt = name.ends_with(['$', '#', '➜', '%']) && case.first_word() == name;
     let rest = case.line.trim_start().strip_prefix(name)?.trim();
@@ -58,7 +59,7 @@ fn pasted_prompt_tip(case: &FinishedLine<'_>) -> Option<String> {
 }
 
 /// `# etcdctl get x`
-fn root_prompt_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn root_prompt_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     let rest = case.line.trim().strip_prefix("# ")?.trim_start();
     let name = rest.split_whitespace().next()?;
     let known = ["etcdctl", "etcd", "etcdutl"].contains(&name) || name.starts_with("ETCDCTL_");
@@ -74,7 +75,7 @@ fn root_prompt_tip(case: &FinishedLine<'_>) -> Option<String> {
 const CURLY_QUOTES: &[char] = &['“', '”', '„', '‘', '’', '«', '»'];
 
 /// Typographic quotes around words.
-fn typographic_quotes_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn typographic_quotes_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     let is_curly = |word: &String| word.starts_with(CURLY_QUOTES) || word.ends_with(CURLY_QUOTES);
     let mut words = case.commands.iter().flat_map(|simple| simple.words.iter().flatten());
     let assigned = case.commands.iter().flat_map(|simple| &simple.assigns);
@@ -89,7 +90,7 @@ fn typographic_quotes_tip(case: &FinishedLine<'_>) -> Option<String> {
 }
 
 /// Typographic dashes before flags.
-fn typographic_dash_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn typographic_dash_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     let dashed = |word: &&String| {
         word.starts_with(['–', '—', '−']) && word.chars().any(|c| c.is_ascii_alphabetic())
     };
@@ -103,7 +104,7 @@ fn typographic_dash_tip(case: &FinishedLine<'_>) -> Option<String> {
 }
 
 /// A non-breaking space.
-fn non_breaking_space_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn non_breaking_space_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     (case.code != 0 && case.line.contains('\u{a0}')).then(|| {
         say("This line contains a non-breaking space, which does not separate arguments. Replace \
              it with an ordinary space.")
@@ -112,7 +113,7 @@ fn non_breaking_space_tip(case: &FinishedLine<'_>) -> Option<String> {
 
 /// A space, quote or dash from an input method, outside quotes. Other full-width characters are
 /// ordinary in a Chinese value, so they count only if the command failed.
-fn full_width_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn full_width_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     let unquoted = case.line.split(['"', '\'']).step_by(2).flat_map(str::chars);
     let mut suspects = unquoted.filter(|c| case.code != 0 || "\u{3000}＂＇「」－".contains(*c));
     let (found, plain) = suspects.find_map(|c| match c {
@@ -137,7 +138,7 @@ fn full_width_tip(case: &FinishedLine<'_>) -> Option<String> {
 }
 
 /// `ExecStart=/usr/local/bin/etcd --name ...`
-fn pasted_unit_file_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn pasted_unit_file_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     let assigned = case.commands.iter().flat_map(|simple| &simple.assigns);
     let mut settings = assigned.filter(|(name, _)| name.starts_with("ExecSta"));
     unknown_command_name(case).and(settings.next())?;
@@ -146,7 +147,7 @@ fn pasted_unit_file_tip(case: &FinishedLine<'_>) -> Option<String> {
 }
 
 /// `--prefix: command not found`
-fn broken_line_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn broken_line_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     let name = unknown_command_name(case)?;
     name.starts_with("--").then(|| {
         fill(
@@ -158,7 +159,7 @@ fn broken_line_tip(case: &FinishedLine<'_>) -> Option<String> {
 }
 
 /// Output that was copied together with a command.
-fn pasted_output_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn pasted_output_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     let name = unknown_command_name(case)?;
     let known = ["OK", "Error:", "NAME", "NAMESPACE", "cluster_id"].contains(&name);
     let shaped = name.starts_with(['{', '|', '+']) || name.ends_with(':') || name.ends_with(',');
@@ -171,7 +172,7 @@ fn pasted_output_tip(case: &FinishedLine<'_>) -> Option<String> {
 }
 
 /// `join.sh m2`, or `./join.sh m2` without the permission to execute it.
-fn local_script_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn local_script_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     let name = case.first_word();
     let is_local = case.scripts.iter().any(|it| it == name.trim_start_matches("./"));
     let line = case.line.trim();
@@ -190,7 +191,7 @@ fn local_script_tip(case: &FinishedLine<'_>) -> Option<String> {
 }
 
 /// `put a b` without the tool's name.
-fn bare_subcommand_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn bare_subcommand_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     let name = unknown_command_name(case)?;
     let exists_in = |api| {
         let place = outline::completion_context(case.profile, api, &[]).unwrap_or_default();
@@ -202,7 +203,7 @@ fn bare_subcommand_tip(case: &FinishedLine<'_>) -> Option<String> {
         .then(|| fill("{0} is an etcdctl subcommand. Type: etcdctl {1}", &[&name, &rest]))
 }
 
-fn newer_tool_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn newer_tool_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     let name = unknown_command_name(case).or_else(|| unsupported_program_name(case))?;
     (name == "etcdutl" && case.profile < proto::Profile::V3_5).then(|| {
         say("etcdutl was added in etcd 3.5. In this release, use etcdctl instead, for example \
@@ -210,7 +211,7 @@ fn newer_tool_tip(case: &FinishedLine<'_>) -> Option<String> {
     })
 }
 
-fn misspelt_command_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn misspelt_command_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     let name = unknown_command_name(case)?;
     let mut names: Vec<&str> = command_names(case.profile).collect();
     names.extend(case.names.functions.iter().map(String::as_str));
@@ -223,7 +224,7 @@ fn unsupported_program_name<'a>(case: &FinishedLine<'a>) -> Option<&'a str> {
     (!line.contains(' ')).then_some(line)
 }
 
-fn no_kubernetes_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn no_kubernetes_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     let name = unsupported_program_name(case)?;
     if !["kubectl", "kubeadm", "kubelet", "crictl", "helm"].contains(&name) {
         return None;
@@ -238,7 +239,7 @@ fn no_kubernetes_tip(case: &FinishedLine<'_>) -> Option<String> {
 }
 
 /// Alternatives to programs that the lab does not have.
-fn unsupported_program_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn unsupported_program_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     let name = unsupported_program_name(case)?;
     Some(match name {
         "yum" | "dnf" | "git" => {
@@ -257,7 +258,7 @@ fn unsupported_program_tip(case: &FinishedLine<'_>) -> Option<String> {
 }
 
 /// `ETCDCTL_API=2 sudo etcdctl ls`
-fn sudo_env_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn sudo_env_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     let (before, after) = case.line.split_once(" sudo ")?;
     let is_assignment = |word: &str| word.starts_with("ETCDCTL_") && word.contains('=');
     (case.code != 0 && before.split_whitespace().all(is_assignment)).then(|| {
@@ -269,7 +270,7 @@ fn sudo_env_tip(case: &FinishedLine<'_>) -> Option<String> {
 }
 
 /// A downloaded etcd release archive.
-fn release_archive_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn release_archive_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     let (_, rest) = case.line.split_once("/etcd-v")?;
     let (version, rest) = rest.split_once("-linux-")?;
     let fetches = ["wget", "curl"].iter().any(|tool| case.line.contains(tool));
@@ -283,7 +284,7 @@ fn release_archive_tip(case: &FinishedLine<'_>) -> Option<String> {
 }
 
 /// `curl` without `-L`, which saves the redirect instead of the archive.
-fn curl_redirect_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn curl_redirect_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     let is_download = case.line.contains("curl") && case.line.contains("releases/download");
     let follows = case.line.split_whitespace().any(|word| {
         word == "--location"
@@ -296,7 +297,7 @@ fn curl_redirect_tip(case: &FinishedLine<'_>) -> Option<String> {
 }
 
 /// `systemctl start etcd` where the lab's own members run.
-fn missing_unit_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn missing_unit_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     let is_unit_missing = case.output_contains("Unit etcd.service not found")
         || case.output_contains("Unit etcd.service could not be found");
     (is_unit_missing && !case.members.is_empty()).then(|| {
@@ -305,7 +306,7 @@ fn missing_unit_tip(case: &FinishedLine<'_>) -> Option<String> {
     })
 }
 
-fn unclosed_quote_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn unclosed_quote_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     let quote = case.output_between("unexpected EOF while looking for matching `", "'")?;
     Some(match quote {
         "" => {
@@ -317,7 +318,7 @@ fn unclosed_quote_tip(case: &FinishedLine<'_>) -> Option<String> {
 }
 
 /// `etcdctl get <key>`
-fn placeholder_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn placeholder_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     let failed = case.output_contains("syntax error near unexpected token")
         || case.output_contains(": No such file or directory");
     let (_, rest) = case.line.split_once('<')?;
@@ -334,7 +335,7 @@ fn placeholder_tip(case: &FinishedLine<'_>) -> Option<String> {
 }
 
 /// `mod("key") > "0"` at the prompt.
-fn compare_as_command_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn compare_as_command_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     let first = case.line.trim_start();
     let targets = ["mod(", "value(", "version(", "create(", "ver(", "val(", "lease("];
     let compares = targets.iter().any(|target| first.starts_with(target));

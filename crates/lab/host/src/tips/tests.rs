@@ -12,6 +12,7 @@ fn tip_for(line: &str, code: i32, output: &str) -> Option<String> {
     let names = ShellSnapshot::for_tests("/root", &[("HOME", "/root")]);
     let members = vec!["m1".to_string(), "m2".to_string()];
     find_tip(&FinishedLine::new(line, code, output, Profile::V3_5, &names, members))
+        .map(|it| it.to_string())
 }
 
 const WORDS: &[&str] = &[

@@ -2,6 +2,7 @@
 
 use etcdctl::outline::{self, Api};
 use posix::{ByteString, path};
+use primitives::Sentence;
 
 use super::api_versions::flag_in_error;
 use super::finished_line::{EtcdctlCall, FinishedLine};
@@ -44,7 +45,7 @@ fn flag_names(case: &FinishedLine<'_>, call: &EtcdctlCall) -> Vec<&'static str> 
 }
 
 /// `put temperature -4`
-fn negative_value_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn negative_value_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     let word = case.output_between("Error: unknown shorthand flag: ", "\n")?.split_once(" in ")?.1;
     let is_number = word.strip_prefix('-')?.starts_with(|c: char| c.is_ascii_digit());
     let call =
@@ -59,7 +60,7 @@ fn negative_value_tip(case: &FinishedLine<'_>) -> Option<String> {
 }
 
 /// `-keys-only`
-fn single_dash_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn single_dash_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     let line =
         case.output.lines().find_map(|line| line.split_once("Error: unknown shorthand flag: "))?;
     let word = line.1.split_once(" in -")?.1.trim();
@@ -79,7 +80,7 @@ fn single_dash_tip(case: &FinishedLine<'_>) -> Option<String> {
     Some(fill("Long flags start with two dashes: --{0}", &[&flag]))
 }
 
-fn misspelt_flag_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn misspelt_flag_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     let name = flag_in_error(case, "Error: unknown flag: --")
         .or_else(|| flag_in_error(case, "flag provided but not defined: -"))?;
     let call = case
@@ -101,7 +102,7 @@ fn misspelt_flag_tip(case: &FinishedLine<'_>) -> Option<String> {
 }
 
 /// `--endpoints a:1, b:2`
-fn space_in_list_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn space_in_list_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     let call = case.etcdctl_calls().find(|call| {
         call.words.windows(2).any(|pair| {
             let listed = pair[0].ends_with(',') && pair[0].contains(':');
@@ -116,7 +117,7 @@ fn space_in_list_tip(case: &FinishedLine<'_>) -> Option<String> {
 }
 
 /// `put greeting hello world`, which stores `hello` and prints OK.
-fn unquoted_value_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn unquoted_value_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     if case
         .output_contains("Error: put command needs 1 argument and input from stdin or 2 arguments")
     {
@@ -142,7 +143,7 @@ fn unquoted_value_tip(case: &FinishedLine<'_>) -> Option<String> {
 }
 
 /// `get / --prefix --limit=10 /`
-fn extra_key_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn extra_key_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     if !case.output_contains(
         "too many arguments, only accept one argument when `--prefix` or `--from-key` is set",
     ) {
@@ -159,7 +160,7 @@ fn extra_key_tip(case: &FinishedLine<'_>) -> Option<String> {
 }
 
 /// `get --prefix --keys-only`
-fn missing_key_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn missing_key_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     case.output_between(
         "Error: ",
         " command needs one argument as key and an optional argument as range_end",
@@ -183,7 +184,7 @@ fn missing_key_tip(case: &FinishedLine<'_>) -> Option<String> {
 }
 
 /// `get / --keys-only`, which shows nothing.
-fn missing_prefix_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn missing_prefix_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     let quiet = case.code == 0 && case.output.is_empty() && case.commands.len() == 1;
     let call =
         case.etcdctl_calls().find(|call| call.api == Some(Api::V3) && call.command() == "get")?;
@@ -205,7 +206,7 @@ fn missing_prefix_tip(case: &FinishedLine<'_>) -> Option<String> {
     })
 }
 
-fn missing_peer_urls_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn missing_peer_urls_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     if case.output_contains("Error: member peer urls not provided") {
         return Some(say("The new member needs a peer URL: etcdctl member add NAME \
                          --peer-urls=http://HOST:2380"));
@@ -216,7 +217,7 @@ fn missing_peer_urls_tip(case: &FinishedLine<'_>) -> Option<String> {
 }
 
 /// `member remove m2`
-fn name_as_id_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn name_as_id_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     let word = case
         .output_between("bad member ID arg (strconv.ParseUint: parsing \"", "\"")
         .or_else(|| {
@@ -230,7 +231,7 @@ fn name_as_id_tip(case: &FinishedLine<'_>) -> Option<String> {
     ))
 }
 
-fn bad_lease_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn bad_lease_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     (case.output_contains("bad lease ID") && case.output_contains("expecting ID in Hex")).then(
         || {
             say("A lease ID is the hexadecimal number that etcdctl lease grant prints. etcdctl \
@@ -239,7 +240,7 @@ fn bad_lease_tip(case: &FinishedLine<'_>) -> Option<String> {
     )
 }
 
-fn bad_ttl_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn bad_ttl_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     if case.output_contains("Error: lease grant command needs TTL argument") {
         return Some(say(
             "lease grant needs a TTL in seconds. For example: etcdctl lease grant 60",
@@ -253,7 +254,7 @@ fn bad_ttl_tip(case: &FinishedLine<'_>) -> Option<String> {
     ))
 }
 
-fn bad_format_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn bad_format_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     (case.output_contains("unsupported output format")
         || case.output_contains("not supported as output format"))
     .then(|| {
@@ -263,7 +264,7 @@ fn bad_format_tip(case: &FinishedLine<'_>) -> Option<String> {
 }
 
 /// An invalid revision, limit or duration.
-fn bad_number_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn bad_number_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     let rest = case.output_between("Error: invalid argument \"", "\" flag")?;
     let (word, flag) = rest.split_once("\" for \"")?;
     let word = word.trim_end_matches('"');
@@ -277,14 +278,14 @@ fn bad_number_tip(case: &FinishedLine<'_>) -> Option<String> {
     })
 }
 
-fn permission_type_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn permission_type_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     case.output_between("invalid permission type: ", "\n")?;
     Some(say("The permission types are read, write and readwrite: etcdctl role grant-permission \
               ROLE readwrite KEY"))
 }
 
 /// `mod(key) = 0`
-fn txn_compare_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn txn_compare_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     let wrong = case.output_contains("malformed comparison: ")
         || case.output_contains("invalid txn compare request: ");
     wrong.then(|| {
@@ -294,7 +295,7 @@ fn txn_compare_tip(case: &FinishedLine<'_>) -> Option<String> {
     })
 }
 
-fn txn_request_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn txn_request_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     let word = case.output_between("Error: invalid txn request: ", "\n")?;
     Some(fill(
         "{0} is not a valid request. After the comparisons, enter requests such as put key \
@@ -303,21 +304,21 @@ fn txn_request_tip(case: &FinishedLine<'_>) -> Option<String> {
     ))
 }
 
-fn missing_password_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn missing_password_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     case.output_contains("Error: empty password").then(|| {
         say("You can give the password in the command: etcdctl user add NAME:PASSWORD, or \
              --new-user-password=PASSWORD.")
     })
 }
 
-fn missing_certificate_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn missing_certificate_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     case.output_contains("KeyFile and CertFile must both be present").then(|| {
         say("A client certificate also needs its private key. Pass both: --cert=FILE --key=FILE")
     })
 }
 
 /// A flag names a file that does not exist.
-fn missing_file_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn missing_file_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     let before = ["Error: open ", "Error: stat "];
     let path = before
         .iter()
@@ -330,7 +331,7 @@ fn missing_file_tip(case: &FinishedLine<'_>) -> Option<String> {
 }
 
 /// A flag and its environment variable are both set.
-fn shadowed_env_tip(case: &FinishedLine<'_>) -> Option<String> {
+fn shadowed_env_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     let rest = case.output.split_once("conflicting environment variable")?.1;
     let at = rest.find("ETCDCTL_").or_else(|| rest.find("ETCD_"))?;
     let name = &rest[at..];

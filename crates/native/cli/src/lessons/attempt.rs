@@ -59,7 +59,7 @@ pub(super) fn run(matches: &ArgMatches) -> Result<u8> {
     }
     outln!("{}exit status {}", outcome.output, outcome.status)?;
     let evaluation = &outcome.evaluation;
-    for GoalView { text, met, reason } in &evaluation.goals {
+    for GoalView { text, met, reason, .. } in &evaluation.goals {
         // A step that has passed stays passed, whatever the rest of the script does.
         if *met || outcome.passed {
             outln!("met: {text}")?

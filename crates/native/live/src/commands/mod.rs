@@ -43,6 +43,15 @@ pub(crate) async fn run(driver: &Handle, command: OwnerCommand) -> Output {
 }
 
 async fn run_words(driver: &Handle, words: Vec<String>) -> Output {
+    let command = frame::board::Command::parse(&Vec::from_iter(words.iter().map(String::as_str)));
+    // With a flag, `latency` is about real clients.
+    if let Ok(command) = command.clone()
+        && !words.iter().any(|it| it.starts_with("--"))
+        && let Some(result) = driver.run(move |it| it.world_mut().intervene(&command)).await
+    {
+        return result.map(|()| String::new());
+    }
+
     let mut arguments = Arguments::new(&words);
     let now = |command: fn(&mut Driver, Arguments) -> Output, arguments| {
         driver.run(move |it| command(it, arguments))
@@ -79,6 +88,7 @@ async fn run_words(driver: &Handle, words: Vec<String>) -> Output {
         "snapshot" => data::snapshot(driver, arguments).await,
         "restore" => now(data::restore, arguments).await,
         "member" => members::change(driver, arguments).await,
+        "timeout" | "drop" | "zone" if command.is_err() => return command.map(|_| String::new()),
         verb if frame::MANUAL_VERBS.contains(&verb) => {
             return Err(format!("'{verb}' needs manual mode, but {TIME_CONTROL_ERROR}"));
         }

@@ -85,6 +85,8 @@ pub struct Seats {
     pub voters: Vec<Seat>,
     pub up: usize,
     pub needed: usize,
+    /// Some voters run, but are cut off from the others.
+    pub is_divided: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -101,7 +103,12 @@ impl Seats {
     }
 
     pub fn describe(&self, language: &Language) -> String {
-        language.fill("{0} of {1} up, {2} needed", &[&self.up, &self.voters.len(), &self.needed])
+        let text = texts(if self.is_divided {
+            "{0} of {1} connected, {2} needed"
+        } else {
+            "{0} of {1} up, {2} needed"
+        });
+        language.fill(text, &[&self.up, &self.voters.len(), &self.needed])
     }
 }
 
@@ -162,8 +169,11 @@ impl Context<'_> {
                 }
             }
         }
+        let up = voters.iter().filter(|it| it.is_up).count();
         Seats {
-            up: voters.iter().filter(|it| it.is_up).count(),
+            up,
+            is_divided: cluster.members.iter().filter(|it| cluster.is_running_voter(it)).count()
+                > up,
             needed: voters.len() / 2 + 1,
             voters,
         }

@@ -10,7 +10,7 @@ mod picture;
 mod registry;
 
 pub use keys::KeyHistory;
-pub use picture::{Moment, Picture, Request, describe, draw, draw_members};
+pub use picture::{Moment, Request, describe, draw};
 
 use crate::texts;
 use frame::session::{DIRECT_HOST, RecordedInput, SessionInput, SessionLog};

@@ -7,8 +7,8 @@ use super::branch::{Branch, summarise_command, visible_command};
 use super::{Axis, Bar, TooltipGroup};
 use crate::measure::Style;
 use crate::wording::{ellipsise, format_time};
-use crate::worker_texts::translate_mark;
 use crate::{Item, Language, format_coordinate, path_item, text_item};
+use frame::Sentence;
 
 /// The least distance between two markers.
 const SPACING: f64 = 13.0;
@@ -24,7 +24,7 @@ pub struct Event {
     pub moment: Moment,
     /// `None` for a command.
     pub kind: Option<MarkKind>,
-    pub text: String,
+    pub text: Sentence,
 }
 
 /// One symbol for one or more events.
@@ -62,7 +62,7 @@ pub fn branch_events(branch: &Branch, from: Moment, until: Option<Moment>) -> Ve
         Some(Event {
             moment,
             kind: None,
-            text: ellipsise(&visible_command(&input.what)?, TEXT_CHARS_MAX),
+            text: Sentence::verbatim(&ellipsise(&visible_command(&input.what)?, TEXT_CHARS_MAX)),
         })
     });
     let mut events: Vec<Event> = commands.collect();
@@ -74,10 +74,7 @@ pub fn branch_events(branch: &Branch, from: Moment, until: Option<Moment>) -> Ve
         let inputs = branch.log.moment_at(time_us).inputs.max(inputs as u32);
         let moment = Moment { time_us, inputs };
         let at = events.partition_point(|event| event.moment < moment);
-        events.insert(
-            at,
-            Event { moment, kind: Some(mark.kind), text: ellipsise(&mark.text, TEXT_CHARS_MAX) },
-        );
+        events.insert(at, Event { moment, kind: Some(mark.kind), text: mark.text.clone() });
     }
     events
 }
@@ -106,9 +103,9 @@ pub(super) fn layout_markers(bar: &Bar, axis: &Axis, language: &Language) -> Vec
         let mut label = None;
         // The title of a branch already names its first command.
         if let [command] = commands[..]
-            && !bar.title.ends_with(&summarise_command(&command.text))
+            && !bar.title.ends_with(&summarise_command(&command.text.to_string()))
             && let Some(words) = Style::for_class("note")
-                .first_fitting(end - x - 18.0, &[summarise_command(&command.text)])
+                .first_fitting(end - x - 18.0, &[summarise_command(&command.text.to_string())])
         {
             label = Some(text_item("note marker-label east", x + 10.0, y + 4.0, words));
         }
@@ -133,8 +130,8 @@ fn symbol(events: &[Event]) -> (&'static str, &'static str) {
 
 fn tooltip(events: &[Event], language: &Language) -> String {
     let line = |event: &Event| {
-        let text = event.kind.and_then(|_| translate_mark(&event.text, language));
-        format!("{}  {}", format_time(event.moment.time_us), text.as_ref().unwrap_or(&event.text))
+        let text = ellipsise(&language.translate(&event.text), TEXT_CHARS_MAX + 1);
+        format!("{}  {text}", format_time(event.moment.time_us))
     };
     let mut lines: Vec<String> = events.iter().take(TOOLTIP_LINES_MAX).map(line).collect();
     if events.len() > lines.len() {

@@ -57,6 +57,29 @@ impl World {
         self.recorder.input = None;
     }
 
+    /// Attributes the faults that `change` causes to a command, which was typed on `host` if there is one.
+    pub(crate) fn with_command_input<R>(
+        &mut self,
+        time: Micros,
+        command: &board::Command,
+        host: Option<u16>,
+        change: impl FnOnce(&mut World) -> R,
+    ) -> R {
+        self.recorder.input = match host {
+            Some(host) => self.controlling_line(time, host),
+            None => Some(TypedLine { time_us: self.now(), command: command.to_string() }),
+        };
+        let result = change(self);
+        self.recorder.input = None;
+        self.record_changes(time);
+        result
+    }
+
+    pub(crate) fn record_instant_fault(&mut self, time: Micros, kind: FaultKind) {
+        self.begin_fault(time, kind.clone());
+        self.repair(time, &|it| *it == kind);
+    }
+
     /// Runs an action that is due at `time`, and records its faults and repairs.
     #[cold]
     pub(crate) fn apply_action_at(
@@ -186,7 +209,8 @@ impl World {
         }
     }
 
-    pub(crate) fn note_signal(&mut self, actor: u16) {
+    pub(crate) fn note_signal(&mut self, actor: u16, is_trap: bool) {
+        self.members[usize::from(actor)].notes.is_trapping = is_trap;
         self.members[usize::from(actor)].notes.signalled_by.clone_from(&self.recorder.input);
     }
 
@@ -194,6 +218,7 @@ impl World {
     pub(crate) fn record_exit(&mut self, time: Micros, actor: u16, end: &MemberEnd) {
         let slot = &mut self.members[usize::from(actor)];
         let signalled_by = slot.notes.signalled_by.take();
+        let is_trap = std::mem::take(&mut slot.notes.is_trapping);
         let id = slot.id;
         let mut state = slot.process_state();
         let input = self.recorder.input.clone().or(signalled_by);
@@ -222,7 +247,7 @@ impl World {
             if let MemberEnd::Failed { reason } = end { reason.clone() } else { String::new() };
         self.push_fault(
             time,
-            FaultKind::Down { member: actor, end: state, error, failed_start_us: 0 },
+            FaultKind::Down { member: actor, end: state, error, failed_start_us: 0, is_trap },
             inputs,
         );
     }
@@ -270,6 +295,7 @@ impl World {
 
     #[cold]
     pub(crate) fn record_start(&mut self, time: Micros, actor: u16) {
+        self.record_history(time, actor);
         let own_id = self.members[usize::from(actor)].id;
         self.repair(time, &|kind| match *kind {
             FaultKind::Down { member, .. } | FaultKind::Paused { member } => member == actor,

@@ -13,8 +13,9 @@ mod runs;
 
 use std::collections::VecDeque;
 
+use crate::slot::RaftState;
 use host_query::{Program, TypedLine};
-use primitives::Micros;
+use primitives::{Micros, Role};
 use session_input::Action;
 use timeline::facts::{ClusterState, Facts, Member, MemberState, Run, Timer, WriteOrigin};
 
@@ -25,6 +26,8 @@ use crate::{ActorId, HostInput, World};
 
 /// Enough for an election with several rounds, and the one before it.
 const RECENT_RAFT_FACTS: usize = 96;
+/// The states that are kept of each member. An older step uses the state recorded with its fact.
+const HISTORY_MAX: usize = 128;
 
 #[derive(Default)]
 pub(crate) struct Recorder {
@@ -61,6 +64,10 @@ pub(crate) struct MemberNotes {
     timer: Option<(Timer, Micros)>,
     /// The input that told it to stop.
     signalled_by: Option<TypedLine>,
+    is_trapping: bool,
+    /// The term of its last vote, and the id that it voted for.
+    pub(crate) vote: (u64, u64),
+    votes: Vec<u64>,
 }
 
 fn push_bounded<T>(list: &mut VecDeque<T>, item: T, length_max: usize) {
@@ -86,6 +93,11 @@ impl World {
             }
             while facts.raft.len() > RECENT_RAFT_FACTS {
                 facts.raft.pop_front();
+            }
+            for history in &mut facts.histories {
+                while history.get(1).is_some_and(|it| it.0 < since_us) {
+                    history.pop_front();
+                }
             }
             facts.other_writes.clear();
             facts.writes_complete_us = time;
@@ -118,34 +130,16 @@ impl World {
     #[cold]
     fn cluster_state(&self, time_us: Micros) -> ClusterState {
         let mut state = ClusterState { time_us, ..ClusterState::default() };
-        for (at, slot) in (0..).zip(&self.members) {
-            // A timer that was not reported at the last tick has been reset.
-            let is_running = |(_, reported_us): &(Timer, Micros)| {
-                reported_us + member::TICK_US.max(slot.tick_us()) >= time_us
-            };
-            let mut member = MemberState {
-                id: slot.id,
-                cluster_id: slot.cluster_id,
-                process: slot.process_state(),
-                role: slot.facts.role,
-                term: slot.facts.term,
-                leader: slot.facts.leader,
-                last_index: slot.facts.last_index,
-                commit: slot.facts.commit,
-                synced_us: slot.disk_free_us,
-                terms: slot.notes.terms.clone(),
-                timer: slot.notes.timer.filter(is_running).map(|(timer, _)| timer),
-                ..MemberState::default()
-            };
-            for voter in slot.membership.iter().filter(|it| !it.is_learner) {
-                let index =
-                    if voter.id == slot.id { Some(at) } else { self.member_by_id(voter.id) };
-                match index.and_then(|index| 1_u64.checked_shl(index.into())) {
-                    Some(bit) => member.voters |= bit,
-                    None => member.unstarted_voters = member.unstarted_voters.saturating_add(1),
-                }
-            }
-            state.members.push(member);
+        let all = 0..self.members.len() as u16;
+        for from in all.clone() {
+            state.members.push(self.member_state(from, time_us));
+            let is_broken =
+                |to: &u16| self.link_tls_state(from, *to) == world_view::LinkTls::Broken;
+            state.broken.extend(all.clone().filter(is_broken).map(|to| (from, to)));
+            let latency_us = |to| self.network.latency(ActorId::Member(from), ActorId::Member(to));
+            state.latencies_ms.extend(
+                all.clone().filter_map(|to| Some(((from, to), (latency_us(to)? / 1000) as u32))),
+            );
         }
         for link in self.network.cut_links() {
             if let (ActorId::Member(from), ActorId::Member(to)) = link {
@@ -153,5 +147,54 @@ impl World {
             }
         }
         state
+    }
+
+    /// Called after a turn that may have changed the member.
+    pub(crate) fn record_history(&mut self, time: Micros, actor: u16) {
+        let state = MemberState { timer: None, synced_us: 0, ..self.member_state(actor, time) };
+        let histories = &mut self.recorder.facts.histories;
+        histories.resize_with(self.members.len(), VecDeque::new);
+        let history = &mut histories[usize::from(actor)];
+        if history.back().is_none_or(|it| it.1 != state) {
+            push_bounded(history, (time, state), HISTORY_MAX);
+        }
+    }
+
+    pub(crate) fn member_state(&self, at: u16, time_us: Micros) -> MemberState {
+        let slot = &self.members[usize::from(at)];
+        let RaftState { role, term, leader, last_index, commit, .. } = slot.facts;
+        let notes = &slot.notes;
+        // A timer that was not reported at the last tick has been reset.
+        let is_running = |(_, reported_us): &(Timer, Micros)| {
+            reported_us + member::TICK_US.max(slot.tick_us()) >= time_us
+        };
+        let is_campaigning = matches!(role, Role::Candidate | Role::PreCandidate);
+        let mut member = MemberState {
+            id: slot.id,
+            cluster_id: slot.cluster_id,
+            process: slot.process_state(),
+            role,
+            term,
+            leader,
+            last_index,
+            commit,
+            synced_us: slot.disk_free_us,
+            terms: notes.terms.clone(),
+            timer: notes.timer.filter(is_running).map(|(timer, _)| timer),
+            vote: if notes.vote.0 == term { notes.vote.1 } else { 0 },
+            votes: if is_campaigning { notes.votes.clone() } else { Vec::new() },
+            ..MemberState::default()
+        };
+
+        for peer in &slot.membership {
+            let index = if peer.id == slot.id { Some(at) } else { self.member_by_id(peer.id) };
+            match index.and_then(|index| 1_u64.checked_shl(index.into())) {
+                Some(bit) if peer.is_learner => member.learners |= bit,
+                Some(bit) => member.voters |= bit,
+                None => member.unstarted.push((peer.id, peer.is_learner)),
+            }
+        }
+        member.unstarted_voters = member.unstarted.iter().filter(|it| !it.1).count() as u8;
+        member
     }
 }

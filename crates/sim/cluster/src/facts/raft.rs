@@ -24,7 +24,11 @@ impl World {
                 let timeout_us = Micros::from(timeout_ticks) * slot.tick_us();
                 slot.notes.timer = Some((Timer { due_us: time + left_us, timeout_us }, time));
             }
+            Decision::Tallied(votes) => slot.notes.votes = votes,
             Decision::Raft(decision) => {
+                if matches!(decision, RaftDecision::Campaigned { .. }) {
+                    slot.notes.votes = vec![slot.id];
+                }
                 if !matches!(decision, RaftDecision::Voted { is_pre_vote: true, .. }) {
                     slot.notes.timer = None;
                 }

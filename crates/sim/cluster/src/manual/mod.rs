@@ -139,6 +139,12 @@ impl World {
     pub(crate) fn run_host_command(&mut self, time: Micros, words: &[String], origin: (u16, u64)) {
         let words: Vec<&str> = words.iter().map(String::as_str).collect();
         let command = Command::parse(&words).map_err(Refusal::Syntax);
+        if let Ok(command) = &command
+            && let Some(result) = self.intervene_at(time, command, Some(origin.0))
+        {
+            return self.send_lab_reply(time, Some(origin), result.map(|()| String::new()));
+        }
+
         match command.and_then(|command| self.check_command(&command).map(|()| command)) {
             Ok(command) => self.begin_command(time, &command, Some(origin)),
             Err(refusal) => self.send_lab_reply(time, Some(origin), Err(refusal.to_string())),
@@ -200,7 +206,7 @@ impl World {
             }
             _ => return Vec::new(),
         }
-        self.log.record_action(time, "lab", command.to_string().trim_start_matches("lab "));
+        self.log.record_action(time, "lab", command.to_string().trim_start_matches("lab ").into());
         // A member that is starting gets its first input one latency after its start.
         let at = time + self.options.network.latency_us;
         (0..self.members.len() as u16).for_each(|actor| self.configure_member(at, actor));
@@ -281,7 +287,8 @@ impl World {
     fn record_flight(&mut self, time: Micros, ends: [u16; 2], label: PeerLabel, lost: bool) {
         let [from, to] = ends.map(ActorId::Member);
         let arrives_us = time + steps::INPUT_DELAY_US;
-        let flight = FlightRecord { from, to, label, sent_us: time, arrives_us, lost };
+        let flight =
+            FlightRecord { from, to, label, sent_us: time, arrives_us, lost, dropped_us: None };
         self.add_flight(flight, CallLabel::default());
     }
 

@@ -118,9 +118,8 @@ impl World {
 
     /// Replaces the id in the label of a removal with the member's name.
     pub(super) fn with_names(&self, entry: &LogEntry) -> LogEntry {
-        let id =
-            entry.label.strip_prefix("remove ").and_then(|id| u64::from_str_radix(id, 16).ok());
-        match id.and_then(|id| self.name_of(id)) {
+        let is_removed = |id| entry.label == member::Change::removal_label(id);
+        match self.members.iter().find(|slot| is_removed(slot.id)).map(|slot| &slot.name) {
             Some(name) => LogEntry { label: format!("remove {name}"), ..*entry },
             None => entry.clone(),
         }

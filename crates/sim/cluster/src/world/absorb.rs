@@ -122,6 +122,8 @@ impl World {
                 _ => {}
             }
         }
+        let has_changed =
+            !decisions.is_empty() || outputs.iter().any(|it| matches!(it, Output::Trace(_)));
         // The process may end in this turn. Its batch commit comes before that, but after its writes.
         let end = outputs
             .pop_if(|it| matches!(it, Output::Exited | Output::Removed | Output::Fatal { .. }));
@@ -144,6 +146,9 @@ impl World {
 
         decisions.into_iter().for_each(|decision| self.record_decision(time, actor, decision));
         self.record_progress(time, actor);
+        if has_changed {
+            self.record_history(time, actor);
+        }
         let slot = &mut self.members[usize::from(actor)];
         if starts && slot.started_on_corrupt_disk && slot.process.is_alive() {
             slot.started_on_corrupt_disk = false;

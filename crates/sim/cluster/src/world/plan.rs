@@ -44,7 +44,10 @@ impl World {
             }
             Some(Event::Delay(delay)) => return self.start_delay(start, delay),
             Some(Event::ManualCommand { words, origin })
-                if session_input::is_live_command(&words) =>
+                if session_input::is_live_command(&words)
+                    && (self.external_clients.is_some()
+                        || words[0] != "latency"
+                        || words.len() == 2) =>
             {
                 return self.pass_to_owner(start, OwnerCommand::Words(words), origin);
             }

@@ -147,7 +147,7 @@ fn render_explanation(
     let Some(step) = lesson.steps.first() else { return Html::default() };
     let check = |(at, words): (usize, &Vec<frame::Inline>)| {
         let check = result.checks.get(at).cloned().unwrap_or_default();
-        let goal = GoalView { met: check.is_met, reason: check.reason, text: String::new() };
+        let goal = GoalView { met: check.is_met, reason: check.reason, ..GoalView::default() };
         goals::render_goal(at, &goal, Some(render_inlines(lang, words)), lang, false)
     };
     html! {

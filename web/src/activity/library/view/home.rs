@@ -14,11 +14,11 @@ use crate::activity::puzzle::run::begin_puzzle;
 use crate::activity::story::begin_story;
 use crate::browser::dom::element_by_testid;
 use crate::browser::language::{current_language, fill, say};
-use crate::widgets::shapes::render_shapes;
+use crate::widgets::figure::render_figure;
 use crate::widgets::text::render_code_spans;
 use draw::library::Path;
-use draw::{format_coordinate, plural};
-use frame::LessonCard;
+use draw::plural;
+use frame::{Frame, LessonCard};
 use yew::prelude::*;
 
 /// How many lessons of the path are shown, and how many of them precede the next one.
@@ -109,17 +109,18 @@ impl Listing<'_> {
     /// The cluster that runs behind the library, if it is a small one.
     fn render_cluster(&self) -> Html {
         let frame = &self.controller.state().session.diagram.stable_frame;
-        let picture = draw::story::draw_members(frame, &current_language());
-        let size = [picture.width, picture.height].map(format_coordinate);
+        let is_small = frame.members.len() <= 5 && frame.hosts.len() == 1;
+        let view = draw::View {
+            width: 260.0,
+            height: 220.0,
+            is_plain: true,
+            language: current_language(),
+            ..Default::default()
+        };
+        let still = Frame { flights: Vec::new(), ..Frame::clone(frame) };
         html! {
-            <div
-                class="figure story-picture"
-                aria-hidden="true"
-                hidden={picture.groups.is_empty()}
-            >
-                <svg viewBox={format!("0 0 {} {}", size[0], size[1])}>
-                    { for picture.groups.iter().map(|items| html! { <g>{ render_shapes(items) }</g> }) }
-                </svg>
+            <div class="figure story-picture" aria-hidden="true" hidden={!is_small}>
+                { render_figure(&draw::draw(&still, &view), String::new(), None) }
             </div>
         }
     }

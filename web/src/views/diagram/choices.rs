@@ -1,0 +1,165 @@
+//! The choices in the menu of a member, a message or a link. Each is a `lab` command. Pure.
+
+use super::link_actions;
+use crate::browser::language::{current_language, fill};
+use crate::session::HOST;
+use crate::session::handle::Request;
+use crate::session::state::SessionState;
+use draw::{Entity, texts};
+use frame::board::message_name;
+use frame::{Action, Flight, Frame, MemberView, MessageKind, ProcessAction, Role, Status};
+
+/// Enough time for a member to sync its disk and to send, and too little for a message to arrive.
+const REACTION_MS: u64 = 3;
+
+#[derive(Clone)]
+pub(super) struct Choice {
+    pub(super) id: &'static str,
+    pub(super) label: &'static str,
+    pub(super) requests: Vec<Request>,
+}
+
+/// The requests are worked out again for a click.
+impl PartialEq for Choice {
+    fn eq(&self, other: &Choice) -> bool {
+        self.id == other.id
+    }
+}
+
+fn choice(id: &'static str, label: &'static str, request: Request) -> Choice {
+    Choice { id, label, requests: vec![request] }
+}
+
+/// A menu's title and its choices.
+pub(super) fn offer(entity: &Entity, state: &SessionState) -> (String, Vec<Choice>) {
+    let frame = &state.frame;
+    let offer = match entity {
+        Entity::Member { name, .. } => frame
+            .members
+            .iter()
+            .find(|it| it.name == *name)
+            .map(|it| (name.clone(), member_choices(it, state))),
+        Entity::Flight { id, .. } => frame.flights.iter().find(|it| it.id == *id).map(|it| {
+            (draw::describe_message(it, &current_language()), message_choices(it, frame))
+        }),
+        Entity::LinkHandle { from, to } => {
+            Some((fill("Link between {0} and {1}", &[from, to]), link_choices(from, to, frame)))
+        }
+        _ => None,
+    };
+    offer.unwrap_or_default()
+}
+
+fn member_choices(member: &MemberView, state: &SessionState) -> Vec<Choice> {
+    let (frame, name) = (&state.frame, &member.name);
+    let has_timer = |it: &&MemberView| {
+        it.cluster_id == member.cluster_id
+            && it.status == Status::Running
+            && !matches!(it.role, Role::Leader | Role::Learner)
+    };
+    let time_out = |names: &str| Request::Intervene {
+        line: format!("lab timeout {names}"),
+        run_ms: REACTION_MS,
+    };
+    let act = |kind: ProcessAction, label| {
+        choice(kind.as_str(), label, Request::Act(Action::Member { kind, member: name.clone() }))
+    };
+    let mut choices = Vec::new();
+
+    if has_timer(&member) {
+        choices.push(choice("timeout", texts("Time out now"), time_out(name)));
+    }
+    let followers =
+        Vec::from_iter(frame.members.iter().filter(has_timer).map(|it| it.name.as_str()));
+    if followers.len() > 1 && !state.is_manual() {
+        choices.push(choice(
+            "timeout-all",
+            texts("Time out all followers"),
+            time_out(&followers.join(",")),
+        ));
+    }
+    if member.status == Status::Running && member.machine.is_empty() {
+        let api = if frame.profile.starts_with("3.3") { "ETCDCTL_API=3 " } else { "" };
+        let line = format!("{api}etcdctl --endpoints={} put via {name}", member.client_endpoint);
+        choices.push(choice(
+            "write",
+            texts("Write a key here"),
+            Request::Run { host: HOST.into(), line },
+        ));
+    }
+
+    choices.extend(match member.status {
+        Status::Running => Some(act(ProcessAction::Kill, texts("Kill"))),
+        Status::Paused => Some(act(ProcessAction::Resume, texts("Resume"))),
+        _ => is_startable(member, frame).then(|| act(ProcessAction::Start, texts("Start"))),
+    });
+    if frame.links.iter().any(|it| it.from == *name && !it.cut) {
+        choices.extend(
+            isolate_action(frame, name).map(|it| choice("cut", texts("Cut off"), Request::Act(it))),
+        );
+    } else if frame.members.len() > 1 {
+        choices.push(choice("heal", texts("Heal the network"), Request::Act(Action::Heal)));
+    }
+    choices
+}
+
+fn message_choices(flight: &Flight, frame: &Frame) -> Vec<Choice> {
+    let Flight { from, to, kind, .. } = flight;
+    let is_ahead = |it: &&Flight| {
+        (&it.from, &it.to, &it.kind) == (from, to, kind)
+            && it.id < flight.id
+            && !it.lost
+            && it.arrives_us > frame.time_us
+    };
+    let ordinal = match frame.flights.iter().filter(is_ahead).count() {
+        0 => String::new(),
+        ahead => format!(" {}", ahead + 1),
+    };
+    let run = Action::Run { until_ms: flight.arrives_us / 1000 + REACTION_MS };
+    let mut choices = vec![choice("arrive", texts("Run until it arrives"), Request::Act(run))];
+    if !matches!(kind, MessageKind::Call | MessageKind::Reply | MessageKind::Other) {
+        let line = format!("lab drop {from} {to} {}{ordinal}", message_name(*kind));
+        choices.push(choice(
+            "drop",
+            texts("Drop this message"),
+            Request::Intervene { line, run_ms: 0 },
+        ));
+    }
+    choices
+}
+
+fn link_choices(from: &str, to: &str, frame: &Frame) -> Vec<Choice> {
+    let directions =
+        frame.links.iter().filter(|it| [[from, to], [to, from]].contains(&[&it.from, &it.to]));
+    let Some(link) = directions.min_by_key(|it| !it.cut) else { return Vec::new() };
+    let (id, label) =
+        if link.cut { ("heal", texts("Heal")) } else { ("cut", texts("Cut the link")) };
+    let requests =
+        link_actions(frame, &link.from, &link.to, false).into_iter().map(Request::Act).collect();
+    let mut choices = vec![Choice { id, label, requests }];
+    for (latency_ms, word, label) in [
+        (Some(80), "80ms", texts("Slow down to 80 ms")),
+        (Some(600), "600ms", texts("Slow down to 600 ms")),
+        (None, "off", texts("Normal speed")),
+    ] {
+        let request =
+            Request::Intervene { line: format!("lab latency {from} {to} {word}"), run_ms: 0 };
+        choices.extend((link.latency_ms != latency_ms).then(|| choice(word, label, request)));
+    }
+    choices
+}
+
+/// Whether a button can start the member. On a machine that needs an `etcd.service`; the kubelet
+/// restarts a static pod by itself.
+pub(crate) fn is_startable(member: &MemberView, frame: &Frame) -> bool {
+    let has_unit = draw::members::has_etcd_service(&member.machine, frame);
+    member.can_start() && (member.machine.is_empty() || has_unit)
+}
+
+/// The action that partitions one member from all others.
+pub(crate) fn isolate_action(frame: &Frame, name: &str) -> Option<Action> {
+    let names = frame.members.iter().map(|m| m.name.clone());
+    let others: Vec<String> = names.filter(|n| n != name).collect();
+    let cut = || Action::Cut { groups: vec![vec![name.to_string()], others.clone()] };
+    (!others.is_empty()).then(cut)
+}

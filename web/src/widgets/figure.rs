@@ -1,0 +1,85 @@
+//! Puts a [`Drawing`] of the cluster on the page, and moves its members to their new places.
+
+use super::shapes::render_shapes;
+use draw::{Drawing, Entity, Group, Places, View, format_coordinate};
+use gloo::render::request_animation_frame;
+use js_sys::Date;
+use yew::prelude::*;
+
+const GLIDE_MS: f64 = 450.0;
+
+/// Goes from 0 to 1 after each render with `restarts`, and renders every frame meanwhile. With
+/// reduced motion it stays at 1.
+#[hook]
+pub(crate) fn use_motion(restarts: bool, duration_ms: f64) -> f64 {
+    let began_ms = use_mut_ref(|| f64::MIN);
+    let query = || web_sys::window()?.match_media("(prefers-reduced-motion: reduce)").ok()?;
+    if restarts && !query().is_some_and(|it| it.matches()) {
+        began_ms.replace(Date::now());
+    }
+    let part = ((Date::now() - *began_ms.borrow()).abs() / duration_ms).min(1.0);
+
+    let update = use_force_update();
+    use_effect(move || {
+        let next = (part < 1.0).then(|| request_animation_frame(move |_| update.force_update()));
+        move || drop(next)
+    });
+    part
+}
+
+/// Draws the view. Members that have changed their region glide there.
+#[hook]
+pub(crate) fn use_drawing(view: View, draw: &dyn Fn(&View) -> Drawing) -> Drawing {
+    let places = use_mut_ref(<(Places, Places)>::default);
+    let (start, last) = &mut *places.borrow_mut();
+    let mut drawing = if view.width > 0.0 { draw(&view) } else { Drawing::default() };
+    let has_changed = !last.regions.is_empty() && last.regions != drawing.places.regions;
+    if has_changed {
+        start.clone_from(last);
+    }
+    let part = use_motion(has_changed, GLIDE_MS);
+    if part < 1.0 {
+        drawing = draw(&View { glide: Some((start.clone(), part)), ..view });
+    }
+    last.clone_from(&drawing.places);
+    drawing
+}
+
+pub(crate) fn view_box(drawing: &Drawing) -> String {
+    format!("0 0 {} {}", format_coordinate(drawing.width), format_coordinate(drawing.height))
+}
+
+/// A group that cannot be clicked.
+pub(crate) fn render_group(group: &Group) -> Html {
+    let class = match group.entity {
+        Entity::Flight { .. } => "flight",
+        Entity::Heartbeats => "flight heartbeats",
+        Entity::Client { .. } => "client",
+        Entity::Region { .. } => "region",
+        Entity::Details { .. } => "member-details",
+        Entity::Unstarted { .. } => "absent",
+        Entity::Machine { .. } => "machine-box",
+        Entity::Member { .. } => "member",
+        Entity::Link { .. } | Entity::LinkHandle { .. } => "",
+    };
+    let opacity = (group.opacity < 1.0).then(|| format!("{}%", (group.opacity * 100.0) as u32));
+    html! {
+        <g key={group.entity.key()} {class} {opacity}>
+            <title>{ &group.title }</title>
+            { render_shapes(&group.items) }
+        </g>
+    }
+}
+
+/// The diagram without its controls.
+pub(crate) fn render_figure(
+    drawing: &Drawing,
+    description: String,
+    testid: Option<&'static str>,
+) -> Html {
+    html! {
+        <svg viewBox={view_box(drawing)} role="img" aria-label={description} data-testid={testid}>
+            { for drawing.groups.iter().map(render_group) }
+        </svg>
+    }
+}

@@ -53,6 +53,7 @@ mod snapshot_explorer;
 mod stage;
 mod teaching;
 mod timeline;
+mod touching;
 mod whiteboard;
 mod words;
 mod workers;

@@ -1,20 +1,41 @@
 //! Checks the pictures of explanations, for several cluster sizes, panes and languages.
 
-use draw::Shape;
+use draw::{Drawing, Language, Replay, Shape, View};
 use lab::{InProcess, Lab, SessionOptions};
-use why::{Explanation, Question};
+use why::Question;
 
-use crate::story::{LANGUAGES, find_overlaps};
+use crate::story::{LANGUAGES, find_overlaps_in};
 
 /// The picture's area on a phone, beside a lesson, on a laptop and on a projector.
 const PANES: [(f64, f64); 4] = [(372.0, 330.0), (560.0, 520.0), (840.0, 520.0), (1180.0, 800.0)];
 
-fn explain(members: u32, line: &str, question: &Question) -> Explanation {
+fn explain(members: u32, line: &str, question: &Question) -> Replay {
     let options = SessionOptions { members, ..SessionOptions::default() };
     let mut session = InProcess::new(Lab::new(options).expect("good options"));
     session.run_to_first_leader(10_000_000).expect("a leader");
     session.exec(&format!("sleep 1; {line}"), 60_000_000).expect("it ends");
-    why::explain(&crate::facts(&session, 0), question)
+    let now = session.lab().frame(&session.statuses(), 0);
+    Replay::new(&why::explain(&crate::facts(&session, 0), question), &now, &now)
+}
+
+pub(crate) fn draw_step(
+    replay: &Replay,
+    at: usize,
+    (width, height): (f64, f64),
+    language: &Language,
+) -> Drawing {
+    let (frame, highlights) = replay.picture(at, 1.0);
+    draw::draw(
+        &frame,
+        &View {
+            width,
+            height,
+            replaying: true,
+            highlights,
+            language: *language,
+            ..View::default()
+        },
+    )
 }
 
 #[test]
@@ -32,19 +53,22 @@ fn no_label_of_an_explanation_overlaps_with_three_five_or_seven_members() {
             (&format!("{partition}; lab heal; sleep 5"), Question::Member("m1".into())),
         ] {
             let explanation = explain(members, line, &question);
-            assert!(!explanation.steps.is_empty(), "{line}");
+            assert!(explanation.step_count() > 0, "{line}");
             let views = PANES.iter().flat_map(|pane| languages.iter().map(|it| (*pane, it)));
             for (pane, language) in views {
-                for at in 0..explanation.steps.len() {
-                    let picture = draw::explanation::draw(&explanation, at, pane, language);
-                    let overlaps = find_overlaps(&picture.groups, picture.width, picture.height);
+                for at in 0..explanation.step_count() {
+                    let picture = draw_step(&explanation, at, pane, language);
+                    let overlaps = find_overlaps_in(&picture);
                     found.extend(
                         overlaps
                             .iter()
                             .map(|it| format!("{members}, {line}, {at}, {pane:?}: {it}")),
                     );
-                    let discs =
-                        picture.groups.iter().flatten().filter(|it| it.class.starts_with("disc "));
+                    let discs = picture
+                        .groups
+                        .iter()
+                        .flat_map(|it| &it.items)
+                        .filter(|it| it.class.starts_with("disc "));
                     assert_eq!(discs.count(), members as usize);
                     assert!(
                         pane.0 / picture.width > 0.7,
@@ -63,11 +87,13 @@ fn three_members_are_placed_as_in_the_cluster_diagram() {
         [("etcdctl put a b", Question::LastCommand), ("lab kill leader; sleep 5", Question::Leader)]
     {
         let explanation = explain(3, line, &question);
-        let picture = draw::explanation::draw(&explanation, 0, PANES[2], &LANGUAGES[0]);
+        let picture = draw_step(&explanation, 0, PANES[2], &LANGUAGES[0]);
         let [m1, m2, m3] = ["m1", "m2", "m3"].map(|name| {
-            let mut items = picture.groups.iter().flatten();
-            let label =
-                items.find(|it| matches!(&it.shape, Shape::Text { text, .. } if text == name));
+            let mut items = picture.groups.iter().flat_map(|it| &it.items);
+            let label = items.find(|it| {
+                matches!(&it.shape, Shape::Text { text, .. } if text == name)
+                    && it.class.ends_with("name")
+            });
             label.and_then(draw::Item::text_box).expect("a label")
         });
         assert!(m1.bottom < m2.top.min(m3.top) && m3.right < m2.left, "{line}");

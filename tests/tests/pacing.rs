@@ -95,7 +95,7 @@ fn a_replay_can_be_paused_and_stepped_through() {
     wait_for(&lab, ".page[data-replay]");
     lab.click(&testid("hold-play"));
     lab.click(&testid("again"));
-    let press = |id: &str| lab.click(&format!(".stage-actions {}", testid(id)));
+    let press = |id: &str| lab.click(&testid(id));
     let wait_for_caption =
         |text: &str| lab.wait_until(text, || lab.text(&testid("caption")).contains(text));
     for _ in 0..3 {

@@ -1,9 +1,9 @@
 //! The replays that follow a command: their steps, and their agreement with the messages that were
 //! really sent.
 
-use draw::{Language, Replay, ReplayContext, headline};
+use draw::{Language, Replay, headline};
 use expect_test::expect;
-use frame::{Frame, MessageKind, Outcome};
+use frame::{Frame, MessageKind};
 use lab::{InProcess, Lab, SessionOptions};
 
 /// The replay of `line`, and a frame with all messages since it was entered.
@@ -15,32 +15,32 @@ fn replay(options: SessionOptions, setup: &str, line: &str) -> (Option<Replay>, 
     run.exec(line, 120_000_000).expect("it ends");
     let now = run.lab().frame(&run.statuses(), run.lab().now() - before.time_us);
     let explanation = why::replay(&crate::facts(&run, before.time_us), before.time_us);
-    (explanation.map(|it| Replay::new(&it, ReplayContext { before, now: &now, change: None })), now)
+    (explanation.map(|it| Replay::new(&it, before, &now)), now)
 }
 
 fn frames(replay: &Replay) -> Vec<Frame> {
-    (0..400).map(|at| replay.frame_at(f64::from(at) / 400.0)).collect()
+    (0..replay.step_count())
+        .flat_map(|at| [0.5, 1.0].map(|part| replay.picture(at, part).0))
+        .collect()
 }
 
 /// Each step's caption and messages, and each member's last and commit index while those travel.
 fn steps(setup: &str, line: &str) -> String {
     let options = SessionOptions { profile: "3.7".into(), ..SessionOptions::default() };
     let replay = replay(options, setup, line).0.expect("a replay");
-    let step = |at: u32| {
-        let frame = replay.frame_at(replay.middle_of_step(f64::from(at) / 100.0, 0));
+    let step = |at| {
+        let frame = replay.picture(at, 0.5).0;
         let logs = Vec::from_iter(frame.members.iter().map(|it| (it.last_index, it.commit)));
         let moving = frame.flights.iter().filter(|it| it.arrives_us > frame.time_us);
         let messages =
             moving.map(|it| format!(" {}{}{}", it.from, if it.lost { "-x" } else { ">" }, it.to));
         format!(
-            "{} {logs:?}{}\n",
-            replay.caption(&frame, &Language::ENGLISH).text,
+            "{}. {logs:?}{}\n",
+            replay.caption(at, &Language::ENGLISH).text,
             String::from_iter(messages)
         )
     };
-    let mut lines: Vec<String> = (0..100).map(step).collect();
-    lines.dedup();
-    lines.concat()
+    (0..replay.step_count()).map(step).collect()
 }
 
 #[test]
@@ -74,6 +74,8 @@ fn an_election_a_lost_write_and_an_overwritten_entry_are_replayed() {
         steps("true", "lab kill m1; until lab status | grep -q leader; do sleep 0.1; done"),
         steps("lab cut 'm1|m2,m3'", "etcdctl put a 1 --command-timeout=500ms"),
         steps("lab cut 'm1|m2,m3'; etcdctl put a 1", "lab heal; sleep 0.5"),
+        steps("true", "lab timeout m2; sleep 0.4"),
+        steps("true", "lab timeout m2,m3; sleep 2.5"),
     ];
     expect![[r#"
         The timers of m2 and m3 ran out at the same time. [(8, 8), (8, 8), (8, 8)]
@@ -126,17 +128,12 @@ fn every_replayed_message_was_sent_and_the_ok_follows_the_quorum() {
             assert!(was_sent, "seed {seed}, {line}: {shown:?}");
             messages += 1;
         }
-        let is_ok = |it: &Frame| {
-            it.hosts[0].last_call.as_ref().is_some_and(|call| call.outcome == Outcome::Ok)
-        };
+        let is_ok =
+            |it: &Frame| it.flights.iter().any(|it| it.kind == MessageKind::Reply && !it.rejected);
         let answered = all.iter().position(is_ok).expect("an OK");
-        assert!(
-            all[answered].flights.iter().any(|it| it.kind == MessageKind::Reply),
-            "seed {seed}"
-        );
         let is_open =
             |it: &Frame| headline(it, &Language::ENGLISH).detail.contains("not committed");
         assert!(!all[answered..].iter().any(is_open), "seed {seed}");
     }
-    assert!(messages > 10_000, "{messages}");
+    assert!(messages > 400, "{messages}");
 }

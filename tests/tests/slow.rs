@@ -6,6 +6,7 @@ mod conformance;
 mod error_recipes;
 mod explanation_pictures;
 mod inside_view;
+mod interventions;
 mod membership_view;
 mod real_etcd;
 mod real_files;
@@ -14,6 +15,7 @@ mod replays;
 mod simulation;
 mod story;
 mod transfers;
+mod true_pictures;
 mod worker_texts;
 
 /// As in `etcd-lab`.

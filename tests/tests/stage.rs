@@ -378,14 +378,13 @@ fn a_demonstration_is_shown_with_a_remote() {
     lab.wait_until("the answer", || lab.count(".predict:not([hidden]) .right") == 1);
     assert!(at("who"), "the replay comes first");
 
-    // Back pauses the replay, or reopens it if it has ended meanwhile.
+    // The replay waits at its first step.
     let position = || {
         let label =
             lab.eval("return document.querySelector('[data-testid=caption] b').textContent");
         let (step, count) = label.as_str()?.strip_prefix("Replay ")?.split_once('/')?;
         step.parse::<u32>().ok().zip(count.parse::<u32>().ok())
     };
-    lab.type_keys(Key::Left);
     lab.wait_until("a paused replay", || lab.count("[title='Resume the replay']") > 0);
     let (first, count) = position().expect("a step");
     let forwards = (first + 1..=count).map(|step| (Key::Right, step));

@@ -96,6 +96,11 @@ pub(crate) fn find_overlaps(groups: &[Vec<Item>], width: f64, height: f64) -> Ve
     found
 }
 
+pub(crate) fn find_overlaps_in(drawing: &draw::Drawing) -> Vec<String> {
+    let groups = Vec::from_iter(drawing.groups.iter().map(|it| it.items.clone()));
+    find_overlaps(&groups, drawing.width, drawing.height)
+}
+
 pub(crate) static LANGUAGES: std::sync::LazyLock<[Language; 3]> = std::sync::LazyLock::new(|| {
     ["", test_support::catalogue::read_table("de"), test_support::catalogue::read_table("zh")]
         .map(Language::parse)
@@ -110,9 +115,15 @@ fn no_label_of_a_picture_overlaps_on_a_laptop_or_a_phone() {
             for (is_tall, language) in
                 [false, true].into_iter().flat_map(|it| LANGUAGES.map(|language| (it, language)))
             {
-                let picture = draw(sources.moment(), (is_tall, false), &language);
+                let view = draw::View {
+                    width: if is_tall { 1.0 } else { 2.0 },
+                    height: 1.0,
+                    language,
+                    ..Default::default()
+                };
+                let picture = draw(sources.moment(), false, &view);
                 found.extend(
-                    find_overlaps(&picture.groups, picture.width, picture.height)
+                    find_overlaps_in(&picture)
                         .iter()
                         .map(|it| format!("scene {number}, tall {is_tall}: {it}")),
                 );

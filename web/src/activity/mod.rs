@@ -15,6 +15,7 @@ pub(crate) mod event;
 pub(crate) mod exam;
 pub(crate) mod explanation;
 pub(crate) mod incident;
+pub(crate) mod language_select;
 pub(crate) mod lesson;
 pub(crate) mod library;
 pub(crate) mod manual;

@@ -4,7 +4,6 @@
 //! reload just after Play would leave the session paused.
 
 use super::state::SessionState;
-use crate::activity::state::State;
 use frame::{Action, Speed};
 
 /// The newest unanswered requests, each with its call id.
@@ -48,6 +47,7 @@ impl SessionState {
 mod tests {
     use super::*;
     use crate::activity::state::Event;
+    use crate::activity::state::State;
     use crate::session::params;
     use frame::{Frame, FromLab};
 

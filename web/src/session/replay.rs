@@ -6,7 +6,6 @@
 //! command or click ends it at once.
 
 use super::state::SessionState;
-use crate::activity::state::{Event, State};
 use crate::browser::language::{current_language, fill};
 use crate::widgets::player::{MOVE_MS, Position, STEP_MS};
 use draw::{Highlights, MembershipChange, Replay};
@@ -22,6 +21,8 @@ const CAUSE_WINDOW_US: Micros = 10_000_000;
 /// How long the diagram may freeze while it waits for a replay: longer than a write takes, but too
 /// short to notice.
 const FREEZE_US: Micros = 100_000;
+/// A campaign has had its answers after this time.
+const CAMPAIGN_US: Micros = 400_000;
 /// How long the caption of a membership change stays.
 const CHANGE_CAPTION_US: Micros = 30_000_000;
 
@@ -189,7 +190,6 @@ impl ReplayState {
         };
         if now.members.iter().any(is_new_leader) {
             self.has_election = true;
-            self.last.take_if(|_| self.shown.is_none());
         }
 
         let Some(before) = self.action.as_ref().filter(|_| self.awaits_recovery) else { return };
@@ -197,9 +197,16 @@ impl ReplayState {
             self.awaits_recovery = false;
         } else if has_recovered(before, now) {
             self.awaits_recovery = false;
-            if is_real_time(now) {
+            if is_real_time(now) && !self.is_paused() {
                 self.facts = FactsQuery::Due(0);
             }
+        }
+    }
+
+    /// A campaign that the user has started is replayed even if it fails.
+    pub(crate) fn expect_campaign(&mut self, now: &Frame) {
+        if is_real_time(now) && self.awaits_recovery {
+            self.facts = FactsQuery::Due(now.time_us + CAMPAIGN_US);
         }
     }
 
@@ -254,7 +261,7 @@ impl ReplayState {
             ReplayEvent::Built(replay) => {
                 (self.facts, self.frozen) = (FactsQuery::None, None);
                 let was_asked_for = std::mem::take(&mut self.wants_election);
-                self.has_election &= !was_asked_for;
+                self.has_election &= !was_asked_for && replay.is_none();
                 let Some(replay) = replay else { return };
                 // Someone who types one command after another must not be held up by each.
                 self.step_ms = if replay.is_about_request() {
@@ -296,7 +303,7 @@ impl ReplayState {
                 self.step_ms = None;
                 self.show(at, if offset < 0 { 1.0 } else { start }, None);
             }
-            ReplayEvent::Repeat if self.last.is_none() && self.has_election => {
+            ReplayEvent::Repeat if self.has_election => {
                 (self.facts, self.wants_election) = (FactsQuery::Due(0), true)
             }
             ReplayEvent::Repeat => {
@@ -374,6 +381,7 @@ impl SessionState {
 mod tests {
     use super::*;
     use crate::activity::state::terminal::TerminalEvent;
+    use crate::activity::state::{Event, State};
     use frame::{CallView, FromLab};
     use timeline::facts::{Answer, Call, Facts, Member, Request, Run};
 

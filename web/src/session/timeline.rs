@@ -4,7 +4,6 @@
 
 use super::pace::RequestedPace;
 use super::state::SessionState;
-use crate::activity::state::State;
 use frame::session::Moment;
 use frame::{Frame, FromLab, LogKind, Micros};
 use std::rc::Rc;
@@ -180,6 +179,7 @@ impl SessionState {
 mod tests {
     use super::*;
     use crate::activity::state::Event;
+    use crate::activity::state::State;
     use frame::LogLine;
 
     fn frame(time_us: Micros, log: &[(u64, LogKind)]) -> Frame {

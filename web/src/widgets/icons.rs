@@ -8,7 +8,6 @@ pub(crate) enum Icon {
     Back,
     Book,
     Close,
-    Next,
     Maximise,
     Restore,
     Pause,
@@ -28,7 +27,6 @@ pub(crate) fn render_icon(icon: Icon) -> Html {
     let d = match icon {
         Icon::Back => "M15 5l-7 7 7 7",
         Icon::Book => "M12 6C10 4 6 4 3 5v14c3-1 7-1 9 1 2-2 6-2 9-1V5c-3-1-7-1-9 1v14",
-        Icon::Next => "M9 5l7 7-7 7",
         Icon::Close => "M6 6l12 12M18 6L6 18",
         Icon::Maximise => "M14 4h6v6M20 4l-7 7M10 20H4v-6M4 20l7-7",
         Icon::Restore => "M20 10h-6V4M14 10l7-7M4 14h6v6M10 14l-7 7",

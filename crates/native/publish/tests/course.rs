@@ -3,7 +3,6 @@
 use std::path::{Path, PathBuf};
 use std::sync::LazyLock;
 
-use draw::Language;
 use draw::library::{Category, SearchDocument};
 use lesson::{Course, Sources};
 use lesson_data::{Block, Inline};

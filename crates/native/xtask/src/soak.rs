@@ -56,7 +56,11 @@ const PARTS: [(&str, &str, PartFn); 22] = [
         "ten minutes of schedules with all rules on, and a violation of each rule",
         explore,
     ),
-    ("why", "the explanations of 2,000 random sessions, tested by experiment", test_explanations),
+    (
+        "why",
+        "the explanations of 2,000 random sessions, and the pictures of 500",
+        test_explanations,
+    ),
     ("kills", "kill -9 of real processes under load, 100 times", run_kill_tests),
     (
         "kernel",
@@ -189,7 +193,10 @@ fn run_kill_tests(workspace: &Workspace) -> Result<()> {
 }
 
 fn test_explanations(workspace: &Workspace) -> Result<()> {
-    run(test_command(workspace, "slow")?.arg("why::generated").env("ETCD_LAB_WHY_SEEDS", "1..2000"))
+    run(test_command(workspace, "slow")?
+        .args(["why::generated", "true_pictures"])
+        .env("ETCD_LAB_PICTURE_SESSIONS", "500")
+        .env("ETCD_LAB_WHY_SEEDS", "1..2000"))
 }
 
 fn compare_with_kernel(workspace: &Workspace) -> Result<()> {

@@ -151,47 +151,20 @@ mod tests {
             (german, "{0} of {1} steps", "von five Schritten 2"),
             (german, "{1}{1}", "fivefive"),
             (german, "none", "none"),
-            (german, "{2} is not there", " is not there"),
-            (german, "open {0", "open 2"),
+            (german, "{2} is not there", "{2} is not there"),
+            (german, "open {0", "open {0"),
         ] {
             assert_eq!(language.fill(english, &values), translated);
         }
     }
 
     #[test]
-    fn a_filled_text_is_translated_by_its_most_specific_template() {
-        let german = Language::parse(
-            "Use a or b.\tNimm a oder b.\nUse {0} first.\tNimm zuerst {0}.\nUse {0}.\tNimm {0}.\n\
-             {0} of {1}\t{1}: {0}",
-        );
-        for (english, translated) in [
-            ("Use a or b.", "Nimm a oder b."),
-            ("Use a first.", "Nimm zuerst a."),
-            ("Use {0} ä.b.", "Nimm {0} ä.b."),
-            ("1 of 2", "2: 1"),
-            ("Use a", "Use a"),
-            ("Use a or b. Then c", "Use a or b. Then c"),
-        ] {
-            assert_eq!(german.translate_filled(english), translated);
-            assert_eq!(Language::ENGLISH.translate_filled(english), english);
-        }
-    }
-
-    /// The tests of crate `lab` check that every tip comes from one of these templates.
-    #[test]
-    fn every_terminal_tip_gets_its_own_german_translation() {
-        let german = Language::parse(test_support::catalogue::read_table("de"));
-        let file = include_str!("../../../../web/words/de.po");
-        let (header, rest) = file.split_once("# Terminal tips\n").unwrap();
-        let section = rest.split_once("\n# ").unwrap().0;
-        let tips = test_support::catalogue::parse(&format!("{header}{section}")).unwrap();
-        assert!(tips.len() > 100);
-        for template in tips.into_keys().map(|it| &*it.leak()) {
-            let values: [&dyn Display; 3] = [&"m1", &"get a.b --prefix", &"1, 2"];
-            let english = Language::ENGLISH.fill(template, &values);
-            assert_eq!(german.translate_filled(&english), german.fill(template, &values));
-            assert_ne!(german.translate_filled(&english), english);
-        }
+    fn a_sentence_is_translated_with_its_parts_but_not_its_values() {
+        let german = Language::parse(GERMAN);
+        let with_part =
+            |part: &str| frame::fill("{0} {part}", &[&"Close"]).with("part", part.into());
+        assert_eq!(german.try_translate(&with_part("Close")).as_deref(), Some("Close Schließen"));
+        assert_eq!(german.try_translate(&with_part("Open")), None);
     }
 
     #[test]

@@ -30,7 +30,7 @@ pub fn legend(language: &Language) -> Vec<LegendEntry> {
     let line = Route { from: at(-40.0), via: at(0.0), to: at(40.0) };
     let on_line = |items: Vec<Item>| [vec![path_item("lane", line.svg_path(1.0))], items].concat();
     let beats = path_item("beat", dot_path(at(-18.0)) + &dot_path(at(18.0)));
-    let lines: [(Vec<Item>, &'static str); 13] = [
+    let lines: [(Vec<Item>, &'static str); 14] = [
         (member(Appearance::Leader), texts("The leader. A stale leader is pale.")),
         (
             member(Appearance::Follower),
@@ -39,6 +39,12 @@ pub fn legend(language: &Language) -> Vec<LegendEntry> {
         (
             member(Appearance::Candidate),
             texts("A candidate. It is pale while it asks for pre-votes."),
+        ),
+        (
+            pill("pre-vote", "label", language.say("pre-vote?")),
+            texts(
+                "Pre-votes are pale, and votes are solid. They fill the slots beside their candidate.",
+            ),
         ),
         (member(Appearance::Learner), texts("A learner. It receives the log but does not vote.")),
         (member(Appearance::Stopped), texts("A stopped or crashed member.")),

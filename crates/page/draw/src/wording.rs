@@ -128,8 +128,9 @@ fn describe_down_member(
 }
 
 /// The usual reasons why a member is not running, marked for translation.
-const _: [&str; 5] = texts([
+const _: [&str; 6] = texts([
     "killed (SIGKILL)",
+    "its data directory is in use",
     "killed",
     "removed from the cluster",
     "told to trap",

@@ -123,7 +123,8 @@ impl World {
                 (0..self.members.len() as u16).filter(|it| places.contains(&self.place_of(*it))),
             )
         };
-        let (near, far) = (members(&near), members(&far));
+        let near = members(&near);
+        let far = members(&far);
         for link in
             near.iter().flat_map(|one| far.iter().map(move |it| (*one.min(it), *one.max(it))))
         {

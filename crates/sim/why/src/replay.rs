@@ -1,5 +1,6 @@
 //! Chooses what the page replays by itself after a command or a click.
 
+use crate::interventions::forced_timeouts;
 use primitives::Micros;
 use timeline::facts::{Answer, Facts, RaftEvent, Run};
 
@@ -10,7 +11,8 @@ use crate::{Explanation, Mark, election, member, request};
 const RECENT_US: Micros = 2_000_000;
 
 /// The steps since an input: of the election that it led to, or else of the repair of a log, or else
-/// of its last read or write. `None` if there was none of these.
+/// of its last read or write, or else of the campaign that it forced.
+/// `None` if there was none of these.
 pub fn replay(facts: &Facts, input_us: Micros) -> Option<Explanation> {
     let since = || facts.raft.iter().rev().take_while(|it| it.state.time_us >= input_us);
     let is_recent = |time_us: Micros| time_us + RECENT_US > facts.now.time_us;
@@ -25,7 +27,13 @@ pub fn replay(facts: &Facts, input_us: Micros) -> Option<Explanation> {
     match (win, repair) {
         (Some(win), _) => election::explain_leader(&mut draft, win.member),
         (None, Some(repair)) => member::explain_recovery(&mut draft, repair.member),
-        (None, None) => request::explain_run(&mut draft, Some(run?)),
+        (None, None) if run.is_some() => request::explain_run(&mut draft, run),
+        (None, None) => {
+            // A split vote is replayed once a later round has ended it.
+            let last = facts.faults.iter().rfind(|it| it.state.time_us >= input_us)?.state.time_us;
+            let [(member, _)] = forced_timeouts(facts, last)[..] else { return None };
+            election::tell_failed_campaigns(&mut draft, Some(member), last);
+        }
     }
     moving_steps(draft, input_us)
 }

@@ -202,10 +202,15 @@ pub(super) fn intervene(controller: &Rc<Controller>, line: String, run_ms: u64) 
         .connection
         .send(&ToLab::Input { call, input: SessionInput::Exec { host: DIRECT_HOST.into(), line } });
 
-    let (controller, epoch) = (Rc::clone(controller), controller.epoch());
+    let controller = Rc::clone(controller);
+    let epoch = controller.epoch();
     when_settled(&deferred.promise, move |result| {
         let frame = Rc::clone(&controller.state().session.frame);
-        if result.is_ok() && frame.held && run_ms > 0 && controller.epoch() == epoch {
+        if result.is_err() || run_ms == 0 || controller.epoch() != epoch {
+            return;
+        }
+        controller.change_state(|it| it.session.diagram.replays.expect_campaign(&frame));
+        if frame.held {
             controller.act_without_echo(Action::Run { until_ms: frame.time_us / 1000 + run_ms });
         }
     });

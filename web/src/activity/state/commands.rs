@@ -3,7 +3,7 @@
 
 use super::State;
 use draw::registry::causes::Command;
-use frame::{CommandEnd, FromLab};
+use frame::CommandEnd;
 use std::rc::Rc;
 
 /// The maximum number of commands that are remembered.
@@ -54,6 +54,7 @@ mod tests {
     use super::*;
     use crate::activity::state::Event;
     use crate::activity::state::terminal::TerminalEvent;
+    use frame::FromLab;
 
     #[test]
     fn a_command_is_remembered_after_its_terminal_is_cleared() {

@@ -21,7 +21,7 @@ use crate::session::state::SessionState;
 use crate::session::timeline::TimelineEvent;
 use crate::views::Tab;
 use crate::widgets::ByIdentity;
-use frame::{Frame, FromLab, Measurement, RECOMMENDED_PROFILE};
+use frame::{FromLab, Measurement, RECOMMENDED_PROFILE};
 use layout::{Layout, Pane};
 use page::{Dialog, PageEvent, PageState};
 use std::rc::Rc;
@@ -243,6 +243,7 @@ mod tests {
     use crate::activity::state::settings::Settings;
     use crate::session::HOST;
     use crate::terminal::line_editor::History;
+    use frame::Frame;
     use frame::{CommandEnd, MemberView, Role, Status};
 
     fn state() -> State {

@@ -51,7 +51,8 @@ pub(super) fn offer(entity: &Entity, state: &SessionState) -> (String, Vec<Choic
 }
 
 fn member_choices(member: &MemberView, state: &SessionState) -> Vec<Choice> {
-    let (frame, name) = (&state.frame, &member.name);
+    let frame = &state.frame;
+    let name = &member.name;
     let has_timer = |it: &&MemberView| {
         it.cluster_id == member.cluster_id
             && it.status == Status::Running

@@ -35,7 +35,8 @@ pub(super) struct Props {
 pub(super) fn Menu(props: &Props) -> Html {
     let Props { entity, anchor, pane, .. } = props;
     let node = use_node_ref();
-    let (session, open) = (props.session.clone(), props.open.clone());
+    let session = props.session.clone();
+    let open = props.open.clone();
     let close = Callback::from(move |()| {
         open.emit(None);
         session.request(Request::Select(None));
@@ -56,7 +57,8 @@ pub(super) fn Menu(props: &Props) -> Html {
     });
 
     let button = |&Choice { id, label, .. }: &Choice| {
-        let (session, entity) = (props.session.clone(), entity.clone());
+        let session = props.session.clone();
+        let entity = entity.clone();
         let onclick = close.reform(move |_| {
             let (_, choices) = offer(&entity, &session.state());
             choices
@@ -121,7 +123,8 @@ fn listen(node: &NodeRef, close: Callback<()>) -> Option<[EventListener; 2]> {
 fn place(node: &NodeRef, anchor: (f64, f64), pane: (f64, f64)) -> Option<()> {
     let menu = node.cast::<HtmlElement>()?;
     let picture = menu.closest(".picture").ok()??;
-    let (origin, zoom) = (picture.get_bounding_client_rect(), zoom_of(&picture));
+    let origin = picture.get_bounding_client_rect();
+    let zoom = zoom_of(&picture);
     let mut obstacles = Vec::new();
     for (selector, pixel_cost, centre_cost) in OBSTACLES {
         let all = picture.query_selector_all(selector).ok()?;
@@ -136,7 +139,8 @@ fn place(node: &NodeRef, anchor: (f64, f64), pane: (f64, f64)) -> Option<()> {
         }
     }
 
-    let (width, height) = (f64::from(menu.offset_width()), f64::from(menu.offset_height()));
+    let width = f64::from(menu.offset_width());
+    let height = f64::from(menu.offset_height());
     let cost = |&(x, y): &(f64, f64)| {
         let overlap = |[left, top, across, down]: [f64; 4]| {
             ((x + width).min(left + across) - x.max(left)).max(0.0)

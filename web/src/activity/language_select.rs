@@ -1,0 +1,59 @@
+//! The menu of languages, for the header and for the story's own page.
+
+use super::controller::handle::ControllerHandle;
+use crate::browser::language;
+use crate::browser::language::say;
+use web_sys::HtmlSelectElement;
+use yew::prelude::*;
+
+/// The language selector, for the page and for lessons that are translated.
+pub(crate) fn render_language_select(controller: &ControllerHandle, testid: &'static str) -> Html {
+    let present = language::current_code();
+    let onchange = {
+        let controller = controller.clone();
+        Callback::from(move |event: Event| {
+            if let Some(select) = event.target_dyn_into::<HtmlSelectElement>() {
+                switch_language(&controller, select.value());
+            }
+        })
+    };
+    let option = |(code, name): (&'static str, &'static str)| {
+        html! {
+            <option key={code} lang={code} value={code} selected={present.starts_with(code)}>
+                { name }
+            </option>
+        }
+    };
+    html! {
+        <select
+            class="quiet language"
+            aria-label={say("Language")}
+            data-testid={testid}
+            {onchange}
+        >
+            { for language::languages().take(1).map(option) }
+            <optgroup label={say("Translated by a model, not reviewed by a native speaker")}>
+                { for language::languages().skip(1).map(option) }
+            </optgroup>
+        </select>
+    }
+}
+
+/// Switches the language and saves the choice. Sessions keep running.
+fn switch_language(controller: &Rc<Controller>, code: String) {
+    let controller = Rc::clone(controller);
+    fetch("fetchWords", Some(code.clone().as_str()), move |words| match words {
+        Ok(words) => {
+            install_translations(&words);
+            settings::write(LANGUAGE_KEY, &code);
+            clear_url_language(&controller);
+            with_second_module(&controller, |controller, code| {
+                (code.switch_course_language)(controller)
+            });
+        }
+        Err(text) => {
+            let text = fill("The language could not be loaded: {0}", &[&text]);
+            controller.dispatch(PageEvent::Notice(text));
+        }
+    });
+}

@@ -34,7 +34,8 @@ fn followers(run: &InProcess) -> Vec<String> {
 fn timing_out_all_followers_splits_the_vote() {
     for seed in 1..=30 {
         let mut run = start(seed, [3, 5, 7][seed as usize % 3], ["3.4", "3.7"][seed as usize % 2]);
-        run.run_until(3_000_000 + seed * 3_333);
+        // Like the page, this avoids the arrival of a heartbeat, which would end a pre-vote.
+        run.run_until(3_010_000 + seed * 2_500);
         let names = followers(&run);
         let frame = click(&mut run, &format!("lab timeout {}", names.join(",")), 300);
         let candidates =
@@ -48,7 +49,7 @@ fn a_dropped_vote_request_never_arrives_and_the_session_replays() {
     for is_dropped in [false, true] {
         let mut run = start(1, 3, "3.4");
         exec(&mut run, "lab kill m1; lab kill m3; lab start m3; sleep 0.05");
-        let frame = click(&mut run, "lab timeout m2", 3);
+        let frame = click(&mut run, "lab timeout m2", 7);
         assert!(frame.flights.iter().any(|it| it.kind == MessageKind::Vote && it.to == "m3"));
         let frame =
             click(&mut run, if is_dropped { "lab drop m2 m3 vote" } else { "lab zone a m1" }, 20);

@@ -20,7 +20,7 @@ fn clicks_split_a_vote_drop_a_message_and_slow_a_link_and_survive_a_reload() {
     lab.exec_api("sleep 1");
     let shows = |id, text: &str| lab.wait_until(text, || lab.text(&testid(id)).contains(text));
     choose(&lab, ".member[data-name=m2]", "timeout-all");
-    for step in ["You made the timers of m2 and m3 run out", "asked for votes", "split the vote"] {
+    for step in ["run out at once: m2, m3", "asked for votes", "split the vote"] {
         shows("headline", step);
         wait_for(&lab, ".replay-buttons[data-paused=true]");
         lab.click(&testid("replay-next"));

@@ -47,9 +47,9 @@ fn frame_of(run: &InProcess) -> Frame {
     run.lab().frame(&run.statuses(), 0)
 }
 
-/// Every tenth session has machines with TLS.
+/// Every 25th session has machines with TLS, and ends with two bad certificates or two firewalls.
 fn generate(seed: u64) -> (InProcess, String) {
-    let scene = seed.is_multiple_of(10).then(|| crate::built_in_scene("kubeadm-ha"));
+    let scene = seed.is_multiple_of(25).then(|| crate::built_in_scene("kubeadm-ha"));
     let plain = SessionOptions {
         members: [3, 5, 3, 7, 4, 3, 5][seed as usize % 7],
         profile: ["3.4", "3.7"][seed as usize % 2].into(),
@@ -77,7 +77,10 @@ fn generate(seed: u64) -> (InProcess, String) {
             .replace('*', &names[1..].join(","));
         script += ["; ", "; sleep 0.3; ", "; sleep 4; "][below(3)];
     }
-    exec(&mut run, &format!("{script}sleep {}", if scene.is_some() { 60 } else { 12 }));
+    for name in names.iter().take(2).filter(|_| scene.is_some()) {
+        script += &(MACHINE_FAULTS[seed as usize % 2].replace('@', name) + "; ");
+    }
+    exec(&mut run, &format!("{script}sleep {}", if scene.is_some() { 25 } else { 12 }));
     (run, script)
 }
 
@@ -200,9 +203,19 @@ fn check_session(seed: u64, found: &mut BTreeSet<String>) -> usize {
                         .iter()
                         .rfind(|it| own.can_start() && it.0 == index && it.1 <= time_us)
                     {
+                        let last = &around(death.1)[1].members[index];
+                        // A leader that hands over exits in the very turn in which it learns the next term.
+                        let has_handed_over = last.role == Role::Leader
+                            && own.term == last.term + 1
+                            && script.contains(if last.machine.is_empty() {
+                                "lab stop"
+                            } else {
+                                "mv "
+                            });
                         own = MemberView {
                             status: own.status,
-                            ..around(death.1)[1].members[index].clone()
+                            term: last.term + u64::from(has_handed_over),
+                            ..last.clone()
                         };
                     }
                     find_falsehood(&labels, &own, truths[0])
@@ -241,7 +254,7 @@ fn check_session(seed: u64, found: &mut BTreeSet<String>) -> usize {
 #[test]
 fn every_drawn_role_term_vote_log_and_gauge_is_true_of_its_moment() {
     let sessions =
-        std::env::var("ETCD_LAB_PICTURE_SESSIONS").map_or(20, |it| it.parse().expect("a number"));
+        std::env::var("ETCD_LAB_PICTURE_SESSIONS").map_or(50, |it| it.parse().expect("a number"));
     let mut found = BTreeSet::new();
     let pictures: usize = (1..=sessions).map(|seed| check_session(seed, &mut found)).sum();
     println!("{pictures} pictures of {sessions} sessions");

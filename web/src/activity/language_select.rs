@@ -1,8 +1,15 @@
 //! The menu of languages, for the header and for the story's own page.
 
+use super::controller::Controller;
 use super::controller::handle::ControllerHandle;
+use super::controller::second_module::with_second_module;
+use super::state::page::PageEvent;
+use super::state::settings;
+use crate::app::view::header::{LANGUAGE_KEY, clear_url_language};
+use crate::browser::fetch::fetch;
 use crate::browser::language;
-use crate::browser::language::say;
+use crate::browser::language::{fill, install_translations, say};
+use std::rc::Rc;
 use web_sys::HtmlSelectElement;
 use yew::prelude::*;
 

@@ -17,10 +17,13 @@ use yew::Callback;
 pub(crate) enum Request {
     /// Acts on the cluster, and echoes the command.
     Act(Action),
-    /// Plays a `lab` command at once. Paused time then runs this long, so that the effect shows.
-    Intervene {
-        line: String,
-        run_ms: u64,
+    /// Plays a `lab` command at once, even while time is paused.
+    Intervene(String),
+    /// Lets these members' election timeouts run out, and shows their requests.
+    TimeOut(String),
+    /// Runs to a message's arrival, and on until its receiver has answered.
+    Deliver {
+        arrives_us: Micros,
     },
     /// Shows a host's terminal, and enters a line there.
     Run {

@@ -205,7 +205,7 @@ impl ReplayState {
 
     /// A campaign that the user has started is replayed even if it fails.
     pub(crate) fn expect_campaign(&mut self, now: &Frame) {
-        if is_real_time(now) && self.awaits_recovery {
+        if now.speed == Speed::default() && self.awaits_recovery {
             self.facts = FactsQuery::Due(now.time_us + CAMPAIGN_US);
         }
     }

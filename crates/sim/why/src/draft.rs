@@ -118,6 +118,26 @@ impl<'f> Draft<'f> {
             step.before = self.state_at(step.state.time_us.saturating_sub(1));
         }
         steps.sort_by_key(|step| step.state.time_us);
+        let mut previous: Option<&ClusterState> = None;
+        for step in &mut steps {
+            // Without the members' histories, the picture is that of the latest fact.
+            let time_us = step.state.time_us;
+            let is_forgotten =
+                self.facts.histories.iter().any(|it| it.front().is_some_and(|it| it.0 > time_us));
+            let latest = self.latest_state(time_us);
+            if is_forgotten && step.state == self.state_at(time_us) && latest.time_us < time_us {
+                step.state.time_us = latest.time_us.max(previous.map_or(0, |it| it.time_us));
+            }
+            // This step has the time of the answer, which is later than the message's arrival.
+            let tells_commit = step
+                .marks
+                .iter()
+                .any(|it| matches!(it, Mark::Message { message: Message::Commit, .. }));
+            if let Some(previous) = previous.filter(|_| tells_commit) {
+                step.before.clone_from(previous);
+            }
+            previous = Some(&step.state);
+        }
         self.out.steps = steps;
         self.out.causes.sort_by_key(|cause| cause.time_us);
         self.out
@@ -180,6 +200,12 @@ impl<'f> Draft<'f> {
 
     /// The latest recorded state up to a time. Every change of a role or a fault records one.
     pub(crate) fn state_at(&self, time_us: Micros) -> ClusterState {
+        let mut state = ClusterState { time_us, ..self.latest_state(time_us).clone() };
+        self.complete_instant(&mut state);
+        state
+    }
+
+    fn latest_state(&self, time_us: Micros) -> &ClusterState {
         let Facts { faults, raft, runs, writes, now, .. } = self.facts;
         let repairs = faults.iter().filter_map(|it| Some(&it.repair.as_ref()?.state));
         let calls = runs.iter().flat_map(|run| &run.calls);
@@ -189,10 +215,7 @@ impl<'f> Draft<'f> {
             .chain(calls.map(|it| &it.state))
             .chain(writes.iter().map(|it| &it.state))
             .chain([now]);
-        let latest = states.filter(|it| it.time_us <= time_us).max_by_key(|it| it.time_us);
-        let mut state = ClusterState { time_us, ..latest.unwrap_or(now).clone() };
-        self.complete_instant(&mut state);
-        state
+        states.filter(|it| it.time_us <= time_us).max_by_key(|it| it.time_us).unwrap_or(now)
     }
 
     /// A fact is recorded in the middle of its instant, and other members may have changed since the

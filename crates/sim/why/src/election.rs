@@ -435,10 +435,7 @@ fn tell_timer(
     if forced.contains(&first) {
         let text = match forced.len() {
             1 => fill("You made the timer of {0} run out", &[&name]),
-            _ => fill(
-                "You made the timers of {0} run out at the same time",
-                &[&draft.names(&forced)],
-            ),
+            _ => fill("You made several timers run out at once: {0}", &[&draft.names(&forced)]),
         };
         faults.iter().for_each(|it| draft.blame_line(it.inputs.last()));
         draft.main_step(state, text).typed(faults[0].inputs.last()).mark(round.votes(0));

@@ -31,10 +31,7 @@ pub(crate) enum Input {
     },
     Action(Action),
     /// See [`crate::session::handle::Request::Intervene`].
-    Intervention {
-        line: String,
-        run_ms: u64,
-    },
+    Intervention(String),
     /// A file for the terminal's working directory.
     Upload {
         host: String,
@@ -161,7 +158,7 @@ pub(crate) fn has_queued_input(controller: &Controller) -> bool {
 pub(crate) fn queued_commands(controller: &Controller) -> Vec<String> {
     let command = |(input, _): &(Input, Deferred)| {
         Some(match input {
-            Input::Line { line, .. } | Input::Intervention { line, .. } => line.clone(),
+            Input::Line { line, .. } | Input::Intervention(line) => line.clone(),
             Input::Action(action) => action.as_command(),
             Input::Upload { name, .. } => crate::terminal::console::format_upload_line(name),
             Input::Interrupt { .. } => frame::CTRL_C.into(),

@@ -7,6 +7,7 @@
 pub(crate) mod handle;
 pub(crate) mod idle;
 pub(crate) mod input_queue;
+mod interventions;
 pub(crate) mod new_cluster;
 pub(crate) mod replay;
 pub(crate) mod reports;
@@ -322,7 +323,7 @@ impl Controller {
     pub(crate) fn perform_input(self: &Rc<Self>, input: Input) -> Deferred {
         match input {
             Input::Line { host, line } => return self.exec_now(&host, line),
-            Input::Intervention { line, run_ms } => return requests::intervene(self, line, run_ms),
+            Input::Intervention(line) => return interventions::play(self, line),
             Input::Action(action) => return self.perform_action(action),
             Input::Seek { branch, time_us } => return seek_time(self, branch, time_us),
             Input::Upload { host, name, content } => return upload_now(self, host, name, content),

@@ -58,8 +58,10 @@ impl SessionOwner for Controller {
     fn handle_request(self: Rc<Self>, request: Request) {
         match request {
             Request::Act(action) => self.submit_button_action(action),
-            Request::Intervene { line, run_ms } => {
-                drop(submit_input(&self, Input::Intervention { line, run_ms }))
+            Request::Intervene(line) => drop(submit_input(&self, Input::Intervention(line))),
+            Request::TimeOut(names) => super::interventions::time_out(&self, &names),
+            Request::Deliver { arrives_us } => {
+                super::interventions::run_to_reaction(&self, arrives_us)
             }
             Request::Run { host, line } => {
                 self.dispatch(TerminalEvent::SwitchConsole(host.clone()));
@@ -190,29 +192,4 @@ pub(crate) fn close_first_editor(controller: &Rc<Controller>) {
     for open in edits.iter().filter(|open| Some(&open.host) == hosts.first()) {
         controller.finish_edit(&open.host, open.edit, None);
     }
-}
-
-pub(super) fn intervene(controller: &Rc<Controller>, line: String, run_ms: u64) -> Deferred {
-    record_activity(controller);
-    controller.dispatch(Event::Replay(ReplayEvent::UserActed));
-    let (call, deferred) = controller.register_call();
-    controller.dispatch(TerminalEvent::ActionSent { call, line: line.clone() });
-    notify(controller, LessonEvent::Attempt(line.clone()));
-    controller
-        .connection
-        .send(&ToLab::Input { call, input: SessionInput::Exec { host: DIRECT_HOST.into(), line } });
-
-    let controller = Rc::clone(controller);
-    let epoch = controller.epoch();
-    when_settled(&deferred.promise, move |result| {
-        let frame = Rc::clone(&controller.state().session.frame);
-        if result.is_err() || run_ms == 0 || controller.epoch() != epoch {
-            return;
-        }
-        controller.change_state(|it| it.session.diagram.replays.expect_campaign(&frame));
-        if frame.held {
-            controller.act_without_echo(Action::Run { until_ms: frame.time_us / 1000 + run_ms });
-        }
-    });
-    deferred
 }

@@ -148,10 +148,10 @@ pub(crate) fn format_check_summary(frame: &Frame) -> String {
     fill(text, &[&count, &group_digits(frame.events)])
 }
 
-const LANGUAGE_KEY: &str = "etcd-lab.language";
+pub(crate) const LANGUAGE_KEY: &str = "etcd-lab.language";
 
 /// Drops the language parameter from the URL. Always triggers a redraw.
-fn clear_url_language(controller: &Rc<Controller>) {
+pub(crate) fn clear_url_language(controller: &Rc<Controller>) {
     let mut params = (*controller.state().session.params).clone();
     let was_in_url = !std::mem::take(&mut params.language).is_empty();
     controller.dispatch(crate::activity::state::Event::Params(params));

@@ -1,11 +1,11 @@
 //! The main navigation in the header.
 
 use super::cheat_sheet::open_cheat_sheet;
-use super::header::render_language_select;
 use crate::activity::ActivityKind;
 use crate::activity::controller::Controller;
 use crate::activity::controller::handle::{ControllerHandle, click_callback};
 use crate::activity::drill::run::open_drill_panel;
+use crate::activity::language_select::render_language_select;
 use crate::activity::lesson::run::{push_history_entry, update_url};
 use crate::activity::library::{close_library, open_library, toggle_lesson_list};
 use crate::activity::puzzle::shown_puzzle;

@@ -9,9 +9,6 @@ use draw::{Entity, texts};
 use frame::board::message_name;
 use frame::{Action, Flight, Frame, MemberView, MessageKind, ProcessAction, Role, Status};
 
-/// Enough time for a member to sync its disk and to send, and too little for a message to arrive.
-const REACTION_MS: u64 = 3;
-
 #[derive(Clone)]
 pub(super) struct Choice {
     pub(super) id: &'static str,
@@ -58,17 +55,14 @@ fn member_choices(member: &MemberView, state: &SessionState) -> Vec<Choice> {
             && it.status == Status::Running
             && !matches!(it.role, Role::Leader | Role::Learner)
     };
-    let time_out = |names: &str| Request::Intervene {
-        line: format!("lab timeout {names}"),
-        run_ms: REACTION_MS,
-    };
+
     let act = |kind: ProcessAction, label| {
         choice(kind.as_str(), label, Request::Act(Action::Member { kind, member: name.clone() }))
     };
     let mut choices = Vec::new();
 
     if has_timer(&member) {
-        choices.push(choice("timeout", texts("Time out now"), time_out(name)));
+        choices.push(choice("timeout", texts("Time out now"), Request::TimeOut(name.clone())));
     }
     let followers =
         Vec::from_iter(frame.members.iter().filter(has_timer).map(|it| it.name.as_str()));
@@ -76,7 +70,7 @@ fn member_choices(member: &MemberView, state: &SessionState) -> Vec<Choice> {
         choices.push(choice(
             "timeout-all",
             texts("Time out all followers"),
-            time_out(&followers.join(",")),
+            Request::TimeOut(followers.join(",")),
         ));
     }
     if member.status == Status::Running && member.machine.is_empty() {
@@ -116,15 +110,11 @@ fn message_choices(flight: &Flight, frame: &Frame) -> Vec<Choice> {
         0 => String::new(),
         ahead => format!(" {}", ahead + 1),
     };
-    let run = Action::Run { until_ms: flight.arrives_us / 1000 + REACTION_MS };
-    let mut choices = vec![choice("arrive", texts("Run until it arrives"), Request::Act(run))];
+    let run = Request::Deliver { arrives_us: flight.arrives_us };
+    let mut choices = vec![choice("arrive", texts("Run until it arrives"), run)];
     if !matches!(kind, MessageKind::Call | MessageKind::Reply | MessageKind::Other) {
         let line = format!("lab drop {from} {to} {}{ordinal}", message_name(*kind));
-        choices.push(choice(
-            "drop",
-            texts("Drop this message"),
-            Request::Intervene { line, run_ms: 0 },
-        ));
+        choices.push(choice("drop", texts("Drop this message"), Request::Intervene(line)));
     }
     choices
 }
@@ -143,8 +133,7 @@ fn link_choices(from: &str, to: &str, frame: &Frame) -> Vec<Choice> {
         (Some(600), "600ms", texts("Slow down to 600 ms")),
         (None, "off", texts("Normal speed")),
     ] {
-        let request =
-            Request::Intervene { line: format!("lab latency {from} {to} {word}"), run_ms: 0 };
+        let request = Request::Intervene(format!("lab latency {from} {to} {word}"));
         choices.extend((link.latency_ms != latency_ms).then(|| choice(word, label, request)));
     }
     choices

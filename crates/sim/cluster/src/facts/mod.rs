@@ -152,6 +152,20 @@ impl World {
     /// Called after a turn that may have changed the member.
     pub(crate) fn record_history(&mut self, time: Micros, actor: u16) {
         let state = MemberState { timer: None, synced_us: 0, ..self.member_state(actor, time) };
+        // These facts outlive the history, and were recorded before their turn had committed.
+        for fact in
+            self.recorder.facts.raft.iter_mut().rev().take_while(|it| it.state.time_us == time)
+        {
+            if let Some(own) = fact
+                .state
+                .members
+                .get_mut(usize::from(actor))
+                .filter(|it| (it.last_index, &it.terms) == (state.last_index, &state.terms))
+            {
+                own.commit = state.commit;
+            }
+        }
+
         let histories = &mut self.recorder.facts.histories;
         histories.resize_with(self.members.len(), VecDeque::new);
         let history = &mut histories[usize::from(actor)];

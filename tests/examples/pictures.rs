@@ -47,10 +47,8 @@ fn main() {
     open(&lab, "members=5&profile=3.4");
     enter_ok(&lab, "etcdctl put name Alice");
     click(&lab, "kill-leader");
-    let caption = "return document.querySelector('[data-testid=caption]').textContent";
-    lab.wait_until("the votes", || lab.eval(caption).to_string().contains("vote"));
-    sleep(Duration::from_millis(400));
-    dispatch_click(&lab, "[data-testid=replay-pause]");
+    lab.wait_until("the replay", || lab.count(".replay") == 1);
+    dispatch_click(&lab, "[data-testid=replay-next]");
     take("election");
 
     open(&lab, "profile=3.7");

@@ -286,7 +286,7 @@ fn a_write_is_replayed_in_order_without_blocking_the_console() {
         "window.moments = [];
          new MutationObserver(() => {
              const step = document.querySelector('[data-testid=caption] b').textContent;
-             const call = document.querySelector('.picture .call').classList[1];
+             const call = [...document.querySelectorAll('.flight text')].some((it) => it.textContent === 'OK') ? 'ok' : 'open';
              const now = `${step} ${call} ${document.querySelectorAll('.picture .pending.cell').length}`;
              if (step && moments.at(-1) !== now) moments.push(now);
          }).observe(document.querySelector('[data-testid=stage]'), {subtree: true, childList: true, characterData: true, attributes: true})",
@@ -299,14 +299,19 @@ fn a_write_is_replayed_in_order_without_blocking_the_console() {
     lab.wait_until("the replay's end", || lab.count("[data-testid=caption][hidden]") == 1);
     let moments: Vec<String> = serde_json::from_value(lab.eval("return moments")).expect("texts");
     let at = |moment: &str| moments.iter().position(|seen| seen == moment);
-    let order =
-        ["Replay 1/4 open 0", "Replay 2/4 open 1", "Replay 3/4 open 3", "Replay 4/4 open 2"]
-            .map(at);
+    let order = [
+        "Replay 1/4 open 0",
+        "Replay 2/4 open 1",
+        "Replay 3/4 open 3",
+        "Replay 3/4 open 2",
+        "Replay 4/4 ok 0",
+    ]
+    .map(at);
     assert!(order[0].is_some() && order.is_sorted(), "{moments:?}");
     assert!(moments.iter().all(|seen| !seen.contains("ok") || seen.contains("4/4")), "{moments:?}");
     // The next command ends the replay at once, and has no replay of its own to repeat.
     lab.click("[data-testid=again]");
-    lab.wait_until("the replay again", || lab.count(".picture .call.open") == 1);
+    lab.wait_until("the replay again", || lab.count(".picture .payload.request") == 1);
     assert_eq!(enter_ok(&lab, "echo now"), "now\n");
     lab.wait_until("the present", || {
         lab.count(".picture .call.ok, [data-testid=again]:disabled") == 2

@@ -3,9 +3,9 @@
 use super::controller::Controller;
 use super::controller::handle::ControllerHandle;
 use super::controller::second_module::with_second_module;
+use super::lesson::run::update_url;
 use super::state::page::PageEvent;
 use super::state::settings;
-use crate::app::view::header::{LANGUAGE_KEY, clear_url_language};
 use crate::browser::fetch::fetch;
 use crate::browser::language;
 use crate::browser::language::{fill, install_translations, say};
@@ -63,4 +63,16 @@ fn switch_language(controller: &Rc<Controller>, code: String) {
             controller.dispatch(PageEvent::Notice(text));
         }
     });
+}
+
+const LANGUAGE_KEY: &str = "etcd-lab.language";
+
+/// Drops the language parameter from the URL. Always triggers a redraw.
+fn clear_url_language(controller: &Rc<Controller>) {
+    let mut params = (*controller.state().session.params).clone();
+    let was_in_url = !std::mem::take(&mut params.language).is_empty();
+    controller.dispatch(crate::activity::state::Event::Params(params));
+    if was_in_url {
+        update_url(controller);
+    }
 }

@@ -21,6 +21,8 @@ const CAUSE_WINDOW_US: Micros = 10_000_000;
 /// How long the diagram may freeze while it waits for a replay: longer than a write takes, but too
 /// short to notice.
 const FREEZE_US: Micros = 100_000;
+/// A replay that waits for its first Next returns to the present after this time, because nobody asked for it.
+const IGNORED_MS: f64 = 12_000.0;
 /// A campaign has had its answers after this time.
 const CAMPAIGN_US: Micros = 400_000;
 /// How long the caption of a membership change stays.
@@ -41,6 +43,8 @@ pub(crate) struct ReplayState {
     wants_election: bool,
     /// A program or a lesson has acted, and would not press Next.
     is_unattended: bool,
+    /// It has started by itself, and the user has not pressed any of its buttons.
+    is_ignored: bool,
     shown: Option<ShownStep>,
     /// The time for each step. `None` while the steps wait for the user.
     step_ms: Option<f64>,
@@ -113,7 +117,13 @@ impl ReplayState {
     }
 
     pub(crate) fn needs_ticks(&self) -> bool {
-        self.shown.as_ref().is_some_and(|it| it.is_moving || self.step_ms.is_some())
+        self.shown
+            .as_ref()
+            .is_some_and(|it| it.is_moving || self.step_ms.is_some() || self.is_ignored)
+    }
+
+    pub(crate) fn is_moving(&self) -> bool {
+        self.shown.as_ref().is_some_and(|it| it.is_moving)
     }
 
     pub(crate) fn can_repeat(&self) -> bool {
@@ -188,7 +198,8 @@ impl ReplayState {
                     .iter()
                     .any(|was| (was.role, was.id, was.term) == (it.role, it.id, it.term))
         };
-        if now.members.iter().any(is_new_leader) {
+        let is_start_up = previous.first_leader_us.is_none() && !previous.held;
+        if !is_start_up && now.members.iter().any(is_new_leader) {
             self.has_election = true;
         }
 
@@ -208,6 +219,11 @@ impl ReplayState {
         if now.speed == Speed::default() && self.awaits_recovery {
             self.facts = FactsQuery::Due(now.time_us + CAMPAIGN_US);
         }
+    }
+
+    /// A replay must not start under the menu that the user has just opened.
+    pub(crate) fn stop_awaiting(&mut self) {
+        self.awaits_recovery = false;
     }
 
     pub(crate) fn receive_facts(&mut self, facts: Vec<u8>) {
@@ -255,6 +271,8 @@ impl ReplayState {
     }
 
     pub(crate) fn reduce(&mut self, event: ReplayEvent, now: &Rc<Frame>, reduced_motion: bool) {
+        self.is_ignored &=
+            !matches!(event, ReplayEvent::Pause | ReplayEvent::Step(_) | ReplayEvent::Repeat);
         let start = if reduced_motion { 1.0 } else { 0.0 };
         match event {
             ReplayEvent::FactsRequested => self.facts = FactsQuery::Sent,
@@ -270,6 +288,7 @@ impl ReplayState {
                     (self.is_unattended && !was_asked_for).then_some(ELECTION_STEP_MS)
                 };
                 self.last = Some(replay);
+                self.is_ignored = !was_asked_for;
                 self.show(0, start, None);
             }
             ReplayEvent::UserActed => {
@@ -287,6 +306,8 @@ impl ReplayState {
                 let at = shown.at;
                 if self.step_ms.is_some_and(|it| now_ms >= began_ms + it) {
                     self.show(at + 1, start, Some(now_ms));
+                } else if self.is_ignored && now_ms >= began_ms + IGNORED_MS {
+                    self.end();
                 } else if shown.is_moving {
                     self.show(at, (now_ms - began_ms) / MOVE_MS, Some(began_ms));
                 }
@@ -475,7 +496,7 @@ mod tests {
         assert_eq!(label(ReplayEvent::Tick(4_500.0)), "", "it is over");
         assert_eq!(label(ReplayEvent::Repeat), "Replay 1/2", "from its start");
         assert_eq!(label(ReplayEvent::Tick(5_000.0)), "Replay 1/2");
-        assert_eq!(label(ReplayEvent::Tick(9_000.0)), "Replay 1/2", "it waits");
+        assert_eq!(label(ReplayEvent::Tick(99_000.0)), "Replay 1/2", "it waits");
         assert_eq!(label(ReplayEvent::Stop), "");
         assert_eq!(label(ReplayEvent::Repeat), "Replay 1/2", "it can still be repeated");
     }

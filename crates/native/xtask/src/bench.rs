@@ -46,7 +46,7 @@ fn parse_rows(text: &str, before_mode: &str) -> Vec<Row> {
 type MeasureFn = fn(&Workspace) -> Result<Vec<Row>>;
 
 /// Every benchmark's name, description and function.
-const BENCHMARKS: [(&str, &str, MeasureFn); 14] = [
+const BENCHMARKS: [(&str, &str, MeasureFn); 15] = [
     ("native", "throughput and simulation in one process", measure_native),
     ("browser", "the built page in headless Chromium", measure_browser),
     (
@@ -56,6 +56,7 @@ const BENCHMARKS: [(&str, &str, MeasureFn); 14] = [
     ),
     ("first-visit", "the wait for each activity at 10 Mbit/s with gzip", measure_first_visit),
     ("idle", "the CPU use of an untouched page and of a hidden tab", measure_idle),
+    ("diagram", "the frame times of the Raft diagram with seven members", measure_diagram),
     ("registry", "the frame times of the squares of /registry", measure_registry),
     ("seeking", "seeks, checkpoint memory, reloads, links and Reset step", measure_seeking),
     (
@@ -186,6 +187,11 @@ fn measure_first_visit(workspace: &Workspace) -> Result<Vec<Row>> {
 fn measure_idle(workspace: &Workspace) -> Result<Vec<Row>> {
     crate::browser::ensure_installed()?;
     collect_browser_rows(workspace, &build_release_page(workspace)?, &["idle"])
+}
+
+fn measure_diagram(workspace: &Workspace) -> Result<Vec<Row>> {
+    crate::browser::ensure_installed()?;
+    collect_browser_rows(workspace, &build_release_page(workspace)?, &["diagram"])
 }
 
 fn measure_registry(workspace: &Workspace) -> Result<Vec<Row>> {

@@ -16,7 +16,8 @@ pub(crate) fn draw(context: &Context) -> Option<Group> {
     let host = frame.hosts.first()?;
     let cell = layout.client.filter(|_| !view.is_plain)?;
     if view.replaying {
-        return Some(draw_replayed(&host.name, cell, context));
+        let is_shown = view.highlights.client.is_some() || frame.hosts.len() > 1;
+        return is_shown.then(|| draw_replayed(&host.name, cell, context));
     }
 
     let call = host.last_call.as_ref();

@@ -27,7 +27,7 @@ pub(crate) fn draw(context: &Context, groups: &mut Vec<Group>) {
             let has_slots = votes::has_slots(member, cluster, context);
             let is_selected = view.selected.as_ref() == Some(&member.name);
             let mut all = member_notes(member, look, cluster, context);
-            if is_selected {
+            if is_selected && member.term > 0 {
                 all = with_indexes(all, member, slot, context);
             }
             // The selected member's numbers may need the log's space.
@@ -75,7 +75,7 @@ pub(crate) fn draw(context: &Context, groups: &mut Vec<Group>) {
                 labels_timer = label.is_empty();
                 items.extend(label);
             }
-            let title = language.fill("Raft log of {0}", &[&member.name]);
+            let title = match member.cells.last() { Some(last) => language.fill("Raft log of {0}. Its last entry is {1}, of term {2}. Pale entries are from earlier terms, and it does not know dashed ones to be committed.", &[&member.name, &last.index, &last.term]), None => language.fill("Raft log of {0}", &[&member.name]) };
             groups.push(group(Entity::Details { name: member.name.clone() }, title, items));
         }
     }
@@ -163,6 +163,12 @@ fn state_note(
     // At real speed an entry is uncommitted for milliseconds, and a note on that would flicker.
     let is_waiting =
         member.last_index > member.commit && (is_slow_motion(context.frame) || leader.is_none());
+    let is_asked = is_slow_motion(context.frame)
+        && cluster.members.iter().any(|it| {
+            it.role != Role::Leader
+                && votes::has_slots(it, cluster, context)
+                && !cluster.is_cut(&it.name, &member.name)
+        });
     let (class, variants): (_, &[&'static str]) = match look {
         Appearance::Stopped | Appearance::Crashed if wording::has_down_reason(member) => {
             let reasons = [
@@ -184,12 +190,27 @@ fn state_note(
         Appearance::Leader if is_waiting => {
             ("note good", &texts(["not committed yet", "uncommitted"]))
         }
+        Appearance::Follower if member.term == 0 && is_slow_motion(context.frame) => {
+            ("note", &texts(["starting"]))
+        }
+        Appearance::Follower if is_asked && !member.leader.is_empty() => {
+            ("note", &texts(["still follows {1}", "follows {1}"]))
+        }
+        // The commit index is not synced, so a restart can set it back.
+        Appearance::Follower
+            if leader.is_none()
+                && is_waiting
+                && cluster.members.iter().any(|it| it.commit > member.commit) =>
+        {
+            ("note", &texts(["knows of commit {2}", "commit {2}"]))
+        }
         Appearance::Follower if behind > 2 => {
             ("note warn", &texts(["{0} entries behind", "{0} behind"]))
         }
         _ => return None,
     };
-    let fill = |variant: &&'static str| language.fill(variant, &[&behind]);
+    let fill =
+        |variant: &&'static str| language.fill(variant, &[&behind, &member.leader, &member.commit]);
     Some((class, variants.iter().map(fill).collect()))
 }
 

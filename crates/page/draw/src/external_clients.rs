@@ -67,11 +67,9 @@ fn draw_column(context: &Context) -> (Vec<Group>, Vec<Group>) {
         let port = Rect::from_centre(Point { x: cell.right(), y: cell.centre().y }, 0.0, 0.0);
         let layout = &Layout { client: Some(port), ..(*layout).clone() };
         boxes.push(draw_client(host, cell, &Context { layout, ..*context }));
-        flights.extend(flight::draw(&Context {
-            frame: &frame_for_client(host, frame),
-            layout,
-            ..*context
-        }));
+        let (dots, pills) =
+            flight::draw(&Context { frame: &frame_for_client(host, frame), layout, ..*context });
+        flights.extend(dots.into_iter().chain(pills));
     }
     (boxes, flights)
 }

@@ -59,7 +59,7 @@ pub(crate) fn draw_heartbeats(context: &Context) -> Option<Group> {
 }
 
 /// All other messages, and heartbeats while they can be clicked. One whose pill would cover another pill is drawn as a dot.
-pub(crate) fn draw(context: &Context) -> Vec<Group> {
+pub(crate) fn draw(context: &Context) -> (Vec<Group>, Vec<Group>) {
     let Context { frame, view, .. } = context;
     let is_shown = |flight: &&Flight| match flight.kind {
         K::HeartbeatReply | K::PreVote | K::PreVoteReply if view.is_plain => false,
@@ -67,6 +67,16 @@ pub(crate) fn draw(context: &Context) -> Vec<Group> {
             frame.held && !view.hides_heartbeats && !flight.lost
         }
         K::LinkHeartbeat => false,
+        // An answer takes the place of the message that it answers.
+        _ if frame.held
+            && !view.replaying
+            && frame.flights.iter().any(|it| {
+                (&it.from, &it.to) == (&flight.to, &flight.from)
+                    && (flight.arrives_us..=frame.time_us).contains(&it.sent_us)
+            }) =>
+        {
+            false
+        }
         // While members glide, the partition is not yet between them.
         _ => !flight.lost || view.glide.is_none(),
     };
@@ -76,10 +86,8 @@ pub(crate) fn draw(context: &Context) -> Vec<Group> {
     let groups =
         newest.iter().filter_map(|flight| draw_message(flight, newest, &mut pills, context));
     // Dots and bare arrows go behind pills.
-    let (mut dots, pills): (Vec<Group>, _) =
-        groups.partition(|group| group.items.iter().all(|it| it.text_box().is_none()));
-    dots.extend(pills);
-    dots
+
+    groups.partition(|group| group.items.iter().all(|it| it.text_box().is_none()))
 }
 
 fn route(flight: &Flight, context: &Context) -> Option<Route> {
@@ -133,7 +141,14 @@ fn fitted_label(
         style.fit_or_truncate(length.max(44.0), &[wording::ellipsise(&label, 18), start])
     } else {
         let own = context.view.highlights.labels.iter().find(|it| it.0 == flight.id);
-        own.and_then(|it| style.first_fitting(length - 30.0, &[context.language.translate(&it.1)]))
+        let reason = || {
+            refusal_reason(flight, context.frame)
+                .filter(|_| is_slow_motion(context.frame) && !context.view.is_plain)
+                .map(|it| context.language.say(it).into())
+        };
+        own.map(|it| context.language.translate(&it.1))
+            .or_else(reason)
+            .and_then(|it| style.first_fitting(length - 30.0, &[it]))
     };
     (if flight.rejected { "refused" } else { tone }, class, fitted.unwrap_or(label))
 }
@@ -227,10 +242,7 @@ fn draw_message(
 
     let text = if flight.text.is_empty() { &label } else { &flight.text };
     let title = language.fill("{0} to {1}: {2}", &[&flight.from, &flight.to, text]);
-    let can_be_clicked = is_slow_motion(frame)
-        && !view.replaying
-        && !flight.lost
-        && frame.time_us < flight.arrives_us;
+    let can_be_clicked = is_slow_motion(frame) && !view.replaying;
     Some(Group {
         entity: Entity::Flight { id: flight.id, kind: flight.kind },
         title,
@@ -240,8 +252,50 @@ fn draw_message(
     })
 }
 
-/// A message's content in words.
-pub fn describe_message(flight: &Flight, language: &Language) -> String {
+/// A difference between a voter and the candidate that rules its vote out.
+fn refusal_reason(reply: &Flight, frame: &Frame) -> Option<&'static str> {
+    let member = |name: &String| frame.members.iter().find(|it| it.name == *name);
+    let is_refusal = reply.rejected && matches!(reply.kind, K::PreVoteReply | K::VoteReply);
+    let (voter, candidate) = member(&reply.from)
+        .zip(member(&reply.to))
+        .filter(|_| is_refusal && frame.time_us <= reply.arrives_us)?;
+    let [own, other] =
+        [voter, candidate].map(|it| it.cells.last().map(|cell| (cell.term, cell.index)));
+    Some(texts(match () {
+        () if own > other => "No: my log is newer",
+        () if voter.term > candidate.term => "No: your term is old",
+        () if reply.kind == K::VoteReply && !voter.vote.is_empty() => "No: I have voted",
+        () => return None,
+    }))
+}
+
+/// A message's content in words, and what becomes of it.
+pub fn describe_message(flight: &Flight, frame: &Frame, language: &Language) -> String {
+    let has_leader = |it: &frame::MemberView| {
+        it.name == flight.to
+            && it.status == Status::Running
+            && !it.leader.is_empty()
+            && it.term < flight.term
+    };
+    let is_ignored =
+        matches!(flight.kind, K::PreVote | K::Vote) && frame.members.iter().any(has_leader);
+    let more = texts(match refusal_reason(flight, frame) {
+        _ if flight.lost => "It does not arrive",
+        Some(reason) => reason,
+        None if is_ignored => {
+            "A member that has recently heard from a leader ignores such a request"
+        }
+        None if frame.time_us >= flight.arrives_us => "It has arrived",
+        None => return describe_content(flight, language),
+    });
+    format!(
+        "{} {}",
+        describe_content(flight, language),
+        language.fill("{0}.", &[&language.say(more)])
+    )
+}
+
+fn describe_content(flight: &Flight, language: &Language) -> String {
     let Flight { from, to, term, entries, log_position: (index, log_term), .. } = flight;
     let text = texts(match (flight.kind, flight.rejected) {
         (K::PreVote, _) => {

@@ -113,15 +113,26 @@ pub(crate) fn summarise_cluster(cluster: &Cluster, is_slow: bool, language: &Lan
             "Split vote in term {1}",
             "No candidate can get {2} votes. The next timeout starts a new election.",
         ],
+        Some(MemberView { role: Role::PreCandidate, .. })
+            if cluster
+                .members
+                .iter()
+                .filter(|it| it.role == Role::PreCandidate && it.status == Status::Running)
+                .count()
+                > 1 =>
+        {
+            ["Several members ask for pre-votes", "Each needs {2} to start an election."]
+        }
         Some(MemberView { role: Role::PreCandidate, .. }) => {
             ["{0} asks for pre-votes", "It has {4} of the {2} that it needs to start an election."]
         }
         Some(MemberView { role: Role::Candidate, .. }) => {
             ["{0} is a candidate (term {1})", "It has {4} of the {2} votes that it needs."]
         }
-        Some(_) => {
-            ["{0} has lost its quorum", "It cannot commit. The others can elect a new leader."]
-        }
+        Some(_) => [
+            "{0} is cut off from the quorum",
+            "It cannot commit. The others can elect a new leader.",
+        ],
         None => ["No leader", "The first follower to time out starts an election."],
     });
     let (name, term) = subject.map_or(("", 0), |member| (&member.name, member.term));

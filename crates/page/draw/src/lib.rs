@@ -247,6 +247,8 @@ fn draw_with_extras(frame: &Frame, view: &View, extras: Option<DrawExtras>) -> D
     groups.extend(client::draw(context));
     groups.extend(frame.links.iter().filter_map(|link| link::draw(link, context)));
     groups.extend(flight::draw_heartbeats(context));
+    let (dots, pills) = flight::draw(context);
+    groups.extend(dots);
     groups.extend(frame.links.iter().filter_map(|link| link::draw_handle(link, context)));
     details::draw(context, &mut groups);
     for cluster in clusters {
@@ -255,7 +257,7 @@ fn draw_with_extras(frame: &Frame, view: &View, extras: Option<DrawExtras>) -> D
         );
         groups.extend(cluster.members.iter().filter_map(|m| member::draw(m, cluster, context)));
     }
-    groups.extend(flight::draw(context));
+    groups.extend(pills);
     groups.extend(calls);
     Drawing { width: layout.pane.width, height: layout.pane.height, groups, places }
 }

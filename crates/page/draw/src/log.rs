@@ -41,9 +41,10 @@ pub(crate) fn draw_tail(
     marked: Option<u64>,
 ) -> Vec<Item> {
     let Some(last) = member.cells.last() else { return Vec::new() };
+    let longest = cluster.members.iter().map(|it| it.last_index).max().unwrap_or(0);
     let newest = cluster
         .leader()
-        .map_or(0, |leader| leader.last_index)
+        .map_or(longest, |leader| leader.last_index)
         .max(last.index)
         .max(marked.unwrap_or(0));
     let digits = "0".repeat(newest.to_string().len());

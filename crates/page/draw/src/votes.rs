@@ -12,6 +12,8 @@ use frame::{MemberView, Role};
 /// The distance between two slots, without and with the voter's name.
 const PITCH: f64 = 11.0;
 const NAMED_PITCH: f64 = 27.0;
+/// The space that slots leave for a text on their line.
+const ROLE_WIDTH: f64 = 64.0;
 
 /// Whether the member collects votes or, in the step of a replay, has just won with them.
 pub(crate) fn has_slots(member: &MemberView, cluster: &Cluster, context: &Context) -> bool {
@@ -38,16 +40,29 @@ pub(crate) fn draw_slots(
         _ => ("vote", texts(["{0} of {1} votes needed", "{0} of {1} votes", "{0}/{1} votes"])),
     };
     let mut variants = Vec::from(variants.map(|it| context.language.fill(it, &[&count, &needed])));
-    variants.push(format!("{count}/{needed}"));
+
+    variants.push(
+        crate::member::Appearance::for_member(member, cluster).label(context.language).into(),
+    );
 
     let width = slot.details.width;
     let is_stacked = lines > 1;
     let has_names = is_stacked && NAMED_PITCH * needed as f64 <= width;
-    let pitch = if has_names { NAMED_PITCH } else { PITCH.min(width / needed as f64) };
+    let pitch = if has_names {
+        NAMED_PITCH
+    } else {
+        PITCH.min((if is_stacked { width } else { width - ROLE_WIDTH }).max(24.0) / needed as f64)
+    };
     let row_width = pitch * needed as f64;
     let style = Style::for_class("note");
     let text =
         style.first_fitting(if is_stacked { width } else { width - row_width - 2.0 }, &variants);
+    // In a crowded diagram, only the words say that it is a candidate.
+    if text.is_none() && !is_stacked {
+        variants.push(format!("{count}/{needed}"));
+        items.extend(crate::details::draw_notes(&[("note votes", variants)], slot, top, 1));
+        return 1;
+    }
     let text_width = text.as_ref().map_or(0.0, |it| style.width(it));
     let left = slot.left_edge(if is_stacked { row_width } else { row_width + 2.0 + text_width });
 

@@ -28,7 +28,14 @@ pub fn describe(frame: &Frame, language: &Language) -> Vec<String> {
         let up = cluster.available_voters();
         let voters = cluster.voter_names().len();
         let needed = cluster.quorum();
-        let quorum = language.fill("Quorum: {0} of {1} up, {2} needed", &[&up, &voters, &needed]);
+        let quorum = language.fill(
+            if up < cluster.running_voters() {
+                "Quorum: {0} of {1} connected, {2} needed"
+            } else {
+                "Quorum: {0} of {1} up, {2} needed"
+            },
+            &[&up, &voters, &needed],
+        );
         let mut line = format!("{text}. {detail} {quorum}.");
         if clusters.len() > 1 {
             line = format!("{}: {line}", cluster_name(cluster, language));

@@ -83,7 +83,7 @@ fn a_leader_that_lost_its_majority_does_not_lead() {
     assert_headline(
         &frame,
         expect![[r#"
-            m1 has lost its quorum
+            m1 is cut off from the quorum
             It cannot commit. The others can elect a new leader.
             Quorum: 2 of 3 connected, 2 needed (warn: up up down)"#]],
     );

@@ -311,7 +311,7 @@ fn the_selected_member_shows_its_term_and_indexes() {
 
 #[test]
 fn a_reason_loses_its_signal_before_it_is_cut_short() {
-    let read = member_texts(&render(&frame(&[3], 10, true, false), (372.0, 240.0)), "m3");
+    let read = member_texts(&render(&frame(&[5], 10, true, false), (372.0, 240.0)), "m3");
     assert!(read.contains("\"stopped: killed\""), "{read}");
 }
 

@@ -64,11 +64,12 @@ fn a_leader_is_gold_with_a_crown_and_has_no_election_timer() {
     expect![[r#"
         570 x 380
         member-m1 [1] m1 is the leader (term 2). Commit index 5, applied index 5
-          focus-mark | o 285 55 r49
-          disc leader | o 285 55 r38
-          crown | M274.4 38.5L272.3 26.9L279.7 32.2L285 23.8L290.3 32.2L297.7 26.9L295.6 38.5
-          name | "m1" 285 61
-          disc-role | "Leader" 285 75
+          focus-mark | o 285 59 r53
+          disc leader | o 285 59 r42
+          crown | M276.3 35.7L274.5 26.1L280.6 30.4L285 23.4L289.4 30.4L295.5 26.1L293.8 35.7
+          name | "m1" 285 58.5
+          disc-role | "Leader" 285 72.5
+          disc-term | "term 2" 285 85.5
     "#]]
     .assert_eq(&format_groups(&healthy_frame(), "member-m1"));
 }
@@ -78,12 +79,13 @@ fn a_follower_shows_its_timer_and_randomised_timeout() {
     expect![[r#"
         570 x 380
         member-m2 [1] m2 is a follower of m1 (term 2). Commit index 5, applied index 5
-          focus-mark | o 487 267 r49
-          timer-track | o 487 267 r45
-          timer | M487 222A45 45 0 0 1 525.9 289.5A45 45 0 0 1 448 289.5
-          disc follower | o 487 267 r38
-          name | "m2" 487 270
-          disc-role | "Follower" 487 284
+          focus-mark | o 479.3 263 r53
+          timer-track | o 479.3 263 r49
+          timer | M479.3 214A49 49 0 0 1 521.8 287.5A49 49 0 0 1 436.9 287.5
+          disc follower | o 479.3 263 r42
+          name | "m2" 479.3 262.5
+          disc-role | "Follower" 479.3 276.5
+          disc-term | "term 2" 479.3 289.5
     "#]]
     .assert_eq(&format_groups(&healthy_frame(), "member-m2"));
 }
@@ -110,7 +112,7 @@ fn log_tails_distinguish_committed_uncommitted_and_conflicting_entries() {
     frame.members.iter_mut().for_each(|member| member.term = 3);
     let all = ["m1", "m2", "m3"].map(|name| labels(&frame, &format!("details-{name}")).join(", "));
     expect![[r#"
-        index earlier: 4, index earlier: 5, index pending: 6, note east: Raft log, note good east: not committed yet
+        index earlier: 4, index earlier: 5, index pending: 6, note east: Raft log, by index, note good east: not committed yet
         index earlier: 4, index earlier: 5, index conflict: 6
         index earlier: 4, index earlier: 5"#]].assert_eq(&all.join("\n"));
     assert!(format_groups(&frame, "details-m3").contains("cell missing"));
@@ -148,26 +150,28 @@ fn a_candidate_shows_its_votes_and_a_crashed_member_a_cross() {
     expect![[r#"
         570 x 380
         member-m2 [1] m2 is a candidate with 1 of 3 votes (term 3). Commit index 5, applied index 5
-          focus-mark | o 487 267 r49
-          timer-track | o 487 267 r45
-          timer | M487 222A45 45 0 0 1 525.9 289.5A45 45 0 0 1 448 289.5
-          disc candidate | o 487 267 r38
-          votes granted | M477 244.2h0
-          votes | M487 244.2h0M497 244.2h0
-          name | "m2" 487 270
-          disc-role | "Candidate" 487 284
+          focus-mark | o 479.3 263 r53
+          timer-track | o 479.3 263 r49
+          timer | M479.3 214A49 49 0 0 1 521.8 287.5A49 49 0 0 1 436.9 287.5
+          disc candidate | o 479.3 263 r42
+          name | "m2" 479.3 262.5
+          disc-role | "Candidate" 479.3 276.5
+          disc-term | "term 3" 479.3 289.5
     "#]]
     .assert_eq(&format_groups(&frame, "member-m2"));
     expect![[r#"
         570 x 380
         member-m1 [1] m1 has crashed: panicked at 'index out of bounds: the len is 3'. Last known term 2, commit index 5
-          focus-mark | o 285 55 r49
-          disc down | o 285 55 r38
-          symbol | M279.2 26.4L290.8 38M290.8 26.4L279.2 38
-          name | "m1" 285 61
-          disc-role | "Crashed" 285 75
+          focus-mark | o 285 59 r53
+          disc down | o 285 59 r42
+          symbol | M280.2 25.6L289.8 35.3M289.8 25.6L280.2 35.3
+          name | "m1" 285 58.5
+          disc-role | "Crashed" 285 72.5
+          disc-term | "term 2" 285 85.5
     "#]].assert_eq(&format_groups(&frame, "member-m1"));
-    assert!(labels(&frame, "details-m2").contains(&"note votes: 1 of 3 votes".to_string()));
+    assert!(
+        labels(&frame, "details-m2").contains(&"note votes east: 1 of 2 votes needed".to_string())
+    );
 }
 
 #[test]
@@ -177,16 +181,16 @@ fn one_cut_direction_is_marked_and_the_other_is_not() {
     expect![[r#"
         570 x 380
         link-m1-m2 [1] The link from m1 to m2 is cut. Click to heal it
-          hit | M306.9 86.7Q381.6 165.1 456.4 243.6
-          lane cut | M306.9 86.7Q344.3 125.9 381.6 165.1
-          cut-mark | M376.6 160.1L386.6 170.1M386.6 160.1L376.6 170.1M366.2 155.7L374 157.2L373 149.2
+          hit | M309.6 93.5Q377.8 165.1 446 236.7
+          lane cut | M309.6 93.5Q343.7 129.3 377.8 165.1
+          cut-mark | M372.8 160.1L382.8 170.1M382.8 160.1L372.8 170.1M362.4 155.7L370.2 157.2L369.2 149.2
     "#]]
     .assert_eq(&format_groups(&frame, "link-m1-m2"));
     expect![[r#"
         570 x 380
         link-m2-m1 [1] Link from m2 to m1. Click to cut it, or Shift-click to cut only this direction
-          hit | M465.1 235.3Q390.3 156.9 315.6 78.4
-          lane | M460.7 239.5Q386 161 311.2 82.5
+          hit | M454.7 228.5Q386.5 156.9 318.3 85.3
+          lane | M450.4 232.6Q382.2 161 314 89.4
     "#]]
     .assert_eq(&format_groups(&frame, "link-m2-m1"));
 }
@@ -200,6 +204,7 @@ fn flight(lost: bool) -> Flight {
         entries: 2,
         term: 2,
         text: "MsgApp term 2 after index 4 (term 1)".into(),
+        log_position: (4, 1),
         sent_us: 1_998_000,
         arrives_us: 2_003_000,
         lost,
@@ -252,7 +257,8 @@ fn a_lost_message_ends_in_a_cross() {
     expect![[r#"
         570 x 380
         flight-9 [0.75] m1 to m2: MsgApp term 2 after index 4 (term 1)
-          cut-mark | M380 155L392 167M392 155L380 167
+          trail request lost | M314 89.4Q348.1 125.2 382.2 161
+          cut-mark | M376.2 155L388.2 167M388.2 155L376.2 167
     "#]]
     .assert_eq(&format_groups(&frame, "flight"));
     frame.time_us = 2_100_000;
@@ -291,7 +297,7 @@ fn the_text_alternative_matches_the_diagram() {
         link.cut = true;
     }
     expect![[r#"
-        m1 has lost its quorum. It cannot commit. The others can elect a new leader. Quorum: 2 of 3 up, 2 needed.
+        Quorum lost. Writes fail: fewer than 2 voters can reach each other. Quorum: 1 of 3 connected, 2 needed.
         m1 is the leader (term 2). Commit index 5, applied index 5.
         m2 is a follower of m1 (term 2). Commit index 3 (2 behind), applied index 5.
         m3 has crashed: trap. Last known term 2, commit index 5.

@@ -62,7 +62,13 @@ impl EventLog {
         if let Some(last) = self.lines.iter_mut().rev().take(8).find(|line| {
             line.kind == LogKind::Commit && line.actor == actor && line.time_us + 50_000 > time_us
         }) {
-            last.text = text;
+            last.text = match time_us.saturating_sub(last.time_us).div_ceil(1000) {
+                0 => text,
+                span_ms => fill(
+                    "applied up to index {0}, revision {1}, within {2} ms",
+                    &[&index, &revision, &span_ms],
+                ),
+            };
             return;
         }
         self.add(time_us, actor, LogKind::Commit, text);

@@ -5,7 +5,7 @@ use primitives::Micros;
 use timeline::facts::{Answer, Facts, RaftEvent, Run};
 
 use crate::draft::Draft;
-use crate::{Explanation, Mark, election, member, request};
+use crate::{Explanation, Mark, Message, Step, election, member, request};
 
 /// A command that ended earlier is no longer what the user is looking at.
 const RECENT_US: Micros = 2_000_000;
@@ -55,6 +55,17 @@ fn moving_steps(draft: Draft<'_>, input_us: Micros) -> Option<Explanation> {
     let moves = |mark: &Mark| !matches!(mark, Mark::Entry { .. } | Mark::Caption(_));
     let first = explanation.steps.iter().position(|step| step.marks.iter().any(moves))?;
     explanation.steps.drain(..first);
+
+    // One append can both overwrite a log and complete it.
+    let append = |step: &Step| match step.marks.first()? {
+        Mark::Message { to, message: Message::Entries(..), is_lost: false, .. } => {
+            Some((*to, step.state.time_us))
+        }
+        _ => None,
+    };
+    explanation
+        .steps
+        .dedup_by(|step, previous| append(step).is_some() && append(step) == append(previous));
     Some(explanation)
 }
 

@@ -2,9 +2,9 @@
 //! for `cargo xtask bench`. No thresholds are checked here.
 
 mod first_visit;
+mod frames;
 mod idle;
 mod kubernetes;
-mod registry;
 mod seeking;
 mod usage;
 
@@ -24,7 +24,8 @@ const MODES: [(&str, &str); 2] = [("?seed=1", "3 workers"), ("?seed=1&workers=0"
 /// Runs all benchmarks, or the one that the arguments select: `console`, `picture`, or a load and
 /// its number of requests in flight (`put 100`). `loads` lists the loads and needs no browser.
 /// `kubernetes` takes all measurements of the `kubeadm` scene, and `kubeadm` times one start of it.
-/// `idle` measures the CPU use of an untouched page, `registry` the squares, and `seeking` everything
+/// `idle` measures the CPU use of an untouched page, `diagram` and `registry` frame times,
+/// and `seeking` everything
 /// that uses checkpoints.
 fn main() {
     let arguments: Vec<String> = std::env::args().skip(1).collect();
@@ -41,7 +42,10 @@ fn main() {
         return seeking::measure();
     }
     if arguments == ["registry"] {
-        return registry::measure();
+        return frames::measure_registry();
+    }
+    if arguments == ["diagram"] {
+        return frames::measure_diagram();
     }
     if arguments == ["first-visit"] {
         return first_visit::measure();

@@ -11,8 +11,8 @@ use std::cell::Cell;
 use std::rc::Rc;
 use wasm_bindgen::JsCast;
 
-/// With reduced motion, a replay checks this often whether its next step is due.
-const TICK_MS: u32 = 300;
+/// A replay at rest checks this often whether its next step is due.
+const TICK_MS: u32 = 150;
 
 /// The parts of the page in which a pointer press is not an action on the cluster.
 const KEEPS_REPLAY: &str =
@@ -33,7 +33,7 @@ pub(crate) fn install(controller: &Rc<Controller>) {
     .forget();
 }
 
-/// The timer for the replay's next step, with reduced motion.
+/// The timer for the replay's next step.
 #[derive(Default)]
 pub(crate) struct ReplayTimer {
     is_set: Cell<bool>,
@@ -71,7 +71,7 @@ pub(crate) fn advance_replay(controller: &Rc<Controller>) {
         let handle = Rc::clone(controller);
         move || handle.dispatch(Event::Replay(ReplayEvent::Tick(Date::now())))
     };
-    if !controller.state().page.reduced_motion {
+    if controller.state().session.diagram.replays.is_moving() {
         next();
     } else if !controller.replay_timer.is_set.replace(true) {
         let handle = Rc::clone(controller);

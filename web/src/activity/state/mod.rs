@@ -179,7 +179,12 @@ impl State {
                 self.session.subjects.key_prefix = prefix.map(|it| ByIdentity(it.into()))
             }
             Event::Params(params) => self.session.params = Rc::new(params),
-            Event::Select(name) => self.session.diagram.selected = name,
+            Event::Select(name) => {
+                if name.is_some() {
+                    self.session.diagram.replays.stop_awaiting();
+                }
+                self.session.diagram.selected = name;
+            }
             Event::Show(pane) => {
                 self.page.pane = pane;
                 self.page.library = Rc::new(self.page.library.to_closed());
@@ -199,6 +204,9 @@ impl State {
                 if is_unattended && matches!(event, ReplayEvent::Built(_)) {
                     self.reduce(Event::Replay(ReplayEvent::Unattended));
                 }
+                // A presenter may talk for a long time before the first Next.
+                let is_presented =
+                    self.page.is_presenting && matches!(event, ReplayEvent::Built(_));
                 let is_hidden = matches!(event, ReplayEvent::Built(_))
                     && self.session.diagram.question.is_some();
                 self.session.diagram.replays.reduce(
@@ -208,6 +216,8 @@ impl State {
                 );
                 if is_hidden {
                     self.reduce(Event::Replay(ReplayEvent::Stop));
+                } else if is_presented && self.session.diagram.replays.is_paused() {
+                    self.reduce(Event::Replay(ReplayEvent::Pause));
                 }
             }
             Event::Fatal(text) => self.session.fatal = Some(text),

@@ -50,7 +50,9 @@ pub(crate) fn render_bar(state: &State) -> Html {
     html! {
         <section class="attached" aria-label={say("Real clients")} data-testid="attached">
             <p>
-                <b>{ fill("etcd {0} is live at", &[&state.session.diagram.stable_frame.profile]) }</b>
+                <b>
+                    { fill("etcd {0} is live at", &[&state.session.diagram.stable_frame.profile]) }
+                </b>
                 { " " }
                 <code translate="no" data-testid="endpoints">{ endpoints.join(",") }</code>
             </p>

@@ -2,18 +2,12 @@
 
 use super::nav::{Section, render_nav, render_other_links};
 use super::release_offer::render_release_offer;
-use crate::activity::controller::Controller;
 use crate::activity::controller::handle::{ControllerHandle, click_callback};
 use crate::activity::controller::new_cluster::switch_profile;
-use crate::activity::controller::second_module::with_second_module;
-use crate::activity::lesson::run::update_url;
 use crate::activity::share::open_share;
 use crate::activity::share::resume::render_resume_chip;
 use crate::activity::state::page::{Dialog, PageEvent};
-use crate::activity::state::settings;
-use crate::browser::fetch::fetch;
-use crate::browser::language;
-use crate::browser::language::{fill, install_translations, say};
+use crate::browser::language::{fill, say};
 use crate::browser::stored::Summary;
 use crate::widgets::icons::render_logo;
 use crate::widgets::menu::render_menu;
@@ -146,16 +140,4 @@ pub(crate) fn format_check_summary(frame: &Frame) -> String {
     let count = frame.violations.len();
     let text = plural(count as u64, "{0} violation in {1} events", "{0} violations in {1} events");
     fill(text, &[&count, &group_digits(frame.events)])
-}
-
-pub(crate) const LANGUAGE_KEY: &str = "etcd-lab.language";
-
-/// Drops the language parameter from the URL. Always triggers a redraw.
-pub(crate) fn clear_url_language(controller: &Rc<Controller>) {
-    let mut params = (*controller.state().session.params).clone();
-    let was_in_url = !std::mem::take(&mut params.language).is_empty();
-    controller.dispatch(crate::activity::state::Event::Params(params));
-    if was_in_url {
-        update_url(controller);
-    }
 }

@@ -41,7 +41,11 @@ pub(crate) fn Help(props: &Props) -> Html {
         html! { <div key={*key}><dt><kbd>{ say(key) }</kbd></dt><dd>{ say(description) }</dd></div> }
     };
     html! {
-        <Modal on_close={props.controller.close_dialog_callback()} open={props.open} title={say("Help")}>
+        <Modal
+            on_close={props.controller.close_dialog_callback()}
+            open={props.open}
+            title={say("Help")}
+        >
             <p class="callout manual-links">
                 <a href="manual/" hreflang="en" target="_blank" data-testid="manual-link">
                     { say("Read the manual") }

@@ -78,7 +78,7 @@ pub(crate) fn render_main_pane(controller: &ControllerHandle, state: &State) -> 
             </div>
             <div class="stage-actions">
                 <div class="note-slot">
-                    { for (state.shows_diagram() && state.session.diagram.selected.is_none()).then(|| render_note(&caption, frame)) }
+                    { for (state.shows_diagram() && state.session.diagram.selected.is_none()).then(|| render_note(&controller.session(), &caption, frame)) }
                 </div>
                 <ActionBar
                     controller={controller.clone()}

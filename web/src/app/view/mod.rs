@@ -110,6 +110,12 @@ fn primary_owner(state: &State, needs: &Needs, grid: &Grid) -> &'static str {
     match () {
         () if grid.shows(Slot::Steps) => "stage",
         () if needs.is_presenting => "presenter",
+        () if state.session.diagram.replays.is_paused()
+            && state.shows_diagram()
+            && grid.shows(Slot::Stage) =>
+        {
+            "replay"
+        }
         () if grid.shows(Slot::Guide) && (is_guide_due || !grid.shows(Slot::Stage)) => "guide",
         () if needs.stage == StageContent::Data || state.session.diagram.selected.is_some() => {
             "stage"

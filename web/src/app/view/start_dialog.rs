@@ -75,7 +75,11 @@ pub(crate) fn StartDialog(props: &Props) -> Html {
         Html::default()
     };
     html! {
-        <Modal on_close={props.controller.close_dialog_callback()} open={props.open} title={say("Cluster")}>
+        <Modal
+            on_close={props.controller.close_dialog_callback()}
+            open={props.open}
+            title={say("Cluster")}
+        >
             { body }
         </Modal>
     }

@@ -37,7 +37,7 @@ pub(super) fn offer(entity: &Entity, state: &SessionState) -> (String, Vec<Choic
             .find(|it| it.name == *name)
             .map(|it| (name.clone(), member_choices(it, state))),
         Entity::Flight { id, .. } => frame.flights.iter().find(|it| it.id == *id).map(|it| {
-            (draw::describe_message(it, &current_language()), message_choices(it, frame))
+            (draw::describe_message(it, frame, &current_language()), message_choices(it, frame))
         }),
         Entity::LinkHandle { from, to } => {
             Some((fill("Link between {0} and {1}", &[from, to]), link_choices(from, to, frame)))
@@ -53,6 +53,7 @@ fn member_choices(member: &MemberView, state: &SessionState) -> Vec<Choice> {
     let has_timer = |it: &&MemberView| {
         it.cluster_id == member.cluster_id
             && it.status == Status::Running
+            && it.term > 0
             && !matches!(it.role, Role::Leader | Role::Learner)
     };
 
@@ -95,10 +96,18 @@ fn member_choices(member: &MemberView, state: &SessionState) -> Vec<Choice> {
     } else if frame.members.len() > 1 {
         choices.push(choice("heal", texts("Heal the network"), Request::Act(Action::Heal)));
     }
+
+    // These take time, so they would show nothing while it is paused.
+    for it in choices.iter_mut().filter(|it| frame.held && ["write", "start"].contains(&it.id)) {
+        it.requests.push(Request::Deliver { arrives_us: frame.time_us });
+    }
     choices
 }
 
 fn message_choices(flight: &Flight, frame: &Frame) -> Vec<Choice> {
+    if flight.lost || flight.arrives_us <= frame.time_us {
+        return Vec::new();
+    }
     let Flight { from, to, kind, .. } = flight;
     let is_ahead = |it: &&Flight| {
         (&it.from, &it.to, &it.kind) == (from, to, kind)

@@ -55,7 +55,7 @@ pub(crate) fn Headline(props: &Props) -> Html {
     let question = if props.alarms.is_empty() { Question::Leader } else { Question::Alarm };
     html! {
         <div
-            class={classes!("summary", (summary.text.len() > 28).then_some("long-text"), is_replay.then_some("replay"))}
+            class={classes!("summary", (summary.text.len() > 28).then_some("long-text"), is_replay.then_some("replay"), caption.filter(|it| it.is_paused).map(|_| "waits"))}
         >
             <div
                 class={classes!("headline", summary.is_bad.then_some("bad"))}
@@ -64,7 +64,9 @@ pub(crate) fn Headline(props: &Props) -> Html {
                 { for caption.map(|Caption { label, text, .. }| html! {
     <p class={classes!("caption", (text.len() > 48).then_some("long-text"))} data-testid="caption" hidden={!has_caption}>
     <b hidden={!is_replay}>{ label }</b>{ render_code_spans(text) }</p> }) }
-                <p class={if is_replay { "unseen" } else { "headline-text" }}>{ summary.text }</p>
+                <p class={if is_replay { "unseen replay-now" } else { "headline-text" }}>
+                    { summary.text }
+                </p>
                 <p
                     class={if has_caption { "unseen" } else { "headline-detail" }}
                     title={summary.detail.clone()}
@@ -148,18 +150,33 @@ fn render_player(session: &SessionHandle, caption: &Caption) -> Html {
 }
 
 /// The line below the diagram: the detail of a replay's step, or what can be clicked.
-pub(crate) fn render_note(caption: &Caption, now: &Frame) -> Html {
+pub(crate) fn render_note(session: &SessionHandle, caption: &Caption, now: &Frame) -> Html {
     let text = match caption.position.step {
-        Some(_) if caption.detail.is_empty() => {
-            fill("Now: {0}", &[&draw::headline(now, &current_language()).text])
-        }
         Some(_) => caption.detail.clone(),
         None if now.held => fill("Time is paused. Click a member, a message or a link.", &[]),
         None => String::new(),
     };
-    html! {
-        <p class="stage-note" title={why::markup::spans(&text).collect::<String>()}>
-            { render_code_spans(&text) }
-        </p>
+    let arrivals = now
+        .flights
+        .iter()
+        .filter(|it| !it.lost && !it.kind.is_heartbeat() && it.arrives_us > now.time_us)
+        .map(|it| it.arrives_us);
+    match arrivals.min().filter(|_| now.held && caption.position.step.is_none()) {
+        Some(arrives_us) => {
+            html! {
+                <button
+                    title={text}
+                    data-testid="deliver-next"
+                    onclick={session.callback(Request::Deliver { arrives_us })}
+                >
+                    { say("Deliver the next message") }
+                </button>
+            }
+        }
+        None => html! {
+            <p class="stage-note" title={why::markup::spans(&text).collect::<String>()}>
+                { render_code_spans(&text) }
+            </p>
+        },
     }
 }

@@ -1,4 +1,5 @@
-//! The frame times of the squares of `/registry`, with a new cluster's keys and with 100,000.
+//! The frame times of the Raft diagram with seven members, and of the squares of `/registry` with a
+//! new cluster's keys and with 100,000.
 
 use etcd_lab_tests::browser::LabPage;
 use serde_json::Value;
@@ -26,7 +27,7 @@ const MEASURE_SCRIPT: &str = "(async (line) => {
     return {median: at(0.5), p99: at(0.99), longest: at(1)};
 })(args[0])";
 
-pub(crate) fn measure() {
+pub(crate) fn measure_registry() {
     let scale = "kubectl create deployment web --image=nginx --replicas=3; sleep 4; \
                  kubectl delete deployment web; sleep 4";
     let puts =
@@ -39,13 +40,26 @@ pub(crate) fn measure() {
         lab.click("[data-testid=registry-map]");
         lab.wait_until("the squares", || lab.count("[data-testid=registry-square]") > 0);
         let keys = lab.text("[data-testid=squares-title]");
-        let gaps = lab.await_promise(MEASURE_SCRIPT, vec![Value::from(line)]);
-        for name in ["median", "p99", "longest"] {
-            print_row(
-                &format!("frame, {name}"),
-                format!("{:.0} ms", number_field(&gaps, name)),
-                &keys,
-            );
-        }
+        print_frame_times(&lab, line, &keys);
+    }
+}
+
+pub(crate) fn measure_diagram() {
+    let lab = LabPage::start_as_visitor();
+    lab.resize(1366, 768);
+    lab.open("?members=7&view=simple");
+    lab.exec_api("sleep 4");
+    for (mode, line) in [
+        ("heartbeats", "sleep 6"),
+        ("a partition and its replay", "lab cut 'm1,m2,m3|m4,m5,m6,m7'; sleep 8"),
+    ] {
+        print_frame_times(&lab, line, mode);
+    }
+}
+
+fn print_frame_times(lab: &LabPage, line: &str, mode: &str) {
+    let gaps = lab.await_promise(MEASURE_SCRIPT, vec![Value::from(line)]);
+    for name in ["median", "p99", "longest"] {
+        print_row(&format!("frame, {name}"), format!("{:.0} ms", number_field(&gaps, name)), mode);
     }
 }

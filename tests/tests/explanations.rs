@@ -39,7 +39,7 @@ fn a_failed_put_is_explained_step_by_step_and_then_the_new_leader() {
         "[...document.querySelectorAll('[data-testid=explanation-step]')]
              .find((step) => step.textContent.includes('timer')).click()",
     );
-    wait_for_text(&lab, "explanation", "Election timers");
+    lab.wait_until("the time that the others had left", || lab.count(".figure .note.strong") > 0);
     let (_, text) = lab.exec_api("lab why leader");
     wait_until_closed(&lab);
     assert!(text.contains("won term"), "{text}");

@@ -53,7 +53,11 @@ fn draw_replayed(name: &str, cell: Rect, context: &Context) -> Group {
         fitted_text("payload request", centre.x, y + 15.0, cell.width - 2.0, &variants)
             .filter(|_| !request.is_empty()),
     );
-    group(Entity::Client { name: name.into() }, format!("{program} {request}"), items)
+    group(
+        Entity::Client { name: name.into() },
+        context.language.say("The client. Commands in the terminal run here").into(),
+        items,
+    )
 }
 
 /// Adds a client's box, with its name and the state of its last call. Returns that call in words.

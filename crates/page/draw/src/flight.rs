@@ -210,8 +210,12 @@ fn draw_message(
         pills.extend(rest.map(cell_at));
         rest.map(|it| cell_at(it.min(part)))
     } else {
-        let cell = Some(cell_at(part))
-            .filter(|it| !(is_beat || is_stretched && (is_empty || flight.lost)) && is_apart(it));
+        let cell = Some(cell_at(part)).filter(|it| {
+            !(is_beat
+                || is_stretched
+                    && (is_empty || flight.lost || width > route.from.distance(route.to)))
+                && is_apart(it)
+        });
         // A fading pill gives way to the message that it has caused.
         pills.extend(cell.filter(|_| progress < 1.0));
         cell

@@ -35,6 +35,7 @@ pub(super) struct Props {
 pub(super) fn Menu(props: &Props) -> Html {
     let Props { entity, anchor, pane, .. } = props;
     let node = use_node_ref();
+    let is_member = matches!(entity, Entity::Member { .. });
     let session = props.session.clone();
     let open = props.open.clone();
     let close = Callback::from(move |()| {
@@ -51,7 +52,7 @@ pub(super) fn Menu(props: &Props) -> Html {
     use_effect_with(node.clone(), {
         let close = close.clone();
         move |node| {
-            let listeners = listen(node, close);
+            let listeners = listen(node, is_member, close);
             move || drop(listeners)
         }
     });
@@ -80,16 +81,14 @@ pub(super) fn Menu(props: &Props) -> Html {
             aria-label={props.title.clone()}
             data-testid="diagram-menu"
         >
-            <p translate={matches!(entity, Entity::Member { .. }).then_some("no")}>
-                { &props.title }
-            </p>
+            <p translate={is_member.then_some("no")}>{ &props.title }</p>
             <>{ for props.choices.iter().map(button) }</>
         </div>
     }
 }
 
 /// Escape or a press on the diagram's background closes the menu, and the arrow keys walk through it.
-fn listen(node: &NodeRef, close: Callback<()>) -> Option<[EventListener; 2]> {
+fn listen(node: &NodeRef, is_member: bool, close: Callback<()>) -> Option<[EventListener; 2]> {
     let menu = node.cast::<Element>()?;
     let pane = menu.closest(".picture").ok()??;
     let handle = move |event: &web_sys::Event| {
@@ -98,7 +97,8 @@ fn listen(node: &NodeRef, close: Callback<()>) -> Option<[EventListener; 2]> {
             Some("ArrowDown") => ":focus + button, :not(:focus-within) > button",
             Some("ArrowUp") => "button:has(+ :focus)",
             None if target.tag_name() == "svg" => "",
-            Some("Escape") => "",
+            // The page handles it for a member, and leaves a presentation first.
+            Some("Escape") if !is_member => "",
             _ => return None,
         };
         event.prevent_default();

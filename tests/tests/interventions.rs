@@ -39,7 +39,8 @@ fn timing_out_all_followers_splits_the_vote() {
         let names = followers(&run);
         let frame = click(&mut run, &format!("lab timeout {}", names.join(",")), 300);
         let candidates =
-            frame.members.iter().filter(|it| it.role == Role::Candidate && it.vote == it.name);
+            frame.members.iter().filter(|it| names.contains(&it.name) && it.vote == it.name);
+        assert!(frame.members.iter().all(|it| it.role != Role::Leader), "seed {seed}");
         assert_eq!(candidates.count(), names.len(), "seed {seed}");
     }
 }

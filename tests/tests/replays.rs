@@ -52,8 +52,8 @@ fn a_write_and_a_read_through_a_follower_are_replayed_from_request_to_response()
         m2 forwarded it to m1, the leader that it knew. [(8, 8), (8, 8), (8, 8)] m2>m1
         m1 appended it as entry 9, and sent it to the other members. [(9, 8), (8, 8), (8, 8)] m1>m2 m1>m3
         A quorum stored entry 9, which committed it. [(9, 8), (9, 8), (9, 8)] m2>m1 m3>m1
-        m1 told m2 that the entry was committed. [(9, 9), (9, 8), (9, 8)] m1>m2
-        m2 applied the committed entry, and answered. [(9, 9), (9, 9), (9, 8)] m2>client
+        m1 told m2 that the entry was committed. [(9, 9), (9, 8), (9, 9)] m1>m2
+        m2 applied the committed entry, and answered. [(9, 9), (9, 9), (9, 9)] m2>client
 
         etcdctl sent the request to m2. [(8, 8), (8, 8), (8, 8)] client>m2
         m2 asked the leader, m1, for its commit index. [(8, 8), (8, 8), (8, 8)] m2>m1
@@ -91,7 +91,18 @@ fn an_election_a_lost_write_and_an_overwritten_entry_are_replayed() {
         etcdctl gave up after 0.5 s. [(9, 8), (8, 8), (8, 8)]
 
         m1 deleted its uncommitted log from index 9 on, and took the entries of m3. [(9, 8), (9, 9), (9, 9)] m3>m1
-        m3 sent m1 the entries that it lacked, up to entry 9. [(9, 8), (9, 9), (9, 9)] m3>m1
+
+        You made the timer of m2 run out. [(8, 8), (8, 8), (8, 8)]
+        m2 asked whether it could win term 3. [(8, 8), (8, 8), (8, 8)] m2>m1 m2>m3
+        m1 did not vote for m2: it had recently heard from a leader. [(8, 8), (8, 8), (8, 8)]
+
+        You made several timers run out at once: m2, m3. [(8, 8), (8, 8), (8, 8)]
+        m2 started term 3 and asked for votes. [(8, 8), (8, 8), (8, 8)] m2>m1 m2>m3
+        m2 and m3 split the vote, so term 3 had no leader. [(8, 8), (8, 8), (8, 8)] m3>m2
+        m1 learnt of term 3 from m2, and stepped down. [(8, 8), (8, 8), (8, 8)] m2>m1
+        The timer of m3 ran out next. [(8, 8), (8, 8), (8, 8)]
+        m3 started term 4 and asked for votes. [(8, 8), (8, 8), (8, 8)] m3>m1 m3>m2
+        m3 won term 4 with its own vote and that of m1. [(8, 8), (8, 8), (8, 8)] m1>m3
     "#]].assert_eq(&all.join("\n"));
 }
 

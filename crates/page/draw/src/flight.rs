@@ -285,7 +285,9 @@ pub fn describe_message(flight: &Flight, frame: &Frame, language: &Language) -> 
         matches!(flight.kind, K::PreVote | K::Vote) && frame.members.iter().any(has_leader);
     let more = texts(match refusal_reason(flight, frame) {
         _ if flight.lost => "It does not arrive",
-        Some(reason) => reason,
+        Some(reason) => {
+            return format!("{} ({})", describe_content(flight, language), language.say(reason));
+        }
         None if is_ignored => {
             "A member that has recently heard from a leader ignores such a request"
         }

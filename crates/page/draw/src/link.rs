@@ -48,7 +48,7 @@ pub(crate) fn draw_handle(link: &LinkView, context: &Context) -> Option<Group> {
     let Context { frame, view, language, .. } = context;
     let LinkView { from, to, latency_ms, .. } = link;
     let is_selected = |name: &String| view.selected.as_ref() == Some(name);
-    let is_first_of_its_kind = || {
+    let is_shortest_of_its_kind = || {
         let zone = |name: &String| {
             frame
                 .members
@@ -59,12 +59,19 @@ pub(crate) fn draw_handle(link: &LinkView, context: &Context) -> Option<Group> {
         let kind = |it: &LinkView| {
             (it.latency_ms, zone(&it.from).min(zone(&it.to)), zone(&it.from).max(zone(&it.to)))
         };
-        frame.links.iter().find(|it| it.from < it.to && kind(it) == kind(link)) == Some(link)
+        let length = |it: &&LinkView| {
+            context
+                .layout
+                .route(Some(&it.from), Some(&it.to))
+                .map(|it| it.from.distance(it.to) as u32)
+        };
+        frame.links.iter().filter(|it| it.from < it.to && kind(it) == kind(link)).min_by_key(length)
+            == Some(link)
     };
-    let is_shown = frame.members.len() <= 3
+    let is_shown = (frame.members.len() <= 3 && latency_ms.is_none())
         || is_selected(from)
         || is_selected(to)
-        || (latency_ms.is_some() && is_first_of_its_kind());
+        || (latency_ms.is_some() && is_shortest_of_its_kind());
     let is_used = || {
         context.clusters.iter().any(|it| is_within_cluster(it, link))
             && !is_across_partition(from, to, context)

@@ -99,6 +99,13 @@ fn draw_reader_and_values(moment: Moment, context: &Context) -> Vec<Item> {
                 slot.at.y - layout.size.outer_radius() - 6.0,
                 language.say("slow disk"),
             ));
+        } else if let Some(cluster) = context.clusters.first().filter(|_| layout.size.is_small()) {
+            // A small disc has no space for its role.
+            let role = appearance(member, cluster).label(language);
+            let at = Point { y: slot.at.y - layout.size.outer_radius() - 12.0, ..slot.at };
+            if layout.is_free(Rect::from_centre(at, Style::for_class("note").width(role), 16.0)) {
+                items.push(text_item("note", at.x, at.y + 4.0, role));
+            }
         }
     }
     items

@@ -218,7 +218,17 @@ fn check_session(seed: u64, found: &mut BTreeSet<String>) -> usize {
                             ..last.clone()
                         };
                     }
-                    find_falsehood(&labels, &own, truths[0])
+                    // A new process has not read its disk yet, and the old one would answer in its place.
+                    let is_new = member.status == Status::Running
+                        && truths[1].members.get(index).is_some_and(MemberView::can_start);
+                    let starting = MemberView {
+                        status: Status::Running,
+                        role: Role::Follower,
+                        ..MemberView::default()
+                    };
+                    find_falsehood(&labels, &own, truths[0]).filter(|_| {
+                        !is_new || find_falsehood(&labels, &starting, truths[0]).is_some()
+                    })
                 };
                 check(truths[1]).and(check(truths[0])).map(&mut report);
             }

@@ -221,6 +221,16 @@ impl<'f> Draft<'f> {
     /// A fact is recorded in the middle of its instant, and other members may have changed since the
     /// latest fact. This gives each member its state at the end of the instant.
     fn complete_instant(&self, state: &mut ClusterState) {
+        for fault in self.facts.faults.iter().filter(|it| it.state.time_us == state.time_us) {
+            if let FaultKind::PeerTls { link: (one, other), .. } = fault.kind {
+                for link in [(one, other), (other, one)] {
+                    if !state.broken.contains(&link) {
+                        state.broken.push(link);
+                    }
+                }
+            }
+        }
+
         for (member, history) in state.members.iter_mut().zip(&self.facts.histories) {
             if let Some((_, known)) = history.iter().rfind(|it| it.0 <= state.time_us) {
                 let MemberState { process, timer, synced_us, .. } = *member;

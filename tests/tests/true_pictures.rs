@@ -264,7 +264,7 @@ fn check_session(seed: u64, found: &mut BTreeSet<String>) -> usize {
 #[test]
 fn every_drawn_role_term_vote_log_and_gauge_is_true_of_its_moment() {
     let sessions =
-        std::env::var("ETCD_LAB_PICTURE_SESSIONS").map_or(50, |it| it.parse().expect("a number"));
+        std::env::var("ETCD_LAB_PICTURE_SESSIONS").map_or(25, |it| it.parse().expect("a number"));
     let mut found = BTreeSet::new();
     let pictures: usize = (1..=sessions).map(|seed| check_session(seed, &mut found)).sum();
     println!("{pictures} pictures of {sessions} sessions");

@@ -91,7 +91,11 @@ fn run_until(controller: &Controller, until_ms: u64) -> Deferred {
 }
 
 /// Calls `then` once the call has ended, unless the page has left that moment.
-fn after(controller: &Rc<Controller>, call: &Deferred, then: impl Fn(&Rc<Controller>) + Clone + 'static) {
+fn after(
+    controller: &Rc<Controller>,
+    call: &Deferred,
+    then: impl Fn(&Rc<Controller>) + Clone + 'static,
+) {
     let epoch = controller.epoch();
     let controller = Rc::clone(controller);
     when_settled(&call.promise, move |_| {

@@ -178,7 +178,7 @@ fn the_width_of_windows_does_not_change_a_game() {
 
 #[test]
 fn a_terminal_enters_and_leaves_manual_mode() {
-    let script = "lab timeout m1; lab settle; lab manual on; lab hold-writes m2; lab heartbeat m1
+    let script = "lab sync m1; lab settle; lab manual on; lab hold-writes m2; lab heartbeat m1
                   lab board | grep -c 'in flight'; lab put m1 x=1; lab exchange m1 m2
                   lab duplicate m1 m3 append; lab drop m1 m3 append 2; lab get m3 x
                   lab duplicate m3 m1 read-index; lab crash m3; lab manual off; lab start m3; sleep 1

@@ -10,7 +10,7 @@
 use host_query::{DrillOutcome, DrillPreferences, DrillReply};
 
 use crate::values::hash_id;
-use crate::{Api, Pattern, Topic, patterns};
+use crate::{Api, Pattern, Topic};
 
 /// The repetition interval of each level, in drills.
 const INTERVALS: [usize; 5] = [3, 8, 20, 50, 120];
@@ -47,8 +47,8 @@ pub(crate) fn lessons_teaching(topic: Topic) -> &'static [&'static str] {
 }
 
 /// The learner's progress on a pattern.
-struct PatternProgress {
-    pattern: &'static Pattern,
+struct PatternProgress<'p> {
+    pattern: &'p Pattern,
     /// The level. `None` if the pattern has never been done.
     level: Option<usize>,
     /// The number of drills since it was last done.
@@ -57,13 +57,13 @@ struct PatternProgress {
     needs_repeat: bool,
 }
 
-impl PatternProgress {
+impl PatternProgress<'_> {
     fn is_due(&self) -> bool {
         self.level.is_some_and(|level| self.drills_since >= INTERVALS[level])
     }
 }
 
-fn progress_by_pattern(query: &DrillPreferences) -> Vec<PatternProgress> {
+fn progress_by_pattern<'p>(patterns: &'p [Pattern], query: &DrillPreferences) -> Vec<PatternProgress<'p>> {
     let of_api = |pattern: &Pattern| match query.api {
         2 => pattern.api == Api::V2,
         3 => pattern.api != Api::V2,
@@ -71,10 +71,10 @@ fn progress_by_pattern(query: &DrillPreferences) -> Vec<PatternProgress> {
     };
     // An empty profile matches every pattern.
     let in_profile = |pattern: &Pattern| {
-        query.profile.is_empty() || pattern.profiles.contains(&query.profile.as_str())
+        query.profile.is_empty() || pattern.works_in(&query.profile)
     };
-    let wanted = |pattern: &&'static Pattern| of_api(pattern) && in_profile(pattern);
-    let progress = |pattern: &'static Pattern| {
+    let wanted = |pattern: &&'p Pattern| of_api(pattern) && in_profile(pattern);
+    let progress = |pattern: &'p Pattern| {
         let mut progress =
             PatternProgress { pattern, level: None, drills_since: 0, needs_repeat: false };
         for (at, result) in query.results.iter().enumerate() {
@@ -94,24 +94,24 @@ fn progress_by_pattern(query: &DrillPreferences) -> Vec<PatternProgress> {
         }
         progress
     };
-    patterns().filter(wanted).map(progress).collect()
+    patterns.iter().filter(wanted).map(progress).collect()
 }
 
 /// The next drill. `None` only if no pattern matches the API and profile.
-pub(crate) fn next_drill(query: &DrillPreferences, seed: u64) -> Option<&'static Pattern> {
-    choose_pattern(&progress_by_pattern(query), query, seed)
+pub(crate) fn next_drill<'p>(patterns: &'p [Pattern], query: &DrillPreferences, seed: u64) -> Option<&'p Pattern> {
+    choose_pattern(&progress_by_pattern(patterns, query), query, seed)
 }
 
 /// Like [`next_drill`], but begins no other topic while those of these lessons have new drills.
-pub(crate) fn next_after_lessons(
+pub(crate) fn next_after_lessons<'p>(patterns: &'p [Pattern], 
     query: &DrillPreferences,
     seed: u64,
     lessons: &[String],
-) -> Option<&'static Pattern> {
-    let is_taught = |progress: &PatternProgress| {
+) -> Option<&'p Pattern> {
+    let is_taught = |progress: &PatternProgress<'_>| {
         lessons.iter().any(|id| lessons_teaching(progress.pattern.topic).contains(&id.as_str()))
     };
-    let mut standings = progress_by_pattern(query);
+    let mut standings = progress_by_pattern(patterns, query);
     if standings.iter().any(|progress| progress.level.is_none() && is_taught(progress)) {
         standings.retain(|progress| progress.level.is_some() || is_taught(progress));
     }
@@ -119,24 +119,24 @@ pub(crate) fn next_after_lessons(
 }
 
 /// The next drill of a topic, whichever API it is for.
-pub(crate) fn next_of_topic(
+pub(crate) fn next_of_topic<'p>(patterns: &'p [Pattern], 
     query: &DrillPreferences,
     seed: u64,
     topic: &str,
-) -> Option<&'static Pattern> {
-    let mut standings = progress_by_pattern(&DrillPreferences { api: 0, ..query.clone() });
+) -> Option<&'p Pattern> {
+    let mut standings = progress_by_pattern(patterns, &DrillPreferences { api: 0, ..query.clone() });
     standings.retain(|progress| progress.pattern.topic.as_str() == topic);
     choose_pattern(&standings, query, seed)
 }
 
-fn choose_pattern(
-    standings: &[PatternProgress],
+fn choose_pattern<'p>(
+    standings: &[PatternProgress<'p>],
     query: &DrillPreferences,
     seed: u64,
-) -> Option<&'static Pattern> {
+) -> Option<&'p Pattern> {
     let last = query.results.last().map(|result| result.drill.as_str());
     let random_rank = |pattern: &Pattern| {
-        hash_id(pattern.id).rotate_left(17) ^ seed.wrapping_mul(0x9e37_79b9_7f4a_7c15)
+        hash_id(&pattern.id).rotate_left(17) ^ seed.wrapping_mul(0x9e37_79b9_7f4a_7c15)
     };
     let random_rank =
         |pattern: &Pattern| random_rank(pattern).wrapping_mul(0xbf58_476d_1ce4_e5b9) >> 20;
@@ -145,7 +145,7 @@ fn choose_pattern(
     let due =
         due.max_by_key(|progress| progress.drills_since - INTERVALS[progress.level.unwrap_or(0)]);
     let done_of = |topic| {
-        let done = |progress: &&PatternProgress| {
+        let done = |progress: &&PatternProgress<'_>| {
             progress.pattern.topic == topic && progress.level.is_some()
         };
         standings.iter().filter(done).count()
@@ -171,12 +171,12 @@ fn choose_pattern(
 }
 
 /// The drills to repeat: those whose last attempt failed or needed the hint, oldest first.
-pub(crate) fn drills_to_repeat(query: &DrillPreferences) -> DrillReply {
-    let standings = progress_by_pattern(query);
-    let mut wanting: Vec<&PatternProgress> = standings.iter().filter(|s| s.needs_repeat).collect();
+pub(crate) fn drills_to_repeat(patterns: &[Pattern], query: &DrillPreferences) -> DrillReply {
+    let standings = progress_by_pattern(patterns, query);
+    let mut wanting: Vec<&PatternProgress<'_>> = standings.iter().filter(|s| s.needs_repeat).collect();
     wanting.sort_by_key(|progress| std::cmp::Reverse(progress.drills_since));
-    let named = |progress: &&PatternProgress| {
-        (progress.pattern.id.to_string(), progress.pattern.title.to_string())
+    let named = |progress: &&PatternProgress<'_>| {
+        (progress.pattern.id.clone(), progress.pattern.title.clone())
     };
     DrillReply {
         drill: None,
@@ -187,8 +187,16 @@ pub(crate) fn drills_to_repeat(query: &DrillPreferences) -> DrillReply {
 
 #[cfg(test)]
 mod tests {
+    use std::sync::LazyLock;
+
     use super::*;
     use host_query::DrillResult;
+
+    static PATTERNS: LazyLock<Vec<Pattern>> = LazyLock::new(crate::built_in_patterns);
+
+    fn find_pattern(id: &str) -> Option<&'static Pattern> {
+        PATTERNS.iter().find(|pattern| pattern.id == id)
+    }
 
     fn result(drill: &str, outcome: DrillOutcome) -> DrillResult {
         DrillResult { drill: drill.into(), outcome }
@@ -198,8 +206,8 @@ mod tests {
     fn complete_drills(count: usize, outcome: DrillOutcome) -> DrillPreferences {
         let mut query = DrillPreferences::default();
         for round in 0..count {
-            let next = next_drill(&query, round as u64).expect("there are drills");
-            query.results.push(result(next.id, outcome));
+            let next = next_drill(&PATTERNS, &query, round as u64).expect("there are drills");
+            query.results.push(result(&next.id, outcome));
         }
         query
     }
@@ -209,54 +217,54 @@ mod tests {
         let mut query = DrillPreferences { api: 2, profile: "3.7".into(), results: Vec::new() };
         let mut seen = std::collections::BTreeSet::new();
         for seed in 0..12 {
-            let pattern = next_of_topic(&query, seed, "certificates").unwrap();
+            let pattern = next_of_topic(&PATTERNS, &query, seed, "certificates").unwrap();
             assert_eq!(pattern.topic, crate::Topic::Certificates);
-            seen.insert(pattern.id);
+            seen.insert(&pattern.id);
             let result =
-                host_query::DrillResult { drill: pattern.id.into(), outcome: DrillOutcome::Clean };
+                host_query::DrillResult { drill: pattern.id.clone(), outcome: DrillOutcome::Clean };
             query.results.push(result);
         }
         assert_eq!(
             seen.len(),
-            patterns().filter(|it| it.topic == crate::Topic::Certificates).count()
+            PATTERNS.iter().filter(|it| it.topic == crate::Topic::Certificates).count()
         );
-        assert!(next_of_topic(&query, 1, "no such topic").is_none());
+        assert!(next_of_topic(&PATTERNS, &query, 1, "no such topic").is_none());
     }
 
     #[test]
     fn a_learner_who_passes_all_sees_all_and_repeats_little() {
-        let total = patterns().count();
+        let total = PATTERNS.len();
         let query = complete_drills(2 * total, DrillOutcome::Clean);
         let seen: std::collections::BTreeSet<_> = query.results.iter().map(|r| &r.drill).collect();
         assert_eq!(seen.len(), total);
-        assert_eq!(drills_to_repeat(&query).repeat, []);
+        assert_eq!(drills_to_repeat(&PATTERNS, &query).repeat, []);
     }
 
     #[test]
     fn a_failed_drill_repeats_soon_but_not_immediately() {
         let mut query = complete_drills(1, DrillOutcome::Failed);
         let failed = query.results[0].drill.clone();
-        assert_eq!(drills_to_repeat(&query).repeat[0].0, failed);
+        assert_eq!(drills_to_repeat(&PATTERNS, &query).repeat[0].0, failed);
         let mut after = 0;
         loop {
-            let next = next_drill(&query, 7).expect("there are drills");
+            let next = next_drill(&PATTERNS, &query, 7).expect("there are drills");
             if next.id == failed {
                 break;
             }
             after += 1;
             assert!(after < 6, "it never came again");
-            query.results.push(result(next.id, DrillOutcome::Clean));
+            query.results.push(result(&next.id, DrillOutcome::Clean));
         }
         assert_eq!(after, INTERVALS[0]);
         query.results.push(result(&failed, DrillOutcome::Clean));
-        assert_eq!(drills_to_repeat(&query).repeat, []);
+        assert_eq!(drills_to_repeat(&PATTERNS, &query).repeat, []);
     }
 
     #[test]
     fn the_first_drills_are_basic_v3_and_the_next_are_of_different_topics() {
         let query = complete_drills(24, DrillOutcome::Clean);
         let done =
-            Vec::from_iter(query.results.iter().filter_map(|r| crate::find_pattern(&r.drill)));
+            Vec::from_iter(query.results.iter().filter_map(|r| find_pattern(&r.drill)));
         for pattern in &done[..6] {
             let basics = [Topic::PutGet, Topic::Ranges, Topic::Deletes];
             assert!(basics.contains(&pattern.topic), "{}", pattern.id);
@@ -270,13 +278,13 @@ mod tests {
     fn the_topics_of_the_learners_lessons_come_first_and_the_others_follow() {
         for (lesson, topic) in [("v1", Topic::PutGet), ("o3", Topic::Users)] {
             let mut query = DrillPreferences { profile: "3.4".into(), ..Default::default() };
-            let mut unseen = progress_by_pattern(&query);
+            let mut unseen = progress_by_pattern(&PATTERNS, &query);
             for seed in 0..2 * unseen.len() as u64 {
-                let next = next_after_lessons(&query, seed, &[lesson.into()]).unwrap();
+                let next = next_after_lessons(&PATTERNS, &query, seed, &[lesson.into()]).unwrap();
                 let has_more = unseen.iter().any(|it| it.pattern.topic == topic);
                 assert!(next.topic == topic || !has_more, "{} after {lesson}", next.id);
                 unseen.retain(|it| it.pattern.id != next.id);
-                query.results.push(result(next.id, DrillOutcome::Clean));
+                query.results.push(result(&next.id, DrillOutcome::Clean));
             }
             assert!(unseen.is_empty());
         }
@@ -287,25 +295,25 @@ mod tests {
         for api in [2, 3] {
             let mut query = DrillPreferences { api, ..DrillPreferences::default() };
             for round in 0..40 {
-                let next = next_drill(&query, round).expect("there are drills");
+                let next = next_drill(&PATTERNS, &query, round).expect("there are drills");
                 assert_eq!(next.api == Api::V2, api == 2, "{}", next.id);
-                query.results.push(result(next.id, DrillOutcome::Hinted));
+                query.results.push(result(&next.id, DrillOutcome::Hinted));
             }
         }
         let old = DrillPreferences { api: 2, profile: "3.6".into(), ..DrillPreferences::default() };
-        assert!(next_drill(&old, 1).is_none(), "3.6 has no old API");
+        assert!(next_drill(&PATTERNS, &old, 1).is_none(), "3.6 has no old API");
         let of =
-            |api| drills_to_repeat(&DrillPreferences { api, ..DrillPreferences::default() }).total;
+            |api| drills_to_repeat(&PATTERNS, &DrillPreferences { api, ..DrillPreferences::default() }).total;
         assert_eq!(of(2) + of(3), of(0));
     }
 
     #[test]
     fn the_seed_determines_the_choice() {
         let first =
-            |seed| next_drill(&DrillPreferences::default(), seed).expect("there are drills").id;
+            |seed| &next_drill(&PATTERNS, &DrillPreferences::default(), seed).expect("there are drills").id;
         assert_eq!(first(5), first(5));
         let firsts: std::collections::BTreeSet<_> = (0..30).map(first).collect();
         assert!(firsts.len() > 3, "{firsts:?}");
-        assert!(firsts.iter().all(|id| !crate::find_pattern(id).unwrap().is_edge_case));
+        assert!(firsts.iter().all(|id| !find_pattern(id).unwrap().is_edge_case));
     }
 }

@@ -41,7 +41,7 @@ const NODES: [&str; 8] = ["web", "db", "cache", "mail", "search", "login", "prox
 const LOCKS: [&str; 4] = ["deploy", "backup-lock", "migrate", "nightly"];
 const PORTS: [u16; 3] = [2379, 22379, 32379];
 
-pub(crate) struct Values {
+pub struct Values {
     named: Vec<(&'static str, String)>,
 }
 
@@ -119,11 +119,12 @@ impl Values {
     }
 
     /// Substitutes the placeholders. Other braces, such as awk's, are kept.
-    pub(crate) fn fill_placeholders(&self, text: &str) -> String {
+    pub fn fill_placeholders(&self, text: &str) -> String {
         self.sentence(text).to_string()
     }
 
-    pub(crate) fn sentence(&self, template: &str) -> Sentence {
+    /// The same as a template with its values, which the page translates.
+    pub fn sentence(&self, template: &str) -> Sentence {
         let used = self.named.iter().filter(|(name, _)| template.contains(&format!("{{{name}}}")));
         used.fold(template.into(), |sentence, (name, value)| {
             sentence.with(name, Sentence::verbatim(value))

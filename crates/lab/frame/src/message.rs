@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::session::{self, Seek, SessionInput};
 use crate::{
-    Action, CommandEnd, Completion, DrillQuery, DrillReply, Frame, KeyQuery, KeyReply, LoadKind,
+    Action, CommandEnd, Completion, Frame, KeyQuery, KeyReply, LoadKind,
     Measurement, SessionOptions, Step, StepEvaluation, WorkerReport,
 };
 
@@ -87,12 +87,6 @@ pub enum ToLab {
     KeyQuery {
         call: u64,
         query: KeyQuery,
-    },
-    /// Requests a drill or the drills to repeat, once the console's module has loaded. Answered
-    /// with [`FromLab::Drill`]. Never an input.
-    Drill {
-        call: u64,
-        query: DrillQuery,
     },
     /// Starts a step: evaluates its saved values and counts command results from now on. Answered
     /// with [`FromLab::Judged`].
@@ -250,10 +244,6 @@ pub enum FromLab {
     Looked {
         call: u64,
         looked: Option<Box<KeyReply>>,
-    },
-    Drill {
-        call: u64,
-        reply: Result<Box<DrillReply>, String>,
     },
     /// The error describes the part of the step that cannot be parsed.
     Judged {

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use actor::HostReply;
 use bolt::Db;
-use host_query::{CheckContext, DrillQuery, Step};
+use host_query::{CheckContext, Step};
 use judge::{Certificate, Etcd, FileKind, HostState, Metadata, StepEvaluator};
 use pki::{ExtKeyUsage, KeyPair, VerifyOptions};
 use posix::{Kernel, Kind, Node, path};
@@ -29,14 +29,13 @@ pub(crate) fn evaluate_goals(
 ) -> HostReply {
     match (StepEvaluator::new(step), situation) {
         (Err(text), _) => HostReply::Judged(Err(text)),
-        (Ok(judge), None) => HostReply::NeedLook(judge.key_query(), judge.remote_terms()),
+        (Ok(judge), None) => HostReply::NeedLook {
+            key_query: judge.key_query(),
+            remote_terms: judge.remote_terms(),
+            needs_client_events: judge.needs_client_events(),
+        },
         (Ok(judge), Some(situation)) => HostReply::Judged(Ok(judge.evaluate(situation, files))),
     }
-}
-
-/// Returns a drill, or the list of drills to repeat.
-pub(crate) fn answer_drill_query(query: &DrillQuery) -> HostReply {
-    HostReply::Drill(drills::handle_request(query).map(Box::new))
 }
 
 impl HostState for HostFiles<'_> {

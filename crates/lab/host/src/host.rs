@@ -15,7 +15,7 @@ use crate::consoles::{self, Consoles};
 use crate::goal_checks::{self, HostFiles};
 use crate::observer::Observer;
 use crate::session::Console;
-use crate::{login, upload};
+use crate::{client_events, login, upload};
 
 /// The message shown on the consoles of a lost machine.
 const MACHINE_LOST_MESSAGE: &str =
@@ -244,7 +244,10 @@ impl actor::Console for Host {
                 let files = HostFiles { kernel: &*self.machine.kernel(), activity, env };
                 return goal_checks::evaluate_goals(&files, &step, situation.as_deref());
             }
-            HostQuery::Drill(query) => return goal_checks::answer_drill_query(&query),
+            HostQuery::ClientEvents { since_us } => {
+                let log = self.machine.kernel().extensions().get_or_default::<tools::ClientLog>();
+                return HostReply::ClientEvents(client_events::since(&log, since_us));
+            }
             HostQuery::Kubernetes(question) => {
                 return HostReply::Kubernetes(self.query_kubernetes(&question));
             }

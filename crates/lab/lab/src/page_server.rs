@@ -6,7 +6,7 @@
 use frame::board::{COMMAND_US, Command, Refusal};
 use frame::session::{CheckpointReport, Seek, SessionInput};
 use frame::{
-    Action, CommandEnd, DrillQuery, FromLab, KeyQuery, LoadKind, ProcessAction, Step, ToLab,
+    Action, CommandEnd, FromLab, KeyQuery, LoadKind, ProcessAction, Step, ToLab,
     WorkerReport,
 };
 use member::history;
@@ -36,7 +36,6 @@ pub trait PageServer {
     fn on_inside_query(&mut self, call: u64, _: &history::inside::Query) {
         self.send(&FromLab::Timeline { call, answer: Vec::new() });
     }
-    fn on_drill_query(&mut self, call: u64, query: DrillQuery);
     /// With an id, the step's beginning is recorded.
     fn on_begin_step(&mut self, call: u64, id: Option<String>, step: Step);
     fn on_evaluate_step(&mut self, call: u64);
@@ -97,7 +96,6 @@ pub trait PageServer {
                 self.on_complete(call, host, line, cursor)
             }
             ToLab::KeyQuery { call, query: look } => self.on_key_query(call, &look),
-            ToLab::Drill { call, query: ask } => self.on_drill_query(call, ask),
             ToLab::Step { call, step } => self.on_begin_step(call, None, *step),
             ToLab::NamedStep { call, id, step } => self.on_begin_step(call, Some(id), *step),
             ToLab::EvaluateStep { call } => self.on_evaluate_step(call),

@@ -4,7 +4,7 @@ use frame::board::{
     Board, BoardMember, Command, Event, Move, Property, Puzzle, Refusal, Rule, Verdict, VoteRefusal,
 };
 use frame::session::{CheckpointReport, Seek, SessionInput, SessionLog};
-use frame::{Action, DrillQuery, FromLab, KeyQuery, LoadKind, Step, ToLab, WorkerReport};
+use frame::{Action, FromLab, KeyQuery, LoadKind, Step, ToLab, WorkerReport};
 use lab::answers::Answers;
 use lab::manual::Game;
 use lab::page_server::PageServer;
@@ -67,7 +67,6 @@ impl PageServer for Conductor {
     fn on_complete(&mut self, _: u64, _: String, _: String, _: u32) {}
     fn on_key_query(&mut self, _: u64, _: &KeyQuery) {}
     fn on_history_query(&mut self, _: u64, _: &member::history::Query) {}
-    fn on_drill_query(&mut self, _: u64, _: DrillQuery) {}
     fn on_begin_step(&mut self, _: u64, _: Option<String>, _: Step) {}
     fn on_evaluate_step(&mut self, _: u64) {}
     fn on_measure(&mut self, _: u64, _: LoadKind, _: u32, _: u32, _: u32) {}

@@ -8,7 +8,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use frame::session::{CheckpointReport, Seek, SessionInput};
 use frame::{
-    Action, DrillQuery, FLIGHT_LINGER_WALL_MS, FromLab, KeyQuery, LoadKind, Step, ToLab,
+    Action, FLIGHT_LINGER_WALL_MS, FromLab, KeyQuery, LoadKind, Step, ToLab,
     WorkerReport,
 };
 use lab::answers::Answers;
@@ -265,10 +265,6 @@ impl PageServer for AttachedSession<'_> {
     fn on_inside_query(&mut self, call: u64, query: &member::history::inside::Query) {
         let answer = self.cluster.inside(query);
         self.send(&FromLab::Timeline { call, answer });
-    }
-
-    fn on_drill_query(&mut self, call: u64, _: DrillQuery) {
-        self.send(&FromLab::Drill { call, reply: Err(NOT_ATTACHED.into()) });
     }
 
     fn on_begin_step(&mut self, call: u64, _: Option<String>, _: Step) {

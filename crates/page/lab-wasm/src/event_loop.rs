@@ -4,7 +4,7 @@
 use cluster::{HostQuery, HostReply};
 use frame::session::{CheckpointReport, Seek, SessionInput};
 use frame::{
-    Action, Completion, DrillQuery, FromLab, KeyQuery, KeyReply, LoadKind, Measurement, Speed,
+    Action, Completion, FromLab, KeyQuery, KeyReply, LoadKind, Measurement, Speed,
     Step, ToLab, WorkerReport,
 };
 use lab::answers::Answers;
@@ -110,7 +110,6 @@ impl Conductor {
         while let Some(message) = self.next_message() {
             match message {
                 ToLab::Complete { .. }
-                | ToLab::Drill { .. }
                 | ToLab::Kubernetes { .. }
                 | ToLab::Board { .. }
                 | ToLab::ProvePuzzle { .. } => {
@@ -192,7 +191,6 @@ impl Conductor {
             | ToLab::EndOfInput { .. }
             | ToLab::Input { .. }
             | ToLab::Complete { .. }
-            | ToLab::Drill { .. }
             | ToLab::ProvePuzzle { .. }
             | ToLab::Step { .. }
             | ToLab::NamedStep { .. } => remote_console::is_loading(),
@@ -497,14 +495,6 @@ impl PageServer for Conductor {
 
     fn on_inside_query(&mut self, call: u64, query: &mvcc_report::inside::Query) {
         self.request_inside(call, query);
-    }
-
-    fn on_drill_query(&mut self, call: u64, query: DrillQuery) {
-        let reply = match self.lab.client().ask(HostQuery::Drill(query)) {
-            HostReply::Drill(reply) => reply,
-            _ => Err("the console has no drills".into()),
-        };
-        post(&FromLab::Drill { call, reply });
     }
 
     fn on_begin_step(&mut self, call: u64, id: Option<String>, step: Step) {

@@ -86,7 +86,7 @@ impl Console for RemoteConsole {
         hooks::machines_are_ready().then(query).flatten().unwrap_or_else(|| match question {
             HostQuery::Complete { .. } => HostReply::Completion(frame::Completion::default()),
             HostQuery::Judge { .. } => HostReply::Judged(Err(NO_ANSWER.into())),
-            HostQuery::Drill(_) => HostReply::Drill(Err(NO_ANSWER.into())),
+            HostQuery::ClientEvents { .. } => HostReply::ClientEvents(Vec::new()),
             HostQuery::Kubernetes(_) => HostReply::Kubernetes(Vec::new()),
         })
     }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use bytes::Bytes;
 use host_query::{
-    CheckContext, Completion, DrillQuery, DrillReply, RemoteTerm, Step, StepEvaluation,
+    CheckContext, ClientEvent, Completion, RemoteTerm, Step, StepEvaluation,
 };
 use key_query::{KeyQuery, KeyReply};
 use member_config::{DiskFile, KeyFiles};
@@ -172,8 +172,8 @@ pub enum HostQuery {
     Complete { console: u16, line: String, cursor: u32, looked: Option<Box<KeyReply>> },
     /// Evaluates a step's goals. Without a situation, asks which data is needed for that.
     Judge { step: Step, situation: Option<Box<CheckContext>> },
-    /// Requests a drill, or the list of drills to repeat.
-    Drill(DrillQuery),
+    /// The commands and requests of the host's etcdctl processes after that time.
+    ClientEvents { since_us: Micros },
     /// A `KubeQuery`, which only a machine with Kubernetes reads.
     Kubernetes(Vec<u8>),
 }
@@ -185,10 +185,14 @@ pub enum HostReply {
     /// The answer depends on cluster data. Ask again with the result of this look.
     Need(KeyQuery),
     /// The situation must include this look, and these terms as evaluated on other machines.
-    NeedLook(KeyQuery, Vec<RemoteTerm>),
+    NeedLook {
+        key_query: KeyQuery,
+        remote_terms: Vec<RemoteTerm>,
+        needs_client_events: bool,
+    },
     /// The error describes the part of the step that cannot be parsed.
     Judged(Result<StepEvaluation, String>),
-    Drill(Result<Box<DrillReply>, String>),
+    ClientEvents(Vec<ClientEvent>),
     /// A `KubeReply`; empty without Kubernetes.
     Kubernetes(Vec<u8>),
 }

@@ -1,6 +1,5 @@
 //! Requests for drills, and the drills that a host returns.
 
-use primitives::Sentence;
 use serde::{Deserialize, Serialize};
 use session_input::{MachineOptions, SessionOptions};
 
@@ -82,15 +81,6 @@ pub struct Drill {
     pub quota_backend_bytes: i64,
     /// It runs on a machine with Kubernetes, on which its set-up starts a control plane.
     pub kubernetes: bool,
-    pub sentences: DrillSentences,
-}
-
-/// The texts of a drill that have values in them, for translation.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct DrillSentences {
-    pub task: Sentence,
-    pub hint: Sentence,
-    pub goals: Vec<Sentence>,
 }
 
 impl Drill {

@@ -60,6 +60,27 @@ pub struct CheckContext {
     pub elsewhere: Vec<RemoteTerm>,
     /// In manual mode, the values of the terms about the board, such as `stored(m2,x)`.
     pub board: Vec<(String, Value)>,
+    /// The events of all machines since the step began, oldest first. Empty unless a check needs them.
+    pub client_events: Vec<ClientEvent>,
+}
+
+/// A run of etcdctl or etcdutl, or a request of one that reached etcd.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ClientEvent {
+    pub time_us: Micros,
+    pub kind: ClientEventKind,
+    /// A subcommand such as `member add`, or a method such as `Txn` or `v2.PUT`.
+    pub name: String,
+    /// Names and values of what the client sent. A name can occur several times.
+    pub fields: Vec<(String, String)>,
+    /// Those of its circumstances and its result, such as `user` and `error`.
+    pub context: Vec<(String, String)>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum ClientEventKind {
+    Command,
+    Request,
 }
 
 /// A term about another machine than the console's, and its value there.

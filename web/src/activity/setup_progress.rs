@@ -38,7 +38,13 @@ pub(crate) fn render_terminal_notice(controller: &ControllerHandle, state: &Stat
         <div class="setup-notice" role="status" data-testid="setup">
             { render_progress_bar(progress) }
             <p>
-                { say(if queued.is_empty() { "You can already type. Your commands run when it is ready." } else { "Waiting to run:" }) }
+                {
+                    say(if queued.is_empty() {
+                        "You can already type. Your commands run when it is ready."
+                    } else {
+                        "Waiting to run:"
+                    })
+                }
             </p>
             <ul translate="no" data-testid="setup-queue">
                 { for shown.map(|line| html! { <li>{ line }</li> }) }

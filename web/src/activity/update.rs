@@ -168,9 +168,10 @@ impl Update<'_> {
 
     pub(crate) fn report_full_storage(&mut self) {
         self.state.reduce(PageEvent::StorageFull(fill(
-                "The browser's storage is full or blocked, so only this tab has your latest progress. The library can save it to a file.",
-                &[],
-            )));
+            "The browser's storage is full or blocked, so only this tab has your latest \
+                 progress. The library can save it to a file.",
+            &[],
+        )));
     }
 
     pub(crate) fn learning(&self) -> &LearningState {

@@ -184,7 +184,8 @@ fn reject_inputs(controller: &Rc<Controller>, inputs: Vec<(Input, Deferred)>) {
         if let Input::Line { line, .. } = input {
             controller.dispatch(TerminalEvent::LineDropped(line));
             controller.show_notice(fill(
-                "You left that cluster before it was ready, so your last commands did not run. The up arrow brings them back.",
+                "You left that cluster before it was ready, so your last commands did not run. The \
+                 up arrow brings them back.",
                 &[],
             ));
         }

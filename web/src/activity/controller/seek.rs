@@ -274,11 +274,13 @@ pub(crate) fn recover_from_trap(controller: &Rc<Controller>, text: Option<&str>)
     let command = draw::wording::ellipsise(&input.what.command().unwrap_or_default(), 60);
     let notice = match text {
         None => fill(
-            "The command \u{2018}{0}\u{2019} needs programs that could not be downloaded. The session is back at the moment before it.",
+            "The command \u{2018}{0}\u{2019} needs programs that could not be downloaded. The \
+             session is back at the moment before it.",
             &[&command],
         ),
         Some(text) => fill(
-            "A bug in the lab crashed the command \u{2018}{0}\u{2019} ({1}). The session is back at the moment before it.",
+            "A bug in the lab crashed the command \u{2018}{0}\u{2019} ({1}). The session is back \
+             at the moment before it.",
             &[&command, &text],
         ),
     };

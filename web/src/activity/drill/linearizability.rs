@@ -171,10 +171,19 @@ fn Drill(props: &Props) -> Html {
             data-outcome={round.outcome.map(|it| if it { "right" } else { "wrong" })}
         >
             <p>
-                { say("Three clients use one key, which starts at 0. Each bar is an operation, from its request to its response. A history is linearizable if every operation can take effect at one moment within its bar, so that each get returns the latest put.") }
+                {
+                    say("Three clients use one key, which starts at 0. Each bar is an operation, \
+                        from its request to its response. A history is linearizable if every \
+                        operation can take effect at one moment within its bar, so that each get \
+                        returns the latest put.")
+                }
             </p>
             <p class="hint">
-                { say("Drag the markers to such moments, or use the arrow keys. Bars that only touch do not overlap. A dashed put has timed out: it may take effect at any later time.") }
+                {
+                    say("Drag the markers to such moments, or use the arrow keys. Bars that only \
+                        touch do not overlap. A dashed put has timed out: it may take effect at \
+                        any later time.")
+                }
             </p>
             <table translate="no">
                 <colgroup><col /><col span={TICKS.to_string()} /></colgroup>

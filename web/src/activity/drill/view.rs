@@ -49,7 +49,13 @@ pub(crate) fn DrillPanel(props: &Props) -> Html {
             render_task(props, drill),
             html! {
                 <>
-                    { next(say(if drill_state.review.as_ref().is_some_and(Vec::is_empty) { "Finish the review" } else { "Next drill" })) }
+                    {
+                        next(say(if drill_state.review.as_ref().is_some_and(Vec::is_empty) {
+                            "Finish the review"
+                        } else {
+                            "Next drill"
+                        }))
+                    }
                     { render_reset_button(controller) }
                 </>
             },
@@ -102,7 +108,13 @@ fn render_header(props: &Props) -> Html {
     html! {
         <div class="lesson-head">
             <div class="breadcrumb">
-                { render_button(controller, say("All drills"), "quiet back", "drill-all", |controller| open_library(controller, Category::Drills, None)) }
+                { render_button(
+                    controller,
+                    say("All drills"),
+                    "quiet back",
+                    "drill-all",
+                    |controller| open_library(controller, Category::Drills, None),
+                ) }
                 <span
                     class="place"
                     title={say("Drills passed today, and passed in a row without help")}
@@ -143,7 +155,10 @@ fn render_introduction(props: &Props) -> Html {
             <h2>{ say("Practice") }</h2>
             <div class="prose">
                 <p>
-                    { say("Drills are short etcdctl tasks with new values each time. Any correct solution passes, and drills that you miss come back later.") }
+                    {
+                        say("Drills are short etcdctl tasks with new values each time. Any correct \
+                            solution passes, and drills that you miss come back later.")
+                    }
                 </p>
                 <p>
                     { say("Each drill runs on its own cluster. Yours is paused until you return.") }
@@ -153,13 +168,31 @@ fn render_introduction(props: &Props) -> Html {
                 { for texts([(0, "Both APIs"), (2, "v2 only"), (3, "v3 only")]).map(api) }
             </div>
             <p>
-                { render_button(&props.controller, say("Choose a drill by topic"), "link-like", "drill-choose", |controller| open_library(controller, Category::Drills, None)) }
+                { render_button(
+                    &props.controller,
+                    say("Choose a drill by topic"),
+                    "link-like",
+                    "drill-choose",
+                    |controller| open_library(controller, Category::Drills, None),
+                ) }
             </p>
             <p>
-                { render_button(&props.controller, say("Break Raft in a puzzle"), "link-like", "drill-puzzles", |controller| open_library(controller, Category::Puzzles, None)) }
+                { render_button(
+                    &props.controller,
+                    say("Break Raft in a puzzle"),
+                    "link-like",
+                    "drill-puzzles",
+                    |controller| open_library(controller, Category::Puzzles, None),
+                ) }
             </p>
             <p>
-                { render_button(&props.controller, say("Take a timed mock exam"), "link-like", "drill-exams", |controller| open_library(controller, Category::Exams, None)) }
+                { render_button(
+                    &props.controller,
+                    say("Take a timed mock exam"),
+                    "link-like",
+                    "drill-exams",
+                    |controller| open_library(controller, Category::Exams, None),
+                ) }
             </p>
             <div class="repeat" hidden={drill_state.to_repeat.is_empty()}>
                 <h3>{ say("To repeat") }</h3>
@@ -240,7 +273,13 @@ fn render_task_actions(props: &Props) -> Html {
                 { say("Solution") }
             </button>
             { render_reset_button(controller) }
-            { render_send_button(controller, say(if drill_state.shows_solution { "Next" } else { "Skip" }), "", "drill-skip", DrillEvent::Skip) }
+            { render_send_button(
+                controller,
+                say(if drill_state.shows_solution { "Next" } else { "Skip" }),
+                "",
+                "drill-skip",
+                DrillEvent::Skip,
+            ) }
         </>
     }
 }

@@ -63,7 +63,13 @@ pub(crate) fn render_incident(
             });
             let actions = html! {
                 <>
-                    { render_button(controller, say("More incidents"), "primary wide", "incident-more", exit_to_library) }
+                    { render_button(
+                        controller,
+                        say("More incidents"),
+                        "primary wide",
+                        "incident-more",
+                        exit_to_library,
+                    ) }
                     <button key="again" data-testid="incident-again" onclick={again}>
                         { say("Repeat with new details") }
                     </button>

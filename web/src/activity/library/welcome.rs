@@ -39,7 +39,13 @@ pub(crate) fn Welcome(props: &Props) -> Html {
             </div>
             if props.is_simple {
                 <div key="simple" class="welcome-start">
-                    { render_button(controller, say("See how it works, in 5 minutes"), "primary", "welcome-story", begin_story) }
+                    { render_button(
+                        controller,
+                        say("See how it works, in 5 minutes"),
+                        "primary",
+                        "welcome-story",
+                        begin_story,
+                    ) }
                     if props.has_progress {
                         <button
                             data-testid="invite"
@@ -55,7 +61,12 @@ pub(crate) fn Welcome(props: &Props) -> Html {
             } else {
                 { render_cards(props) }
             }
-            { render_icon_button(Icon::Close, say("Close the welcome message"), "invite-close", click_callback(controller, dismiss)) }
+            { render_icon_button(
+                Icon::Close,
+                say("Close the welcome message"),
+                "invite-close",
+                click_callback(controller, dismiss),
+            ) }
         </section>
     }
 }
@@ -99,7 +110,9 @@ fn render_cards(props: &Props) -> Html {
                 render_icon(Icon::Present),
                 say("Teach a class"),
                 say("Live demos").into(),
-                click_callback(controller, |controller| open_library(controller, Category::Lessons, Some(TEACHER_AUDIENCE))),
+                click_callback(controller, |controller| {
+                    open_library(controller, Category::Lessons, Some(TEACHER_AUDIENCE));
+                }),
             ) }
         </div>
     }

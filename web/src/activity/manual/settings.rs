@@ -76,7 +76,11 @@ pub(super) fn render_settings(
             </div>
             <div class="board-text-foot verbs">
                 { leave }
-                { render_button(controller, say("Puzzles"), "", "puzzle-list", |it| open_library(it, Category::Puzzles, None)) }
+                {
+                    render_button(controller, say("Puzzles"), "", "puzzle-list", |it| {
+                        open_library(it, Category::Puzzles, None)
+                    })
+                }
             </div>
         </>
     }

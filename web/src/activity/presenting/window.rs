@@ -274,7 +274,11 @@ fn render_step(controller: &ControllerHandle, lesson: &Lesson, at: usize) -> Htm
                     <h2>{ say("Current step") }</h2>
                     <h3 {lang} data-testid="presenter-title">{ &step.title }</h3>
                     <div class="presenter-notes" data-testid="presenter-notes">
-                        { render_blocks(controller, lang, if step.notes.is_empty() { &step.after } else { &step.notes }) }
+                        { render_blocks(
+                            controller,
+                            lang,
+                            if step.notes.is_empty() { &step.after } else { &step.notes },
+                        ) }
                     </div>
                 </section>
                 <section hidden={step.prediction.is_none()}>

@@ -209,7 +209,11 @@ pub(crate) fn PuzzlePage(props: &Props) -> Html {
                     { fill("Hint ({0})", &[&hints_left]) }
                 </button>
                 <button data-testid="puzzle-restart" onclick={restart}>{ say("Restart") }</button>
-                { render_button(controller, say("All puzzles"), "", "puzzle-list", |it| open_library(it, Category::Puzzles, None)) }
+                {
+                    render_button(controller, say("All puzzles"), "", "puzzle-list", |it| {
+                        open_library(it, Category::Puzzles, None)
+                    })
+                }
             </div>
         </BoardPanes>
     }
@@ -363,7 +367,10 @@ fn render_explanation(props: &Props) -> Html {
     let next = next.unwrap_or_else(|| {
         html! {
             <b hidden={!is_listed}>
-                { say("That was the last puzzle. To invent your own, choose More \u{2192} Manual mode in the playground.") }
+                {
+                    say("That was the last puzzle. To invent your own, choose More \u{2192} Manual \
+                        mode in the playground.")
+                }
             </b>
         }
     });

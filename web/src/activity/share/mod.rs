@@ -249,7 +249,9 @@ fn report_divergence(controller: &Rc<Controller>) {
     show_load_notice(
         controller,
         fill(
-            "The command \u{2018}{0}\u{2019} at {1} now answers differently than when it was recorded. The session comes from another version of the lab, or lacks an uploaded file.",
+            "The command \u{2018}{0}\u{2019} at {1} now answers differently than when it was \
+             recorded. The session comes from another version of the lab, or lacks an uploaded \
+             file.",
             &[&command, &draw::wording::format_time(input.time_us)],
         ),
     );

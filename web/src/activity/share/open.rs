@@ -143,7 +143,8 @@ fn open_decoded(
         show_load_notice(
             controller,
             fill(
-                "This session lacks the contents of its uploaded files ({0}). Commands that read them answer differently.",
+                "This session lacks the contents of its uploaded files ({0}). Commands that read \
+                 them answer differently.",
                 &[&draw::wording::ellipsise(&missing.join(", "), 80)],
             ),
         );

@@ -21,7 +21,12 @@ pub(crate) fn render_resume_chip(controller: &ControllerHandle, offer: Option<&S
                 <span class="long">{ say("Resume last session") }</span>
                 <span class="short">{ say("Resume") }</span>
             </button>
-            { render_icon_button(Icon::Close, say("Keep this new session"), "resume-close", click_callback(controller, withdraw_resume_offer)) }
+            { render_icon_button(
+                Icon::Close,
+                say("Keep this new session"),
+                "resume-close",
+                click_callback(controller, withdraw_resume_offer),
+            ) }
         </span>
     }
 }

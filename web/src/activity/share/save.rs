@@ -292,7 +292,8 @@ fn store_upload(controller: &Rc<Controller>, key: String, content: &[u8]) {
 pub(crate) fn warn_about_work_in_tab(controller: &Rc<Controller>) {
     if !controller.sharing.saver.has_warned_of_work.replace(true) {
         controller.show_notice(fill(
-            "The browser's storage is full or blocked, so only this tab has your latest work. Keep it open until you have your result.",
+            "The browser's storage is full or blocked, so only this tab has your latest work. Keep \
+             it open until you have your result.",
             &[],
         ));
     }
@@ -300,7 +301,8 @@ pub(crate) fn warn_about_work_in_tab(controller: &Rc<Controller>) {
 
 fn warn_about_storage(controller: &Rc<Controller>) {
     controller.dispatch(PageEvent::StorageFull(fill(
-        "This session could not be saved, because the browser's storage is full or blocked. To keep it, download a session file under Share.",
+        "This session could not be saved, because the browser's storage is full or blocked. To \
+         keep it, download a session file under Share.",
         &[],
     )));
 }

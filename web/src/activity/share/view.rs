@@ -97,13 +97,17 @@ fn Sections(props: &Props) -> Html {
     };
     let warnings = [
         is_long.then(|| {
-            let text = "Chat and mail programs may cut a link of more than {0} characters. Send the session file instead.";
+            let text = "Chat and mail programs may cut a link of more than {0} characters. Send \
+                the session file instead.";
             fill(draw::texts(text), &[&group_digits(SAFE_LENGTH as u64)])
         }),
         (snapshot.time_us > session_format::TIME_MAX_US)
             .then(|| explain_problem(DecodeProblem::TooLarge(Limit::Time), false)),
         (!snapshot.linked_uploads.is_empty()).then(|| {
-            fill("The link does not include the files that you uploaded ({0}).", &[&snapshot.linked_uploads])
+            fill(
+                "The link does not include the files that you uploaded ({0}).",
+                &[&snapshot.linked_uploads],
+            )
         }),
     ];
     html! {
@@ -119,7 +123,11 @@ fn Sections(props: &Props) -> Html {
                     </span>
                 </div>
                 <p class="hint">
-                    { fill("Replays your commands and opens paused at {0}. The link contains everything that you typed, including passwords.", &[&time]) }
+                    { fill(
+                        "Replays your commands and opens paused at {0}. The link contains \
+                         everything that you typed, including passwords.",
+                        &[&time],
+                    ) }
                 </p>
                 <LinkField
                     controller={controller.clone()}
@@ -129,7 +137,11 @@ fn Sections(props: &Props) -> Html {
                     is_primary={!is_long}
                 />
                 <div data-testid="share-warnings">
-                    { for warnings.into_iter().flatten().map(|text| html! { <p key={text.clone()} class="share-warning">{ text }</p> }) }
+                    {
+                        for warnings.into_iter().flatten().map(|text| {
+                            html! { <p key={text.clone()} class="share-warning">{ text }</p> }
+                        })
+                    }
                 </div>
             </section>
             <section>
@@ -258,7 +270,11 @@ fn render_earlier_session(controller: &ControllerHandle, summary: &Summary) -> H
             <span>
                 <b>{ subject }</b>
                 <span class="hint">
-                    { format!(" \u{b7} {} \u{b7} {}", fill(commands, &[&summary.commands]), saved.replace(' ', "\u{a0}")) }
+                    { format!(
+                        " \u{b7} {} \u{b7} {}",
+                        fill(commands, &[&summary.commands]),
+                        saved.replace(' ', "\u{a0}")
+                    ) }
                 </span>
             </span>
             <code translate="no">{ &summary.last_command }</code>

@@ -78,7 +78,9 @@ impl Tab {
             _ => false,
         };
 
-        let names_it = |block: &Block| matches!(block, Block::Paragraph(text) if text.iter().any(|it| matches!(it, Inline::Strong(name) if *name == *self.title())));
+        let is_title = |it: &Inline| matches!(it, Inline::Strong(name) if *name == *self.title());
+        let names_it =
+            |block: &Block| matches!(block, Block::Paragraph(text) if text.iter().any(is_title));
         step.text.iter().chain(&step.after).any(names_it)
             || step.highlights.iter().any(shows_it)
             || (self == Tab::Members && step.uses_members)

@@ -130,7 +130,11 @@ pub(super) fn take_over(controller: &Rc<Controller>) {
     let target = SeekTarget { branch: 0, moment: log.end(), plays: false };
     leave(controller);
     open_log(controller, log, target, ActivityKind::Playground);
-    controller.show_notice(fill("The cluster is yours, paused at that moment. A command or a button lets it run. Your browser's Back button returns to the story.", &[]));
+    controller.show_notice(fill(
+        "The cluster is yours, paused at that moment. A command or a button lets it run. \
+         Your browser's Back button returns to the story.",
+        &[],
+    ));
     update_url(controller);
 }
 

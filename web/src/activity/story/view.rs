@@ -309,7 +309,12 @@ fn render_words(Props { controller, story, scene_count, moment, .. }: &Props) ->
     html! {
         <div class="story-words">
             <p class="story-text" aria-live="polite" aria-atomic="true" data-testid="story-text">
-                { for sentences.split_inclusive(". ").flat_map(|it| it.split_inclusive("。")).map(|sentence| html! { <span>{ sentence.to_owned() }</span> }) }
+                {
+                    for sentences
+                        .split_inclusive(". ")
+                        .flat_map(|it| it.split_inclusive("。"))
+                        .map(|sentence| html! { <span>{ sentence.to_owned() }</span> })
+                }
             </p>
             <div class="story-options">{ for scene.options.iter().enumerate().map(option) }</div>
             <dl class="story-ending" hidden={!(is_last && is_over)} data-testid="story-ending">

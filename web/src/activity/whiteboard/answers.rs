@@ -154,7 +154,13 @@ fn render_questions(props: &Props, answers: &Answers, chosen: &UseStateHandle<us
                 { for kinds.iter().enumerate().map(option) }
             </div>
             <p class="hint">
-                { say(if answers.violations.is_empty() { "Click a member or a cell to ask about that one." } else { "The other questions need logs without a violation." }) }
+                {
+                    say(if answers.violations.is_empty() {
+                        "Click a member or a cell to ask about that one."
+                    } else {
+                        "The other questions need logs without a violation."
+                    })
+                }
             </p>
             <div>
                 <LinkField

@@ -205,7 +205,12 @@ pub(super) fn Whiteboard(Props { controller }: &Props) -> Html {
             >
                 <div class="board-head">
                     <h2>{ say("Whiteboard") }</h2>
-                    { render_menu("whiteboard-examples", say("Examples"), say("Examples"), EXAMPLES.map(example).into_iter().collect()) }
+                    { render_menu(
+                        "whiteboard-examples",
+                        say("Examples"),
+                        say("Examples"),
+                        EXAMPLES.map(example).into_iter().collect(),
+                    ) }
                 </div>
                 <div class="whiteboard-body">
                     <div class="whiteboard-title">
@@ -219,7 +224,10 @@ pub(super) fn Whiteboard(Props { controller }: &Props) -> Html {
                         </span>
                     </div>
                     <p class="muted">
-                        { say("Each cell is an entry, and its number is the term. Click a cell or a member to change it, or type below.") }
+                        {
+                            say("Each cell is an entry, and its number is the term. Click a cell \
+                                or a member to change it, or type below.")
+                        }
                     </p>
                     { grid.render() }
                     { render_tools(&drawing, &edit) }
@@ -239,7 +247,15 @@ pub(super) fn Whiteboard(Props { controller }: &Props) -> Html {
                         role="status"
                         data-testid="whiteboard-error"
                     >
-                        { error.clone().unwrap_or_else(|| fill("A quorum is {0} of {1} members. Slashes separate the logs. A log may add leader, term=N and commit=N, and _ is a hole.", &[&drawing.logs.quorum(), &drawing.logs.0.len()])) }
+                        {
+                            error.clone().unwrap_or_else(|| {
+                                fill(
+                                    "A quorum is {0} of {1} members. Slashes separate the logs. A \
+                                     log may add leader, term=N and commit=N, and _ is a hole.",
+                                    &[&drawing.logs.quorum(), &drawing.logs.0.len()],
+                                )
+                            })
+                        }
                     </p>
                 </div>
                 <div class="whiteboard-foot">
@@ -260,7 +276,20 @@ pub(super) fn Whiteboard(Props { controller }: &Props) -> Html {
                         { say("Make it a question") }
                     </button>
                     <>
-                        { for error.is_none().then(|| html! { <LinkField key={link.clone()} controller={controller.clone()} label={say("Link to these logs")} link={link.clone()} testid="whiteboard-link" is_primary=false /> }) }
+                        {
+                            for error
+                                .is_none()
+                                .then(|| html! {
+                                    <LinkField
+                                        key={link.clone()}
+                                        controller={controller.clone()}
+                                        label={say("Link to these logs")}
+                                        link={link.clone()}
+                                        testid="whiteboard-link"
+                                        is_primary=false
+                                    />
+                                })
+                        }
                     </>
                 </div>
             </section>

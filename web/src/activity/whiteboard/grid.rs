@@ -119,13 +119,23 @@ impl Grid<'_> {
         html! {
             <div key={member} class="logs-row" data-member={own.clone()}>
                 <span class="logs-name" translate="no">
-                    { self.render_place((member, 0), classes!(log.is_leader.then_some("leader")), own.clone(), own.clone()) }
+                    { self.render_place(
+                        (member, 0),
+                        classes!(log.is_leader.then_some("leader")),
+                        own.clone(),
+                        own.clone(),
+                    ) }
                 </span>
                 <>{ for (1..=columns).map(cell) }</>
                 <span class="logs-facts">
                     <span>{ chance }</span>
                     <small>
-                        { Vec::from_iter(facts.into_iter().flatten()).join(", ").replace(' ', "\u{a0}").replace(",\u{a0}", ", ") }
+                        {
+                            Vec::from_iter(facts.into_iter().flatten())
+                                .join(", ")
+                                .replace(' ', "\u{a0}")
+                                .replace(",\u{a0}", ", ")
+                        }
                     </small>
                 </span>
             </div>

@@ -129,7 +129,8 @@ fn report_restore_failure(controller: &Rc<Controller>, name: &str, output: &str)
     let text = if output.contains(NEEDS_USER) {
         controller.dispatch(Event::Tab(Some(Tab::Keys)));
         fill(
-            "{0} is restored, and has authentication enabled. Add --user NAME:PASSWORD to etcdctl, with a user of the original cluster.",
+            "{0} is restored, and has authentication enabled. Add --user NAME:PASSWORD to etcdctl, \
+             with a user of the original cluster.",
             &[&name],
         )
     } else {

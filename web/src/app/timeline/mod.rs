@@ -253,7 +253,12 @@ fn render_layout(layout: &Layout, current: usize) -> Html {
                 { for layout.markers.iter().map(|marker| html! {
                     <g class="timeline-marker" data-testid="timeline-marker" data-kind={marker.kind()}>
                         { part(&marker.part) }
-                        <circle class="marker-target" cx={format_coordinate(marker.x)} cy={format_coordinate(marker.y)} r="7" />
+                        <circle
+                            class="marker-target"
+                            cx={format_coordinate(marker.x)}
+                            cy={format_coordinate(marker.y)}
+                            r="7"
+                        />
                     </g>
                 }) }
             </g>

@@ -99,7 +99,13 @@ pub(crate) fn render_timeline_row(controller: &ControllerHandle, state: &State) 
                 </span>
                 <button
                     hidden={!is_past}
-                    title={fill("You are in the past, where a command starts a new branch. The present is at {0}.", &[&draw::wording::format_time(end.time_us)])}
+                    title={
+                        fill(
+                            "You are in the past, where a command starts a new branch. The present \
+                             is at {0}.",
+                            &[&draw::wording::format_time(end.time_us)],
+                        )
+                    }
                     data-testid="back-to-now"
                     onclick={back}
                 >
@@ -128,7 +134,11 @@ fn render_step_buttons(
     };
     html! {
         <>
-            { button(back, "step-back", click_callback(controller, move |controller| step_back(controller, step_kind))) }
+            { button(
+                back,
+                "step-back",
+                click_callback(controller, move |controller| step_back(controller, step_kind)),
+            ) }
             { button(forward, "step-forward", controller.action_callback(Action::Step { what: step_kind })) }
         </>
     }

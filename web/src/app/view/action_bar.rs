@@ -152,7 +152,12 @@ fn render_member_actions(member: &MemberView, props: &Props) -> Html {
     let isolated = isolate_action(&props.frame, &member.name);
     html! {
         <>
-            { for available_actions(member).iter().filter(is_possible).map(|kind| render_member_button(*kind, member, &props.controller, Some("act"))) }
+            {
+                for available_actions(member)
+                    .iter()
+                    .filter(is_possible)
+                    .map(|kind| render_member_button(*kind, member, &props.controller, Some("act")))
+            }
             { for isolated.into_iter().map(|action| html! {
                 <button
                     key="isolate"
@@ -165,7 +170,12 @@ fn render_member_actions(member: &MemberView, props: &Props) -> Html {
                 </button>
             }) }
             <span key="why" class="why-slot">
-                { render_why_button(&props.controller.session(), Question::Member(member.name.clone()), "why-member", true) }
+                { render_why_button(
+                    &props.controller.session(),
+                    Question::Member(member.name.clone()),
+                    "why-member",
+                    true,
+                ) }
             </span>
             <button
                 key="all"

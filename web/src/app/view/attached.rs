@@ -112,7 +112,8 @@ pub(crate) fn Blackholes(Props { controller, frame }: &Props) -> Html {
         }
     };
     let about = say(
-        "Silently drop the traffic between a real client and a member. No connection is closed, so only a keepalive or a timeout notices.",
+        "Silently drop the traffic between a real client and a member. No connection is closed, so \
+         only a keepalive or a timeout notices.",
     );
     let items = html! {
         <>

@@ -72,7 +72,11 @@ pub(crate) fn CheatSheet(props: &Props) -> Html {
                 <thead>
                     <tr>
                         <th scope="col">{ say("Task") }</th>
-                        { for TOOLS.iter().map(|tool| html! { <th key={*tool} scope="col" translate="no">{ *tool }</th> }) }
+                        {
+                            for TOOLS.iter().map(|tool| {
+                                html! { <th key={*tool} scope="col" translate="no">{ *tool }</th> }
+                            })
+                        }
                     </tr>
                 </thead>
                 <tbody>
@@ -80,7 +84,10 @@ pub(crate) fn CheatSheet(props: &Props) -> Html {
                 </tbody>
             </table>
             <p class="hint">
-                { say("Click a command to insert it in the terminal, then press Enter. v2 commands are prefixed with ETCDCTL_API=2.") }
+                {
+                    say("Click a command to insert it in the terminal, then press Enter. v2 \
+                        commands are prefixed with ETCDCTL_API=2.")
+                }
             </p>
         </Modal>
     }

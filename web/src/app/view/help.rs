@@ -62,7 +62,11 @@ pub(crate) fn Help(props: &Props) -> Html {
                 <section>
                     <h3>{ say("Commands to try") }</h3>
                     <ol class="try">
-                        { for SUGGESTED_COMMANDS.iter().map(|line| html! { <li key={*line}><code translate="no">{ *line }</code></li> }) }
+                        {
+                            for SUGGESTED_COMMANDS.iter().map(|line| {
+                                html! { <li key={*line}><code translate="no">{ *line }</code></li> }
+                            })
+                        }
                     </ol>
                     <h3>{ say("Keyboard") }</h3>
                     <dl class="keys">{ for SHORTCUTS.iter().map(keys) }</dl>

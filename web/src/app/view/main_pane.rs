@@ -78,7 +78,10 @@ pub(crate) fn render_main_pane(controller: &ControllerHandle, state: &State) -> 
             </div>
             <div class="stage-actions">
                 <div class="note-slot">
-                    { for (state.shows_diagram() && state.session.diagram.selected.is_none()).then(|| render_note(&controller.session(), &caption, frame)) }
+                    {
+                        for (state.shows_diagram() && state.session.diagram.selected.is_none())
+                            .then(|| render_note(&controller.session(), &caption, frame))
+                    }
                 </div>
                 <ActionBar
                     controller={controller.clone()}
@@ -171,7 +174,11 @@ fn render_detail_tabs(controller: &ControllerHandle, state: &State) -> Html {
         >
             <div class="tab" hidden={is_hidden(Tab::Members)}>
                 <div class="membership-slot">
-                    { for state.shows_membership().then(|| render_lazy(controller, state, LazyComponent::Tab(Tab::Members))) }
+                    {
+                        for state.shows_membership().then(|| {
+                            render_lazy(controller, state, LazyComponent::Tab(Tab::Members))
+                        })
+                    }
                 </div>
                 // Not in the second module, because programs read the member table once `ready` resolves.
                 <Inspector

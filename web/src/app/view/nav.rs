@@ -99,14 +99,71 @@ pub(crate) fn render_other_links(
         |text, title, testid, go| render_link(controller, (text, Some(title)), testid, false, go);
     html! {
         <>
-            { for is_simple.then(|| render_link(controller, (say("How etcd works"), None), "story-button", false, begin_story)) }
-            { for is_simple.then(|| render_link(controller, (say("Growing and repairing a cluster"), None), "story-membership-button", false, |it| begin_story_number(it, 1))) }
-            { for is_simple.then(|| render_link(controller, (say("What Kubernetes keeps in etcd"), None), "story-registry-button", false, |it| begin_story_number(it, 2))) }
-            { for is_simple.then(|| render_link(controller, (say("Puzzles"), None), "puzzles-button", false, |it| open_library(it, Category::Puzzles, None))) }
-            { render_link(controller, (say("Incidents"), None), "incidents-button", current == Section::Incidents, |it| open_library(it, Category::Incidents, None)) }
-            { link(say("Snapshots"), say("See what fills a real etcd snapshot"), "snapshot-button", |it| it.dispatch(PageEvent::Open(Dialog::Snapshot))) }
-            { link(say("Cheat sheet"), say("etcdctl v2, v3 and etcdutl side by side (e)"), "cheats-button", open_cheat_sheet) }
-            { link(say("What is real"), say("Which parts are real and which are simulated"), "honest-button", |it| it.dispatch(PageEvent::Open(Dialog::WhatIsReal))) }
+            {
+                for is_simple.then(|| {
+                    render_link(
+                        controller,
+                        (say("How etcd works"), None),
+                        "story-button",
+                        false,
+                        begin_story,
+                    )
+                })
+            }
+            {
+                for is_simple.then(|| {
+                    render_link(
+                        controller,
+                        (say("Growing and repairing a cluster"), None),
+                        "story-membership-button",
+                        false,
+                        |it| begin_story_number(it, 1),
+                    )
+                })
+            }
+            {
+                for is_simple.then(|| {
+                    render_link(
+                        controller,
+                        (say("What Kubernetes keeps in etcd"), None),
+                        "story-registry-button",
+                        false,
+                        |it| begin_story_number(it, 2),
+                    )
+                })
+            }
+            {
+                for is_simple.then(|| {
+                    render_link(controller, (say("Puzzles"), None), "puzzles-button", false, |it| {
+                        open_library(it, Category::Puzzles, None)
+                    })
+                })
+            }
+            { render_link(
+                controller,
+                (say("Incidents"), None),
+                "incidents-button",
+                current == Section::Incidents,
+                |it| open_library(it, Category::Incidents, None),
+            ) }
+            { link(
+                say("Snapshots"),
+                say("See what fills a real etcd snapshot"),
+                "snapshot-button",
+                |it| it.dispatch(PageEvent::Open(Dialog::Snapshot)),
+            ) }
+            { link(
+                say("Cheat sheet"),
+                say("etcdctl v2, v3 and etcdutl side by side (e)"),
+                "cheats-button",
+                open_cheat_sheet,
+            ) }
+            { link(
+                say("What is real"),
+                say("Which parts are real and which are simulated"),
+                "honest-button",
+                |it| it.dispatch(PageEvent::Open(Dialog::WhatIsReal)),
+            ) }
             { render_language_select(controller, "language") }
             { for is_simple.then(|| render_view_switch(controller, true)) }
         </>

@@ -13,13 +13,23 @@ pub(crate) fn render_release_offer(controller: &ControllerHandle, running: &str)
     html! {
         <span class="offer" data-testid="offer">
             <button
-                title={fill("This cluster runs etcd {0}. Start one with the latest release, {1}", &[&running, &RECOMMENDED_PROFILE])}
+                title={
+                    fill(
+                        "This cluster runs etcd {0}. Start one with the latest release, {1}",
+                        &[&running, &RECOMMENDED_PROFILE],
+                    )
+                }
                 data-testid="offer-take"
                 onclick={click_callback(controller, |controller| _ = switch_profile(controller, RECOMMENDED_PROFILE))}
             >
                 { fill("Try {0}", &[&RECOMMENDED_PROFILE]) }
             </button>
-            { render_icon_button(Icon::Close, fill("Keep {0}", &[&running]).into(), "offer-close", click_callback(controller, keep_profile)) }
+            { render_icon_button(
+                Icon::Close,
+                fill("Keep {0}", &[&running]).into(),
+                "offer-close",
+                click_callback(controller, keep_profile),
+            ) }
         </span>
     }
 }

@@ -132,7 +132,13 @@ pub(crate) fn Splitter(props: &Props) -> Html {
             class={edge.class()}
             role="separator"
             tabindex="0"
-            aria-orientation={if matches!(edge, SplitterId::Lesson | SplitterId::MainPane) { "vertical" } else { "horizontal" }}
+            aria-orientation={
+                if matches!(edge, SplitterId::Lesson | SplitterId::MainPane) {
+                    "vertical"
+                } else {
+                    "horizontal"
+                }
+            }
             aria-valuenow={value.to_string()}
             aria-valuemin="0"
             aria-valuemax="100"

@@ -51,7 +51,13 @@ pub(crate) fn StartDialog(props: &Props) -> Html {
                 { render_status(props) }
                 <h3>{ say("Start a new cluster") }</h3>
                 <div class="title-row door">
-                    { render_select(say("Members"), "door-members", &members, &counts, &props.options.members.to_string()) }
+                    { render_select(
+                        say("Members"),
+                        "door-members",
+                        &members,
+                        &counts,
+                        &props.options.members.to_string(),
+                    ) }
                     { render_select("etcd".into(), "door-profile", &profile, &PROFILES, &props.options.profile) }
                     <label title={say("The same seed and the same actions give the same run")}>
                         { say("Seed") }
@@ -142,7 +148,11 @@ fn render_scenes(props: &Props) -> Html {
         html! {
             <li key={scene.name.clone()}>
                 <button data-testid={format!("scene-{}", scene.name)} onclick={begin}>
-                    { scene_text(scene).map(|text| html! { <span lang={text.language.clone()}>{ &text.title }</span> }) }
+                    {
+                        scene_text(scene).map(|text| {
+                            html! { <span lang={text.language.clone()}>{ &text.title }</span> }
+                        })
+                    }
                 </button>
             </li>
         }

@@ -82,7 +82,12 @@ pub(crate) fn Tabs(props: &Props) -> Html {
                 <div class="detail-tabs">{ for props.main_tabs.iter().copied().map(detail) }</div>
                 if props.is_simple {
                     <div key="menu" class="more-tabs" data-open={open_other.is_some().to_string()}>
-                        { render_menu("more-tabs", open_other.unwrap_or_else(|| say("More")), say("More views"), others) }
+                        { render_menu(
+                            "more-tabs",
+                            open_other.unwrap_or_else(|| say("More")),
+                            say("More views"),
+                            others,
+                        ) }
                     </div>
                 } else {
                     <div key="row" class="other-tabs">{ others }</div>
@@ -99,7 +104,12 @@ pub(crate) fn Tabs(props: &Props) -> Html {
                     { render_icon(Icon::Present) }
                     <span>{ say(if presents { "Exit" } else { "Present" }) }</span>
                 </button>
-                { render_icon_button(layout_icon, layout_label, "layout", controller.event_callback(Event::Layout(props.layout.other()))) }
+                { render_icon_button(
+                    layout_icon,
+                    layout_label,
+                    "layout",
+                    controller.event_callback(Event::Layout(props.layout.other())),
+                ) }
                 { render_maximise_button(props.is_maximised, "maximise-stage", maximise) }
             </div>
         </div>

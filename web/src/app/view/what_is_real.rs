@@ -24,7 +24,8 @@ pub(crate) struct Props {
 const REAL: [(&str, &str); 7] = texts([
     (
         "Raft",
-        "Members run raft-rs, TiKV's Raft library, with etcd's settings: pre-vote (by release), check quorum and ReadIndex.",
+        "Members run raft-rs, TiKV's Raft library, with etcd's settings: pre-vote (by release), \
+         check quorum and ReadIndex.",
     ),
     (
         "Log",
@@ -52,11 +53,13 @@ const REAL: [(&str, &str); 7] = texts([
 const SIMULATED: [(&str, &str); 7] = texts([
     (
         "Network",
-        "Messages are delivered inside this tab, with latencies generated from the seed. No packet leaves your computer.",
+        "Messages are delivered inside this tab, with latencies generated from the seed. No packet \
+         leaves your computer.",
     ),
     (
         "Disk",
-        "Disks are in memory. A crash loses unsynced writes. After a reload, the lab rebuilds them by replaying your commands.",
+        "Disks are in memory. A crash loses unsynced writes. After a reload, the lab rebuilds them \
+         by replaying your commands.",
     ),
     (
         "Clock",
@@ -64,11 +67,13 @@ const SIMULATED: [(&str, &str); 7] = texts([
     ),
     (
         "Sockets",
-        "A browser tab has no real sockets, so 127.0.0.1:2379 refers to a member inside the lab. To connect your own clients, run the program etcd-lab up.",
+        "A browser tab has no real sockets, so 127.0.0.1:2379 refers to a member inside the lab. \
+         To connect your own clients, run the program etcd-lab up.",
     ),
     (
         "TLS",
-        "Certificates and keys are real, and are verified when a client or peer connects. The traffic itself is not encrypted.",
+        "Certificates and keys are real, and are verified when a client or peer connects. The \
+         traffic itself is not encrypted.",
     ),
     (
         "Machines",
@@ -76,7 +81,8 @@ const SIMULATED: [(&str, &str); 7] = texts([
     ),
     (
         "Downloads",
-        "etcd's releases can be downloaded from their real URLs, but the archives contain the lab's own version of each program.",
+        "etcd's releases can be downloaded from their real URLs, but the archives contain the \
+         lab's own version of each program.",
     ),
 ]);
 

@@ -209,7 +209,16 @@ fn render_status(props: &Props) -> Html {
                 { for facts.iter().map(|(class, text)| html! {
                     <span class={*class}>{ text }</span>
                 }) }
-                { for question_about(&props.block).map(|it| render_why_button(&props.terminal.session(), it, "why-command", props.is_newest)) }
+                {
+                    for question_about(&props.block).map(|it| {
+                        render_why_button(
+                            &props.terminal.session(),
+                            it,
+                            "why-command",
+                            props.is_newest,
+                        )
+                    })
+                }
             </div>
         </div>
     }

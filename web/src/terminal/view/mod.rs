@@ -130,7 +130,11 @@ fn render_title(props: &Props) -> Html {
                 hidden={props.branch.is_none()}
                 data-testid="terminal-branch"
             >
-                { for props.branch.map(|branch| fill("branch {0}", &[&crate::session::branches::branch_label(branch)])) }
+                {
+                    for props.branch.map(|branch| {
+                        fill("branch {0}", &[&crate::session::branches::branch_label(branch)])
+                    })
+                }
             </span>
             <div class="terminal-tools">
                 <button

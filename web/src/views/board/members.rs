@@ -75,7 +75,11 @@ impl Table<'_> {
                 { self.render_indexes() }
                 <ul>{ for self.board.members.iter().map(|it| self.render_member(it, draft)) }</ul>
                 <p class="hint">
-                    { say("A border is dashed until the member knows that the entry is committed. Stripes mean not on disk yet. Each new leader appends an empty entry.") }
+                    {
+                        say("A border is dashed until the member knows that the entry is \
+                            committed. Stripes mean not on disk yet. Each new leader appends an \
+                            empty entry.")
+                    }
                     { " " }
                     { (*columns(self.board).start() > 1).then(|| say("Earlier indexes are the same everywhere.")) }
                 </p>

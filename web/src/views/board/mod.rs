@@ -153,7 +153,13 @@ pub(crate) fn BoardPanes(props: &PanesProps) -> Html {
                     <h2>
                         { say(if props.is_replay { "Replay with the rule on" } else { "Raft log" }) }
                     </h2>
-                    <button class="quiet" data-testid="board-hide" onclick={on_event.reform(|_| BoardEvent::Hide)}>{ say("Diagram and terminal") }</button>
+                    <button
+                        class="quiet"
+                        data-testid="board-hide"
+                        onclick={on_event.reform(|_| BoardEvent::Hide)}
+                    >
+                        { say("Diagram and terminal") }
+                    </button>
                 </div>
                 <div class="board-body" tabindex="0">
                     <p class="headline-text" data-testid="board-headline">

@@ -55,14 +55,25 @@ pub(crate) fn Headline(props: &Props) -> Html {
     let question = if props.alarms.is_empty() { Question::Leader } else { Question::Alarm };
     html! {
         <div
-            class={classes!("summary", (summary.text.len() > 28).then_some("long-text"), is_replay.then_some("replay"), caption.filter(|it| it.is_paused).map(|_| "waits"))}
+            class={
+                classes!(
+                    "summary",
+                    (summary.text.len() > 28).then_some("long-text"),
+                    is_replay.then_some("replay"),
+                    caption.filter(|it| it.is_paused).map(|_| "waits")
+                )
+            }
         >
             <div
                 class={classes!("headline", summary.is_bad.then_some("bad"))}
                 data-testid="headline"
             >
                 { for caption.map(|Caption { label, text, .. }| html! {
-    <p class={classes!("caption", (text.len() > 48).then_some("long-text"))} data-testid="caption" hidden={!has_caption}>
+    <p
+        class={classes!("caption", (text.len() > 48).then_some("long-text"))}
+        data-testid="caption"
+        hidden={!has_caption}
+    >
     <b hidden={!is_replay}>{ label }</b>{ render_code_spans(text) }</p> }) }
                 <p class={if is_replay { "unseen replay-now" } else { "headline-text" }}>
                     { summary.text }
@@ -71,12 +82,25 @@ pub(crate) fn Headline(props: &Props) -> Html {
                     class={if has_caption { "unseen" } else { "headline-detail" }}
                     title={summary.detail.clone()}
                 >
-                    { for summary.detail.split_inclusive(". ").flat_map(|it| it.split_inclusive("。")).map(|sentence| html! { <span>{ sentence }</span> }) }
+                    {
+                        for summary
+                            .detail
+                            .split_inclusive(". ")
+                            .flat_map(|it| it.split_inclusive("。"))
+                            .map(|sentence| html! { <span>{ sentence }</span> })
+                    }
                 </p>
             </div>
             <div class="beside-headline">
                 { for caption.map(|it| render_player(&props.session, it)) }
-                { for quorum.map(|gauge| render_gauge(gauge, render_why_button(&props.session, question, "why-cluster", true))) }
+                {
+                    for quorum.map(|gauge| {
+                        render_gauge(
+                            gauge,
+                            render_why_button(&props.session, question, "why-cluster", true),
+                        )
+                    })
+                }
             </div>
         </div>
     }

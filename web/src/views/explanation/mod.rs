@@ -161,7 +161,13 @@ fn render_answer(explanation: &Explanation, player: &Player) -> Html {
             }) }
             <ol class="player-steps">{ for explanation.steps.iter().enumerate().map(step) }</ol>
             { for explanation.check.iter().map(|check| html! {
-                <p class="explanation-check"><b>{ say("On a real cluster:") }</b>{ " " }{ render_sentence(&check.text, ".") }</p>
+                <p class="explanation-check">
+                    <b>
+                        { say("On a real cluster:") }
+                    </b>
+                    { " " }
+                    { render_sentence(&check.text, ".") }
+                </p>
             }) }
         </>
     }

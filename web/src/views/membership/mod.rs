@@ -236,7 +236,16 @@ impl View<'_> {
                 />
                 <span class={classes!("member-note", card.is_failing.then_some("bad"))}>
                     { &card.note }
-                    { for (card.is_failing && card.has_started).then(|| render_why_button(session, Question::Member(card.name.clone()), "why-card", true)) }
+                    {
+                        for (card.is_failing && card.has_started).then(|| {
+                            render_why_button(
+                                session,
+                                Question::Member(card.name.clone()),
+                                "why-card",
+                                true,
+                            )
+                        })
+                    }
                 </span>
                 <div class="member-actions">
                     { for actions.map(|it| self.render_action(it, say(it.change.labels()[0]), "member-action")) }

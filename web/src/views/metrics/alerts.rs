@@ -45,7 +45,11 @@ pub(super) fn render_alert_list(rows: &[Row], lists_all: bool) -> Html {
             </ul>
             if lists_all {
                 <p class="hint">
-                    { say("These are the rules of etcd's Prometheus mixin, evaluated every virtual second. An alert is pending until its condition has held for long enough to fire. Raise the speed to shorten the wait.") }
+                    {
+                        say("These are the rules of etcd's Prometheus mixin, evaluated every \
+                            virtual second. An alert is pending until its condition has held for \
+                            long enough to fire. Raise the speed to shorten the wait.")
+                    }
                 </p>
             }
         </>

@@ -62,7 +62,11 @@ pub(crate) fn MetricsTab(props: &Props) -> Html {
                 <div class="metrics-bar">
                     { render_alert_toggle(&rows, *lists_all, on_toggle) }
                     <ul class="metrics-legend" translate="no">
-                        { for metrics.members.iter().enumerate().map(|(index, it)| html! { <li class={colour_class(index)}>{ &it.name }</li> }) }
+                        {
+                            for metrics.members.iter().enumerate().map(|(index, it)| {
+                                html! { <li class={colour_class(index)}>{ &it.name }</li> }
+                            })
+                        }
                     </ul>
                     { render_range_select(&range) }
                 </div>

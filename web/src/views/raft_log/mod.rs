@@ -93,7 +93,12 @@ pub(crate) fn RaftLogTab(props: &Props) -> Html {
             >
                 if is_empty {
                     <p class="empty">
-                        { render_code_spans(&say("No log entries yet. Once etcd runs, every write adds one, such as `etcdctl put name Alice`.")) }
+                        {
+                            render_code_spans(&say(
+                                "No log entries yet. Once etcd runs, every write adds one, such as \
+                                 `etcdctl put name Alice`.",
+                            ))
+                        }
                     </p>
                 } else {
                     { for clusters.iter().zip(&columns).zip(&folds).map(|((cluster, at), folded)| {
@@ -231,7 +236,12 @@ fn render_row(
                     { cell.map(|c| format!("t{}", c.term)).unwrap_or_default() }
                 </span>
                 <span class="entry-label" lang="en">
-                    { cell.map(|c| if is_publish(c) { "start".into() } else { shorten_label(&c.label) }).unwrap_or_default() }
+                    {
+                        cell.map(|c| {
+                            if is_publish(c) { "start".into() } else { shorten_label(&c.label) }
+                        })
+                        .unwrap_or_default()
+                    }
                 </span>
                 <span class="unseen">
                     { say(cell.map_or(texts("none"), |c| cell_state(member, c))) }

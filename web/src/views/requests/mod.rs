@@ -60,7 +60,12 @@ pub(crate) fn RequestsTab(Props { session }: &Props) -> Html {
                 { for faults.iter().map(|fault| html! { <code translate="no">{ fault }</code> }) }
             </p>
             <p class="hint" hidden={*total > 0}>
-                { render_code_spans(&say("Point your program at the endpoints above, and its requests appear here. `lab faults` lists the faults that you can inject.")) }
+                {
+                    render_code_spans(&say(
+                        "Point your program at the endpoints above, and its requests appear here. \
+                         `lab faults` lists the faults that you can inject.",
+                    ))
+                }
             </p>
             <div
                 class="request-rows"

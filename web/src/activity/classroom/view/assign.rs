@@ -251,7 +251,9 @@ fn render_link(props: &Props, draft: &UseReducerHandle<Draft>) -> Html {
     };
     // Scanners need dark on light, in both colour schemes.
     let svg = format!(
-        "<svg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 {size} {size}' shape-rendering='crispEdges'><path d='M0 0H{size}V{size}H0z' fill='white'/><path d='{path}'/></svg>"
+        "<svg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 {size} {size}' \
+         shape-rendering='crispEdges'><path d='M0 0H{size}V{size}H0z' fill='white'/><path \
+         d='{path}'/></svg>"
     );
     let source = format!("data:image/svg+xml,{}", js_sys::encode_uri_component(&svg));
     let save = move |_| _ = download("etcd-lab-assignment.svg", svg.as_bytes());

@@ -140,7 +140,8 @@ fn render_sheet(
             "The clock starts when you start the exam. It keeps running if you close the page."
         }
         (None, _) => {
-            "The clock starts with your first exercise, and keeps running if you close the page. Earlier work does not count."
+            "The clock starts with your first exercise, and keeps running if you close the page. \
+             Earlier work does not count."
         }
         (_, None) => "Hand in when you are done. You get a file or a code to send to your teacher.",
         _ => {
@@ -167,9 +168,17 @@ fn render_sheet(
                 class="callout warn"
                 hidden={props.learning.retention != StorageRetention::SevenDays}
             >
-                { say("Safari deletes your work after seven days without a visit to this site. Hand in before a longer break.") }
+                {
+                    say("Safari deletes your work after seven days without a visit to this site. \
+                        Hand in before a longer break.")
+                }
             </p>
-            { render_hand_in(controller, active, submission, props.learning.exam.is_grading || ungraded_assigned_exam(controller).is_some()) }
+            { render_hand_in(
+                controller,
+                active,
+                submission,
+                props.learning.exam.is_grading || ungraded_assigned_exam(controller).is_some(),
+            ) }
             <div hidden={!active.has_other_learners()}>
                 <EarlierWork controller={controller.clone()} />
             </div>

@@ -66,7 +66,10 @@ pub(crate) fn render_cards(controller: &ControllerHandle) -> Html {
             <li>
                 <h3>{ say("Assign work") }</h3>
                 <p>
-                    { say("Choose lessons, puzzles, incidents or an exam, and get a link and a QR code for your class.") }
+                    {
+                        say("Choose lessons, puzzles, incidents or an exam, and get a link and a \
+                            QR code for your class.")
+                    }
                 </p>
                 <button
                     class="primary"
@@ -91,7 +94,10 @@ pub(crate) fn render_cards(controller: &ControllerHandle) -> Html {
             <li>
                 <h3>{ say("Whiteboard") }</h3>
                 <p>
-                    { say("Draw the logs of an exam question or a figure. The lab answers, plays on from them, and makes them a question.") }
+                    {
+                        say("Draw the logs of an exam question or a figure. The lab answers, plays \
+                            on from them, and makes them a question.")
+                    }
                 </p>
                 <button
                     data-testid="whiteboard-button"
@@ -222,7 +228,10 @@ fn render_legend() -> Html {
 fn render_disclaimer() -> Html {
     html! {
         <p class="hint" data-testid="not-proof">
-            { say("A result is not proof against cheating. The learner's own browser creates it, and its checksum only detects accidental changes.") }
+            {
+                say("A result is not proof against cheating. The learner's own browser creates it, \
+                    and its checksum only detects accidental changes.")
+            }
         </p>
     }
 }

@@ -97,7 +97,13 @@ pub(crate) fn render_exam(props: &Props, lesson: &Lesson, run: &Run) -> Html {
                         {is_unsettled}
                     />
                 </div>
-                { render_task_list(controller, &attempt.tasks[..exam.tasks.len()], position, attempt.started_ms.is_some(), *is_grading) }
+                { render_task_list(
+                    controller,
+                    &attempt.tasks[..exam.tasks.len()],
+                    position,
+                    attempt.started_ms.is_some(),
+                    *is_grading,
+                ) }
             </div>
             { render_status(props, run) }
             <div class="lesson-page">
@@ -154,10 +160,16 @@ fn render_rules(props: &Props, exam: &Exam, attempt: &Attempt, text: &frame::Car
                         { fill("You have {1} minutes for {0} tasks, and need {2}% to pass.", &facts) }
                     </li>
                     <li>
-                        { say("Each task has its own cluster. Take the tasks in any order, and flag those that you want to return to.") }
+                        {
+                            say("Each task has its own cluster. Take the tasks in any order, and \
+                                flag those that you want to return to.")
+                        }
                     </li>
                     <li>
-                        { say("There are no hints. Only the state in which you leave a cluster counts, and a partial solution earns part of the points.") }
+                        {
+                            say("There are no hints. Only the state in which you leave a cluster \
+                                counts, and a partial solution earns part of the points.")
+                        }
                     </li>
                     <li>{ say("The clock keeps running if you reload or close the page.") }</li>
                 </ul>
@@ -188,7 +200,11 @@ fn render_task(
             <h2 tabindex="-1" {lang} data-testid="lesson-title">{ &lesson.title }</h2>
             { crate::browser::language::render_fallback_note(lang) }
             <p class="callout warn" hidden={!is_changed} data-testid="exam-task-changed">
-                { say("This task has changed since you worked on it. You keep the points that you had earned. Reset task starts its new version, and gives up those points.") }
+                {
+                    say("This task has changed since you worked on it. You keep the points that \
+                        you had earned. Reset task starts its new version, and gives up those \
+                        points.")
+                }
             </p>
             <p class="callout" hidden={!can_undo}>
                 <span>{ say("You have reset this task.") }</span>

@@ -71,7 +71,10 @@ pub(super) fn ResultSheet(props: &Props) -> Html {
                 <div>
                     <p class="verdict">{ say(if is_passed { "Passed" } else { "Not passed" }) }</p>
                     <p>
-                        { fill("Pass mark {0}% \u{b7} time used {1} \u{b7} seed {2}", &[&exam.pass_percent, &used, &attempt.seed]) }
+                        { fill(
+                            "Pass mark {0}% \u{b7} time used {1} \u{b7} seed {2}",
+                            &[&exam.pass_percent, &used, &attempt.seed],
+                        ) }
                     </p>
                 </div>
             </div>
@@ -85,7 +88,17 @@ pub(super) fn ResultSheet(props: &Props) -> Html {
                 <button key="new" class="primary" data-testid="exam-new" onclick={another}>
                     { say("Repeat with new details") }
                 </button>
-                { for (!has_assigned_attempt(controller)).then(|| render_button(controller, say("Retake the same exam"), "", "exam-retake", retake_exam)) }
+                {
+                    for (!has_assigned_attempt(controller)).then(|| {
+                        render_button(
+                            controller,
+                            say("Retake the same exam"),
+                            "",
+                            "exam-retake",
+                            retake_exam,
+                        )
+                    })
+                }
                 { render_button(controller, say("Print"), "", "exam-print", |_| print_page()) }
             </div>
         </Modal>

@@ -24,7 +24,13 @@ pub(crate) fn render_conditions(
                 <div {key} class="dead-end" data-testid="lesson-dead-end">
                     <h3>{ say("This step can no longer be finished") }</h3>
                     { text }
-                    { render_send_button(controller, say("Reset step"), "primary", "dead-end-reset", LessonEvent::ResetStep) }
+                    { render_send_button(
+                        controller,
+                        say("Reset step"),
+                        "primary",
+                        "dead-end-reset",
+                        LessonEvent::ResetStep,
+                    ) }
                 </div>
             }
         } else {
@@ -93,7 +99,10 @@ pub(crate) fn AnswerField(props: &Props) -> Html {
                 { say("Check") }
             </button>
             <span class="reason" role="status" hidden={!*is_refused}>
-                { say("A command is still running in the terminal. Wait for it or press Ctrl-C there, then try again.") }
+                {
+                    say("A command is still running in the terminal. Wait for it or press Ctrl-C \
+                        there, then try again.")
+                }
             </span>
         </form>
     }

@@ -35,7 +35,11 @@ fn render_sheet(controller: &ControllerHandle, lesson: &Lesson) -> Html {
                         <li key={at}>{ "\u{2610} " }{ render_inlines(lang, goal) }</li>
                     }) }
                 </ul>
-                { for step.prediction.iter().map(|question| render_question(controller, lang, &lesson.id, &step.id, 0, question)) }
+                {
+                    for step.prediction.iter().map(|question| {
+                        render_question(controller, lang, &lesson.id, &step.id, 0, question)
+                    })
+                }
             </section>
         }
     };
@@ -53,7 +57,11 @@ fn render_sheet(controller: &ControllerHandle, lesson: &Lesson) -> Html {
             { for lesson.steps.iter().enumerate().map(step) }
             <section>
                 <h2>{ say("Questions") }</h2>
-                { for lesson.quiz.iter().enumerate().map(|(at, question)| render_question(controller, lang, &lesson.id, "quiz", at, question)) }
+                {
+                    for lesson.quiz.iter().enumerate().map(|(at, question)| {
+                        render_question(controller, lang, &lesson.id, "quiz", at, question)
+                    })
+                }
             </section>
             <section class="solutions">
                 <h2>{ say("Solutions") }</h2>

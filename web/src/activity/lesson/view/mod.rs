@@ -237,9 +237,18 @@ pub(crate) fn render_status(props: &Props, run: &Run) -> Html {
             { render_progress_bar(props.setup) }
             <p class="callout" role="status" hidden={props.learning.demo_run.is_none()}>
                 <span>
-                    { say("The solution runs on a fresh copy of the cluster, without your changes. The next step goes on from there.") }
+                    {
+                        say("The solution runs on a fresh copy of the cluster, without your \
+                            changes. The next step goes on from there.")
+                    }
                 </span>
-                { render_send_button(&props.controller, say("Back to my cluster"), "", "lesson-back", LessonEvent::EndSolution) }
+                { render_send_button(
+                    &props.controller,
+                    say("Back to my cluster"),
+                    "",
+                    "lesson-back",
+                    LessonEvent::EndSolution,
+                ) }
             </p>
             <p class="callout bad" role="alert" hidden={error.is_none()}>
                 { error.clone() }
@@ -308,8 +317,24 @@ fn render_header(props: &Props, lesson: &Lesson, run: &Run) -> Html {
                 <details class="menu more">
                     <summary class="quiet" title={say("More")} aria-label={say("More")} />
                     <div class="menu-items">
-                        { render_send_button(controller, say("Restart lesson"), "", "lesson-reset", LessonEvent::ResetLesson) }
-                        { for props.learning.allows_help().then(|| render_button(controller, say("Print handout"), "", "lesson-print", |_| print_page())) }
+                        { render_send_button(
+                            controller,
+                            say("Restart lesson"),
+                            "",
+                            "lesson-reset",
+                            LessonEvent::ResetLesson,
+                        ) }
+                        {
+                            for props.learning.allows_help().then(|| {
+                                render_button(
+                                    controller,
+                                    say("Print handout"),
+                                    "",
+                                    "lesson-print",
+                                    |_| print_page(),
+                                )
+                            })
+                        }
                     </div>
                 </details>
             </div>
@@ -386,7 +411,10 @@ fn render_step(props: &Props, lesson: &Lesson, step: &LessonStep, run: &Run) -> 
                 data-testid="lesson-hold"
             >
                 <span>
-                    { say("Take your time: the cluster is paused. You can kill, start and partition members now. It runs again when you send it a request.") }
+                    {
+                        say("Take your time: the cluster is paused. You can kill, start and \
+                            partition members now. It runs again when you send it a request.")
+                    }
                 </span>
                 <button onclick={controller.action_callback(Action::Play)}>{ say("Play") }</button>
             </p>
@@ -401,7 +429,10 @@ fn render_step(props: &Props, lesson: &Lesson, step: &LessonStep, run: &Run) -> 
                 </button>
             </p>
             <p class="hint" hidden={!is_stuck}>
-                { say("Stuck, or already past this step? Reset step restores the cluster to the start of the step, and Skip moves on.") }
+                {
+                    say("Stuck, or already past this step? Reset step restores the cluster to the \
+                        start of the step, and Skip moves on.")
+                }
             </p>
             { render_hints(controller, lang, step, run) }
             { render_explanation(props, lang, step, run) }
@@ -539,12 +570,23 @@ fn render_explanation(props: &Props, lang: &AttrValue, step: &LessonStep, run: &
             <h3>{ say("\u{2713} Step complete") }</h3>
             { render_blocks(&props.controller, lang, &step.after) }
             { for question.map(|question| html! {
-                <button class="show-why" data-testid="lesson-why" onclick={ask_callback(&props.controller.session(), question)}>{ say("Show why, step by step") }</button>
+                <button
+                    class="show-why"
+                    data-testid="lesson-why"
+                    onclick={ask_callback(&props.controller.session(), question)}
+                >
+                    { say("Show why, step by step") }
+                </button>
             }) }
             <div class="model-solution" hidden={!differs}>
                 <h3>{ say("Model solution") }</h3>
                 <pre translate="no">
-                    { for step.solution.iter().filter(|_| differs).map(|line| html! { <div>{ render_command_line(line) }</div> }) }
+                    {
+                        for step.solution
+                            .iter()
+                            .filter(|_| differs)
+                            .map(|line| html! { <div>{ render_command_line(line) }</div> })
+                    }
                 </pre>
             </div>
         </div>

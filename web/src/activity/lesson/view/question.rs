@@ -43,7 +43,13 @@ impl QuestionView<'_> {
                     hidden={!is_revealed}
                 >
                     { self.verdict.clone() }
-                    { if *is_revealed { render_blocks(controller, lang, &question.explanation) } else { Html::default() } }
+                    {
+                        if *is_revealed {
+                            render_blocks(controller, lang, &question.explanation)
+                        } else {
+                            Html::default()
+                        }
+                    }
                 </div>
             </>
         }

@@ -59,7 +59,13 @@ pub(crate) fn StepBar(props: &Props) -> Html {
             if learning.reading.is_some() {
                 { render_send_button(controller, say("Continue"), "primary", "onward-return", LessonEvent::Continue) }
             } else if run.phase == Phase::Passed {
-                { render_send_button(controller, next_label(lesson, &run), "primary", if run.is_explained { "onward-next" } else { "onward-explain" }, LessonEvent::Continue) }
+                { render_send_button(
+                    controller,
+                    next_label(lesson, &run),
+                    "primary",
+                    if run.is_explained { "onward-next" } else { "onward-explain" },
+                    LessonEvent::Continue,
+                ) }
             } else if learning.demo_run.is_none() && run.phase != Phase::Open {
                 { render_send_button(controller, say("Reset step"), "", "onward-reset", LessonEvent::ResetStep) }
             } else {

@@ -161,7 +161,13 @@ impl Listing<'_> {
                 <div>
                     <h3>{ say("Your path:") }{ " " }{ self.render_translated(&path.titles) }</h3>
                     <span class="muted">{ fill("{0} of {1} done", &[&done, &cards.len()]) }</span>
-                    { render_button(self.controller, say("Change path"), "link-like", "home-paths", |_| scroll_to_catalogue()) }
+                    { render_button(
+                        self.controller,
+                        say("Change path"),
+                        "link-like",
+                        "home-paths",
+                        |_| scroll_to_catalogue(),
+                    ) }
                 </div>
                 <ol>
                     { for cards.iter().enumerate().skip(first).take(STOPS_MAX).map(stop) }

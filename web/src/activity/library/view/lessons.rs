@@ -72,7 +72,12 @@ impl Listing<'_> {
                     { for is_teach_page.then(|| crate::activity::classroom::view::render_cards(self.controller)) }
                 </div>
                 <p class="library-intro" hidden={audience != Some(TEACHER_AUDIENCE)}>
-                    { say("Open a demonstration and press Present: the page switches to large text for a projector. Let the class vote on the question, then press \u{2192} to run the step, again to reveal the answer with a slow replay, and again to move on.") }
+                    {
+                        say("Open a demonstration and press Present: the page switches to large \
+                            text for a projector. Let the class vote on the question, then press \
+                            \u{2192} to run the step, again to reveal the answer with a slow \
+                            replay, and again to move on.")
+                    }
                 </p>
                 <ul class="paths" hidden={paths.is_empty()}>
                     { for paths.iter().enumerate().map(|(at, path)| self.render_path(path, primary == Some(at))) }

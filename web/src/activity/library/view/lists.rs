@@ -49,9 +49,19 @@ impl Listing<'_> {
             <div key="drills">
                 <div class="library-intro">
                     <p>
-                        { fill("{0} short tasks with new values each time. Each runs on its own cluster, and any correct solution passes.", &[&drills.len()]) }
+                        { fill(
+                            "{0} short tasks with new values each time. Each runs on its own \
+                             cluster, and any correct solution passes.",
+                            &[&drills.len()],
+                        ) }
                     </p>
-                    { render_button(self.controller, say("Start a mixed set"), "primary", "library-mixed-drills", |controller| start_drill_series(controller, None)) }
+                    { render_button(
+                        self.controller,
+                        say("Start a mixed set"),
+                        "primary",
+                        "library-mixed-drills",
+                        |controller| start_drill_series(controller, None),
+                    ) }
                 </div>
                 <div>{ for drills.chunk_by(|a, b| a.topic == b.topic).map(topic) }</div>
             </div>
@@ -85,7 +95,10 @@ impl Listing<'_> {
         html! {
             <div key="scenes">
                 <p class="library-intro">
-                    { say("A scene is a prepared cluster to explore, without tasks. Starting one replaces your current cluster.") }
+                    {
+                        say("A scene is a prepared cluster to explore, without tasks. Starting one \
+                            replaces your current cluster.")
+                    }
                 </p>
                 <div>{ for SCENE_GROUPS.into_iter().enumerate().filter_map(group) }</div>
             </div>

@@ -122,7 +122,12 @@ pub(crate) fn LibraryPage(props: &Props) -> Html {
                 </div>
                 <div class="library-filters">{ filters }</div>
                 { render_search_field(props) }
-                { render_icon_button(Icon::Close, say("Close the library"), "lessons-close", click_callback(controller, close)) }
+                { render_icon_button(
+                    Icon::Close,
+                    say("Close the library"),
+                    "lessons-close",
+                    click_callback(controller, close),
+                ) }
             </div>
             <p class="callout bad" role="alert" hidden={error.is_none()}>{ error.clone() }</p>
             { render_running_lesson(props) }

@@ -44,7 +44,11 @@ impl Listing<'_> {
         html! {
             <div key="incidents">
                 <p class="library-intro">
-                    { say("You are on call. You get an alert and a symptom, but no steps: find the cause in the logs and metrics, and fix the cluster while an application keeps writing. The details change each time.") }
+                    {
+                        say("You are on call. You get an alert and a symptom, but no steps: find \
+                            the cause in the logs and metrics, and fix the cluster while an \
+                            application keeps writing. The details change each time.")
+                    }
                 </p>
                 <div>{ for incidents.chunk_by(|a, b| a.level == b.level).filter_map(level) }</div>
             </div>
@@ -62,10 +66,21 @@ impl Listing<'_> {
         html! {
             <div key="puzzles">
                 <p class="library-intro">
-                    { say("Break Raft: you choose every message, timer and crash, and you win by making the cluster fail. Then the lab replays your moves with the rule on, and shows where it stops you.") }
+                    {
+                        say("Break Raft: you choose every message, timer and crash, and you win by \
+                            making the cluster fail. Then the lab replays your moves with the rule \
+                            on, and shows where it stops you.")
+                    }
                 </p>
                 <div>{ for PUZZLE_GROUPS.into_iter().enumerate().filter_map(group) }</div>
-                { render_row("of-puzzles", say("Endless practice").into(), say("New questions each time").into(), html! { <>{ self.render_logs_card() }{ self.render_linearizability_card() }</> }) }
+                { render_row(
+                    "of-puzzles",
+                    say("Endless practice").into(),
+                    say("New questions each time").into(),
+                    html! {
+                        <>{ self.render_logs_card() }{ self.render_linearizability_card() }</>
+                    },
+                ) }
             </div>
         }
     }
@@ -76,7 +91,10 @@ impl Listing<'_> {
         html! {
             <div key="exams">
                 <p class="library-intro">
-                    { say("Timed, weighted tasks without hints. The result sheet explains every check that you missed. These are not questions from the real exams.") }
+                    {
+                        say("Timed, weighted tasks without hints. The result sheet explains every \
+                            check that you missed. These are not questions from the real exams.")
+                    }
                 </p>
                 { render_row("of-exams", say("Mock exams").into(), say("New details each time").into(), cards) }
             </div>

@@ -145,7 +145,12 @@ fn render_actions(
             <div class="verbs">
                 <button
                     hidden={is_masked && !is_yaml}
-                    title={is_yaml.then(|| say("Without the status and the fields that the API server sets, ready for kubectl apply"))}
+                    title={
+                        is_yaml.then(|| {
+                            say("Without the status and the fields that the API server sets, ready \
+                                for kubectl apply")
+                        })
+                    }
                     data-testid="snapshot-download"
                     onclick={on_download}
                 >

@@ -199,7 +199,12 @@ fn render_file_prompt(controller: &ControllerHandle, error: Option<(&File, Strin
             <div>{ error }</div>
             <h3>{ say("See what fills your etcd database") }</h3>
             <p>
-                { render_code_spans(&say("Drop a snapshot or a member's `member/snap/db` here, from etcd 3.3 to 3.7.")) }
+                {
+                    render_code_spans(&say(
+                        "Drop a snapshot or a member's `member/snap/db` here, from etcd 3.3 to \
+                         3.7.",
+                    ))
+                }
             </p>
             <p class="hint">
                 { say("It can be in a gzip, zip or tar archive that unpacks to at most 1 GiB.") }

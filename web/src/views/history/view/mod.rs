@@ -134,7 +134,11 @@ pub(crate) fn HistoryTab(props: &Props) -> Html {
                     {oninput}
                 />
                 { shown.map(|report| parts::render_pager(report, until, &set_until)) }
-                <p class="hint" data-testid="history-status" title={shown.map(|it| fill("Read from {0}", &[&it.member]))}>
+                <p
+                    class="hint"
+                    data-testid="history-status"
+                    title={shown.map(|it| fill("Read from {0}", &[&it.member]))}
+                >
                     { shown.map(|report| store_summary(report, &language)) }
                 </p>
             </div>

@@ -22,7 +22,14 @@ pub(super) fn render_pager(
         let go = go.clone();
         // A disabled button would lose the keyboard's focus.
         html! {
-            <button class="square" title={name.clone()} aria-label={name} data-testid={testid} aria-disabled={to.is_none().to_string()} onclick={move |_| to.into_iter().for_each(|to| go.emit(to))}>
+            <button
+                class="square"
+                title={name.clone()}
+                aria-label={name}
+                data-testid={testid}
+                aria-disabled={to.is_none().to_string()}
+                onclick={move |_| to.into_iter().for_each(|to| go.emit(to))}
+            >
                 <span aria-hidden="true">{ sign }</span>
             </button>
         }
@@ -51,9 +58,22 @@ pub(super) fn render_leases(report: &Report, holders: &[String]) -> Html {
     let lease = |(at, lease): (usize, &Lease)| {
         let text = lease_text(lease, &current_language());
         html! {
-            <li key={lease.id} data-testid="history-lease" data-id={text.id.clone()} data-left-s={lease.left_s.map(|it| it.to_string())}>
-                <code translate="no">{ text.id }{ holders.get(at).filter(|it| !it.is_empty()).map(|it| format!(" ({it})")) }</code>
-                <progress aria-hidden="true" max={lease.ttl_s.to_string()} value={lease.left_s.unwrap_or(lease.ttl_s).to_string()}></progress>
+            <li
+                key={lease.id}
+                data-testid="history-lease"
+                data-id={text.id.clone()}
+                data-left-s={lease.left_s.map(|it| it.to_string())}
+            >
+                <code translate="no">
+                    { text.id }
+                    { holders.get(at).filter(|it| !it.is_empty()).map(|it| format!(" ({it})")) }
+                </code>
+                <progress
+                    aria-hidden="true"
+                    max={lease.ttl_s.to_string()}
+                    value={lease.left_s.unwrap_or(lease.ttl_s).to_string()}
+                >
+                </progress>
                 <span class="left">{ text.time }</span>
                 if text.keys.is_empty() {
                     <span class="muted">{ say("no keys") }</span>
@@ -97,14 +117,33 @@ pub(super) fn render_version_details(
                     }
                 </dl>
             </div>
-            <button class="square quiet" aria-label={say("Close")} title={say("Close")} data-testid="history-close" onclick={select.reform(|_| None)}>
+            <button
+                class="square quiet"
+                aria-label={say("Close")}
+                title={say("Close")}
+                data-testid="history-close"
+                onclick={select.reform(|_| None)}
+            >
                 <span aria-hidden="true">{ "\u{d7}" }</span>
             </button>
             if let Some(value) = details.value {
-                <pre tabindex="0" role="group" translate="no" aria-label={say("Value")} data-testid="history-value">{ value }</pre>
+                <pre
+                    tabindex="0"
+                    role="group"
+                    translate="no"
+                    aria-label={say("Value")}
+                    data-testid="history-value"
+                >
+                    { value }
+                </pre>
             }
             <p class="hint" hidden={details.notes.is_empty()}>{ details.notes.join(" ") }</p>
-            <button class="command" title={say("Insert into the terminal")} data-testid="history-command" onclick={session.callback(Request::Insert(command.clone()))}>
+            <button
+                class="command"
+                title={say("Insert into the terminal")}
+                data-testid="history-command"
+                onclick={session.callback(Request::Insert(command.clone()))}
+            >
                 <code translate="no">{ command.clone() }</code>
             </button>
         </div>

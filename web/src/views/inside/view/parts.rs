@@ -149,7 +149,14 @@ impl Parts<'_> {
         let is_lost = !is_on_disk && !self.picture.has_memory;
         html! {
             <div
-                class={classes!("inside-part", testid, self.active.contains(&part).then_some("active"), is_lost.then_some("lost"))}
+                class={
+                    classes!(
+                        "inside-part",
+                        testid,
+                        self.active.contains(&part).then_some("active"),
+                        is_lost.then_some("lost")
+                    )
+                }
                 data-testid={testid}
             >
                 <i class="inside-arrow" hidden={arrow == 0} aria-hidden="true">
@@ -229,7 +236,13 @@ impl Parts<'_> {
                 >
                     <>{ for rectangles }</>
                     <>
-                        { for now.quota_bytes.map(|bytes| html! { <path class="quota" d={format!("M{} -3v16", units(bytes))} /> }) }
+                        {
+                            for now.quota_bytes.map(|bytes| {
+                                html! {
+                                    <path class="quota" d={format!("M{} -3v16", units(bytes))} />
+                                }
+                            })
+                        }
                     </>
                 </svg>
                 <p>
@@ -239,7 +252,11 @@ impl Parts<'_> {
                 <div hidden={!self.is_present}>
                     { self.render_action(Maintenance::Compact, "inside-compact", say("Compact")) }
                     { self.render_action(Maintenance::Defragment, "inside-defragment", say("Defragment")) }
-                    { for space.has_space_alarm.then(|| self.render_action(Maintenance::Disarm, "inside-disarm", say("Disarm"))) }
+                    {
+                        for space.has_space_alarm.then(|| {
+                            self.render_action(Maintenance::Disarm, "inside-disarm", say("Disarm"))
+                        })
+                    }
                 </div>
             </div>
         })
@@ -276,16 +293,58 @@ impl Parts<'_> {
             <div class="inside-parts">
                 <div class="inside-memory">
                     <h3>{ memory_title }</h3>
-                    { self.render_part(Part::Request, "inside-request", 0, [say("Request"), say("From a client")], render_panel(&picture.request, "")) }
-                    { self.render_part(Part::Log, "inside-log", 1, [say("Raft log"), say("Orders the writes")], render_panel(&picture.log, "")) }
-                    { self.render_part(Part::Index, "inside-index", 3, [say("Key index"), say("From a key to its revisions")], keys) }
-                    { self.render_part(Part::Watchers, "inside-watchers", 5, [say("Watchers"), say("Next revision")], render_panel(&picture.watchers, REVISION)) }
+                    { self.render_part(
+                        Part::Request,
+                        "inside-request",
+                        0,
+                        [say("Request"), say("From a client")],
+                        render_panel(&picture.request, ""),
+                    ) }
+                    { self.render_part(
+                        Part::Log,
+                        "inside-log",
+                        1,
+                        [say("Raft log"), say("Orders the writes")],
+                        render_panel(&picture.log, ""),
+                    ) }
+                    { self.render_part(
+                        Part::Index,
+                        "inside-index",
+                        3,
+                        [say("Key index"), say("From a key to its revisions")],
+                        keys,
+                    ) }
+                    { self.render_part(
+                        Part::Watchers,
+                        "inside-watchers",
+                        5,
+                        [say("Watchers"), say("Next revision")],
+                        render_panel(&picture.watchers, REVISION),
+                    ) }
                 </div>
                 <div class="inside-disk">
                     <h3>{ say("On disk") }</h3>
-                    { self.render_part(Part::Snapshots, "inside-snapshots", 0, [say("Snapshots"), say("Three kinds")], snapshots) }
-                    { self.render_part(Part::Wal, "inside-wal", 2, [say("Write-ahead log"), say("Synced before the OK")], render_panel(&picture.wal, "")) }
-                    { self.render_part(Part::Database, "inside-database", 4, [say("Database"), say("member/snap/db, ordered by revision")], database) }
+                    { self.render_part(
+                        Part::Snapshots,
+                        "inside-snapshots",
+                        0,
+                        [say("Snapshots"), say("Three kinds")],
+                        snapshots,
+                    ) }
+                    { self.render_part(
+                        Part::Wal,
+                        "inside-wal",
+                        2,
+                        [say("Write-ahead log"), say("Synced before the OK")],
+                        render_panel(&picture.wal, ""),
+                    ) }
+                    { self.render_part(
+                        Part::Database,
+                        "inside-database",
+                        4,
+                        [say("Database"), say("member/snap/db, ordered by revision")],
+                        database,
+                    ) }
                 </div>
             </div>
         }

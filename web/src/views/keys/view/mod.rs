@@ -95,7 +95,13 @@ fn KeysTab(props: &Props) -> Html {
         }
     });
 
-    html! { if props.is_shown { <KeyPanel session={props.session.clone()} keys={ByIdentity(panel.keys())} {panel} /> } else { <span hidden=true /> } }
+    html! {
+        if props.is_shown {
+            <KeyPanel session={props.session.clone()} keys={ByIdentity(panel.keys())} {panel} />
+        } else {
+            <span hidden=true />
+        }
+    }
 }
 
 #[derive(Properties, PartialEq)]
@@ -147,7 +153,16 @@ fn KeyPanel(PanelProps { session, panel, keys: ByIdentity(keys) }: &PanelProps) 
                 <div class="keys-tools" hidden={!is_open}>
                     { render_button(panel, BACK, "key-back", None, KeysEvent::Detail(None)) }
                     <span key="why" class="why-slot">
-                        { for keys.detail.iter().map(|key| render_why_button(session, Question::Key(key.to_vec()), "why-key", true)) }
+                        {
+                            for keys.detail.iter().map(|key| {
+                                render_why_button(
+                                    session,
+                                    Question::Key(key.to_vec()),
+                                    "why-key",
+                                    true,
+                                )
+                            })
+                        }
                     </span>
                 </div>
                 <p class="hint" hidden={is_open} data-testid="keys-status">

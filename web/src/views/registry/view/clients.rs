@@ -104,7 +104,10 @@ pub(super) fn render_clients(
                 </h2>
                 <p role="status" data-testid="caller-why">{ render_code_spans(&explanation) }</p>
                 <p class="hint" hidden={selected.is_some()}>
-                    { say("A solid line is a client with open watches. A dashed line is one that only makes single requests.") }
+                    {
+                        say("A solid line is a client with open watches. A dashed line is one that \
+                            only makes single requests.")
+                    }
                 </p>
                 if let Some(user) = user {
                     <p class="hint">

@@ -52,11 +52,17 @@ fn render_invitation() -> Html {
                 { render_code_spans(&say("Each object is one key under `/registry`. Select a key to see its value.")) }
             </p>
             <p>
-                { say("Run a command that changes something, and its writes are listed here, step by step. For example:") }
+                {
+                    say("Run a command that changes something, and its writes are listed here, \
+                        step by step. For example:")
+                }
             </p>
             <pre class="range-request" translate="no">{ EXAMPLE }</pre>
             <p class="hint">
-                { say("The squares that light up by themselves are leases: the heartbeats of the nodes and the control plane.") }
+                {
+                    say("The squares that light up by themselves are leases: the heartbeats of the \
+                        nodes and the control plane.")
+                }
             </p>
         </div>
     }

@@ -206,7 +206,12 @@ pub(crate) fn ValueInspector(props: &Props) -> Html {
                 <p class="hint" hidden={!props.is_masked}>
                     { say("The bytes of a Secret are hidden until you reveal it.") }
                 </p>
-                { for loaded.iter().filter(|_| !props.is_masked).map(|loaded| html! { <HexDump loaded={Rc::clone(loaded)} /> }) }
+                {
+                    for loaded
+                        .iter()
+                        .filter(|_| !props.is_masked)
+                        .map(|loaded| html! { <HexDump loaded={Rc::clone(loaded)} /> })
+                }
             </div>
             <div
                 class="value-tab"

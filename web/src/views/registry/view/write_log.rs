@@ -119,7 +119,13 @@ pub(super) fn WriteLog(props: &Props) -> Html {
             </button>
             <div
                 ref={list}
-                class={classes!("write-groups", matches!(*follow, FollowMode::Command | FollowMode::End).then_some("following"))}
+                class={
+                    classes!(
+                        "write-groups",
+                        matches!(*follow, FollowMode::Command | FollowMode::End)
+                            .then_some("following")
+                    )
+                }
                 tabindex="0"
                 role="group"
                 aria-label={say("Writes")}
@@ -231,8 +237,16 @@ fn GroupView(GroupProps { panel, group, selected }: &GroupProps) -> Html {
         >
             <h2>
                 { match &group.line {
-                    Some(line) => html! { <code translate="no" title={line.clone()}>{ ellipsise(line, LINE_MAX) }</code> },
-                    None => html! { <span class="muted" title={say("Writes that were not traced to a command")}>{ say("Background activity") }</span> },
+                    Some(line) => html! {
+                        <code translate="no" title={line.clone()}>
+                            { ellipsise(line, LINE_MAX) }
+                        </code>
+                    },
+                    None => html! {
+                        <span class="muted" title={say("Writes that were not traced to a command")}>
+                            { say("Background activity") }
+                        </span>
+                    },
                 } }
                 <strong>{ count }</strong>
             </h2>

@@ -114,7 +114,10 @@ pub(crate) fn SequenceView(props: &Props) -> Html {
                 class="sequence-area"
                 tabindex="0"
                 role="group"
-                aria-label={say("Sequence diagram. The left and right arrow keys select a message, and Enter goes to its time.")}
+                aria-label={
+                    say("Sequence diagram. The left and right arrow keys select a message, and \
+                        Enter goes to its time.")
+                }
                 data-testid="sequence"
                 data-end-ms={(props.sequence.end_us / 1000).to_string()}
                 {onkeydown}

@@ -109,11 +109,13 @@ fn find_obstacle(frame: &Frame) -> Option<&'static str> {
     let gauge = draw::gauge(frame, &current_language());
     if frame.members.len() < 3 {
         Some(texts(
-            "An election needs other members to take over from the leader. Start a cluster with at least 3 members to run this experiment.",
+            "An election needs other members to take over from the leader. Start a cluster with at \
+             least 3 members to run this experiment.",
         ))
     } else if gauge.is_some_and(|it| it.level == "bad" || (has_leader && it.level == "warn")) {
         Some(texts(
-            "The experiment kills the leader, and too few members would remain to elect another. Start the stopped members or heal the network first.",
+            "The experiment kills the leader, and too few members would remain to elect another. \
+             Start the stopped members or heal the network first.",
         ))
     } else {
         None
@@ -304,7 +306,10 @@ fn Plot(props: &PlotProps) -> Html {
             </div>
             <div class="elections-foot">
                 <p class="hint" data-testid="election-details">
-                    { selected_run.map_or_else(|| fill("Each dot is a run. Click one to open it as a branch.", &[]), |run| describe_run(experiment, run)) }
+                    { selected_run.map_or_else(
+                        || fill("Each dot is a run. Click one to open it as a branch.", &[]),
+                        |run| describe_run(experiment, run),
+                    ) }
                 </p>
                 <ul class="hint">
                     { key("elected", say("Elected at once")) }

@@ -124,7 +124,9 @@ pub(crate) fn SequenceTab(props: &Props) -> Html {
             <SequenceView {sequence} zoom={*zoom} {on_seek} {svg} />
             <Elections
                 session={session.clone()}
-                session_number={session.connection().session_number()} open={*shows_experiment} on_close={show_experiment.reform(|()| false)}
+                session_number={session.connection().session_number()}
+                open={*shows_experiment}
+                on_close={show_experiment.reform(|()| false)}
             />
         </div>
     }

@@ -9,6 +9,9 @@ pub(crate) struct Props {
     pub(crate) on_close: Callback<()>,
     pub(crate) open: bool,
     pub(crate) title: AttrValue,
+    /// Classes of the `dialog` element, for a size or position other than the default.
+    #[prop_or_default]
+    pub(crate) class: Classes,
     pub(crate) children: Children,
 }
 
@@ -32,6 +35,7 @@ pub(crate) fn Modal(props: &Props) -> Html {
     html! {
         <dialog
             ref={dialog}
+            class={props.class.clone()}
             aria-label={props.title.clone()}
             // `close` fires late, when another dialog may be open, so listen only while this one
             // is.

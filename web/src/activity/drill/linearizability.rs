@@ -124,6 +124,7 @@ pub(crate) fn LinearizabilityDialog(props: &Props) -> Html {
     let Props { controller, open } = props;
     html! {
         <Modal
+            class="histories-dialog"
             on_close={controller.close_dialog_callback()}
             open={*open}
             title={say("Is this history linearizable?")}

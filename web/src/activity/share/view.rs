@@ -34,7 +34,12 @@ pub(crate) struct Props {
 pub(crate) fn Share(props: &Props) -> Html {
     let Props { controller, open } = props;
     html! {
-        <Modal on_close={controller.close_dialog_callback()} open={*open} title={say("Share")}>
+        <Modal
+            class="share-dialog"
+            on_close={controller.close_dialog_callback()}
+            open={*open}
+            title={say("Share")}
+        >
             <div class="share" data-testid="share">
                 if *open { <Sections controller={controller.clone()} open=true /> }
             </div>

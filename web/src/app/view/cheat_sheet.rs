@@ -52,6 +52,7 @@ pub(crate) fn CheatSheet(props: &Props) -> Html {
     };
     html! {
         <Modal
+            class="cheats-dialog"
             on_close={props.controller.close_dialog_callback()}
             open={props.open}
             title={say("Cheat sheet")}

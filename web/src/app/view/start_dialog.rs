@@ -82,6 +82,7 @@ pub(crate) fn StartDialog(props: &Props) -> Html {
     };
     html! {
         <Modal
+            class="start-dialog"
             on_close={props.controller.close_dialog_callback()}
             open={props.open}
             title={say("Cluster")}

@@ -85,7 +85,12 @@ pub(super) fn AssignDialog(props: &Props) -> Html {
         }
     });
     html! {
-        <Modal on_close={props.controller.close_dialog_callback()} open={props.open} title={say("Assign work")}>
+        <Modal
+            class="assign-dialog"
+            on_close={props.controller.close_dialog_callback()}
+            open={props.open}
+            title={say("Assign work")}
+        >
             <div
                 class="assign"
                 data-testid="assign"

@@ -105,6 +105,7 @@ pub(super) fn LearnerView(props: &Props) -> Html {
                 </button>
             </section>
             <Modal
+                class="assignment-dialog"
                 on_close={controller.close_dialog_callback()}
                 open={*open}
                 title={display_title(&active.assignment)}

@@ -118,12 +118,18 @@ pub(super) fn Results(props: &Props) -> Html {
             move || drop(listeners)
         }
     });
+    let is_empty = inbox.collection.entries.is_empty();
     html! {
-        <Modal on_close={props.controller.close_dialog_callback()} open={props.open} title={say("Results")}>
+        <Modal
+            class={classes!("results-dialog", is_empty.then_some("no-results"))}
+            on_close={props.controller.close_dialog_callback()}
+            open={props.open}
+            title={say("Results")}
+        >
             <div
                 class="results"
                 data-testid="results"
-                data-empty={inbox.collection.entries.is_empty().to_string()}
+                data-empty={is_empty.to_string()}
             >
                 if props.open {
                     { render_inputs(&inbox) }

@@ -141,7 +141,12 @@ pub(crate) fn SnapshotExplorer(Props { controller, open, file }: &Props) -> Html
         }
     };
     html! {
-        <Modal on_close={controller.close_dialog_callback()} open={*open} title={say("Snapshot explorer")}>
+        <Modal
+            class={classes!("snapshot-dialog", (state == "open").then_some("has-snapshot"))}
+            on_close={controller.close_dialog_callback()}
+            open={*open}
+            title={say("Snapshot explorer")}
+        >
             <div ref={root} class="snapshot" data-testid="snapshot" data-state={state}>
                 { body }
             </div>

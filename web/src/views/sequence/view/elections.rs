@@ -94,6 +94,7 @@ pub(super) fn Elections(props: &Props) -> Html {
     };
     html! {
         <Modal
+            class="elections-dialog"
             on_close={&props.on_close}
             open={props.open}
             title={fill("{0} elections", &[&RUNS])}

@@ -5,6 +5,7 @@
 //! - [`pure`]: rules for the crates that must be deterministic.
 //! - [`layers`]: dependencies between crates.
 //! - [`modules`]: dependencies between the modules of a crate.
+//! - [`styles`]: the page's breakpoints and selectors.
 //! - [`translations`]: the page's translations.
 //! - [`test_files`]: every test file is compiled.
 //! - [`provenance`]: test scripts name the source of their expected output.
@@ -17,6 +18,7 @@ pub mod mask;
 pub mod modules;
 pub mod provenance;
 pub mod pure;
+pub mod styles;
 pub mod test_files;
 pub mod text;
 pub mod translations;
@@ -69,6 +71,7 @@ pub fn check(root: &Path) -> Result<()> {
         findings.extend(bindings::findings(source));
         findings.extend(pure::findings(source));
         findings.extend(modules::findings(source));
+        findings.extend(styles::findings(source));
     }
     findings.extend(layers::findings(&sources));
     findings.extend(test_files::findings(&sources));

@@ -8,6 +8,8 @@ const FILE_BYTES_MAX: usize = 512 * 1024;
 const LINES_MAX: usize = 700;
 /// The width that rustfmt gives Rust.
 const CSS_COLUMNS_MAX: usize = 100;
+/// The limit in `web/src`, where rustfmt does not wrap `html!` or string literals.
+const MARKUP_COLUMNS_MAX: usize = 120;
 
 /// Files that may be larger than [`FILE_BYTES_MAX`], each with its reason.
 const LARGE: &[(&str, &str)] = &[
@@ -38,10 +40,10 @@ pub fn findings(source: &Source) -> Vec<String> {
             }
         }
     }
-    if path.starts_with("web/") && path.ends_with(".css") {
+    if let Some(limit) = column_limit(path) {
         for (number, line) in (1..).zip(source.text.lines()) {
-            if line.chars().count() > CSS_COLUMNS_MAX {
-                found.push(format!("{path}:{number}: wrap the line at {CSS_COLUMNS_MAX} columns"));
+            if line.chars().count() > limit {
+                found.push(format!("{path}:{number}: wrap the line at {limit} columns"));
             }
         }
     }
@@ -66,6 +68,14 @@ pub fn findings(source: &Source) -> Vec<String> {
         }
     }
     found
+}
+
+fn column_limit(path: &str) -> Option<usize> {
+    if path.starts_with("web/") && path.ends_with(".css") {
+        Some(CSS_COLUMNS_MAX)
+    } else {
+        path.starts_with("web/src/").then_some(MARKUP_COLUMNS_MAX)
+    }
 }
 
 /// The finding about a file that is too large to belong in a repository.
@@ -100,5 +110,19 @@ mod tests {
         }
         assert!(size_finding("a.db", FILE_BYTES_MAX + 1).is_some());
         assert!(size_finding("a.db", FILE_BYTES_MAX).is_none());
+    }
+
+    #[test]
+    fn long_lines_of_the_page_are_reported() {
+        for (path, columns, found) in [
+            ("web/src/a.rs", 120, 0),
+            ("web/src/a.rs", 121, 1),
+            ("web/src/a.css", 101, 1),
+            ("crates/a.rs", 121, 0),
+        ] {
+            let text = format!("//! x\n{}\n", "x".repeat(columns));
+            let source = Source { path: path.into(), text };
+            assert_eq!(findings(&source).len(), found, "{path}: {columns}");
+        }
     }
 }

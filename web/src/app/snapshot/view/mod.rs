@@ -141,7 +141,12 @@ pub(crate) fn SnapshotExplorer(Props { controller, open, file }: &Props) -> Html
         }
     };
     html! {
-        <Modal on_close={controller.close_dialog_callback()} open={*open} title={say("Snapshot explorer")}>
+        <Modal
+            class={classes!("snapshot-dialog", (state == "open").then_some("has-snapshot"))}
+            on_close={controller.close_dialog_callback()}
+            open={*open}
+            title={say("Snapshot explorer")}
+        >
             <div ref={root} class="snapshot" data-testid="snapshot" data-state={state}>
                 { body }
             </div>
@@ -199,7 +204,12 @@ fn render_file_prompt(controller: &ControllerHandle, error: Option<(&File, Strin
             <div>{ error }</div>
             <h3>{ say("See what fills your etcd database") }</h3>
             <p>
-                { render_code_spans(&say("Drop a snapshot or a member's `member/snap/db` here, from etcd 3.3 to 3.7.")) }
+                {
+                    render_code_spans(&say(
+                        "Drop a snapshot or a member's `member/snap/db` here, from etcd 3.3 to \
+                         3.7.",
+                    ))
+                }
             </p>
             <p class="hint">
                 { say("It can be in a gzip, zip or tar archive that unpacks to at most 1 GiB.") }

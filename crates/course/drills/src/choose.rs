@@ -63,16 +63,18 @@ impl PatternProgress<'_> {
     }
 }
 
-fn progress_by_pattern<'p>(patterns: &'p [Pattern], query: &DrillPreferences) -> Vec<PatternProgress<'p>> {
+fn progress_by_pattern<'p>(
+    patterns: &'p [Pattern],
+    query: &DrillPreferences,
+) -> Vec<PatternProgress<'p>> {
     let of_api = |pattern: &Pattern| match query.api {
         2 => pattern.api == Api::V2,
         3 => pattern.api != Api::V2,
         _ => true,
     };
     // An empty profile matches every pattern.
-    let in_profile = |pattern: &Pattern| {
-        query.profile.is_empty() || pattern.works_in(&query.profile)
-    };
+    let in_profile =
+        |pattern: &Pattern| query.profile.is_empty() || pattern.works_in(&query.profile);
     let wanted = |pattern: &&'p Pattern| of_api(pattern) && in_profile(pattern);
     let progress = |pattern: &'p Pattern| {
         let mut progress =
@@ -98,12 +100,17 @@ fn progress_by_pattern<'p>(patterns: &'p [Pattern], query: &DrillPreferences) ->
 }
 
 /// The next drill. `None` only if no pattern matches the API and profile.
-pub(crate) fn next_drill<'p>(patterns: &'p [Pattern], query: &DrillPreferences, seed: u64) -> Option<&'p Pattern> {
+pub(crate) fn next_drill<'p>(
+    patterns: &'p [Pattern],
+    query: &DrillPreferences,
+    seed: u64,
+) -> Option<&'p Pattern> {
     choose_pattern(&progress_by_pattern(patterns, query), query, seed)
 }
 
 /// Like [`next_drill`], but begins no other topic while those of these lessons have new drills.
-pub(crate) fn next_after_lessons<'p>(patterns: &'p [Pattern], 
+pub(crate) fn next_after_lessons<'p>(
+    patterns: &'p [Pattern],
     query: &DrillPreferences,
     seed: u64,
     lessons: &[String],
@@ -119,12 +126,14 @@ pub(crate) fn next_after_lessons<'p>(patterns: &'p [Pattern],
 }
 
 /// The next drill of a topic, whichever API it is for.
-pub(crate) fn next_of_topic<'p>(patterns: &'p [Pattern], 
+pub(crate) fn next_of_topic<'p>(
+    patterns: &'p [Pattern],
     query: &DrillPreferences,
     seed: u64,
     topic: &str,
 ) -> Option<&'p Pattern> {
-    let mut standings = progress_by_pattern(patterns, &DrillPreferences { api: 0, ..query.clone() });
+    let mut standings =
+        progress_by_pattern(patterns, &DrillPreferences { api: 0, ..query.clone() });
     standings.retain(|progress| progress.pattern.topic.as_str() == topic);
     choose_pattern(&standings, query, seed)
 }
@@ -173,7 +182,8 @@ fn choose_pattern<'p>(
 /// The drills to repeat: those whose last attempt failed or needed the hint, oldest first.
 pub(crate) fn drills_to_repeat(patterns: &[Pattern], query: &DrillPreferences) -> DrillReply {
     let standings = progress_by_pattern(patterns, query);
-    let mut wanting: Vec<&PatternProgress<'_>> = standings.iter().filter(|s| s.needs_repeat).collect();
+    let mut wanting: Vec<&PatternProgress<'_>> =
+        standings.iter().filter(|s| s.needs_repeat).collect();
     wanting.sort_by_key(|progress| std::cmp::Reverse(progress.drills_since));
     let named = |progress: &&PatternProgress<'_>| {
         (progress.pattern.id.clone(), progress.pattern.title.clone())
@@ -263,8 +273,7 @@ mod tests {
     #[test]
     fn the_first_drills_are_basic_v3_and_the_next_are_of_different_topics() {
         let query = complete_drills(24, DrillOutcome::Clean);
-        let done =
-            Vec::from_iter(query.results.iter().filter_map(|r| find_pattern(&r.drill)));
+        let done = Vec::from_iter(query.results.iter().filter_map(|r| find_pattern(&r.drill)));
         for pattern in &done[..6] {
             let basics = [Topic::PutGet, Topic::Ranges, Topic::Deletes];
             assert!(basics.contains(&pattern.topic), "{}", pattern.id);
@@ -302,15 +311,18 @@ mod tests {
         }
         let old = DrillPreferences { api: 2, profile: "3.6".into(), ..DrillPreferences::default() };
         assert!(next_drill(&PATTERNS, &old, 1).is_none(), "3.6 has no old API");
-        let of =
-            |api| drills_to_repeat(&PATTERNS, &DrillPreferences { api, ..DrillPreferences::default() }).total;
+        let of = |api| {
+            drills_to_repeat(&PATTERNS, &DrillPreferences { api, ..DrillPreferences::default() })
+                .total
+        };
         assert_eq!(of(2) + of(3), of(0));
     }
 
     #[test]
     fn the_seed_determines_the_choice() {
-        let first =
-            |seed| &next_drill(&PATTERNS, &DrillPreferences::default(), seed).expect("there are drills").id;
+        let first = |seed| {
+            &next_drill(&PATTERNS, &DrillPreferences::default(), seed).expect("there are drills").id
+        };
         assert_eq!(first(5), first(5));
         let firsts: std::collections::BTreeSet<_> = (0..30).map(first).collect();
         assert!(firsts.len() > 3, "{firsts:?}");

@@ -55,7 +55,8 @@ fn find_fault(
     let is_id_byte = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-';
     let required = [&pattern.id, &pattern.title, &pattern.task, &pattern.hint, &pattern.solution];
     let mut known_releases = PROFILES.iter();
-    let are_releases_ordered = pattern.releases.iter().all(|it| known_releases.any(|own| own == it));
+    let are_releases_ordered =
+        pattern.releases.iter().all(|it| known_releases.any(|own| own == it));
     let has_v2 = |release: &String| release.as_str() < "3.6";
 
     let rules = [

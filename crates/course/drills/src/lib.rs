@@ -13,7 +13,10 @@ mod values;
 use host_query::{Drill, DrillPreferences, DrillQuery, DrillReply, Goal, Step};
 
 pub use file::{FileError, parse_file};
-pub use pattern::{Api, GoalPattern, Kind, Pattern, Topic, View, WrongAttempt};
+pub use pattern::{
+    Api, EXAM_ANSWER_NOTE, EXAM_UNMET_MESSAGE, GoalPattern, Kind, Pattern, Topic, View,
+    WrongAttempt,
+};
 pub use values::Values;
 
 /// Starts a Kubernetes cluster of one node.
@@ -38,7 +41,7 @@ impl Pattern {
 
     /// Whether it asks a question, whose answer the learner prints or types.
     pub fn is_lookup(&self) -> bool {
-        self.goals.iter().any(|goal| goal.check.contains("given()"))
+        self.goals.iter().any(GoalPattern::is_lookup)
     }
 
     pub fn works_in(&self, release: &str) -> bool {

@@ -1,4 +1,4 @@
-//! A drill as its file describes it. `lessons/drills/README.md` documents the format.
+//! A drill as its file describes it. `docs/drills.md` documents the format.
 //!
 //! In every text of a pattern, `{k}` and the like are placeholders; see `values`.
 
@@ -83,6 +83,12 @@ pub struct GoalPattern {
     pub text: String,
     /// In the language of crate `judge`.
     pub check: String,
+}
+
+impl GoalPattern {
+    pub fn is_lookup(&self) -> bool {
+        self.check.contains("given()")
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -173,6 +179,13 @@ const TOPICS: [(Topic, &str); 19] = [
     (Topic::Endpoints, texts("environment and endpoints")),
     (Topic::Troubleshooting, texts("troubleshooting")),
 ];
+
+/// Follows the task of a look-up in an exam.
+pub const EXAM_ANSWER_NOTE: &str = texts(
+    "Print only the answer, or write it to `answer.txt`. Of several answers, the last counts.",
+);
+/// An exam's message for an unmet goal.
+pub const EXAM_UNMET_MESSAGE: &str = texts("The result is not what the task asks for.");
 
 /// Marks a text that the page translates with `web/words/`.
 const fn texts(text: &'static str) -> &'static str {

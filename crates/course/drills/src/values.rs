@@ -1,18 +1,6 @@
 //! The placeholder values of a drill. Every value is generated for every drill, in a fixed order,
 //! from ChaCha8 keyed by (seed, drill, counter). A text uses those that it needs.
-//!
-//! | name | value |
-//! |---|---|
-//! | `p`, `q` | two prefixes, such as `/app/orders/` |
-//! | `k`, `k2`, `k3` | keys under `p`, ascending |
-//! | `v`, `v2`, `v3` | values, all different |
-//! | `n` | a small number, 3 to 6 |
-//! | `ttl`, `least` | seconds, 300 to 900, and a minute less |
-//! | `user`, `user2`, `role`, `pass` | names, and a password |
-//! | `m`, `o` | two members; `mp` and `op` are their client ports |
-//! | `all` | the endpoints of all members |
-//! | `d`, `x`, `y` | a directory of the v2 store, and two nodes in it |
-//! | `lock` | a name for a lock |
+//! `docs/drills.md` lists them.
 
 use primitives::Sentence;
 use rand_chacha::ChaCha8Rng;

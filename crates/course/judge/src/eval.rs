@@ -7,7 +7,7 @@ use primitives::{Sentence, fill};
 
 use crate::terms::{Call, Function, Term};
 use crate::traffic::Traffic;
-use crate::{Facts, format_value, range, reasons};
+use crate::{Facts, format_value, given, range, reasons};
 
 /// A predicate.
 pub(crate) enum Check {
@@ -35,32 +35,15 @@ pub(crate) enum Op {
 const NO_RUNNING_MEMBER: &str = reasons::texts("no member of the cluster runs");
 
 impl Check {
-    /// Adds the cluster state that this check needs to `look`.
-    pub(crate) fn extend_query(&self, look: &mut KeyQuery) {
+    pub(crate) fn visit_calls(&self, visit: &mut dyn FnMut(&Call)) {
         match self {
             Check::All(checks) | Check::Any(checks) => {
-                checks.iter().for_each(|check| check.extend_query(look));
+                checks.iter().for_each(|check| check.visit_calls(visit));
             }
-            Check::Not(check, _) => check.extend_query(look),
-            Check::Truthy(term) => term.extend_query(look),
+            Check::Not(check, _) => check.visit_calls(visit),
+            Check::Truthy(term) => term.call().into_iter().for_each(visit),
             Check::Compare(left, _, right) => {
-                left.extend_query(look);
-                right.extend_query(look);
-            }
-        }
-    }
-
-    /// Collects the terms that refer to machines other than the console's.
-    pub(crate) fn collect_remote_terms(&self, found: &mut Vec<RemoteTerm>) {
-        match self {
-            Check::All(checks) | Check::Any(checks) => {
-                checks.iter().for_each(|check| check.collect_remote_terms(found));
-            }
-            Check::Not(check, _) => check.collect_remote_terms(found),
-            Check::Truthy(term) => term.collect_remote_terms(found),
-            Check::Compare(left, _, right) => {
-                left.collect_remote_terms(found);
-                right.collect_remote_terms(found);
+                left.call().into_iter().chain(right.call()).for_each(visit);
             }
         }
     }
@@ -89,7 +72,10 @@ impl Check {
                 match (check.evaluate(facts), &**check) {
                     (Err(_), _) => Ok(()),
                     (Ok(()), Check::Truthy(term)) => {
-                        Err(reasons::still_true_reason(term, &term.evaluate(facts)?))
+                        let value = term.evaluate(facts)?;
+                        let forbidden =
+                            term.client_call().and_then(|it| it.forbidden_event_reason(facts));
+                        Err(forbidden.unwrap_or_else(|| reasons::still_true_reason(term, &value)))
                     }
                     (Ok(()), _) => Err(fill("this condition must be false: {0}", &[text])),
                 }
@@ -97,7 +83,12 @@ impl Check {
             Check::Not(..) => Err(NO_RUNNING_MEMBER.into()),
             Check::Truthy(term) => {
                 let value = term.evaluate(facts)?;
-                if is_truthy(&value) { Ok(()) } else { Err(reasons::unmet_reason(term, &value)) }
+                if is_truthy(&value) {
+                    return Ok(());
+                }
+                Err(term
+                    .no_event_reason(facts)
+                    .unwrap_or_else(|| reasons::unmet_reason(term, &value)))
             }
             Check::Compare(left, op, right) => {
                 compare(facts, left, *op, right).map_err(|reason| match left {
@@ -152,13 +143,28 @@ pub(crate) fn is_truthy(value: &Value) -> bool {
 
 fn compare(facts: &Facts<'_>, left: &Term, op: Op, right: &Term) -> Result<(), Sentence> {
     let value = left.evaluate(facts)?;
-    if let (Op::Matches, Term::Pattern(pattern)) = (op, right) {
-        let met = value != Value::None && pattern.regex.is_match(&format_value(&value));
-        return if met { Ok(()) } else { Err(reasons::no_match_reason(left, &value)) };
-    }
     let other = right.evaluate(facts)?;
-    let met = compare_values(&value, op, &other);
-    if met { Ok(()) } else { Err(reasons::comparison_reason(left, &value, op, &other)) }
+    let is_met = |value: &Value| match right {
+        Term::Pattern(pattern) => {
+            *value != Value::None && pattern.regex.is_match(&format_value(value))
+        }
+        _ => compare_values(value, op, &other),
+    };
+    if left.is_given() {
+        return given::check(facts, &is_met);
+    }
+    if is_met(&value) {
+        return Ok(());
+    }
+
+    if let Some(reason) = left.no_event_reason(facts).or_else(|| right.no_event_reason(facts)) {
+        return Err(reason);
+    }
+    Err(match (left.client_call().map(|call| call.field), op) {
+        (Some("first" | "last"), _) => fill("the steps did not happen in the required order", &[]),
+        (_, Op::Matches) => reasons::no_match_reason(left, &value),
+        _ => reasons::comparison_reason(left, &value, op, &other),
+    })
 }
 
 pub(crate) fn compare_values(value: &Value, op: Op, other: &Value) -> bool {
@@ -195,24 +201,25 @@ fn as_number(value: &Value) -> Option<i64> {
 }
 
 impl Term {
-    fn extend_query(&self, look: &mut KeyQuery) {
+    fn call(&self) -> Option<&Call> {
         match self {
-            Term::Call(call) => call.extend_query(look),
-            Term::Linear { term, .. } => term.extend_query(look),
-            Term::Value(_) | Term::Pattern(_) => {}
+            Term::Call(call) => Some(call),
+            Term::Linear { term, .. } => term.call(),
+            Term::Value(_) | Term::Pattern(_) => None,
         }
     }
 
-    fn collect_remote_terms(&self, found: &mut Vec<RemoteTerm>) {
-        match self {
-            Term::Call(call) if !call.machine.is_empty() => {
-                let machine = call.machine.clone();
-                let term = call.remote_source();
-                found.push(RemoteTerm { machine, term, value: Value::None });
-            }
-            Term::Linear { term, .. } => term.collect_remote_terms(found),
-            Term::Call(_) | Term::Value(_) | Term::Pattern(_) => {}
-        }
+    fn client_call(&self) -> Option<&Call> {
+        self.call().filter(|call| call.is_about_clients())
+    }
+
+    /// If the term is about requests or commands and none matches, the reason.
+    fn no_event_reason(&self, facts: &Facts<'_>) -> Option<Sentence> {
+        self.client_call()?.no_event_reason(facts)
+    }
+
+    fn is_given(&self) -> bool {
+        matches!(self, Term::Call(call) if call.function == Function::Given)
     }
 
     /// The term's current value, or the reason why it is unknown.
@@ -250,7 +257,17 @@ impl Call {
         }
     }
 
-    fn extend_query(&self, look: &mut KeyQuery) {
+    /// The call as another machine evaluates it, if it names one.
+    pub(crate) fn remote_term(&self) -> Option<RemoteTerm> {
+        (!self.machine.is_empty()).then(|| RemoteTerm {
+            machine: self.machine.clone(),
+            term: self.remote_source(),
+            value: Value::None,
+        })
+    }
+
+    /// Adds the cluster state that this call needs to `look`.
+    pub(crate) fn extend_query(&self, look: &mut KeyQuery) {
         if let Some(range) = self.key_range()
             && !look.ranges.contains(&range)
         {
@@ -331,6 +348,9 @@ impl Call {
             return Ok(value);
         }
         Ok(match self.function {
+            Function::Received | Function::Etcdctl => self.evaluate_clients(facts),
+            // It has no single value; `compare` tries each answer.
+            Function::Given => Value::None,
             Function::Traffic if self.field != "lost" => {
                 Traffic::read(facts).field_value(self.field)
             }

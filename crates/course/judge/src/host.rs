@@ -198,7 +198,7 @@ fn excerpt(text: &str, found: Range<usize>) -> String {
 }
 
 /// Whether a command line only prints text that the learner typed.
-fn is_literal_echo(line: &str) -> bool {
+pub(crate) fn is_literal_echo(line: &str) -> bool {
     let is_echo = |command: &str| {
         command.split_whitespace().next().is_none_or(|word| word == "echo" || word == "printf")
     };

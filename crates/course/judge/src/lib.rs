@@ -1,16 +1,17 @@
 //! The check language for the goals of drills and lessons, and its evaluator.
 //!
 //! A check is an expression, such as `key(name)=="Alice" && ver(name)>=2`. It inspects the
-//! cluster's state, the host's files and the results of commands. Only `ran` depends on the typed
-//! command, so any correct approach passes. An unmet check gives a reason: `key name is Bob, not
-//! Alice`.
+//! cluster's state, the requests that etcd received, the host's files and the results of commands,
+//! so any correct approach passes. An unmet check gives a reason: `key name is Bob, not Alice`.
 //!
 //! `docs/checks.md` describes the syntax and every function.
 //!
 //! Left out: old revisions of keys, uncommitted entries, a running member's files, quiz answers.
 
 mod board;
+mod clients;
 mod eval;
+mod given;
 mod host;
 mod parse;
 mod range;
@@ -29,6 +30,7 @@ pub use board::is_met_on_board;
 use eval::Check;
 use parse::parse;
 pub use services::{Encryption, Etcd, EtcdSettings};
+use terms::Call;
 pub use traffic::TRAFFIC_LOG;
 
 /// Expands to the generated reason in a goal's custom "not yet" message.
@@ -142,7 +144,7 @@ impl std::fmt::Display for Error {
 /// The syntax error and its column.
 pub fn validate_check(check: &str) -> Result<Vec<String>, Error> {
     let mut elsewhere = Vec::new();
-    parse(check)?.collect_remote_terms(&mut elsewhere);
+    parse(check)?.visit_calls(&mut |call| elsewhere.extend(call.remote_term()));
     Ok(elsewhere.into_iter().map(|term| term.machine).collect())
 }
 
@@ -175,24 +177,32 @@ impl StepEvaluator {
         })
     }
 
+    fn visit_calls(&self, visit: &mut dyn FnMut(&Call)) {
+        let saves = self.saves.iter().map(|(_, check)| check);
+        for check in saves.chain(self.goals.iter().map(|(_, check)| check)) {
+            check.visit_calls(visit);
+        }
+    }
+
     /// The cluster state needed to evaluate the step.
     pub fn key_query(&self) -> KeyQuery {
         let mut look = KeyQuery::default();
-        let saves = self.saves.iter().map(|(_, check)| check);
-        for check in saves.chain(self.goals.iter().map(|(_, check)| check)) {
-            check.extend_query(&mut look);
-        }
+        self.visit_calls(&mut |call| call.extend_query(&mut look));
         look
     }
 
     /// The terms that must be evaluated on other machines, without their values.
     pub fn remote_terms(&self) -> Vec<RemoteTerm> {
         let mut elsewhere = Vec::new();
-        let saves = self.saves.iter().map(|(_, check)| check);
-        for check in saves.chain(self.goals.iter().map(|(_, check)| check)) {
-            check.collect_remote_terms(&mut elsewhere);
-        }
+        self.visit_calls(&mut |call| elsewhere.extend(call.remote_term()));
         elsewhere
+    }
+
+    /// Whether it reads [`CheckContext::client_events`].
+    pub fn needs_client_events(&self) -> bool {
+        let mut is_needed = false;
+        self.visit_calls(&mut |call| is_needed |= call.is_about_clients());
+        is_needed
     }
 
     /// Evaluates the step. `situation` must contain the state that [`StepEvaluator::key_query`]

@@ -4,6 +4,7 @@ use host_query::Value;
 use regex_lite::Regex;
 
 use crate::Error;
+use crate::clients::Condition;
 use crate::eval::{Check, Op};
 use crate::terms::{Call, Function, Pattern, Term};
 
@@ -106,6 +107,9 @@ impl Parser {
         }
         match left {
             Term::Pattern(_) => self.fail("a /pattern/ on its own is not a check"),
+            Term::Call(call) if call.function == Function::Given => {
+                self.fail("given() must be the left side of a comparison")
+            }
             left => Ok(Check::Truthy(left)),
         }
     }
@@ -240,6 +244,13 @@ impl Parser {
                 }
                 self.expect(",")?;
             }
+        }
+        if call.is_about_clients() && !call.args.is_empty() {
+            let Some(bad) = call.args[1..].iter().find(|it| Condition::parse(it).is_none()) else {
+                return Ok(());
+            };
+            self.at = start;
+            return self.fail(&format!("{bad} is not a condition, such as key=/a or !prev_kv"));
         }
         let arity = call.function.arity();
         let name = call.function.name();
@@ -457,6 +468,9 @@ mod tests {
             ("grep(/x/)", 9, "`,`"),
             ("rev() * x", 9, "number"),
             ("(rev()", 7, "`)`"),
+            ("received()", 10, "takes 1, not 0"),
+            ("received(Put, key /a)", 10, "not a condition"),
+            ("given()", 8, "left side"),
         ] {
             let (column, error) = parse_error(text);
             assert_eq!(column, at, "{text}: {error}");

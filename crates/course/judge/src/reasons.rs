@@ -102,7 +102,10 @@ fn describe_term(term: &Term) -> Sentence {
         Function::Seconds => "the elapsed time in seconds".into(),
         Function::Saved => format!("the saved {arg}").into(),
         Function::Values => format!("the number of matching values under {arg}").into(),
-        Function::Answer => "your answer".into(),
+        Function::Answer | Function::Given => "your answer".into(),
+        Function::Received => fill("the number of such requests", &[]),
+        Function::Etcdctl if call.field == "stdout" => fill("the output of etcdctl", &[]),
+        Function::Etcdctl => fill("the number of such commands", &[]),
         Function::Voters => "the number of healthy voting members".into(),
         Function::Grep => named(texts("the matching text in file {name}"), arg),
         Function::Tls => format!("certificate {arg}").into(),
@@ -423,8 +426,13 @@ fn on_machine(call: &Call) -> String {
 }
 
 fn abbreviate_value(value: &Value) -> String {
-    let text = format_value(value).replace('\n', "\u{23ce}");
-    match text.char_indices().nth(VALUE_CHARS_MAX) {
+    abbreviate(&format_value(value), VALUE_CHARS_MAX)
+}
+
+/// One line of at most `chars_max` characters, and an ellipsis.
+pub(crate) fn abbreviate(text: &str, chars_max: usize) -> String {
+    let text = text.replace('\n', "\u{23ce}");
+    match text.char_indices().nth(chars_max) {
         _ if text.is_empty() => "empty".into(),
         Some((at, _)) => format!("{}\u{2026}", &text[..at]),
         None => text,

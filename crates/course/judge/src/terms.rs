@@ -108,12 +108,16 @@ pub(crate) enum Function {
     Entry,
     CanWin,
     InFlight,
+    Received,
+    Etcdctl,
+    Given,
 }
 
 /// Name, function, arity and fields.
 type Signature = (&'static str, Function, usize, &'static [&'static str]);
 
-/// All functions. `ran` has an optional second argument, and patterns and machines are not counted.
+/// All functions. `ran` has an optional second argument, and patterns, machines and conditions are
+/// not counted.
 const FUNCTIONS: &[Signature] = &[
     ("key", Function::Key, 1, &[]),
     ("absent", Function::Absent, 1, &[]),
@@ -224,6 +228,9 @@ const FUNCTIONS: &[Signature] = &[
     ("entry", Function::Entry, 2, &[]),
     ("canwin", Function::CanWin, 1, &[]),
     ("inflight", Function::InFlight, 1, &[]),
+    ("received", Function::Received, 1, &["first", "last"]),
+    ("etcdctl", Function::Etcdctl, 1, &["first", "last", "stdout"]),
+    ("given", Function::Given, 0, &[]),
 ];
 
 impl Function {

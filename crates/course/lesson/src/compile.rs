@@ -7,6 +7,7 @@ use session_input::SessionOptions;
 use toml::Spanned;
 
 use crate::commands::TestedLines;
+use crate::drill_files::compile_drills;
 use crate::index::{Entry, read_index};
 use crate::manifest::{Kind, Manifest, line_at, parse_toml};
 use crate::puzzles::compile_puzzles;
@@ -48,7 +49,8 @@ pub(crate) fn compile_course(sources: &Sources) -> Course {
             lessons.push(compiled);
         }
     }
-    let (mut catalogue, scenarios) = compile_scenarios(files, context, &mut problems);
+    let drills = compile_drills(files, &mut problems);
+    let (mut catalogue, scenarios) = compile_scenarios(files, context, &drills, &mut problems);
     let puzzles = compile_puzzles(files, &mut catalogue.puzzles, &mut problems);
     let mut course = Course {
         index,
@@ -58,6 +60,7 @@ pub(crate) fn compile_course(sources: &Sources) -> Course {
         catalogue,
         scenarios,
         puzzles,
+        drills,
         problems: problems.into_sorted(),
         ..Course::default()
     };

@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 use crate::Sources;
+use crate::drill_files::is_drill_file;
 use crate::index::INDEX;
 use crate::sources::{MANIFESTS, file_language, is_image};
 use crate::validate::is_id;
@@ -164,6 +165,10 @@ impl<'p> Layout<'p> {
         let shared = SHARED_DIRS.iter().filter_map(|dir| rest.rfind(&format!("/{dir}/"))).max();
         let shared =
             shared.map(|at| &rest[at + 1..]).filter(|_| owner.is_none() || !is_image(name));
+        let as_drills = format!("drills/{name}");
+        if rest.ends_with(&format!("/{as_drills}")) && is_drill_file(&as_drills) {
+            return Ok(as_drills);
+        }
         if let Some(stem) = name.strip_suffix(".toml").filter(|_| !MANIFESTS.contains(&name))
             && (shared.is_some_and(|it| it.starts_with("puzzles/")) || is_puzzle(bytes))
         {

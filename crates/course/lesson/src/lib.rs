@@ -13,6 +13,8 @@
 
 mod commands;
 mod compile;
+mod drill_files;
+mod drill_tasks;
 mod index;
 mod layout;
 mod manifest;
@@ -82,6 +84,8 @@ pub struct Course {
     pub scenarios: Vec<Variants>,
     /// Each puzzle of the catalogue in each of its languages, by its file name before hashing.
     pub puzzles: BTreeMap<String, board::Puzzle>,
+    /// By topic, and then in the order of their files.
+    pub drills: Vec<drills::Pattern>,
     /// By file and line.
     pub problems: Vec<Problem>,
     pub translations: TranslationReport,
@@ -138,6 +142,8 @@ pub struct StepTests {
     /// Correct attempts other than the solution.
     pub right: Vec<Vec<String>>,
     pub wrong: Vec<WrongAttempt>,
+    /// The names of the solution's mutations that may get the unexpected verdict.
+    pub excuses: Vec<String>,
     /// One for each of the step's [`Guidance::conditions`].
     pub triggers: Vec<Trigger>,
     /// Lines that texts show, to be run after the solution.

@@ -152,6 +152,9 @@ pub(crate) struct StepRow {
     pub(crate) right: Vec<Spanned<String>>,
     #[serde(default)]
     pub(crate) wrong: Vec<WrongRow>,
+    /// The name of a mutation of the solution, and why it gets the unexpected verdict.
+    #[serde(default)]
+    pub(crate) excuses: BTreeMap<String, String>,
     #[serde(default, rename = "goal")]
     pub(crate) goals: Vec<GoalRow>,
     #[serde(default, rename = "hint")]

@@ -4,12 +4,14 @@
 
 use std::collections::BTreeMap;
 
+use drills::Pattern;
 use lesson_data::{CardText, Lesson};
 use practice::{Catalogue, Exam, Incident, Scenario, TRAFFIC_FIELDS, Task};
 use serde::Deserialize;
 use toml::Spanned;
 
 use crate::compile::{Context, Source, compile_lesson};
+use crate::drill_tasks::compile_task;
 use crate::index::sort_english_first;
 use crate::manifest::{Kind, Manifest, line_at, parse_toml};
 use crate::validate::{Problems, is_id};
@@ -25,7 +27,10 @@ const VARIANTS_MAX: u8 = 20;
 struct ExamManifest {
     minutes: u16,
     pass_percent: u8,
-    tasks: Spanned<Vec<Spanned<String>>>,
+    /// Directories with a `task.toml`.
+    tasks: Option<Spanned<Vec<Spanned<String>>>>,
+    /// Ids of drills, which are tasks of equal weight.
+    drills: Option<Spanned<Vec<Spanned<String>>>>,
     /// By language.
     title: BTreeMap<String, String>,
     summary: BTreeMap<String, String>,
@@ -34,9 +39,10 @@ struct ExamManifest {
 pub(crate) fn compile_scenarios(
     files: &Files,
     context: Context<'_>,
+    drills: &[Pattern],
     problems: &mut Problems,
 ) -> (Catalogue, Vec<Variants>) {
-    let mut compiler = Compiler { files, context, problems, compiled: Vec::new() };
+    let mut compiler = Compiler { files, context, drills, problems, compiled: Vec::new() };
     let ids = |dir: &'static str, name: &'static str| {
         files.keys().filter_map(move |path| path.strip_prefix(dir)?.strip_suffix(name))
     };
@@ -51,6 +57,7 @@ pub(crate) fn compile_scenarios(
 struct Compiler<'c> {
     files: &'c Files,
     context: Context<'c>,
+    drills: &'c [Pattern],
     problems: &'c mut Problems,
     compiled: Vec<Variants>,
 }
@@ -88,24 +95,14 @@ impl Compiler<'_> {
         for (_, text) in findings.iter().filter(|(is_found, _)| *is_found) {
             self.problems.add(&file, 1, text);
         }
-        let mut tasks = Vec::<Task>::new();
-        for task in manifest.tasks.get_ref() {
-            let name = task.get_ref();
-            let dir = format!("exams/{id}/{}", task.get_ref());
-            if !self.files.contains_key(&format!("{dir}/task.toml")) {
-                self.add_problem(&file, task, &format!("there is no {dir}/task.toml"));
-            } else if tasks.iter().any(|task| task.scenario.id == *name) {
-                self.add_problem(&file, task, &format!("task {name} is listed twice"));
-            } else if let Some((manifest, scenario)) = self.compile_scenario(&dir, name, Kind::Task)
-            {
-                tasks.push(Task { scenario, weight: manifest.weight?.into_inner() });
+        let tasks = match (&manifest.tasks, &manifest.drills) {
+            (Some(names), None) => self.compile_tasks(id, &file, names)?,
+            (None, Some(ids)) => self.compile_drill_tasks(id, &file, ids),
+            _ => {
+                self.problems.add(&file, 1, "an exam has either `tasks` or `drills`");
+                return None;
             }
-        }
-        let total: u32 = tasks.iter().map(|task| u32::from(task.weight)).sum();
-        if total != 100 && tasks.len() == manifest.tasks.get_ref().len() {
-            let text = format!("the weights of the tasks add up to {total}, not 100");
-            self.add_problem(&file, &manifest.tasks, &text);
-        }
+        };
         let text = |(language, title): (String, String)| CardText {
             summary: manifest.summary.get(&language).cloned().unwrap_or_default(),
             file: String::new(),
@@ -115,6 +112,74 @@ impl Compiler<'_> {
         let texts = sort_english_first(manifest.title.clone()).into_iter().map(text).collect();
         let ExamManifest { minutes, pass_percent, .. } = manifest;
         Some(Exam { id: id.into(), minutes, pass_percent, texts, tasks })
+    }
+
+    fn compile_tasks(
+        &mut self,
+        id: &str,
+        file: &str,
+        names: &Spanned<Vec<Spanned<String>>>,
+    ) -> Option<Vec<Task>> {
+        let mut tasks = Vec::<Task>::new();
+        for task in names.get_ref() {
+            let name = task.get_ref();
+            let dir = format!("exams/{id}/{}", task.get_ref());
+            if !self.files.contains_key(&format!("{dir}/task.toml")) {
+                self.add_problem(file, task, &format!("there is no {dir}/task.toml"));
+            } else if tasks.iter().any(|task| task.scenario.id == *name) {
+                self.add_problem(file, task, &format!("task {name} is listed twice"));
+            } else if let Some((manifest, scenario)) = self.compile_scenario(&dir, name, Kind::Task)
+            {
+                tasks.push(Task { scenario, weight: manifest.weight?.into_inner() });
+            }
+        }
+        let total: u32 = tasks.iter().map(|task| u32::from(task.weight)).sum();
+        if total != 100 && tasks.len() == names.get_ref().len() {
+            let text = format!("the weights of the tasks add up to {total}, not 100");
+            self.add_problem(file, names, &text);
+        }
+        Some(tasks)
+    }
+
+    fn compile_drill_tasks(
+        &mut self,
+        exam: &str,
+        file: &str,
+        ids: &Spanned<Vec<Spanned<String>>>,
+    ) -> Vec<Task> {
+        let count = ids.get_ref().len();
+        if !(1..=100).contains(&count) {
+            self.add_problem(file, ids, "`drills` must name 1 to 100 drills");
+            return Vec::new();
+        }
+
+        let mut tasks = Vec::<Task>::new();
+        for (at, name) in ids.get_ref().iter().enumerate() {
+            let id = name.get_ref();
+            let Some(pattern) = self.drills.iter().find(|pattern| pattern.id == *id) else {
+                self.add_problem(file, name, &format!("there is no drill {id} under drills/"));
+                continue;
+            };
+            if tasks.iter().any(|task| task.scenario.id == *id) {
+                self.add_problem(file, name, &format!("drill {id} is listed twice"));
+                continue;
+            }
+
+            let dir = format!("exams/{exam}/{id}");
+            let seeds = 1..=u64::from(DEFAULT_VARIANTS);
+            let variants =
+                seeds.map(|seed| compile_task(self.context.sources, pattern, &dir, seed)).collect();
+            let lessons =
+                pattern.lessons().iter().filter(|id| self.context.lesson_ids.contains(*id));
+            let lessons = lessons.take(1).map(|id| id.to_string()).collect();
+            // The first tasks share the remainder.
+            let weight = (100 / count + usize::from(at < 100 % count)) as u8;
+            tasks.extend(
+                self.add_scenario(id, lessons, Variants { dir, variants })
+                    .map(|scenario| Task { scenario, weight }),
+            );
+        }
+        tasks
     }
 
     /// Compiles all variants. It stops at the first that has problems, which the others would repeat.
@@ -139,7 +204,19 @@ impl Compiler<'_> {
         let variants =
             (0..count).map(|variant| self.compile_variant(dir, id, kind, &manifest, variant));
         let variants: Vec<CompiledLesson> = variants.collect::<Option<_>>()?;
-        let first = variants.first()?;
+        let lessons = manifest.prerequisites.iter().map(|id| id.get_ref().clone()).collect();
+        let scenario = self.add_scenario(id, lessons, Variants { dir: dir.into(), variants })?;
+        Some((manifest, scenario))
+    }
+
+    /// Keeps the compiled variants, and returns their entry in the catalogue.
+    fn add_scenario(
+        &mut self,
+        id: &str,
+        lessons: Vec<String>,
+        compiled: Variants,
+    ) -> Option<Scenario> {
+        let first = compiled.variants.first()?;
         let text = |lesson: &Lesson| CardText {
             language: lesson.language.clone(),
             title: lesson.title.clone(),
@@ -148,14 +225,14 @@ impl Compiler<'_> {
         };
         let scenario = Scenario {
             id: id.into(),
-            minutes: manifest.minutes,
-            variants: count,
+            minutes: first.lessons.first()?.minutes,
+            variants: compiled.variants.len() as u8,
             settle_s: first.tests.first()?.settle_s,
-            lessons: manifest.prerequisites.iter().map(|id| id.get_ref().clone()).collect(),
+            lessons,
             texts: first.lessons.iter().map(text).collect(),
         };
-        self.compiled.push(Variants { dir: dir.into(), variants });
-        Some((manifest, scenario))
+        self.compiled.push(compiled);
+        Some(scenario)
     }
 
     fn compile_variant(

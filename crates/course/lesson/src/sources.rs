@@ -32,6 +32,8 @@ pub struct Sources {
     pub(crate) misencoded: BTreeMap<String, u32>,
     /// The ids of lessons outside these sources that prerequisites, paths and keywords may name.
     pub external_lessons: BTreeSet<String>,
+    /// By language: the translations of the drills' texts, for the exams that consist of drills.
+    pub drill_translations: BTreeMap<String, BTreeMap<String, String>>,
     /// The path that each file has in the author's folder or zip file.
     pub(crate) original_paths: BTreeMap<String, String>,
     /// The author's other files.
@@ -48,6 +50,7 @@ impl Sources {
         match dir {
             "" => name == crate::index::INDEX,
             "scenes" | "puzzles" => name.strip_suffix(".toml").is_some_and(|name| !is_copy(name)),
+            _ if crate::drill_files::is_drill_file(path) => true,
             _ if is_image(name) => true,
             _ if path.starts_with("fixtures/") => name.ends_with(".txt"),
             _ => !is_copy(dir) && (MANIFESTS.contains(&name) || file_language(name).is_some()),
@@ -93,6 +96,17 @@ impl Sources {
             }
             None => crate::compile_puzzle(file, self.files.get(file).map_or("", |it| it)),
         }
+    }
+
+    /// Reads only the drills.
+    ///
+    /// # Errors
+    /// All problems of their files.
+    pub fn compile_drills(&self) -> Result<Vec<drills::Pattern>, Vec<Problem>> {
+        let mut problems = crate::validate::Problems::default();
+        let patterns = crate::drill_files::compile_drills(&self.files, &mut problems);
+        let problems = problems.into_sorted();
+        if problems.is_empty() { Ok(patterns) } else { Err(problems) }
     }
 
     pub fn has_text(&self, path: &str) -> bool {

@@ -242,6 +242,7 @@ impl ManifestValidator<'_> {
             line,
             right,
             wrong,
+            excuses: row.excuses.keys().cloned().collect(),
             triggers,
             run_blocks: Vec::new(),
             settle_s,

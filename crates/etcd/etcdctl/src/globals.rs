@@ -237,6 +237,6 @@ impl<'a> Invocation<'a> {
 }
 
 /// The variable of a flag: `ETCDCTL_WRITE_OUT`.
-fn flag_to_env(flag: &str) -> String {
+pub(crate) fn flag_to_env(flag: &str) -> String {
     format!("{PREFIX}{}", flag.to_ascii_uppercase().replace('-', "_"))
 }

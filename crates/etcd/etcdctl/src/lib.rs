@@ -41,4 +41,4 @@ mod v2;
 pub use data_dir::describe_database_lag;
 pub use files::{FileKind, Files};
 pub use process::{run, run_etcdutl};
-pub use system::{CallError, ChildExit, LocalFuture, Signal, Stream, System};
+pub use system::{CallError, ChildExit, LocalFuture, ParsedCommand, Signal, Stream, System};

@@ -6,8 +6,10 @@ use proto::{Profile, Release};
 use crate::command_tree::{self, Command, CommandPath};
 use crate::commands::{self, CommandId};
 use crate::exit::Exit;
+use crate::globals::flag_to_env;
 use crate::help;
-use crate::system::{LocalFuture, System};
+use crate::outline::Api;
+use crate::system::{LocalFuture, ParsedCommand, System};
 use crate::tree::ROOT;
 use crate::tree_utl;
 use crate::v2;
@@ -153,7 +155,37 @@ async fn execute(system: &dyn System, path: CommandPath, words: &[String]) -> Re
     }
     let words = words.to_vec();
     let tool = path[0].name;
+    system.on_command(ParsedCommand {
+        tool,
+        api: Api::V3,
+        path: path[1..].iter().map(|command| command.name).collect(),
+        flags: given_flags(system, &flags),
+        args: args.clone(),
+    });
     commands::run(Invocation { system, run: command.run, flags, args, words, tool }).await
+}
+
+/// The flags that the command line or an `ETCDCTL_` variable sets.
+fn given_flags(system: &dyn System, flags: &FlagSet) -> Vec<(&'static str, String)> {
+    let mut env = system.env();
+    env.retain(|(name, value)| name.starts_with("ETCDCTL_") && !value.is_empty());
+
+    let mut given = Vec::new();
+    for flag in flags.sorted() {
+        let name = flag.spec.name;
+        let is_list = matches!(flag.spec.kind, Kind::Slice | Kind::Array);
+        let variable = || env.iter().find(|it| flag.inherited && it.0 == flag_to_env(name));
+        let values = match (flag.changed, is_list) {
+            (true, true) => flags.slice(name),
+            (true, false) => vec![flag.text()],
+            (false, true) => {
+                variable().iter().flat_map(|it| it.1.split(',')).map(String::from).collect()
+            }
+            (false, false) => variable().map(|it| it.1.clone()).into_iter().collect(),
+        };
+        given.extend(values.into_iter().map(|value| (name, value)));
+    }
+    given
 }
 
 /// cobra prints the error and the usage. Up to 3.6 etcdctl writes its usage directly to standard

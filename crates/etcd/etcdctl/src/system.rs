@@ -15,6 +15,7 @@ use proto::{Metadata, Profile, Release, Status};
 
 use crate::dial::Dialer;
 use crate::files::Files;
+use crate::outline::Api;
 
 /// A single-threaded future that needs no waker, because the executor polls the whole tree.
 pub type LocalFuture<'a, T> = Pin<Box<dyn Future<Output = T> + 'a>>;
@@ -47,6 +48,19 @@ pub enum ChildExit {
     /// It could not be started: Go's text, such as `exec: "nope": executable file not found in
     /// $PATH` or `fork/exec /no/such/program: no such file or directory`.
     NotStarted(String),
+}
+
+/// A valid command line, however it was spelt.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ParsedCommand {
+    /// etcdctl or etcdutl.
+    pub tool: &'static str,
+    pub api: Api,
+    /// The full names of the subcommands, such as `member` and `add`.
+    pub path: Vec<&'static str>,
+    /// The flags that were given, by their long names. A list has a pair for each item.
+    pub flags: Vec<(&'static str, String)>,
+    pub args: Vec<String>,
 }
 
 /// An open stream; dropping it cancels it.
@@ -109,6 +123,8 @@ pub trait System {
     fn dialer(&self) -> Option<&dyn Dialer> {
         None
     }
+    /// Told the command that is about to run.
+    fn on_command(&self, _command: ParsedCommand) {}
     /// Told why a simulated handshake rejected the server's certificate.
     fn on_certificate_rejected(&self, _error: &str, _is_expired: bool) {}
     /// A unary call: gRPC's full path `method` at `address` (`host:port`), message in, message out.

@@ -4,8 +4,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::session::{self, Seek, SessionInput};
 use crate::{
-    Action, CommandEnd, Completion, Frame, KeyQuery, KeyReply, LoadKind,
-    Measurement, SessionOptions, Step, StepEvaluation, WorkerReport,
+    Action, CommandEnd, Completion, Frame, KeyQuery, KeyReply, LoadKind, Measurement,
+    SessionOptions, Step, StepEvaluation, WorkerReport,
 };
 
 /// From the page to the conductor. `call` comes back in the answer.

@@ -8,6 +8,7 @@ use bytes::Bytes;
 use machine::Machine;
 use posix::{ByteString, Jq, Program, User, path};
 use proto::Profile;
+use tools::client_log::ClientLog;
 
 use crate::activity::ActivityLog;
 use crate::complete::{State, complete};
@@ -245,7 +246,7 @@ impl actor::Console for Host {
                 return goal_checks::evaluate_goals(&files, &step, situation.as_deref());
             }
             HostQuery::ClientEvents { since_us } => {
-                let log = self.machine.kernel().extensions().get_or_default::<tools::ClientLog>();
+                let log = self.machine.kernel().extensions().get_or_default::<ClientLog>();
                 return HostReply::ClientEvents(client_events::since(&log, since_us));
             }
             HostQuery::Kubernetes(question) => {

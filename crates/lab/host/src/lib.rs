@@ -13,6 +13,7 @@
 //! matching`).
 
 mod activity;
+mod client_events;
 mod complete;
 mod consoles;
 #[cfg(feature = "kubernetes")]

@@ -60,7 +60,9 @@ pub use compat::*;
 #[cfg(feature = "host")]
 pub use conform::{CaseOutcome, CasePlan, known_difference, run_case};
 #[cfg(feature = "host")]
-pub use drills::{DrillCase, begin_drill, check_drill};
+pub use drills::{
+    DrillCase, attempt_drill, begin_drill, built_in_drills, check_drill, format_unmet_goals,
+};
 pub use frame::session::{LineResult, Moment, RecordedInput, SessionInput, SessionLog};
 pub use frame::{
     Action, CommandEnd, Frame, KeyQuery, KeyQueryRange, KeyReply, LoadKind, Measurement,

@@ -6,8 +6,7 @@
 use frame::board::{COMMAND_US, Command, Refusal};
 use frame::session::{CheckpointReport, Seek, SessionInput};
 use frame::{
-    Action, CommandEnd, FromLab, KeyQuery, LoadKind, ProcessAction, Step, ToLab,
-    WorkerReport,
+    Action, CommandEnd, FromLab, KeyQuery, LoadKind, ProcessAction, Step, ToLab, WorkerReport,
 };
 use member::history;
 

@@ -104,7 +104,7 @@ pub struct RawOutput {
 pub struct Lab {
     options: SessionOptions,
     pub(crate) world: World,
-    machines: Vec<Machine>,
+    pub(crate) machines: Vec<Machine>,
     pub(crate) consoles: ConsoleTracker,
     load: Option<(u16, PutLoad)>,
     clients: Option<(u16, Box<dyn SimulatedClients>)>,

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use cluster::{HostQuery, HostReply};
 use frame::{
-    CheckContext, CommandResult, KeyQuery, KeyReply, Micros, RESULT_BEGINNING_BYTES,
+    CheckContext, ClientEvent, CommandResult, KeyQuery, KeyReply, Micros, RESULT_BEGINNING_BYTES,
     RESULT_BYTES_MAX, RESULTS_BYTES_MAX, RESULTS_MAX, RemoteTerm, Step, StepEvaluation, Value,
 };
 
@@ -17,6 +17,7 @@ pub(crate) struct StepState {
     key_query: KeyQuery,
     /// Terms that its goals evaluate on machines other than the first.
     remote_terms: Vec<RemoteTerm>,
+    needs_client_events: bool,
     began_us: Micros,
     /// `None` until the first evaluation.
     saved: Option<Vec<(String, Value)>>,
@@ -83,9 +84,11 @@ fn truncate(text: &str, bytes_max: usize) -> &str {
 impl Lab {
     /// Starts a step. The error describes the part that cannot be parsed.
     pub fn begin_step(&mut self, step: Step) -> Result<(), String> {
-        let (key_query, remote_terms) =
+        let (key_query, remote_terms, needs_client_events) =
             match self.client().ask(HostQuery::Judge { step: step.clone(), situation: None }) {
-                HostReply::NeedLook(key_query, remote_terms) => (key_query, remote_terms),
+                HostReply::NeedLook { key_query, remote_terms, needs_client_events } => {
+                    (key_query, remote_terms, needs_client_events)
+                }
                 HostReply::Judged(Err(text)) => return Err(text),
                 _ => return Err("the console has no judge".into()),
             };
@@ -93,6 +96,7 @@ impl Lab {
             step,
             key_query,
             remote_terms,
+            needs_client_events,
             began_us: self.now(),
             saved: None,
             lines: BTreeMap::new(),
@@ -118,6 +122,11 @@ impl Lab {
             results: state.results.clone(),
             saved: state.saved.clone().unwrap_or_default(),
             elsewhere: self.evaluate_remote_terms(state),
+            client_events: if state.needs_client_events {
+                self.client_events()
+            } else {
+                Vec::new()
+            },
             ..self.world.situation()
         };
         let step = state.step.clone();
@@ -128,6 +137,27 @@ impl Lab {
             }
         }
         self.evaluate_goals(&step, situation)
+    }
+
+    /// The commands and requests of etcdctl on all machines since the step began, oldest first.
+    #[doc(hidden)]
+    pub fn client_events(&self) -> Vec<ClientEvent> {
+        let since_us = self.step.as_ref().map_or(0, |state| state.began_us);
+        let mut all = Vec::new();
+        for machine in &self.machines {
+            if let HostReply::ClientEvents(events) =
+                machine.console.ask(HostQuery::ClientEvents { since_us })
+            {
+                for event in events {
+                    // A sort would add its code to `lab.wasm`, and the events are nearly in order.
+                    all.insert(
+                        all.partition_point(|it: &ClientEvent| it.time_us <= event.time_us),
+                        event,
+                    );
+                }
+            }
+        }
+        all
     }
 
     /// Evaluates each term with the judge on its machine.

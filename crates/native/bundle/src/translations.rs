@@ -1,11 +1,13 @@
 //! Builds the page's translation tables: one per language, and a pseudo-locale for tests.
 
+use std::collections::BTreeMap;
 use std::path::Path;
 
 use anyhow::{Result, anyhow};
 use xtask::tidy::Source;
 use xtask::translations::{
-    CHEAT_SHEET, DIR, LANGUAGES, SCRIPTS, SOURCE_DIRS, catalogue, extract_texts, language_code,
+    CHEAT_SHEET, DIR, DRILLS_DIR, LANGUAGES, SCRIPTS, SOURCE_DIRS, catalogue, extract_texts,
+    language_code,
 };
 use xtask::workspace::files_below;
 
@@ -26,7 +28,7 @@ pub(crate) fn read_languages(root: &Path) -> Result<Vec<(String, String)>> {
 /// When a file cannot be read.
 pub(crate) fn build_tables(root: &Path) -> Result<Files> {
     let mut sources = Vec::new();
-    for dir in SOURCE_DIRS.iter().chain(&[DIR]) {
+    for dir in SOURCE_DIRS.iter().chain(&[DIR, DRILLS_DIR]) {
         for path in files_below(&root.join(dir))? {
             sources.push(Source::read(root, &path)?);
         }
@@ -44,6 +46,18 @@ pub(crate) fn build_tables(root: &Path) -> Result<Files> {
         tables.extend([build_table(name, &parse_catalogue(source)?)]);
     }
     Ok(tables)
+}
+
+/// The page's catalogues, by language.
+pub(crate) fn read_catalogues(root: &Path) -> Result<BTreeMap<String, catalogue::Translations>> {
+    let mut catalogues = BTreeMap::new();
+    for path in files_below(&root.join(DIR))? {
+        let source = Source::read(root, &path)?;
+        if let Some(code) = language_code(&source) {
+            catalogues.insert(code.into(), parse_catalogue(&source)?);
+        }
+    }
+    Ok(catalogues)
 }
 
 pub(crate) fn parse_catalogue(source: &Source) -> Result<catalogue::Translations> {

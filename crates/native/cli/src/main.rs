@@ -12,11 +12,13 @@ mod conform;
 mod drills;
 mod error;
 mod explore;
+mod fork;
 mod input;
 mod inspect;
 mod lessons;
 #[cfg(all(target_arch = "x86_64", target_os = "linux", any(test, target_env = "musl")))]
 mod memcpy;
+mod mutations;
 mod output;
 mod page;
 mod puzzles;

@@ -8,8 +8,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use frame::session::{CheckpointReport, Seek, SessionInput};
 use frame::{
-    Action, FLIGHT_LINGER_WALL_MS, FromLab, KeyQuery, LoadKind, Step, ToLab,
-    WorkerReport,
+    Action, FLIGHT_LINGER_WALL_MS, FromLab, KeyQuery, LoadKind, Step, ToLab, WorkerReport,
 };
 use lab::answers::Answers;
 use lab::page_server::PageServer;

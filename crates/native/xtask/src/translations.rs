@@ -2,6 +2,7 @@
 //!
 //! A text is a literal inside `say(...)`, `fill(...)`, `plural(...)` or `texts(...)` in Rust, a
 //! literal inside `say(...)` in [`SCRIPTS`], or the content of a `data-say` element in `index.html`.
+//! The cheat sheet and the built-in drills have texts too.
 //! Each language is a gettext catalogue under `web/words/`, which crate `bundle` turns into a table.
 
 use crate::tidy::Source;
@@ -34,6 +35,8 @@ pub const SCRIPTS: [&str; 4] =
 
 /// The cheat sheet, whose topics, tasks and reasons the page translates.
 pub const CHEAT_SHEET: &str = "web/cheats.tsv";
+/// The built-in drills.
+pub const DRILLS_DIR: &str = "lessons/drills/";
 /// The list of languages.
 pub const LANGUAGES: &str = "web/words/languages.tsv";
 
@@ -47,6 +50,7 @@ pub fn extract_texts(sources: &[Source]) -> Texts {
         let found = match source.path.as_str() {
             "index.html" => extract_from_html(&source.text),
             CHEAT_SHEET => extract_from_cheat_sheet(&source.text),
+            path if path.starts_with(DRILLS_DIR) => extract_from_drills(&source.text),
             path if SCRIPTS.contains(&path) => extract_from_js(&source.text),
             path if source.is_rust() && SOURCE_DIRS.iter().any(|place| path.starts_with(place)) => {
                 extract_from_rust(&source.text)
@@ -169,6 +173,21 @@ fn extract_from_cheat_sheet(text: &str) -> Vec<(usize, String)> {
     texts.filter(|text| needs_translation(text)).map(|text| (0, text.trim().into())).collect()
 }
 
+/// The texts of a file of drills. Each is one line, in double quotes.
+fn extract_from_drills(toml: &str) -> Vec<(usize, String)> {
+    let mut found = Vec::new();
+    let mut at = 0;
+    for line in toml.split_inclusive('\n') {
+        if let Some(("title" | "task" | "nudge" | "hint" | "note" | "text", quoted)) =
+            line.split_once(" = ")
+        {
+            found.extend(serde_json::from_str(quoted).ok().map(|text| (at, text)));
+        }
+        at += line.chars().count();
+    }
+    found
+}
+
 /// The contents of the `data-say` elements.
 fn extract_from_html(html: &str) -> Vec<(usize, String)> {
     let text = |(at, _): (usize, &str)| {
@@ -213,6 +232,10 @@ mod tests {
         assert_eq!(
             extracted_texts("index.html", "<p class=\"a\" data-say> Soon </p><p>m1</p>"),
             ["Soon"]
+        );
+        assert_eq!(
+            extracted_texts("lessons/drills/a.toml", "id = \"ab\"\ntask = \"Put \\\"{k}\\\"\"\n"),
+            ["Put \"{k}\""]
         );
     }
 

@@ -7,9 +7,10 @@ use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, VecDeque};
 use std::future::Future;
 use std::pin::pin;
+use std::rc::Rc;
 use std::task::Poll;
 
-use ::etcdctl::{CallError, ChildExit, Files, LocalFuture, Signal, Stream, System};
+use ::etcdctl::{CallError, ChildExit, Files, LocalFuture, ParsedCommand, Signal, Stream, System};
 use bytes::Bytes;
 use executor::completion;
 use host_query::CertificateError;
@@ -17,8 +18,11 @@ use posix::{
     CallResult, Exit, Process, ProcessEnd, Reader, SIGINT, SIGKILL, SIGPIPE, SpawnError,
     ToolResult, decode_lossless, encode_lossless,
 };
-use proto::{Metadata, Profile, Release};
+use prost::Message as _;
+use proto::etcdserverpb::AuthenticateRequest;
+use proto::{Metadata, Profile, Release, method};
 
+use crate::client_log::{ClientLog, CommandState, LoggedCall, LoggedCommand};
 use crate::go_files::{GoFiles, go_error};
 
 /// An extension of the machine: the last certificate that each etcdctl process has rejected.
@@ -38,6 +42,17 @@ struct Adapter {
     output_queue: RefCell<VecDeque<(bool, Vec<u8>)>>,
     /// A write is in progress.
     writing: Cell<bool>,
+    log: Rc<ClientLog>,
+    /// This process's entry in the log, once its command line is parsed.
+    command: RefCell<Option<Rc<RefCell<LoggedCommand>>>>,
+    /// The user who has logged in.
+    user: RefCell<Option<String>>,
+}
+
+impl Drop for Adapter {
+    fn drop(&mut self) {
+        self.log_end(CommandState::Killed);
+    }
 }
 
 pub(super) async fn etcdctl(process: Process) -> ToolResult {
@@ -78,6 +93,7 @@ async fn run_with_output(adapter: &Adapter, running: impl Future<Output = i32>) 
                 && let Poll::Ready(code) = running.as_mut().poll(cx)
             {
                 status = Some(code);
+                adapter.log_end(CommandState::Exited(code));
             }
             if writing.is_none() {
                 let next = adapter.output_queue.borrow_mut().pop_front();
@@ -106,12 +122,40 @@ impl Adapter {
     fn new(process: Process, stdin: Option<Reader>) -> Adapter {
         let files = GoFiles::for_process(&process);
         let stdin = RefCell::new(stdin);
+        let log = process.kernel.extensions().get_or_default::<ClientLog>();
         Adapter {
+            log,
+            command: RefCell::default(),
+            user: RefCell::default(),
             process,
             files,
             stdin,
             output_queue: RefCell::default(),
             writing: Cell::new(false),
+        }
+    }
+
+    /// Only the first end counts.
+    fn log_end(&self, state: CommandState) {
+        if let Some(command) = self.command.take() {
+            command.borrow_mut().state = state;
+        }
+    }
+
+    fn describe_call(
+        &self,
+        address: &str,
+        method: &'static str,
+        metadata: &Metadata,
+    ) -> LoggedCall {
+        LoggedCall {
+            time_us: self.now_us(),
+            address: address.into(),
+            method,
+            user: metadata.token.as_ref().and_then(|_| self.user.borrow().clone()),
+            is_tls: metadata.tls_session.is_some(),
+            request: Bytes::new(),
+            response: None,
         }
     }
 
@@ -158,23 +202,44 @@ fn convert_call_result(result: CallResult) -> Result<Bytes, CallError> {
 }
 
 /// Adapts a machine's stream to etcdctl's interface.
-struct StreamAdapter(Box<dyn posix::Stream>);
+struct StreamAdapter<'a> {
+    stream: Box<dyn posix::Stream>,
+    adapter: &'a Adapter,
+    /// What the log's entries for this stream have in common.
+    call: LoggedCall,
+    /// The logged messages that the server has not answered yet.
+    unanswered: RefCell<VecDeque<Rc<RefCell<LoggedCall>>>>,
+    sent_count: Cell<usize>,
+}
 
-impl Stream for StreamAdapter {
+/// A keep-alive sends for ever, and must not displace everything else in the log.
+const LOGGED_MESSAGES_MAX: usize = 8;
+
+impl Stream for StreamAdapter<'_> {
     fn send(&self, message: Bytes) {
-        self.0.send(message);
+        if self.sent_count.replace(self.sent_count.get() + 1) < LOGGED_MESSAGES_MAX {
+            let time_us = self.adapter.now_us();
+            let call = LoggedCall { time_us, request: message.clone(), ..self.call.clone() };
+            self.unanswered.borrow_mut().push_back(self.adapter.log.add_call(call));
+        }
+        self.stream.send(message);
     }
 
     fn close_send(&self) {
-        self.0.close_send();
+        self.stream.close_send();
     }
 
     fn next(&self) -> LocalFuture<'_, Result<Option<Bytes>, CallError>> {
         Box::pin(async move {
-            match self.0.next().await {
+            let next = match self.stream.next().await {
                 Ok(message) => Ok(Some(message)),
                 Err(end) => convert_call_result(end).map(|_| None),
+            };
+            if let Some(call) = self.unanswered.borrow_mut().pop_front() {
+                let end = Bytes::new();
+                call.borrow_mut().set_response(next.as_ref().map(|it| it.as_ref().unwrap_or(&end)));
             }
+            next
         })
     }
 }
@@ -222,6 +287,9 @@ impl System for Adapter {
     }
 
     fn print(&self, stderr: bool, text: &[u8]) {
+        if let Some(command) = self.command.borrow().as_ref().filter(|_| !stderr) {
+            command.borrow_mut().add_output(text);
+        }
         self.output_queue.borrow_mut().push_back((stderr, text.to_vec()));
     }
 
@@ -241,6 +309,10 @@ impl System for Adapter {
         self.process.kernel.resolve(name)
     }
 
+    fn on_command(&self, command: ParsedCommand) {
+        self.command.replace(Some(self.log.add_command(self.now_us(), command)));
+    }
+
     fn on_certificate_rejected(&self, error: &str, is_expired: bool) {
         if let Some(rejected) = self.process.kernel.extensions().get::<RejectedCertificates>() {
             let error = CertificateError { text: error.into(), is_expired };
@@ -256,8 +328,18 @@ impl System for Adapter {
         request: Bytes,
     ) -> LocalFuture<'a, Result<Bytes, CallError>> {
         let address = self.resolve_address(address);
+        if method == method::auth::AUTHENTICATE {
+            self.user.replace(AuthenticateRequest::decode(request.clone()).ok().map(|it| it.name));
+        }
+        let logged = self.describe_call(&address, method, &metadata);
+        let logged = self.log.add_call(LoggedCall { request: request.clone(), ..logged });
+
         let call = self.process.kernel.call(&address, method, metadata, request);
-        Box::pin(async move { convert_call_result(call.await) })
+        Box::pin(async move {
+            let response = convert_call_result(call.await);
+            logged.borrow_mut().set_response(response.as_ref());
+            response
+        })
     }
 
     fn open_stream<'a>(
@@ -266,11 +348,14 @@ impl System for Adapter {
         method: &'static str,
         metadata: Metadata,
     ) -> Box<dyn Stream + 'a> {
-        Box::new(StreamAdapter(self.process.kernel.open_stream(
-            &self.resolve_address(address),
-            method,
-            metadata,
-        )))
+        let address = self.resolve_address(address);
+        Box::new(StreamAdapter {
+            call: self.describe_call(&address, method, &metadata),
+            stream: self.process.kernel.open_stream(&address, method, metadata),
+            adapter: self,
+            unanswered: RefCell::default(),
+            sent_count: Cell::new(0),
+        })
     }
 
     fn wait_for_signal(&self) -> LocalFuture<'_, Signal> {
@@ -338,8 +423,6 @@ impl System for Adapter {
 
 #[cfg(test)]
 mod tests {
-    use std::rc::Rc;
-
     use actor::{HostInput, HostOptions, HostOutput};
     use bash::Commands;
     use machine::Machine;

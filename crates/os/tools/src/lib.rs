@@ -7,6 +7,7 @@
 //! A table ([`posix::Options`]) lists all options of the real tool as implemented, ignored or
 //! unsupported. Tools that parse their own arguments have a comment in their `TOOLS` table that explains why.
 
+pub mod client_log;
 mod date_parser;
 mod download;
 pub mod etcd;

@@ -4,8 +4,8 @@
 use cluster::{HostQuery, HostReply};
 use frame::session::{CheckpointReport, Seek, SessionInput};
 use frame::{
-    Action, Completion, FromLab, KeyQuery, KeyReply, LoadKind, Measurement, Speed,
-    Step, ToLab, WorkerReport,
+    Action, Completion, FromLab, KeyQuery, KeyReply, LoadKind, Measurement, Speed, Step, ToLab,
+    WorkerReport,
 };
 use lab::answers::Answers;
 use lab::page_server::PageServer;

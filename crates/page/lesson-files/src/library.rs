@@ -16,15 +16,14 @@ const DRILL_SEED: u64 = 1;
 
 /// The contents, without keywords.
 pub(crate) fn build_contents(course: &Course) -> Contents {
-    let mut patterns: Vec<&Pattern> = drills::patterns().collect();
-    patterns.sort_by_key(|pattern| pattern.topic);
+    let patterns = &course.drills;
     let lessons = course.lessons.iter().flat_map(|compiled| &compiled.lessons).map(|lesson| {
         let card = course.index.lessons.iter().find(|card| card.id == lesson.id);
         index_lesson(lesson, card.map_or("", |card| &card.track))
     });
     let scenes = course.index.scenes.iter();
     let scenes = scenes.flat_map(|scene| scene.texts.iter().map(|text| index_scene(scene, text)));
-    let drills = patterns.iter().map(|pattern| index_drill(pattern));
+    let drills = patterns.iter().map(index_drill);
     let incidents = course.scenarios.iter().filter_map(|scenario| {
         let id = scenario.dir.strip_prefix("incidents/")?;
         let first = scenario.variants.first()?;
@@ -41,7 +40,7 @@ pub(crate) fn build_contents(course: &Course) -> Contents {
     Contents {
         paths: course.outline.paths.iter().map(path).collect(),
         subtitles: course.outline.subtitles.clone(),
-        drills: patterns.into_iter().map(drill_card).collect(),
+        drills: patterns.iter().map(drill_card).collect(),
         documents,
         document_files: Vec::new(),
     }
@@ -98,11 +97,11 @@ pub(crate) fn add_keywords(
 
 fn drill_card(pattern: &Pattern) -> DrillCard {
     DrillCard {
-        id: pattern.id.into(),
-        title: pattern.title.into(),
+        id: pattern.id.clone(),
+        title: pattern.title.clone(),
         topic: pattern.topic.as_str().into(),
         minutes: pattern.minutes,
-        profiles: pattern.profiles.iter().map(ToString::to_string).collect(),
+        profiles: pattern.releases.clone(),
         lessons: pattern
             .lessons()
             .iter()
@@ -147,7 +146,7 @@ fn index_drill(pattern: &Pattern) -> SearchDocument {
     text.add_code(&drill.solution);
     text.add_prose(&drill.task);
     text.add_prose(&drill.hint);
-    text.into_document(Category::Drills, pattern.id, FIRST_LANGUAGE, &drill.title, &drill.topic)
+    text.into_document(Category::Drills, &pattern.id, FIRST_LANGUAGE, &drill.title, &drill.topic)
 }
 
 fn index_scene(scene: &Scene, words: &SceneText) -> SearchDocument {

@@ -4,9 +4,7 @@ use core::net::Ipv4Addr;
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
-use host_query::{
-    CheckContext, ClientEvent, Completion, RemoteTerm, Step, StepEvaluation,
-};
+use host_query::{CheckContext, ClientEvent, Completion, RemoteTerm, Step, StepEvaluation};
 use key_query::{KeyQuery, KeyReply};
 use member_config::{DiskFile, KeyFiles};
 use primitives::Micros;

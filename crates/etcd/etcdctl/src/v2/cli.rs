@@ -95,6 +95,13 @@ impl ParsedArgs {
         self.values(flag).map(String::from).collect()
     }
 
+    /// The flags that were given, by their first names.
+    pub(super) fn given_flags(&self) -> impl Iterator<Item = (&'static str, String)> {
+        self.given
+            .iter()
+            .filter_map(|(name, value)| Some((self.find_flag(name)?.name, value.clone())))
+    }
+
     fn values(&self, flag: &'static Flag) -> impl Iterator<Item = &str> {
         let own = move |name: &str| name == flag.name || name == flag.alias;
         self.given.iter().filter(move |(name, _)| own(name)).map(|(_, value)| value.as_str())

@@ -28,7 +28,8 @@ use context::{Context, Outcome};
 use help::{Template, format_help};
 use tree::{COMMANDS, Command, CommandId, GLOBAL};
 
-use crate::system::System;
+use crate::outline::Api;
+use crate::system::{ParsedCommand, System};
 
 /// Runs `etcdctl ARGS...` to its end and returns its exit status: 0, 1 (usage, users, roles,
 /// members), 2 (no connection), 3 (no such command), 4 (server error), 5 (cluster not healthy), 128
@@ -75,6 +76,13 @@ async fn dispatch(system: &dyn System, global: ParsedArgs) -> Outcome {
                 None => place.print_help(Template::App),
             };
         }
+        system.on_command(ParsedCommand {
+            tool: "etcdctl",
+            api: Api::V2,
+            path: place.path.iter().map(|command| command.name).collect(),
+            flags: global.given_flags().chain(local.given_flags()).collect(),
+            args: local.args.clone(),
+        });
         return run_command(Context { system, run: command.run, global, local }).await;
     }
 }

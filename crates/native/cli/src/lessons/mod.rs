@@ -2,7 +2,6 @@
 //! its solutions, and must not pass with a wrong answer or with no input at all.
 
 mod attempt;
-mod fork;
 mod verify;
 
 use std::ops::RangeInclusive;
@@ -46,6 +45,12 @@ pub(crate) fn command() -> Command {
                     .value_name(None)
                     .action(ArgAction::SetTrue),
             )
+            .arg(
+                args::option("mutations", "", "Run mutations of the etcdctl solutions instead of the other ways")
+                    .value_name(None)
+                    .conflicts_with("quick")
+                    .action(ArgAction::SetTrue),
+            )
             .arg(args::option("step", "ID", "Check only this step; use it with --lesson"))
             .arg(args::option(
                 "skip",
@@ -77,7 +82,11 @@ fn check(matches: &ArgMatches) -> Result<u8> {
     let mut course = publish::compile(&sources);
     course.scenes.retain(|scene| !built_in.contains(&scene.file().as_str()));
     let seeds = parse_seeds(args::optional_text(matches, "seeds").unwrap_or("1-5"))?;
-    let depth = if matches.get_flag("quick") { Depth::SolutionOnly } else { Depth::AllWays };
+    let depth = match (matches.get_flag("quick"), matches.get_flag("mutations")) {
+        (true, _) => Depth::SolutionOnly,
+        (_, true) => Depth::Mutations,
+        _ => Depth::AllWays,
+    };
     let is_wanted = |file: &str| only.is_none_or(|id| !file.contains('/') || is_within(file, id));
     let mut failed = 0;
     if only.is_none() {
@@ -161,7 +170,11 @@ fn check(matches: &ArgMatches) -> Result<u8> {
     let (puzzles, failed_puzzles) =
         puzzles::check(dir, &sources, |file| only.is_none() && has_compiled(file), false)?;
     failed += failed_puzzles;
-    if count + scenes + puzzles + failed == 0 {
+    let drills = course.drills.len() * usize::from(only.is_none());
+    if drills > 0 {
+        outln!("{drills} drills are valid; 'etcd-lab drills check --lessons {dir}' runs them")?;
+    }
+    if count + scenes + puzzles + drills + failed == 0 {
         return Err(match only {
             Some(id) => format!("{dir} has no lesson '{id}'").into(),
             None => format!("{dir} has no lessons").into(),

@@ -5,15 +5,17 @@
 //! Without `fork`, replaying the earlier solutions in a new session recreates the same state.
 
 use std::cell::Cell;
+use std::collections::BTreeMap;
 
+use etcdctl::outline::Api;
 use frame::{Inline, Lesson, LessonStep, StepEvaluation};
 use lab::{InProcess, Lab, LabEvent, Micros};
 use lesson::{CompiledLesson, Problem, StepTests};
 use practice::{Condition, Experiment, Guidance};
 
-use super::fork;
+use crate::mutations::{Setting, mutate};
 use crate::session::{LEADER_TIMEOUT_US, PUBLISH_US, SECOND_US};
-use crate::start_script;
+use crate::{fork, start_script};
 
 const ANSWER_US: u64 = 1_000_000;
 /// How often the goals are checked while waiting for them.
@@ -39,6 +41,8 @@ enum Grading {
 pub(crate) enum Depth {
     AllWays,
     SolutionOnly,
+    /// The solution and its [mutations](crate::mutations).
+    Mutations,
 }
 
 /// Counts of the steps, ways and example blocks that were run.
@@ -220,6 +224,8 @@ impl Verifier<'_> {
                 self.check_on_copy(session, at, |it| self.check_idle(it, at).err().map(problem));
             idle.pop().map_or(Ok(()), Err)?;
             problems = self.check_ways(session, at);
+        } else if depth == Depth::Mutations {
+            problems = self.check_mutations(session, at);
         }
         let outcome =
             self.attempt_step(session, at, &self.lesson.steps[at].solution).map_err(problem)?;
@@ -297,6 +303,67 @@ impl Verifier<'_> {
                     .expect("the same inputs have succeeded before"),
             )
         })
+    }
+
+    /// Checks the mutations of a solution that runs etcdctl. An entry that the step does not need only
+    /// shows something, so its changes are left out.
+    fn check_mutations(&self, session: &mut InProcess, at: usize) -> Vec<Problem> {
+        let solution = self.lesson.steps[at].solution.join("\n");
+        if !solution.contains("etcdctl ") && !solution.contains("etcdutl ") {
+            return Vec::new();
+        }
+        let options = &self.lesson.options;
+        let profile = proto::Profile::parse(&options.profile).expect("the session has started");
+        let earlier = self.lesson.steps[..at].iter().flat_map(|step| &step.solution);
+        let earlier =
+            String::from_iter(self.lesson.start.iter().chain(earlier).map(String::as_str));
+        let uses_v2 = earlier
+            .rsplit_once("export ETCDCTL_API=")
+            .map_or(options.profile == "3.3", |it| it.1.starts_with('2'));
+        let setting = Setting {
+            profile,
+            api: if uses_v2 { Api::V2 } else { Api::V3 },
+            has_other_endpoint: false,
+        };
+
+        // A failure is a problem with its reasons.
+        let mut feedback = |text: &str| {
+            let lines = Vec::from_iter(text.lines().map(String::from));
+            let failure = |copy: &mut InProcess| match self.attempt_step(copy, at, &lines) {
+                Ok(outcome) if outcome.passed => None,
+                Ok(outcome) => {
+                    Some(self.step_problem(at, &format_unmet_goals(&outcome.evaluation)))
+                }
+                Err(text) => Some(self.step_problem(at, &text)),
+            };
+            self.check_on_copy(session, at, failure).pop()
+        };
+
+        let mut problems = Vec::new();
+        let mut is_needed = BTreeMap::new();
+        for mutation in mutate(&solution, setting) {
+            let name = &mutation.name;
+            let is_illustration = mutation.without_entry.is_some_and(|text| {
+                !*is_needed.entry(text).or_insert_with_key(|text| feedback(text).is_some())
+            });
+            if is_illustration || self.ways[at].excuses.contains(name) {
+                continue;
+            }
+            match (feedback(&mutation.text), mutation.is_equivalent) {
+                (Some(failure), true) => {
+                    let text = format!(
+                        "{} (after the equivalent {name:?}: {:?})",
+                        failure.text, mutation.text
+                    );
+                    problems.push(Problem { text, ..failure });
+                }
+                (None, false) => {
+                    problems.push(self.step_problem(at, &format!("the change {name:?} passes")))
+                }
+                _ => {}
+            }
+        }
+        problems
     }
 
     /// Checks the right ways, the wrong ways, and the ways that trigger hints and dead ends.

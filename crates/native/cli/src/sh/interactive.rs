@@ -16,7 +16,7 @@ use super::keyboard::{Input, Keyboard, RawMode};
 use super::prompt::LineEditor;
 use super::{CommandSpinner, Downloads, editor, print_output, syntax};
 use crate::error::Result;
-use crate::output::{self, errln, outln};
+use crate::output::{self, errln, out, outln};
 use crate::session::{CONSOLE, SECOND_US, Session};
 
 /// How long after the last input a command runs as fast as possible, in virtual time.
@@ -54,6 +54,80 @@ pub(super) fn run(
         let prompt = shell.prompt(&session.borrow().cluster);
         let input = shell.read_input(&mut editor, &prompt)?;
         shell.send_input(&mut session.borrow_mut().cluster, input)?;
+    }
+}
+
+/// The prompt of a caller that reads some lines itself, as a drill reads `hint`. Without a terminal,
+/// the lines come from standard input, and are entered as a person would type them.
+pub(crate) struct LineSource {
+    shell: Shell,
+    editor: Option<LineEditor>,
+}
+
+impl LineSource {
+    pub(crate) fn new(cluster: &Rc<RefCell<InProcess>>, is_terminal: bool) -> Result<LineSource> {
+        let shared = cluster.clone();
+        let complete = move |line: &str, at| shared.borrow().complete(line, at);
+        let editor = is_terminal.then(|| LineEditor::new(complete)).transpose()?;
+        Ok(LineSource { shell: Shell::default(), editor })
+    }
+
+    /// Whether the next line begins a command.
+    pub(crate) fn is_idle(&self) -> bool {
+        self.shell.running.is_empty()
+    }
+
+    pub(crate) fn read(&mut self, cluster: &RefCell<InProcess>) -> Result<Input> {
+        let prompt = self.shell.prompt(&cluster.borrow());
+        if let Some(editor) = &mut self.editor {
+            return self.shell.read_input(editor, &prompt);
+        }
+
+        out!("{prompt}")?;
+        let line = std::io::stdin().lines().next().transpose();
+        let is_reading = cluster.borrow().lab().prompt(CONSOLE).1.is_reading;
+        Ok(match line.map_err(|error| format!("standard input: {error}"))? {
+            Some(line) if line == frame::CTRL_C => Input::Interrupt,
+            Some(line) => Input::Line(line),
+            None if is_reading || self.is_idle() => Input::EndOfFile,
+            None => Input::Interrupt,
+        })
+    }
+
+    /// Runs the cluster until the console needs more input.
+    pub(crate) fn enter(
+        &mut self,
+        cluster: &mut InProcess,
+        input: Input,
+        downloads: &mut Downloads,
+    ) -> Result<()> {
+        let shell = &mut self.shell;
+        let is_interrupt = matches!(input, Input::Interrupt);
+        shell.send_input(cluster, input)?;
+        if self.editor.is_some() {
+            return shell.run_command(cluster, downloads);
+        }
+
+        let began_us = cluster.lab().now();
+        loop {
+            cluster.run_until(cluster.lab().now() + STEP_US);
+            for event in cluster.take_events() {
+                shell.handle_event(cluster, event, downloads)?;
+            }
+            if shell.running.is_empty()
+                || shell.incomplete
+                || cluster.lab().prompt(CONSOLE).1.is_reading
+            {
+                return Ok(());
+            }
+            // No key can stop a command that runs for ever, such as a watch.
+            if cluster.lab().now() > began_us + 2 * FAST_US {
+                if is_interrupt {
+                    return Err("the command does not end".into());
+                }
+                return self.enter(cluster, Input::Interrupt, downloads);
+            }
+        }
     }
 }
 

@@ -26,8 +26,8 @@ use crate::session::{CONSOLE, SECOND_US, Session};
 use crate::{args, scenes};
 use copy::Copies;
 pub(crate) use download::Downloads;
+pub(crate) use interactive::LineSource;
 pub(crate) use keyboard::Input;
-pub(crate) use prompt::LineEditor;
 
 /// A script is stopped after this much virtual time.
 const SCRIPT_TIMEOUT_US: Micros = limits::SCRIPT_HOURS.max as Micros * 3_600 * SECOND_US;
@@ -142,11 +142,7 @@ fn read_script(file: Option<&Path>) -> Result<String, String> {
 
 /// Runs a script, prints its output as it appears, and returns its exit status. A script that
 /// reaches the time limit is interrupted and has no status.
-pub(crate) fn exec(
-    cluster: &mut InProcess,
-    script: &str,
-    downloads: &mut Downloads,
-) -> Result<Option<i32>> {
+fn exec(cluster: &mut InProcess, script: &str, downloads: &mut Downloads) -> Result<Option<i32>> {
     cluster.lab_mut().keep_raw_output();
     let exec = cluster.lab_mut().exec(CONSOLE, script)?;
     let mut spinner = CommandSpinner::new(cluster.lab().now());

@@ -14,7 +14,7 @@ const REPLAY_VARIABLE: &str = "ETCD_LAB_NO_FORK";
 /// `None` means that there was no child or that it died. The caller then runs the check itself, which
 /// also reports a panic in the usual way.
 #[cfg(unix)]
-pub(super) fn run_in_child(check: impl FnOnce() -> Vec<Problem>) -> Option<Vec<Problem>> {
+pub(crate) fn run_in_child(check: impl FnOnce() -> Vec<Problem>) -> Option<Vec<Problem>> {
     use std::io::{Read, Write};
     use std::panic::{AssertUnwindSafe, catch_unwind};
 
@@ -47,6 +47,6 @@ pub(super) fn run_in_child(check: impl FnOnce() -> Vec<Problem>) -> Option<Vec<P
 }
 
 #[cfg(not(unix))]
-pub(super) fn run_in_child(_: impl FnOnce() -> Vec<Problem>) -> Option<Vec<Problem>> {
+pub(crate) fn run_in_child(_: impl FnOnce() -> Vec<Problem>) -> Option<Vec<Problem>> {
     None
 }

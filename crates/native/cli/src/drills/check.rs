@@ -1,0 +1,204 @@
+//! `etcd-lab drills check`: runs each drill with its solutions, its wrong answers and the
+//! [mutations](crate::mutations) of its solution.
+
+use std::collections::BTreeSet;
+
+use clap::ArgMatches;
+use drills::Pattern;
+use frame::{Drill, PROFILES_COMPARED};
+use lab::{InProcess, Micros, attempt_drill, begin_drill, format_unmet_goals};
+use lesson::Problem;
+use proto::Profile;
+
+use crate::error::Result;
+use crate::mutations::{Setting, mutate};
+use crate::output::{Progress, outln};
+use crate::session::SECOND_US;
+use crate::{args, fork};
+
+/// The seeds that are used without `--seed`. Only the first runs the mutations.
+const SEEDS: [u64; 3] = [1, 2, 3];
+pub(super) const LINE_US_MAX: Micros = 120 * SECOND_US;
+/// A changed command may wait for input or for an event that never comes. It gets this much longer
+/// than the solution took.
+const CHANGE_EXTRA_US: Micros = 10 * SECOND_US;
+
+#[derive(Default)]
+struct Counts {
+    passed: usize,
+    failed: usize,
+    wrong: usize,
+    equivalents: usize,
+    changes: usize,
+    excused: usize,
+}
+
+pub(super) fn run(matches: &ArgMatches, patterns: &[&Pattern]) -> Result<u8> {
+    let seed = matches.get_one::<u64>("seed").filter(|seed| **seed != 0);
+    let seeds = seed.map_or(SEEDS.to_vec(), |seed| vec![*seed]);
+    let only = args::optional_text(matches, "profile");
+    let mutates = !matches.get_flag("quick");
+    let progress = Progress::bar(patterns.len() as u64, "drills");
+    let mut counts = Counts::default();
+
+    for pattern in patterns {
+        let mut releases = Vec::from_iter(pattern.releases.iter().map(String::as_str));
+        releases.retain(|it| only.map_or(PROFILES_COMPARED.contains(it), |only| only == *it));
+        // A drill for 3.3 alone would never be checked.
+        if releases.is_empty() && only.is_none() {
+            releases.push(pattern.choose_release(""));
+        }
+        let mut needed_excuses = BTreeSet::new();
+
+        for (seed, release) in
+            seeds.iter().flat_map(|seed| releases.iter().map(move |it| (*seed, *it)))
+        {
+            let mutates = mutates && seed == seeds[0];
+            let faults = Trial::begin(pattern, seed, release).map_or_else(
+                |error| vec![error],
+                |it| it.find_faults(mutates, &mut counts, &mut needed_excuses),
+            );
+            for fault in &faults {
+                outln!("FAILED  {} (profile {release}, seed {seed}): {fault}", pattern.id)?;
+            }
+            counts.passed += usize::from(faults.is_empty());
+            counts.failed += usize::from(!faults.is_empty());
+        }
+
+        let needless = pattern.excuses.keys().filter(|name| !needed_excuses.contains(*name));
+        for name in needless.filter(|_| mutates && only.is_none()) {
+            outln!("FAILED  {}: no mutation needs the excuse {name:?}", pattern.id)?;
+            counts.failed += 1;
+        }
+        progress.advance();
+    }
+
+    let Counts { passed, failed, wrong, equivalents, changes, excused } = counts;
+    if passed + failed == 0 {
+        return Err(
+            format!("no selected drill supports profile '{}'", only.unwrap_or_default()).into()
+        );
+    }
+    outln!(
+        "{passed} passed, {failed} failed; {wrong} wrong answers rejected; {equivalents} equivalents \
+         and {changes} changes tried, {excused} of them excused"
+    )?;
+    Ok(u8::from(failed > 0))
+}
+
+/// One drill with one seed in one release, and its session after the set-up.
+struct Trial<'p> {
+    pattern: &'p Pattern,
+    drill: Drill,
+    release: &'p str,
+    session: InProcess,
+}
+
+impl<'p> Trial<'p> {
+    fn begin(pattern: &'p Pattern, seed: u64, release: &'p str) -> Result<Trial<'p>, String> {
+        let drill = pattern.instantiate(seed);
+        let (session, evaluation) = begin_drill(&drill, release)?;
+        if evaluation.passes() {
+            return Err("it passes before anything is done".into());
+        }
+        Ok(Trial { pattern, drill, release, session })
+    }
+
+    /// Types an answer in a copy of the session. Returns the feedback, or `None` if it passes.
+    fn attempt(&mut self, template: &str, timeout_us: Micros) -> Option<String> {
+        let typed = self.pattern.values(self.drill.seed).fill_placeholders(template);
+        let attempt = |session: &mut InProcess| {
+            let text = match attempt_drill(session, &typed, timeout_us) {
+                Ok((evaluation, _)) if evaluation.passes() => return Vec::new(),
+                Ok((evaluation, None)) => format_unmet_goals(&evaluation),
+                Ok((evaluation, Some(error))) => {
+                    format!("{}; {error}", format_unmet_goals(&evaluation))
+                }
+                Err(error) => error,
+            };
+            vec![Problem { file: String::new(), line: 0, text }]
+        };
+        let mut feedback = fork::run_in_child(|| attempt(&mut self.session)).unwrap_or_else(|| {
+            let begun = begin_drill(&self.drill, self.release);
+            attempt(&mut begun.expect("the same set-up has succeeded before").0)
+        });
+        feedback.pop().map(|problem| problem.text)
+    }
+
+    fn find_faults(
+        mut self,
+        mutates: bool,
+        counts: &mut Counts,
+        needed_excuses: &mut BTreeSet<String>,
+    ) -> Vec<String> {
+        let pattern = self.pattern;
+        if let Some(feedback) = self.attempt(&pattern.solution, LINE_US_MAX) {
+            return vec![format!("its solution does not pass: {feedback}")];
+        }
+        let mut faults = self.check_listed_answers(counts);
+
+        let profile = Profile::parse(self.release).expect("the file's releases are valid");
+        let setting = Setting {
+            profile,
+            api: super::api_of(pattern),
+            has_other_endpoint: !self.drill.kubernetes && !pattern.setup.contains("ENDPOINTS"),
+        };
+        // The solution's own duration bounds that of its changes.
+        let (_, took_us) =
+            super::coverage::run_solution(&self.drill, self.release).unwrap_or_default();
+        for mutation in mutate(&pattern.solution, setting).into_iter().filter(|_| mutates) {
+            let timeout_us =
+                if mutation.is_equivalent { LINE_US_MAX } else { took_us + CHANGE_EXTRA_US };
+            let feedback = self.attempt(&mutation.text, timeout_us);
+            counts.equivalents += usize::from(mutation.is_equivalent);
+            counts.changes += usize::from(!mutation.is_equivalent);
+
+            let name = mutation.name;
+            if feedback.is_none() == mutation.is_equivalent {
+                continue;
+            } else if pattern.excuses.contains_key(&name) {
+                counts.excused += 1;
+                needed_excuses.insert(name);
+            } else if let Some(feedback) = feedback {
+                faults.push(format!(
+                    "the equivalent {name:?} fails: {:?}: {feedback}",
+                    mutation.text
+                ));
+            } else {
+                faults.push(format!("the change {name:?} passes: {:?}", mutation.text));
+            }
+        }
+        faults
+    }
+
+    /// Runs the alternatives, the wrong answers and the faulty command of a repair.
+    fn check_listed_answers(&mut self, counts: &mut Counts) -> Vec<String> {
+        let pattern = self.pattern;
+        let mut faults = Vec::new();
+        for typed in &pattern.alternatives {
+            let feedback = self.attempt(typed, LINE_US_MAX);
+            faults.extend(feedback.map(|it| format!("an alternative fails: {typed:?}: {it}")));
+        }
+        if !pattern.code.is_empty() && self.attempt(&pattern.code, CHANGE_EXTRA_US).is_none() {
+            faults.push("its code passes unchanged".into());
+        }
+
+        if pattern.wrong_attempts.is_empty() {
+            faults.push("it has no wrong way".into());
+        }
+        for wrong in &pattern.wrong_attempts {
+            let typed = &wrong.typed;
+            let reason = pattern.values(self.drill.seed).fill_placeholders(&wrong.reason);
+            match self.attempt(typed, LINE_US_MAX) {
+                None => faults.push(format!("a wrong way passes: {typed:?}")),
+                Some(got) if !got.contains(&reason) || got.contains("does not end") => {
+                    faults.push(format!(
+                        "a wrong way fails otherwise: {typed:?}: {got:?} without {reason:?}"
+                    ));
+                }
+                Some(_) => counts.wrong += 1,
+            }
+        }
+        faults
+    }
+}

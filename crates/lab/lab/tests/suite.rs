@@ -12,6 +12,7 @@ mod machine_session;
 mod machines;
 mod profiles;
 mod real_certificates;
+mod received;
 mod rust_api;
 mod services;
 mod terminal;

@@ -4,6 +4,7 @@
 
 mod authoring;
 mod dressed_scripts;
+mod drills;
 mod kubernetes;
 mod lessons;
 mod ports;

@@ -48,7 +48,7 @@ const PARTS: [(&str, &str, PartFn); 22] = [
     ),
     (
         "lessons",
-        "every step of every lesson, and every variant of the incidents and exams",
+        "every lesson, incident, exam and drill, with all variants and mutations",
         check_lessons,
     ),
     (
@@ -180,8 +180,16 @@ fn explore(workspace: &Workspace) -> Result<()> {
 
 /// The slow tests prove every lesson, but only one solution of each scenario.
 fn check_lessons(workspace: &Workspace) -> Result<()> {
-    let mut command = Command::new(lab_program(workspace)?);
-    run(command.args(["lessons", "check", "--seeds=1-20"]).current_dir(&workspace.root))
+    let program = lab_program(workspace)?;
+    for arguments in [
+        "lessons check --seeds=1-20",
+        "lessons check --seeds=1 --mutations",
+        "drills check",
+        "drills check --profile=3.3",
+    ] {
+        run(Command::new(&program).args(arguments.split(' ')).current_dir(&workspace.root))?;
+    }
+    Ok(())
 }
 
 /// `cargo xtask test` runs the same tests with a few rounds.

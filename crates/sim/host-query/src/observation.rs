@@ -207,6 +207,8 @@ pub enum ErrorKind {
     TlsMismatch,
     /// The server rejected the client's certificate.
     TlsAlert,
+    /// The same, because the certificate is not valid at the server's time.
+    TlsExpired,
     Other,
 }
 

@@ -10,7 +10,7 @@ use crate::{Sentence, Tone, fill};
 pub(crate) fn explain_tls<'f>(draft: &mut Draft<'f>, run: &'f Run, failed: &[&'f Call]) -> bool {
     let error_of = |call: &'f Call| match &call.answer {
         Some(Answer::Error {
-            kind: kind @ (ErrorKind::TlsMismatch | ErrorKind::TlsAlert),
+            kind: kind @ (ErrorKind::TlsMismatch | ErrorKind::TlsAlert | ErrorKind::TlsExpired),
             text,
         }) => Some((call, *kind, text)),
         _ => None,
@@ -44,7 +44,7 @@ pub(crate) fn explain_tls<'f>(draft: &mut Draft<'f>, run: &'f Run, failed: &[&'f
                     "{0} requires a client certificate, and the client presented none",
                     &[&name],
                 ),
-                Request::TlsFinished { .. } if error.contains("expired") => {
+                Request::TlsFinished { .. } if kind == ErrorKind::TlsExpired => {
                     let machine = call.socket.map_or(run.machine, |it| it.0);
                     draft.blame(&clock_faults(draft, [machine; 2], call.state.time_us));
                     fill(
@@ -67,7 +67,7 @@ pub(crate) fn explain_tls<'f>(draft: &mut Draft<'f>, run: &'f Run, failed: &[&'f
                     &[&name, &call.address],
                 ),
             };
-            (call, text, Some(error).filter(|_| kind == ErrorKind::TlsAlert))
+            (call, text, Some(error).filter(|_| kind != ErrorKind::TlsMismatch))
         }
         (None, None) => return false,
     };

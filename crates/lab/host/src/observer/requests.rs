@@ -11,6 +11,8 @@ use proto::{Code, Status, error, http, tls};
 const KEY_BYTES_MAX: usize = 256;
 const VALUE_BYTES_MAX: usize = 64;
 const COMPARISONS_MAX: usize = 16;
+/// Go's words for the TLS alert `certificate_expired`.
+const EXPIRED_ALERT: &str = "tls: expired certificate";
 
 fn decode<M: Message + Default>(bytes: &[u8]) -> M {
     M::decode(bytes).unwrap_or_default()
@@ -197,6 +199,7 @@ pub(super) fn parse_error(request: &Request, status: &Status) -> Answer {
         (error::member_not_found(), ErrorKind::MemberNotFound),
         (error::not_supported_for_learner(), ErrorKind::NotForLearner),
         (tls::closed(), ErrorKind::TlsMismatch),
+        (tls::alert(EXPIRED_ALERT), ErrorKind::TlsExpired),
     ];
     let kind = match known.into_iter().find(|(own, _)| own.message == status.message) {
         Some((_, kind)) => kind,

@@ -1,0 +1,146 @@
+//! `etcd-lab drills`: the built-in drills pass their mutations and cover both APIs, a teacher's own
+//! drills are checked in the same way, and a drill can be done at a prompt.
+
+use std::collections::BTreeSet;
+use std::io::Write;
+use std::process::Stdio;
+
+use crate::support::{TempDir, check_lessons, etcd_lab, run, run_line};
+
+const OWN_DRILL: &str = r#"[[drill]]
+id = "count"
+title = "Count"
+topic = "ranges"
+task = "List the keys under `{p}`."
+hint = "Use a prefix."
+solution = "etcdctl get {p} --prefix --keys-only"
+[[drill.goal]]
+text = "They are listed"
+check = "received(Range, prefix={p}, keys_only)"
+[[drill.wrong]]
+typed = "etcdctl get {p}"
+reason = "etcd received Range"
+"#;
+
+/// A directory with one file of drills.
+fn course_with(name: &str, drills: &str) -> TempDir {
+    let dir = TempDir::new(name);
+    std::fs::create_dir(dir.0.join("drills")).expect("a new directory");
+    dir.write("drills/own.toml", drills);
+    dir
+}
+
+fn try_drill(args: &[&str], typed: &str) -> (i32, String) {
+    let mut command = etcd_lab(&["drills", "try"]);
+    let mut child =
+        command.args(args).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
+    child.stdin.take().unwrap().write_all(typed.as_bytes()).unwrap();
+    let output = child.wait_with_output().unwrap();
+    (output.status.code().unwrap(), String::from_utf8_lossy(&output.stdout).into())
+}
+
+/// These two releases have every subcommand between them. `cargo xtask soak lessons` takes all.
+#[test]
+fn every_drill_passes_its_equivalents_and_fails_its_changes() {
+    for release in ["3.5", "3.7"] {
+        let (code, text, errors) = run_line(&format!("drills check --seed 1 --profile {release}"));
+        assert!(code == 0 && text.contains(" equivalents"), "{text}{errors}");
+    }
+}
+
+#[test]
+fn every_subcommand_and_flag_has_a_drill_or_a_reason() {
+    let (code, text, errors) = run_line("drills coverage");
+    assert_eq!(code, 0, "{text}{errors}");
+    let uncovered =
+        BTreeSet::from_iter(text.lines().filter_map(|it| it.strip_prefix("no drill: ")));
+
+    let rows = include_str!("drills_left_out.tsv").lines().filter(|line| !line.starts_with('#'));
+    let excused = BTreeSet::from_iter(rows.map(|row| row.split_once('\t').expect("a reason").0));
+    assert_eq!(Vec::from_iter(uncovered.difference(&excused)), [""; 0].each_ref(), "have no drill");
+    assert_eq!(Vec::from_iter(excused.difference(&uncovered)), [""; 0].each_ref(), "have a drill");
+}
+
+#[test]
+fn mutations_find_a_goal_that_is_too_lax_or_judges_spelling() {
+    let check = "received(Range, prefix={p}, keys_only)";
+    let excuse = "excuses = { \"get: drop --keys-only\" = \"Values do no harm.\" }\n[[drill.goal]]";
+    for (edits, finding) in [
+        (&[][..], "1 passed, 0 failed"),
+        (&[(", keys_only", "")], "the change \"get: drop --keys-only\" passes"),
+        (&[(", keys_only", ""), ("[[drill.goal]]", excuse)], "1 of them excused"),
+        (
+            &[(check, "received(Range, prefix={p}, keys_only) && ran(/get .* --prefix/)")],
+            "the equivalent \"flags first\" fails",
+        ),
+        (&[("hint =", "hnit =")], "own.toml:6: unknown field `hnit`"),
+        (&[(check, "received(Range, prefix {p})")], "is not a condition"),
+    ] {
+        let text =
+            edits.iter().fold(OWN_DRILL.to_string(), |text, (from, to)| text.replace(from, to));
+        let dir = course_with("own-drills", &text);
+        let mut command = etcd_lab(&["drills", "check", "--seed=1", "--profile=3.5", "--lessons"]);
+        let (_, output, errors) = run(command.arg(&dir.0));
+        assert!(format!("{output}{errors}").contains(finding), "{finding}: {output}{errors}");
+    }
+
+    let dir = course_with("own-drills", &OWN_DRILL.replace("[[drill.goal]]", excuse));
+    let (code, output, _) = run(etcd_lab(&["drills", "check", "--lessons"]).arg(&dir.0));
+    assert!(code == 1 && output.contains("no mutation needs the excuse"), "{output}");
+}
+
+#[test]
+fn a_teachers_exam_can_consist_of_drills() {
+    let dir = course_with("drill-exam", OWN_DRILL);
+    std::fs::create_dir_all(dir.0.join("exams/quiz")).expect("a new directory");
+    let exam = "minutes = 5\npass_percent = 50\ndrills = [\"count\"]\ntitle.en = \"Q\"\nsummary.en = \"Q\"\n";
+    dir.write("exams/quiz/exam.toml", exam);
+    let (code, text) = check_lessons(&dir.0, &[]);
+    assert!(code == 0 && text.contains("exams/quiz/count seed 5"), "{text}");
+
+    dir.write("exams/quiz/exam.toml", exam.replace("count", "cuont"));
+    let (code, text) = check_lessons(&dir.0, &[]);
+    assert!(code == 1 && text.contains("exam.toml:3: there is no drill cuont"), "{text}");
+}
+
+#[test]
+fn a_transaction_can_be_typed_line_by_line_at_the_prompt() {
+    let requests = "\nput /config/mail/29 quick\nput /config/mail/41 open\n\n\n";
+    for typed in
+        [format!("etcdctl txn <<END\n{requests}END\n"), format!("etcdctl txn -i\n{requests}")]
+    {
+        let (code, text) = try_drill(&["txn-both"], &typed);
+        assert!(code == 0 && text.contains("The usual way:"), "{text}");
+    }
+}
+
+#[test]
+fn a_set_has_five_drills_and_a_summary() {
+    let (code, text) = try_drill(&["--set"], &"hint\nskip\n".repeat(5));
+    assert!(code == 1 && text.contains("Drill 5 of 5"), "{text}");
+    assert_eq!(text.split_once("Summary").expect("a summary").1.matches("skipped").count(), 5);
+}
+
+#[test]
+fn no_word_of_a_look_ups_task_hints_or_feedback_is_its_answer() {
+    let lookups = lab::built_in_drills().iter().filter(|it| it.is_lookup());
+    let lookups =
+        lookups.filter(|it| it.goals.len() == 1 && it.topic != ::drills::Topic::Kubernetes);
+    for pattern in lookups {
+        let (_, start) = try_drill(&[&pattern.id], "");
+        let (code, text) = try_drill(&[&pattern.id], "echo x\nhint\nhint\n");
+        assert_eq!(code, 1, "{text}");
+
+        // The task itself may list the choices, such as the names of the members.
+        let split = |text: &str| {
+            BTreeSet::from_iter(
+                text.split([' ', '\n', '`', ',']).map(|it| it.trim_end_matches('.').to_string()),
+            )
+        };
+        let said = split(&text);
+        let asked = split(&start);
+        let guesses = said.difference(&asked).filter(|word| !word.contains('\''));
+        let typed = String::from_iter(guesses.map(|word| format!("echo '{word}'\n")));
+        assert_eq!(try_drill(&[&pattern.id], &typed).0, 1, "{}: {text}", pattern.id);
+    }
+}

@@ -17,6 +17,16 @@ pub(super) const VIEWS: [&str; 9] = [
 pub(super) const KUBERNETES_VIEWS: [&str; 4] =
     ["view-kubernetes", "registry-map", "registry-ledger", "registry-callers"];
 
+/// The screens that have one view and no tabs: a query, and a selector of the loaded view.
+pub(super) const SCREENS: [(&str, &str); 6] = [
+    ("puzzle=two-leaders", ".board[data-moves]"),
+    ("puzzle=figure-8", ".board[data-moves]"),
+    ("logs=1,2,4/1,2/1,2/1/1,3", ".whiteboard"),
+    ("story=6", ".story svg"),
+    ("story=membership-3", ".story svg"),
+    ("story=registry-2", ".story .key-square"),
+];
+
 const PLACES: [Place; 5] =
     [Place::Playground, Place::Lesson, Place::Presenting, Place::PresentedLesson, Place::Embedded];
 /// No lesson starts with seven members.
@@ -28,9 +38,9 @@ const CLUSTERS: [Cluster; 5] = [
     KUBERNETES,
 ];
 pub(super) const KUBERNETES: Cluster = Cluster { query: "scene=kubeadm-ha", lesson: Some("k12") };
-const WINDOWS: [(u32, u32); 4] = [(1366, 768), (390, 844), (1280, 720), (1920, 1080)];
-const LANGUAGES: [&str; 3] = ["en", "de", "zh"];
-const THEMES: [&str; 2] = ["light", "dark"];
+pub(super) const WINDOWS: [(u32, u32); 4] = [(1366, 768), (390, 844), (1280, 720), (1920, 1080)];
+pub(super) const LANGUAGES: [&str; 3] = ["en", "de", "zh"];
+pub(super) const THEMES: [&str; 2] = ["light", "dark"];
 
 /// The number of options of each choice, in the order of [`Case::from_options`].
 const OPTION_COUNTS: Options = [

@@ -15,7 +15,10 @@ use test_support::sampling_step;
 use xtask::gallery::{DIR_VARIABLE, FILTER_VARIABLE};
 
 use crate::words::select_language;
-use cases::{Case, KUBERNETES, KUBERNETES_VIEWS, Place, VIEWS, pairwise_cases};
+use cases::{
+    Case, KUBERNETES, KUBERNETES_VIEWS, LANGUAGES, Place, SCREENS, THEMES, VIEWS, WINDOWS,
+    pairwise_cases,
+};
 
 /// The test run opens every n-th session, with all its cases.
 const SAMPLING_STEP: usize = 6;
@@ -24,8 +27,12 @@ const FRAME_HEIGHT_PX: u32 = 640;
 const TEXT_PX_MIN: u32 = 12;
 const PROJECTED_TEXT_PX_MIN: u32 = 16;
 
+#[derive(Default)]
 struct Exhibit {
-    case: Case,
+    name: String,
+    is_on_phone: bool,
+    /// Its place on the sheets.
+    order: (bool, &'static str),
     faults: Vec<String>,
     /// Empty unless sheets are written.
     png_base64: String,
@@ -87,12 +94,16 @@ fn open_session(lab: &LabPage, case: &Case) {
     assert_eq!(lab.count(".tab-list button"), tabs, "cases.rs lists every view");
 }
 
+fn set_theme(lab: &LabPage, theme: &str) {
+    let features = json!([{"name": "prefers-color-scheme", "value": theme}]);
+    lab.call_cdp("Emulation.setEmulatedMedia", json!({"features": features}));
+}
+
 /// Returns the test id of the button that closes the case's explanation.
 fn show(lab: &LabPage, case: &Case) -> Option<&'static str> {
     let (width, height) = case.window;
     lab.resize(width, if case.place == Place::Embedded { FRAME_HEIGHT_PX } else { height });
-    let features = json!([{"name": "prefers-color-scheme", "value": case.theme}]);
-    lab.call_cdp("Emulation.setEmulatedMedia", json!({"features": features}));
+    set_theme(lab, case.theme);
     select_language(lab, case.language);
 
     // A lesson on a phone begins with its text.
@@ -127,10 +138,8 @@ fn show(lab: &LabPage, case: &Case) -> Option<&'static str> {
     Some(close)
 }
 
-fn find_faults(lab: &LabPage, case: &Case) -> Vec<String> {
-    // The larger minimum is for projectors, so it does not apply to a phone.
-    let is_projected = case.place.is_presented() && !case.is_on_phone();
-    let minimum_px = if is_projected { PROJECTED_TEXT_PX_MIN } else { TEXT_PX_MIN };
+/// Checks the shown page, and prints its faults.
+fn examine(lab: &LabPage, name: String, minimum_px: u32) -> Exhibit {
     let check = || {
         // Replies arrive in order, so this waits for the view's pending queries.
         lab.trace_hash();
@@ -138,31 +147,65 @@ fn find_faults(lab: &LabPage, case: &Case) -> Vec<String> {
         call_checker(lab, &format!("findFaults({minimum_px})"))
     };
     // Check again after a fault, because the view may not have measured its size yet.
-    if check().is_empty() { Vec::new() } else { check() }
+    let faults = if check().is_empty() { Vec::new() } else { check() };
+    println!("{name}: {}", if faults.is_empty() { "ok" } else { "FAILED" });
+    faults.iter().for_each(|fault| println!("    {fault}"));
+
+    let has_sheets = std::env::var_os(DIR_VARIABLE).is_some();
+    let shot = has_sheets.then(|| lab.call_cdp("Page.captureScreenshot", json!({})));
+    let png_base64 = shot.unwrap_or_default()["data"].as_str().unwrap_or_default().into();
+    Exhibit { name, faults, png_base64, ..Exhibit::default() }
+}
+
+/// Shows each screen without tabs in each window. The languages and themes take turns.
+fn examine_screens(is_wanted: &dyn Fn(&str) -> bool) -> Vec<Exhibit> {
+    let mut exhibits = Vec::new();
+    let screens = SCREENS.into_iter().enumerate().step_by(sampling_step(SAMPLING_STEP));
+    for (number, (query, view)) in screens {
+        let lab = LabPage::start();
+        for (turn, (width, height)) in (number..).zip(WINDOWS) {
+            let language = LANGUAGES[turn % LANGUAGES.len()];
+            let theme = THEMES[turn % THEMES.len()];
+            let name = format!("{} {width} {language} {theme}", query.replace('/', "_"));
+            if !is_wanted(&name) {
+                continue;
+            }
+
+            lab.resize(width, height);
+            set_theme(&lab, theme);
+            lab.open(&format!("?view=simple&language={language}&{query}"));
+            wait_for(&lab, view);
+            let exhibit = examine(&lab, name, TEXT_PX_MIN);
+            exhibits.push(Exhibit { is_on_phone: width < height, order: (true, "~"), ..exhibit });
+        }
+        lab.assert_clean();
+    }
+    exhibits
 }
 
 #[test]
 fn every_view_fits_wherever_it_is_shown() {
     let dir = std::env::var_os(DIR_VARIABLE).map(PathBuf::from);
     let filter = std::env::var(FILTER_VARIABLE).unwrap_or_default();
+    let is_wanted = |name: &str| filter.split_whitespace().all(|word| name.contains(word));
     let mut cases = pairwise_cases();
-    cases.retain(|case| filter.split_whitespace().all(|word| case.name().contains(word)));
-    assert!(!cases.is_empty(), "no case has the words {filter}");
+    cases.retain(|case| is_wanted(&case.name()));
 
-    let mut exhibits = Vec::new();
+    let mut exhibits = examine_screens(&is_wanted);
     let sessions = cases.chunk_by(|a, b| (a.place, a.cluster) == (b.place, b.cluster));
     for session in sessions.step_by(sampling_step(SAMPLING_STEP)) {
         let lab = LabPage::start();
         open_session(&lab, &session[0]);
         for case in session {
             let close = show(&lab, case);
-            let faults = find_faults(&lab, case);
-            println!("{}: {}", case.name(), if faults.is_empty() { "ok" } else { "FAILED" });
-            faults.iter().for_each(|fault| println!("    {fault}"));
-
-            let shot = dir.as_ref().map(|_| lab.call_cdp("Page.captureScreenshot", json!({})));
-            let png_base64 = shot.unwrap_or_default()["data"].as_str().unwrap_or_default().into();
-            exhibits.push(Exhibit { case: *case, faults, png_base64 });
+            // The larger minimum is for projectors, so it does not apply to a phone.
+            let is_projected = case.place.is_presented() && !case.is_on_phone();
+            let minimum_px = if is_projected { PROJECTED_TEXT_PX_MIN } else { TEXT_PX_MIN };
+            exhibits.push(Exhibit {
+                is_on_phone: case.is_on_phone(),
+                order: (case.is_explained, case.view),
+                ..examine(&lab, case.name(), minimum_px)
+            });
             if let Some(close) = close {
                 press(&lab, close);
             }
@@ -170,6 +213,7 @@ fn every_view_fits_wherever_it_is_shown() {
         lab.assert_clean();
     }
 
+    assert!(!exhibits.is_empty(), "no case has the words {filter}");
     if let Some(dir) = dir {
         sheets::write(&LabPage::start(), &dir, &exhibits);
     }

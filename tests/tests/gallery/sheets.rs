@@ -30,18 +30,18 @@ const DRAW: &str = "(async ([columns, rows, exhibits]) => {
 pub(super) fn write(lab: &LabPage, dir: &Path, exhibits: &[Exhibit]) {
     let _ = std::fs::remove_dir_all(dir);
     std::fs::create_dir_all(dir).expect("a writable directory");
-    for Exhibit { case, png_base64, .. } in exhibits {
+    for Exhibit { name, png_base64, .. } in exhibits {
         let png = golang::base64::decode_padded(png_base64).expect("base64");
-        std::fs::write(dir.join(case.name().replace(' ', "_") + ".png"), png).expect("a file");
+        std::fs::write(dir.join(name.replace(' ', "_") + ".png"), png).expect("a file");
     }
 
     lab.call_cdp("Page.navigate", json!({"url": "about:blank"}));
     lab.resize(SHEET_PX.0, SHEET_PX.1);
-    let (phones, others): (Vec<_>, Vec<_>) = exhibits.iter().partition(|it| it.case.is_on_phone());
+    let (phones, others): (Vec<_>, Vec<_>) = exhibits.iter().partition(|it| it.is_on_phone);
     for ((kind, columns, rows), mut exhibits) in KINDS.into_iter().zip([phones, others]) {
-        exhibits.sort_by_key(|it| (it.case.is_explained, it.case.view));
+        exhibits.sort_by_key(|it| it.order);
         for (number, sheet) in (1..).zip(exhibits.chunks(columns * rows)) {
-            let cells = sheet.iter().map(|it| json!([it.png_base64, it.case.name(), it.faults]));
+            let cells = sheet.iter().map(|it| json!([it.png_base64, it.name, it.faults]));
             lab.await_promise(DRAW, vec![json!(columns), json!(rows), cells.collect()]);
             lab.screenshot(&dir.join(format!("sheet-{kind}-{number}.png")));
         }

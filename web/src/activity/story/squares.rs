@@ -12,6 +12,9 @@ use frame::PairView;
 use std::rc::Rc;
 use yew::prelude::*;
 
+/// A wider picture is magnified, as the story's text is.
+const MAGNIFIED_FROM_PX: f64 = 1_320.0;
+
 #[derive(Properties, PartialEq)]
 pub(super) struct Props {
     /// Only used to re-render when the language changes.
@@ -32,7 +35,9 @@ pub(super) fn StorySquares(props: &Props) -> Html {
     let picture = use_memo((keys, props.story, (width, height), language), |(keys, story, ..)| {
         let mut history = history.borrow_mut();
         keys.iter().for_each(|keys| history.update(keys, story.phase == Phase::Before));
-        (Rc::new(history.draw(2 * width < 3 * height, &language)), history.describe(&language))
+        let scale = (f64::from(width) / MAGNIFIED_FROM_PX).max(1.0);
+        let size = (f64::from(width) / scale, f64::from(height) / scale);
+        (Rc::new(history.draw(size, &language)), history.describe(&language))
     });
     let (drawing, changes) = &*picture;
     let [right, bottom] = [drawing.width, drawing.height].map(format_coordinate);
@@ -42,6 +47,7 @@ pub(super) fn StorySquares(props: &Props) -> Html {
             <div
                 class="story-picture story-squares"
                 ref={node}
+                tabindex="0"
                 aria-busy={props.keys.is_none().to_string()}
             >
                 <svg

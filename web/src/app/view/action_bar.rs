@@ -63,18 +63,6 @@ pub(crate) fn ActionBar(props: &Props) -> Html {
                 </div>
             }
             <div class="verbs always">
-                { for props.next.map(|next| html! {
-                    <button
-                        key="next"
-                        class="primary present-next"
-                        disabled={next == NextAction::Wait}
-                        title={say("Next (\u{2192})")}
-                        data-testid="present-next"
-                        onclick={click_callback(&props.controller, advance_presentation)}
-                    >
-                        { say("Next") }
-                    </button>
-                }) }
                 { render_heal_button(props) }
                 <button
                     key="again"
@@ -88,6 +76,18 @@ pub(crate) fn ActionBar(props: &Props) -> Html {
                     <span>{ say("Replay") }</span>
                 </button>
                 <div key="more" class="more-actions">{ render_more_menu(props, member) }</div>
+                { for props.next.map(|next| html! {
+                    <button
+                        key="next"
+                        class="primary present-next"
+                        disabled={next == NextAction::Wait}
+                        title={say("Next (\u{2192})")}
+                        data-testid="present-next"
+                        onclick={click_callback(&props.controller, advance_presentation)}
+                    >
+                        { say("Next") }
+                    </button>
+                }) }
             </div>
         </div>
     }

@@ -24,6 +24,8 @@ impl KeyHistory {
         self.now = pairs.iter().map(|it| (it.key.clone(), it.mod_revision)).collect();
         if is_beginning || self.before.is_empty() {
             self.before.clone_from(&self.now);
+            // The set-up has added keys since the pitch was chosen.
+            self.squares.forget_spacing();
         }
         let entries = self.now.iter().map(|(key, revision)| Entry::new(key, 0, 1, *revision));
         self.squares.update(&KeyIndex::new(entries.collect()), 0.0);
@@ -39,7 +41,8 @@ impl KeyHistory {
             .collect()
     }
 
-    pub fn draw(&self, is_tall: bool, language: &Language) -> Drawing {
+    /// Draws for a box of this size. The drawing may be higher.
+    pub fn draw(&self, size: (f64, f64), language: &Language) -> Drawing {
         let owner = |key: &Vec<u8>| {
             let key = std::str::from_utf8(key).ok().filter(|it| it.contains("/default/"))?;
             let (name, _) = key.rsplit_once('-')?;
@@ -54,7 +57,6 @@ impl KeyHistory {
             marks.entry(key.clone()).or_insert(Mark::Present);
         }
         let emphasis = Emphasis { marks, owners: owners.into(), ..Emphasis::default() };
-        let size = if is_tall { (560.0, 560.0) } else { (900.0, 310.0) };
         self.squares.draw(size, &emphasis, f64::MAX, language)
     }
 

@@ -114,6 +114,11 @@ impl Squares {
         self.version += u64::from(has_changed);
     }
 
+    /// Lets the next drawing choose the distance between the squares again.
+    pub fn forget_spacing(&mut self) {
+        self.spacing.set(None);
+    }
+
     /// Gives a key that no longer exists an empty square, so that an explanation can show it.
     pub fn reserve(&mut self, key: &[u8]) {
         let Some(length) = key

@@ -81,7 +81,7 @@ fn an_election_a_lost_write_and_an_overwritten_entry_are_replayed() {
         The timers of m2 and m3 ran out at the same time. [(8, 8), (8, 8), (8, 8)]
         m2 started term 3 and asked for votes. [(8, 8), (8, 8), (8, 8)] m2-xm1 m2>m3
         m2 and m3 split the vote, so term 3 had no leader. [(8, 8), (8, 8), (8, 8)] m3>m2
-        The timer of m3 ran out next. [(8, 8), (8, 8), (8, 8)]
+        The timer of m3 ran out. [(8, 8), (8, 8), (8, 8)]
         m3 started term 4 and asked for votes. [(8, 8), (8, 8), (8, 8)] m3-xm1 m3>m2
         m3 won term 4 with its own vote and that of m2. [(8, 8), (8, 8), (8, 8)] m2>m3
 
@@ -100,7 +100,7 @@ fn an_election_a_lost_write_and_an_overwritten_entry_are_replayed() {
         m2 started term 3 and asked for votes. [(8, 8), (8, 8), (8, 8)] m2>m1 m2>m3
         m2 and m3 split the vote, so term 3 had no leader. [(8, 8), (8, 8), (8, 8)] m3>m2
         m1 learnt of term 3 from m2, and stepped down. [(8, 8), (8, 8), (8, 8)] m2>m1
-        The timer of m3 ran out next. [(8, 8), (8, 8), (8, 8)]
+        The timer of m3 ran out. [(8, 8), (8, 8), (8, 8)]
         m3 started term 4 and asked for votes. [(8, 8), (8, 8), (8, 8)] m3>m1 m3>m2
         m3 won term 4 with its own vote and that of m1. [(8, 8), (8, 8), (8, 8)] m1>m3
     "#]].assert_eq(&all.join("\n"));

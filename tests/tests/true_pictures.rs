@@ -140,8 +140,10 @@ fn find_falsehood(labels: &[(&str, &str)], member: &MemberView, all: &Frame) -> 
         ["note", "ballot", "votes", ..] => {
             !member.vote.is_empty() && text.chars().last() == member.vote.chars().last()
         }
+        // The note names the term in which the member has not voted.
         ["note", "ballot", ..] => {
-            member.vote.is_empty() || all.members.iter().any(|it| it.term > member.term)
+            let term = text.trim_start_matches(|it: char| !it.is_ascii_digit()).parse::<u64>();
+            term.is_ok_and(|it| it > member.term || (it == member.term && member.vote.is_empty()))
         }
         _ => true,
     };

@@ -43,6 +43,8 @@ pub(crate) struct ReplayState {
     wants_election: bool,
     /// A program or a lesson has acted, and would not press Next.
     is_unattended: bool,
+    /// The user has made a timer run out, in order to watch the election.
+    is_expected: bool,
     /// It has started by itself, and the user has not pressed any of its buttons.
     is_ignored: bool,
     shown: Option<ShownStep>,
@@ -216,6 +218,7 @@ impl ReplayState {
 
     /// A campaign that the user has started is replayed even if it fails.
     pub(crate) fn expect_campaign(&mut self, now: &Frame) {
+        self.is_expected = true;
         if now.speed == Speed::default() && self.awaits_recovery {
             self.facts = FactsQuery::Due(now.time_us + CAMPAIGN_US);
         }
@@ -288,7 +291,7 @@ impl ReplayState {
                     (self.is_unattended && !was_asked_for).then_some(ELECTION_STEP_MS)
                 };
                 self.last = Some(replay);
-                self.is_ignored = !was_asked_for;
+                self.is_ignored = !was_asked_for && !self.is_expected;
                 self.show(0, start, None);
             }
             ReplayEvent::UserActed => {
@@ -348,12 +351,15 @@ fn has_recovered(before: &Frame, now: &Frame) -> bool {
     else {
         return true;
     };
+    // A log can be as long as the leader's, and end with an entry of another term.
+    let last_entry =
+        |member: &MemberView| (member.last_index, member.cells.last().map(|it| it.term));
     let has_caught_up = |member: &MemberView| {
         let was = before.members.iter().find(|it| it.name == member.name);
         member.status == Status::Running
             && member.commit >= new.commit
             && was.is_none_or(|was| {
-                was.commit < old.commit && was.last_index != old.last_index || was.term < old.term
+                was.commit < old.commit && last_entry(was) != last_entry(old) || was.term < old.term
             })
     };
     now.members.iter().any(has_caught_up)

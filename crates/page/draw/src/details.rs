@@ -234,10 +234,10 @@ fn with_indexes(
     all
 }
 
-/// The words "election timeout" next to a member's ring, on a side where no link passes.
+/// The words "election timer" next to a member's ring, on a side where no link passes.
 fn draw_timer_label(slot: Slot, context: &Context) -> Vec<Item> {
     let layout = context.layout;
-    let label = context.language.say("election timeout");
+    let label = context.language.say("election timer");
     let lines: Vec<&str> = label.splitn(2, ' ').collect();
     let width = lines.iter().map(|line| Style::for_class("note").width(line)).fold(0.0, f64::max);
     let Point { x, y } = slot.at;

@@ -37,6 +37,9 @@ pub(crate) fn draw_slots(
             "pre-vote",
             texts(["{0} of {1} pre-votes needed", "{0} of {1} pre-votes", "{0}/{1} pre-votes"]),
         ),
+        Role::Leader => {
+            ("vote", texts(["won with {0} votes", "{0} of {1} votes", "{0}/{1} votes"]))
+        }
         _ => ("vote", texts(["{0} of {1} votes needed", "{0} of {1} votes", "{0}/{1} votes"])),
     };
     let mut variants = Vec::from(variants.map(|it| context.language.fill(it, &[&count, &needed])));
@@ -113,14 +116,14 @@ pub(crate) fn note(member: &MemberView, cluster: &Cluster, context: &Context) ->
         .filter(|it| *it >= member.term)?;
     let (class, variants) = match member.vote.as_str() {
         vote if vote.is_empty() || member.term < term => {
-            ("note ballot", texts(["has not voted", "not voted"]))
+            ("note ballot", texts(["no vote in term {2}", "none in t{2}"]))
         }
         _ => ("note ballot votes", texts(["voted for {0}", "for {1}"])),
     };
     Some((
         class,
         variants
-            .map(|it| context.language.fill(it, &[&member.vote, &initials(&member.vote)]))
+            .map(|it| context.language.fill(it, &[&member.vote, &initials(&member.vote), &term]))
             .into(),
     ))
 }

@@ -178,6 +178,17 @@ impl<'f> Draft<'f> {
         }
     }
 
+    /// Adds the last step to the summary, before the sentences of later steps.
+    pub(crate) fn conclude_last_step(&mut self) {
+        let Explanation { steps, summary, .. } = &mut self.out;
+        let Some(last) = steps.last().filter(|it| !summary.contains(&it.text)) else { return };
+        let is_later = |text: &Sentence| {
+            steps.iter().any(|it| it.text == *text && it.state.time_us > last.state.time_us)
+        };
+        let at = summary.iter().position(is_later).unwrap_or(summary.len());
+        summary.insert(at, last.text.clone());
+    }
+
     /// Adds the note for a cluster that has lost its quorum with exactly half of its voters.
     pub(crate) fn note_even_size(&mut self, supporters: usize, voters: usize) {
         if 2 * supporters == voters && voters > 2 {

@@ -4,59 +4,17 @@ use crate::interventions::{forced_timeouts, latency};
 use primitives::{Micros, Role};
 use timeline::facts::{
     CampaignTrigger, ClusterState, Facts, Fault, FaultKind, RaftDecision, RaftEvent, RaftFact,
-    Request, VoteRefusal, WriteKind,
+    Request, WriteKind,
 };
 use timeline::sequence::ProcessState;
 
 use crate::draft::{Draft, Probe};
 use crate::model::{Model, SLOW_DISK_US, faults_between, member_with_id, quorum_of, voters_of};
-use crate::{Mark, Message, Sentence, fill, format_seconds, member};
+use crate::rounds::{Round, TimerOrder, rounds, tell_rounds, timeout_us};
+use crate::{Mark, Message, Sentence, fill, member};
 
 /// A new leader repairs its followers' logs within this time.
 const REPAIR_US: Micros = 1_000_000;
-
-/// One request for votes or pre-votes, and its answers.
-struct Round<'f> {
-    campaign: &'f RaftFact,
-    term: u64,
-    is_pre_vote: bool,
-    trigger: CampaignTrigger,
-    answers: Vec<(&'f RaftFact, Option<VoteRefusal>)>,
-}
-
-impl Round<'_> {
-    fn candidate(&self) -> u16 {
-        self.campaign.member
-    }
-
-    fn time_us(&self) -> Micros {
-        self.campaign.state.time_us
-    }
-
-    /// The candidate and the members that gave it their vote up to a time.
-    fn granted(&self, until_us: Micros) -> Vec<u16> {
-        let candidate = self.candidate();
-        let granted = self.answers.iter().filter(|(fact, refusal)| {
-            refusal.is_none()
-                && fact.state.time_us <= until_us
-                && !fact.state.cuts.contains(&(fact.member, candidate))
-        });
-        [candidate].into_iter().chain(granted.map(|(fact, _)| fact.member)).collect()
-    }
-
-    fn needed(&self) -> usize {
-        quorum_of(&self.campaign.state.members[usize::from(self.candidate())])
-    }
-
-    fn votes(&self, until_us: Micros) -> Mark {
-        Mark::Votes {
-            candidate: self.candidate(),
-            granted: self.granted(until_us),
-            needed: self.needed(),
-            is_pre_vote: self.is_pre_vote,
-        }
-    }
-}
 
 pub(crate) fn is_win(fact: &RaftFact) -> bool {
     matches!(fact.event, RaftEvent::Decided(RaftDecision::Elected { .. }))
@@ -64,32 +22,6 @@ pub(crate) fn is_win(fact: &RaftFact) -> bool {
 
 fn cluster_of(fact: &RaftFact) -> u64 {
     fact.state.members[usize::from(fact.member)].cluster_id
-}
-
-fn rounds<'f>(facts: &[&'f RaftFact]) -> Vec<Round<'f>> {
-    let mut rounds: Vec<Round<'f>> = Vec::new();
-    for fact in facts {
-        match fact.event {
-            RaftEvent::Decided(RaftDecision::Campaigned { term, is_pre_vote, trigger }) => {
-                rounds.push(Round {
-                    campaign: fact,
-                    term,
-                    is_pre_vote,
-                    trigger,
-                    answers: Vec::new(),
-                });
-            }
-            RaftEvent::Decided(RaftDecision::Voted { candidate, term, is_pre_vote, refusal }) => {
-                let wanted = (member_with_id(&fact.state, candidate), term, is_pre_vote);
-                let round = rounds
-                    .iter_mut()
-                    .rfind(|it| (Some(it.candidate()), it.term, it.is_pre_vote) == wanted);
-                round.into_iter().for_each(|round| round.answers.push((fact, refusal)));
-            }
-            _ => {}
-        }
-    }
-    rounds
 }
 
 /// The leader with the highest term, unless it is paused or about to step down.
@@ -157,8 +89,8 @@ pub(crate) fn explain_leader(draft: &mut Draft<'_>, leader: u16) {
     let Some(root) = rounds.first() else {
         return draft.cannot_tell(fill("Its election is too long ago for the lab's record", &[]));
     };
-    tell_root_cause(draft, root, old_leader, win.state.time_us);
-    tell_rounds(draft, rounds, Some((leader, *term)), TimerOrder::First);
+    let order = tell_root_cause(draft, root, previous.map(|at| earlier[at]), win.state.time_us);
+    tell_rounds(draft, rounds, Some((leader, *term)), order);
     let by_vote = |fact: &RaftFact| {
         rounds.iter().any(|it| {
             it.answers.iter().any(|(answer, _)| {
@@ -173,7 +105,7 @@ pub(crate) fn explain_leader(draft: &mut Draft<'_>, leader: u16) {
         );
         inputs.into_iter().for_each(|line| draft.blame_line(Some(line)));
         tell_step_down(draft, fact);
-        draft.conclude(draft.out.steps[draft.out.steps.len() - 1].text.clone());
+        draft.conclude_last_step();
     }
     let voters: Vec<u16> = votes.iter().copied().filter(|it| *it != leader).collect();
     let needed = quorum_of(&win.state.members[usize::from(leader)]);
@@ -206,20 +138,23 @@ pub(crate) fn explain_leader(draft: &mut Draft<'_>, leader: u16) {
         .for_each(|fact| _ = member::tell_repair(draft, fact));
 }
 
-/// Tells why a member gave up on the old leader.
+/// Tells why a member gave up on the old leader, who won at `old_win`. Returns the place of its timer
+/// among those that ran out since that cause.
 fn tell_root_cause<'f>(
     draft: &mut Draft<'f>,
     root: &Round<'f>,
-    old_leader: Option<u16>,
+    old_win: Option<&RaftFact>,
     end_us: Micros,
-) {
+) -> TimerOrder {
     let facts = draft.facts;
     let candidate = root.candidate();
     let time_us = root.time_us();
     let state = &root.campaign.state;
-    let Some(old_leader) = old_leader else {
-        return draft.conclude(fill("The cluster had just started, without a leader", &[]));
+    let Some(old_win) = old_win else {
+        draft.conclude(fill("The cluster had just started, without a leader", &[]));
+        return TimerOrder::First;
     };
+    let old_leader = old_win.member;
     let removed = WriteKind::MemberRemove { id: state.members[usize::from(old_leader)].id };
     let removal =
         facts.writes.iter().rfind(|it| it.write.kind == removed && it.state.time_us <= time_us);
@@ -251,7 +186,7 @@ fn tell_root_cause<'f>(
             .main_step(&before, text)
             .typed(line)
             .message((old_leader, candidate), Message::Transfer);
-        return;
+        return TimerOrder::First;
     }
     let silence_us = timeout_us(draft, root).unwrap_or(0) + REPAIR_US;
     let find = |start_us, is_write| {
@@ -303,6 +238,16 @@ fn tell_root_cause<'f>(
             draft.tell_repairs(&blamed, end_us);
             let names: [&dyn std::fmt::Display; 2] =
                 [&draft.name(candidate), &draft.name(old_leader)];
+
+            // The candidate has missed that leader's election, so it never got its heartbeats.
+            let is_earlier = |it: &&Fault| it.state.time_us < old_win.state.time_us;
+            if candidate != old_leader && blamed.iter().all(is_earlier) {
+                let term = old_win.state.members[usize::from(old_leader)].term;
+                let text = fill("Meanwhile, {0} became the leader of term {1}", &[names[1], &term]);
+                draft.main_step(&old_win.state, text);
+                draft.conclude(fill("{0} got no heartbeats from {1}", &names));
+                return TimerOrder::Later;
+            }
             draft.conclude(if candidate == old_leader {
                 fill("So {0} lost its leadership, and had to campaign again", &names)
             } else {
@@ -314,262 +259,7 @@ fn tell_root_cause<'f>(
             &[&draft.name(candidate)],
         )),
     }
-}
-
-fn timeout_us(draft: &Draft<'_>, round: &Round<'_>) -> Option<Micros> {
-    let CampaignTrigger::Timer { timeout_ticks, .. } = round.trigger else { return None };
-    Some(Micros::from(timeout_ticks) * draft.facts.members[usize::from(round.candidate())].tick_us)
-}
-
-/// Tells the first round, the first that was refused, and the one that `won` a term. The others
-/// are only counted. `order` is that of the first round.
-fn tell_rounds<'f>(
-    draft: &mut Draft<'f>,
-    rounds: &[Round<'f>],
-    won: Option<(u16, u64)>,
-    order: TimerOrder,
-) {
-    let winning =
-        rounds.iter().rposition(|it| Some((it.candidate(), it.term)) == won && !it.is_pre_vote);
-    let last = winning.map(|at| {
-        let own_pre_vote =
-            rounds[..at].iter().rposition(|it| it.candidate() == rounds[at].candidate());
-        own_pre_vote.filter(|_| rounds[at].trigger == CampaignTrigger::PreVote).unwrap_or(at)
-    });
-    let failed = &rounds[..last.unwrap_or(rounds.len())];
-    if let Some(first) = failed.first() {
-        let rival = |round: &Round<'_>| {
-            let is_rival = |it: &&Round<'_>| {
-                !it.is_pre_vote && it.term == round.term && it.candidate() != round.candidate()
-            };
-            rounds
-                .iter()
-                .find(is_rival)
-                .filter(|it| !round.is_pre_vote && it.time_us().abs_diff(round.time_us()) < 50_000)
-        };
-        tell_timer(
-            draft,
-            first,
-            order,
-            rival(first).or(failed
-                .iter()
-                .find(|it| it.time_us() == first.time_us() && it.candidate() != first.candidate())),
-        );
-        let split = failed
-            .iter()
-            .filter(|it| Some(it.term) != won.map(|it| it.1))
-            .find_map(|it| Some((it, rival(it)?)));
-        let is_about_logs = |it: &&Round<'_>| {
-            it.answers.iter().any(|it| {
-                matches!(it.1, Some(VoteRefusal::OlderLastTerm | VoteRefusal::ShorterLog))
-            })
-        };
-        let told = failed.iter().find(is_about_logs).or(split.map(|it| it.0)).unwrap_or(first);
-        if last.is_none_or(|last| rounds[last].time_us() > told.time_us()) {
-            tell_request(draft, told);
-            match split.filter(|it| std::ptr::eq(it.0, told) && !is_about_logs(&told)) {
-                // Two candidates whose votes together are no quorum have not cost each other anything.
-                Some((one, other))
-                    if one.granted(Micros::MAX).len() + other.granted(Micros::MAX).len()
-                        < one.needed() => {}
-                Some((one, other)) => tell_split(draft, one, other),
-                None => tell_refusal(draft, told),
-            }
-        }
-        let retries = || {
-            failed.iter().filter(|it| {
-                it.candidate() == told.candidate()
-                    && it.time_us() > told.time_us()
-                    && it.trigger != CampaignTrigger::PreVote
-            })
-        };
-        if let Some(retry) = retries().next_back() {
-            let name = draft.name(retry.candidate());
-            let text = if retry.is_pre_vote {
-                fill("{0} kept asking for pre-votes, which leaves its term as it is", &[&name])
-            } else {
-                fill("{0} kept campaigning, and its term rose to {1}", &[&name, &retry.term])
-            };
-            draft.step(&retry.campaign.state, text).mark(retry.votes(Micros::MAX));
-        }
-    }
-    let (Some(last), Some(winning)) = (last, winning) else { return };
-    let is_told = failed.first().is_some_and(|it| it.time_us() == rounds[last].time_us());
-    if !is_told {
-        let tied = rounds[last + 1..].iter().find(|it| it.time_us() == rounds[last].time_us());
-        tell_timer(
-            draft,
-            &rounds[last],
-            if failed.is_empty() { order } else { TimerOrder::Next },
-            tied,
-        );
-    }
-    if last != winning && failed.is_empty() {
-        tell_request(draft, &rounds[last]);
-    }
-    tell_request(draft, &rounds[winning]);
-}
-
-/// When a timer ran out, compared with those of the other members.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum TimerOrder {
-    First,
-    Next,
-    /// Only one member's rounds are told.
-    Unknown,
-}
-
-/// `tied` is another member's round that began at the same tick.
-fn tell_timer(
-    draft: &mut Draft<'_>,
-    round: &Round<'_>,
-    order: TimerOrder,
-    tied: Option<&Round<'_>>,
-) {
-    let Some(timeout_us) = timeout_us(draft, round) else { return };
-    let first = round.candidate();
-    let name = draft.name(first);
-    let state = &round.campaign.state;
-    let (forced, faults): (Vec<u16>, Vec<&Fault>) =
-        forced_timeouts(draft.facts, round.time_us()).into_iter().unzip();
-    if forced.contains(&first) {
-        let text = match forced.len() {
-            1 => fill("You made the timer of {0} run out", &[&name]),
-            _ => fill("You made several timers run out at once: {0}", &[&draft.names(&forced)]),
-        };
-        faults.iter().for_each(|it| draft.blame_line(it.inputs.last()));
-        draft.main_step(state, text).typed(faults[0].inputs.last()).mark(round.votes(0));
-        return;
-    }
-
-    let text = match tied {
-        Some(tied) => fill(
-            "The timers of {0} and {1} ran out at the same time",
-            &[&name, &draft.name(tied.candidate())],
-        ),
-        // A member that starts skips most of its first timeout.
-        None if order == TimerOrder::First && round.time_us() < timeout_us => {
-            fill("The timer of {0} ran out first", &[&name])
-        }
-        None if order == TimerOrder::First => {
-            fill("The timer of {0} ran out first, after {1}", &[&name, &format_seconds(timeout_us)])
-        }
-        None if order == TimerOrder::Next => fill("The timer of {0} ran out next", &[&name]),
-        None => fill("The timer of {0} ran out", &[&name]),
-    };
-    let step = draft.step(state, text).mark(Mark::Race { first, timeout_us });
-    step.detail(fill(
-        "Each member waits for a heartbeat for a time that it chooses at random",
-        &[],
-    ));
-}
-
-fn tell_request(draft: &mut Draft<'_>, round: &Round<'_>) {
-    let candidate = round.candidate();
-    let name = draft.name(candidate);
-    let state = &round.campaign.state;
-    let text = if round.is_pre_vote {
-        fill("{0} asked whether it could win term {1}", &[&name, &round.term])
-    } else {
-        fill("{0} started term {1} and asked for votes", &[&name, &round.term])
-    };
-    let step = draft.step(state, text).mark(round.votes(0));
-    if round.is_pre_vote {
-        step.detail(fill(
-            "A pre-vote changes no term, so a member that cannot win disturbs no one",
-            &[],
-        ));
-    } else if round.trigger == CampaignTrigger::PreVote {
-        step.detail(fill("A quorum had granted its pre-vote", &[]));
-    }
-    for voter in voters_of(&state.members[usize::from(candidate)]) {
-        step.message((candidate, voter), Message::VoteRequest { is_pre_vote: round.is_pre_vote });
-    }
-}
-
-fn tell_split(draft: &mut Draft<'_>, one: &Round<'_>, other: &Round<'_>) {
-    let answers = || one.answers.iter().chain(&other.answers);
-    let state = answers()
-        .map(|it| &it.0.state)
-        .max_by_key(|it| it.time_us)
-        .unwrap_or(&other.campaign.state);
-    let text = fill(
-        "{0} and {1} split the vote, so term {2} had no leader",
-        &[&draft.name(one.candidate()), &draft.name(other.candidate()), &one.term],
-    );
-    let step = draft.main_step(state, text).detail(fill(
-        "Each member has one vote in a term, and a candidate gives it to itself",
-        &[],
-    ));
-    step.mark(one.votes(Micros::MAX)).mark(other.votes(Micros::MAX));
-    step.message(
-        (other.candidate(), one.candidate()),
-        Message::Refusal(fill("No: I have voted", &[])),
-    );
-}
-
-fn tell_refusal(draft: &mut Draft<'_>, round: &Round<'_>) {
-    let candidate = round.candidate();
-    let refusals = round.answers.iter().filter_map(|(fact, refusal)| Some((*fact, (*refusal)?)));
-    let is_about_logs =
-        |refusal| matches!(refusal, VoteRefusal::OlderLastTerm | VoteRefusal::ShorterLog);
-    let Some((fact, refusal)) = refusals.min_by_key(|(_, refusal)| !is_about_logs(*refusal)) else {
-        return;
-    };
-    let voter = fact.member;
-    let names: [&dyn std::fmt::Display; 2] = [&draft.name(voter), &draft.name(candidate)];
-    let [own, other] = [voter, candidate].map(|at| &fact.state.members[usize::from(at)]);
-    let (text, label) = match refusal {
-        VoteRefusal::ShorterLog => (
-            fill("{0} refused its vote: the log of {1} is behind", &names),
-            fill("No: I have entry {0}, you do not", &[&own.last_index]),
-        ),
-        VoteRefusal::OlderLastTerm => (
-            fill("{0} refused its vote: the last entry of {1} is from an older term", &names),
-            fill("No: my log is newer", &[]),
-        ),
-        VoteRefusal::AlreadyVoted { .. } => (
-            fill("{0} refused {1}: it had already voted in this term", &names),
-            fill("No: I have voted", &[]),
-        ),
-        VoteRefusal::StaleTerm => (
-            fill("{0} refused {1}: it was already in a later term", &names),
-            fill("No: your term is old", &[]),
-        ),
-        VoteRefusal::LeaderLease | VoteRefusal::HasLeader => (
-            fill("{0} did not vote for {1}: it had recently heard from a leader", &names),
-            fill("I have a leader", &[]),
-        ),
-    };
-    let step = if is_about_logs(refusal) {
-        draft.main_step(&fact.state, text)
-    } else {
-        draft.step(&fact.state, text)
-    };
-    step.mark(round.votes(Micros::MAX));
-    if refusal != VoteRefusal::LeaderLease {
-        step.message((voter, candidate), Message::Refusal(label));
-    }
-    if is_about_logs(refusal) {
-        step.detail(fill("A leader must have every committed entry: the election restriction, section 5.4.1 of the Raft paper", &[]));
-        step.mark(Mark::Entry {
-            member: voter,
-            index: own.last_index,
-            note: Some(fill("newer", &[])),
-        });
-        step.mark(match refusal {
-            VoteRefusal::ShorterLog => Mark::Entry {
-                member: candidate,
-                index: other.last_index + 1,
-                note: Some(fill("missing", &[])),
-            },
-            _ => Mark::Entry {
-                member: candidate,
-                index: other.last_index,
-                note: Some(fill("older", &[])),
-            },
-        });
-    }
+    TimerOrder::First
 }
 
 pub(crate) fn tell_step_down(draft: &mut Draft<'_>, fact: &RaftFact) {
@@ -600,7 +290,7 @@ pub(crate) fn tell_failed_campaigns(draft: &mut Draft<'_>, member: Option<u16>, 
     step_down.into_iter().for_each(|fact| tell_step_down(draft, fact));
     let mut rounds = rounds(&facts);
     rounds.retain(|round| is_own(round.candidate()));
-    tell_rounds(draft, &rounds, None, member.map_or(TimerOrder::First, |_| TimerOrder::Unknown));
+    tell_rounds(draft, &rounds, None, member.map_or(TimerOrder::First, |_| TimerOrder::Later));
 }
 
 fn explain_no_leader(draft: &mut Draft<'_>) {

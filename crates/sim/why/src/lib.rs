@@ -21,6 +21,7 @@ mod model;
 mod narration;
 mod replay;
 mod request;
+mod rounds;
 mod unavailable;
 
 use std::fmt::{self, Display};

@@ -36,9 +36,13 @@ pub(super) fn offer(entity: &Entity, state: &SessionState) -> (String, Vec<Choic
             .iter()
             .find(|it| it.name == *name)
             .map(|it| (name.clone(), member_choices(it, state))),
-        Entity::Flight { id, .. } => frame.flights.iter().find(|it| it.id == *id).map(|it| {
-            (draw::describe_message(it, frame, &current_language()), message_choices(it, frame))
-        }),
+        Entity::Flight { id, .. } => frame
+            .flights
+            .iter()
+            .find(|it| it.id == *id && (it.lost || it.arrives_us > frame.time_us))
+            .map(|it| {
+                (draw::describe_message(it, frame, &current_language()), message_choices(it, frame))
+            }),
         Entity::LinkHandle { from, to } => {
             Some((fill("Link between {0} and {1}", &[from, to]), link_choices(from, to, frame)))
         }
@@ -76,7 +80,8 @@ fn member_choices(member: &MemberView, state: &SessionState) -> Vec<Choice> {
     }
     if member.status == Status::Running && member.machine.is_empty() {
         let api = if frame.profile.starts_with("3.3") { "ETCDCTL_API=3 " } else { "" };
-        let line = format!("{api}etcdctl --endpoints={} put via {name}", member.client_endpoint);
+        let line =
+            format!("{api}etcdctl --endpoints={} put note via-{name}", member.client_endpoint);
         choices.push(choice(
             "write",
             texts("Write a key here"),
@@ -95,6 +100,11 @@ fn member_choices(member: &MemberView, state: &SessionState) -> Vec<Choice> {
         );
     } else if frame.members.len() > 1 {
         choices.push(choice("heal", texts("Heal the network"), Request::Act(Action::Heal)));
+    }
+
+    // The first screen has no other way to pause, and a cut-off leader steps down within a second or two.
+    if !frame.held && !state.is_manual() && !state.params.is_attached {
+        choices.push(choice("hold", texts("Pause the clock"), Request::Act(Action::Hold)));
     }
 
     // These take time, so they would show nothing while it is paused.

@@ -87,6 +87,10 @@ pub(crate) fn ClusterDiagram(props: &Props) -> Html {
         |(entity, (x, y, _))| {
             let anchor = (x / scene.width * width, y / scene.height * height);
             let (title, choices) = choices::offer(entity, &props.session.state());
+            // The message has arrived meanwhile.
+            if title.is_empty() {
+                return Html::default();
+            }
             html! {
                 <menu::Menu
                     key={entity.key()}

@@ -1,0 +1,373 @@
+//! The rounds of an election: whose timer ran out, who asked for votes, and why a round failed.
+
+use std::collections::BTreeSet;
+
+use primitives::Micros;
+use timeline::facts::{
+    CampaignTrigger, Fault, MemberState, RaftDecision, RaftEvent, RaftFact, VoteRefusal,
+};
+
+use crate::draft::Draft;
+use crate::interventions::forced_timeouts;
+use crate::model::{member_with_id, quorum_of, voters_of};
+use crate::{Mark, Message, fill, format_seconds};
+
+/// One request for votes or pre-votes, and its answers.
+pub(crate) struct Round<'f> {
+    pub(crate) campaign: &'f RaftFact,
+    term: u64,
+    is_pre_vote: bool,
+    pub(crate) trigger: CampaignTrigger,
+    pub(crate) answers: Vec<(&'f RaftFact, Option<VoteRefusal>)>,
+}
+
+impl Round<'_> {
+    pub(crate) fn candidate(&self) -> u16 {
+        self.campaign.member
+    }
+
+    pub(crate) fn time_us(&self) -> Micros {
+        self.campaign.state.time_us
+    }
+
+    /// The candidate and the members that gave it their vote up to a time.
+    fn granted(&self, until_us: Micros) -> Vec<u16> {
+        let candidate = self.candidate();
+        let granted = self.answers.iter().filter(|(fact, refusal)| {
+            refusal.is_none()
+                && fact.state.time_us <= until_us
+                && !fact.state.cuts.contains(&(fact.member, candidate))
+        });
+        [candidate].into_iter().chain(granted.map(|(fact, _)| fact.member)).collect()
+    }
+
+    fn needed(&self) -> usize {
+        quorum_of(&self.campaign.state.members[usize::from(self.candidate())])
+    }
+
+    fn votes(&self, until_us: Micros) -> Mark {
+        Mark::Votes {
+            candidate: self.candidate(),
+            granted: self.granted(until_us),
+            needed: self.needed(),
+            is_pre_vote: self.is_pre_vote,
+        }
+    }
+}
+
+pub(crate) fn rounds<'f>(facts: &[&'f RaftFact]) -> Vec<Round<'f>> {
+    let mut rounds: Vec<Round<'f>> = Vec::new();
+    for fact in facts {
+        match fact.event {
+            RaftEvent::Decided(RaftDecision::Campaigned { term, is_pre_vote, trigger }) => {
+                rounds.push(Round {
+                    campaign: fact,
+                    term,
+                    is_pre_vote,
+                    trigger,
+                    answers: Vec::new(),
+                });
+            }
+            RaftEvent::Decided(RaftDecision::Voted { candidate, term, is_pre_vote, refusal }) => {
+                let wanted = (member_with_id(&fact.state, candidate), term, is_pre_vote);
+                let round = rounds
+                    .iter_mut()
+                    .rfind(|it| (Some(it.candidate()), it.term, it.is_pre_vote) == wanted);
+                round.into_iter().for_each(|round| round.answers.push((fact, refusal)));
+            }
+            _ => {}
+        }
+    }
+    rounds
+}
+
+pub(crate) fn timeout_us(draft: &Draft<'_>, round: &Round<'_>) -> Option<Micros> {
+    let CampaignTrigger::Timer { timeout_ticks, .. } = round.trigger else { return None };
+    Some(Micros::from(timeout_ticks) * draft.facts.members[usize::from(round.candidate())].tick_us)
+}
+
+/// Tells the first round, the first that was refused, and the one that `won` a term. The others
+/// are only counted. `order` is that of the first round.
+pub(crate) fn tell_rounds<'f>(
+    draft: &mut Draft<'f>,
+    rounds: &[Round<'f>],
+    won: Option<(u16, u64)>,
+    order: TimerOrder,
+) {
+    let winning =
+        rounds.iter().rposition(|it| Some((it.candidate(), it.term)) == won && !it.is_pre_vote);
+    let last = winning.map(|at| {
+        let own_pre_vote =
+            rounds[..at].iter().rposition(|it| it.candidate() == rounds[at].candidate());
+        own_pre_vote.filter(|_| rounds[at].trigger == CampaignTrigger::PreVote).unwrap_or(at)
+    });
+    let failed = &rounds[..last.unwrap_or(rounds.len())];
+    if let Some(first) = failed.first() {
+        let rival = |round: &Round<'_>| {
+            let is_rival = |it: &&Round<'_>| {
+                !it.is_pre_vote && it.term == round.term && it.candidate() != round.candidate()
+            };
+            rounds
+                .iter()
+                .find(is_rival)
+                .filter(|it| !round.is_pre_vote && it.time_us().abs_diff(round.time_us()) < 50_000)
+        };
+        tell_timer(
+            draft,
+            first,
+            order,
+            rival(first).or(failed
+                .iter()
+                .find(|it| it.time_us() == first.time_us() && it.candidate() != first.candidate())),
+        );
+        let split = failed
+            .iter()
+            .filter(|it| Some(it.term) != won.map(|it| it.1))
+            .find_map(|it| Some((it, rival(it)?)));
+        let is_about_logs = |it: &&Round<'_>| {
+            it.answers.iter().any(|it| {
+                matches!(it.1, Some(VoteRefusal::OlderLastTerm | VoteRefusal::ShorterLog))
+            })
+        };
+        let told = failed.iter().find(is_about_logs).or(split.map(|it| it.0)).unwrap_or(first);
+        if last.is_none_or(|last| rounds[last].time_us() > told.time_us()) {
+            tell_request(draft, told);
+            match split.filter(|it| std::ptr::eq(it.0, told) && !is_about_logs(&told)) {
+                Some((one, _)) => {
+                    let is_in_term = |it: &&Round<'_>| !it.is_pre_vote && it.term == one.term;
+                    let others = rounds
+                        .iter()
+                        .filter(is_in_term)
+                        .filter(|it| it.candidate() != one.candidate());
+                    tell_split(draft, &Vec::from_iter([one].into_iter().chain(others)));
+                }
+                None => tell_refusal(draft, told),
+            }
+        }
+        let retries = || {
+            failed.iter().filter(|it| {
+                it.candidate() == told.candidate()
+                    && it.time_us() > told.time_us()
+                    && it.trigger != CampaignTrigger::PreVote
+            })
+        };
+        if let Some(retry) = retries().next_back() {
+            let name = draft.name(retry.candidate());
+            let text = if retry.is_pre_vote {
+                fill("{0} kept asking for pre-votes, which leaves its term as it is", &[&name])
+            } else {
+                fill("{0} kept campaigning, and its term rose to {1}", &[&name, &retry.term])
+            };
+            draft.step(&retry.campaign.state, text).mark(retry.votes(Micros::MAX));
+        }
+    }
+    let (Some(last), Some(winning)) = (last, winning) else { return };
+    let is_told = failed.first().is_some_and(|it| it.time_us() == rounds[last].time_us());
+    if !is_told {
+        let tied = rounds[last + 1..].iter().find(|it| it.time_us() == rounds[last].time_us());
+        tell_timer(
+            draft,
+            &rounds[last],
+            if failed.is_empty() { order } else { TimerOrder::Later },
+            tied,
+        );
+    }
+    if last != winning && failed.is_empty() {
+        tell_request(draft, &rounds[last]);
+    }
+    tell_request(draft, &rounds[winning]);
+}
+
+/// When a timer ran out, compared with those of the other members.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum TimerOrder {
+    First,
+    /// Another timer may have run out before it.
+    Later,
+}
+
+/// `tied` is another member's round that began at the same tick.
+fn tell_timer(
+    draft: &mut Draft<'_>,
+    round: &Round<'_>,
+    order: TimerOrder,
+    tied: Option<&Round<'_>>,
+) {
+    let Some(timeout_us) = timeout_us(draft, round) else { return };
+    let first = round.candidate();
+    let name = draft.name(first);
+    let state = &round.campaign.state;
+    let (forced, faults): (Vec<u16>, Vec<&Fault>) =
+        forced_timeouts(draft.facts, round.time_us()).into_iter().unzip();
+    if forced.contains(&first) {
+        let text = match forced.len() {
+            1 => fill("You made the timer of {0} run out", &[&name]),
+            _ => fill("You made several timers run out at once: {0}", &[&draft.names(&forced)]),
+        };
+        faults.iter().for_each(|it| draft.blame_line(it.inputs.last()));
+        draft.main_step(state, text).typed(faults[0].inputs.last()).mark(round.votes(0));
+        return;
+    }
+
+    let text = match tied {
+        Some(tied) => fill(
+            "The timers of {0} and {1} ran out at the same time",
+            &[&name, &draft.name(tied.candidate())],
+        ),
+        // A member that starts skips most of its first timeout.
+        None if order == TimerOrder::First && round.time_us() < timeout_us => {
+            fill("The timer of {0} ran out first", &[&name])
+        }
+        None if order == TimerOrder::First => {
+            fill("The timer of {0} ran out first, after {1}", &[&name, &format_seconds(timeout_us)])
+        }
+        None => fill("The timer of {0} ran out", &[&name]),
+    };
+    let step = draft.step(state, text).mark(Mark::Race { first, timeout_us });
+    step.detail(fill(
+        "Each member waits for a heartbeat for a time that it chooses at random",
+        &[],
+    ));
+}
+
+fn tell_request(draft: &mut Draft<'_>, round: &Round<'_>) {
+    let candidate = round.candidate();
+    let name = draft.name(candidate);
+    let state = &round.campaign.state;
+    let text = if round.is_pre_vote {
+        fill("{0} asked whether it could win term {1}", &[&name, &round.term])
+    } else {
+        fill("{0} started term {1} and asked for votes", &[&name, &round.term])
+    };
+    let step = draft.step(state, text).mark(round.votes(0));
+    if round.is_pre_vote {
+        step.detail(fill(
+            "A pre-vote changes no term, so a member that cannot win disturbs no one",
+            &[],
+        ));
+    } else if round.trigger == CampaignTrigger::PreVote {
+        step.detail(fill("A quorum had granted its pre-vote", &[]));
+    }
+    for voter in voters_of(&state.members[usize::from(candidate)]) {
+        step.message((candidate, voter), Message::VoteRequest { is_pre_vote: round.is_pre_vote });
+    }
+}
+
+/// `rivals` are at least two rounds of one term.
+fn tell_split(draft: &mut Draft<'_>, rivals: &[&Round<'_>]) {
+    let [one, other, ..] = rivals else { return };
+    // Candidates whose votes together are no quorum have not cost each other anything.
+    if rivals.iter().map(|it| it.granted(Micros::MAX).len()).sum::<usize>() < one.needed() {
+        return;
+    }
+
+    let answers = rivals.iter().flat_map(|it| &it.answers).map(|it| &it.0.state);
+    let state = answers.max_by_key(|it| it.time_us).unwrap_or(&other.campaign.state);
+    let mut candidates = Vec::from_iter(rivals.iter().map(|it| it.candidate()));
+    let last = draft.name(candidates.pop().unwrap_or_default());
+    let text = fill(
+        "{0} and {1} split the vote, so term {2} had no leader",
+        &[&draft.names(&candidates), &last, &one.term],
+    );
+    let ignored = ignored_note(draft, rivals);
+
+    let step = draft.main_step(state, text).detail(fill(
+        "Each member has one vote in a term, and a candidate gives it to itself",
+        &[],
+    ));
+    step.marks.extend(rivals.iter().map(|it| it.votes(Micros::MAX)));
+    step.message(
+        (other.candidate(), one.candidate()),
+        Message::Refusal(fill("No: I have voted", &[])),
+    );
+    step.marks.extend(ignored);
+}
+
+/// Names the members that have ignored every request of these rounds. They send no answer that a step
+/// could show.
+fn ignored_note(draft: &Draft<'_>, rounds: &[&Round<'_>]) -> Option<Mark> {
+    let answers = || rounds.iter().flat_map(|it| &it.answers);
+    let has_ignored = |member: &u16| {
+        answers()
+            .filter(|it| it.0.member == *member)
+            .all(|it| it.1 == Some(VoteRefusal::LeaderLease))
+    };
+    let members = BTreeSet::from_iter(answers().map(|it| it.0.member).filter(has_ignored));
+    let names = draft.names(&Vec::from_iter(members));
+    let text =
+        fill("{0} did not answer: a leader and its followers ignore requests for votes", &[&names]);
+    (!names.is_empty()).then_some(Mark::Caption(text))
+}
+
+fn tell_refusal(draft: &mut Draft<'_>, round: &Round<'_>) {
+    let candidate = round.candidate();
+    let refusals = round.answers.iter().filter_map(|(fact, refusal)| Some((*fact, (*refusal)?)));
+    let is_about_logs =
+        |refusal| matches!(refusal, VoteRefusal::OlderLastTerm | VoteRefusal::ShorterLog);
+    let Some((fact, refusal)) = refusals.min_by_key(|(_, refusal)| !is_about_logs(*refusal)) else {
+        return;
+    };
+    let voter = fact.member;
+    let names: [&dyn std::fmt::Display; 2] = [&draft.name(voter), &draft.name(candidate)];
+    let [own, other] = [voter, candidate].map(|at| &fact.state.members[usize::from(at)]);
+    let (text, label) = match refusal {
+        VoteRefusal::ShorterLog => (
+            fill("{0} refused its vote: the log of {1} is behind", &names),
+            fill("No: my log is longer", &[]),
+        ),
+        VoteRefusal::OlderLastTerm => (
+            fill("{0} refused its vote: the last entry of {1} is from an older term", &names),
+            fill("No: my log is newer", &[]),
+        ),
+        VoteRefusal::AlreadyVoted { .. } => (
+            fill("{0} refused {1}: it had already voted in this term", &names),
+            fill("No: I have voted", &[]),
+        ),
+        VoteRefusal::StaleTerm => (
+            fill("{0} refused {1}: it was already in a later term", &names),
+            fill("No: your term is old", &[]),
+        ),
+        VoteRefusal::LeaderLease | VoteRefusal::HasLeader => (
+            fill("{0} did not vote for {1}: it had recently heard from a leader", &names),
+            fill("I have a leader", &[]),
+        ),
+    };
+    let ignored = ignored_note(draft, &[round]);
+    let step = if is_about_logs(refusal) {
+        draft.main_step(&fact.state, text)
+    } else {
+        draft.step(&fact.state, text)
+    };
+    step.mark(round.votes(Micros::MAX));
+    if refusal != VoteRefusal::LeaderLease {
+        step.marks.extend(ignored);
+        step.message((voter, candidate), Message::Refusal(label));
+    }
+    if is_about_logs(refusal) {
+        // The cells show only indexes, which may be the same.
+        let last_term =
+            |it: &MemberState| fill("from term {0}", &[&it.term_at(it.last_index).unwrap_or(0)]);
+        step.detail(fill("A leader must have every committed entry: the election restriction, section 5.4.1 of the Raft paper", &[]));
+        step.mark(Mark::Entry {
+            member: voter,
+            index: own.last_index,
+            note: Some(if refusal == VoteRefusal::ShorterLog {
+                fill("newer", &[])
+            } else {
+                last_term(own)
+            }),
+        });
+        step.mark(match refusal {
+            VoteRefusal::ShorterLog => Mark::Entry {
+                member: candidate,
+                index: other.last_index + 1,
+                note: Some(fill("missing", &[])),
+            },
+            _ => Mark::Entry {
+                member: candidate,
+                index: other.last_index,
+                note: Some(last_term(other)),
+            },
+        });
+    }
+}

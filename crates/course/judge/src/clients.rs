@@ -123,7 +123,11 @@ impl Call {
         };
 
         let attempt = describe(last);
+        let has_failed = last.name == "Txn" && values(last, "response.succeeded").next().is_none();
         Some(match (is_request, values(last, "error").next()) {
+            (true, None) if has_failed => {
+                fill("etcd received {0}, and its comparison was false", &[&attempt])
+            }
             (true, Some("")) => fill("etcd has not answered {0}", &[&attempt]),
             (true, Some(error)) => fill("etcd refused {0}: {1}", &[&attempt, &error]),
             (true, None) => {

@@ -61,6 +61,11 @@ impl Check {
                     }
                 }
                 reasons.dedup();
+
+                // Such alternatives are forms of one request, and each describes the same attempt.
+                let mut is_about_clients = false;
+                self.visit_calls(&mut |call| is_about_clients |= call.is_about_clients());
+                reasons.truncate(if is_about_clients { 1 } else { usize::MAX });
                 Err(reasons
                     .into_iter()
                     .rev()

@@ -13,6 +13,8 @@ use crate::reasons::abbreviate;
 const ANSWER_FILE: &str = "/root/answer.txt";
 /// The shell's status for a line that is not a command, such as a bare number.
 const NOT_FOUND_STATUS: i32 = 127;
+/// Stands for an output that was not kept.
+const TOO_LONG: &str = "\u{2026}";
 const ANSWER_CHARS_MAX: usize = 80;
 
 /// A text that may be the answer.
@@ -38,10 +40,8 @@ fn candidate_of(result: &CommandResult) -> Candidate {
         return Candidate { text: result.line.clone(), origin: Origin::Bare };
     }
 
-    // etcdctl logs warnings as lines of JSON on standard error.
-    let lines = result.output.split_inclusive('\n').filter(|line| !line.starts_with("{\"level\""));
     let origin = if is_literal_echo(&result.line) { Origin::Stated } else { Origin::Printed };
-    Candidate { text: lines.collect(), origin }
+    Candidate { text: result.stdout.clone().unwrap_or_else(|| TOO_LONG.into()), origin }
 }
 
 /// Oldest first. The file comes after the last command that names it.

@@ -258,8 +258,18 @@ fn fake_situation(look: &KeyQuery) -> CheckContext {
         ],
         cuts: vec![("m1".into(), "m2".into())],
         results: vec![
-            CommandResult { line: "etcdctl get a".into(), code: 0, output: "a\nBob\n".into() },
-            CommandResult { line: "etcdctl gte a".into(), code: 1, output: "Error: x\n".into() },
+            CommandResult {
+                line: "etcdctl get a".into(),
+                code: 0,
+                output: "a\nBob\n".into(),
+                stdout: None,
+            },
+            CommandResult {
+                line: "etcdctl gte a".into(),
+                code: 1,
+                output: "Error: x\n".into(),
+                stdout: None,
+            },
         ],
         saved: vec![("rev".into(), Value::Number(5)), ("who".into(), Value::Text("m2".into()))],
         elsewhere: vec![

@@ -395,6 +395,9 @@ impl Lab {
                     let room = KEPT_OUTPUT_BYTES.saturating_sub(output.len());
                     output.extend_from_slice(&text[..text.len().min(room)]);
                 }
+                if let Some(step) = self.step.as_mut().filter(|_| !stderr) {
+                    step.record_stdout(exec, &text);
+                }
                 if let Some(raw) = &mut self.raw_output {
                     raw.push(RawOutput { stderr, bytes: text.clone() });
                 }

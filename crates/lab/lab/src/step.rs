@@ -25,6 +25,8 @@ pub(crate) struct StepState {
     lines: BTreeMap<u64, String>,
     /// How much of a pasted block's output belongs to its commands that have ended.
     recorded_bytes: BTreeMap<u64, usize>,
+    /// The beginning of each running command's standard output.
+    stdouts: BTreeMap<u64, Vec<u8>>,
     /// The line that the next one continues.
     unfinished: Option<u64>,
     results: Vec<CommandResult>,
@@ -40,6 +42,15 @@ impl StepState {
         };
         self.lines.insert(first, whole.clone());
         self.lines.insert(exec, whole);
+    }
+
+    pub(crate) fn record_stdout(&mut self, exec: u64, bytes: &[u8]) {
+        if self.lines.contains_key(&exec) {
+            let stdout = self.stdouts.entry(exec).or_default();
+            // One more byte marks it as too long.
+            let room = RESULT_BEGINNING_BYTES + 1 - stdout.len();
+            stdout.extend(&bytes[..bytes.len().min(room)]);
+        }
     }
 
     pub(crate) fn mark_incomplete(&mut self, exec: u64) {
@@ -63,7 +74,9 @@ impl StepState {
             self.results.remove(0);
         }
 
-        self.results.push(CommandResult { line, code, output });
+        let stdout = self.stdouts.remove(&exec).unwrap_or_default();
+        let stdout = (stdout.len() <= RESULT_BEGINNING_BYTES).then(|| decode_lossy(&stdout));
+        self.results.push(CommandResult { line, code, output, stdout });
         let mut bytes: usize = self.results.iter().map(|result| result.output.len()).sum();
         for result in &mut self.results {
             if bytes <= RESULTS_BYTES_MAX {
@@ -101,6 +114,7 @@ impl Lab {
             saved: None,
             lines: BTreeMap::new(),
             recorded_bytes: BTreeMap::new(),
+            stdouts: BTreeMap::new(),
             unfinished: None,
             results: Vec::new(),
         });

@@ -166,6 +166,7 @@ fn a_reason_describes_the_attempt_without_the_answer_or_a_password() {
 fn an_answer_is_printed_or_typed_and_a_list_of_guesses_does_not_pass() {
     for (lines, reason) in [
         ("etcdctl get a --print-value-only\nls /", ""),
+        ("echo warning >&2; etcdctl get a --print-value-only", ""),
         ("echo 42", ""),
         ("42", ""),
         ("lab answer answer 42\netcdctl get a", ""),

@@ -245,10 +245,10 @@ impl Invocation {
             let (name, altered) = match item.clone() {
                 Item::Subcommand(_) => continue,
                 Item::Argument(word) if word == "--" => (word, None),
-                Item::Argument(word) => (word.clone(), Some(Item::Argument(word + "1"))),
+                Item::Argument(word) => (word.clone(), Some(Item::Argument(alter(word)))),
                 Item::Flag { flag, value, is_global } => {
-                    let alter = |value| Item::Flag { flag, value: Some(value + "1"), is_global };
-                    (format!("--{}", flag.name), value.map(alter))
+                    let with = |value| Item::Flag { flag, value: Some(alter(value)), is_global };
+                    (format!("--{}", flag.name), value.map(with))
                 }
             };
             for (verb, replacement) in
@@ -305,6 +305,12 @@ fn starts_command(line: &str) -> bool {
         "create", "mod", "lease", "done", "fi",
     ]
     .contains(&first)
+}
+
+/// Appends a digit to a word's value. Without quotes it would become part of a variable's name.
+fn alter(word: String) -> String {
+    let digit = if word.contains('$') { "'1'" } else { "1" };
+    word + digit
 }
 
 fn replace(text: &str, span: Range<usize>, with: &str) -> String {

@@ -121,6 +121,8 @@ pub struct CommandResult {
     pub line: String,
     pub code: i32,
     pub output: String,
+    /// Its standard output alone, unless that is longer than [`RESULT_BEGINNING_BYTES`].
+    pub stdout: Option<String>,
 }
 
 /// The result of evaluating a step.

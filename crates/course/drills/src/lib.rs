@@ -64,7 +64,7 @@ impl Pattern {
         let goal = |goal: &GoalPattern| Goal {
             text: fill(&goal.text),
             check: fill(&goal.check),
-            because: String::new(),
+            because: fill(&goal.feedback),
         };
         let api = match self.api {
             Api::V2 => 2,

@@ -83,6 +83,9 @@ pub struct GoalPattern {
     pub text: String,
     /// In the language of crate `judge`.
     pub check: String,
+    /// Replaces the check's own reason, where that is obscure or gives the answer away.
+    #[serde(default)]
+    pub feedback: String,
 }
 
 impl GoalPattern {

@@ -15,6 +15,7 @@ const SIGNS: [&str; 8] = ["!=", "!~", "<=", ">=", "=", "~", "<", ">"];
 /// Requests that etcdctl sends in addition to those of its command.
 const INCIDENTAL: [&str; 2] = ["Authenticate", "LeaseKeepAlive"];
 const ATTEMPT_CHARS_MAX: usize = 200;
+const MASK: &str = "***";
 
 /// One condition, such as `key=/a`, `limit>=2` or `!prev_kv`.
 pub(crate) struct Condition<'c> {
@@ -122,14 +123,18 @@ impl Call {
             });
         };
 
-        let attempt = describe(last);
+        let attempt = self.describe(last);
         let has_failed = last.name == "Txn" && values(last, "response.succeeded").next().is_none();
         Some(match (is_request, values(last, "error").next()) {
             (true, None) if has_failed => {
                 fill("etcd received {0}, and its comparison was false", &[&attempt])
             }
-            (true, Some("")) => fill("etcd has not answered {0}", &[&attempt]),
+            (true, Some("")) => fill("etcd has not answered {0} yet", &[&attempt]),
             (true, Some(error)) => fill("etcd refused {0}: {1}", &[&attempt, &error]),
+            // A request of another method may well be a right step towards another goal.
+            (true, None) if named.is_none() => {
+                fill("etcd received {0}, but not yet the request for this goal", &[&attempt])
+            }
             (true, None) => {
                 fill("etcd received {0}, which is not what the task asks for", &[&attempt])
             }
@@ -140,34 +145,41 @@ impl Call {
 
     /// The reason for a negated call that matches.
     pub(crate) fn forbidden_event_reason(&self, facts: &Facts<'_>) -> Option<Sentence> {
-        let attempt = describe(self.matching_events(facts).last()?);
+        let attempt = self.describe(self.matching_events(facts).last()?);
         Some(if self.function == Function::Received {
             fill("etcd received {0}, which the task does not allow", &[&attempt])
         } else {
             fill("you ran {0}, which the task does not allow", &[&attempt])
         })
     }
+
+    /// The endpoint is left out unless it matters to the check.
+    fn describe(&self, event: &ClientEvent) -> String {
+        describe(event, self.args[1..].iter().any(|it| it.starts_with("endpoint")))
+    }
 }
 
-/// One line, without passwords: `Put (key: a, value: 1)` or `etcdctl put a 1 --prev-kv`.
-fn describe(event: &ClientEvent) -> String {
-    let is_secret = |name: &str| name.to_ascii_lowercase().contains("password");
-    let fields = event.fields.iter().filter(|(name, _)| !is_secret(name));
+/// One line with passwords masked: `Put (key: a, value: 1)` or `etcdctl put a 1 --prev-kv`.
+fn describe(event: &ClientEvent, has_endpoint: bool) -> String {
+    let is_login = |name: &str| name.starts_with("user") || event.name == "user add";
+    let shown = |name: &str, value: &str| match value.split_once(':') {
+        _ if name.to_ascii_lowercase().contains("password") && value != "true" => MASK.into(),
+        Some((user, _)) if is_login(name) => format!("{user}:{MASK}"),
+        _ if value.is_empty() => "\"\"".into(),
+        _ => value.to_string(),
+    };
+    let fields = event.fields.iter();
 
     let text = if event.kind == ClientEventKind::Request {
-        let user = values(event, "user").map(|user| format!("user: {user}"));
-        let parts = fields.map(|(name, value)| format!("{name}: {value}"));
-        let parts = Vec::from_iter(parts.chain(user)).join(", ");
-        format!("{} ({parts})", event.name).replace(" ()", "")
+        let is_shown = |name: &str| name == "user" || (name == "endpoint" && has_endpoint);
+        let fields = fields.chain(event.context.iter().filter(|(name, _)| is_shown(name)));
+        let parts = fields.map(|(name, value)| format!("{name}: {}", shown(name, value)));
+        format!("{} ({})", event.name, Vec::from_iter(parts).join(", ")).replace(" ()", "")
     } else {
-        let has_login = |name: &str| name.starts_with("user") || event.name == "user add";
-        let word = |(name, value): &(String, String)| {
-            let value = value.split(':').next().filter(|_| has_login(name)).unwrap_or(value);
-            match (name.as_str(), value) {
-                ("arg", _) => format!(" {value}"),
-                (_, "true") => format!(" --{name}"),
-                _ => format!(" --{name}={value}"),
-            }
+        let word = |(name, value): &(String, String)| match (name.as_str(), shown(name, value)) {
+            ("arg", value) => format!(" {value}"),
+            (_, value) if value == "true" => format!(" --{name}"),
+            (_, value) => format!(" --{name}={value}"),
         };
         let tool = values(event, "tool").next().unwrap_or_default();
         format!("{tool} {}{}", event.name, String::from_iter(fields.map(word)))

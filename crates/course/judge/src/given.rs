@@ -70,8 +70,12 @@ pub(crate) fn check(facts: &Facts<'_>, is_right: &dyn Fn(&Value) -> bool) -> Res
     }
 
     let Some(last) = all.last() else { return Err(fill("you have not given an answer", &[])) };
+    let text = last.text.trim();
+    let is_one_word = text != TOO_LONG && !text.contains(char::is_whitespace);
     Err(if last.origin != Origin::Printed {
-        fill("{0} is not the answer", &[&abbreviate(last.text.trim(), ANSWER_CHARS_MAX)])
+        fill("{0} is not the answer", &[&abbreviate(text, ANSWER_CHARS_MAX)])
+    } else if is_one_word && text.chars().count() <= ANSWER_CHARS_MAX {
+        fill("the last output, {0}, is not just the answer", &[&text])
     } else {
         fill("the last output is not just the answer; print only the answer, or type it", &[])
     })

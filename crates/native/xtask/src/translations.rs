@@ -178,7 +178,7 @@ fn extract_from_drills(toml: &str) -> Vec<(usize, String)> {
     let mut found = Vec::new();
     let mut at = 0;
     for line in toml.split_inclusive('\n') {
-        if let Some(("title" | "task" | "nudge" | "hint" | "note" | "text", quoted)) =
+        if let Some(("title" | "task" | "nudge" | "hint" | "note" | "text" | "feedback", quoted)) =
             line.split_once(" = ")
         {
             found.extend(serde_json::from_str(quoted).ok().map(|text| (at, text)));

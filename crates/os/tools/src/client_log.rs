@@ -1,4 +1,5 @@
-//! The recent commands and calls of a machine's etcdctl and etcdutl processes.
+//! The recent commands and calls of a machine's etcdctl and etcdutl processes, and curl's requests
+//! to the v2 API.
 //!
 //! Only goal checks read it, so it cannot affect a run. Messages are kept encoded, because most are
 //! never looked at.

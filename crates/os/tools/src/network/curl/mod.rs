@@ -16,6 +16,7 @@ use prost::Message;
 use proto::Metadata;
 use proto::http::{Header, METHOD, Request, Response, header};
 
+use crate::client_log::{ClientLog, LoggedCall};
 use crate::network::connect::{is_port_open, with_timeout};
 use crate::network::internet;
 use crate::network::url::{Syntax, Url, UrlError};
@@ -241,11 +242,28 @@ impl Transfer<'_> {
             }
         };
         let message = Bytes::from(request.encode_to_vec());
-        if streams {
+        let logged = request.target.starts_with("/v2/").then(|| {
+            let log = process.kernel.extensions().get_or_default::<ClientLog>();
+            log.add_call(LoggedCall {
+                time_us: process.kernel.now_us(),
+                address: address.clone(),
+                method: METHOD,
+                user: None,
+                is_tls: url.is_secure,
+                request: message.clone(),
+                response: None,
+            })
+        });
+
+        let outcome = if streams {
             self.stream_response(url, &address, metadata, message).await
         } else {
             self.call(url, &address, metadata, message).await
+        };
+        if let (Some(logged), Ok(Ok(response))) = (logged, &outcome) {
+            logged.borrow_mut().set_response(Ok(&response.encode_to_vec().into()));
         }
+        outcome
     }
 
     fn build_request(&self, url: &Url) -> Request {

@@ -16,7 +16,7 @@ use crate::{Api, Pattern, Topic};
 const INTERVALS: [usize; 5] = [3, 8, 20, 50, 120];
 
 /// How many drills of each basic topic a learner does before this pattern's topic begins.
-fn basics_needed(pattern: &Pattern) -> usize {
+pub(crate) fn basics_needed(pattern: &Pattern) -> usize {
     match (pattern.api, pattern.topic) {
         (Api::V2, _) => 3,
         (_, Topic::PutGet | Topic::Ranges | Topic::Deletes) => 0,
@@ -44,6 +44,17 @@ pub(crate) fn lessons_teaching(topic: Topic) -> &'static [&'static str] {
         Topic::Kubernetes => &["k2", "k3", "k5", "k11", "k14"],
         Topic::V2Tree | Topic::V2Ttl | Topic::V2Admin => &["p1"],
     }
+}
+
+/// Whether one of the lessons with these ids teaches the pattern's topic.
+pub(crate) fn is_taught(pattern: &Pattern, lessons: &[String]) -> bool {
+    lessons.iter().any(|id| lessons_teaching(pattern.topic).contains(&id.as_str()))
+}
+
+/// The pattern's place in a random order.
+pub(crate) fn random_rank(pattern: &Pattern, seed: u64) -> u64 {
+    let mixed = hash_id(&pattern.id).rotate_left(17) ^ seed.wrapping_mul(0x9e37_79b9_7f4a_7c15);
+    mixed.wrapping_mul(0xbf58_476d_1ce4_e5b9) >> 20
 }
 
 /// The learner's progress on a pattern.
@@ -115,9 +126,7 @@ pub(crate) fn next_after_lessons<'p>(
     seed: u64,
     lessons: &[String],
 ) -> Option<&'p Pattern> {
-    let is_taught = |progress: &PatternProgress<'_>| {
-        lessons.iter().any(|id| lessons_teaching(progress.pattern.topic).contains(&id.as_str()))
-    };
+    let is_taught = |progress: &PatternProgress<'_>| is_taught(progress.pattern, lessons);
     let mut standings = progress_by_pattern(patterns, query);
     if standings.iter().any(|progress| progress.level.is_none() && is_taught(progress)) {
         standings.retain(|progress| progress.level.is_some() || is_taught(progress));
@@ -144,11 +153,7 @@ fn choose_pattern<'p>(
     seed: u64,
 ) -> Option<&'p Pattern> {
     let last = query.results.last().map(|result| result.drill.as_str());
-    let random_rank = |pattern: &Pattern| {
-        hash_id(&pattern.id).rotate_left(17) ^ seed.wrapping_mul(0x9e37_79b9_7f4a_7c15)
-    };
-    let random_rank =
-        |pattern: &Pattern| random_rank(pattern).wrapping_mul(0xbf58_476d_1ce4_e5b9) >> 20;
+    let random_rank = |pattern: &Pattern| random_rank(pattern, seed);
     let due = standings.iter().filter(|progress| progress.is_due());
     // The longest overdue first.
     let due =
@@ -202,7 +207,7 @@ mod tests {
     use super::*;
     use host_query::DrillResult;
 
-    static PATTERNS: LazyLock<Vec<Pattern>> = LazyLock::new(crate::built_in_patterns);
+    static PATTERNS: LazyLock<Vec<Pattern>> = LazyLock::new(crate::tests::built_in_patterns);
 
     fn find_pattern(id: &str) -> Option<&'static Pattern> {
         PATTERNS.iter().find(|pattern| pattern.id == id)
@@ -234,10 +239,8 @@ mod tests {
                 host_query::DrillResult { drill: pattern.id.clone(), outcome: DrillOutcome::Clean };
             query.results.push(result);
         }
-        assert_eq!(
-            seen.len(),
-            PATTERNS.iter().filter(|it| it.topic == crate::Topic::Certificates).count()
-        );
+        let is_wanted = |it: &&Pattern| it.topic == Topic::Certificates && it.works_in("3.7");
+        assert_eq!(seen.len(), PATTERNS.iter().filter(is_wanted).count());
         assert!(next_of_topic(&PATTERNS, &query, 1, "no such topic").is_none());
     }
 

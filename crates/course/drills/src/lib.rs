@@ -8,6 +8,8 @@
 mod choose;
 mod file;
 mod pattern;
+mod sets;
+mod strength;
 mod values;
 
 use host_query::{Drill, DrillPreferences, DrillQuery, DrillReply, Goal, Step};
@@ -17,6 +19,8 @@ pub use pattern::{
     Api, EXAM_ANSWER_NOTE, EXAM_UNMET_MESSAGE, GoalPattern, Kind, Pattern, Topic, View,
     WrongAttempt,
 };
+pub use sets::Focus;
+pub use strength::{Attempt, Command, INTERVALS_DAYS, Knowledge, Strength, Subject};
 pub use values::Values;
 
 /// Starts a Kubernetes cluster of one node.
@@ -130,13 +134,19 @@ pub fn handle_request(patterns: &[Pattern], request: &DrillQuery) -> Result<Dril
     })
 }
 
-/// The drills of `lessons/drills/`.
 #[cfg(test)]
-fn built_in_patterns() -> Vec<Pattern> {
-    let dir = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../lessons/drills");
-    let mut paths = Vec::from_iter(std::fs::read_dir(dir).unwrap().map(|it| it.unwrap().path()));
-    paths.retain(|path| path.extension().is_some_and(|it| it == "toml"));
-    paths.sort();
-    let parse = |path| parse_file(&std::fs::read_to_string(path).unwrap(), &|_| None).unwrap();
-    paths.iter().flat_map(parse).collect()
+mod tests {
+    use super::*;
+
+    /// The drills of `lessons/drills/`.
+    #[expect(clippy::disallowed_methods, reason = "the tests read the built-in drills")]
+    pub(crate) fn built_in_patterns() -> Vec<Pattern> {
+        let dir = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../lessons/drills");
+        let mut paths =
+            Vec::from_iter(std::fs::read_dir(dir).unwrap().map(|it| it.unwrap().path()));
+        paths.retain(|path| path.extension().is_some_and(|it| it == "toml"));
+        paths.sort();
+        let parse = |path| parse_file(&std::fs::read_to_string(path).unwrap(), &|_| None).unwrap();
+        paths.iter().flat_map(parse).collect()
+    }
 }

@@ -274,12 +274,13 @@ fn view_identity(question: &[KeyQueryRange]) -> Option<(&[u8], bool, bool)> {
     question.first().map(|look| (look.key.as_slice(), look.as_tree, look.limit == 1))
 }
 
-/// The id and revision of the member that would be asked: the leader of the highest term or, without
+/// The id and progress of the member that would be asked: the leader of the highest term or, without
 /// one, the running one that applied most. While they are unchanged, so are the keys.
 fn store_version(frame: &Frame) -> [u64; 2] {
     let running = frame.members.iter().filter(|member| member.status == Status::Running);
     let rank = |member: &&MemberView| (member.role == Role::Leader, member.term, member.applied);
-    running.max_by_key(rank).map_or([0, 0], |best| [best.id, best.revision as u64])
+    // A v2 write changes only the applied index.
+    running.max_by_key(rank).map_or([0, 0], |best| [best.id, best.revision as u64 + best.applied])
 }
 
 #[cfg(test)]

@@ -2,6 +2,7 @@
 //! the grid; the row that the keyboard acts on is its active descendant.
 
 pub(crate) mod row;
+mod v2_tree;
 
 use super::{KeyResults, KeysEvent, Keyspace, Kind, Row, Viewport, store_version};
 use crate::browser::dom::element_by_testid;
@@ -41,11 +42,19 @@ struct Props {
     epoch: u64,
     is_shown: bool,
     lesson_prefix: Option<ByIdentity<String>>,
+    /// The session's options switch API v2 on.
+    serves_v2: bool,
 }
 
 pub(crate) fn render(ViewContext { session, state, is_shown, .. }: ViewContext<'_>) -> Html {
     let lesson_prefix = state.subjects.key_prefix.clone();
-    html! { <KeysTab epoch={session.epoch()} {session} {is_shown} {lesson_prefix} /> }
+    let options = &state.params.options;
+    let serves_v2 = match options.profile.as_str() {
+        "3.3" => true,
+        "3.4" | "3.5" => options.v2,
+        _ => false,
+    };
+    html! { <KeysTab epoch={session.epoch()} {session} {is_shown} {lesson_prefix} {serves_v2} /> }
 }
 
 /// The panel's state. Handlers read it here, because several keys may be pressed between two renders.
@@ -85,9 +94,10 @@ fn KeysTab(props: &Props) -> Html {
         panel.reduce(KeysEvent::LessonPrefix(it.as_deref().cloned()))
     });
 
-    let query = KeyQuery { ranges: panel.keys().query_ranges(), ..KeyQuery::default() };
+    let query = KeyQuery { ranges: panel.keys().query_ranges(), v2: true, ..KeyQuery::default() };
     let polled =
         use_report(&props.session, props.epoch, SCHEDULE, props.is_shown.then(|| query.clone()));
+    let reply = polled.report.clone();
     use_memo(polled.report.filter(|_| polled.is_current).map(ByIdentity), |reply| {
         if let Some(ByIdentity(reply)) = reply {
             let frame = &props.session.state().frame;
@@ -95,9 +105,22 @@ fn KeysTab(props: &Props) -> Html {
         }
     });
 
+    // A member on a machine has its own flags, so v2 keys can exist without the option.
+    let nodes = reply.as_deref().and_then(Option::as_deref).map_or(&[][..], |it| &it.v2);
+    let has_v2 = props.serves_v2 || !nodes.is_empty();
     html! {
         if props.is_shown {
-            <KeyPanel session={props.session.clone()} keys={ByIdentity(panel.keys())} {panel} />
+            <div class="stores" data-v2={has_v2.to_string()}>
+                <section hidden={!has_v2} data-testid="keys-v2">
+                    { v2_tree::render(nodes) }
+                </section>
+                <section>
+                    <h3 hidden={!has_v2}>
+                        { say("v3 store") }{ " " }<span>{ say("a sorted list of keys") }</span>
+                    </h3>
+                    <KeyPanel session={props.session.clone()} keys={ByIdentity(panel.keys())} {panel} />
+                </section>
+            </div>
         } else {
             <span hidden=true />
         }

@@ -19,6 +19,7 @@ const boot = (globalThis.etcdlabBoot = {
   spawnConductor,
   spawnInspector,
   fetchCheats,
+  fetchDrills: () => fetchBytes('./lessons/drills.bin'),
   fetchLessons,
   fetchLibrary: () => fetchBytes('./lessons/library.bin'),
   fetchPractice: () => fetchIndex('catalogue', './lessons/practice.bin'),
@@ -116,7 +117,7 @@ function neededModules() {
   const machines = hasKubernetes ? ['kube'] : ['console', 'tools'];
   if (boot.attached) return ['ui'];
   if (location.hash.startsWith('#s=') || has('course', 'drill', 'incident', 'exam', 'assignment')) return ['ui', 'shared', 'later', 'lab'];
-  if (has('story', 'lesson', 'puzzle', 'logs')) return ['ui', 'shared', 'later', 'lab', ...machines];
+  if (has('story', 'lesson', 'puzzle', 'logs', 'practice')) return ['ui', 'shared', 'later', 'lab', ...machines];
   return ['ui', 'lab', ...machines, 'shared', 'later'];
 }
 

@@ -59,6 +59,7 @@ async function load(url) {
 /** @param {Report} report */
 function supplyLessons({ files, missing }) {
   boot.fetchLessons = async (file) => files.get(file || 'lessons/index.bin') ?? Promise.reject(failure('NoLessons'));
+  boot.fetchDrills = () => boot.fetchLessons('lessons/drills.bin');
   boot.fetchLibrary = () => boot.fetchLessons('lessons/library.bin');
   boot.fetchPractice = () => boot.fetchLessons('lessons/practice.bin');
   // Pruning would delete the uploads of the sessions that this page cannot see.

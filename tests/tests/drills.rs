@@ -1,9 +1,11 @@
-//! Browser tests of drills: the panel, switching sessions, and saved progress. The drills' own
+//! Browser tests of drills: the practice page, the panel, switching sessions, and saved progress. The drills' own
 //! goals are tested natively.
 
 use etcd_lab_tests::browser::{Key, LabPage, TypingData};
-use etcd_lab_tests::user::{console_blocks, enter_line, enter_ok, tab_to};
+use etcd_lab_tests::user::{console_blocks, enter_line, enter_ok, has_focus, tab_to};
 use serde_json::{Value, json};
+
+use crate::gallery::find_faults_of_page;
 
 /// Waits until a drill's goals are shown.
 fn wait_for_goals(lab: &LabPage) {
@@ -34,10 +36,14 @@ fn a_drill_has_its_own_cluster_and_leaving_restores_the_session() {
     lab.click("[data-testid=drill-next]");
     wait_for_goals(&lab);
     assert_eq!(console_blocks(&lab).len(), 0, "what ran before is not shown");
-    assert!(lab.text("[data-testid=drill-goals]").to_lowercase().contains("not yet: "));
+    let reasons = "[data-testid=drill-goals] .reason:not([hidden])";
+    assert_eq!(lab.count(reasons), 0, "there is no feedback before an attempt");
     // The drill is chosen at random. It may use the v2 API or a degraded cluster.
     let (_, output) = enter_line(&lab, "ETCDCTL_API=3 etcdctl get mine");
     assert!(!output.contains("kept"), "the drill's cluster is its own: {output}");
+    lab.wait_until("feedback", || {
+        lab.text("[data-testid=drill-goals]").to_lowercase().contains("not yet: ")
+    });
     lab.click("[data-testid=drill-leave]");
     lab.wait_until("the first session", || console_blocks(&lab).len() == before);
     assert_eq!(enter_ok(&lab, "etcdctl get mine --print-value-only; echo $MINE"), "kept\n1\n");
@@ -114,4 +120,102 @@ fn a_drill_fits_a_phone_screen() {
     enter_ok(&lab, "etcdctl endpoint status --cluster -w table > status.txt");
     lab.wait_until("the pass", || has_passed(&lab));
     lab.assert_clean();
+}
+
+/// Waits until the set's drill with this number is open, and returns its solution.
+fn wait_for_set_drill(lab: &LabPage, number: usize) -> String {
+    let css = format!("[data-passed=false] [data-testid=drill-set][data-number='{number}']");
+    lab.wait_until(&css, || lab.count(&css) == 1 && has_focus(lab, "#console-input"));
+    let solution =
+        lab.eval("return document.querySelector('.drill .model-solution pre').textContent");
+    solution.as_str().expect("a text").into()
+}
+
+#[test]
+fn a_set_of_five_needs_no_mouse_survives_a_reload_and_shows_in_the_grid() {
+    let lab = LabPage::start();
+    lab.open("?practice");
+    lab.wait_until("the grid", || has_focus(&lab, "[data-testid=drill-next]"));
+    assert_eq!(lab.count("[data-strength]:not([data-strength=new])"), 0);
+    tab_to(&lab, "[data-api=v3] [data-command=put]");
+    lab.type_keys(Key::Enter);
+
+    for number in 1..=5 {
+        let mut solution = wait_for_set_drill(&lab, number);
+        if number == 3 {
+            lab.reload();
+            solution = wait_for_set_drill(&lab, number);
+        }
+        for line in solution.lines() {
+            lab.type_keys(TypingData::from(line) + Key::Enter);
+        }
+        lab.wait_until("the pass", || has_passed(&lab));
+        assert!(lab.text("[data-testid=drill-usual]").contains("etcdctl"));
+        // An Enter right after the pass is taken for a part of the command.
+        lab.await_promise("new Promise((done) => setTimeout(done, 600, true))", vec![]);
+        lab.type_keys(Key::Enter);
+    }
+
+    lab.wait_until("the summary", || {
+        lab.count("[data-testid=practice-summary] li") == 5
+            && has_focus(&lab, "[data-testid=drill-next]")
+    });
+    assert!(lab.text("[data-testid=practice-summary]").contains("5 of 5"));
+    tab_to(&lab, "[data-testid=drill-practice]");
+    lab.type_keys(Key::Enter);
+    lab.wait_until("the strength", || {
+        lab.count("[data-api=v3] [data-command=put][data-strength=passed]") == 1
+    });
+    assert_eq!(lab.count("[data-api=v2] [data-command=set][data-strength=new]"), 1);
+    lab.assert_clean();
+}
+
+#[test]
+fn a_lookup_hides_its_answer_and_takes_it_in_a_field() {
+    let lab = LabPage::start();
+    lab.open("?drill=who-leads&seed=1");
+    wait_for_goals(&lab);
+    assert!(!lab.text("[data-testid=stage]").contains("is the leader"));
+
+    let leader = lab.attribute("[data-testid=member][data-role=leader]", "data-name");
+    lab.click("[data-testid=lesson-answer]");
+    lab.type_keys(TypingData::from(leader.expect("a leader").as_str()) + Key::Enter);
+    lab.wait_until("the pass", || has_passed(&lab));
+    assert!(lab.text("[data-testid=drill]").contains("without help"));
+    lab.assert_clean();
+}
+
+#[test]
+fn a_v2_drill_picks_its_release_and_keys_shows_the_v2_tree() {
+    let lab = LabPage::start();
+    lab.open("?drill=v2-set&seed=1&profile=3.7");
+    wait_for_goals(&lab);
+    let link = lab.eval("return etcdlab.link()");
+    assert!(link.as_str().is_some_and(|link| link.contains("profile=3.5")), "{link}");
+
+    lab.click("[data-testid=side-keys]");
+    enter_ok(&lab, "etcdctl set /locks/db anna");
+    lab.wait_until("the node", || lab.text("[data-testid=keys-v2]").contains("anna"));
+    lab.assert_clean();
+}
+
+#[test]
+fn the_practice_screens_fit_a_laptop_and_a_phone() {
+    for (width, height) in [(1366, 768), (390, 844)] {
+        let lab = LabPage::start();
+        lab.resize(width, height);
+        lab.open("?practice&view=simple");
+        lab.wait_until("the grid", || lab.count("[data-testid=practice-grid]") == 1);
+        assert_eq!(find_faults_of_page(&lab), [""; 0], "the grid at {width} px");
+
+        lab.open("?drill=put-value&seed=1&practice&view=simple");
+        lab.exec_api(&wait_for_set_drill(&lab, 1));
+        lab.wait_until("the pass", || has_passed(&lab));
+        assert_eq!(find_faults_of_page(&lab), [""; 0], "the drill at {width} px");
+
+        lab.click("[data-testid=drill-next]");
+        lab.wait_until("the summary", || lab.count("[data-testid=practice-summary]") == 1);
+        assert_eq!(find_faults_of_page(&lab), [""; 0], "the summary at {width} px");
+        lab.assert_clean();
+    }
 }

@@ -164,9 +164,10 @@ fn the_library_names_an_unknown_incident_and_keeps_drills_to_a_topic() {
     lab.click("[data-testid=library-drills]");
     until_shown(&lab, "[data-testid=library-topic-certificates]");
     lab.click("[data-testid=library-topic-certificates]");
-    until_shown(&lab, "[data-drill^=cert-]");
+    let of_topic = ":is([data-drill^=cert-], [data-drill^=tls-])";
+    until_shown(&lab, of_topic);
     let first = lab.attribute("[data-drill]", "data-drill").expect("a drill is running");
     lab.click("[data-testid=drill-skip]");
-    until_shown(&lab, &format!("[data-drill^=cert-]:not([data-drill={first}])"));
+    until_shown(&lab, &format!("{of_topic}:not([data-drill={first}])"));
     lab.assert_clean();
 }

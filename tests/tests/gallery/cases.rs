@@ -18,13 +18,17 @@ pub(super) const KUBERNETES_VIEWS: [&str; 4] =
     ["view-kubernetes", "registry-map", "registry-ledger", "registry-callers"];
 
 /// The screens that have one view and no tabs: a query, and a selector of the loaded view.
-pub(super) const SCREENS: [(&str, &str); 6] = [
+pub(super) const SCREENS: [(&str, &str); 10] = [
     ("puzzle=two-leaders", ".board[data-moves]"),
     ("puzzle=figure-8", ".board[data-moves]"),
     ("logs=1,2,4/1,2/1,2/1/1,3", ".whiteboard"),
     ("story=6", ".story svg"),
     ("story=membership-3", ".story svg"),
     ("story=registry-2", ".story .key-square"),
+    ("practice", ".command-grid"),
+    ("practice&drill=v3-from-set", "[data-drill]"),
+    ("practice&drill=move-leader", "[data-drill]"),
+    ("drill=who-leads", "[data-drill]"),
 ];
 
 const PLACES: [Place; 5] =

@@ -53,6 +53,11 @@ pub(crate) fn find_overflows(lab: &LabPage) -> Vec<String> {
     call_checker(lab, "findOverflows()")
 }
 
+/// The faults of a screen that is not one of the gallery's cases.
+pub(crate) fn find_faults_of_page(lab: &LabPage) -> Vec<String> {
+    call_checker(lab, &format!("findFaults({TEXT_PX_MIN})"))
+}
+
 fn wait_for(lab: &LabPage, css: &str) {
     lab.wait_until(css, || lab.count(css) > 0);
 }
@@ -228,7 +233,7 @@ fn each_kind_of_injected_fault_is_found() {
     lab.open("?seed=1");
     wait_for_leader(&lab);
     let kinds = || {
-        let faults = call_checker(&lab, &format!("findFaults({TEXT_PX_MIN})"));
+        let faults = find_faults_of_page(&lab);
         BTreeSet::from_iter(faults.iter().filter_map(|it| Some(it.split_once(':')?.0.to_owned())))
     };
     lab.wait_until("a page without faults", || kinds().is_empty());

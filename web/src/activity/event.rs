@@ -1,7 +1,7 @@
 //! The parts of the lab's messages that drills and lessons react to.
 
 use frame::session::{Event, SessionInput};
-use frame::{DrillReply, FromLab, StepEvaluation};
+use frame::{FromLab, StepEvaluation};
 
 /// The virtual time between goal checks while no command finishes.
 pub(crate) const EVALUATION_INTERVAL_US: u64 = 1_000_000;
@@ -25,7 +25,6 @@ pub(crate) enum SessionEvent {
     LineUnfinished,
     /// A running command read the line as input.
     LineConsumed(u64),
-    DrillReply(u64, Result<Box<DrillReply>, String>),
     Evaluation(u64, Result<StepEvaluation, String>),
 }
 
@@ -44,7 +43,6 @@ impl SessionEvent {
             FromLab::Acted { call, .. } => SessionEvent::ActionFinished(*call),
             FromLab::Unfinished { .. } => SessionEvent::LineUnfinished,
             FromLab::Taken { call, .. } => SessionEvent::LineConsumed(*call),
-            FromLab::Drill { call, reply } => SessionEvent::DrillReply(*call, reply.clone()),
             FromLab::Judged { call, judged } => SessionEvent::Evaluation(*call, judged.clone()),
             _ => SessionEvent::Nothing,
         }

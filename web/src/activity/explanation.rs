@@ -33,8 +33,9 @@ pub(crate) fn asks_why(line: &str) -> bool {
     words().zip(words().skip(1)).any(|pair| pair == ("lab", "why"))
 }
 
-/// In an assignment, an explanation counts as a hint.
+/// In an assignment or a look-up drill, an explanation counts as a hint.
 pub(crate) fn count_as_help(update: &mut Update<'_>) {
+    super::drill::update::count_look(update);
     let learning = update.learning();
     if learning.open && learning.run.phase == Phase::Open && learning.current_step().is_some() {
         request_help(update);

@@ -58,6 +58,20 @@ pub(crate) fn start_activity(
     Ok(number)
 }
 
+/// Shows a session that was started out of sight for an activity.
+pub(crate) fn adopt_session(
+    controller: &Rc<Controller>,
+    owner: Activity,
+    state: State,
+    session: Session,
+) {
+    exchange(controller, owner, state);
+    controller.set_session(session);
+    start_setup_watchdog(controller);
+    notify_activities(controller);
+    controller.redraw_after_switch();
+}
+
 /// Gives the shown session to an activity, if it is a playground without any input yet.
 pub(crate) fn claim_unused_session(controller: &Rc<Controller>, owner: Activity) -> bool {
     let is_unused = {
@@ -144,6 +158,8 @@ pub(crate) fn activity_params(controller: &Controller) -> Params {
         story: None,
         puzzle: None,
         is_simple: state.page.is_simple,
+        is_practice: state.activities.drill.shows_practice_page()
+            || state.activities.drill.is_in_set(),
         ..(*state.session.params).clone()
     };
     (kind.hooks().add_to_link)(&state, &id, &mut params);
@@ -183,10 +199,11 @@ fn exchange(controller: &Rc<Controller>, owner: Activity, incoming: State) {
         let state = controller.state();
         // A lesson may run for long, and an empty playground is as quickly started again.
         let is_spare = previous == ActivityKind::Playground
-            && matches!(
-                owner.kind,
-                ActivityKind::Lesson | ActivityKind::Story | ActivityKind::Puzzle
-            )
+            && match owner.kind {
+                ActivityKind::Playground => false,
+                ActivityKind::Drill => !state.session.ready,
+                ActivityKind::Lesson | ActivityKind::Story | ActivityKind::Puzzle => true,
+            }
             && !state.session.is_manual()
             && state.consoles().all(|console| console.blocks.is_empty());
         let can_continue = state.session.fatal.is_none() && (previous.hooks().can_suspend)(&state);

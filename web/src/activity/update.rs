@@ -66,7 +66,15 @@ pub(crate) enum Effect {
     RecordExamTask(Option<Vec<GoalView>>),
     ResetExamTask,
     StartDrill(Box<frame::Drill>),
+    /// Sets up the cluster of the set's next drill, out of sight.
+    PrepareDrill(Box<frame::Drill>),
+    /// Requests the drill with this id and seed.
+    OpenDrill(String, u64),
+    /// Requests the next drill of a series.
     StartNextDrill,
+    FinishSet,
+    /// Downloads the patterns, and answers with [`DrillEvent::PatternsLoaded`].
+    LoadDrills,
     /// Brings the story's session to its scene and phase.
     ShowStory,
     /// Leaves the story for the next lesson.

@@ -61,7 +61,9 @@ pub(crate) enum StageContent {
     Data,
     Explanation,
     Comparison,
-    /// During an exam, the diagram would be a hint.
+    /// The tabs and buttons alone.
+    Controls,
+    /// During an exam or a drill, the diagram would be a hint.
     Nothing,
 }
 
@@ -171,6 +173,7 @@ fn arrange_large(needs: &Needs) -> Grid {
         }
         _ if needs.maximised == Some(Pane::Cluster) => Grid::only(Stage),
         _ if needs.maximised == Some(Pane::Console) => Grid::only(Terminal),
+        (StageContent::Controls, _) => Grid::column(&[(Stage, "auto"), (Terminal, TERMINAL_REST)]),
         (StageContent::Comparison, _) => above_terminal("minmax(110px, 28%)"),
         (_, Layout::Terminal) if needs.is_editing && is_tall => above_terminal("60%"),
         (StageContent::Diagram, Layout::Terminal) if needs.is_presenting => above_terminal("38%"),
@@ -248,7 +251,7 @@ mod tests {
     use test_support::XorShift64;
 
     fn generate(rng: &mut XorShift64) -> Needs {
-        let stage = [Diagram, Data, Explanation, Comparison, Nothing][rng.below(5)];
+        let stage = [Diagram, Data, Explanation, Comparison, Controls, Nothing][rng.below(6)];
         Needs {
             window: (320 + rng.below(1000) as i32, 300 + rng.below(700) as i32),
             layout: [Layout::Diagram, Layout::Terminal][rng.below(2)],

@@ -157,7 +157,7 @@ fn forward_to_console(controller: &Rc<Controller>, letter: &str) -> bool {
 fn is_handled_elsewhere(target: Option<&Element>, key: &str, controller: &Controller) -> bool {
     if controller.state().has_open_dialog()
         || has_modal_dialog()
-        || controller.state().page.library.open
+        || controller.state().covers_panes()
         || controller.state().activities.story.is_some()
         || controller.state().shows_board(controller)
     {
@@ -177,7 +177,7 @@ fn handle_player_key(controller: &Rc<Controller>, target: Option<&Element>, key:
         |selector| target.is_some_and(|it| it.closest(selector).is_ok_and(|it| it.is_some()));
     if state.has_open_dialog()
         || has_modal_dialog()
-        || state.page.library.open
+        || state.covers_panes()
         || is_on("input, textarea, select")
     {
         return false;

@@ -142,6 +142,7 @@ fn render_component(part: LazyComponent, controller: &ControllerHandle, state: &
                     {controller}
                     drill={state.activities.drill.clone()}
                     setup={state.setup_progress()}
+                    in_library={state.page.library.open}
                 />
             }
         }

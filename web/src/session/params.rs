@@ -1,6 +1,7 @@
 //! The URL parameters: `?seed=S&members=N&profile=P&v2=1&quota=BYTES&workers=0&completion=0&language=L`, or in
 //! place of the first five `?scene=NAME`, `?lesson=ID`, `?drill=ID`, `?incident=ID`, `?exam=ID`,
-//! `?puzzle=ID`, `?logs=TEXT` or `?story=N`. `view=simple` goes with any of them.
+//! `?puzzle=ID`, `?logs=TEXT` or `?story=N`. `view=simple` goes with any of them. `practice` opens
+//! the practice page, or with `drill` continues a set.
 
 use crate::browser::language::{fill, languages};
 use draw::texts;
@@ -24,6 +25,8 @@ pub(crate) struct Params {
     pub(crate) scene: Option<Rc<Scene>>,
     /// The drill to start with. The seed determines its values.
     pub(crate) drill: Option<String>,
+    /// The practice page, or with `drill` a drill of a set.
+    pub(crate) is_practice: bool,
     /// A lesson to begin with.
     pub(crate) lesson: Option<LessonLink>,
     /// The story's scene to begin with.
@@ -166,6 +169,7 @@ fn apply_param(params: &mut Params, name: &str, value: &str) -> Result<(), Strin
             (params.is_simple, params.is_full) = (value == "simple", value == "full")
         }
         "view" => return Err(not_known(&["simple", "full"], "full")),
+        "practice" => params.is_practice = true,
         "assignment" => params.assignment = Some(value.into()),
         "course" if !value.is_empty() => params.course = format!("&course={value}"),
         "drill" if is_id(value) => params.drill = Some(value.into()),
@@ -244,6 +248,13 @@ pub(crate) fn to_query_string(params: &Params) -> String {
         let step = step.as_ref().map(|step| format!("&step={step}")).unwrap_or_default();
         return format!("?lesson={lesson}{step}{rest}");
     }
+    if params.is_practice {
+        let names_session = params.drill.is_some() || params.scene.is_some();
+        if !names_session && params.options == SessionOptions::default() {
+            return format!("?practice{rest}");
+        }
+        rest += "&practice";
+    }
     if let Some(drill) = &params.drill {
         return format!("?drill={drill}&seed={seed}&profile={profile}{rest}");
     }
@@ -268,6 +279,9 @@ mod tests {
             "?exam=cka&seed=7&task=backup",
             "?members=5&seed=18446744073709551615&workers=0",
             "?drill=put-value&seed=9&profile=3.5",
+            "?practice",
+            "?seed=7&practice&view=simple",
+            "?drill=put-value&seed=9&practice",
             "?lesson=v1",
             "?course=https://example.org/a%20b.zip&lesson=v1",
             "?puzzle=figure-8&view=simple",

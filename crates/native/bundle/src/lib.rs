@@ -165,8 +165,9 @@ fn build_lessons(root: &Path, sources: &mut Files) -> Result<Vec<(String, String
     let mut course = publish::read(&root.join("lessons")).map_err(|text| anyhow!(text))?;
     course.drill_translations = translations::read_catalogues(root)?;
     // The compiler in the browser needs the sources that a teacher's lessons may refer to.
-    let is_shared =
-        |path: &str| ["index.toml", "scenes/", "fixtures/"].iter().any(|it| path.starts_with(it));
+    let is_shared = |path: &str| {
+        ["index.toml", "scenes/", "fixtures/", "drills/"].iter().any(|it| path.starts_with(it))
+    };
     let shared: Vec<_> = course.texts().filter(|(path, _)| is_shared(path)).collect();
     sources.insert("course-built-in.json".into(), serde_json::to_vec(&shared)?);
     let (bundle, indexes, problems) = publish::build_on(publish::Indexes::default(), &course);

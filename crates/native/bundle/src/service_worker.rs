@@ -12,13 +12,14 @@ use crate::sizes::{EMBEDDING, is_needed_to_start};
 pub(crate) const FILE: &str = "service-worker.js";
 
 /// The files that a plain cluster and its terminal need, besides those that start the cluster.
-const ALSO_REQUIRED: [&str; 11] = [
+const ALSO_REQUIRED: [&str; 12] = [
     "console.js",
     "console.wasm",
     "icon-192.png",
     "later.css",
     "later.wasm",
     lesson::INDEX_FILE,
+    publish::DRILLS_FILE,
     publish::LIBRARY_FILE,
     "manifest.webmanifest",
     "offline.js",

@@ -43,8 +43,6 @@ pub struct DrillCard {
     pub title: String,
     pub topic: String,
     pub minutes: u8,
-    /// The etcd releases that it works with, oldest first.
-    pub profiles: Vec<String>,
     /// The lessons after which a review brings it up. An edge case has none.
     pub lessons: Vec<String>,
 }

@@ -1,13 +1,14 @@
-//! The three files that list a page's lessons, and how an author's lessons are added to them.
+//! The files that list a page's lessons, and how an author's lessons are added to them.
 
 use std::collections::BTreeSet;
 
 use draw::library::{Category, Contents, SearchDocument, TEACHER_AUDIENCE};
+use drills::Pattern;
 use lesson::{BundleFile, CATALOGUE_FILE, Course, FIRST_LANGUAGE, INDEX_FILE, Problem};
 use lesson_data::LessonIndex;
 use practice::Catalogue;
 
-use crate::LIBRARY_FILE;
+use crate::{DRILLS_FILE, LIBRARY_FILE};
 
 /// The decoded [`INDEXES`](crate::INDEXES) of a page. The default lists nothing.
 #[derive(Clone, Debug, Default)]
@@ -15,6 +16,7 @@ pub struct Indexes {
     pub index: LessonIndex,
     pub catalogue: Catalogue,
     pub contents: Contents,
+    pub drills: Vec<Pattern>,
 }
 
 impl Indexes {
@@ -28,9 +30,15 @@ impl Indexes {
                 index: primitives::decode(&read(INDEX_FILE)?).ok()?,
                 catalogue: primitives::decode(&read(CATALOGUE_FILE)?).ok()?,
                 contents: primitives::decode(&read(LIBRARY_FILE)?).ok()?,
+                drills: primitives::decode(&read(DRILLS_FILE)?).ok()?,
             })
         };
         decode().ok_or_else(|| "the page's lessons are damaged or from another version".into())
+    }
+
+    /// Only the drills of a page's [`DRILLS_FILE`], or nothing if that cannot be decoded.
+    pub fn of_drills(file: &[u8]) -> Indexes {
+        Indexes { drills: primitives::decode(file).unwrap_or_default(), ..Indexes::default() }
     }
 
     pub fn lesson_ids(&self) -> BTreeSet<String> {
@@ -69,11 +77,12 @@ impl Indexes {
         [(INDEX_FILE, primitives::encode(&index)), (CATALOGUE_FILE, primitives::encode(&catalogue))]
     }
 
-    pub(crate) fn encode(&self) -> [BundleFile; 3] {
+    pub(crate) fn encode(&self) -> [BundleFile; 4] {
         [
             (CATALOGUE_FILE, primitives::encode(&self.catalogue)),
             (INDEX_FILE, primitives::encode(&self.index)),
             (LIBRARY_FILE, primitives::encode(&self.contents)),
+            (DRILLS_FILE, primitives::encode(&self.drills)),
         ]
         .map(|(file, bytes)| BundleFile { source: file.into(), name: file.into(), bytes })
     }
@@ -114,9 +123,22 @@ impl Indexes {
         }
     }
 
+    /// These drills and an author's, sorted by topic. As with scenes, the author's may replace one.
+    pub(crate) fn drills_with(&self, own: Vec<Pattern>) -> Vec<Pattern> {
+        let kept = self.drills.iter().filter(|old| own.iter().all(|it| it.id != old.id));
+        let mut drills = Vec::from_iter(kept.cloned());
+        for pattern in own {
+            // Only `drills check` needs the other attempts.
+            let (alternatives, excuses, wrong_attempts) = Default::default();
+            drills.push(Pattern { alternatives, excuses, wrong_attempts, ..pattern });
+        }
+        drills.sort_by_key(|pattern| pattern.topic);
+        drills
+    }
+
     /// Adds the items of `added`. It has all drills and scenes, including the built-in ones.
     pub(crate) fn extend(&mut self, added: Indexes) {
-        let Indexes { index, catalogue, contents } = self;
+        let Indexes { index, catalogue, contents, drills } = self;
         let is_new_track = |id: &str| index.tracks.iter().all(|track| track.id != id);
         let subtitles = added.contents.subtitles.into_iter();
         contents.subtitles.extend(subtitles.filter(|(track, _)| is_new_track(track)));
@@ -130,7 +152,7 @@ impl Indexes {
         catalogue.exams.extend(added.catalogue.exams);
         catalogue.puzzles.extend(added.catalogue.puzzles);
         contents.paths.extend(added.contents.paths);
-        contents.drills = added.contents.drills;
+        (*drills, contents.drills) = (added.drills, added.contents.drills);
         // The existing documents of drills and unchanged scenes are kept, because they have keywords.
         let is_unchanged = |name: &str| {
             index.scenes.iter().any(|it| it.name == name && added.index.scenes.contains(it))

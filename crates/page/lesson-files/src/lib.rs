@@ -13,7 +13,11 @@ pub use indexes::Indexes;
 pub use library::FILE as LIBRARY_FILE;
 
 /// The files that `boot.js` names. They list all others, and get their hashes with the page.
-pub const INDEXES: [&str; 3] = [lesson::INDEX_FILE, lesson::CATALOGUE_FILE, LIBRARY_FILE];
+pub const INDEXES: [&str; 4] =
+    [lesson::INDEX_FILE, lesson::CATALOGUE_FILE, LIBRARY_FILE, DRILLS_FILE];
+
+/// The patterns of all drills, which the page fetches when a learner begins to practise.
+pub const DRILLS_FILE: &str = "lessons/drills.bin";
 
 /// Compiles the sources, and also checks the library's keywords.
 pub fn compile(sources: &Sources) -> Course {
@@ -35,9 +39,11 @@ pub fn build(
     name: &dyn Fn(&str, &[u8]) -> String,
 ) -> (Vec<BundleFile>, Indexes, Vec<Problem>) {
     base.remove_clashes(&mut course);
+    course.drills = base.drills_with(course.drills);
     let contents = library::build_contents(&course);
     let mut files = lesson::bundle(sources, &mut course, name);
-    base.extend(Indexes { index: course.index, catalogue: course.catalogue, contents });
+    let drills = course.drills;
+    base.extend(Indexes { index: course.index, catalogue: course.catalogue, contents, drills });
     // `compile` has reported the keywords that name nothing.
     library::add_keywords(&mut base.contents, &course.outline.keywords, sources);
     files.extend(library::split_off_translations(&mut base.contents, name));

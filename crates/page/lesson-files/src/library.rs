@@ -16,14 +16,13 @@ const DRILL_SEED: u64 = 1;
 
 /// The contents, without keywords.
 pub(crate) fn build_contents(course: &Course) -> Contents {
-    let patterns = &course.drills;
     let lessons = course.lessons.iter().flat_map(|compiled| &compiled.lessons).map(|lesson| {
         let card = course.index.lessons.iter().find(|card| card.id == lesson.id);
         index_lesson(lesson, card.map_or("", |card| &card.track))
     });
     let scenes = course.index.scenes.iter();
     let scenes = scenes.flat_map(|scene| scene.texts.iter().map(|text| index_scene(scene, text)));
-    let drills = patterns.iter().map(index_drill);
+    let drills = course.drills.iter().map(index_drill);
     let incidents = course.scenarios.iter().filter_map(|scenario| {
         let id = scenario.dir.strip_prefix("incidents/")?;
         let first = scenario.variants.first()?;
@@ -40,7 +39,7 @@ pub(crate) fn build_contents(course: &Course) -> Contents {
     Contents {
         paths: course.outline.paths.iter().map(path).collect(),
         subtitles: course.outline.subtitles.clone(),
-        drills: patterns.iter().map(drill_card).collect(),
+        drills: course.drills.iter().map(drill_card).collect(),
         documents,
         document_files: Vec::new(),
     }
@@ -101,7 +100,6 @@ fn drill_card(pattern: &Pattern) -> DrillCard {
         title: pattern.title.clone(),
         topic: pattern.topic.as_str().into(),
         minutes: pattern.minutes,
-        profiles: pattern.releases.clone(),
         lessons: pattern
             .lessons()
             .iter()

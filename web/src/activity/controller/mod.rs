@@ -9,6 +9,7 @@ pub(crate) mod idle;
 pub(crate) mod input_queue;
 mod interventions;
 pub(crate) mod new_cluster;
+mod prepared;
 pub(crate) mod replay;
 pub(crate) mod reports;
 pub(crate) mod requests;
@@ -75,6 +76,7 @@ pub(crate) struct Controller {
     /// Pending calls.
     pending_calls: RefCell<Vec<PendingCall>>,
 
+    pub(crate) prepared: RefCell<Option<prepared::PreparedSession>>,
     /// Input that waits for the end of a set-up.
     pub(crate) queue: InputQueue,
     pub(crate) seeker: crate::activity::controller::seek::Seeker,
@@ -118,6 +120,7 @@ impl Controller {
             lazy_functions: Cell::new(None),
             pending_calls: RefCell::default(),
 
+            prepared: RefCell::default(),
             queue: InputQueue::default(),
             seeker: Default::default(),
             stepper: Default::default(),

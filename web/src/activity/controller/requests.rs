@@ -4,6 +4,7 @@ use super::Controller;
 use super::idle::record_activity;
 use super::input_queue::{Input, submit_input};
 use super::seek::{can_seek, seek, seek_time, visit};
+use crate::activity::drill::update::DrillEvent;
 use crate::activity::effects::send;
 use crate::activity::state::Event;
 use crate::activity::state::layout::Pane;
@@ -113,6 +114,9 @@ impl TerminalOwner for Controller {
         let host = self.active_host();
         let settings = self.state().page.settings;
         match request {
+            TerminalRequest::Enter(line) if line.is_empty() && self.state().awaits_next_drill() => {
+                send(&self, DrillEvent::EmptyLine)
+            }
             TerminalRequest::Enter(line) => drop(self.exec(&host, line)),
             TerminalRequest::Interrupt { typed } => self.interrupt(&host, Some(typed)),
             TerminalRequest::EndOfInput => self.send_eof(&host),

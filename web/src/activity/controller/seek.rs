@@ -213,6 +213,10 @@ fn replay_recording(
         (None, Some(id)) => ActivityKind::Drill.with_id(id),
         (None, None) => owner.unwrap_or_default(),
     };
+    // The practice page outlasts the session that a reload restores behind it.
+    let practice = Rc::clone(&controller.state().activities.drill);
+    let keeps_practice =
+        worker.is_some() && practice.shows_practice_page() && owner == Default::default();
     let started = replace_session(controller, owner, state, worker);
     let (call, deferred) = controller.register_call();
     match started {
@@ -220,11 +224,13 @@ fn replay_recording(
             if let Some(lesson) = lesson {
                 adopt_lesson_session(controller, lesson, step.as_deref());
             } else if let Some(id) = drill {
-                // A machine generates the drill's goals, and the replay needs them.
+                // The replay needs the drill's goals, and so waits for the patterns.
                 adopt_drill_session(controller, id, target);
                 target = SeekTarget { moment: Moment::default(), plays: false, ..target };
             }
-            notify_activities(controller);
+            if !keeps_practice {
+                notify_activities(controller);
+            }
             let seek = begin_seek(controller, call, target);
             let Params { options, workers, .. } = (*controller.state().session.params).clone();
             controller.connection.send(&ToLab::Resume { options, workers, seek });

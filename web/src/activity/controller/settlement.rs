@@ -58,7 +58,6 @@ impl Settlement {
             | FromLab::Profile { .. }
             | FromLab::Completed { .. }
             | FromLab::Looked { .. }
-            | FromLab::Drill { .. }
             | FromLab::Judged { .. }
             | FromLab::Kubernetes { .. }
             | FromLab::Fatal(_) => Settlement::None,

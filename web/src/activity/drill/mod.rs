@@ -1,13 +1,18 @@
 //! The drill panel's state: the current drill, its goals and the learner's results. Pure.
 
 pub(crate) mod linearizability;
+mod practice;
 pub(crate) mod results;
 pub(crate) mod run;
+pub(crate) mod set;
 pub(crate) mod update;
 pub(crate) mod view;
 
+use crate::widgets::ByIdentity;
+use drills::{Pattern, View};
 use frame::{Drill, GoalView};
 use results::Results;
+use set::DrillSet;
 use std::rc::Rc;
 
 /// The id of the drill in [`linearizability`].
@@ -21,7 +26,13 @@ pub(crate) struct DrillState {
     pub(crate) open: bool,
     pub(crate) phase: Phase,
     pub(crate) drill: Option<Rc<Drill>>,
+    /// The drill's pattern, which has the texts to translate.
+    pub(crate) pattern: Option<ByIdentity<Pattern>>,
+    /// The drill asks a question, so nothing on the page may show its answer.
+    pub(crate) is_lookup: bool,
     pub(crate) goals: Vec<GoalView>,
+    /// The nudge is shown, which precedes the hint.
+    pub(crate) shows_nudge: bool,
     /// The hint is shown.
     pub(crate) shows_hint: bool,
     /// The solution is shown.
@@ -38,35 +49,58 @@ pub(crate) struct DrillState {
     is_recorded: bool,
     /// A command has failed.
     has_mistake: bool,
-    /// The rest of a review, last first: each drill's id, and its release if it needs another.
-    pub(crate) review: Option<Vec<(String, Option<String>)>>,
-    /// The etcd API version to practise: 2 or 3, or 0 for both.
-    pub(crate) api: u8,
+    /// The last command was a mistake, unless it passes the drill.
+    is_mistake_pending: bool,
+    /// The learner has opened a view or an explanation.
+    has_looked: bool,
+    /// The wall time of the pass.
+    passed_ms: u64,
+    /// The set that the drill belongs to. A finished one stays for its summary.
+    pub(crate) set: Option<DrillSet>,
     /// The topic to which the next drills are limited.
-    pub(crate) topic: Option<Topic>,
+    pub(crate) topic: Option<String>,
     pub(crate) results: Results,
-    /// The release for the drill that was requested, if the session's release cannot run it.
-    profile: Option<String>,
+    /// The etcd release for the drills that work in it.
+    release: String,
+    /// All drills, once they have been downloaded.
+    pub(crate) patterns: Option<ByIdentity<Vec<Pattern>>>,
+    /// The request that waits for that download: a drill's id, if it names one, and the seed.
+    waiting_request: Option<(Option<String>, u64)>,
     /// The id and title of each drill to repeat.
     pub(crate) to_repeat: Vec<(String, String)>,
-    /// Ids of the pending calls for a drill, its setup and a goal check. 0 means none.
-    request_call: u64,
+    /// Ids of the pending calls for the set-up and a goal check. 0 means none.
     setup_call: u64,
     evaluation_call: u64,
     /// The virtual time of the last goal check.
     evaluated_us: u64,
 }
 
-#[derive(Clone, Debug, PartialEq)]
-pub(crate) struct Topic {
-    pub(crate) name: String,
-    /// The release for its drills, if the session's release can run none of them.
-    pub(crate) profile: Option<String>,
+/// How much of the stage a drill shows.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum DrillStage {
+    Whole,
+    /// The tabs and buttons, without a view or a headline. Programs may click them after opening a
+    /// link to the drill.
+    Controls,
+    /// The pattern's view, without controls.
+    View,
+    Nothing,
+}
+
+impl DrillStage {
+    pub(crate) fn as_str(self) -> &'static str {
+        match self {
+            DrillStage::Whole => "whole",
+            DrillStage::Controls => "controls",
+            DrillStage::View => "view",
+            DrillStage::Nothing => "nothing",
+        }
+    }
 }
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) enum Phase {
-    /// No drill is under way.
+    /// No drill is under way. If the panel is open, it is the practice page.
     #[default]
     Idle,
     /// A drill has been requested, or its session is starting.
@@ -77,7 +111,7 @@ pub(crate) enum Phase {
 }
 
 impl DrillState {
-    /// The state for a drill whose session is starting.
+    /// The state for a drill whose session is starting. A recorded drill has no pattern at first.
     pub(super) fn with_new_drill(&self, drill: Drill) -> DrillState {
         DrillState {
             open: true,
@@ -86,23 +120,74 @@ impl DrillState {
             has_session: true,
             returns_to_lesson: self.returns_to_lesson,
             topic: self.topic.clone(),
-            review: self.review.clone(),
+            set: self.set.clone(),
             ..self.without_drill()
         }
     }
 
-    /// The state after leaving the drill.
-    fn without_drill(&self) -> DrillState {
+    /// The same, with the drill's pattern.
+    pub(super) fn with_drill_and_pattern(&self, drill: Drill) -> DrillState {
+        let pattern = self.find_pattern(&drill.id);
         DrillState {
-            api: self.api,
+            is_lookup: pattern.is_some_and(Pattern::is_lookup),
+            pattern: pattern.map(|it| ByIdentity(Rc::new(it.clone()))),
+            ..self.with_new_drill(drill)
+        }
+    }
+
+    /// The state after leaving the drill.
+    pub(super) fn without_drill(&self) -> DrillState {
+        DrillState {
             results: self.results.clone(),
+            release: self.release.clone(),
+            patterns: self.patterns.clone(),
             to_repeat: self.to_repeat.clone(),
             ..DrillState::default()
         }
     }
 
-    /// The solution is available after one attempt or the hint.
+    fn find_pattern(&self, id: &str) -> Option<&Pattern> {
+        self.patterns.as_ref()?.iter().find(|pattern| pattern.id == id)
+    }
+
+    /// The release in which a drill runs.
+    pub(super) fn release_for(&self, id: &str) -> &str {
+        self.find_pattern(id).map_or(&self.release, |it| it.choose_release(&self.release))
+    }
+
+    /// The solution is available after one attempt or a hint.
     pub(crate) fn can_show_solution(&self) -> bool {
-        self.phase == Phase::Open && (self.tries > 0 || self.shows_hint)
+        self.phase == Phase::Open && (self.tries > 0 || self.shows_nudge || self.shows_hint)
+    }
+
+    /// Whether the learner has had a hint, or a view that may have shown the answer.
+    pub(crate) fn was_helped(&self) -> bool {
+        self.shows_nudge || self.shows_hint || (self.is_lookup && self.has_looked)
+    }
+
+    pub(crate) fn shows_practice_page(&self) -> bool {
+        self.open && self.phase == Phase::Idle
+    }
+
+    /// Whether a drill of a set is shown.
+    pub(crate) fn is_in_set(&self) -> bool {
+        self.open && self.phase != Phase::Idle && self.set.is_some()
+    }
+
+    /// Whether an unanswered look-up is shown.
+    pub(crate) fn hides_answer(&self) -> bool {
+        self.open && self.is_lookup && self.phase != Phase::Passed
+    }
+
+    pub(crate) fn stage(&self, is_simple: bool) -> DrillStage {
+        let view = self.pattern.as_ref().filter(|_| self.open).map(|it| it.view);
+        match view {
+            None | Some(View::None) if self.is_in_set() => DrillStage::Nothing,
+            Some(_) if self.is_in_set() => DrillStage::View,
+            Some(View::None) if !self.has_looked && (is_simple || self.is_lookup) => {
+                DrillStage::Controls
+            }
+            _ => DrillStage::Whole,
+        }
     }
 }

@@ -1,11 +1,12 @@
 //! The learner's results of drills, as they are stored. Pure.
 
 use crate::browser::storage::Stores;
+use drills::Attempt;
 use frame::{DrillOutcome, DrillResult};
 
 pub(crate) const RESULTS_KEY: &str = "etcd-lab.drills";
-/// The maximum number of stored results.
-const RESULTS_MAX: usize = 400;
+/// The maximum number of stored results. At ten drills a day, they outlast the longest interval.
+const RESULTS_MAX: usize = 2_000;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Outcome {
@@ -23,6 +24,17 @@ const SIGNS: [(Outcome, &str); 4] = [
     (Outcome::Hinted, "h"),
     (Outcome::Failed, "f"),
 ];
+
+impl Outcome {
+    /// Its letter in stored texts.
+    pub(crate) fn sign(self) -> &'static str {
+        SIGNS[self as usize].1
+    }
+
+    pub(crate) fn from_sign(sign: &str) -> Option<Outcome> {
+        SIGNS.into_iter().find(|(_, known)| *known == sign).map(|(outcome, _)| outcome)
+    }
+}
 
 /// Oldest first: the day (counted from 1970), the drill's id and the outcome.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -50,17 +62,22 @@ impl Results {
             .map(|(day, _, outcome)| (*day, *outcome))
     }
 
-    /// The results from which the next drill is chosen.
-    pub(super) fn for_choice(&self) -> Vec<DrillResult> {
-        let result = |(_, drill, outcome): &(u32, String, Outcome)| DrillResult {
-            drill: drill.clone(),
+    pub(crate) fn attempts(&self) -> Vec<Attempt<'_>> {
+        Vec::from_iter(self.0.iter().map(|(day, drill, outcome)| Attempt {
+            day: *day,
+            drill,
             outcome: match outcome {
                 Outcome::Clean | Outcome::Mistaken => DrillOutcome::Clean,
                 Outcome::Hinted => DrillOutcome::Hinted,
                 Outcome::Failed => DrillOutcome::Failed,
             },
-        };
-        self.0.iter().map(result).collect()
+        }))
+    }
+
+    /// The results from which the next drill of a series is chosen.
+    pub(super) fn for_choice(&self) -> Vec<DrillResult> {
+        let result = |it: Attempt<'_>| DrillResult { drill: it.drill.into(), outcome: it.outcome };
+        self.attempts().into_iter().map(result).collect()
     }
 
     /// How many were passed on that day, with or without the hint.
@@ -82,7 +99,7 @@ impl Results {
     /// One line for each result.
     pub(crate) fn to_text(&self) -> String {
         let line = |(day, drill, outcome): &(u32, String, Outcome)| {
-            format!("{day} {} {drill}\n", SIGNS[*outcome as usize].1)
+            format!("{day} {} {drill}\n", outcome.sign())
         };
         self.0.iter().map(line).collect()
     }
@@ -100,8 +117,7 @@ impl Results {
     pub(crate) fn read_line(&mut self, line: &str) -> Option<()> {
         let mut words = line.split_whitespace();
         let day = words.next()?.parse().ok()?;
-        let sign = words.next()?;
-        let (outcome, _) = SIGNS.into_iter().find(|(_, known)| *known == sign)?;
+        let outcome = Outcome::from_sign(words.next()?)?;
         self.add(day, words.next()?, outcome);
         Some(())
     }

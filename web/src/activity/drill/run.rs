@@ -1,23 +1,32 @@
 //! Connects drills to the browser. Each has a separate session.
 
 use super::results::Results;
+use super::set::{DrillSet, SET_KEY};
 use super::update::DrillEvent;
-use super::{DrillState, Phase, Topic};
+use super::{DrillState, Phase};
 use crate::activity::controller::Controller;
 use crate::activity::controller::input_queue::discard_queued_input;
 use crate::activity::controller::requests::focus_console;
 use crate::activity::effects::send;
+use crate::activity::event::SessionEvent;
 use crate::activity::lesson::run::update_url;
 use crate::activity::sessions::Presence;
 use crate::activity::state::Event;
 use crate::activity::state::layout::Pane;
+use crate::activity::state::page::{Dialog, PageEvent};
 use crate::activity::switch::{
-    current_activity, end_activity, presence_of, show_activity, start_activity,
+    adopt_session, current_activity, end_activity, presence_of, show_activity, start_activity,
 };
 use crate::activity::{ActivityKind, Hooks};
+use crate::browser::fetch::fetch;
 use crate::browser::storage::Stores;
 use crate::session::branches::SeekTarget;
 use crate::session::params::Params;
+use crate::views::Tab;
+use crate::widgets::ByIdentity;
+use drills::View;
+use frame::{Action, Drill};
+use js_sys::Uint8Array;
 use std::rc::Rc;
 
 /// Keeps drill seeds short enough to read aloud.
@@ -34,24 +43,44 @@ pub(crate) static HOOKS: Hooks = Hooks {
 
 fn on_drill_transition(controller: &Rc<Controller>, presence: Presence) {
     let is_shown = presence == Presence::Shown;
+    let before = Rc::clone(&controller.state().activities.drill);
     update_drill(controller, |drill_state| {
         if presence == Presence::Absent {
             *drill_state = drill_state.without_drill();
         } else if !is_shown {
             // The replies go to the suspended session.
-            (drill_state.request_call, drill_state.evaluation_call) = (0, 0);
+            (drill_state.waiting_request, drill_state.evaluation_call) = (None, 0);
         }
         (drill_state.open, drill_state.has_session) = (is_shown, is_shown);
     });
+
+    if presence == Presence::Absent {
+        controller.prepared.take();
+    }
+    if before.shows_practice_page() {
+        Stores::of_browser().remove_own(SET_KEY);
+        update_url(controller);
+    } else if is_shown && before.set.is_some() {
+        show_pattern_view(controller);
+    } else if before.is_in_set() {
+        controller.dispatch(Event::Tab(None));
+    }
 }
 
-/// Opens the panel, and requests a drill from the shown session.
-fn request_drill(
-    controller: &Rc<Controller>,
-    id: Option<String>,
-    seed: u64,
-    profile: Option<String>,
-) {
+/// Opens the tab of the drill's pattern, and closes any other, which could show the answer.
+fn show_pattern_view(controller: &Rc<Controller>) {
+    let state = Rc::clone(&controller.state().activities.drill);
+    let Some(pattern) = &state.pattern else { return };
+    controller.dispatch(Event::Tab(match pattern.view {
+        View::Keys => Some(Tab::Keys),
+        // Outside a set, that tab would cover controls that programs click.
+        View::Members if state.set.is_some() => Some(Tab::Members),
+        _ => None,
+    }));
+}
+
+/// Opens the panel, and starts the drill with this id, or else one that suits the learner.
+pub(crate) fn request_drill(controller: &Rc<Controller>, id: Option<String>, seed: u64) {
     let before = Rc::clone(&controller.state().activities.drill);
     let owner = current_activity(controller).kind;
     if before.has_session && controller.state().session.fatal.is_some() {
@@ -64,30 +93,35 @@ fn request_drill(
         drill_state.returns_to_lesson =
             if before.open { before.returns_to_lesson } else { owner == ActivityKind::Lesson };
         drill_state.topic.clone_from(&before.topic);
-        drill_state.review.clone_from(&before.review);
-        drill_state.profile = profile;
+        drill_state.set.clone_from(&before.set);
         (drill_state.open, drill_state.phase) = (true, Phase::Preparing);
     });
     send(controller, DrillEvent::Request(id, seed));
 }
 
-/// Loads the stored results and starts the drill named in the URL, if any.
+/// Loads the stored results, and opens the drill or the practice page that the URL names.
 pub(crate) fn start_drill_from_url(controller: &Rc<Controller>) {
     update_drill(controller, |state| state.results = Results::load(&Stores::of_browser()));
-    let (id, seed) = {
-        let params = Rc::clone(&controller.state().session.params);
-        (params.drill.clone(), params.options.seed)
-    };
-    if id.as_deref() == Some(crate::activity::drill::LINEARIZABILITY) {
-        controller.dispatch(crate::activity::state::page::PageEvent::Open(
-            crate::activity::state::page::Dialog::Linearizability,
-        ));
-    } else if let Some(id) = id.filter(|_| !controller.state().session.is_opening) {
-        request_drill(controller, Some(id), seed, None);
+    let params = Rc::clone(&controller.state().session.params);
+    let seed = params.options.seed;
+    let is_other = params.lesson.is_some() || params.story.is_some() || params.puzzle.is_some();
+
+    match params.drill.clone() {
+        Some(id) if id == super::LINEARIZABILITY => {
+            return controller.dispatch(PageEvent::Open(Dialog::Linearizability));
+        }
+        Some(id) if !controller.state().session.is_opening => {
+            request_drill(controller, Some(id), seed);
+        }
+        None if params.is_practice && !is_other => open_drill_panel(controller),
+        _ => {}
+    }
+    if params.is_practice && !is_other {
+        send(controller, DrillEvent::RestoreSet(params.drill.clone().map(|id| (id, seed))));
     }
 }
 
-/// Opens the panel. It does not toggle: only the panel's own button ends a drill.
+/// Opens the practice page, or returns to a suspended drill. It does not end a drill.
 pub(crate) fn open_drill_panel(controller: &Rc<Controller>) {
     if controller.refuse_if_attached() {
         return;
@@ -96,54 +130,71 @@ pub(crate) fn open_drill_panel(controller: &Rc<Controller>) {
         return controller.dispatch(Event::Show(Pane::Console));
     }
     let returns_to_lesson = current_activity(controller).kind == ActivityKind::Lesson;
-    // Without a drill, the panel stands beside the playground.
+    // Without a drill, the practice page covers the playground.
     show_activity(controller, ActivityKind::Drill);
     controller.dispatch(Event::Show(Pane::Console));
     update_drill(controller, |drill_state| {
         (drill_state.open, drill_state.returns_to_lesson) = (true, returns_to_lesson);
     });
-    send(controller, DrillEvent::ListRepeats);
+    // While a stored session is being opened, the address still has to name it.
+    if !controller.state().session.is_opening {
+        update_url(controller);
+    }
+    send(controller, DrillEvent::LoadPatterns);
 }
 
-/// Starts a series of drills on one topic, or on all topics.
-pub(crate) fn start_drill_series(controller: &Rc<Controller>, topic: Option<Topic>) {
-    update_drill(controller, |state| (state.topic, state.review) = (topic, None));
-    start_next_drill(controller);
+/// Ends the drill and its set, and shows the grid of commands.
+pub(crate) fn show_practice_page(controller: &Rc<Controller>) {
+    Stores::of_browser().remove_own(SET_KEY);
+    end_with_summary(controller, None);
 }
 
-/// Starts the drills of a review, one after the other.
-pub(crate) fn start_review(controller: &Rc<Controller>, mut drills: Vec<(String, Option<String>)>) {
-    drills.reverse();
-    update_drill(controller, |state| (state.topic, state.review) = (None, Some(drills)));
-    start_next_drill(controller);
-}
-
-/// Starts the review's next drill, or one that is chosen from the learner's lessons and results.
-pub(crate) fn start_next_drill(controller: &Rc<Controller>) {
-    let mut next = None;
-    update_drill(controller, |state| next = state.review.as_mut().map(Vec::pop));
-    let topic = controller.state().activities.drill.topic.clone();
-    match next {
-        Some(Some((id, profile))) => request_drill(controller, Some(id), random_seed(), profile),
-        Some(None) => {
-            leave_drill(controller);
-            crate::activity::library::open_lessons(controller);
-        }
-        None => request_drill(controller, None, random_seed(), topic.and_then(|it| it.profile)),
+pub(crate) fn finish_set(controller: &Rc<Controller>) {
+    let set = controller.state().activities.drill.set.clone();
+    if set.as_ref().is_some_and(|it| it.is_review) {
+        leave_drill(controller);
+        crate::activity::library::open_lessons(controller);
+    } else {
+        end_with_summary(controller, set);
     }
 }
 
-/// Starts a drill with new values, on the given release or else the session's.
-pub(crate) fn start_drill(controller: &Rc<Controller>, id: String, profile: Option<String>) {
-    update_drill(controller, |state| (state.topic, state.review) = (None, None));
-    request_drill(controller, Some(id), random_seed(), profile);
+fn end_with_summary(controller: &Rc<Controller>, set: Option<DrillSet>) {
+    let returns_to_lesson = controller.state().activities.drill.returns_to_lesson;
+    discard_queued_input(controller);
+    end_activity(controller, ActivityKind::Drill, ActivityKind::Playground);
+    open_drill_panel(controller);
+    update_drill(controller, |state| {
+        (state.set, state.returns_to_lesson) = (set, returns_to_lesson)
+    });
+}
+
+/// Downloads the patterns.
+pub(crate) fn load_patterns(controller: &Rc<Controller>) {
+    let controller = Rc::clone(controller);
+    fetch("fetchDrills", None, move |bytes| {
+        let patterns = bytes.and_then(|bytes| frame::decode(&Uint8Array::new(&bytes).to_vec()));
+        send(&controller, DrillEvent::PatternsLoaded(patterns.map(|it| ByIdentity(Rc::new(it)))));
+    });
+}
+
+/// Starts a series of drills on one topic, or on all topics.
+pub(crate) fn start_drill_series(controller: &Rc<Controller>, topic: Option<String>) {
+    update_drill(controller, |state| (state.topic, state.set) = (topic, None));
+    request_drill(controller, None, random_seed());
+}
+
+/// Starts a drill with new values.
+pub(crate) fn start_drill(controller: &Rc<Controller>, id: String) {
+    update_drill(controller, |state| (state.topic, state.set) = (None, None));
+    request_drill(controller, Some(id), random_seed());
 }
 
 /// Opens a drill on the active session, which is about to be replayed from a recording.
 pub(crate) fn adopt_drill_session(controller: &Rc<Controller>, id: String, target: SeekTarget) {
     controller.dispatch(Event::Show(Pane::Console));
     update_drill(controller, |drill_state| {
-        *drill_state = drill_state.with_new_drill(frame::Drill { id, ..Default::default() });
+        *drill_state = drill_state.with_new_drill(Drill { id, ..Drill::default() });
         drill_state.resume_target = Some(target);
     });
 }
@@ -152,22 +203,39 @@ pub(crate) fn adopt_drill_session(controller: &Rc<Controller>, id: String, targe
 pub(crate) fn leave_drill(controller: &Rc<Controller>) {
     let returns_to_lesson = controller.state().activities.drill.returns_to_lesson;
     let next = if returns_to_lesson { ActivityKind::Lesson } else { ActivityKind::Playground };
+    Stores::of_browser().remove_own(SET_KEY);
     discard_queued_input(controller);
     end_activity(controller, ActivityKind::Drill, next);
 }
 
-pub(crate) fn start_drill_session(controller: &Rc<Controller>, drill: frame::Drill) {
-    let profile = controller.state().activities.drill.profile.clone();
-    let profile =
-        profile.unwrap_or_else(|| controller.state().session.params.options.profile.clone());
-    let options = drill.session_options(&profile);
+fn session_params(controller: &Controller, drill: &Drill) -> Params {
+    let state = controller.state();
+    let options = drill.session_options(state.activities.drill.release_for(&drill.id));
+    Params { options, scene: None, ..(*state.session.params).clone() }
+}
+
+pub(crate) fn prepare_drill_session(controller: &Rc<Controller>, drill: Drill) {
+    controller.prepare_session(session_params(controller, &drill), drill.setup);
+}
+
+pub(crate) fn start_drill_session(controller: &Rc<Controller>, drill: Drill) {
     // The learner's next step is to type a command.
     focus_console(controller);
-    let params = Params { options, scene: None, ..(*controller.state().session.params).clone() };
+    let params = session_params(controller, &drill);
     let owner = ActivityKind::Drill.with_id(&drill.id);
+    let prepared = controller.take_prepared(&params, &drill.setup);
     let had_session = controller.state().activities.drill.has_session;
-    update_drill(controller, |drill_state| *drill_state = drill_state.with_new_drill(drill));
-    if let Err(text) = start_activity(controller, owner, params) {
+    update_drill(controller, |state| *state = state.with_drill_and_pattern(drill));
+    show_pattern_view(controller);
+
+    if let Some(prepared) = prepared {
+        adopt_session(controller, owner, prepared.state, prepared.session);
+        update_drill(controller, |state| state.setup_call = prepared.setup_call);
+        if prepared.is_set_up {
+            controller.act_without_echo(Action::Play);
+            send(controller, SessionEvent::CommandFinished(prepared.setup_call, 0));
+        }
+    } else if let Err(text) = start_activity(controller, owner, params) {
         update_drill(controller, |drill_state| {
             (drill_state.phase, drill_state.has_session) = (Phase::Failed(text), had_session);
         });

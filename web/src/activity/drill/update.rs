@@ -2,6 +2,7 @@
 //! virtual time. Pure.
 
 use super::results::{Outcome, RESULTS_KEY, Results};
+use super::set::{DrillSet, SET_KEY};
 use super::{DrillState, Phase};
 use crate::activity::controller::input_queue::Input;
 use crate::activity::event::{EVALUATION_INTERVAL_US, SessionEvent};
@@ -9,29 +10,40 @@ use crate::activity::state::terminal::TerminalEvent;
 use crate::activity::update::{Effect, Update};
 use crate::browser::language::fill;
 use crate::session::HOST;
+use crate::widgets::ByIdentity;
+use drills::{Pattern, View, handle_request};
 use frame::session::{Moment, RecordedInput, SessionInput};
-use frame::{
-    Action, Drill, DrillPreferences, DrillQuery, DrillReply, Speed, StepEvaluation, ToLab,
-};
+use frame::{Action, Drill, DrillPreferences, DrillQuery, Speed, StepEvaluation, ToLab};
 use std::rc::Rc;
 
 /// In the tab's storage: the drill that had help or a mistake last, and which.
 const HELP_KEY: &str = "etcd-lab.drill-help";
 /// The topic whose drills are about commands that fail.
 const TROUBLESHOOTING: &str = "troubleshooting";
+/// An Enter this soon after a pass belongs to the command, such as the empty lines that end `txn`.
+const PASS_SHOWN_MS_MIN: u64 = 500;
 
 #[derive(Clone, Debug)]
 pub(crate) enum DrillEvent {
+    /// Shows the nudge, or else the hint.
     Hint,
     /// The drill then counts as failed, and can still be done.
     Solution,
     Skip,
     /// Restarts the drill with the same values.
     Reset,
-    /// Limits the next drills to an API version, or to none with 0.
-    ChooseApi(u8),
-    /// Requests the list of drills to repeat.
-    ListRepeats,
+    /// The learner has opened a view or an explanation.
+    Look,
+    /// Goes on to the next drill, or ends the set.
+    Next,
+    /// Enter on an empty prompt after a pass.
+    EmptyLine,
+    BeginSet(DrillSet),
+    /// Reads the tab's set after a reload. The URL's drill, if any, continues it or begins another.
+    RestoreSet(Option<(String, u64)>),
+    /// Downloads the patterns, unless they are there.
+    LoadPatterns,
+    PatternsLoaded(Result<ByIdentity<Vec<Pattern>>, String>),
     /// Requests the drill with this id, or else one that suits the learner, with this seed.
     Request(Option<String>, u64),
     /// Its set-up has stalled.
@@ -50,21 +62,43 @@ impl Update<'_> {
 
 pub(crate) fn update(update: &mut Update<'_>, event: DrillEvent) {
     match event {
-        DrillEvent::Hint => save_help(update, |drill| drill.shows_hint = true),
+        DrillEvent::Hint => save_help(update, |drill| {
+            let has_nudge = drill.pattern.as_ref().is_some_and(|it| !it.nudge.is_empty());
+            drill.shows_hint |= drill.shows_nudge || !has_nudge;
+            drill.shows_nudge = has_nudge;
+        }),
         DrillEvent::Solution => {
             save_help(update, |drill| drill.shows_solution = true);
             record_outcome(update, Outcome::Failed);
         }
         DrillEvent::Skip => {
             record_outcome(update, Outcome::Failed);
-            update.push(Effect::StartNextDrill);
+            go_on(update);
         }
         DrillEvent::Reset => reset(update),
-        DrillEvent::ChooseApi(api) => {
-            update.drill_mut().api = api;
-            list_repeats(update);
+        DrillEvent::Look => count_look(update),
+        DrillEvent::Next => go_on(update),
+        DrillEvent::EmptyLine => {
+            let drill = update.drill();
+            if drill.phase == Phase::Passed
+                && update.env.now_ms >= drill.passed_ms + PASS_SHOWN_MS_MIN
+            {
+                go_on(update);
+            }
         }
-        DrillEvent::ListRepeats => list_repeats(update),
+        DrillEvent::BeginSet(mut set) => {
+            if !update.drill().has_session {
+                update.drill_mut().release = update.state.session.params.options.profile.clone();
+            }
+            set.release.clone_from(&update.drill().release);
+            let Some((id, seed)) = set.upcoming(0) else { return };
+            save_set(update, set);
+            update.push(Effect::OpenDrill(id, seed));
+        }
+        DrillEvent::RestoreSet(drill) => restore_set(update, drill),
+        DrillEvent::LoadPatterns if update.drill().patterns.is_some() => list_repeats(update),
+        DrillEvent::LoadPatterns => update.push(Effect::LoadDrills),
+        DrillEvent::PatternsLoaded(patterns) => receive_patterns(update, patterns),
         DrillEvent::Request(id, seed) => request(update, id, seed),
         DrillEvent::Fail(text) => {
             if update.drill().setup_call != 0 {
@@ -72,7 +106,7 @@ pub(crate) fn update(update: &mut Update<'_>, event: DrillEvent) {
                 update.act(Action::Speed { value: Speed::default() });
             }
             let drill = update.drill_mut();
-            (drill.request_call, drill.setup_call, drill.evaluation_call) = (0, 0, 0);
+            (drill.waiting_request, drill.setup_call, drill.evaluation_call) = (None, 0, 0);
             drill.phase = Phase::Failed(text);
         }
     }
@@ -82,9 +116,6 @@ pub(crate) fn on_session_event(update: &mut Update<'_>, event: &SessionEvent) {
     let drill = Rc::clone(&update.state.activities.drill);
     let is_open = drill.phase == Phase::Open;
     match event {
-        SessionEvent::DrillReply(call, reply) if *call == drill.request_call => {
-            handle_reply(update, reply.clone())
-        }
         SessionEvent::Ready if drill.resume_target.is_some() => {
             let id = drill.drill.as_ref().map(|drill| drill.id.clone());
             request(update, id, update.state.session.params.options.seed);
@@ -109,13 +140,21 @@ pub(crate) fn on_session_event(update: &mut Update<'_>, event: &SessionEvent) {
             (drill.setup_call, drill.evaluation_call) = (0, call);
             update.send(ToLab::NamedStep { call, id, step: Box::new(step) });
         }
-        SessionEvent::CommandFinished(..) | SessionEvent::ActionFinished(_) if is_open => {
+        SessionEvent::CommandFinished(call, status) if is_open => {
             let may_fail = drill.drill.as_ref().is_some_and(|it| it.topic == TROUBLESHOOTING);
             // Higher statuses come from signals, such as the Ctrl-C that ends a watch.
-            if matches!(event, SessionEvent::CommandFinished(_, 1..=123 | 126..=128)) && !may_fail {
-                save_help(update, |drill| drill.has_mistake = true);
-            }
-            update.drill_mut().tries += 1;
+            let has_failed = matches!(status, 1..=123 | 126..=128) && !may_fail;
+            let block = update.state.terminal.console.block(*call);
+            let is_answer = block.is_some_and(|it| it.line.starts_with("lab answer "));
+
+            confirm_mistake(update);
+            let drill = update.drill_mut();
+            (drill.is_mistake_pending, drill.tries) = (has_failed || is_answer, drill.tries + 1);
+            request_evaluation(update);
+        }
+        SessionEvent::ActionFinished(call) if is_open => {
+            let is_by_user = update.state.terminal.console.block(*call).is_some();
+            update.drill_mut().tries += u32::from(is_by_user);
             request_evaluation(update);
         }
         SessionEvent::Frame(now_us)
@@ -135,61 +174,120 @@ pub(crate) fn on_session_event(update: &mut Update<'_>, event: &SessionEvent) {
     }
 }
 
-fn send_query(update: &mut Update<'_>, build: impl FnOnce(DrillPreferences) -> DrillQuery) {
-    let call = update.next_call();
-    let profile = update.state.session.params.options.profile.clone();
-    let drill = update.drill_mut();
-    drill.request_call = call;
-    let wish = DrillPreferences { api: drill.api, profile, results: drill.results.for_choice() };
-    update.send(ToLab::Drill { call, query: build(wish) });
+/// Opening a view can answer a look-up, unless the pattern shows one anyway.
+pub(crate) fn count_look(update: &mut Update<'_>) {
+    let drill = update.drill();
+    if !drill.open || drill.pattern.as_ref().is_none_or(|it| it.view != View::None) {
+        return;
+    }
+    if drill.phase == Phase::Passed {
+        // The answer is no secret any more, so the view is no help.
+        let drill = update.drill_mut();
+        (drill.is_lookup, drill.has_looked) = (drill.is_lookup && drill.has_looked, true);
+    } else {
+        save_help(update, |drill| drill.has_looked = true);
+    }
+}
+
+fn save_set(update: &mut Update<'_>, set: DrillSet) {
+    update.env.stores.write_own(SET_KEY, &set.to_text());
+    update.drill_mut().set = Some(set);
+}
+
+fn restore_set(update: &mut Update<'_>, drill: Option<(String, u64)>) {
+    let stored = update.env.stores.read_own(SET_KEY).and_then(|text| DrillSet::parse(&text));
+    let set = stored.filter(|set| set.upcoming(0) == drill).or_else(|| {
+        let (id, seed) = drill?;
+        let mut set = DrillSet::new(vec![id], seed, false);
+        set.release.clone_from(&update.state.session.params.options.profile);
+        Some(set)
+    });
+    if let Some(set) = set {
+        update.drill_mut().release.clone_from(&set.release);
+        save_set(update, set);
+    }
+}
+
+fn go_on(update: &mut Update<'_>) {
+    let Some(mut set) = update.drill().set.clone() else {
+        return update.push(Effect::StartNextDrill);
+    };
+    set.at += 1;
+    update.push(match set.upcoming(0) {
+        Some((id, seed)) => Effect::OpenDrill(id, seed),
+        None => Effect::FinishSet,
+    });
+    save_set(update, set);
+}
+
+fn receive_patterns(update: &mut Update<'_>, patterns: Result<ByIdentity<Vec<Pattern>>, String>) {
+    let waiting = update.drill_mut().waiting_request.take();
+    match patterns {
+        Ok(patterns) => {
+            update.drill_mut().patterns = Some(patterns);
+            list_repeats(update);
+            waiting.into_iter().for_each(|(id, seed)| request(update, id, seed));
+        }
+        Err(text) if update.drill().open => {
+            start(update, Err(fill("The drills could not be loaded: {0}", &[&text])));
+        }
+        Err(_) => {}
+    }
+}
+
+/// Every drill has a release in which it works, so none is excluded.
+fn preferences(drill: &DrillState) -> DrillPreferences {
+    DrillPreferences { results: drill.results.for_choice(), ..DrillPreferences::default() }
 }
 
 fn list_repeats(update: &mut Update<'_>) {
-    send_query(update, |wish| DrillQuery::Repeat { wish });
+    let drill = update.drill_mut();
+    let Some(patterns) = &drill.patterns else { return };
+    let reply = handle_request(patterns, &DrillQuery::Repeat { wish: preferences(drill) });
+    drill.to_repeat = reply.unwrap_or_default().repeat;
 }
 
 fn request(update: &mut Update<'_>, id: Option<String>, seed: u64) {
-    let DrillState { topic, profile, .. } = update.drill().clone();
+    let profile = update.state.session.params.options.profile.clone();
     let lessons = update.learning().progress.started_lessons();
-    send_query(update, |wish| {
-        let wish = DrillPreferences { profile: profile.unwrap_or(wish.profile), ..wish };
-        match (id, topic) {
-            (Some(id), _) => DrillQuery::Named { id, seed, profile: wish.profile },
-            (None, Some(topic)) => DrillQuery::NextOfTopic { wish, seed, topic: topic.name },
-            (None, None) => DrillQuery::NextAfterLessons { wish, seed, lessons },
-        }
-    });
+    let drill = update.drill_mut();
+    let Some(patterns) = drill.patterns.clone() else {
+        drill.waiting_request = Some((id, seed));
+        return update.push(Effect::LoadDrills);
+    };
+    // The release that one drill needed does not carry over to the next.
+    if drill.release.is_empty() || (!drill.has_session && drill.set.is_none()) {
+        drill.release = profile;
+    }
+
+    let wish = preferences(drill);
+    let query = match (id, drill.topic.clone()) {
+        (Some(id), _) => DrillQuery::Named { profile: drill.release_for(&id).into(), id, seed },
+        (None, Some(topic)) => DrillQuery::NextOfTopic { wish, seed, topic },
+        (None, None) => DrillQuery::NextAfterLessons { wish, seed, lessons },
+    };
+    let chosen = handle_request(&patterns, &query)
+        .and_then(|reply| reply.drill.ok_or_else(|| fill("This site has no such drills.", &[])));
+    let is_resuming = drill.resume_target.is_some();
+    start(
+        update,
+        chosen.map_err(
+            |text| if is_resuming { fill("This drill no longer exists.", &[]) } else { text },
+        ),
+    );
 }
 
-fn handle_reply(update: &mut Update<'_>, reply: Result<Box<DrillReply>, String>) {
+fn start(update: &mut Update<'_>, drill: Result<Drill, String>) {
     let state = update.drill_mut();
-    state.request_call = 0;
-    if let Some(target) = state.resume_target.take() {
-        // The cluster still opens if this build no longer has the drill.
-        match reply.ok().and_then(|reply| reply.drill) {
-            Some(drill) => *state = state.with_new_drill(drill),
-            None => {
-                state.drill = None;
-                state.phase = Phase::Failed(fill("This drill no longer exists.", &[]));
-            }
-        }
-        return update.push(Effect::Seek(target));
+    let target = state.resume_target.take();
+    match (drill, target) {
+        (Ok(drill), None) => update.push(Effect::StartDrill(Box::new(drill))),
+        (Ok(drill), Some(_)) => *state = state.with_drill_and_pattern(drill),
+        (Err(text), None) => state.phase = Phase::Failed(text),
+        // The recorded cluster still opens.
+        (Err(text), Some(_)) => (state.drill, state.phase) = (None, Phase::Failed(text)),
     }
-    let DrillReply { drill, repeat, total } = match reply {
-        Ok(reply) => *reply,
-        Err(text) => return state.phase = Phase::Failed(text),
-    };
-    // The reply for a named drill has no list of drills to repeat.
-    if total > 0 {
-        state.to_repeat = repeat;
-    }
-    match drill {
-        Some(drill) => update.push(Effect::StartDrill(Box::new(drill))),
-        None if state.phase == Phase::Preparing => {
-            state.phase = Phase::Failed(fill("This etcd release has no drills for that API.", &[]));
-        }
-        None => {}
-    }
+    target.into_iter().for_each(|target| update.push(Effect::Seek(target)));
 }
 
 fn reset(update: &mut Update<'_>) {
@@ -204,7 +302,7 @@ fn reset(update: &mut Update<'_>) {
     update.push(Effect::Fork(branches.current, Moment { inputs: start.inputs + 1, ..start }));
     update.push(Effect::FocusConsole);
     let state = update.drill_mut();
-    *state = state.with_new_drill(drill);
+    *state = state.with_drill_and_pattern(drill);
 }
 
 /// Checks the goals at the moment that a seek has reached.
@@ -214,8 +312,10 @@ fn sync_after_seek(update: &mut Update<'_>) {
     }
     match update.state.session.branches.current_step().map(|(_, is_passed)| is_passed) {
         Some(is_passed) => {
-            restore_help(update);
+            open_task(update);
+            let tries = update.state.terminal.console.blocks.len() as u32;
             let drill = update.drill_mut();
+            drill.tries = tries;
             drill.phase = if is_passed { Phase::Passed } else { Phase::Open };
             drill.is_recorded |= is_passed;
             request_evaluation(update);
@@ -223,6 +323,24 @@ fn sync_after_seek(update: &mut Update<'_>) {
         // A recording that ends during the set-up starts again.
         None if update.drill().phase == Phase::Preparing => reset(update),
         None => {}
+    }
+}
+
+/// The drill's cluster is ready, so that of the set's next drill can be prepared.
+fn open_task(update: &mut Update<'_>) {
+    restore_help(update);
+    let drill = update.drill();
+    let Some(set) = drill.set.as_ref().filter(|_| drill.phase == Phase::Preparing) else { return };
+    let next =
+        set.upcoming(1).and_then(|(id, seed)| Some(drill.find_pattern(&id)?.instantiate(seed)));
+
+    update.push(Effect::RestoreFocus("#console-input".into()));
+    next.into_iter().for_each(|next| update.push(Effect::PrepareDrill(Box::new(next))));
+}
+
+fn confirm_mistake(update: &mut Update<'_>) {
+    if update.drill().is_mistake_pending {
+        save_help(update, |drill| (drill.has_mistake, drill.is_mistake_pending) = (true, false));
     }
 }
 
@@ -237,16 +355,17 @@ fn request_evaluation(update: &mut Update<'_>) {
 
 fn apply_evaluation(update: &mut Update<'_>, evaluation: &StepEvaluation) {
     if update.drill().phase == Phase::Preparing {
-        restore_help(update);
+        open_task(update);
         update.drill_mut().phase = Phase::Open;
     }
     let now_us = update.state.session.frame.time_us;
+    let now_ms = update.env.now_ms;
     let drill = update.drill_mut();
     (drill.evaluation_call, drill.evaluated_us) = (0, now_us);
     drill.goals.clone_from(&evaluation.goals);
     if drill.phase == Phase::Open && evaluation.passes() {
-        drill.phase = Phase::Passed;
-        let outcome = match (drill.shows_hint, drill.has_mistake) {
+        (drill.phase, drill.passed_ms, drill.is_mistake_pending) = (Phase::Passed, now_ms, false);
+        let outcome = match (drill.was_helped(), drill.has_mistake) {
             (true, _) => Outcome::Hinted,
             (false, true) => Outcome::Mistaken,
             (false, false) => Outcome::Clean,
@@ -254,7 +373,12 @@ fn apply_evaluation(update: &mut Update<'_>, evaluation: &StepEvaluation) {
         update.record_step_passed();
         record_outcome(update, outcome);
         update.state.reduce(TerminalEvent::Announce(fill("Drill passed.", &[])));
+        if update.drill().is_lookup {
+            // The answer field goes away, and it may have had the focus.
+            update.push(Effect::RestoreFocus("#console-input".into()));
+        }
     }
+    confirm_mistake(update);
 }
 
 /// Records the outcome of the first attempt. A retry does not replace it.
@@ -268,18 +392,25 @@ fn record_outcome(update: &mut Update<'_>, outcome: Outcome) {
     update.store(RESULTS_KEY, &results.to_text());
     save_help(update, |drill| (drill.results, drill.is_recorded) = (results, true));
     list_repeats(update);
+
+    if let Some(mut set) = update.drill().set.clone() {
+        set.drills.get_mut(set.at).into_iter().for_each(|it| it.1 = Some(outcome));
+        save_set(update, set);
+    }
 }
 
 fn help_name(state: &DrillState) -> String {
     state.drill.as_ref().map(|it| format!("{} {}\n", it.id, it.seed)).unwrap_or_default()
 }
 
-fn help_flags(drill: &mut DrillState) -> [&mut bool; 4] {
+fn help_flags(drill: &mut DrillState) -> [&mut bool; 6] {
     [
         &mut drill.shows_hint,
         &mut drill.shows_solution,
         &mut drill.has_mistake,
         &mut drill.is_recorded,
+        &mut drill.shows_nudge,
+        &mut drill.has_looked,
     ]
 }
 

@@ -1,24 +1,30 @@
-//! The drill panel: the task, its goals and its buttons. It takes the lesson pane's place.
+//! The drill panel: the task, its goals and its buttons. It takes the lesson pane's place. Without
+//! a drill, it is the practice page.
 
-use super::run::{leave_drill, start_drill, start_next_drill};
+use super::practice::PracticePage;
+use super::results::Outcome;
+use super::run::{leave_drill, show_practice_page};
+use super::set::DrillSet;
 use super::update::DrillEvent;
 use super::{DrillState, Phase};
 use crate::activity::controller::handle::{
-    ControllerHandle, click_callback, render_button, render_send_button, send_callback,
+    ControllerHandle, click_callback, render_send_button, send_callback,
 };
 use crate::activity::controller::input_queue::SetupProgress;
 use crate::activity::effects::today;
+use crate::activity::lesson::view::guidance::AnswerField;
 use crate::activity::library::open_library;
 use crate::activity::setup_progress::render_progress_bar;
 use crate::browser::dom::keep_focus;
-use crate::browser::language::{fill, say, translate};
+use crate::browser::language::{current_code, fill, say, translate};
 use crate::widgets::goals;
 use crate::widgets::icons::{Icon, render_icon_button};
 use crate::widgets::reveal::use_reveal;
-use crate::widgets::text::render_sentence;
+use crate::widgets::text::{render_command_line, render_sentence};
 use draw::library::Category;
 use draw::texts;
-use frame::Drill;
+use drills::{Pattern, Values};
+use frame::{Drill, GoalView};
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -27,52 +33,69 @@ pub(crate) struct Props {
     pub(crate) controller: ControllerHandle,
     pub(crate) drill: Rc<DrillState>,
     pub(crate) setup: Option<SetupProgress>,
+    /// The library is open, and takes the place of the practice page.
+    pub(crate) in_library: bool,
 }
 
 #[component]
 pub(crate) fn DrillPanel(props: &Props) -> Html {
     let Props { controller, drill: drill_state, .. } = props;
-    let is_running = matches!(drill_state.phase, Phase::Open | Phase::Passed);
-    let running = drill_state.drill.as_ref().filter(|_| is_running);
-    let newest = match (drill_state.shows_solution, drill_state.shows_hint) {
-        _ if drill_state.phase == Phase::Passed => Some(".after"),
-        (true, _) => Some(".model-solution"),
-        (_, true) => Some(".hints"),
+    let newest = match drill_state.as_ref() {
+        DrillState { phase: Phase::Passed, .. } => Some(".after,.usual-way"),
+        DrillState { shows_solution: true, .. } => Some(".model-solution"),
+        DrillState { shows_nudge: true, .. } | DrillState { shows_hint: true, .. } => {
+            Some(".hints")
+        }
         _ => (drill_state.tries > 0).then_some(".goal-box"),
     };
-    let scroller = use_reveal(newest, [0; 3]);
+    let scroller = use_reveal(newest, [usize::from(drill_state.shows_hint), 0, 0]);
+    if drill_state.shows_practice_page() {
+        return html! {
+            <section
+                key="practice"
+                class="library-pane"
+                aria-label={say("Practice")}
+                data-testid="drill"
+                hidden={props.in_library}
+            >
+                <PracticePage controller={controller.clone()} drill={drill_state.clone()} />
+            </section>
+        };
+    }
+
+    let is_running = matches!(drill_state.phase, Phase::Open | Phase::Passed);
+    let running =
+        drill_state.drill.as_ref().zip(drill_state.pattern.as_ref()).filter(|_| is_running);
     let next =
-        |text| render_button(controller, text, "primary wide", "drill-next", start_next_drill);
+        |text| render_send_button(controller, text, "primary wide", "drill-next", DrillEvent::Next);
     let (content, actions) = match (running, &drill_state.phase) {
         _ if !drill_state.open => Default::default(),
-        (Some(drill), Phase::Passed) => (
-            render_task(props, drill),
-            html! {
-                <>
-                    {
-                        next(say(if drill_state.review.as_ref().is_some_and(Vec::is_empty) {
-                            "Finish the review"
-                        } else {
-                            "Next drill"
-                        }))
-                    }
-                    { render_reset_button(controller) }
-                </>
-            },
-        ),
-        (Some(drill), _) => (render_task(props, drill), render_task_actions(props)),
+        (Some((drill, pattern)), Phase::Passed) => {
+            let text =
+                say(match drill_state.set.as_ref().filter(|set| set.upcoming(1).is_none()) {
+                    Some(DrillSet { is_review: true, .. }) => "Finish the review",
+                    Some(_) => "Show the summary",
+                    None => "Next drill",
+                });
+            let actions = html! { <>{ next(text) }{ render_reset_button(controller) }</> };
+            (render_task(props, drill, pattern), actions)
+        }
+        (Some((drill, pattern)), _) => {
+            (render_task(props, drill, pattern), render_task_actions(props))
+        }
         (_, Phase::Failed(text)) => (
             html! { <p class="callout bad" role="alert">{ text }</p> },
             next(say("Try another drill")),
         ),
-        (_, Phase::Idle) => (render_introduction(props), next(say("Start a drill"))),
         _ => (
             render_progress_bar(props.setup),
             drill_state.drill.iter().map(|_| render_reset_button(controller)).collect(),
         ),
     };
+
     html! {
         <section
+            key="drill"
             class="pane lesson drill"
             aria-label={say("Drill")}
             data-testid="drill"
@@ -80,8 +103,9 @@ pub(crate) fn DrillPanel(props: &Props) -> Html {
         >
             <div
                 class="lesson-body"
-                data-drill={running.map(|drill| drill.id.clone())}
+                data-drill={running.map(|(drill, _)| drill.id.clone())}
                 data-passed={running.map(|_| (drill_state.phase == Phase::Passed).to_string())}
+                data-tried={(drill_state.tries > 0).to_string()}
             >
                 if drill_state.open {
                     { render_header(props) }
@@ -95,159 +119,179 @@ pub(crate) fn DrillPanel(props: &Props) -> Html {
     }
 }
 
-/// The link to all drills, the learner's score and the button that leaves.
+/// The way back, the progress of the set or else the learner's score, and the button that leaves.
 fn render_header(props: &Props) -> Html {
     let Props { controller, drill: drill_state, .. } = props;
-    let progress = &drill_state.results;
-    let repeat = drill_state.to_repeat.len();
-    let text = texts(match repeat {
-        0 => "today {0} \u{b7} streak {1}",
-        _ => "today {0} \u{b7} streak {1} \u{b7} to repeat {2}",
-    });
+    let set = drill_state.set.as_ref();
     let leave = say(if drill_state.drill.is_some() { "Leave the drill" } else { "Close" });
     html! {
         <div class="lesson-head">
             <div class="breadcrumb">
-                { render_button(
-                    controller,
-                    say("All drills"),
-                    "quiet back",
-                    "drill-all",
-                    |controller| open_library(controller, Category::Drills, None),
-                ) }
-                <span
-                    class="place"
-                    title={say("Drills passed today, and passed in a row without help")}
-                    data-testid="drill-counts"
+                <button
+                    class="quiet back"
+                    hidden={set.is_none()}
+                    data-testid="drill-practice"
+                    onclick={click_callback(controller, show_practice_page)}
                 >
-                    { fill(text, &[&progress.passed_count_on(today()), &progress.streak(), &repeat]) }
-                </span>
+                    { say("Practice") }
+                </button>
+                { render_all_drills_button(controller, set.is_some()) }
+                { render_counts(drill_state, set.is_some()) }
+                { for set.map(render_set_progress) }
                 { render_icon_button(Icon::Close, leave, "drill-leave", click_callback(controller, leave_drill)) }
             </div>
         </div>
     }
 }
 
-/// The panel's content before the first drill.
-fn render_introduction(props: &Props) -> Html {
-    let drill_state = &props.drill;
-    let api = |(api, name): (u8, &'static str)| {
-        let onclick = send_callback(&props.controller, DrillEvent::ChooseApi(api));
-        html! {
-            <button key={name} aria-pressed={(drill_state.api == api).to_string()} {onclick}>
-                { say(name) }
-            </button>
-        }
-    };
-    let repeat = |(id, title): &(String, String)| {
-        let again = id.clone();
-        let onclick = click_callback(&props.controller, move |controller| {
-            start_drill(controller, again.clone(), None)
-        });
-        html! {
-            <li key={id.clone()}>
-                <button class="link-like" {onclick}>{ translate(title) }</button>
-            </li>
-        }
-    };
+pub(super) fn render_all_drills_button(controller: &ControllerHandle, hidden: bool) -> Html {
+    let onclick = click_callback(controller, |it| open_library(it, Category::Drills, None));
     html! {
-        <>
-            <h2>{ say("Practice") }</h2>
-            <div class="prose">
-                <p>
-                    {
-                        say("Drills are short etcdctl tasks with new values each time. Any correct \
-                            solution passes, and drills that you miss come back later.")
-                    }
-                </p>
-                <p>
-                    { say("Each drill runs on its own cluster. Yours is paused until you return.") }
-                </p>
-            </div>
-            <div class="group" role="group" aria-label={say("API")}>
-                { for texts([(0, "Both APIs"), (2, "v2 only"), (3, "v3 only")]).map(api) }
-            </div>
-            <p>
-                { render_button(
-                    &props.controller,
-                    say("Choose a drill by topic"),
-                    "link-like",
-                    "drill-choose",
-                    |controller| open_library(controller, Category::Drills, None),
-                ) }
-            </p>
-            <p>
-                { render_button(
-                    &props.controller,
-                    say("Break Raft in a puzzle"),
-                    "link-like",
-                    "drill-puzzles",
-                    |controller| open_library(controller, Category::Puzzles, None),
-                ) }
-            </p>
-            <p>
-                { render_button(
-                    &props.controller,
-                    say("Take a timed mock exam"),
-                    "link-like",
-                    "drill-exams",
-                    |controller| open_library(controller, Category::Exams, None),
-                ) }
-            </p>
-            <div class="repeat" hidden={drill_state.to_repeat.is_empty()}>
-                <h3>{ say("To repeat") }</h3>
-                <ul data-testid="drill-repeat">
-                    { for drill_state.to_repeat.iter().take(12).map(repeat) }
-                </ul>
-            </div>
-        </>
+        <button class="quiet back" {hidden} data-testid="drill-all" {onclick}>
+            { say("All drills") }
+        </button>
     }
 }
 
-fn render_task(props: &Props, drill: &Drill) -> Html {
+pub(super) fn render_counts(drill_state: &DrillState, hidden: bool) -> Html {
+    let results = &drill_state.results;
+    let repeat = drill_state.to_repeat.len();
+    let text = texts(match repeat {
+        0 => "today {0} \u{b7} streak {1}",
+        _ => "today {0} \u{b7} streak {1} \u{b7} to repeat {2}",
+    });
+    html! {
+        <span
+            class="place"
+            {hidden}
+            title={say("Drills passed today, and passed in a row without help")}
+            data-testid="drill-counts"
+        >
+            { fill(text, &[&results.passed_count_on(today()), &results.streak(), &repeat]) }
+        </span>
+    }
+}
+
+fn render_set_progress(set: &DrillSet) -> Html {
+    let mark = |(at, (_, outcome)): (usize, &(String, Option<Outcome>))| {
+        let class = (at == set.at).then_some("here");
+        html! { <span {class} data-outcome={outcome.map(Outcome::sign)} /> }
+    };
+    html! {
+        <span
+            class="place set-marks"
+            role="img"
+            aria-label={fill("Drill {0} of {1}", &[&(set.at + 1), &set.drills.len()])}
+            data-testid="drill-set"
+            data-number={(set.at + 1).to_string()}
+        >
+            { for set.drills.iter().enumerate().map(mark) }
+        </span>
+    }
+}
+
+/// Console lines with the drill's values.
+fn render_code(values: &Values, template: &str, testid: &'static str) -> Html {
+    let text = values.fill_placeholders(template);
+    html! {
+        <pre class="drill-code" translate="no" hidden={text.is_empty()} data-testid={testid}>
+            { for text.trim_end().lines().map(|line| html! { <>{ render_command_line(line) }{ "\n" }</> }) }
+        </pre>
+    }
+}
+
+fn render_task(props: &Props, drill: &Drill, pattern: &Pattern) -> Html {
     let drill_state = &props.drill;
-    let goals = drill_state.goals.iter().enumerate();
-    let goals = goals.map(|(at, goal)| {
-        let lang = crate::browser::language::current_code();
-        let text = drill
-            .sentences
+    let values = pattern.values(drill.seed);
+    let prose = |template: &str| render_sentence(&values.sentence(template));
+    let is_passed = drill_state.phase == Phase::Passed;
+
+    let goal = |(at, goal): (usize, &GoalView)| {
+        let text = pattern
             .goals
             .get(at)
-            .map(|it| html! { <span {lang}>{ render_sentence(it) }</span> });
-        goals::render_goal(at, goal, text, "en", false)
-    });
-    let outcome = say(match (drill_state.shows_solution, drill_state.shows_hint) {
+            .map(|it| html! { <span lang={current_code()}>{ prose(&it.text) }</span> });
+        // A reason is feedback on an attempt, so there is none before the first.
+        let untried = GoalView { met: goal.met, ..GoalView::default() };
+        goals::render_goal(
+            at,
+            if drill_state.tries > 0 { goal } else { &untried },
+            text,
+            "en",
+            false,
+        )
+    };
+    let goals = drill_state.goals.iter().enumerate().map(goal).collect();
+    let is_goal_box_hidden = drill_state.set.is_some() && (is_passed || drill_state.tries == 0);
+    let hint = |is_shown: bool, template: &str, testid: &'static str| {
+        html! {
+            <div hidden={!is_shown} data-testid={testid}>
+                <h3>{ say("Hint") }</h3>
+                <p class="prose">{ prose(template) }</p>
+            </div>
+        }
+    };
+    let outcome = say(match (drill_state.shows_solution, drill_state.was_helped()) {
         (true, _) => "You used the solution, so this drill will come back soon.",
-        (_, true) => "You used the hint.",
+        (_, true) if drill_state.shows_nudge || drill_state.shows_hint => "You used the hint.",
+        (_, true) => "You opened a view, which counts as a hint.",
         _ => "You solved it without help.",
     });
+
     html! {
         <>
             <h2>{ translate(&drill.title) }</h2>
             <p class="drill-facts">
                 <span class="chip">{ translate(&drill.topic) }</span>
-                <span class="chip" hidden={drill.api == 0}>
+                <span class="chip api" hidden={drill.api == 0}>
                     { fill("API v{0}", &[&drill.api]) }
                 </span>
                 <span class="chip">{ fill("{0} min", &[&drill.minutes]) }</span>
             </p>
-            <p class="prose" data-testid="drill-task">{ render_sentence(&drill.sentences.task) }</p>
-            { goals::render_list("drill-goals", false, goals.collect()) }
-            <div class="hints" hidden={!drill_state.shows_hint}>
-                <div>
-                    <h3>{ say("Hint") }</h3>
-                    <p class="prose">{ render_sentence(&drill.sentences.hint) }</p>
-                </div>
+            <p class="prose" data-testid="drill-task">{ prose(&pattern.task) }</p>
+            { render_code(&values, &pattern.code, "drill-code") }
+            <div class="goals" hidden={!drill_state.hides_answer()}>
+                if drill_state.hides_answer() {
+                    <AnswerField
+                        controller={props.controller.clone()}
+                        name="answer"
+                        shows_name=false
+                        disabled=false
+                    />
+                }
             </div>
-            <div class="model-solution" hidden={!drill_state.shows_solution}>
+            { goals::render_list("drill-goals", is_goal_box_hidden, goals) }
+            <div class="hints" hidden={is_passed || !(drill_state.shows_nudge || drill_state.shows_hint)}>
+                { hint(drill_state.shows_nudge, &pattern.nudge, "drill-nudge") }
+                { hint(drill_state.shows_hint, &pattern.hint, "drill-hint-text") }
+            </div>
+            <div class="model-solution" hidden={is_passed || !drill_state.shows_solution}>
                 <h3>{ say("One solution") }</h3>
                 <pre translate="no">{ &drill.solution }</pre>
             </div>
-            <div class="after" hidden={drill_state.phase != Phase::Passed}>
+            <div class="after" hidden={!is_passed}>
                 <h3>{ say("\u{2713} Drill passed") }</h3>
                 <p>{ outcome }</p>
             </div>
+            { for is_passed.then(|| render_usual_way(drill, pattern, &values)) }
         </>
+    }
+}
+
+fn render_usual_way(drill: &Drill, pattern: &Pattern, values: &Values) -> Html {
+    let other_version = if drill.api == 2 { 3 } else { 2 };
+    // The task of a translation already shows the other API's form.
+    let other_api = if pattern.other_api == pattern.code { "" } else { &pattern.other_api };
+    html! {
+        <div class="usual-way">
+            <h3>{ say("The usual way") }</h3>
+            { render_code(values, &pattern.solution, "drill-usual") }
+            <h3 hidden={other_api.is_empty()}>{ fill("In API v{0}", &[&other_version]) }</h3>
+            { render_code(values, other_api, "drill-other-api") }
+            <p class="prose muted" hidden={pattern.note.is_empty()} data-testid="drill-note">
+                { render_sentence(&values.sentence(&pattern.note)) }
+            </p>
+        </div>
     }
 }
 
@@ -261,7 +305,7 @@ fn render_task_actions(props: &Props) -> Html {
                 disabled={drill_state.shows_hint}
                 onclick={send_callback(controller, DrillEvent::Hint)}
             >
-                { say("Hint") }
+                { say(if drill_state.shows_nudge { "Another hint" } else { "Hint" }) }
             </button>
             <button
                 key="solution"

@@ -3,11 +3,9 @@
 use super::next::Course;
 use crate::activity::drill::results::{Outcome, Results};
 use draw::library::DrillCard;
+use drills::INTERVALS_DAYS;
 use frame::LessonCard;
 
-/// The days until a drill is due again, by the number of days in a row on which it was passed
-/// without a hint or a mistake. A finished lesson counts as one such day, if it went that well.
-const INTERVALS_DAYS: [u32; 6] = [1, 3, 7, 16, 35, 80];
 const DRILLS_MAX: usize = 3;
 
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -51,6 +49,8 @@ impl<'c> Course<'c> {
         Ok(chosen)
     }
 
+    /// The interval grows with each day in a row without a hint or a mistake. A finished lesson counts
+    /// as one such day, if it went that well.
     fn schedule(self, drill: &'c DrillCard, results: &Results) -> Option<Item<'c>> {
         let (day, clean_days, reason) = match results.of(&drill.id).next_back() {
             Some((day, outcome)) => {

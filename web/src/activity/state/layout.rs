@@ -2,6 +2,7 @@
 //! The app places them in the window.
 
 use super::State;
+use crate::activity::drill::DrillStage;
 use crate::browser::language::say;
 use crate::session::params::is_scenario;
 use crate::views::{Height, Share, Tab, View, is_about_raft};
@@ -113,6 +114,16 @@ impl State {
         }
     }
 
+    /// How much of the stage the drill shows. The user's choices outside a set bring all of it back.
+    pub(crate) fn drill_stage(&self) -> DrillStage {
+        let has_chosen =
+            self.page.tab.is_some() || self.page.is_presenting || self.maximised.is_some();
+        match self.activities.drill.stage(self.page.is_simple) {
+            DrillStage::Controls if has_chosen => DrillStage::Whole,
+            stage => stage,
+        }
+    }
+
     /// Whether the Members tab shows the whole membership, rather than one member.
     pub(crate) fn shows_membership(&self) -> bool {
         self.page.tab == Some(Tab::Members) && self.session.diagram.selected.is_none()
@@ -147,6 +158,10 @@ impl State {
             || Screen::of(self.page.window) != Screen::Large
             || (self.page.is_simple && (tab == Tab::Members || self.session.has_machines()));
         Some(match tab.share() {
+            _ if self.drill_stage() == DrillStage::View => Share::All,
+            _ if tab == Tab::Keys && self.page.is_simple && self.activities.drill.open => {
+                Share::All
+            }
             _ if tab == Tab::Members && !self.shows_membership() => Share::Half,
             Share::Most if is_cramped => Share::All,
             share => share,
@@ -164,6 +179,7 @@ impl State {
         let is_strip =
             Screen::of(self.page.window) != Screen::Large && self.page.pane == Pane::Console;
         self.view() == View::Members
+            && !matches!(self.drill_stage(), DrillStage::Controls | DrillStage::Nothing)
             && self.maximised != Some(Pane::Console)
             && self.session.timeline.comparison.is_none()
             && (is_strip || self.detail_share() != Some(Share::All))

@@ -54,6 +54,8 @@ impl State {
             FromLab::Editor { call, edit, event } => {
                 Rc::make_mut(&mut self.terminal.open_files).receive(call, edit, event);
             }
+            // A tip could answer a look-up.
+            FromLab::Hint { .. } if self.activities.drill.hides_answer() => {}
             FromLab::Hint { call, text } => self.console_for_call(call).add_tip(call, text),
             FromLab::Completed { call, completion } => {
                 self.terminal.completion_reply = Some(Rc::new((call, completion)));
@@ -76,7 +78,6 @@ impl State {
             | FromLab::Measured { .. }
             | FromLab::Workers { .. }
             | FromLab::Profile { .. }
-            | FromLab::Drill { .. }
             | FromLab::Judged { .. }
             // Replies to queries whose session has ended.
 | FromLab::Looked { .. }

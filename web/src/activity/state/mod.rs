@@ -12,7 +12,7 @@ pub(crate) mod suggestions;
 pub(crate) mod terminal;
 
 use super::Activities;
-use super::drill::DrillState;
+use super::drill::{DrillStage, DrillState, Phase};
 use super::lesson::LearningState;
 use crate::session::branches::BranchEvent;
 use crate::session::params::Params;
@@ -208,7 +208,8 @@ impl State {
                 let is_presented =
                     self.page.is_presenting && matches!(event, ReplayEvent::Built(_));
                 let is_hidden = matches!(event, ReplayEvent::Built(_))
-                    && self.session.diagram.question.is_some();
+                    && (self.session.diagram.question.is_some()
+                        || self.drill_stage() != DrillStage::Whole);
                 self.session.diagram.replays.reduce(
                     event,
                     &self.session.frame,
@@ -229,6 +230,21 @@ impl State {
         if let (Some(Tab::Inside), Some(name)) = (tab, &self.session.diagram.selected) {
             self.session.subjects.member.clone_from(name);
         }
+    }
+
+    /// Whether a drill of a set is passed, and no command wants an empty line.
+    pub(crate) fn awaits_next_drill(&self) -> bool {
+        let drill = &self.activities.drill;
+        let is_reading = self.session.frame.hosts.iter().any(|host| host.reading);
+        drill.is_in_set()
+            && drill.phase == Phase::Passed
+            && !is_reading
+            && !self.terminal.console.is_continuing()
+    }
+
+    /// Whether the library or the practice page covers the panes.
+    pub(crate) fn covers_panes(&self) -> bool {
+        self.page.library.open || self.activities.drill.shows_practice_page()
     }
 
     /// Whether completion is enabled in the settings and allowed by the URL.

@@ -18,11 +18,12 @@ use crate::session::HOST;
 use crate::session::branches::{BranchEvent, Branches, PendingSeek, SeekTarget};
 use crate::session::state::Position;
 use crate::widgets::ByIdentity;
+use drills::Pattern;
 use frame::board::{Board, Puzzle, Verdict};
 use frame::session::{Moment, RecordedInput, SeekResult, SessionInput};
 use frame::{
-    Drill, DrillQuery, DrillReply, Frame, FromLab, Goal, GoalView, Lesson, LessonStep, Question,
-    Step, StepEvaluation, ToLab, Value, session,
+    Drill, Frame, FromLab, Goal, GoalView, Lesson, LessonStep, Question, Step, StepEvaluation,
+    ToLab, Value, session,
 };
 use practice::{Experiment, Guidance};
 use std::cell::Cell;
@@ -52,6 +53,23 @@ fn lesson() -> Lesson {
     };
     let steps = STEPS.map(step).into();
     Lesson { id: "v1".into(), steps, quiz: vec![question; 2], ..Lesson::default() }
+}
+
+/// Each passes after `put ID`. `ask` is a look-up with a nudge, and `new` needs etcd 3.7.
+fn patterns() -> Vec<Pattern> {
+    let pattern = |(id, check, rest): (&str, &str, &str)| {
+        let text = format!(
+            "[[drill]]\nid = '{id}'\ntitle = 'T'\ntopic = 'watch'\ntask = 'T'\nhint = 'H'\n\
+             solution = 'S'\n{rest}\n[[drill.goal]]\ntext = 'G'\ncheck = '{check}'"
+        );
+        drills::parse_file(&text, &|_| None).expect("a valid drill")
+    };
+    let drills = [
+        ("x", "true", ""),
+        ("ask", "given()", "nudge = 'N'"),
+        ("new", "true", "releases = ['3.7']"),
+    ];
+    drills.into_iter().flat_map(pattern).collect()
 }
 
 pub(super) fn puzzle() -> ByIdentity<Puzzle> {
@@ -119,9 +137,16 @@ impl Page {
                 self.receive(FromLab::Ready);
             }
             ActivityKind::Drill => {
+                Rc::make_mut(&mut self.state.session.params).options.seed =
+                    old.state.session.params.options.seed;
                 let drill = Rc::make_mut(&mut self.state.activities.drill);
-                *drill = drill.with_new_drill(Drill { id: old.owner.id, ..Drill::default() });
+                *drill =
+                    drill.with_new_drill(Drill { id: old.owner.id.clone(), ..Drill::default() });
                 drill.resume_target = Some(target);
+                if old.state.activities.drill.is_in_set() {
+                    let seed = old.state.session.params.options.seed;
+                    self.send(DrillEvent::RestoreSet(Some((old.owner.id.clone(), seed))));
+                }
                 self.receive(FromLab::Ready);
             }
             ActivityKind::Puzzle => self.open_puzzle(old.is_won()),
@@ -214,7 +239,7 @@ impl Page {
         matches!(verdict, Some(Verdict::Won(_)))
     }
 
-    /// Types a line. One that starts with `bad` fails.
+    /// Types a line. One that starts with `bad` fails, and `bad; LINE` also runs that line.
     pub(super) fn enter(&mut self, line: &str) {
         self.exec(line);
         self.deliver();
@@ -285,10 +310,14 @@ impl Page {
             }
             Effect::After(_, event) => self.timers.push(event),
             Effect::StartLesson(step) => self.open_lesson(step),
+            Effect::LoadDrills => {
+                self.handle(DrillEvent::PatternsLoaded(Ok(ByIdentity(Rc::new(patterns())))).into())
+            }
+            Effect::OpenDrill(id, seed) => self.open_drill(&id, seed),
             Effect::StartDrill(drill) => {
                 self.start_session(ActivityKind::Drill.with_id(&drill.id));
                 let state = Rc::make_mut(&mut self.state.activities.drill);
-                *state = state.with_new_drill(*drill);
+                *state = state.with_drill_and_pattern(*drill);
                 self.messages.push_back(FromLab::Ready);
             }
             Effect::LeaveLesson => self.start_session(Activity::default()),
@@ -323,16 +352,6 @@ impl Page {
             ToLab::EvaluateStep { call } => {
                 self.messages.push_back(FromLab::Judged { call, judged: Ok(self.evaluate()) })
             }
-            ToLab::Drill { call, query } => {
-                let drill = match query {
-                    DrillQuery::Named { id, seed, .. } => {
-                        Some(Drill { step: step(&id), id, seed, ..Drill::default() })
-                    }
-                    _ => None,
-                };
-                let reply = Ok(Box::new(DrillReply { drill, ..DrillReply::default() }));
-                self.messages.push_back(FromLab::Drill { call, reply });
-            }
             _ => {}
         }
     }
@@ -360,7 +379,11 @@ impl Page {
 
     fn evaluate(&self) -> StepEvaluation {
         let step = step(self.state.session.branches.current_step().expect("a step has begun").0);
-        let has_run = |line: &String| self.lines_of_step().contains(&line.as_str());
+        let has_run = |line: &String| {
+            self.lines_of_step()
+                .iter()
+                .any(|it| *it == line || it.strip_prefix("bad; ") == Some(line))
+        };
         let goal = |goal: &Goal| GoalView { met: has_run(&goal.check), ..GoalView::default() };
         let save = |(name, line): &(String, String)| {
             (

@@ -4,6 +4,7 @@ use super::action_bar::ActionBar;
 use super::splitter::{Splitter, SplitterId};
 use super::tabs::Tabs;
 use crate::activity::controller::handle::ControllerHandle;
+use crate::activity::drill::DrillStage;
 use crate::activity::presenting::next_presenter_action;
 use crate::activity::state::State;
 use crate::activity::state::layout::Pane;
@@ -42,7 +43,7 @@ pub(crate) fn render_main_pane(controller: &ControllerHandle, state: &State) -> 
                 controller={controller.clone()}
                 views={state.available_views()}
                 view={state.view()}
-                is_view_covered={share == Some(Share::All)}
+                is_view_covered={share == Some(Share::All) || state.drill_stage() == DrillStage::Controls}
                 tab={state.page.tab}
                 main_tabs={state.main_tabs()}
                 is_simple={state.page.is_simple}

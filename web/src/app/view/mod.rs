@@ -23,6 +23,7 @@ use super::lazy::{LazyComponent, render_lazy, use_second_module};
 use crate::activity::controller::handle::{ControllerHandle, click_callback};
 use crate::activity::controller::reports::use_reports;
 use crate::activity::controller::requests::focus_console;
+use crate::activity::drill::DrillStage;
 use crate::activity::lesson::Phase;
 use crate::activity::library::welcome::Welcome;
 use crate::activity::share::save::resume_offer;
@@ -67,6 +68,7 @@ fn use_grid(grid: &Grid, diagram_percent: u8) -> NodeRef {
 /// `has_words` says whether the terminal has a row of words to tap.
 fn layout_needs(state: &State, has_words: bool) -> Needs {
     let is_drilling = state.activities.drill.open;
+    let drill_stage = state.drill_stage();
     let view_height = match state.view() {
         View::Registry if state.has_squares() => Height::Tallest,
         view if view.shows_kubernetes_data() => Height::Tall,
@@ -76,17 +78,21 @@ fn layout_needs(state: &State, has_words: bool) -> Needs {
         () if !is_drilling && state.activities.learning.is_exam_running() => StageContent::Nothing,
         () if state.session.is_explaining() => StageContent::Explanation,
         () if state.session.timeline.comparison.is_some() => StageContent::Comparison,
+        () if drill_stage == DrillStage::Nothing => StageContent::Nothing,
+        () if drill_stage == DrillStage::Controls => StageContent::Controls,
         () if state.page.tab.is_some() || view_height > Height::Strip => StageContent::Data,
         () => StageContent::Diagram,
     };
     let lanes = state.lane_count();
+    // A drill shows only a part of the Members tab.
+    let tab = state.page.tab.filter(|_| drill_stage != DrillStage::View);
 
     Needs {
         window: state.page.window,
         layout: state.layout(),
         sizes: state.page.settings.panes,
         stage,
-        height: view_height.max(state.page.tab.map(Tab::height).unwrap_or_default()),
+        height: view_height.max(tab.map(Tab::height).unwrap_or_default()),
         lanes: if lanes > 1 || state.session.is_in_the_past() { lanes } else { 0 },
         maximised: state.maximised,
         pane: state.page.pane,
@@ -177,13 +183,15 @@ pub(crate) fn App(props: &AppProps) -> Html {
             data-maximised={state.maximised.map(Pane::as_str)}
             data-pane={state.page.pane.as_str()}
             data-drilling={state.activities.drill.open.to_string()}
+            data-drill-stage={state.drill_stage().as_str()}
+            data-hides-answer={state.activities.drill.hides_answer().to_string()}
             data-comparing={state.session.timeline.comparison.is_some().to_string()}
             data-explaining={state.session.is_explaining().to_string()}
             data-explains={state.offers_explanations().to_string()}
             data-lanes={state.lane_count().to_string()}
             data-presenting={state.page.is_presenting.to_string()}
             data-learning={needs.has_guide.to_string()}
-            data-library={state.page.library.open.to_string()}
+            data-library={state.covers_panes().to_string()}
             data-story={state.activities.story.is_some().to_string()}
             data-board={state.shows_board(controller).to_string()}
             data-view={if state.page.is_simple { "simple" } else { "full" }}
@@ -253,7 +261,12 @@ pub(crate) fn App(props: &AppProps) -> Html {
             { render_lazy(controller, &state, LazyComponent::PresentBar) }
             { render_lazy(controller, &state, LazyComponent::Title) }
             { render_lazy(controller, &state, LazyComponent::Handout) }
-            <div class="unseen" aria-live="polite" data-testid="picture-news">
+            <div
+                class="unseen"
+                aria-live="polite"
+                hidden={state.drill_stage() != DrillStage::Whole}
+                data-testid="picture-news"
+            >
                 { &state.session.diagram.announcement }
             </div>
             <div class="unseen" aria-live="polite">{ &state.terminal.announcement }</div>

@@ -1,6 +1,8 @@
 //! The tab bar of the main pane, and the bottom navigation on small screens.
 
 use crate::activity::controller::handle::{ControllerHandle, click_callback};
+use crate::activity::drill::update::DrillEvent;
+use crate::activity::effects::notify;
 use crate::activity::lesson::{LearningState, Phase};
 use crate::activity::presenting::set_presenting;
 use crate::activity::state::Event;
@@ -18,7 +20,7 @@ pub(crate) struct Props {
     /// The views to choose from, and the current one.
     pub(crate) views: &'static [View],
     pub(crate) view: View,
-    /// The detail tab has the whole stage.
+    /// The detail tab has the whole stage, or a drill hides the view.
     pub(crate) is_view_covered: bool,
     pub(crate) tab: Option<Tab>,
     /// The detail tabs that stand out. The simple view has the others in a menu.
@@ -37,6 +39,7 @@ pub(crate) fn Tabs(props: &Props) -> Html {
         let show = click_callback(controller, move |controller| {
             controller.dispatch(PageEvent::View(view));
             controller.dispatch(Event::Tab(None));
+            notify(controller, DrillEvent::Look);
         });
         render_tab(text, testid, is_shown, show)
     };
@@ -50,13 +53,19 @@ pub(crate) fn Tabs(props: &Props) -> Html {
             .collect()
     };
     let main_views = match props.views {
-        [] => view(View::Members, say("Cluster"), "view-cluster", props.tab.is_none()),
+        [] => view(
+            View::Members,
+            say("Cluster"),
+            "view-cluster",
+            props.tab.is_none() && !props.is_view_covered,
+        ),
         _ => views(true),
     };
     let detail = |it: Tab| {
         let show = click_callback(controller, move |controller| {
             controller.dispatch(Event::Tab(Some(it)));
             controller.dispatch(Event::Show(Pane::Cluster));
+            notify(controller, DrillEvent::Look);
         });
         render_tab(it.title(), it.testid(), props.tab == Some(it), show)
     };

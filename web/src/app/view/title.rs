@@ -32,6 +32,7 @@ pub(crate) fn DocumentTitle(props: &Props) -> Html {
     });
     let subject = match (&props.drill.drill, lesson, &props.params.scene) {
         _ if props.in_library => Some(fill("Library", &[])),
+        _ if props.drill.shows_practice_page() => Some(fill("Practice", &[])),
         _ if puzzle.is_some() => puzzle,
         (Some(drill), ..) => Some(crate::browser::language::translate(&drill.title)),
         (_, Some(lesson), _) => Some(lesson.title.clone()),

@@ -55,7 +55,9 @@ impl Page {
             Indexes::decode(|it| self.file_bytes(complete(it).or(self.find_hashed(it))?))?
         } else {
             page.0.retain(|name, _| !name.starts_with(LESSONS));
-            Indexes::default()
+            // An author's lessons replace the built-in lessons, but not the drills.
+            let drills = self.find_hashed(publish::DRILLS_FILE).and_then(|it| self.file_bytes(it));
+            Indexes::of_drills(&drills.unwrap_or_default())
         };
         let (mut sources, _) = crate::lessons::read_sources(own.dir)?;
         sources.external_lessons = base.lesson_ids();

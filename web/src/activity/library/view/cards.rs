@@ -109,17 +109,8 @@ impl Listing<'_> {
         .render()
     }
 
-    /// The release for a drill that the session's release cannot run.
-    pub(super) fn other_profile(&self, card: &DrillCard) -> Option<String> {
-        let is_supported =
-            card.profiles.contains(&self.controller.state().session.params.options.profile);
-        card.profiles.last().filter(|_| !is_supported).cloned()
-    }
-
     pub(super) fn render_drill_card(&self, card: &DrillCard, phrase: Option<&str>) -> Html {
-        let profile = self.other_profile(card);
-        let mut facts = vec![fill("{0} min", &[&card.minutes])];
-        facts.extend(profile.iter().map(|profile| fill("runs on etcd {0}", &[profile])));
+        let facts = vec![fill("{0} min", &[&card.minutes])];
         let id = card.id.clone();
         Card {
             testid: format!("library-drill-{id}"),
@@ -129,7 +120,7 @@ impl Listing<'_> {
             is_done: self.drill.results.has_passed(&id),
             phrase,
             onclick: click_callback(self.controller, move |controller| {
-                start_drill(controller, id.clone(), profile.clone())
+                start_drill(controller, id.clone())
             }),
             ..Card::default()
         }

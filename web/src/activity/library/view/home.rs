@@ -4,8 +4,10 @@
 use super::{Listing, focus_by_testid};
 use crate::activity::controller::handle::{click_callback, render_button};
 use crate::activity::drill::results::Outcome;
-use crate::activity::drill::run::{start_drill_series, start_review};
-use crate::activity::effects::today;
+use crate::activity::drill::run::{random_seed, start_drill_series};
+use crate::activity::drill::set::DrillSet;
+use crate::activity::drill::update::DrillEvent;
+use crate::activity::effects::{send, today};
 use crate::activity::lesson::localised_card_text;
 use crate::activity::lesson::run::choose_lesson;
 use crate::activity::library::continue_learning;
@@ -227,9 +229,10 @@ impl Listing<'_> {
             ),
         };
         let minutes: u32 = items.iter().map(|item| u32::from(item.drill.minutes)).sum();
-        let drills: Vec<_> =
-            items.iter().map(|it| (it.drill.id.clone(), self.other_profile(it.drill))).collect();
-        let onclick = click_callback(self.controller, move |it| start_review(it, drills.clone()));
+        let ids = Vec::from_iter(items.iter().map(|it| it.drill.id.clone()));
+        let onclick = click_callback(self.controller, move |controller| {
+            send(controller, DrillEvent::BeginSet(DrillSet::new(ids.clone(), random_seed(), true)));
+        });
         let title = plural(items.len() as u64, "Review {0} command", "Review {0} commands");
         render_card(
             fill(title, &[&items.len()]).into(),

@@ -2,7 +2,6 @@
 
 use super::{CATEGORIES, Listing, category_title, render_row};
 use crate::activity::controller::handle::{click_callback, render_button};
-use crate::activity::drill::Topic;
 use crate::activity::drill::run::start_drill_series;
 use crate::browser::language::{fill, say, translate};
 use draw::library::{Category, DrillCard, SearchHit};
@@ -35,8 +34,7 @@ impl Listing<'_> {
             };
             let name = drills.first().map(|drill| drill.topic.clone()).unwrap_or_default();
             let cards = drills.iter().map(|drill| self.render_drill_card(drill, None));
-            let subtitle =
-                html! { <>{ counts }<br />{ self.render_topic_button(&name, drills) }</> };
+            let subtitle = html! { <>{ counts }<br />{ self.render_topic_button(&name) }</> };
             render_row(
                 "of-drills",
                 html! { <span>{ translate(&name) }</span> },
@@ -68,11 +66,8 @@ impl Listing<'_> {
         }
     }
 
-    fn render_topic_button(&self, name: &str, drills: &[DrillCard]) -> Html {
-        let profiles = || drills.iter().flat_map(|drill| &drill.profiles);
-        let current = self.controller.state().session.params.options.profile.clone();
-        let profile = profiles().max().filter(|_| !profiles().any(|it| *it == current)).cloned();
-        let topic = Topic { name: name.into(), profile };
+    fn render_topic_button(&self, name: &str) -> Html {
+        let topic = name.to_string();
         let testid = format!("library-topic-{}", name.replace(' ', "-"));
         let onclick = click_callback(self.controller, move |controller| {
             start_drill_series(controller, Some(topic.clone()))

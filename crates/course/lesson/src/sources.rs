@@ -32,6 +32,8 @@ pub struct Sources {
     pub(crate) misencoded: BTreeMap<String, u32>,
     /// The ids of lessons outside these sources that prerequisites, paths and keywords may name.
     pub external_lessons: BTreeSet<String>,
+    /// The ids of the built-in drills, which keywords may name.
+    pub external_drills: BTreeSet<String>,
     /// By language: the translations of the drills' texts, for the exams that consist of drills.
     pub drill_translations: BTreeMap<String, BTreeMap<String, String>>,
     /// The path that each file has in the author's folder or zip file.

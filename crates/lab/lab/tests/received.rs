@@ -135,7 +135,12 @@ fn a_reason_describes_the_attempt_without_the_answer_or_a_password() {
         (
             "etcdctl put a 1",
             "received(Txn, success=put secret 1)",
-            "etcd received Put (key: a, value: 1), which is not what the task asks for",
+            "etcd received Put (key: a, value: 1), but not yet the request for this goal",
+        ),
+        (
+            "curl -s http://127.0.0.1:2379/v2/keys/a -X PUT -d value=",
+            "received(v2.PUT, endpoint~:22379)",
+            "etcd received v2.PUT (key: /a, value: \"\", endpoint: 127.0.0.1:2379), which is not what the task asks for",
         ),
         (
             "etcdctl compaction 99",
@@ -150,12 +155,12 @@ fn a_reason_describes_the_attempt_without_the_answer_or_a_password() {
         (
             "etcdctl user add ann:pw",
             "received(UserAdd, name=bob)",
-            "etcd received UserAdd (name: ann), which is not what the task asks for",
+            "etcd received UserAdd (name: ann, password: ***), which is not what the task asks for",
         ),
         (
             "etcdctl user add cy:pw",
             "etcdctl(user add, arg~bob)",
-            "you ran etcdctl user add cy, which is not what the task asks for",
+            "you ran etcdctl user add cy:***, which is not what the task asks for",
         ),
     ] {
         assert_eq!(reasons(&mut session, lines, &[check]), [reason], "{lines}");
@@ -173,6 +178,7 @@ fn an_answer_is_printed_or_typed_and_a_list_of_guesses_does_not_pass() {
         ("echo 41\necho 42 > answer.txt", ""),
         ("", "you have not given an answer"),
         ("echo 41 > answer.txt", "41 is not the answer"),
+        ("etcdctl put b 1", "the last output, OK, is not just the answer"),
         ("echo 42\necho 43", "43 is not the answer"),
         (
             "etcdctl get a",

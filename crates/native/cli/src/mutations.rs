@@ -158,6 +158,7 @@ fn find_invocations(text: &str, setting: Setting) -> Vec<Invocation> {
             _ if tool == "etcdutl" => Api::V3,
             Some('2') => Api::V2,
             Some(_) => Api::V3,
+            None if text[..start].contains("unset ETCDCTL_API") => return None,
             None => setting.api,
         };
         let items = classify(tool, api, setting.profile, &words[1..])?;

@@ -72,10 +72,10 @@ pub(crate) fn add_keywords(
 ) -> Vec<Problem> {
     let mut problems = Vec::new();
     for keyword in keywords {
-        for (category, ids) in [
-            (Category::Lessons, &keyword.lessons),
-            (Category::Drills, &keyword.drills),
-            (Category::Scenes, &keyword.scenes),
+        for (category, ids, external) in [
+            (Category::Lessons, &keyword.lessons, Some(&sources.external_lessons)),
+            (Category::Drills, &keyword.drills, Some(&sources.external_drills)),
+            (Category::Scenes, &keyword.scenes, None),
         ] {
             for id in ids {
                 // An item's first document is the English one, which every search reads.
@@ -83,7 +83,7 @@ pub(crate) fn add_keywords(
                 if let Some(document) = contents.documents.iter_mut().find(is_named) {
                     document.phrases += &format!("\n{}", keyword.text);
                     document.title += &format!("\n{}", keyword.text.to_ascii_lowercase());
-                } else if category != Category::Lessons || !sources.external_lessons.contains(id) {
+                } else if !external.is_some_and(|it| it.contains(id)) {
                     let text =
                         format!("keyword \"{}\" names {id}, which does not exist", keyword.text);
                     problems.push(Problem { file: "index.toml".into(), line: keyword.line, text });

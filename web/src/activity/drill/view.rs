@@ -212,14 +212,13 @@ fn render_task(props: &Props, drill: &Drill, pattern: &Pattern) -> Html {
             .get(at)
             .map(|it| html! { <span lang={current_code()}>{ prose(&it.text) }</span> });
         // A reason is feedback on an attempt, so there is none before the first.
-        let untried = GoalView { met: goal.met, ..GoalView::default() };
-        goals::render_goal(
-            at,
-            if drill_state.tries > 0 { goal } else { &untried },
-            text,
-            "en",
-            false,
-        )
+        let mut goal = goal.clone();
+        if drill_state.tries == 0 {
+            goal.reason.clear();
+        }
+        let feedback = pattern.goals.get(at).map(|it| &it.feedback).filter(|it| !it.is_empty());
+        goal.sentence = feedback.map(|it| values.sentence(it)).or(goal.sentence);
+        goals::render_goal(at, &goal, text, "en", false)
     };
     let goals = drill_state.goals.iter().enumerate().map(goal).collect();
     let is_goal_box_hidden = drill_state.set.is_some() && (is_passed || drill_state.tries == 0);

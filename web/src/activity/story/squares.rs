@@ -6,6 +6,7 @@ use crate::browser::language::{current_language, fill, say};
 use crate::views::registry::view::SquareLayer;
 use crate::widgets::ByIdentity;
 use crate::widgets::size::use_size;
+use crate::widgets::text::render_command_line;
 use draw::format_coordinate;
 use draw::story::{KeyHistory, Request};
 use frame::PairView;
@@ -61,7 +62,7 @@ pub(super) fn StorySquares(props: &Props) -> Html {
                 <p hidden={props.keys.is_some()}>{ say("Setting up the cluster\u{2026}") }</p>
             </div>
             <p class="story-command">
-                <code translate="no">{ props.request.map(|it| it.line) }</code>
+                <code translate="no">{ props.request.map(|it| render_command_line(it.line)) }</code>
                 <span>{ changes }</span>
             </p>
         </>

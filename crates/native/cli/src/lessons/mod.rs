@@ -244,6 +244,7 @@ fn format_report_line(id: &str, compiled: &CompiledLesson, report: &Report) -> S
 pub(crate) fn read_sources(dir: &str) -> Result<(Sources, Vec<&'static str>), String> {
     let mut sources = publish::read(Path::new(dir))?;
     sources.external_lessons = lesson::listed_lessons(BUILT_IN_INDEX);
+    sources.external_drills = lab::built_in_drills().iter().map(|it| it.id.clone()).collect();
     let mut added = Vec::new();
     for (path, text) in scenes::BUILT_IN {
         if !sources.has_text(path) {

@@ -6,7 +6,6 @@
 //! learner's results (`choose`), with no clock or server.
 
 mod choose;
-mod file;
 mod pattern;
 mod sets;
 mod strength;
@@ -14,7 +13,6 @@ mod values;
 
 use host_query::{Drill, DrillPreferences, DrillQuery, DrillReply, Goal, Step};
 
-pub use file::{FileError, parse_file};
 pub use pattern::{
     Api, EXAM_ANSWER_NOTE, EXAM_UNMET_MESSAGE, GoalPattern, Kind, Pattern, Topic, View,
     WrongAttempt,
@@ -146,7 +144,11 @@ mod tests {
             Vec::from_iter(std::fs::read_dir(dir).unwrap().map(|it| it.unwrap().path()));
         paths.retain(|path| path.extension().is_some_and(|it| it == "toml"));
         paths.sort();
-        let parse = |path| parse_file(&std::fs::read_to_string(path).unwrap(), &|_| None).unwrap();
+        let parse = |path| {
+            let file: std::collections::BTreeMap<String, Vec<Pattern>> =
+                toml::from_str(&std::fs::read_to_string(path).unwrap()).unwrap();
+            file.into_values().flatten()
+        };
         paths.iter().flat_map(parse).collect()
     }
 }

@@ -1,6 +1,8 @@
-//! Reads the drills under `drills/`.
+//! Reads the drills under `drills/`, and checks what can be checked without running them.
 
-use drills::Pattern;
+use drills::{Api, Kind, Pattern, View};
+use serde::Deserialize;
+use session_input::PROFILES;
 
 use crate::Files;
 use crate::sources::MANIFESTS;
@@ -17,7 +19,7 @@ pub(crate) fn compile_drills(files: &Files, problems: &mut Problems) -> Vec<Patt
     let mut all: Vec<Pattern> = Vec::new();
 
     for (file, text) in files.iter().filter(|(file, _)| is_drill_file(file)) {
-        let patterns = drills::parse_file(text, &validate_check).unwrap_or_else(|error| {
+        let patterns = parse_file(text, &validate_check).unwrap_or_else(|error| {
             problems.add(file, error.line, &error.text);
             Vec::new()
         });
@@ -32,4 +34,126 @@ pub(crate) fn compile_drills(files: &Files, problems: &mut Problems) -> Vec<Patt
 
     all.sort_by_key(|pattern| pattern.topic);
     all
+}
+
+/// The first fault of a file.
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct FileError {
+    line: u32,
+    text: String,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct DrillFile {
+    #[serde(default)]
+    drill: Vec<toml::Spanned<Pattern>>,
+}
+
+/// The drills of a file. `validate_check` returns the syntax error of a check, if it has one.
+fn parse_file(
+    text: &str,
+    validate_check: &dyn Fn(&str) -> Option<String>,
+) -> Result<Vec<Pattern>, FileError> {
+    let error_at = |offset: usize, message: String| {
+        let line = 1 + text.bytes().take(offset).filter(|byte| *byte == b'\n').count();
+        FileError { line: line as u32, text: message }
+    };
+    let file: DrillFile = toml::from_str(text)
+        .map_err(|it| error_at(it.span().map_or(0, |span| span.start), it.message().into()))?;
+
+    let mut patterns: Vec<Pattern> = Vec::new();
+    for spanned in file.drill {
+        let offset = spanned.span().start;
+        let pattern = spanned.into_inner();
+        let is_repeated = patterns.iter().any(|it| it.id == pattern.id);
+        let fault = is_repeated.then(|| "another drill has this id".to_string());
+        if let Some(fault) = fault.or_else(|| find_fault(&pattern, validate_check)) {
+            return Err(error_at(offset, format!("drill {}: {fault}", pattern.id)));
+        }
+        patterns.push(pattern);
+    }
+    Ok(patterns)
+}
+
+fn find_fault(
+    pattern: &Pattern,
+    validate_check: &dyn Fn(&str) -> Option<String>,
+) -> Option<String> {
+    let is_id_byte = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-';
+    let required = [&pattern.id, &pattern.title, &pattern.task, &pattern.hint, &pattern.solution];
+    let mut known_releases = PROFILES.iter();
+    let are_releases_ordered =
+        pattern.releases.iter().all(|it| known_releases.any(|own| own == it));
+    let has_v2 = |release: &String| release.as_str() < "3.6";
+
+    let rules = [
+        (pattern.id.bytes().all(is_id_byte), "an id has only lower-case letters, digits and -"),
+        (
+            required.iter().all(|text| !text.trim().is_empty()),
+            "id, title, task, hint and solution must not be empty",
+        ),
+        (!pattern.goals.is_empty(), "it needs a [[drill.goal]]"),
+        (
+            are_releases_ordered && !pattern.releases.is_empty(),
+            "releases lists some of 3.3, 3.4, 3.5, 3.6 and 3.7, oldest first",
+        ),
+        (
+            pattern.api != Api::V2 || pattern.releases.iter().all(has_v2),
+            "etcd 3.6 has removed API v2, so list only earlier releases",
+        ),
+        (
+            pattern.kind == Kind::Task || !pattern.code.is_empty(),
+            "it needs the code to translate or to repair",
+        ),
+        (
+            !pattern.is_lookup() || pattern.view == View::None,
+            "a look-up has no view, which could show the answer",
+        ),
+    ];
+    if let Some((_, rule)) = rules.into_iter().find(|(holds, _)| !holds) {
+        return Some(rule.into());
+    }
+
+    let step = pattern.instantiate(1).step;
+    let mut checks = step.goals.iter().map(|it| &it.check).chain(step.saves.iter().map(|it| &it.1));
+    checks.find_map(|check| Some(format!("`{check}`: {}", validate_check(check)?)))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const GOOD: &str = "# A comment\n[[drill]]\nid = \"a\"\ntitle = \"A\"\ntopic = \"ranges\"\n\
+        task = \"Put `{k}`\"\nhint = \"Put\"\nsolution = \"etcdctl put {k} 1\"\n\
+        [[drill.goal]]\ntext = \"It exists\"\ncheck = \"key({k})\"\n";
+
+    fn parse(text: &str) -> Result<Vec<Pattern>, FileError> {
+        parse_file(text, &|check| (!check.ends_with(')')).then(|| "unclosed".into()))
+    }
+
+    #[test]
+    fn a_drill_needs_few_keys_and_survives_the_encoding_for_the_page() {
+        let patterns = parse(GOOD).unwrap();
+        assert_eq!((patterns[0].minutes, patterns[0].releases.len()), (1, 5));
+        assert_eq!(primitives::decode(&primitives::encode(&patterns)), Ok(patterns));
+    }
+
+    #[test]
+    fn a_fault_is_reported_with_its_line() {
+        for (from, to, line, words) in [
+            ("hint =", "hnit =", 7, "unknown field `hnit`"),
+            ("ranges", "range", 5, "there is no topic \"range\""),
+            ("id = \"a\"", "id = \"A b\"", 2, "lower-case"),
+            ("title = \"A\"", "title = \" \"", 2, "must not be empty"),
+            ("hint =", "releases = [\"3.5\", \"3.4\"]\nhint =", 2, "oldest first"),
+            ("hint =", "api = \"v2\"\nhint =", 2, "removed API v2"),
+            ("hint =", "kind = \"repair\"\nhint =", 2, "needs the code"),
+            ("key({k})", "key(", 2, "`key(`: unclosed"),
+            ("# A comment\n", GOOD, 12, "another drill has this id"),
+        ] {
+            let error = parse(&GOOD.replace(from, to)).unwrap_err();
+            assert!(error.line == line && error.text.contains(words), "{to}: {error:?}");
+        }
+    }
 }

@@ -1,6 +1,7 @@
 //! Runs each drill in a fresh session to check that it can be solved, and cannot be passed by
 //! accident or by a wrong solution.
 
+use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
 use ::drills::Pattern;
@@ -42,8 +43,9 @@ const FILES: &[(&str, &str)] = &drill_files![
 pub fn built_in_drills() -> &'static [Pattern] {
     static PATTERNS: LazyLock<Vec<Pattern>> = LazyLock::new(|| {
         let parse = |(name, text): &(&str, &str)| {
-            ::drills::parse_file(text, &|_| None)
-                .unwrap_or_else(|error| panic!("{name}: {error:?}"))
+            let file: BTreeMap<String, Vec<Pattern>> =
+                toml::from_str(text).unwrap_or_else(|error| panic!("{name}: {error}"));
+            file.into_values().flatten()
         };
         let mut patterns = Vec::from_iter(FILES.iter().flat_map(parse));
         patterns.sort_by_key(|pattern| pattern.topic);

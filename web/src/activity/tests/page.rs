@@ -59,17 +59,17 @@ fn lesson() -> Lesson {
 fn patterns() -> Vec<Pattern> {
     let pattern = |(id, check, rest): (&str, &str, &str)| {
         let text = format!(
-            "[[drill]]\nid = '{id}'\ntitle = 'T'\ntopic = 'watch'\ntask = 'T'\nhint = 'H'\n\
-             solution = 'S'\n{rest}\n[[drill.goal]]\ntext = 'G'\ncheck = '{check}'"
+            "id = '{id}'\ntitle = 'T'\ntopic = 'watch'\ntask = 'T'\nhint = 'H'\n\
+             solution = 'S'\n{rest}\n[[goal]]\ntext = 'G'\ncheck = '{check}'"
         );
-        drills::parse_file(&text, &|_| None).expect("a valid drill")
+        toml::from_str(&text).expect("a valid drill")
     };
     let drills = [
         ("x", "true", ""),
         ("ask", "given()", "nudge = 'N'"),
         ("new", "true", "releases = ['3.7']"),
     ];
-    drills.into_iter().flat_map(pattern).collect()
+    drills.into_iter().map(pattern).collect()
 }
 
 pub(super) fn puzzle() -> ByIdentity<Puzzle> {

@@ -1,7 +1,7 @@
 //! The conductor's loop: handles the page's messages, advances time and runs windows, in short
 //! slices of wall time.
 
-use cluster::{HostQuery, HostReply};
+use cluster::HostReply;
 use frame::session::{CheckpointReport, Seek, SessionInput};
 use frame::{
     Action, Completion, FromLab, KeyQuery, KeyReply, LoadKind, Measurement, Speed, Step, ToLab,

@@ -1,8 +1,10 @@
-//! Checks every drill with three seeds in every profile: it fails at the start, passes with its
-//! solution, and fails with each wrong solution for the expected reason. The check itself must
-//! detect broken drills.
+//! Checks every drill in every profile: it fails at the start, passes with its solution, and fails
+//! with each wrong solution for the expected reason. The check itself must detect broken drills.
+//!
+//! A drill takes one of three seeds here, and all of them in `cargo xtask soak lessons`.
 
 use lab::{DrillCase, check_drill};
+use test_support::sampling_step;
 
 fn check_all(profile: &str, count_min: usize) {
     let mut failed = Vec::new();
@@ -10,6 +12,9 @@ fn check_all(profile: &str, count_min: usize) {
         let mut count = 0;
         for case in DrillCase::all(seed).filter(|case| case.profiles.contains(&profile)) {
             count += 1;
+            if !(count + seed as usize).is_multiple_of(sampling_step(3)) {
+                continue;
+            }
             if let Err(text) = check_drill(&case, profile) {
                 failed.push(format!("{} seed {seed}: {text}", case.drill.id));
             }
@@ -21,27 +26,27 @@ fn check_all(profile: &str, count_min: usize) {
 
 #[test]
 fn every_drill_holds_in_3_3() {
-    check_all("3.3", 70);
+    check_all("3.3", 190);
 }
 
 #[test]
 fn every_drill_holds_in_3_4() {
-    check_all("3.4", 75);
+    check_all("3.4", 200);
 }
 
 #[test]
 fn every_drill_holds_in_3_5() {
-    check_all("3.5", 75);
+    check_all("3.5", 210);
 }
 
 #[test]
 fn every_drill_holds_in_3_6() {
-    check_all("3.6", 50);
+    check_all("3.6", 130);
 }
 
 #[test]
 fn every_drill_holds_in_3_7() {
-    check_all("3.7", 50);
+    check_all("3.7", 140);
 }
 
 /// One of each kind of bad drill, made of a good one.

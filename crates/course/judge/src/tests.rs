@@ -224,6 +224,7 @@ fn fake_situation(look: &KeyQuery) -> CheckContext {
     let reader =
         PermissionView { read: true, write: false, key: b"a/".into(), range_end: b"a0".into() };
     CheckContext {
+        client_events: Vec::new(),
         board: Vec::new(),
         looked: Some(KeyReply {
             member_id: 1,
@@ -357,7 +358,7 @@ fn a_check_lists_its_terms_for_other_machines() {
         "etcd(c-1).boots && unit(a, c-2).active && grep(/x/, c-3:/a) && tls(c-4:/c,/k,/ca).server";
     assert_eq!(crate::validate_check(check).expect(check), ["c-1", "c-2", "c-3", "c-4"]);
     let mut more = Vec::new();
-    crate::parse(check).expect(check).collect_remote_terms(&mut more);
+    crate::parse(check).expect(check).visit_calls(&mut |call| more.extend(call.remote_term()));
     let more: Vec<String> = more.into_iter().map(|term| term.term).collect();
     let tls = "tls(\"/c\",\"/k\",\"/ca\").server";
     assert_eq!(more, ["etcd().boots", "unit(\"a\").active", "grep(/x/,\"/a\")", tls]);

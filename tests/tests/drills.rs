@@ -1,5 +1,5 @@
-//! Browser tests of drills: the practice page, the panel, switching sessions, and saved progress. The drills' own
-//! goals are tested natively.
+//! Browser tests of drills: the practice page, the panel, switching sessions, and saved progress.
+//! The drills' own goals are tested natively.
 
 use etcd_lab_tests::browser::{Key, LabPage, TypingData};
 use etcd_lab_tests::user::{console_blocks, enter_line, enter_ok, has_focus, tab_to};

@@ -81,7 +81,8 @@ const OVERFLOW_SCRIPT: &str = r#"
         }
     }
     const top = document.querySelector('dialog[open]') ?? document.body;
-    const controls = [...top.querySelectorAll('button, input, select, textarea')].filter((c) => c.checkVisibility());
+    const controls = [...top.querySelectorAll('button, input, select, textarea')]
+        .filter((c) => c.checkVisibility({ visibilityProperty: true }));
     // What is scrolled away lies over nothing.
     const seen = (control) => {
         let { left, right, top, bottom } = control.getBoundingClientRect();

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use draw::Language;
 
-use lab::{DrillCase, InProcess, Lab, SessionOptions, begin_drill};
+use lab::{DrillCase, InProcess, Lab, SessionOptions, attempt_drill, begin_drill, built_in_drills};
 
 const LINE_US_MAX: u64 = 120_000_000;
 
@@ -16,15 +16,16 @@ fn chinese() -> Language {
 fn every_reason_that_a_drill_gives_at_its_start_or_after_a_wrong_way_has_a_template() {
     let mut reasons = BTreeMap::new();
     for case in DrillCase::all(1) {
+        let pattern = built_in_drills().iter().find(|it| it.id == case.drill.id).unwrap();
         for (way, _) in &case.wrong {
             let (mut session, start) = begin_drill(&case.drill, case.profiles[0]).unwrap();
-            session.exec(way, session.lab().now() + LINE_US_MAX).expect("it ends");
-            let goals = start.goals.into_iter().chain(session.judge().unwrap().goals);
-            reasons.extend(
-                goals
-                    .filter(|goal| !goal.met)
-                    .map(|goal| (goal.reason, goal.sentence.expect("a sentence"))),
-            );
+            let (end, _) = attempt_drill(&mut session, way, LINE_US_MAX).expect("it ends");
+            let goals =
+                start.goals.into_iter().enumerate().chain(end.goals.into_iter().enumerate());
+            for (at, goal) in goals.filter(|(_, goal)| !goal.met) {
+                let feedback = || pattern.values(1).sentence(&pattern.goals[at].feedback);
+                reasons.insert(goal.reason, goal.sentence.unwrap_or_else(feedback));
+            }
         }
     }
     assert!(reasons.len() > 100, "{reasons:#?}");

@@ -239,13 +239,13 @@ pub(crate) fn unmet_reason(term: &Term, value: &Value) -> Sentence {
         Function::Alarm => format!("alarm {arg} is not raised").into(),
         Function::Cut => fill("the link from {0} to {1} is not cut", &[&arg, &call.arg(1)]),
         Function::File if call.field == "restorable" => {
-            format!("file {arg} cannot be restored").into()
+            fill("file {0} cannot be restored", &[&arg])
         }
         Function::File => {
             about(named(texts("file {name}"), arg), fill("{subject} does not exist", &[]))
         }
         Function::MayOnly => {
-            format!("role {arg} may do more than {} {}", call.arg(1), call.arg(2)).into()
+            fill("role {0} may do more than {1} {2}", &[&arg, &call.arg(1), &call.arg(2)])
         }
         Function::Tls => {
             format!("certificate {arg} and its key are not valid for a {}", call.field).into()
@@ -270,7 +270,8 @@ pub(crate) fn unmet_reason(term: &Term, value: &Value) -> Sentence {
         | Function::Told
         | Function::Running => not_run_reason(call),
         Function::Watchers => format!("there is no watch on {arg}").into(),
-        Function::Events => format!("no watch has received an event under {arg} yet").into(),
+        Function::Events => fill("no watch has received an event under {0} yet", &[&arg]),
+        Function::Count if !arg.is_empty() => fill("the number of keys under {0} is 0", &[&arg]),
         _ => format!("{} is {}", describe_term(term), format_value(value)).into(),
     }
 }
@@ -286,7 +287,7 @@ pub(crate) fn still_true_reason(term: &Term, value: &Value) -> Sentence {
             about(named(texts("key {name}"), arg), fill("{subject} does not exist", &[]))
         }
         Function::Auth => fill("authentication is still enabled", &[]),
-        Function::V2Auth => "v2 authentication is still enabled".into(),
+        Function::V2Auth => fill("v2 authentication is still enabled", &[]),
         Function::May => {
             let is_read = call.arg(1) == "read";
             let text =

@@ -33,10 +33,10 @@ fn course_with(name: &str, drills: &str) -> TempDir {
 fn try_drill(args: &[&str], typed: &str) -> (i32, String) {
     let mut command = etcd_lab(&["drills", "try"]);
     let mut child =
-        command.args(args).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
-    child.stdin.take().unwrap().write_all(typed.as_bytes()).unwrap();
-    let output = child.wait_with_output().unwrap();
-    (output.status.code().unwrap(), String::from_utf8_lossy(&output.stdout).into())
+        command.args(args).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().expect("it starts");
+    child.stdin.take().expect("a pipe").write_all(typed.as_bytes()).expect("it reads its input");
+    let output = child.wait_with_output().expect("it ends");
+    (output.status.code().expect("an exit status"), String::from_utf8_lossy(&output.stdout).into())
 }
 
 /// These two releases have every subcommand between them. `cargo xtask soak lessons` takes all.

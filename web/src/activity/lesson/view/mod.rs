@@ -634,7 +634,8 @@ fn render_step_actions(props: &Props, lesson: &Lesson, step: &LessonStep, run: &
         // Its first click shows the explanation. Programs expect `lesson-next` to go on at once.
         let explain =
             button(next_label(lesson, run), "primary wide", "lesson-explain", LessonEvent::Explain);
-        return [explain, reset, next(say("Skip"), "quiet")].into_iter().collect();
+        // A replay's end removes `explain`. Next then covers Skip's place, so no click hits Reset.
+        return [explain, next(say("Skip"), "quiet"), reset].into_iter().collect();
     }
     if !props.learning.allows_help() {
         return [reset].into_iter().collect();

@@ -334,6 +334,9 @@ function start() {
   }
   addEventListener('etcdlab-file', ({ detail }) => receiveFileReport(detail));
   reportLoads();
+  // An iPhone zooms in on any focused field with text below 16 px. This stops that, and only there
+  // does it still allow zooming by hand.
+  if (/iPhone|iPod/.test(navigator.userAgent)) document.querySelector('meta[name=viewport]').content += ', maximum-scale=1';
   Object.assign(reporter, { explain, onerror: onDownloadError });
   // The browser has tried to load the first style sheet by now.
   const isStyled = getComputedStyle(document.documentElement).getPropertyValue('--accent');

@@ -8,6 +8,7 @@ mod explanation_pictures;
 mod inside_view;
 mod interventions;
 mod membership_view;
+mod pasted_commands;
 mod real_etcd;
 mod real_files;
 mod registry_views;

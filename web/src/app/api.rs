@@ -146,8 +146,8 @@ pub(crate) fn notify_listeners(controller: &Controller, message: &FromLab) {
     set_property(&event, "host", &*controller.state().host_for_call(*call));
     match message {
         FromLab::Output { text, .. } => set_property(&event, "text", text),
-        FromLab::Hint { text, .. } => {
-            set_property(&event, "tip", &*current_language().translate(text));
+        FromLab::Hint { tip, .. } => {
+            set_property(&event, "tip", &*current_language().translate(&tip.text));
         }
         FromLab::LineReport { report, .. } => {
             set_property(&event, "has_exited", report.has_exited);

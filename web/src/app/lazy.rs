@@ -30,6 +30,7 @@ use crate::activity::state::State;
 use crate::activity::state::page::Dialog;
 use crate::session::handle::SessionOwner;
 use crate::terminal::editor::view::Editor;
+use crate::terminal::view::pager::PagerView;
 use crate::terminal::view::upload::Upload;
 use crate::views::diagram::machines::Machines;
 use crate::views::kubernetes::headline::KubernetesHeadline;
@@ -64,8 +65,10 @@ pub(crate) enum LazyComponent {
     ManualMode,
     Story,
     StepBar,
+    Pager,
     PresentBar,
     Registry,
+    RegistryOffer,
     SeekProgress,
     SceneIntro,
     SetupNotice,
@@ -225,6 +228,17 @@ fn render_component(part: LazyComponent, controller: &ControllerHandle, state: &
                 />
             }
         }
+        LazyComponent::Pager => state
+            .terminal
+            .pager
+            .iter()
+            .map(|(paged, is_scrollback)| {
+                // A new text gets a new component, with its own position and search.
+                let key = std::rc::Rc::as_ptr(&paged.0) as usize;
+                html! { <PagerView {key} terminal={controller.terminal()} paged={paged.clone()} {is_scrollback} /> }
+            })
+            .collect(),
+        LazyComponent::RegistryOffer => super::view::registry_offer::render_registry_offer(&controller),
         LazyComponent::PresentBar => render_present_bar(&controller, state),
         LazyComponent::Tab(tab) => tab.render(ViewContext {
             session: controller.session(),

@@ -57,3 +57,7 @@ pub(crate) fn is_touch_screen() -> bool {
     let query = web_sys::window().and_then(|it| it.match_media("(pointer: coarse)").ok()?);
     query.is_some_and(|query| query.matches())
 }
+
+pub(crate) fn element_by_selector(selector: &str) -> Option<HtmlElement> {
+    web_sys::window()?.document()?.query_selector(selector).ok()??.dyn_into().ok()
+}

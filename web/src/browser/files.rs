@@ -1,5 +1,6 @@
 //! Moves data between the user's computer and the page: downloads, drops and the clipboard.
 
+use super::language::fill;
 use gloo::events::{EventListener, EventListenerOptions};
 use gloo::timers::callback::Timeout;
 use js_sys::{Array, Function, Reflect, Uint8Array};
@@ -68,6 +69,30 @@ pub(crate) fn write_clipboard(text: &str, then: impl Fn(bool) + Clone + 'static)
         }
         None => then(false),
     }
+}
+
+/// Copies the text for a click on a button. Without a clipboard, it selects the element that shows
+/// the text. `then` gets a sentence about the result, which is also the button's tooltip.
+pub(crate) fn copy_or_select(
+    text: &str,
+    shown: Option<Element>,
+    click: &web_sys::Event,
+    then: impl Fn(String) + Clone + 'static,
+) {
+    let button = click.target().and_then(|it| it.dyn_into::<Element>().ok());
+    write_clipboard(text, move |is_written| {
+        let selection = web_sys::window().and_then(|it| it.get_selection().ok()?);
+        let message = match selection.zip(shown.as_ref()).filter(|_| !is_written) {
+            Some((selection, shown)) => {
+                // It fails only for a node that is not in the document.
+                let _ = selection.select_all_children(shown);
+                fill("The text is selected. Press Ctrl-C to copy it.", &[])
+            }
+            None => fill("Copied", &[]),
+        };
+        button.as_ref().map(|it| it.set_attribute("title", &message));
+        then(message);
+    });
 }
 
 pub(crate) fn collect_files(files: Option<FileList>) -> Vec<File> {

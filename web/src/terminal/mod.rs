@@ -6,7 +6,6 @@ pub(crate) mod completion;
 pub(crate) mod console;
 pub(crate) mod editor;
 pub(crate) mod line_editor;
-pub(crate) mod manual_link;
 pub(crate) mod view;
 pub(crate) mod words;
 
@@ -20,6 +19,18 @@ use yew::Callback;
 #[derive(Clone)]
 pub(crate) enum TerminalRequest {
     Enter(String),
+    /// A click on a tip's button.
+    Offer(frame::Offer),
+    /// Makes the pane of this console the active one.
+    Activate(Rc<str>),
+    /// Opens a second pane.
+    Split,
+    ClosePane,
+    /// Opens the scrollback in the pager.
+    Search,
+    ClosePager,
+    /// The pixels to add to the size of the font.
+    TextSize(u8),
     /// Ctrl-C, with the text that was typed but not entered.
     Interrupt {
         typed: String,

@@ -40,6 +40,16 @@ impl AutoScroll {
         }
     }
 
+    /// Scrolls back as the user would, so that the position stays.
+    pub(crate) fn hold_at(&mut self, element: &Element, top_px: i32) {
+        element.set_scroll_top(top_px);
+        (self.is_following, self.position_px) = (false, top_px);
+    }
+
+    pub(crate) fn follow(&mut self) {
+        self.is_following = true;
+    }
+
     /// The scroll position and the remaining distance to the end.
     fn position_and_gap(&self, element: &Element) -> (i32, i32) {
         let (at, whole, seen) = match self.direction {

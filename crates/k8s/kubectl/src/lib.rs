@@ -33,6 +33,8 @@ mod targets;
 #[cfg(test)]
 mod tests;
 
+use apimachinery::ResourceExt;
+use apimachinery::status::Status;
 use cobra::outline::CompletionContext;
 use posix::{Process, Program, ToolResult};
 
@@ -63,6 +65,15 @@ async fn kubectl(process: Process) -> ToolResult {
         Ok(()) => Ok(0),
         Err(failure) => {
             let (text, status) = failure.message_and_status();
+            match &failure {
+                Failure::Silent(_) => {}
+                Failure::Status(Status { reason, details: Some(details), .. })
+                    if reason == "NotFound" && details["kind"] == "pods" =>
+                {
+                    err.report(posix::Outcome::PodNotFound(details["name"].text().into()));
+                }
+                _ => err.report(posix::Outcome::Error(text.clone())),
+            }
             err.eprint(text).await?;
             Ok(status)
         }

@@ -225,7 +225,7 @@ pub enum FromLab {
     /// A tip about that call's command. It is not part of the tool's output.
     Hint {
         call: u64,
-        text: crate::Sentence,
+        tip: crate::Tip,
     },
     /// Precedes that call's [`FromLab::Done`] if there is something to report.
     LineReport {

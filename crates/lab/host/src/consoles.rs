@@ -129,7 +129,7 @@ impl Consoles {
         if self.has_kubectl {
             shell.set_alias("k", "kubectl");
         }
-        listeners.tips.init(&shell, self.is_terminal);
+        listeners.tips.init(&shell, self.is_terminal, self.has_kubectl);
         let user = account.name.clone();
         let console = Rc::new(Console::new(machine, listeners, cwd.into_text(), user, visit));
         if self.is_terminal {

@@ -22,7 +22,7 @@ impl Listeners {
 
 impl Observer for Listeners {
     fn on_output(&self, now_us: Micros, bytes: &[u8]) {
-        self.tips.record_output(bytes);
+        self.tips.record_output();
         self.activity.record_output(now_us, bytes);
     }
 

@@ -4,7 +4,7 @@
 //! programs that it starts ([`machine::Keyboard`]). Otherwise each entry is read whole, like a
 //! script.
 
-use host_query::LineReport;
+use host_query::{LineReport, PagedText};
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, VecDeque};
 use std::future::Future;
@@ -18,7 +18,7 @@ use bash::lang::{Continuation, ParsedInput};
 use bash::{Flow, RunResult, Shell};
 use bytes::Bytes;
 use machine::{Line, Machine, ServerCall};
-use posix::{Io, Kernel, Proc, ProcessGroup, SIGHUP, SIGINT};
+use posix::{Io, Kernel, Outcome, Proc, ProcessGroup, Reports, SIGHUP, SIGINT};
 
 use crate::listeners::Listeners;
 use crate::observer::Observer;
@@ -45,6 +45,8 @@ pub(crate) struct Console {
     pub(crate) unfinished: Cell<bool>,
     pub(crate) interrupted: Cell<bool>,
     pub(crate) waker: RefCell<Option<Waker>>,
+    /// What the last command gave to a pager.
+    paged: RefCell<Option<PagedText>>,
 }
 
 /// Status of a command that Ctrl-C ended.
@@ -72,6 +74,7 @@ impl Console {
             unfinished: Cell::new(false),
             interrupted: Cell::new(false),
             waker: RefCell::default(),
+            paged: RefCell::default(),
         }
     }
 
@@ -169,7 +172,15 @@ impl Console {
         let exported = shell.exported_vars().map(|(name, value)| (name.into(), value.into()));
         self.env.replace(exported.collect());
         self.busy.set(false);
-        self.listeners.tips.after_command(shell, code);
+
+        let reports = Reports::take(&**shell.kernel(), self.exec.get());
+        self.listeners.tips.after_command(shell, code, &reports);
+        let paged = reports.into_iter().filter_map(|report| match report.outcome {
+            Outcome::Paged(paged) => Some(paged),
+            _ => None,
+        });
+        self.paged
+            .replace(paged.reduce(|all, next| PagedText { text: all.text + &next.text, ..next }));
         code
     }
 }
@@ -218,15 +229,15 @@ pub(crate) async fn run_terminal_loop(mut shell: Shell, console: Rc<Console>) {
             return visit.end(Ok(Bytes::copy_from_slice(&[code as u8])));
         }
         let hidden_failure = shell.take_untested_failure().filter(|_| code == 0);
-        if hidden_failure.is_some() || leaves {
-            let report = LineReport { hidden_failure, has_exited: leaves };
+        let report = LineReport { hidden_failure, has_exited: leaves, paged: console.paged.take() };
+        if report != LineReport::default() {
             machine.push_output(HostOutput::LineReport { exec, report });
         }
         if let Some(lines_left) = machine.keyboard().lines_left(exec) {
             machine.push_output(HostOutput::PartDone { exec, code, lines_left: lines_left as u32 });
         } else {
             let hint = console.listeners.tips.take_pending();
-            hint.into_iter().for_each(|text| machine.push_output(HostOutput::Hint { exec, text }));
+            hint.into_iter().for_each(|tip| machine.push_output(HostOutput::Hint { exec, tip }));
             machine.push_output(HostOutput::Done { exec, code });
         }
     }

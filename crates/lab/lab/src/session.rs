@@ -114,7 +114,7 @@ pub struct Lab {
     /// The latest reports that have not been taken, by exec ID.
     line_reports: BTreeMap<u64, LineReport>,
     /// The newest first. [`LabEvent::Hint`] is part of the stable API, and has only their English.
-    tips: Vec<frame::Sentence>,
+    tips: Vec<(u64, frame::Tip)>,
     /// When those were entered.
     pub(crate) entered_us: BTreeMap<u64, Micros>,
     /// When a line ended last.
@@ -437,10 +437,10 @@ impl Lab {
             HostOutput::Download { exec, name, content } => {
                 LabEvent::Download { exec, name, content }
             }
-            HostOutput::Hint { exec, text: tip } => {
-                let text = tip.to_string();
+            HostOutput::Hint { exec, tip } => {
+                let text = tip.text.to_string();
                 self.tips.truncate(LINE_REPORTS_MAX);
-                self.tips.insert(0, tip);
+                self.tips.insert(0, (exec, tip));
                 LabEvent::Hint { exec, text }
             }
             HostOutput::LineReport { exec, report } => {
@@ -500,10 +500,11 @@ impl Lab {
         self.line_reports.remove(&exec)
     }
 
-    /// The template and the values of a recent [`LabEvent::Hint`].
+    /// The whole tip of a recent [`LabEvent::Hint`]. Not part of the stable API.
     #[doc(hidden)]
-    pub fn tip_sentence(&self, text: &str) -> frame::Sentence {
-        self.tips.iter().find(|it| it.to_string() == text).cloned().unwrap_or_else(|| text.into())
+    pub fn tip(&self, exec: u64, text: &str) -> frame::Tip {
+        let found = self.tips.iter().find(|it| it.0 == exec && it.1.text.to_string() == text);
+        found.map_or_else(|| frame::Sentence::from(text).into(), |it| it.1.clone())
     }
 
     /// Takes the events since the last call, in order.

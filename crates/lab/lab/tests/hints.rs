@@ -41,6 +41,8 @@ struct LineOutcome {
     code: i32,
     output: String,
     hints: Vec<String>,
+    /// The lines that the tips offer for this cluster.
+    corrections: Vec<String>,
 }
 
 /// The sentences in the tips' source that the page can translate, as patterns. One for `format!` has
@@ -67,7 +69,7 @@ static TEMPLATES: LazyLock<Vec<Regex>> = LazyLock::new(|| {
 fn run(session: &mut InProcess, line: &str) -> LineOutcome {
     let until = session.lab().now() + UNTIL_US;
     let exec = session.lab_mut().exec("client", line).expect("there is a client");
-    let mut hints = Vec::new();
+    let (mut hints, mut corrections) = (Vec::new(), Vec::new());
     loop {
         for event in session.take_events() {
             match event {
@@ -76,10 +78,12 @@ fn run(session: &mut InProcess, line: &str) -> LineOutcome {
                         TEMPLATES.iter().any(|it| it.is_match(&text)),
                         "no template matches: {text}"
                     );
+                    let offers = session.lab().tip(exec, &text).offers.into_iter();
+                    corrections.extend(offers.filter(|it| it.cluster.is_none()).map(|it| it.line));
                     hints.push(text);
                 }
                 LabEvent::Done { exec: ended, code, output, .. } if ended == exec => {
-                    return LineOutcome { code, output, hints };
+                    return LineOutcome { code, output, hints, corrections };
                 }
                 _ => {}
             }
@@ -203,6 +207,12 @@ fn other_lines_get_no_tip() {
         "etcdctl get quoted",
         "etcdctl put Error: 'bash: x: command not found'",
         "etcdctl get Error:",
+        "echo 'remote error: tls: bad certificate'; false",
+        "etcdctl put e 'etcdserver: no leader'; etcdctl get e; false",
+        "echo 'Error: unknown command \"set\" for \"etcdctl\"' >&2; etcdctl get k",
+        "echo 'kubectl: not in this lab'",
+        "etcdctl lease revoke 1234 2> /dev/null || true",
+        "false && etcdctl put k two words",
         "false",
         "frobnicate --now",
         "cat nosuch",
@@ -307,4 +317,47 @@ fn the_tip_about_a_prefix_ends_with_a_command_that_prints_the_keys() {
         let line = tip.rsplit_once("type: ").expect(typed).1;
         assert_eq!(run(&mut session, line).output.lines().count(), 2, "{line}");
     }
+}
+
+/// A correction succeeds, or at least gets past the mistake that the tip was about.
+#[test]
+fn every_correction_removes_its_mistake() {
+    use cases::{APIS, CONNECTIONS, PROMPT, SERVER_ERRORS, USAGE, V2_API};
+    /// Their mistake is gone, but they name a file that does not exist.
+    const MISSING_FILES: [&str; 3] = ["/x", "s.db", "status x"];
+    let mut wrong = Vec::new();
+    let mut count = 0;
+    for case in [PROMPT, APIS, USAGE, CONNECTIONS, SERVER_ERRORS, V2_API].into_iter().flatten() {
+        let mut session = session(case.profile, case.members, case.v2);
+        for line in case.setup.iter().chain(&["sleep 6"]) {
+            run(&mut session, line);
+        }
+        let bad = run(&mut session, case.bad);
+        for line in bad.corrections.iter().filter(|line| !line.ends_with("txn -i")) {
+            let ran = run(&mut session, line);
+            let may_fail = MISSING_FILES.iter().any(|it| line.contains(it));
+            if ran.hints == bad.hints || (ran.code != 0 && !may_fail) {
+                wrong.push(format!("{} offers {line}: {}", case.bad, ran.output));
+            }
+            count += 1;
+        }
+    }
+    assert!(count > 40 && wrong.is_empty(), "{count} corrections:\n{}", wrong.join("\n"));
+}
+
+#[test]
+fn a_correction_keeps_the_rest_of_the_line() {
+    let mut session = session("3.4", 3, false);
+    for (line, corrected) in [
+        ("etcdctl set '/a b' \"it's\"", r"etcdctl put '/a b' 'it'\''s'"),
+        ("etcdctl ls /app | wc -l", "etcdctl get /app/ --prefix --keys-only | wc -l"),
+        ("etcdctl rm --recursive /app", "etcdctl del /app/ --prefix"),
+        ("K=a; etcdctl get $K --prefx > out", "K=a; etcdctl get $K --prefix > out"),
+        ("echo v | ETCDCTL_API=2 etcdctl put k", "echo v | ETCDCTL_API=3 etcdctl put k"),
+        ("$ etcdctl get a \\\n --prefix", "etcdctl get a \\\n --prefix"),
+    ] {
+        assert_eq!(run(&mut session, line).corrections, [corrected], "{line}");
+    }
+    // Dropping the flag would store a key that never expires.
+    assert_eq!(run(&mut session, "etcdctl set a b --ttl 5").corrections, [""; 0]);
 }

@@ -150,21 +150,6 @@ fn etcd_is_a_pod_that_kubectl_reaches_with_certificates() {
 }
 
 #[test]
-fn etcdctl_in_the_pod_without_certificates_gets_a_tip_with_the_flags() {
-    let mut session = Session::with_terminal();
-    let exec = "kubectl exec etcd-controlplane -n kube-system --";
-    let get = "get / --prefix --keys-only";
-    session.0.lab_mut().exec("client", &format!("{exec} etcdctl {get}")).expect("the console");
-    session.0.run_until(session.now() + 10_000_000);
-    let tip = session.0.take_events().into_iter().rev().find_map(|event| match event {
-        LabEvent::Hint { text, .. } => Some(text),
-        _ => None,
-    });
-    let tip = tip.expect("a tip");
-    assert!(tip.ends_with(&format!("TLS flags: {ETCDCTL} {get}")), "{tip}");
-}
-
-#[test]
 fn a_shell_in_a_container_is_interactive() {
     let mut session = Session::with_terminal();
     session.run_ok("kubectl run box --image=busybox --command -- sleep 1d");

@@ -243,14 +243,15 @@ impl Programs for Commands {
                 process.proc.exec(&process, file);
                 Box::pin(run_tool(process, program, self.on_exit.clone()))
             }
-            ResolvedCommand::Unsupported => Box::pin(fail_to_start(
-                process,
-                format!("{name}: not in this lab\n"),
-                STATUS_NOT_FOUND,
-            )),
+            ResolvedCommand::Unsupported => {
+                process.report(posix::Outcome::NotInLab);
+                let text = format!("{name}: not in this lab\n");
+                Box::pin(fail_to_start(process, text, STATUS_NOT_FOUND))
+            }
             ResolvedCommand::File(path) => Box::pin(run_file(process, path)),
             ResolvedCommand::Builtin => Box::pin(run_builtin(process)),
             ResolvedCommand::NotFound => {
+                process.report(posix::Outcome::CommandNotFound);
                 let text = format!("bash: {name}: command not found\n");
                 Box::pin(fail_to_start(process, text, STATUS_NOT_FOUND))
             }
@@ -288,7 +289,10 @@ async fn run_file(process: Process, name: String) -> i32 {
     let node = process.files().node(&process.absolute_path(&name));
     let is_denied = !can_run(&*process.kernel, &process.absolute_path(&name));
     let (error, status): (FsError, i32) = match node.map(|node| node.kind) {
-        Ok(Kind::File(_)) if is_denied => (DENIED, 126),
+        Ok(Kind::File(_)) if is_denied => {
+            process.report(posix::Outcome::NotExecutable);
+            (DENIED, 126)
+        }
         Ok(Kind::File(file)) if is_foreign_program(&file.borrow().bytes) => {
             ("cannot execute binary file: Exec format error", 126)
         }

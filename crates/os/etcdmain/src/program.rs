@@ -64,7 +64,10 @@ async fn report_flag_error(system: &dyn System, error: FlagError) -> Result<i32,
         FlagError::Config(text) => log.invalid_config(&text, false).await.map(|()| 1),
         FlagError::EarlyConfig(text) => log.invalid_config(&text, true).await.map(|()| 1),
         FlagError::MissingAdvertiseUrls => log.missing_advertise_urls().await.map(|()| 1),
-        FlagError::Shadowed(variable) => log.shadowed_variable(&variable).await.map(|()| 1),
+        FlagError::Shadowed(variable) => {
+            system.on_shadowed_variable(&variable);
+            log.shadowed_variable(&variable).await.map(|()| 1)
+        }
         FlagError::Plain(text) => {
             let is_panic = text.starts_with("panic");
             if is_panic {

@@ -32,6 +32,8 @@ pub trait System {
     fn open_log(&self, path: &str) -> Result<Option<Box<dyn LogOutput>>, String>;
     /// Standard output or standard error as a log output, unless it is closed.
     fn standard_log(&self, stderr: bool) -> Option<Box<dyn LogOutput>>;
+    /// Told that the start fails because this variable and its flag are both set.
+    fn on_shadowed_variable(&self, _name: &str) {}
 }
 
 /// One of `--log-outputs`.

@@ -248,7 +248,8 @@ impl Machine {
         if keyboard.is_empty() && keyboard.rest.borrow().is_empty() {
             let exec = keyboard.running.get();
             let hint = self.console_state.observer.on_input_wait(exec);
-            hint.into_iter().for_each(|text| self.push_output(HostOutput::Hint { exec, text }));
+            hint.into_iter()
+                .for_each(|text| self.push_output(HostOutput::Hint { exec, tip: text.into() }));
         }
         std::future::poll_fn(|cx| {
             if keyboard.rest.borrow().is_empty() {

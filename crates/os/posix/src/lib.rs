@@ -33,6 +33,7 @@ mod program_file;
 pub mod programs;
 mod reader;
 pub mod regex;
+mod report;
 mod root;
 mod signals;
 mod units;
@@ -64,6 +65,7 @@ pub use options::{
 pub use process::{DEPTH_MAX, Env, Exit, Process, Program, ToolResult};
 pub use program_file::{PreinstalledPrograms, ProgramFile, is_foreign_program};
 pub use reader::Reader;
+pub use report::{Outcome, Report, Reports};
 pub use root::{ContainerRoot, Mount};
 pub use signals::*;
 pub use units::{format_date, format_time, parse_byte_count, parse_duration_us};

@@ -15,7 +15,7 @@ use bytes::Bytes;
 use executor::completion;
 use host_query::CertificateError;
 use posix::{
-    CallResult, Exit, Process, ProcessEnd, Reader, SIGINT, SIGKILL, SIGPIPE, SpawnError,
+    CallResult, Exit, Outcome, Process, ProcessEnd, Reader, SIGINT, SIGKILL, SIGPIPE, SpawnError,
     ToolResult, decode_lossless, encode_lossless,
 };
 use prost::Message as _;
@@ -35,6 +35,8 @@ impl RejectedCertificates {
     }
 }
 
+const ERROR_BYTES_MAX: usize = 16 << 10;
+
 struct Adapter {
     process: Process,
     files: GoFiles,
@@ -47,6 +49,8 @@ struct Adapter {
     command: RefCell<Option<Rc<RefCell<LoggedCommand>>>>,
     /// The user who has logged in.
     user: RefCell<Option<String>>,
+    /// The end of what the program has written to standard error.
+    errors: RefCell<Vec<u8>>,
 }
 
 impl Drop for Adapter {
@@ -94,6 +98,11 @@ async fn run_with_output(adapter: &Adapter, running: impl Future<Output = i32>) 
             {
                 status = Some(code);
                 adapter.log_end(CommandState::Exited(code));
+                let text = String::from_utf8_lossy(&adapter.errors.take()).into_owned();
+                adapter.process.report(match code {
+                    0 => Outcome::Succeeded { warnings: text },
+                    _ => Outcome::Error(text),
+                });
             }
             if writing.is_none() {
                 let next = adapter.output_queue.borrow_mut().pop_front();
@@ -127,6 +136,7 @@ impl Adapter {
             log,
             command: RefCell::default(),
             user: RefCell::default(),
+            errors: RefCell::default(),
             process,
             files,
             stdin,
@@ -289,6 +299,12 @@ impl System for Adapter {
     fn print(&self, stderr: bool, text: &[u8]) {
         if let Some(command) = self.command.borrow().as_ref().filter(|_| !stderr) {
             command.borrow_mut().add_output(text);
+        }
+        if stderr {
+            let mut errors = self.errors.borrow_mut();
+            errors.extend(text);
+            let surplus = errors.len().saturating_sub(ERROR_BYTES_MAX);
+            errors.drain(..surplus);
         }
         self.output_queue.borrow_mut().push_back((stderr, text.to_vec()));
     }

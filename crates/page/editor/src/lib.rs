@@ -1,4 +1,5 @@
 //! The page's `vi` and `nano`, without a DOM: an [`Editor`] takes keys and returns a [`Screen`].
+//! [`Pager`] is its `less`.
 //!
 //! It has no access to files. It emits [`Effect`]s, and the process that opened it on the simulated
 //! machine reads and writes for it.
@@ -10,6 +11,7 @@
 mod buffer;
 mod key;
 mod nano;
+mod pager;
 mod regex;
 mod screen;
 mod syntax;
@@ -21,6 +23,7 @@ use std::collections::VecDeque;
 
 pub use buffer::Pos;
 pub use key::Key;
+pub use pager::{Pager, PagerEffect, PagerOptions};
 pub use screen::{Highlight, Row, Screen, Span, Style, cell_width};
 use window::Window;
 

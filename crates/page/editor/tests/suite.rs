@@ -2,6 +2,7 @@
 
 mod files;
 mod nano;
+mod pager;
 mod random_keys;
 mod real_vim;
 mod screen;

@@ -182,8 +182,8 @@ impl Conductor {
                     });
                 }
                 LabEvent::Hint { exec, text } => {
-                    let text = self.lab.tip_sentence(&text);
-                    self.report_line(exec, |call| FromLab::Hint { call, text: text.clone() });
+                    let tip = self.lab.tip(exec, &text);
+                    self.report_line(exec, |call| FromLab::Hint { call, tip: tip.clone() });
                 }
                 LabEvent::Profile { profile } if self.answers.has_new_line() => {
                     post(&FromLab::Profile { profile });

@@ -308,7 +308,7 @@ pub enum HostOutput {
     /// A program opens a file in the user's editor. The host numbers edits from 1.
     Edit { exec: u64, edit: u64, path: String, text: Bytes },
     /// A tip about the command of `exec`.
-    Hint { exec: u64, text: primitives::Sentence },
+    Hint { exec: u64, tip: host_query::Tip },
     /// The user asks to replace this session with one of that profile (`3.5`).
     Profile { profile: String },
     /// The user who entered `exec` moves to another console, on this or another machine.

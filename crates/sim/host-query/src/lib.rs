@@ -8,9 +8,11 @@ mod drill;
 mod line;
 mod observation;
 mod step;
+mod tip;
 
 pub use completion::*;
 pub use drill::*;
 pub use line::*;
 pub use observation::*;
 pub use step::*;
+pub use tip::*;

@@ -9,4 +9,19 @@ pub struct LineReport {
     pub hidden_failure: Option<(String, i32)>,
     /// `exit` or `set -e` ended the shell, so a script would not go on.
     pub has_exited: bool,
+    pub paged: Option<PagedText>,
+}
+
+/// What `less` or `more` has printed to the terminal. They never wait, so the page does the paging.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct PagedText {
+    pub text: String,
+    /// The file names. It is empty for standard input.
+    pub title: String,
+    /// `-S`
+    pub chops_lines: bool,
+    /// `-i`
+    pub ignores_case: bool,
+    /// `-F`
+    pub quits_if_one_screen: bool,
 }

@@ -195,6 +195,7 @@ fn reject_inputs(controller: &Rc<Controller>, inputs: Vec<(Input, Deferred)>) {
 /// Watches a running set-up, or runs the queued input once it is over. Called after every
 /// message.
 pub(crate) fn poll_setup(controller: &Rc<Controller>) {
+    super::other_cluster::run_offered_line(controller);
     if controller.state().should_queue_input() {
         return start_setup_watchdog(controller);
     }

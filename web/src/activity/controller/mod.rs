@@ -9,6 +9,7 @@ pub(crate) mod idle;
 pub(crate) mod input_queue;
 mod interventions;
 pub(crate) mod new_cluster;
+pub(crate) mod other_cluster;
 mod prepared;
 pub(crate) mod replay;
 pub(crate) mod reports;

@@ -7,7 +7,7 @@ use super::Controller;
 use super::input_queue::discard_queued_input;
 use crate::activity::Activity;
 use crate::activity::lesson::run::{open_highlighted_tab, update_url, with_lesson_index};
-use crate::activity::share::save::offer_last_playground;
+use crate::activity::share::save::{offer_last_playground, offer_way_back};
 use crate::activity::state::page::{Dialog, PageEvent};
 use crate::activity::state::settings::change_settings;
 use crate::activity::state::terminal::TerminalEvent;
@@ -143,7 +143,8 @@ pub(crate) fn confirm_and_replace_cluster(controller: &Rc<Controller>, params: P
     }
 }
 
-fn replace_cluster(controller: &Rc<Controller>, params: Params) {
+pub(super) fn replace_cluster(controller: &Rc<Controller>, params: Params) {
+    offer_way_back(controller, None);
     controller.dispatch(PageEvent::Open(Dialog::None));
     discard_queued_input(controller);
     match start_activity(
@@ -157,7 +158,7 @@ fn replace_cluster(controller: &Rc<Controller>, params: Params) {
     offer_last_playground(controller);
 }
 
-fn scene_params(params: Params, scene: Scene) -> Params {
+pub(super) fn scene_params(params: Params, scene: Scene) -> Params {
     Params { options: scene.options.clone(), scene: Some(Rc::new(scene)), ..params }
 }
 

@@ -12,7 +12,7 @@ use crate::activity::state::page::PageEvent;
 use crate::activity::state::settings::{Settings, change_settings};
 use crate::activity::state::terminal::TerminalEvent;
 use crate::activity::update::ActivityEvent;
-use crate::browser::dom::element_by_testid;
+use crate::browser::dom::{element_by_selector, element_by_testid};
 use crate::browser::promise::Deferred;
 use crate::session::branches::{BranchEvent, SeekTarget};
 use crate::session::connection::Connection;
@@ -22,7 +22,7 @@ use crate::terminal::editor::OpenFile;
 use crate::terminal::{TerminalHandle, TerminalOwner, TerminalRequest};
 use bytes::Bytes;
 use frame::session::SessionInput;
-use frame::{FromLab, ToLab};
+use frame::{FromLab, Offer, ToLab};
 use std::cell::Ref;
 use std::rc::Rc;
 
@@ -33,6 +33,12 @@ impl Controller {
 
     pub(crate) fn terminal(self: &Rc<Self>) -> TerminalHandle {
         TerminalHandle::new(&(Rc::clone(self) as _))
+    }
+
+    /// Runs a line that a person has typed or clicked.
+    pub(super) fn enter(self: &Rc<Self>, host: &str, line: String) {
+        self.dispatch(TerminalEvent::Typed(line.clone()));
+        self.exec(host, line);
     }
 }
 
@@ -117,7 +123,24 @@ impl TerminalOwner for Controller {
             TerminalRequest::Enter(line) if line.is_empty() && self.state().awaits_next_drill() => {
                 send(&self, DrillEvent::EmptyLine)
             }
-            TerminalRequest::Enter(line) => drop(self.exec(&host, line)),
+            TerminalRequest::Enter(line) => self.enter(&host, line),
+            TerminalRequest::Offer(Offer { line, cluster: None }) => {
+                self.enter(&host, line);
+                focus_console(&self);
+            }
+            TerminalRequest::Offer(Offer { line, cluster: Some(cluster) }) => {
+                super::other_cluster::open_other_cluster(&self, cluster, Some(line))
+            }
+            TerminalRequest::Activate(host) => {
+                self.dispatch(TerminalEvent::SwitchConsole(host.to_string()))
+            }
+            TerminalRequest::Split => self.dispatch(TerminalEvent::Split),
+            TerminalRequest::ClosePane => self.dispatch(TerminalEvent::ClosePane),
+            TerminalRequest::Search => self.dispatch(TerminalEvent::SearchScrollback),
+            TerminalRequest::ClosePager => self.dispatch(TerminalEvent::ClosePager),
+            TerminalRequest::TextSize(text_size) => {
+                change_settings(&self, Settings { text_size, ..settings })
+            }
             TerminalRequest::Interrupt { typed } => self.interrupt(&host, Some(typed)),
             TerminalRequest::EndOfInput => self.send_eof(&host),
             TerminalRequest::Clear => self.dispatch(TerminalEvent::ClearConsole),
@@ -160,9 +183,19 @@ pub(crate) fn focus_console(controller: &Rc<Controller>) {
     if is_hidden {
         controller.dispatch(Event::Show(Pane::Console));
     }
-    let has_editor = controller.state().edited_file().is_some();
-    if let Some(input) = element_by_testid(if has_editor { "editor-text" } else { "console-input" })
-    {
+    let state = controller.state().clone();
+    let input = match () {
+        () if state.edited_file().is_some() => element_by_testid("editor-text"),
+        () if state.terminal.pager.is_some() => element_by_selector(".pager-screen"),
+        // The test id moves to the active pane only with the next render, after which that pane
+        // takes the focus itself.
+        () if state.terminal.consoles.shown().len() > 1 => element_by_selector(&format!(
+            ".terminal-pane[data-host={:?}] textarea",
+            state.terminal.consoles.host
+        )),
+        () => element_by_testid("console-input"),
+    };
+    if let Some(input) = input {
         // On a small screen the pane appears with the next render and then focuses itself.
         let _ = input.focus();
     }

@@ -1,6 +1,6 @@
-//! A chip in the header that offers to resume the last session.
+//! A chip in the header that offers to resume the last session, or to go back to the previous one.
 
-use super::save::{resume_stored_session, withdraw_resume_offer};
+use super::save::{go_back, offer_way_back, resume_stored_session, withdraw_resume_offer};
 use crate::activity::controller::handle::{ControllerHandle, click_callback};
 use crate::browser::language::{fill, say};
 use crate::browser::stored::Summary;
@@ -26,6 +26,23 @@ pub(crate) fn render_resume_chip(controller: &ControllerHandle, offer: Option<&S
                 say("Keep this new session"),
                 "resume-close",
                 click_callback(controller, withdraw_resume_offer),
+            ) }
+        </span>
+    }
+}
+
+pub(crate) fn render_way_back(controller: &ControllerHandle) -> Html {
+    html! {
+        <span class="offer resume" data-testid="way-back-offer">
+            <button data-testid="way-back" onclick={click_callback(controller, go_back)}>
+                <span class="long">{ say("Back to your previous cluster") }</span>
+                <span class="short">{ say("Previous cluster") }</span>
+            </button>
+            { render_icon_button(
+                Icon::Close,
+                say("Stay here. You can resume the previous cluster under Share."),
+                "way-back-close",
+                click_callback(controller, |controller| offer_way_back(controller, None)),
             ) }
         </span>
     }

@@ -5,9 +5,11 @@
 //! two tabs never write to the same key. Large uploads go to IndexedDB (`web/uploads.js`).
 
 use super::{open_session, query_string, whole_session};
+use crate::activity::ActivityKind;
 use crate::activity::controller::Controller;
 use crate::activity::state::State;
 use crate::activity::state::page::PageEvent;
+use crate::activity::switch::{current_activity, show_activity};
 use crate::browser::fetch::call_boot;
 use crate::browser::language::fill;
 use crate::browser::storage::Stores;
@@ -27,6 +29,8 @@ use web_sys::Window;
 /// In `sessionStorage`: the session's key and the page's URL, and the session's text.
 const TAB_KEY: &str = "etcd-lab.tab";
 const TAB_TEXT: &str = "etcd-lab.tab-session";
+/// In `sessionStorage`: the key and the text of the playground to go back to.
+const TAB_WAY_BACK: &str = "etcd-lab.way-back";
 
 /// The virtual time that is kept after the last command of a running session, and of a paused one.
 const IDLE_TAIL_US: Micros = 5 * 60_000_000;
@@ -36,9 +40,19 @@ const PAUSED_TAIL_US: Micros = 60 * 60_000_000;
 const SAVE_COST_FACTOR: f64 = 20.0;
 
 /// A stored session and its key in `localStorage`.
+#[derive(Clone)]
 pub(crate) struct StoredSession {
     pub(super) key: String,
     pub(super) text: String,
+}
+
+/// The session that was left for a cluster that a tip or a view offered.
+#[derive(Clone)]
+pub(crate) enum WayBack {
+    /// The page has its own copy, in case the storage is blocked.
+    Playground(StoredSession),
+    /// Its session is suspended.
+    Activity(ActivityKind),
 }
 
 /// A recorded session whose replay has not arrived yet.
@@ -56,6 +70,7 @@ pub(crate) struct Saver {
     page_id: u64,
     /// The session that the header offers to resume.
     offer: RefCell<Option<Summary>>,
+    way_back: RefCell<Option<WayBack>>,
     pub(super) restoring: RefCell<Option<PendingRestore>>,
     /// The number and the query string of the session that was saved last.
     last_saved: RefCell<Option<(u64, String)>>,
@@ -71,6 +86,7 @@ impl Default for Saver {
         Saver {
             page_id: (js_sys::Math::random() * 9e15) as u64,
             offer: RefCell::default(),
+            way_back: RefCell::new(load_way_back()),
             restoring: RefCell::default(),
             last_saved: RefCell::default(),
             stored_uploads: RefCell::default(),
@@ -240,7 +256,7 @@ fn pending_restore(controller: &Controller) -> Option<PendingRestore> {
         .filter(|it| it.replaced_session < controller.connection.session_number())
 }
 
-fn write_session(controller: &Rc<Controller>, state: &State, query: &str) {
+fn write_session(controller: &Rc<Controller>, state: &State, query: &str) -> StoredSession {
     let start_ms = Date::now();
     let restoring = pending_restore(controller);
     let is_replaying = state.session.seeking.is_some() || restoring.is_some();
@@ -271,6 +287,7 @@ fn write_session(controller: &Rc<Controller>, state: &State, query: &str) {
     }
     let cost_ms = Date::now() - start_ms;
     controller.sharing.saver.next_save_ms.set(start_ms + cost_ms * SAVE_COST_FACTOR);
+    StoredSession { key, text }
 }
 
 fn store_upload(controller: &Rc<Controller>, key: String, content: &[u8]) {
@@ -316,6 +333,46 @@ pub(crate) fn earlier_sessions(controller: &Controller) -> Vec<Summary> {
 /// Offers the newest stored session. Called when the page starts with a new one.
 pub(crate) fn offer_last_session(controller: &Controller) {
     *controller.sharing.saver.offer.borrow_mut() = summaries().into_iter().next();
+}
+
+/// Stores the active session, and returns what was stored.
+pub(crate) fn stored_copy(controller: &Rc<Controller>) -> StoredSession {
+    let state = controller.state().clone();
+    write_session(controller, &state, &query_string(controller))
+}
+
+fn load_way_back() -> Option<WayBack> {
+    let stored = Stores::of_browser().tab.read(TAB_WAY_BACK)?;
+    let (key, text) =
+        stored.split_once('\n').filter(|_| web_sys::window().is_some_and(|it| is_reload(&it)))?;
+    Some(WayBack::Playground(StoredSession { key: key.into(), text: text.into() }))
+}
+
+pub(crate) fn offer_way_back(controller: &Rc<Controller>, way_back: Option<WayBack>) {
+    let storage = Stores::of_browser().tab;
+    storage.remove(TAB_WAY_BACK);
+    if let Some(WayBack::Playground(StoredSession { key, text })) = &way_back {
+        storage.write(TAB_WAY_BACK, &format!("{key}\n{text}"));
+    }
+    controller.sharing.saver.way_back.replace(way_back);
+    withdraw_resume_offer(controller);
+}
+
+pub(crate) fn has_way_back(controller: &Controller) -> bool {
+    controller.sharing.saver.way_back.borrow().is_some()
+        && current_activity(controller).kind == ActivityKind::Playground
+}
+
+pub(crate) fn go_back(controller: &Rc<Controller>) {
+    let way_back = controller.sharing.saver.way_back.take();
+    offer_way_back(controller, None);
+    match way_back {
+        Some(WayBack::Playground(stored)) => {
+            drop(open_session(controller, super::Source::Stored(stored), None))
+        }
+        Some(WayBack::Activity(kind)) => show_activity(controller, kind),
+        None => {}
+    }
 }
 
 /// Offers the newest stored playground. Called when a new one replaces another session.

@@ -1,10 +1,11 @@
-//! The consoles of several machines. One is shown and takes input; the others keep their output.
+//! The consoles of several machines. One takes input, and a second pane may show another. The
+//! others keep their output.
 
 use super::State;
 use crate::session::HOST;
 use crate::terminal::console::Console;
 use frame::HostView;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 #[derive(Clone, Debug, PartialEq)]
@@ -12,11 +13,27 @@ pub(crate) struct Consoles {
     /// The active console: a machine name, or `controller-0:1` for its second console.
     pub(crate) host: Rc<str>,
     others: BTreeMap<Rc<str>, Rc<Console>>,
+    /// The consoles of two panes, of which one is the active one.
+    panes: Option<[Rc<str>; 2]>,
+    /// The consoles that have printed something while they were out of sight.
+    pub(crate) unread: BTreeSet<Rc<str>>,
 }
 
 impl Default for Consoles {
     fn default() -> Consoles {
-        Consoles { host: HOST.into(), others: BTreeMap::new() }
+        Consoles {
+            host: HOST.into(),
+            others: BTreeMap::new(),
+            panes: None,
+            unread: BTreeSet::new(),
+        }
+    }
+}
+
+impl Consoles {
+    /// The consoles in sight.
+    pub(crate) fn shown(&self) -> &[Rc<str>] {
+        self.panes.as_ref().map_or(std::slice::from_ref(&self.host), |panes| panes)
     }
 }
 
@@ -35,15 +52,86 @@ fn format_cwd(view: Option<&HostView>) -> String {
 }
 
 impl State {
-    /// Switches to another console.
+    /// Makes another console the active one. Unless a pane shows it, it takes the active pane.
     pub(crate) fn switch_console(&mut self, host: &str) {
         if *self.terminal.consoles.host == *host {
             return;
         }
+        let Consoles { host: active, panes, unread, .. } = &mut self.terminal.consoles;
+        if let Some(panes) = panes.as_mut().filter(|panes| panes.iter().all(|it| **it != *host)) {
+            panes.iter_mut().filter(|it| *it == active).for_each(|it| *it = host.into());
+        }
+        unread.remove(host);
+        self.terminal.pager = None;
+
         let next = self.terminal.consoles.others.remove(host).unwrap_or_default();
         let last = std::mem::replace(&mut self.terminal.console, next);
         let left = std::mem::replace(&mut self.terminal.consoles.host, host.into());
         self.terminal.consoles.others.insert(left, last);
+    }
+
+    /// A name for another console on the machine where the active one is logged in.
+    pub(crate) fn new_console_name(&self) -> String {
+        let host = &*self.terminal.consoles.host;
+        let view =
+            self.session.frame.hosts.iter().find(|view| view.name == host && !view.at.is_empty());
+        let machine = view.map_or(host.split(':').next().unwrap_or(host), |view| &view.at);
+        let taken = self.console_names();
+        let mut names = (1..).map(|number| format!("{machine}:{number}"));
+        names.find(|name| taken.iter().all(|it| **it != **name)).unwrap_or_default()
+    }
+
+    /// Shows a second pane, with an idle extra console of this machine or else a new one.
+    pub(crate) fn split_terminal(&mut self) {
+        let new = self.new_console_name();
+        let machine = format!("{}:", new.split(':').next().unwrap_or_default());
+        let consoles = &self.terminal.consoles;
+        if consoles.panes.is_none() {
+            let idle = consoles
+                .others
+                .iter()
+                .find(|it| it.0.starts_with(&machine) && it.1.running_count() == 0);
+            let panes = [consoles.host.clone(), idle.map_or(new.into(), |it| it.0.clone())];
+            self.switch_console(&panes[1]);
+            self.terminal.consoles.panes = Some(panes);
+        }
+    }
+
+    /// Leaves only the other pane. The console keeps its tab, and its command keeps running.
+    pub(crate) fn close_pane(&mut self, host: &str) {
+        let panes =
+            self.terminal.consoles.panes.take_if(|panes| panes.iter().any(|it| **it == *host));
+        if let Some(other) = panes.iter().flatten().find(|it| ***it != *host) {
+            self.switch_console(other);
+        }
+    }
+
+    /// Removes the tab of an extra console after `exit`. A machine's first console stays.
+    pub(crate) fn close_console(&mut self, host: &str) {
+        let Some((machine, _)) = host.split_once(':') else { return };
+        self.close_pane(host);
+        if *self.terminal.consoles.host == *host {
+            self.switch_console(machine);
+        }
+        self.terminal.consoles.others.remove(host);
+        self.terminal.consoles.unread.remove(host);
+    }
+
+    /// Notes that a call has printed something.
+    pub(crate) fn mark_unread(&mut self, call: u64) {
+        let host = self.host_for_call(call);
+        if !self.terminal.consoles.shown().contains(&host) {
+            self.terminal.consoles.unread.insert(host);
+        }
+    }
+
+    pub(crate) fn console_named(&self, host: &str) -> &Rc<Console> {
+        self.terminal.consoles.others.get(host).unwrap_or(&self.terminal.console)
+    }
+
+    /// Whether the console's foreground command waits for input.
+    pub(crate) fn is_reading(&self, host: &str) -> bool {
+        self.session.frame.hosts.iter().any(|view| view.name == host && view.reading)
     }
 
     /// Falls back to the first machine if the active console's machine does not exist.
@@ -119,8 +207,9 @@ impl State {
     /// The prompt of the input line. It is `> ` for a continuation. While a command runs, it is
     /// that command's own prompt, if any.
     pub(crate) fn line_prompt(&self, host: &str) -> String {
-        match self.terminal.console.foreground() {
-            _ if self.terminal.console.is_continuing() => "> ".into(),
+        let console = self.console_named(host);
+        match console.foreground() {
+            _ if console.is_continuing() => "> ".into(),
             Some(_) => self.program_prompt(host).into(),
             None => self.shell_prompt(host),
         }
@@ -128,14 +217,9 @@ impl State {
 
     /// The end of the newest block's output, such as `Password: `, while its command reads input.
     pub(crate) fn program_prompt(&self, host: &str) -> &str {
-        let is_reading =
-            self.session.frame.hosts.iter().any(|view| view.name == host && view.reading);
-        let newest = self
-            .terminal
-            .console
-            .blocks
-            .last()
-            .filter(|b| is_reading && b.exit_code.is_none() && !b.is_echo);
+        let newest = self.console_named(host).blocks.last();
+        let newest =
+            newest.filter(|b| self.is_reading(host) && b.exit_code.is_none() && !b.is_echo);
         newest.map_or("", |block| block.output.prompt())
     }
 
@@ -155,6 +239,7 @@ impl State {
         self.terminal.console = Rc::default();
         self.terminal.consoles.others.values_mut().for_each(|console| *console = Rc::default());
         self.terminal.pending_history.clear();
+        self.terminal.pager = None;
     }
 }
 
@@ -220,6 +305,86 @@ mod tests {
         assert!(state.terminal.console.blocks.is_empty());
         let names: Vec<_> = state.console_names().iter().map(ToString::to_string).collect();
         assert_eq!(names, ["client", "controller-0", "controller-0:1"]);
+    }
+
+    fn send(state: &mut State, call: u64, line: &str) {
+        let host = state.terminal.consoles.host.to_string();
+        state.reduce(TerminalEvent::LineSent { call, host, line: line.into() });
+    }
+
+    fn print(state: &mut State, call: u64) {
+        state.reduce(Event::FromLab(FromLab::Output { call, stderr: false, text: "PUT\n".into() }));
+    }
+
+    fn shown(state: &State) -> Vec<&str> {
+        state.terminal.consoles.shown().iter().map(|it| &**it).collect()
+    }
+
+    #[test]
+    fn a_second_pane_opens_where_the_first_is_logged_in_and_offers_the_waiting_line() {
+        let mut state = state();
+        send(&mut state, 1, "etcdctl watch a");
+        send(&mut state, 2, "etcdctl put a 1");
+        let console = &state.terminal.console;
+        assert_eq!(
+            Vec::from_iter(console.blocks.iter().map(|it| console.is_queued(it))),
+            [false, true]
+        );
+
+        state.reduce(TerminalEvent::Split);
+        assert_eq!(shown(&state), ["client", "controller-0:1"]);
+        assert_eq!(&*state.terminal.consoles.host, "controller-0:1");
+        assert_eq!(state.page.insert.as_ref().unwrap().1, "etcdctl put a 1");
+        assert_eq!(state.line_prompt("client"), "");
+        assert_eq!(state.line_prompt("controller-0:1"), "controller-0:~$ ");
+
+        state.reduce(TerminalEvent::SwitchConsole("client".into()));
+        assert_eq!(shown(&state), ["client", "controller-0:1"]);
+        state.reduce(TerminalEvent::SwitchConsole("controller-0".into()));
+        assert_eq!(shown(&state), ["controller-0", "controller-0:1"]);
+        state.reduce(TerminalEvent::ClosePane);
+        assert_eq!(shown(&state), ["controller-0:1"]);
+    }
+
+    #[test]
+    fn only_output_that_is_out_of_sight_marks_a_tab() {
+        let mut state = state();
+        send(&mut state, 1, "etcdctl watch a");
+        state.reduce(TerminalEvent::Split);
+        print(&mut state, 1);
+        assert!(state.terminal.consoles.unread.is_empty());
+        state.close_pane("client");
+        print(&mut state, 1);
+        assert_eq!(Vec::from_iter(&state.terminal.consoles.unread), [&"client".into()]);
+        state.switch_console("client");
+        assert!(state.terminal.consoles.unread.is_empty());
+    }
+
+    #[test]
+    fn exit_closes_an_extra_console_but_not_the_first() {
+        let mut state = state();
+        let report = frame::LineReport { has_exited: true, ..Default::default() };
+        state.reduce(TerminalEvent::Split);
+        for call in [1, 2] {
+            state.reduce(TerminalEvent::Typed("exit".into()));
+            send(&mut state, call, "exit");
+            state.reduce(Event::FromLab(FromLab::LineReport { call, report: report.clone() }));
+            assert_eq!((shown(&state), state.console_names().len()), (vec!["client"], 2));
+        }
+    }
+
+    #[test]
+    fn only_a_typed_line_opens_the_pager_and_the_next_line_closes_it() {
+        let mut state = state();
+        let report = frame::LineReport { paged: Some(Default::default()), ..Default::default() };
+        for (call, is_typed) in [(1, false), (2, true), (3, false)] {
+            if is_typed {
+                state.reduce(TerminalEvent::Typed("less f".into()));
+            }
+            send(&mut state, call, "less f");
+            state.reduce(Event::FromLab(FromLab::LineReport { call, report: report.clone() }));
+            assert_eq!(state.terminal.pager.is_some(), is_typed);
+        }
     }
 
     #[test]

@@ -4,7 +4,7 @@ use super::State;
 use crate::browser::language::fill;
 use crate::session::branches::branch_label;
 use crate::terminal::console::Block;
-use crate::terminal::view::Divider;
+use crate::terminal::view::pane::Divider;
 use draw::timeline::visible_command;
 use frame::session::{Moment, REPLAYED_CALL_MIN};
 use std::rc::Rc;

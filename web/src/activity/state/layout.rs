@@ -179,6 +179,7 @@ impl State {
         let is_strip =
             Screen::of(self.page.window) != Screen::Large && self.page.pane == Pane::Console;
         self.view() == View::Members
+            && !self.shows_registry_offer()
             && !matches!(self.drill_stage(), DrillStage::Controls | DrillStage::Nothing)
             && self.maximised != Some(Pane::Console)
             && self.session.timeline.comparison.is_none()
@@ -227,6 +228,17 @@ impl State {
             || self.page.is_presenting
             || self.session.diagram.selected.is_some();
         is_needed || self.introduced_steps().is_none_or(|steps| steps.iter().any(uses_them))
+    }
+
+    /// Whether the playground has a `/registry` tab although it has no Kubernetes.
+    pub(crate) fn offers_registry(&self) -> bool {
+        self.available_views().is_empty()
+            && !self.activities.learning.open
+            && !self.activities.drill.open
+    }
+
+    pub(crate) fn shows_registry_offer(&self) -> bool {
+        self.has_chosen_registry && self.offers_registry() && self.page.tab.is_none()
     }
 
     /// The view that the main pane shows.

@@ -32,6 +32,7 @@ impl State {
             }
             FromLab::Output { call, stderr, text } => {
                 self.console_for_call(call).print(call, stderr, &text);
+                self.mark_unread(call);
             }
             FromLab::Done { call, code, after, .. } => {
                 // Do not replay a scene's setup commands.
@@ -56,7 +57,8 @@ impl State {
             }
             // A tip could answer a look-up.
             FromLab::Hint { .. } if self.activities.drill.hides_answer() => {}
-            FromLab::Hint { call, text } => self.console_for_call(call).add_tip(call, text),
+            FromLab::Hint { call, tip } => self.console_for_call(call).add_tip(call, tip),
+            FromLab::LineReport { call, report } => self.receive_line_report(call, report),
             FromLab::Completed { call, completion } => {
                 self.terminal.completion_reply = Some(Rc::new((call, completion)));
             }
@@ -73,7 +75,7 @@ impl State {
             FromLab::Session(event) => self.receive_session_event(event),
             // Answers to the page API alone.
             FromLab::Checkpoints { .. } => {}
-            FromLab::Download { .. } | FromLab::LineReport { .. } => {}
+            FromLab::Download { .. } => {}
             FromLab::TraceHash { .. }
             | FromLab::Measured { .. }
             | FromLab::Workers { .. }
@@ -92,7 +94,7 @@ impl State {
         if let Some(block) = console.block(call) {
             let mut announcement = screen_reader_text(block);
             if teaches && !block.tips.is_empty() {
-                let tips = block.tips.iter().map(|tip| current_language().translate(tip));
+                let tips = block.tips.iter().map(|tip| current_language().translate(&tip.text));
                 let tips = Vec::from_iter(tips).join(" ");
                 announcement = fill("{0} Tip: {1}", &[&announcement, &tips]);
             }

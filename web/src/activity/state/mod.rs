@@ -36,6 +36,8 @@ pub(crate) struct State {
     pub(crate) maximised: Option<Pane>,
     /// See [`State::layout`].
     pub(crate) chosen_layout: Option<Layout>,
+    /// The user has chosen `/registry` in a cluster without Kubernetes.
+    has_chosen_registry: bool,
     pub(crate) benchmark: BenchmarkState,
     /// These two belong to the page, and move on to the next session that it shows.
     pub(crate) page: PageState,
@@ -77,7 +79,8 @@ pub(crate) enum Event {
     Show(Pane),
     Maximise(Option<Pane>),
     Tab(Option<Tab>),
-
+    /// Shows the `/registry` tab of a cluster without Kubernetes, until another tab is chosen.
+    OfferRegistry,
     Layout(Layout),
     Benchmark(BenchmarkState),
     Replay(ReplayEvent),
@@ -92,6 +95,7 @@ impl State {
             terminal: TerminalState::default(),
             maximised: None,
             chosen_layout: None,
+            has_chosen_registry: false,
             benchmark: BenchmarkState::Idle,
             activities: Activities::default(),
         }
@@ -194,6 +198,7 @@ impl State {
             Event::Layout(layout) => (self.chosen_layout, self.maximised) = (Some(layout), None),
 
             Event::Tab(tab) => self.switch_tab(tab),
+            Event::OfferRegistry => (self.page.tab, self.has_chosen_registry) = (None, true),
             Event::Benchmark(measure) => self.benchmark = measure,
             Event::Replay(event) => {
                 self.session.diagram.question.take_if(|_| matches!(event, ReplayEvent::UserActed));
@@ -226,7 +231,7 @@ impl State {
     }
 
     fn switch_tab(&mut self, tab: Option<Tab>) {
-        self.page.tab = tab;
+        (self.page.tab, self.has_chosen_registry) = (tab, false);
         if let (Some(Tab::Inside), Some(name)) = (tab, &self.session.diagram.selected) {
             self.session.subjects.member.clone_from(name);
         }
@@ -381,7 +386,10 @@ mod tests {
             state.reduce(PageEvent::Settings(Settings { shows_tips, ..Settings::default() }));
             send(&mut state, 1, "etcdctl gte a");
             let text = "Did you mean get?".to_string();
-            state.reduce(Event::FromLab(FromLab::Hint { call: 1, text: text.into() }));
+            state.reduce(Event::FromLab(FromLab::Hint {
+                call: 1,
+                tip: frame::Sentence::from(text).into(),
+            }));
             state.reduce(done_event(1));
             assert_eq!(
                 state.terminal.announcement.contains("Tip: Did you mean"),
@@ -389,7 +397,10 @@ mod tests {
                 "{}",
                 state.terminal.announcement
             );
-            assert_eq!(state.terminal.console.blocks[0].tips, ["Did you mean get?".into()]);
+            assert_eq!(
+                state.terminal.console.blocks[0].tips[0].text.to_string(),
+                "Did you mean get?"
+            );
         }
     }
 

@@ -54,6 +54,7 @@ impl State {
         let host;
         (host, self.page.pane, self.maximised, self.page.library) = shown;
         self.switch_console(&host);
+        self.terminal.consoles.unread.clear();
         self.terminal.announcement = announcement;
         let branches = Rc::make_mut(&mut self.session.branches);
         (branches.current, branches.applied) = (seeking.target.branch, arrival.moment.inputs);

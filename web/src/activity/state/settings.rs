@@ -1,5 +1,5 @@
-//! Settings saved between visits: two switches, the etcd release, the view, the pane sizes and the
-//! command history.
+//! Settings saved between visits: two switches, the etcd release, the view, the pane sizes, the
+//! size of the terminal's font and the command history.
 //!
 //! If storage is missing, full or blocked, they apply to this visit only.
 
@@ -9,6 +9,7 @@ use crate::activity::lesson::StorageRetention;
 use crate::browser::storage::Stores;
 use crate::browser::stored::write_making_room;
 use crate::terminal::line_editor::History;
+use crate::terminal::view::TEXT_SIZES;
 use frame::PROFILES;
 use js_sys::{Function, Reflect};
 use std::rc::Rc;
@@ -28,6 +29,8 @@ pub(crate) struct Settings {
     /// Whether the simple view is on. `None` until the user has been in it.
     pub(crate) is_simple: Option<bool>,
     pub(crate) panes: PaneSizes,
+    /// The pixels that are added to the size of the terminal's font.
+    pub(crate) text_size: u8,
 }
 
 impl Default for Settings {
@@ -38,6 +41,7 @@ impl Default for Settings {
             profile: None,
             is_simple: None,
             panes: PaneSizes::default(),
+            text_size: 0,
         }
     }
 }
@@ -78,6 +82,10 @@ impl Settings {
                 "completion=0" => settings.completion = false,
                 "teacher=0" => settings.shows_tips = false,
                 "view=simple" | "view=full" => settings.is_simple = Some(word == "view=simple"),
+                _ if word.starts_with("text=") => {
+                    let mut sizes = TEXT_SIZES.iter().map(|it| it.0);
+                    settings.text_size = sizes.find(|it| word == format!("text={it}")).unwrap_or(0);
+                }
                 _ if word.starts_with("panes=") => {
                     if let Some([lesson, main_pane, tabs]) =
                         parse_percentages(&word["panes=".len()..])
@@ -111,6 +119,9 @@ impl Settings {
         }
         if let Some(is_simple) = self.is_simple {
             text += if is_simple { " view=simple" } else { " view=full" };
+        }
+        if self.text_size > 0 {
+            text += &format!(" text={}", self.text_size);
         }
         if self.panes != PaneSizes::default() {
             let PaneSizes { lesson, main_pane, tabs, strip, tall_strip } = self.panes;
@@ -212,8 +223,15 @@ mod tests {
                     };
                     for panes in [PaneSizes::default(), moved] {
                         let is_simple = profile.map(|_| completion);
-                        let settings =
-                            Settings { completion, shows_tips, profile, is_simple, panes };
+                        let text_size = if completion { 0 } else { 4 };
+                        let settings = Settings {
+                            completion,
+                            shows_tips,
+                            profile,
+                            is_simple,
+                            panes,
+                            text_size,
+                        };
                         assert_eq!(Settings::parse(&settings.to_text()), settings);
                     }
                 }

@@ -6,7 +6,8 @@ use super::page::Dialog;
 use super::{Event, State};
 use crate::terminal::console::Console;
 use crate::terminal::editor::{OpenFile, OpenFiles};
-use frame::Completion;
+use crate::widgets::ByIdentity;
+use frame::{Completion, LineReport, PagedText};
 use std::rc::Rc;
 
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -21,11 +22,19 @@ pub(crate) struct TerminalState {
     pub(crate) open_files: Rc<OpenFiles>,
     /// For the live region of the console.
     pub(crate) announcement: String,
+    /// The line that a person has entered last, until it is sent.
+    typed_line: Option<String>,
+    /// The text in the pager, and whether that is the scrollback.
+    pub(crate) pager: Option<(ByIdentity<PagedText>, bool)>,
+    /// The line of the tip that opened this cluster, and its machine, until the cluster is ready.
+    pub(crate) offered_line: Option<(Option<String>, String)>,
 }
 
 /// A change of [`TerminalState`].
 #[derive(Clone, Debug)]
 pub(crate) enum TerminalEvent {
+    /// A person has entered this line.
+    Typed(String),
     /// A line went to the conductor.
     LineSent {
         call: u64,
@@ -58,6 +67,10 @@ pub(crate) enum TerminalEvent {
     ClearTerminals,
     /// Switches to the console of this host.
     SwitchConsole(String),
+    Split,
+    ClosePane,
+    SearchScrollback,
+    ClosePager,
 }
 
 impl From<TerminalEvent> for Event {
@@ -73,9 +86,16 @@ impl State {
                 let prompt = self.shell_prompt(&host);
                 self.add_to_history(call, &line);
                 self.session.diagram.replays.freeze(&self.session.diagram.shown_frame);
-                self.console_for_host(&host).add_line(call, prompt, line);
+                let is_typed = self.terminal.typed_line.take_if(|typed| *typed == line).is_some();
+                let console = self.console_for_host(&host);
+                console.add_line(call, prompt, line);
+                if is_typed {
+                    console.mark_typed(call);
+                }
+                self.terminal.pager = None;
                 self.collect_commands();
             }
+            TerminalEvent::Typed(line) => self.terminal.typed_line = Some(line),
             TerminalEvent::LineDropped(line) => Rc::make_mut(&mut self.page.history).push(&line),
             TerminalEvent::Uploading { call, host, name } => {
                 let prompt = self.shell_prompt(&host);
@@ -92,7 +112,7 @@ impl State {
             TerminalEvent::Insert(text) => {
                 let number = self.page.insert.as_ref().map_or(1, |last| last.0 + 1);
                 self.page.insert = Some(Rc::new((number, text)));
-                self.page.dialog = Dialog::None;
+                (self.page.dialog, self.terminal.pager) = (Dialog::None, None);
                 self.reduce(Event::Show(Pane::Console));
             }
             TerminalEvent::EditorClosed(host, edit) => {
@@ -102,6 +122,35 @@ impl State {
             TerminalEvent::ClearConsole => Rc::make_mut(&mut self.terminal.console).clear(),
             TerminalEvent::ClearTerminals => self.clear_terminals(),
             TerminalEvent::SwitchConsole(host) => self.switch_console(&host),
+            TerminalEvent::Split => {
+                // The line that was typed into the busy pane is most likely meant for the new one.
+                let console = Rc::clone(&self.terminal.console);
+                self.split_terminal();
+                if let Some(block) = console.blocks.iter().find(|it| console.is_queued(it)) {
+                    self.reduce(TerminalEvent::Insert(block.line.clone()));
+                }
+            }
+            TerminalEvent::ClosePane => self.close_pane(&self.terminal.consoles.host.clone()),
+            TerminalEvent::SearchScrollback => {
+                let text = self.terminal.console.scrollback();
+                let paged = PagedText { text, ignores_case: true, ..PagedText::default() };
+                self.terminal.pager = Some((ByIdentity(paged.into()), true));
+            }
+            TerminalEvent::ClosePager => self.terminal.pager = None,
+        }
+    }
+
+    /// Only a person's line pages or closes its console, so no script finds the terminal changed.
+    pub(super) fn receive_line_report(&mut self, call: u64, report: LineReport) {
+        let host = self.host_for_call(call);
+        let newest = self.console_named(&host).blocks.last();
+        if !newest.is_some_and(|block| block.is_typed && block.calls.contains(&call)) {
+            return;
+        }
+        if report.has_exited {
+            self.close_console(&host);
+        } else if host == self.terminal.consoles.host {
+            self.terminal.pager = report.paged.map(|paged| (ByIdentity(paged.into()), false));
         }
     }
 

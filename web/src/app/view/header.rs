@@ -5,7 +5,7 @@ use super::release_offer::render_release_offer;
 use crate::activity::controller::handle::{ControllerHandle, click_callback};
 use crate::activity::controller::new_cluster::switch_profile;
 use crate::activity::share::open_share;
-use crate::activity::share::resume::render_resume_chip;
+use crate::activity::share::resume::{render_resume_chip, render_way_back};
 use crate::activity::state::page::{Dialog, PageEvent};
 use crate::browser::language::{fill, say};
 use crate::browser::stored::Summary;
@@ -28,6 +28,7 @@ pub(crate) struct Props {
     pub(crate) is_simple: bool,
     pub(crate) offers_release: bool,
     pub(crate) resumable: Option<Summary>,
+    pub(crate) has_way_back: bool,
 }
 
 #[component]
@@ -60,7 +61,11 @@ pub(crate) fn Header(props: &Props) -> Html {
                     <div key="row" class="header-others">{ others }</div>
                 }
             </div>
-            { render_resume_chip(controller, props.resumable.as_ref()) }
+            if props.has_way_back {
+                { render_way_back(controller) }
+            } else {
+                { render_resume_chip(controller, props.resumable.as_ref()) }
+            }
             <div class="header-cluster">
                 if props.offers_release { { render_release_offer(controller, &frame.profile) } }
                 <span class="group">

@@ -50,7 +50,7 @@ pub(crate) fn Help(props: &Props) -> Html {
                 <a href="manual/" hreflang="en" target="_blank" data-testid="manual-link">
                     { say("Read the manual") }
                 </a>
-                <a href={crate::terminal::manual_link::errors_page()} target="_blank">
+                <a href={crate::terminal::view::tip::errors_page()} target="_blank">
                     { say("Common etcd errors") }
                 </a>
                 <a href="third-party-notices.txt" hreflang="en" target="_blank">

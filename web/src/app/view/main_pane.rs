@@ -44,6 +44,7 @@ pub(crate) fn render_main_pane(controller: &ControllerHandle, state: &State) -> 
                 views={state.available_views()}
                 view={state.view()}
                 is_view_covered={share == Some(Share::All) || state.drill_stage() == DrillStage::Controls}
+                registry_offer={state.offers_registry().then(|| state.shows_registry_offer())}
                 tab={state.page.tab}
                 main_tabs={state.main_tabs()}
                 is_simple={state.page.is_simple}
@@ -135,7 +136,10 @@ fn render_views(controller: &ControllerHandle, state: &State) -> Html {
                     { render_lazy(controller, state, LazyComponent::Kubernetes) }
                 </div>
             }
-            <div key="members" class="view" hidden={view != View::Members}>
+            if state.shows_registry_offer() {
+                <div key="offer" class="view">{ render_lazy(controller, state, LazyComponent::RegistryOffer) }</div>
+            }
+            <div key="members" class="view" hidden={view != View::Members || state.shows_registry_offer()}>
                 <ClusterDiagram
                     session={controller.session()}
                     frame={drawn}

@@ -9,6 +9,7 @@ pub(crate) mod help;
 pub(crate) mod main_pane;
 pub(crate) mod nav;
 pub(crate) mod offline;
+pub(crate) mod registry_offer;
 pub(crate) mod release_offer;
 pub(crate) mod scene_intro;
 pub(crate) mod splitter;
@@ -26,7 +27,7 @@ use crate::activity::controller::requests::focus_console;
 use crate::activity::drill::DrillStage;
 use crate::activity::lesson::Phase;
 use crate::activity::library::welcome::Welcome;
-use crate::activity::share::save::resume_offer;
+use crate::activity::share::save::{has_way_back, resume_offer};
 use crate::activity::state::State;
 use crate::activity::state::layout::{Layout, Pane};
 use crate::activity::state::page::PageEvent;
@@ -80,7 +81,12 @@ fn layout_needs(state: &State, has_words: bool) -> Needs {
         () if state.session.timeline.comparison.is_some() => StageContent::Comparison,
         () if drill_stage == DrillStage::Nothing => StageContent::Nothing,
         () if drill_stage == DrillStage::Controls => StageContent::Controls,
-        () if state.page.tab.is_some() || view_height > Height::Strip => StageContent::Data,
+        () if state.page.tab.is_some()
+            || state.shows_registry_offer()
+            || view_height > Height::Strip =>
+        {
+            StageContent::Data
+        }
         () => StageContent::Diagram,
     };
     let lanes = state.lane_count();
@@ -210,6 +216,7 @@ pub(crate) fn App(props: &AppProps) -> Html {
                 scene={scene.map(|text| AttrValue::from(text.title.clone()))}
                 is_simple={state.page.is_simple}
                 offers_release={state.should_offer_release()}
+                has_way_back={has_way_back(controller)}
                 resumable={resume_offer(controller, &state)}
             />
             <Banner

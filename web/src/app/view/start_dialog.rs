@@ -25,10 +25,16 @@ pub(crate) struct Props {
 
 #[component]
 pub(crate) fn StartDialog(props: &Props) -> Html {
-    let [members, profile, seed] = [use_node_ref(), use_node_ref(), use_node_ref()];
+    let [members, profile, seed, v2] =
+        [use_node_ref(), use_node_ref(), use_node_ref(), use_node_ref()];
+    // The switch depends on the chosen release.
+    let redraw = use_force_update();
+    let release =
+        profile.cast::<HtmlSelectElement>().map_or(props.options.profile.clone(), |it| it.value());
     let body = if props.open {
         let begin = {
-            let [members, profile, seed] = [members.clone(), profile.clone(), seed.clone()];
+            let [members, profile, seed, v2] =
+                [members.clone(), profile.clone(), seed.clone(), v2.clone()];
             click_callback(&props.controller, move |controller| {
                 let chosen = |list: &NodeRef| {
                     list.cast::<HtmlSelectElement>().map(|list| list.value()).unwrap_or_default()
@@ -37,9 +43,12 @@ pub(crate) fn StartDialog(props: &Props) -> Html {
                 let members = chosen(&members);
                 let profile = chosen(&profile);
                 let seed = seed.unwrap_or_default();
+                let v2 = u8::from(
+                    v2.cast::<HtmlInputElement>().is_some_and(|it| it.checked() && !it.disabled()),
+                );
                 start_from_query(
                     controller,
-                    &format!("members={members}&profile={profile}&seed={seed}"),
+                    &format!("members={members}&profile={profile}&seed={seed}&v2={v2}"),
                 );
             })
         };
@@ -50,7 +59,7 @@ pub(crate) fn StartDialog(props: &Props) -> Html {
             <>
                 { render_status(props) }
                 <h3>{ say("Start a new cluster") }</h3>
-                <div class="title-row door">
+                <div class="title-row door" onchange={move |_| redraw.force_update()}>
                     { render_select(
                         say("Members"),
                         "door-members",
@@ -59,6 +68,7 @@ pub(crate) fn StartDialog(props: &Props) -> Html {
                         &props.options.members.to_string(),
                     ) }
                     { render_select("etcd".into(), "door-profile", &profile, &PROFILES, &props.options.profile) }
+                    { render_v2_switch(&v2, &release, props.options.v2) }
                     <label title={say("The same seed and the same actions give the same run")}>
                         { say("Seed") }
                         { " " }
@@ -108,6 +118,23 @@ fn render_status(props: &Props) -> Html {
         <div title={frame.checkers.join(", ")} data-testid="cluster-status">
             { render_facts_list(&facts) }
         </div>
+    }
+}
+
+fn render_v2_switch(node: &NodeRef, release: &str, is_on_now: bool) -> Html {
+    let chosen = node.cast::<HtmlInputElement>().filter(|it| !it.disabled()).map(|it| it.checked());
+    let (fixed, title) = match release {
+        "3.3" => (Some(true), say("etcd 3.3 always serves the v2 API")),
+        "3.4" | "3.5" => (None, say("Start the members with --enable-v2")),
+        _ => (Some(false), say("etcd 3.6 removed the v2 API")),
+    };
+    let checked = fixed.or(chosen).unwrap_or(is_on_now);
+    html! {
+        <label {title}>
+            <input ref={node} type="checkbox" data-testid="door-v2" {checked} disabled={fixed.is_some()} />
+            { " " }
+            { say("v2 API") }
+        </label>
     }
 }
 

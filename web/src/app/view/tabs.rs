@@ -22,6 +22,8 @@ pub(crate) struct Props {
     pub(crate) view: View,
     /// The detail tab has the whole stage, or a drill hides the view.
     pub(crate) is_view_covered: bool,
+    /// Whether the `/registry` tab of a cluster without Kubernetes is open, if there is one.
+    pub(crate) registry_offer: Option<bool>,
     pub(crate) tab: Option<Tab>,
     /// The detail tabs that stand out. The simple view has the others in a menu.
     pub(crate) main_tabs: Vec<Tab>,
@@ -57,7 +59,7 @@ pub(crate) fn Tabs(props: &Props) -> Html {
             View::Members,
             say("Cluster"),
             "view-cluster",
-            props.tab.is_none() && !props.is_view_covered,
+            props.tab.is_none() && !props.is_view_covered && props.registry_offer != Some(true),
         ),
         _ => views(true),
     };
@@ -69,6 +71,15 @@ pub(crate) fn Tabs(props: &Props) -> Html {
         });
         render_tab(it.title(), it.testid(), props.tab == Some(it), show)
     };
+    let mut main_tabs = Vec::from_iter(props.main_tabs.iter().copied().map(detail));
+    if let Some(is_shown) = props.registry_offer {
+        let show = click_callback(controller, |controller| {
+            controller.dispatch(Event::OfferRegistry);
+            controller.dispatch(Event::Show(Pane::Cluster));
+        });
+        main_tabs
+            .insert(1, render_tab(View::Registry.title(), View::Registry.testid(), is_shown, show));
+    }
     let (layout_icon, layout_label) = match props.layout {
         Layout::Diagram => (Icon::Rows, say("Put the terminal below the diagram")),
         Layout::Terminal => (Icon::Columns, say("Put the terminal beside the diagram")),
@@ -88,7 +99,7 @@ pub(crate) fn Tabs(props: &Props) -> Html {
         <div class="tab-bar" data-views={(!props.views.is_empty()).to_string()}>
             <div class="tab-list" role="group" aria-label={say("Views")}>
                 <div class="view-tabs">{ main_views }</div>
-                <div class="detail-tabs">{ for props.main_tabs.iter().copied().map(detail) }</div>
+                <div class="detail-tabs">{ for main_tabs }</div>
                 if props.is_simple {
                     <div key="menu" class="more-tabs" data-open={open_other.is_some().to_string()}>
                         { render_menu(

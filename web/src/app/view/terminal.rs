@@ -7,32 +7,66 @@ use crate::activity::state::layout::Pane;
 use crate::activity::state::suggestions::suggestions;
 use crate::app::lazy::{LazyComponent, render_lazy};
 use crate::browser::dom::is_touch_screen;
-use crate::terminal::view::Props;
 use crate::terminal::view::words::Words;
+use crate::terminal::view::{Props, pane};
 use draw::library::Category;
+use std::rc::Rc;
 use yew::prelude::*;
 
-pub(crate) fn console_props(controller: &ControllerHandle, state: &State, shown: bool) -> Props {
-    Props {
+fn pane_props(
+    controller: &ControllerHandle,
+    state: &State,
+    host: &Rc<str>,
+    shown: bool,
+) -> pane::Props {
+    let is_active = *host == state.terminal.consoles.host;
+    pane::Props {
         terminal: controller.terminal(),
-        console: state.terminal.console.clone(),
+        host: host.clone(),
+        console: state.console_named(host).clone(),
+        is_active,
+        is_split: state.terminal.consoles.shown().len() > 1,
         history: state.page.history.clone(),
         shows_tips: state.page.settings.shows_tips,
         completion_enabled: state.is_completion_enabled(),
-        completion_forbidden: !state.session.params.completion,
         completion_reply: state.terminal.completion_reply.clone(),
         insert: state.page.insert.clone(),
-        prompt: AttrValue::from(state.line_prompt(&state.terminal.consoles.host)),
-        host: state.terminal.consoles.host.clone(),
-        hosts: state.console_names(),
+        prompt: state.line_prompt(host).into(),
+        prompt_bytes: state.program_prompt(host).len(),
+        is_reading: state.is_reading(host),
         shown,
-        is_maximised: state.maximised == Some(Pane::Console),
         is_paused: state.session.diagram.shown_frame.held,
         is_loading: state.session.diagram.shown_frame.console_loads,
+        offered_line: state.terminal.offered_line.clone().map(|(_, line)| line),
+        dividers: if is_active { state.dividers() } else { Vec::new() },
+    }
+}
+
+pub(crate) fn console_props(controller: &ControllerHandle, state: &State, shown: bool) -> Props {
+    let consoles = &state.terminal.consoles;
+    let is_paging = state.terminal.pager.is_some() && state.page.has_second_module;
+    Props {
+        terminal: controller.terminal(),
+        panes: consoles
+            .shown()
+            .iter()
+            .map(|host| pane_props(controller, state, host, shown))
+            .collect(),
+        shows_tips: state.page.settings.shows_tips,
+        completion_enabled: state.is_completion_enabled(),
+        completion_forbidden: !state.session.params.completion,
+        text_size: state.page.settings.text_size,
+        host: consoles.host.clone(),
+        hosts: state
+            .console_names()
+            .into_iter()
+            .map(|it| (it.clone(), consoles.unread.contains(&it)))
+            .collect(),
+        new_host: state.new_console_name(),
+        is_maximised: state.maximised == Some(Pane::Console),
         suggestions: suggestions(state),
-        prompt_bytes: state.program_prompt(&state.terminal.consoles.host).len(),
         upload: render_lazy(controller, state, LazyComponent::Upload),
-        dividers: state.dividers(),
+        pager: is_paging.then(|| render_lazy(controller, state, LazyComponent::Pager)),
         branch: (state.session.branches.all.len() > 1 && state.offers_faults())
             .then_some(state.session.branches.current),
     }

@@ -3,9 +3,10 @@
 pub(crate) mod binary;
 mod output;
 mod status_line;
+pub(crate) mod table;
 
 use crate::browser::language::fill;
-use frame::{CommandEnd, Sentence};
+use frame::{CommandEnd, Sentence, Tip};
 use output::Output;
 pub(crate) use output::{Kind, Piece};
 pub(crate) use status_line::{has_failed, status_items};
@@ -27,7 +28,7 @@ pub(crate) struct Block {
     /// The cluster state when the command ended; `None` if it was not a shell command.
     pub(crate) after: Option<CommandEnd>,
     /// Tips about the command.
-    pub(crate) tips: Vec<Sentence>,
+    pub(crate) tips: Vec<Tip>,
     /// The block echoes a click rather than a typed line.
     pub(crate) is_echo: bool,
     /// The echo is that of an upload.
@@ -36,6 +37,23 @@ pub(crate) struct Block {
     pub(crate) repeat_count: u32,
     /// The command cleared the screen, including its own line.
     pub(crate) is_cleared: bool,
+    /// A person has entered the line, and not a script, a lesson or a replay.
+    pub(crate) is_typed: bool,
+}
+
+impl Block {
+    /// Whether a person has asked for a program's help, and has got it.
+    pub(crate) fn is_help(&self) -> bool {
+        let words =
+            Vec::from_iter(self.line.split_whitespace().skip_while(|word| word.contains('=')));
+        let asks = match words[..] {
+            ["etcdctl" | "etcdutl" | "kubectl" | "kubeadm" | "lab" | "help"] => true,
+            [_, "help" | "options", ..]
+            | ["etcdctl" | "etcdutl" | "etcd" | "kubectl", .., "-h"] => true,
+            _ => words.contains(&"--help"),
+        };
+        asks && self.is_typed && self.exit_code == Some(0)
+    }
 }
 
 /// The output of `clear`, and the only escape sequence that the terminal obeys.
@@ -201,16 +219,19 @@ impl Console {
         }
     }
 
-    pub(crate) fn add_tip(&mut self, call: u64, tip: Sentence) {
+    pub(crate) fn add_tip(&mut self, call: u64, mut tip: Tip) {
         if let Some(block) = self.block_mut(call).filter(|b| b.tips.len() < TIPS_MAX) {
-            let text = tip.to_string();
-            let is_short = text.len() <= TIP_BYTES_MAX;
-            block.tips.push(if is_short {
-                tip
-            } else {
-                Sentence::verbatim(&draw::wording::ellipsise(&text, TIP_BYTES_MAX))
-            });
+            let text = tip.text.to_string();
+            if text.len() > TIP_BYTES_MAX {
+                tip.text = Sentence::verbatim(&draw::wording::ellipsise(&text, TIP_BYTES_MAX));
+            }
+            tip.offers.retain(|offer| offer.cluster.is_some() || offer.line.len() <= TIP_BYTES_MAX);
+            block.tips.push(tip);
         }
+    }
+
+    pub(crate) fn mark_typed(&mut self, call: u64) {
+        self.block_mut(call).into_iter().for_each(|block| block.is_typed = true);
     }
 
     pub(crate) fn finish_command(&mut self, call: u64, code: i32, after: Option<CommandEnd>) {
@@ -246,6 +267,29 @@ impl Console {
     /// The oldest typed command that has not ended.
     pub(crate) fn foreground(&self) -> Option<&Block> {
         self.blocks.iter().find(|b| b.exit_code.is_none() && !b.is_echo).map(|block| &**block)
+    }
+
+    /// Whether the block's line waits for an earlier command to end.
+    pub(crate) fn is_queued(&self, block: &Block) -> bool {
+        block.exit_code.is_none()
+            && !block.is_echo
+            && self.foreground().is_some_and(|it| it.id != block.id)
+    }
+
+    /// All commands with their output, as the terminal shows them.
+    pub(crate) fn scrollback(&self) -> String {
+        let mut text = String::new();
+        for block in &self.blocks {
+            if !block.is_cleared {
+                text.extend([&block.prompt, &block.line, "\n"]);
+                text.extend(block.continuation_lines.iter().flat_map(|line| ["> ", line, "\n"]));
+            }
+            text += &block.output.text();
+            if !text.is_empty() && !text.ends_with('\n') {
+                text.push('\n');
+            }
+        }
+        text
     }
 
     /// The command in the foreground asks for a password.

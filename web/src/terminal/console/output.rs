@@ -151,6 +151,10 @@ impl Output {
         text
     }
 
+    pub(crate) fn stdout(&self) -> String {
+        self.pieces.iter().filter(|it| it.kind == Kind::Stdout).map(|it| it.text.as_str()).collect()
+    }
+
     /// Whether stdout begins with a table: a border, or a row of headings in capitals.
     pub(crate) fn is_table(&self) -> bool {
         let begins_table = |line: &str| {

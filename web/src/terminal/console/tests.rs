@@ -175,10 +175,10 @@ fn hints_are_bounded_and_apart_from_the_output() {
     let mut console = Console::default();
     add_line(&mut console, 1, "etcdctl gte");
     for _ in 0..10 {
-        console.add_tip(1, "x".repeat(5000).into());
+        console.add_tip(1, Sentence::from("x".repeat(5000)).into());
     }
     assert_eq!(console.blocks[0].tips.len(), TIPS_MAX);
-    assert!(console.blocks[0].tips[0].to_string().len() <= TIP_BYTES_MAX + 3);
+    assert!(console.blocks[0].tips[0].text.to_string().len() <= TIP_BYTES_MAX + 3);
     assert!(console.blocks[0].output.is_empty());
 }
 

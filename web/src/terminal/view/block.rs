@@ -1,12 +1,13 @@
 //! One command in the terminal: its line, its output and its exit status.
 
-use crate::browser::files::write_clipboard;
-use crate::browser::language::{current_language, fill, say};
+use super::tip::render_tips;
+use crate::browser::files::copy_or_select;
+use crate::browser::language::{fill, say};
 use crate::session::why_button::render_why_button;
-use crate::terminal::console::{Block, Kind, Piece, binary, has_failed, status_items};
+use crate::terminal::console::{Block, Kind, Piece, binary, has_failed, status_items, table};
 use crate::terminal::{TerminalHandle, TerminalRequest};
+use crate::widgets::size::SizeObserver;
 use std::rc::Rc;
-use wasm_bindgen::JsCast;
 use web_sys::Element;
 use why::Question;
 use yew::prelude::*;
@@ -20,6 +21,10 @@ const LINE_CHARS_MAX: usize = 2000;
 /// In larger output, binary characters are not marked one run at a time, which needs many elements.
 const MARKED_BYTES_MAX: usize = 64 * 1024;
 
+/// A turned table shows this many rows side by side, and is offered for at most that many.
+const TURNED_COLUMNS: usize = 3;
+const TURNED_ROWS_MAX: usize = 300;
+
 /// The start of the long line that etcd's client logs before it reports an error.
 const CLIENT_WARNING: &str = "{\"level\":\"warn\"";
 
@@ -29,6 +34,8 @@ pub(crate) struct Props {
     pub(crate) block: Rc<Block>,
     pub(crate) shows_tips: bool,
     pub(crate) is_newest: bool,
+    /// The line waits for an earlier command to end.
+    pub(crate) is_queued: bool,
     /// The number of bytes at the end of the output that the input line shows as its prompt.
     pub(crate) prompt_bytes: usize,
 }
@@ -36,20 +43,36 @@ pub(crate) struct Props {
 #[component]
 pub(crate) fn BlockView(props: &Props) -> Html {
     let block = &props.block;
-    let class =
-        classes!("block", block.is_echo.then_some("echo"), has_failed(block).then_some("failed"));
+    let class = classes!(
+        "block",
+        block.is_echo.then_some("echo"),
+        has_failed(block).then_some("failed"),
+        block.is_help().then_some("help"),
+    );
     let code = block.exit_code.map_or_else(String::new, |code| code.to_string());
     let dropped = block.output.dropped_lines;
     let output = block.output.is_table().then_some("table");
     let last_piece = block.output.pieces.last().map(|piece| piece.id);
     let pre = use_node_ref();
-    use_effect_with(block.output.bytes, {
-        let pre = pre.clone();
-        move |_| make_focusable(&pre)
+    let is_wide = use_state_eq(|| false);
+    let is_turned = use_state(|| false);
+    use_effect_with((block.output.bytes, output), {
+        let (pre, is_wide) = (pre.clone(), is_wide.setter());
+        move |(_, table)| {
+            let observer = table
+                .map(|_| SizeObserver::new(&[&pre.clone()], move || measure_table(&pre, &is_wide)));
+            move || drop(observer)
+        }
     });
+    let text = is_wide.then(|| block.output.stdout()).unwrap_or_default();
+    let table = table::parse(&text).filter(|it| it.rows.len() <= TURNED_ROWS_MAX);
+    let turn = {
+        let is_turned = is_turned.clone();
+        move |_| is_turned.set(!*is_turned)
+    };
     html! {
         <li {class} data-code={code}>
-            { render_command(block) }
+            { render_command(block, props.is_queued) }
             { for block.continuation_lines.iter().enumerate().map(|(index, line)| html! {
                 <div key={index} class="command" hidden={block.is_cleared}>
                     <span class="prompt">{ "> " }</span>
@@ -59,7 +82,12 @@ pub(crate) fn BlockView(props: &Props) -> Html {
             <p class="dropped" hidden={dropped == 0}>
                 { fill("{0} earlier lines were discarded.", &[&dropped]) }
             </p>
-            <pre ref={pre.clone()} class={output} translate="no" hidden={block.output.is_empty()}>
+            <pre
+                ref={pre.clone()}
+                class={classes!(output, (*is_turned && table.is_some()).then_some("turned"))}
+                translate="no"
+                hidden={block.output.is_empty()}
+            >
                 { for block.output.pieces.iter().map(|piece| html! {
                     <PieceView
                         key={piece.id}
@@ -69,17 +97,48 @@ pub(crate) fn BlockView(props: &Props) -> Html {
                     />
                 }) }
             </pre>
+            if let Some(table) = table {
+                if *is_turned { { render_turned_table(&table) } }
+                <button class="link-like" data-testid="turn-table" onclick={turn}>
+                    { say(if *is_turned { "Show as printed" } else { "Show all columns" }) }
+                </button>
+            }
             { render_status(props) }
-            { render_tips(props) }
+            { render_tips(&props.terminal, if props.shows_tips { &block.tips } else { &[] }, props.is_newest) }
             { render_copy_button(props, pre) }
         </li>
     }
 }
 
-/// Makes a wide table focusable, so that it can be scrolled with the keyboard.
-fn make_focusable(pre: &NodeRef) {
-    let Some(pre) = pre.cast::<Element>() else { return };
-    if pre.class_name().is_empty() || pre.scroll_width() <= pre.client_width() {
+/// The table with its headings down the left, in parts that are narrow enough for any pane.
+fn render_turned_table(table: &table::Table<'_>) -> Html {
+    let part = |rows: &[Vec<&str>]| {
+        let line = |(at, heading): (usize, &&str)| {
+            html! {
+                <tr>
+                    <th scope="row">{ *heading }</th>
+                    { for rows.iter().map(|row| html! { <td>{ row[at] }</td> }) }
+                </tr>
+            }
+        };
+        html! {
+            <table class="turned-table" translate="no" data-testid="turned-table">
+                <tbody>{ for table.headings.iter().enumerate().map(line) }</tbody>
+            </table>
+        }
+    };
+    table.rows.chunks(TURNED_COLUMNS).map(part).collect()
+}
+
+/// Notes whether a table is wider than the pane. If so, it becomes focusable, so that it can be
+/// scrolled with the keyboard.
+fn measure_table(pre: &NodeRef, is_wide: &UseStateSetter<bool>) {
+    let pre = pre
+        .cast::<Element>()
+        .filter(|it| it.client_width() > 0 && !it.class_name().contains("turned"));
+    let Some(pre) = pre else { return };
+    is_wide.set(pre.scroll_width() > pre.client_width());
+    if pre.scroll_width() <= pre.client_width() {
         return pre.remove_attribute("tabindex").unwrap_or_default();
     }
     let label = say("Table");
@@ -89,7 +148,7 @@ fn make_focusable(pre: &NodeRef) {
     }
 }
 
-fn render_command(block: &Block) -> Html {
+fn render_command(block: &Block, is_queued: bool) -> Html {
     let times = if block.repeat_count > 1 {
         format!(" \u{d7}{}", block.repeat_count)
     } else {
@@ -98,7 +157,11 @@ fn render_command(block: &Block) -> Html {
     let typed = html! { <span class="typed" translate="no">{ truncate_line(&block.line) }</span> };
     let lines = block.line.lines().count();
     html! {
-        <div class="command" hidden={block.is_cleared}>
+        <div
+            class="command"
+            hidden={block.is_cleared}
+            data-queued={is_queued.then(|| say("waits for the running command"))}
+        >
             <span class="prompt" translate="no">{ &block.prompt }</span>
             if block.is_echo && lines > UNFOLDED_LINES_MAX {
                 <details data-testid="script">
@@ -169,30 +232,6 @@ fn render_text_run(text: &str, class: &'static str) -> Html {
     }
 }
 
-fn render_tips(props: &Props) -> Html {
-    let block = &props.block;
-    let shown = props.shows_tips && !block.tips.is_empty();
-    let href = shown.then(|| crate::terminal::manual_link::for_output(&block.output.text()));
-    let tabindex = if props.is_newest { "0" } else { "-1" };
-    html! {
-        <div class="teacher" data-testid="teacher" hidden={!shown}>
-            <b>{ say("Tip") }</b>
-            <span>
-                { for block.tips.iter().enumerate().map(|(index, text)| html! {
-                    <span key={index} class="said">{ current_language().translate(text) }</span>
-                }) }
-                <a
-                    {href}
-                    {tabindex}
-                    target="_blank"
-                    aria-label={say("Manual page")}
-                    data-testid="tip-manual"
-                />
-            </span>
-        </div>
-    }
-}
-
 /// The status line. Unless the command failed, it appears only while its marker is hovered or
 /// focused. Only the newest marker is a tab stop, so that Tab does not visit hundreds of them.
 fn render_status(props: &Props) -> Html {
@@ -252,29 +291,13 @@ fn render_copy_button(props: &Props, pre: NodeRef) -> Html {
     }
 }
 
-/// Copies the output, or selects it if the clipboard is unavailable.
 fn copy_callback(props: &Props, pre: NodeRef) -> Callback<MouseEvent> {
     let terminal = props.terminal.clone();
     let block = props.block.clone();
     Callback::from(move |event: MouseEvent| {
         event.stop_propagation();
         let terminal = terminal.clone();
-        let pre = pre.clone();
-        let lines = block.output.line_count();
-        write_clipboard(&block.output.text(), move |is_written| {
-            let message = if is_written {
-                fill("{0} lines copied", &[&lines])
-            } else {
-                let selection = web_sys::window().and_then(|w| w.get_selection().ok().flatten());
-                if let (Some(selection), Some(pre)) = (selection, pre.cast::<Element>()) {
-                    // It fails only for a node that is not in the document.
-                    let _ = selection.select_all_children(&pre);
-                }
-                fill("The output is selected. Press Ctrl-C to copy it.", &[])
-            };
-            if let Some(button) = event.target().and_then(|t| t.dyn_into::<Element>().ok()) {
-                button.set_attribute("title", &message).unwrap_or_default();
-            }
+        copy_or_select(&block.output.text(), pre.cast(), &event, move |message| {
             terminal.request(TerminalRequest::Announce(message));
         });
     })

@@ -99,7 +99,7 @@ async fn stream_container(context: &Context, verb: &str) -> Outcome {
     let request = Request::get(format!("{}/{verb}?{command}{}", pod.path(), &query[1..]));
     let stream = context.client().await?.open_stream(request).await?;
     let mut writing = pin!(forward_stdin(context, &*stream, takes_stdin));
-    let mut reading = pin!(forward_output(context, &*stream));
+    let mut reading = pin!(forward_output(context, &*stream, is_terminal));
     std::future::poll_fn(|cx| {
         if let Poll::Ready(outcome) = reading.as_mut().poll(cx) {
             return Poll::Ready(outcome);
@@ -126,16 +126,30 @@ async fn forward_stdin(context: &Context, stream: &dyn Stream, takes_stdin: bool
     std::future::pending().await
 }
 
-async fn forward_output(context: &Context, stream: &dyn Stream) -> Outcome {
+async fn forward_output(context: &Context, stream: &dyn Stream, is_terminal: bool) -> Outcome {
+    const ERROR_BYTES_MAX: usize = 16 << 10;
+    let mut errors: Vec<u8> = Vec::new();
     loop {
         let Ok(message) = stream.next().await else {
             return Err(LOST.into());
         };
         let Some((channel, bytes)) = message.split_first() else { continue };
+        // A terminal has no channel for errors.
+        if *channel == if is_terminal { STDOUT } else { STDERR } {
+            errors.extend(bytes);
+            errors.drain(..errors.len().saturating_sub(ERROR_BYTES_MAX));
+        }
         match *channel {
             STDOUT => context.print(bytes).await?,
             STDERR => context.eprint(bytes).await?,
-            ERROR => return handle_exit_status(context, bytes).await,
+            ERROR => {
+                let outcome = handle_exit_status(context, bytes).await;
+                if let Err(Failure::Silent(_)) = outcome {
+                    let text = String::from_utf8_lossy(&errors).into_owned();
+                    context.process.report(posix::Outcome::FailedInContainer(text));
+                }
+                return outcome;
+            }
             _ => {}
         }
     }

@@ -14,7 +14,7 @@ use crate::tips::texts;
 
 /// The API version of a command. An `ETCDCTL_API=` prefix takes precedence over the exported
 /// variable.
-pub(crate) fn api_version(
+pub(super) fn api_version(
     profile: proto::Profile,
     simple: &SimpleCommand,
     names: &ShellSnapshot,

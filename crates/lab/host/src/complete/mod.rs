@@ -27,7 +27,6 @@ use crate::shell_snapshot::ShellSnapshot;
 use candidates::{Candidates, Prefix};
 
 pub(crate) use commands::command_names;
-pub(crate) use etcdctl::api_version;
 
 /// The inputs to completion other than the line.
 pub(crate) struct State<'a> {

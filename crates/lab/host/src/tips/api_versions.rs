@@ -2,9 +2,10 @@
 //! releases have.
 
 use etcdctl::outline::{self, Api};
-use primitives::Sentence;
+use host_query::{OtherCluster, Tip};
+use proto::Profile;
 
-use super::finished_line::{EtcdctlCall, FinishedLine};
+use super::finished_line::{EtcdctlCall, FinishedLine, join_words};
 use super::spelling::closest_name;
 use super::{Rule, fill, say};
 
@@ -19,29 +20,35 @@ pub(super) const RULES: &[Rule] = &[
     v2_disabled_tip,
     moved_to_etcdutl_tip,
     wrong_subcommand_tip,
-    missing_shell_tip,
+    v2_syntax_tip,
 ];
 
-fn unsupported_version_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
-    let line = case.output.lines().find(|line| line.starts_with("unsupported API version"))?;
+fn unsupported_version_tip(case: &FinishedLine<'_>) -> Option<Tip> {
+    let line = case.error().lines().find(|line| line.starts_with("unsupported API version"))?;
     let value = line.rsplit(' ').next().unwrap_or_default();
-    Some(fill(
-        "ETCDCTL_API is {0}, but etcdctl supports only 2 and 3. Type: export ETCDCTL_API=3",
-        &[&value],
-    ))
+    Some(
+        fill(
+            "ETCDCTL_API is {0}, but etcdctl supports only 2 and 3. Type: export ETCDCTL_API=3",
+            &[&value],
+        )
+        .offer(case.with_api(3)),
+    )
 }
 
 /// `etcdctl set` under API 3.
-fn v2_command_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
-    let name = case.output_between("Error: unknown command \"", "\" for \"etcdctl\"")?;
+fn v2_command_tip(case: &FinishedLine<'_>) -> Option<Tip> {
+    let name = case.error_between("Error: unknown command \"", "\" for \"etcdctl\"")?;
     let replace_with = |new: &str| {
         fill("{0} is a v2 command, but etcdctl is using API v3. Use {1}.", &[&name, &new])
     };
-    Some(match name {
+    let tip = match name {
         "set" | "update" => replace_with("etcdctl put KEY VALUE"),
         "ls" => replace_with("etcdctl get / --prefix --keys-only"),
         "rm" => replace_with("etcdctl del KEY"),
-        "delete" | "remove" => say("The command that deletes a key is del: etcdctl del KEY"),
+        "delete" | "remove" => {
+            let tip = say("The command that deletes a key is del: etcdctl del KEY");
+            return Some(tip.offer(case.with_replaced(name, "del")));
+        }
         "rmdir" => replace_with("etcdctl del DIR/ --prefix"),
         "cluster-health" => replace_with("etcdctl endpoint health --cluster"),
         "backup" => replace_with("etcdctl snapshot save FILE"),
@@ -58,53 +65,108 @@ fn v2_command_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
                  because keys expire with their lease.")
         }
         _ => return None,
+    };
+    let translated = v3_equivalent(&case.etcdctl_call()?).and_then(|it| case.with_arguments(&it));
+    Some(offer_v2(case, tip).offer(translated))
+}
+
+/// The v3 arguments for those v2 commands that have a plain counterpart.
+fn v3_equivalent(call: &EtcdctlCall) -> Option<Vec<String>> {
+    let (flags, words): (Vec<&str>, Vec<&str>) =
+        call.words.iter().map(String::as_str).partition(|word| word.starts_with('-'));
+    let is_recursive = flags.iter().all(|flag| ["--recursive", "-r"].contains(flag));
+    let prefix = |directory: &str| format!("{}/", directory.trim_end_matches('/'));
+    let list = |dir| vec!["get".into(), prefix(dir), "--prefix".into(), "--keys-only".into()];
+    Some(match words[..] {
+        ["set", key, value] if flags.is_empty() => vec!["put".into(), key.into(), value.into()],
+        ["rm", key] if flags.is_empty() => vec!["del".into(), key.into()],
+        ["rm", dir] if is_recursive => vec!["del".into(), prefix(dir), "--prefix".into()],
+        ["ls"] if is_recursive => list("/"),
+        ["ls", dir] if is_recursive => list(dir),
+        ["cluster-health"] if flags.is_empty() => {
+            vec!["endpoint".into(), "health".into(), "--cluster".into()]
+        }
+        _ => return None,
     })
 }
 
+/// Offers the line in etcd 3.3, if it is valid v2. There, v2 is the default, so the other commands
+/// of the same guide work as they are written too.
+pub(super) fn offer_v2(case: &FinishedLine<'_>, tip: Tip) -> Tip {
+    let call = case.etcdctl_call().filter(|call| is_valid_v2(case, call));
+    let is_v3_chosen = case.line.contains("ETCDCTL_API=3");
+    match call {
+        Some(_) if case.profile == Profile::V3_3 => tip.offer(case.with_api(2)),
+        Some(_) if !is_v3_chosen => tip.offer_in(OtherCluster::Release("3.3".into()), case.line),
+        _ => tip,
+    }
+}
+
+fn is_valid_v2(case: &FinishedLine<'_>, call: &EtcdctlCall) -> bool {
+    let place = outline::completion_context(case.profile, Api::V2, &call.words);
+    place.is_some_and(|place| !place.path.is_empty())
+}
+
+/// Any other command or flag that only v2 has, such as `etcdctl -o json get`.
+fn v2_syntax_tip(case: &FinishedLine<'_>) -> Option<Tip> {
+    let call = case.etcdctl_call().filter(|call| call.api == Some(Api::V3))?;
+    (call.subcommand.is_none() && is_valid_v2(case, &call))
+        .then(|| offer_v2(case, say("This is v2 syntax, but etcdctl is using API v3.")))
+}
+
 /// `etcdctl endpoint-health`
-fn hyphenated_command_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
-    let name = case.output_between("Error: unknown command \"", "\" for \"etcdctl\"")?;
+fn hyphenated_command_tip(case: &FinishedLine<'_>) -> Option<Tip> {
+    let name = case.error_between("Error: unknown command \"", "\" for \"etcdctl\"")?;
     let words: Vec<String> = name.splitn(2, ['-', '_']).map(String::from).collect();
     let place = outline::completion_context(case.profile, Api::V3, &words)?;
-    (words.len() == 2 && place.path.len() == 2)
-        .then(|| fill("This command is two words: etcdctl {0}", &[&place.path.join(" ")]))
+    (words.len() == 2 && place.path.len() == 2).then(|| {
+        fill("This command is two words: etcdctl {0}", &[&place.path.join(" ")])
+            .offer(case.with_replaced(name, &place.path.join(" ")))
+    })
 }
 
 /// `etcdctl put` under API 2.
-fn v3_command_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
-    let name = case.output_between("No help topic for '", "'")?;
+fn v3_command_tip(case: &FinishedLine<'_>) -> Option<Tip> {
+    let name = case.error_between("No help topic for '", "'")?;
     if name == "version" {
-        return Some(say("In API v2, use the flag: etcdctl --version"));
+        return Some(
+            say("In API v2, use the flag: etcdctl --version")
+                .offer(case.with_replaced(name, "--version")),
+        );
     }
     let v3 = outline::completion_context(case.profile, Api::V3, &[name.to_string()])?;
     let mut v2 = outline::completion_context(case.profile, Api::V2, &[])?.commands.into_iter();
     if v3.path.first() != Some(&name) || v2.any(|command| command.name == name) {
         return None;
     }
-    let call = case.etcdctl_calls().find(|call| call.words.iter().any(|word| word == name))?;
-    let words = call.words.join(" ");
-    Some(fill(
-        "{0} needs API v3, but etcdctl is using v2. Type ETCDCTL_API=3 etcdctl {1}, or export \
+    let call = case.etcdctl_call().filter(|call| call.words.iter().any(|word| word == name))?;
+    let words = join_words(&call.words);
+    Some(
+        fill(
+            "{0} needs API v3, but etcdctl is using v2. Type ETCDCTL_API=3 etcdctl {1}, or export \
          ETCDCTL_API=3 to make v3 the default.",
-        &[&name, &words],
-    ))
+            &[&name, &words],
+        )
+        .offer(case.with_api(3)),
+    )
 }
 
 /// `--ca-file` under API 3.
-fn v2_flag_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
+fn v2_flag_tip(case: &FinishedLine<'_>) -> Option<Tip> {
     let name = flag_in_error(case, "Error: unknown flag: --")?;
     let replace_with = |new: &str| {
         fill("--{0} is a v2 flag, but etcdctl is using API v3. Use {1}.", &[&name, &new])
     };
-    Some(match name {
-        "ca-file" => replace_with("--cacert"),
-        "cert-file" => replace_with("--cert"),
-        "key-file" => replace_with("--key"),
+    let rename = |new: &str| replace_with(new).offer(case.with_replaced(&format!("--{name}"), new));
+    let tip = match name {
+        "ca-file" => rename("--cacert"),
+        "cert-file" => rename("--cert"),
+        "key-file" => rename("--key"),
         "recursive" => replace_with("--prefix"),
-        "endpoint" | "peers" => replace_with("--endpoints"),
-        "username" => replace_with("--user"),
-        "total-timeout" => replace_with("--command-timeout"),
-        "timeout" => replace_with("--dial-timeout"),
+        "endpoint" | "peers" => rename("--endpoints"),
+        "username" => rename("--user"),
+        "total-timeout" => rename("--command-timeout"),
+        "timeout" => rename("--dial-timeout"),
         "swap-with-value" => replace_with("etcdctl txn"),
         "after-index" => replace_with("--rev"),
         "output" => {
@@ -117,18 +179,22 @@ fn v2_flag_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
             say("--ttl is a v2 flag, but etcdctl is using API v3. Use --lease with an ID from \
                  etcdctl lease grant.")
         }
-        "version" => say("In API v3, use the subcommand: etcdctl version"),
+        "version" => say("In API v3, use the subcommand: etcdctl version")
+            .offer(case.with_replaced("--version", "version")),
         _ => return None,
-    })
+    };
+    Some(offer_v2(case, tip))
 }
 
 /// `--cacert` under API 2.
-fn v3_flag_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
+fn v3_flag_tip(case: &FinishedLine<'_>) -> Option<Tip> {
     let name = flag_in_error(case, "flag provided but not defined: -")?;
     let replace_with = |old: &str| {
         fill("--{0} is a v3 flag, but etcdctl is using API v2. Use {1}.", &[&name, &old])
     };
-    Some(match name {
+    let call = case.etcdctl_call()?;
+    let is_v3 = outline::completion_context(case.profile, Api::V3, &call.words).is_some();
+    let tip = match name {
         "cacert" => replace_with("--ca-file"),
         "cert" => replace_with("--cert-file"),
         "key" => replace_with("--key-file"),
@@ -144,25 +210,26 @@ fn v3_flag_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
             &[&name],
         ),
         _ => return None,
-    })
+    };
+    Some(tip.offer(case.with_api(3).filter(|_| is_v3)))
 }
 
 /// The name of the flag that an error ends with.
 pub(super) fn flag_in_error<'a>(case: &FinishedLine<'a>, before: &str) -> Option<&'a str> {
-    let line = case.output.lines().find_map(|line| line.split_once(before))?.1;
+    let line = case.error().lines().find_map(|line| line.split_once(before))?.1;
     Some(line.trim())
 }
 
 /// `etcdctl get /` under API 2.
-fn v2_directory_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
+fn v2_directory_tip(case: &FinishedLine<'_>) -> Option<Tip> {
     let call = case
-        .etcdctl_calls()
-        .find(|call| call.api == Some(Api::V2) && call.words.iter().any(|word| word == "get"))?;
+        .etcdctl_call()
+        .filter(|call| call.api == Some(Api::V2) && call.words.iter().any(|word| word == "get"))?;
     // Unknown flags make the v2 command lookup fail, so find the command by name.
     let mut words = call.words.iter().filter(|word| !word.starts_with('-'));
     words.find(|word| *word == "get");
     let key = words.next()?;
-    case.output.lines().find(|line| line.ends_with(": is a directory"))?;
+    case.error().lines().find(|line| line.ends_with(": is a directory"))?;
     let new = ["prefix", "keys-only", "from-key"].iter().any(|flag| call.has_flag(flag));
     Some(if new {
         fill(
@@ -170,45 +237,51 @@ fn v2_directory_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
              ETCDCTL_API=3 before etcdctl, or type etcdctl ls --recursive {0}",
             &[&key],
         )
+        .offer(case.with_api(3))
     } else {
         fill("{0} is a directory in the v2 store. Type: etcdctl ls {0}", &[&key])
+            .offer(case.with_replaced("get", "ls"))
     })
 }
 
 /// The members do not serve the v2 API.
-fn v2_disabled_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
-    let failed =
-        case.code != 0 && case.etcdctl_calls().any(|call: EtcdctlCall| call.api == Some(Api::V2));
-    let off = case.output_contains("404 page not found")
-        || case
-            .output_contains("response is invalid json. The endpoint is probably not valid etcd");
-    (failed && off).then(|| {
-        say(
-            "These members do not serve the v2 API. etcd 3.4 and 3.5 need --enable-v2 for that. To \
-             use v3, type: ETCDCTL_API=3 etcdctl ...",
-        )
-    })
+fn v2_disabled_tip(case: &FinishedLine<'_>) -> Option<Tip> {
+    case.failed_call().filter(|call| call.api == Some(Api::V2))?;
+    let is_off = case.error_contains("404 page not found")
+        || case.error_contains("response is invalid json. The endpoint is probably not valid etcd");
+    let tip =
+        say("These members do not serve the v2 API. etcd 3.4 and 3.5 need --enable-v2 for that.");
+    // The other cluster's shell does not have this one's variables.
+    let line = match case.names.exported_variable("ETCDCTL_API") {
+        Some("2") if !case.line.contains("ETCDCTL_API=2") => {
+            format!("export ETCDCTL_API=2; {}", case.line)
+        }
+        _ => case.line.into(),
+    };
+    is_off.then(|| tip.offer_in(OtherCluster::V2Api, line))
 }
 
 /// `etcdctl snapshot restore` where only etcdutl has it.
-fn moved_to_etcdutl_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
-    let call = case.etcdctl_calls().find(|call| {
+fn moved_to_etcdutl_tip(case: &FinishedLine<'_>) -> Option<Tip> {
+    let call = case.etcdctl_call().filter(|call| {
         let words: Vec<&str> = call.words.iter().map(String::as_str).collect();
         matches!(words[..], ["snapshot", "restore" | "status", ..])
     })?;
-    let gone = case.profile >= proto::Profile::V3_6 && call.command() != call.words[..2].join(" ");
+    let gone = case.profile >= Profile::V3_6 && call.command() != call.words[..2].join(" ");
     gone.then(|| {
         fill(
             "In etcd 3.6, this command moved to etcdutl. Type: etcdutl snapshot {0} ...",
             &[&call.words[1]],
         )
+        .offer(case.with_replaced("etcdctl", "etcdutl"))
     })
 }
 
 /// `etcdctl member lst`: the tool shows its help.
-fn wrong_subcommand_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
-    let call =
-        case.etcdctl_calls().find(|call| call.api == Some(Api::V3) && call.subcommand.is_none())?;
+fn wrong_subcommand_tip(case: &FinishedLine<'_>) -> Option<Tip> {
+    let call = case
+        .etcdctl_call()
+        .filter(|call| call.api == Some(Api::V3) && call.subcommand.is_none())?;
     let at = (1..call.words.len()).find(|at| {
         let place = outline::completion_context(case.profile, Api::V3, &call.words[..*at]);
         place.is_some_and(|place| place.path.len() == 1 && !place.commands.is_empty())
@@ -217,7 +290,8 @@ fn wrong_subcommand_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     let group = outline::completion_context(case.profile, Api::V3, &call.words[..at])?;
     let name = group.path[0];
     let typed = &call.words[at];
-    if group.commands.iter().any(|command| command.name == typed) || !case.output_contains("USAGE")
+    if group.commands.iter().any(|command| command.name == typed)
+        || is_valid_v2(case, &call) && typed != "remove"
     {
         return None;
     }
@@ -236,7 +310,8 @@ fn wrong_subcommand_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
         Some(replacement) => fill(
             "{0} has no subcommand {1}. Did you mean etcdctl {0} {2}?",
             &[&name, &typed, &replacement],
-        ),
+        )
+        .offer(case.with_replaced(typed, replacement)),
         None => {
             let names: Vec<&str> = group.commands.iter().map(|command| command.name).collect();
             fill(
@@ -245,34 +320,4 @@ fn wrong_subcommand_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
             )
         }
     })
-}
-
-/// `kubectl exec etcd-NODE -- sh -c "etcdctl ..."` with an image that has only etcd's programs.
-fn missing_shell_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
-    let program = case.output_between("unable to start container process: exec: \"", "\"")?;
-    let is_exec = |words: &Vec<&str>| words.contains(&"exec") && words.contains(&program);
-    let mut all = case.commands.iter().map(|simple| {
-        simple.words.iter().map(|word| word.as_deref().unwrap_or("...")).collect::<Vec<_>>()
-    });
-    let words = all.find(is_exec)?;
-    let (outer, inner) = words.split_at(words.iter().position(|word| *word == "--")?);
-    let is_shell = ["sh", "bash"].contains(&program.rsplit('/').next()?);
-    if !is_shell || !outer.iter().any(|word| word.starts_with("etcd")) {
-        return None;
-    }
-    let script = inner.get(3).filter(|_| inner.get(2) == Some(&"-c")).unwrap_or(&"");
-    let mut direct: Vec<&str> = Vec::new();
-    for word in script.split_whitespace().filter(|word| !["ETCDCTL_API=3", "\\"].contains(word)) {
-        // Course notes repeat the key `/`, which etcdctl refuses together with `--prefix`.
-        if word != "/" || !direct.contains(&word) {
-            direct.push(word);
-        }
-    }
-    let is_simple = direct.first().is_some_and(|first| ["etcdctl", "etcdutl"].contains(first))
-        && !script.contains([';', '&', '$']);
-    let direct = if is_simple { direct.join(" ") } else { "etcdctl ...".into() };
-    Some(fill(
-        "Current etcd images have no shell, so run etcdctl directly: {0} -- {1}",
-        &[&outer.join(" "), &direct],
-    ))
 }

@@ -1,18 +1,16 @@
 //! Tips for requests that never reached a member or timed out.
 
-use bash::scan::SimpleCommand;
 use etcdctl::outline::Api;
-use primitives::Sentence;
+use host_query::Tip;
 
-use super::finished_line::{EtcdctlCall, FinishedLine};
-use super::{Rule, fill, quote_word, say};
+use super::finished_line::{EtcdctlCall, FinishedLine, join_words};
+use super::{Rule, fill, say};
 
 pub(super) const RULES: &[Rule] = &[
     tls_to_plain_tip,
     server_certificate_tip,
     client_certificate_tip,
     plain_to_tls_tip,
-    etcd_pod_tip,
     tls_failure_tip,
     member_name_tip,
     refused_tip,
@@ -21,73 +19,51 @@ pub(super) const RULES: &[Rule] = &[
 ];
 
 /// A certificate or `https` for a member that serves plain HTTP.
-fn tls_to_plain_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
-    let has_error = case.output_contains("first record does not look like a TLS handshake")
-        || case.output_contains("server gave HTTP response to HTTPS client");
+fn tls_to_plain_tip(case: &FinishedLine<'_>) -> Option<Tip> {
+    let has_error = case.error_contains("first record does not look like a TLS handshake")
+        || case.error_contains("server gave HTTP response to HTTPS client");
     has_error.then(|| {
         say("This member serves plain HTTP, not TLS. Remove https:// and the certificate flags.")
     })
 }
 
 /// Whether the member hung up, as it does on a client without TLS.
-fn is_connection_closed(case: &FinishedLine<'_>) -> bool {
-    case.output_contains("connection closed")
-        || case.output_contains("error reading server preface")
+pub(super) fn is_connection_closed(error: &str) -> bool {
+    error.contains("connection closed") || error.contains("error reading server preface")
 }
 
-fn plain_to_tls_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
-    let call = failed_call(case)?;
+fn plain_to_tls_tip(case: &FinishedLine<'_>) -> Option<Tip> {
+    let call = case.failed_call()?;
     let given = ["cacert", "cert", "key"].iter().any(|flag| call.has_flag(flag))
         || case.names.exported_variable("ETCDCTL_CACERT").is_some();
-    (is_connection_closed(case) && !given && call.api == Some(Api::V3)).then(|| {
+    let mut words = Vec::from(super::kubectl_exec::tls_flags());
+    words.extend(call.words.iter().cloned());
+    let corrected = case.with_arguments(&words).filter(|_| case.etcd_pod.is_some());
+    (is_connection_closed(case.error()) && !given && call.api == Some(Api::V3)).then(|| {
         say("The member closed the connection, so it probably requires TLS. Add --cacert, --cert \
              and --key.")
+        .offer(corrected)
     })
 }
 
-/// `kubectl exec etcd-NODE -- etcdctl get /` without certificates.
-fn etcd_pod_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
-    const FLAGS: [(&str, &str); 3] =
-        [("--cacert", "ca.crt"), ("--cert", "server.crt"), ("--key", "server.key")];
-    let (mut command, at) = case.commands.iter().find_map(|command| {
-        let words: Vec<&str> = command.words.iter().map(|it| it.as_deref().unwrap_or("")).collect();
-        let at = words.windows(2).position(|pair| pair == ["--", "etcdctl"])?;
-        let has_tls = words
-            .iter()
-            .any(|word| FLAGS.iter().any(|(flag, _)| word.split('=').next() == Some(flag)));
-        (words[..at].contains(&"exec") && !has_tls && is_connection_closed(case))
-            .then(|| (command.clone(), at + 2))
-    })?;
-    let flags = FLAGS.map(|(flag, file)| Some(format!("{flag}=/etc/kubernetes/pki/etcd/{file}")));
-    command.words.splice(at..at, flags);
-    Some(fill(
-        "On a kubeadm cluster, etcd requires TLS and a client certificate. Add the TLS flags: {0}",
-        &[&command_text(&command)],
-    ))
-}
-
-fn server_certificate_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
-    case.output_contains("certificate signed by unknown authority").then(|| {
+fn server_certificate_tip(case: &FinishedLine<'_>) -> Option<Tip> {
+    case.error_contains("certificate signed by unknown authority").then(|| {
         say("The client does not trust the CA that signed the member's certificate. Pass the CA \
              certificate with --cacert=FILE")
     })
 }
 
-fn client_certificate_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
+fn client_certificate_tip(case: &FinishedLine<'_>) -> Option<Tip> {
     let alerts = [
         "tls: bad certificate",
         "tls: certificate required",
         "tls: unknown certificate authority",
         "tls: expired certificate",
     ];
-    alerts.into_iter().any(|alert| case.output_contains(alert)).then(|| {
+    alerts.into_iter().any(|alert| case.error_contains(alert)).then(|| {
         say("The member requires a valid client certificate signed by a CA that it trusts. Pass \
              one with --cert=FILE --key=FILE")
     })
-}
-
-fn failed_call(case: &FinishedLine<'_>) -> Option<EtcdctlCall> {
-    case.etcdctl_calls().next().filter(|_| case.code != 0)
 }
 
 /// A call's endpoints: from its flag, the environment variable or the default.
@@ -112,8 +88,8 @@ fn local_port(endpoint: &str) -> Option<u16> {
 
 /// Whether the connection could not be established.
 fn is_connect_failure(case: &FinishedLine<'_>) -> bool {
-    case.output_contains("all SubConns are in TransientFailure")
-        || case.output_contains("connect: connection refused")
+    case.error_contains("all SubConns are in TransientFailure")
+        || case.error_contains("connect: connection refused")
 }
 
 fn uses_tls(case: &FinishedLine<'_>, call: &EtcdctlCall) -> bool {
@@ -122,12 +98,12 @@ fn uses_tls(case: &FinishedLine<'_>, call: &EtcdctlCall) -> bool {
 }
 
 /// A TLS connection failed without a more specific error.
-fn tls_failure_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
-    let call = failed_call(case)?;
+fn tls_failure_tip(case: &FinishedLine<'_>) -> Option<Tip> {
+    let call = case.failed_call()?;
     let wants = call.api == Some(Api::V3) && uses_tls(case, &call);
     // A server that does not speak TLS hangs up in the middle of the handshake.
     let failed =
-        is_connect_failure(case) || case.output_contains("authentication handshake failed: EOF");
+        is_connect_failure(case) || case.error_contains("authentication handshake failed: EOF");
     (wants && failed).then(|| {
         say("The TLS connection failed. If the member serves plain HTTP, use an http:// endpoint \
              and remove the certificate flags.")
@@ -135,8 +111,8 @@ fn tls_failure_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
 }
 
 /// `--endpoints=m2`
-fn member_name_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
-    let call = failed_call(case).filter(|_| is_connect_failure(case))?;
+fn member_name_tip(case: &FinishedLine<'_>) -> Option<Tip> {
+    let call = case.failed_call().filter(|_| is_connect_failure(case))?;
     let address = |endpoint: &String| {
         let name = endpoint.trim_start_matches("http://").split(':').next()?;
         let at = case.members.iter().position(|member| member == name)?;
@@ -144,14 +120,15 @@ fn member_name_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     };
     let addresses: Vec<String> =
         endpoints(case, &call).iter().map(address).collect::<Option<_>>()?;
-    let command = with_endpoints(case, call.typed, &addresses.join(","));
-    (!addresses.is_empty())
-        .then(|| fill("An endpoint is an address, not a member's name: {0}", &[&command]))
+    let (command, line) = with_endpoints(case, &call, &addresses.join(","));
+    (!addresses.is_empty()).then(|| {
+        fill("An endpoint is an address, not a member's name: {0}", &[&command]).offer(line)
+    })
 }
 
 /// Nothing is listening on the endpoint.
-fn refused_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
-    let call = failed_call(case)?;
+fn refused_tip(case: &FinishedLine<'_>) -> Option<Tip> {
+    let call = case.failed_call()?;
     if !is_connect_failure(case) || call.api != Some(Api::V3) || uses_tls(case, &call) {
         return None;
     }
@@ -193,67 +170,68 @@ fn refused_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     let others = ports.iter().zip(&case.members).filter(|(_, member)| *member != name);
     let mut others: Vec<String> = others.map(|(port, _)| format!("127.0.0.1:{port}")).collect();
     if others.is_empty() {
-        return Some(fill(
-            "Member {0} is down. Unless it was removed, start it with lab start {0}.",
-            &[&name],
-        ));
+        return Some(
+            fill(
+                "Member {0} is down. Unless it was removed, start it with lab start {0}.",
+                &[&name],
+            )
+            .offer(format!("lab start {name}")),
+        );
     }
     if call.command() == "snapshot save" {
         // It accepts only one endpoint.
         others.truncate(1);
     }
-    let command = with_endpoints(case, call.typed, &others.join(","));
+    let (command, line) = with_endpoints(case, &call, &others.join(","));
     Some(fill(
         "Member {0} is down. Unless it was removed, start it with lab start {0}, or connect to another member: {1}",
         &[&name, &command],
-    ))
+    ).offer(line).offer(format!("lab start {name}")))
 }
 
-/// The etcdctl command with `list` in place of its own endpoints.
-fn with_endpoints(case: &FinishedLine<'_>, mut command: SimpleCommand, list: &str) -> String {
+/// The etcdctl command with `list` in place of its own endpoints, and the line with that command.
+fn with_endpoints(
+    case: &FinishedLine<'_>,
+    call: &EtcdctlCall,
+    list: &str,
+) -> (String, Option<String>) {
     const VARIABLE: &str = "ETCDCTL_ENDPOINTS";
-    let words = &mut command.words;
-    if let Some(at) = words.iter().position(|word| starts_with(word, "--endpoints")) {
-        let end = at + if starts_with(&words[at], "--endpoints=") { 1 } else { 2 };
+    let mut words = call.words.clone();
+    if let Some(at) = words.iter().position(|word| word.starts_with("--endpoints")) {
+        let end = at + if words[at].starts_with("--endpoints=") { 1 } else { 2 };
         words.drain(at..end.min(words.len()));
     }
-    command.assigns.retain(|(name, _)| name != VARIABLE);
     // etcdctl refuses a flag whose variable is also set.
-    if case.names.exported_variable(VARIABLE).is_some() {
-        command.assigns.push((VARIABLE.into(), Some(list.into())));
+    let is_assigned = case.line.contains(&format!("{VARIABLE}="));
+    let command = if is_assigned || case.names.exported_variable(VARIABLE).is_some() {
+        format!("{VARIABLE}={list} etcdctl {}", join_words(&words))
     } else {
-        command.words.insert(1, Some(format!("--endpoints={list}")));
-    }
-    command_text(&command)
-}
-
-fn starts_with(word: &Option<String>, prefix: &str) -> bool {
-    word.as_ref().is_some_and(|word| word.starts_with(prefix))
-}
-
-/// A command as it can be typed. Words that are known only at run time become `...`.
-fn command_text(command: &SimpleCommand) -> String {
-    let quote = |word: &Option<String>| word.as_deref().map_or("...".into(), quote_word);
-    let assigns = command.assigns.iter().map(|(name, value)| format!("{name}={}", quote(value)));
-    Vec::from_iter(assigns.chain(command.words.iter().map(quote))).join(" ")
+        format!("etcdctl --endpoints={list} {}", join_words(&words))
+    };
+    let line = case.with_command(&command);
+    let api =
+        case.report.and_then(|it| it.api.as_ref()).filter(|_| case.line.contains("ETCDCTL_API="));
+    (api.map_or(command.clone(), |api| format!("ETCDCTL_API={api} {command}")), line)
 }
 
 /// The server reports a timeout or no leader.
-fn no_quorum_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
-    let has_error = case.output_contains("etcdserver: request timed out")
-        || case.output_contains("etcdserver: no leader");
+fn no_quorum_tip(case: &FinishedLine<'_>) -> Option<Tip> {
+    let has_error = case.error_contains("etcdserver: request timed out")
+        || case.error_contains("etcdserver: no leader");
     has_error.then(|| {
         say("The member is reachable, but it has no leader or no quorum. lab status shows failed \
              members and network partitions.")
+        .offer("lab status".to_string())
     })
 }
 
 /// No answer at all.
-fn deadline_exceeded_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
-    failed_call(case)?;
-    let has_error = case.output_contains("context deadline exceeded");
+fn deadline_exceeded_tip(case: &FinishedLine<'_>) -> Option<Tip> {
+    case.failed_call()?;
+    let has_error = case.error_contains("context deadline exceeded");
     has_error.then(|| {
         say("The request timed out. Most requests need a leader and a quorum. lab status shows \
              failed members and network partitions.")
+        .offer("lab status".to_string())
     })
 }

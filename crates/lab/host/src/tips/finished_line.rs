@@ -1,18 +1,21 @@
-//! The input to tip rules.
+//! The input to tip rules, and the corrections of its text.
 
 use bash::scan::{self, SimpleCommand};
 use etcdctl::outline::{self, Api, CompletionContext};
+use posix::{Outcome, Report};
 use proto::Profile;
 
-use crate::complete::api_version;
+use super::quote_word;
 use crate::shell_snapshot::ShellSnapshot;
 
 /// A finished command line.
+#[derive(Clone)]
 pub(super) struct FinishedLine<'a> {
     pub(super) line: &'a str,
     pub(super) code: i32,
-    /// The tail of its output.
-    pub(super) output: &'a str,
+    pub(super) has_output: bool,
+    /// The report that the rules are being tried on.
+    pub(super) report: Option<&'a Report>,
     pub(super) profile: Profile,
     pub(super) names: &'a ShellSnapshot,
     /// The simple commands of the line.
@@ -21,13 +24,15 @@ pub(super) struct FinishedLine<'a> {
     pub(super) members: Vec<String>,
     /// The shell scripts in the working directory, by name.
     pub(super) scripts: Vec<String>,
+    pub(super) has_kubernetes: bool,
+    /// The static pod of this machine.
+    pub(super) etcd_pod: Option<String>,
 }
 
-/// One `etcdctl` command of the line.
+/// One run of `etcdctl`.
 pub(super) struct EtcdctlCall {
-    pub(super) typed: SimpleCommand,
     pub(super) api: Option<Api>,
-    /// The words after `etcdctl`. Those whose value is only known at run time are empty.
+    /// The words after `etcdctl`.
     pub(super) words: Vec<String>,
     /// The subcommand that the words resolve to, if they are valid.
     pub(super) subcommand: Option<CompletionContext>,
@@ -37,14 +42,23 @@ impl<'a> FinishedLine<'a> {
     pub(super) fn new(
         line: &'a str,
         code: i32,
-        output: &'a str,
         profile: Profile,
         names: &'a ShellSnapshot,
-        members: Vec<String>,
     ) -> FinishedLine<'a> {
         let commands = scan::simple_commands(line, &|name| names.variable(name));
-        let commands = commands.into_iter().map(|simple| names.expand_aliases(simple)).collect();
-        FinishedLine { line, code, output, profile, names, commands, members, scripts: Vec::new() }
+        FinishedLine {
+            line,
+            code,
+            has_output: true,
+            report: None,
+            profile,
+            names,
+            commands: commands.into_iter().map(|simple| names.expand_aliases(simple)).collect(),
+            members: Vec::new(),
+            scripts: Vec::new(),
+            has_kubernetes: false,
+            etcd_pod: None,
+        }
     }
 
     /// The first word of the line.
@@ -52,30 +66,100 @@ impl<'a> FinishedLine<'a> {
         self.line.split_whitespace().next().unwrap_or_default()
     }
 
-    pub(super) fn etcdctl_calls(&self) -> impl Iterator<Item = EtcdctlCall> {
-        let is_tool = |simple: &&SimpleCommand| {
-            let name = simple.words.first().and_then(Option::as_deref).unwrap_or_default();
-            name == "etcdctl" || name.ends_with("/etcdctl")
-        };
-        self.commands.iter().filter(is_tool).map(|simple| {
-            let word = |word: &Option<String>| word.clone().unwrap_or_default();
-            let words: Vec<String> = simple.words.iter().skip(1).map(word).collect();
-            let api = api_version(self.profile, simple, self.names);
-            let subcommand =
-                api.and_then(|api| outline::completion_context(self.profile, api, &words));
-            EtcdctlCall { typed: simple.clone(), api, words, subcommand }
+    pub(super) fn outcome(&self) -> Option<&'a Outcome> {
+        self.report.map(|report| &report.outcome)
+    }
+
+    /// The name under which the reporting program was called.
+    pub(super) fn command_name(&self) -> Option<&'a str> {
+        self.report?.args.first().map(String::as_str)
+    }
+
+    /// The reporting program, without its directory.
+    pub(super) fn program(&self) -> Option<&'a str> {
+        self.command_name()?.rsplit('/').next()
+    }
+
+    pub(super) fn etcdctl_call(&self) -> Option<EtcdctlCall> {
+        let report = self.report.filter(|_| self.program() == Some("etcdctl"))?;
+        let words = report.args[1..].to_vec();
+        let api = outline::select_api(self.profile, report.api.as_deref());
+        let subcommand = api.and_then(|api| outline::completion_context(self.profile, api, &words));
+        Some(EtcdctlCall { api, words, subcommand })
+    }
+
+    /// The run of etcdctl, if it ended with an error.
+    pub(super) fn failed_call(&self) -> Option<EtcdctlCall> {
+        self.etcdctl_call().filter(|_| matches!(self.outcome(), Some(Outcome::Error(_))))
+    }
+
+    /// The error that etcdctl or etcdutl ended with; otherwise empty.
+    pub(super) fn error(&self) -> &'a str {
+        match (self.program(), self.outcome()) {
+            (Some("etcdctl" | "etcdutl"), Some(Outcome::Error(text))) => text,
+            _ => "",
+        }
+    }
+
+    /// The part of the error between `before` and `after`, if both are on one line.
+    pub(super) fn error_between(&self, before: &str, after: &str) -> Option<&'a str> {
+        text_between(self.error(), before, after)
+    }
+
+    pub(super) fn error_contains(&self, text: &str) -> bool {
+        self.error().contains(text)
+    }
+
+    /// The line with `new` in place of `old`, which must occur once as whole words.
+    pub(super) fn with_replaced(&self, old: &str, new: &str) -> Option<String> {
+        let is_boundary = |c: char| c.is_whitespace() || "=;|&()".contains(c);
+        let mut places = self.line.match_indices(old).map(|(at, _)| at).filter(|at| {
+            self.line[..*at].chars().next_back().is_none_or(is_boundary)
+                && self.line[at + old.len()..].chars().next().is_none_or(is_boundary)
+        });
+        let at = places.next().filter(|_| places.next().is_none())?;
+        Some([&self.line[..at], new, &self.line[at + old.len()..]].concat())
+    }
+
+    /// The line with `text` in place of the reporting program's name and arguments.
+    pub(super) fn with_command(&self, text: &str) -> Option<String> {
+        let args = &self.report?.args;
+        self.with_replaced(&join_words(args), text).or_else(|| {
+            let [command] = &self.commands[..] else { return None };
+            let is_whole = command.words.iter().map(Option::as_ref).eq(args.iter().map(Some))
+                && !self.line.contains(['<', '>', '&']);
+            let assign = |(name, value): &(String, Option<String>)| {
+                Some(format!("{name}={} ", quote_word(value.as_ref()?)))
+            };
+            let assigns: Option<String> = command.assigns.iter().map(assign).collect();
+            Some(assigns.filter(|_| is_whole)? + text)
         })
     }
 
-    /// The output between `before` and `after`, if both are on one line.
-    pub(super) fn output_between(&self, before: &str, after: &str) -> Option<&'a str> {
-        let (_, rest) = self.output.split_once(before)?;
-        rest.split_once(after).map(|(text, _)| text).filter(|text| !text.contains('\n'))
+    /// The line with other arguments for etcdctl.
+    pub(super) fn with_arguments(&self, words: &[impl AsRef<str>]) -> Option<String> {
+        self.with_command(&format!("{} {}", self.command_name()?, join_words(words)))
     }
 
-    pub(super) fn output_contains(&self, text: &str) -> bool {
-        self.output.contains(text)
+    /// The line with `ETCDCTL_API` set for etcdctl.
+    pub(super) fn with_api(&self, version: u8) -> Option<String> {
+        let name = self.command_name()?;
+        let new = format!("ETCDCTL_API={version}");
+        let old = format!("ETCDCTL_API={}", self.report?.api.as_deref().unwrap_or_default());
+        self.with_replaced(&old, &new)
+            .or_else(|| self.with_replaced(name, &format!("{new} {name}")))
     }
+}
+
+/// Words as they can be typed.
+pub(super) fn join_words(words: &[impl AsRef<str>]) -> String {
+    Vec::from_iter(words.iter().map(|word| quote_word(word.as_ref()))).join(" ")
+}
+
+/// The text between `before` and `after`, if both are on one line.
+pub(super) fn text_between<'t>(text: &'t str, before: &str, after: &str) -> Option<&'t str> {
+    let (_, rest) = text.split_once(before)?;
+    rest.split_once(after).map(|(text, _)| text).filter(|text| !text.contains('\n'))
 }
 
 impl EtcdctlCall {

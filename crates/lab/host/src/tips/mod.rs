@@ -1,9 +1,12 @@
 //! Tips: one or two sentences after a command, explaining why it failed or what was probably meant.
 //! A tip is never part of a tool's output, and none is shown if it would be a guess.
 //!
-//! A rule inspects a [`FinishedLine`]: the line, its words, exit status and output, and the active
-//! API and release. Rules are listed in tables, one file per category. The first matching rule
-//! wins.
+//! A rule inspects a [`FinishedLine`]: the line, its exit status, and what one of its programs has
+//! reported ([`posix::Report`]). No rule reads the console's output. Rules are listed in tables, one
+//! file per category. The first matching rule wins.
+//!
+//! Where a rule knows the whole line that the user meant, or the cluster that it needs, the tip
+//! offers it.
 //!
 //! Every tip is one whole template in [`say`], [`fill`] or [`texts`], so that `cargo xtask tidy`
 //! demands its translation. Values are not translated, so they must not contain prose.
@@ -11,12 +14,17 @@
 mod api_versions;
 mod connection;
 mod finished_line;
+mod kubectl_exec;
+mod manual;
+mod other_clusters;
 mod server_errors;
 mod shell;
 mod spelling;
 mod usage;
 
-use primitives::{Sentence, fill};
+use host_query::Tip;
+use posix::Report;
+use primitives::Sentence;
 use std::cell::{Cell, Ref, RefCell};
 
 use bash::Shell;
@@ -25,14 +33,20 @@ use crate::shell_snapshot::{ShellSnapshot, lab_members};
 use finished_line::FinishedLine;
 
 /// Returns a tip if the rule matches.
-type Rule = fn(&FinishedLine<'_>) -> Option<Sentence>;
+type Rule = fn(&FinishedLine<'_>) -> Option<Tip>;
 
 /// All rules, the most specific first.
-const RULES: &[&[Rule]] =
-    &[shell::RULES, api_versions::RULES, usage::RULES, connection::RULES, server_errors::RULES];
+const RULES: &[&[Rule]] = &[
+    shell::RULES,
+    other_clusters::RULES,
+    kubectl_exec::RULES,
+    api_versions::RULES,
+    usage::RULES,
+    connection::RULES,
+    server_errors::RULES,
+];
 
-/// How much of the tail of a command's output is kept.
-const OUTPUT_BYTES_MAX: usize = 16 << 10;
+const ETCD_MANIFEST: &[u8] = b"/etc/kubernetes/manifests/etcd.yaml";
 
 /// Generates a console's tips, and holds the shell's names as of the last command.
 #[derive(Default)]
@@ -42,15 +56,17 @@ pub(crate) struct Tips {
     snapshot: RefCell<ShellSnapshot>,
     /// The command that runs, as typed.
     command: RefCell<String>,
-    output: RefCell<Vec<u8>>,
+    has_output: Cell<bool>,
+    has_kubernetes: Cell<bool>,
     /// The tip to show when the entry ends.
-    pending_tip: RefCell<Option<Sentence>>,
+    pending_tip: RefCell<Option<Tip>>,
     /// The last entry that got the waiting-for-input tip.
     last_waiting_exec: Cell<u64>,
 }
 
 impl Tips {
-    pub(crate) fn init(&self, shell: &Shell, is_on: bool) {
+    pub(crate) fn init(&self, shell: &Shell, is_on: bool, has_kubernetes: bool) {
+        self.has_kubernetes.set(has_kubernetes);
         self.is_enabled.set(is_on);
         self.snapshot.replace(ShellSnapshot::from_shell(shell));
     }
@@ -66,42 +82,36 @@ impl Tips {
         }
     }
 
-    /// Records console output.
-    pub(crate) fn record_output(&self, bytes: &[u8]) {
-        if !self.is_enabled.get() {
-            return;
-        }
-        let mut tail = self.output.borrow_mut();
-        tail.extend_from_slice(&bytes[bytes.len().saturating_sub(OUTPUT_BYTES_MAX)..]);
-        if tail.len() > 2 * OUTPUT_BYTES_MAX {
-            let surplus = tail.len() - OUTPUT_BYTES_MAX;
-            tail.drain(..surplus);
-        }
+    /// Notes that the command has printed something.
+    pub(crate) fn record_output(&self) {
+        self.has_output.set(true);
     }
 
     /// Called when a command ends. In an entry with several commands, only the first tip is kept.
-    pub(crate) fn after_command(&self, shell: &Shell, code: i32) {
+    pub(crate) fn after_command(&self, shell: &Shell, code: i32, reports: &[Report]) {
         self.snapshot.replace(ShellSnapshot::from_shell(shell));
-        if !self.is_enabled.get() {
-            return;
-        }
-        let tail = std::mem::take(&mut *self.output.borrow_mut());
         let command = self.command.take();
-        if self.pending_tip.borrow().is_some() {
+        let has_output = self.has_output.take();
+        if !self.is_enabled.get() || self.pending_tip.borrow().is_some() {
             return;
         }
+
         let names = self.snapshot.borrow();
-        let members = lab_members(shell.kernel().files());
-        let output = String::from_utf8_lossy(&tail);
-        let command = command.trim_end_matches('\n');
+        let kernel = shell.kernel();
         let mut case =
-            FinishedLine::new(command, code, &output, shell.kernel().profile(), &names, members);
+            FinishedLine::new(command.trim_end_matches('\n'), code, kernel.profile(), &names);
+        case.has_output = has_output;
+        case.has_kubernetes = self.has_kubernetes.get();
+        case.members = lab_members(kernel.files());
+        if case.has_kubernetes && kernel.files().node(ETCD_MANIFEST).is_ok() {
+            case.etcd_pod = Some(format!("etcd-{}", kernel.name()));
+        }
         if matches!(code, 126 | 127) {
-            let files = shell.kernel().files().list(names.cwd.as_bytes()).unwrap_or_default();
+            let files = kernel.files().list(names.cwd.as_bytes()).unwrap_or_default();
             case.scripts = posix::to_strings(&files);
             case.scripts.retain(|name| name.ends_with(".sh"));
         }
-        self.pending_tip.replace(find_tip(&case));
+        self.pending_tip.replace(find_tip(case, reports));
     }
 
     /// The tip for a program in this entry that is waiting for input. A user who forgot the value
@@ -117,18 +127,23 @@ impl Tips {
         is_news.then(|| {
             say("etcdctl is waiting for the value. Type it and press Ctrl-D, or press Ctrl-C and \
                  give the value after the key.")
+            .text
         })
     }
 
     /// Takes the tip to show before the entry's end is reported.
-    pub(crate) fn take_pending(&self) -> Option<Sentence> {
+    pub(crate) fn take_pending(&self) -> Option<Tip> {
         self.pending_tip.take()
     }
 }
 
 /// A tip without values.
-fn say(tip: &'static str) -> Sentence {
+fn say(tip: &'static str) -> Tip {
     fill(tip, &[])
+}
+
+fn fill(template: &'static str, values: &[&dyn std::fmt::Display]) -> Tip {
+    primitives::fill(template, values).into()
 }
 
 /// A word as it can be typed.
@@ -146,7 +161,19 @@ pub(crate) const fn texts(text: &'static str) -> &'static str {
     text
 }
 
-fn find_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
+/// Tries the rules on each failure, then on the other reports, and last on the line alone.
+fn find_tip<'a>(mut case: FinishedLine<'a>, reports: &'a [Report]) -> Option<Tip> {
+    // A line that hides an error and succeeds has expected it.
+    let mut reports = Vec::from_iter(reports.iter().filter(|it| it.is_shown || case.code != 0));
+    reports.sort_by_key(|report| !report.outcome.is_failure());
+    reports.into_iter().map(Some).chain([None]).find_map(|report| {
+        case.report = report;
+        let tip = apply_rules(&case)?;
+        Some(Tip { manual_entry: report.and_then(manual::entry_for).map(String::from), ..tip })
+    })
+}
+
+fn apply_rules(case: &FinishedLine<'_>) -> Option<Tip> {
     RULES.iter().flat_map(|rules| rules.iter()).find_map(|rule| rule(case))
 }
 

@@ -2,7 +2,8 @@
 
 use super::finished_line::FinishedLine;
 use super::{Rule, fill, say, texts};
-use primitives::Sentence;
+use host_query::Tip;
+use posix::Outcome;
 
 pub(super) const RULES: &[Rule] = &[known_error_tip, v2_error_tip, permission_tip, restore_dir_tip];
 
@@ -175,21 +176,20 @@ const ERROR_TIPS: &[(&str, &str)] = &[
     ),
 ];
 
-fn known_error_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
-    // With several commands, an earlier one may have failed even if the last succeeded. 3.4 only
-    // warns about credentials when authentication is off.
-    let warned = case.output_contains("authentication is not enabled");
-    let failed = case.code != 0 || case.commands.len() > 1 || warned;
-    let is_tool = failed && case.etcdctl_calls().next().is_some();
-    let output_contains = |text: &str| case.output.lines().any(|line| line.contains(text));
-    let (_, hint) = ERROR_TIPS.iter().find(|(text, _)| is_tool && output_contains(text))?;
-    Some((*hint).into())
+fn known_error_tip(case: &FinishedLine<'_>) -> Option<Tip> {
+    // 3.4 only warns about credentials when authentication is off.
+    const DISABLED: &str = "authentication is not enabled";
+    let error = match case.outcome()? {
+        Outcome::Succeeded { warnings } if warnings.contains(DISABLED) => DISABLED,
+        _ => case.error(),
+    };
+    let (_, tip) = ERROR_TIPS.iter().find(|(text, _)| error.contains(text))?;
+    Some(say(tip))
 }
 
 /// Errors of the v2 API.
-fn v2_error_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
-    case.etcdctl_calls().next()?;
-    let line = case.output.lines().find(|line| line.starts_with("Error:  "))?;
+fn v2_error_tip(case: &FinishedLine<'_>) -> Option<Tip> {
+    let line = case.error().lines().find(|line| line.starts_with("Error:  "))?;
     let text = |code: &str| line.starts_with(&format!("Error:  {code}: "));
     Some(match () {
         () if text("100") => {
@@ -215,9 +215,8 @@ fn v2_error_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
     })
 }
 
-fn permission_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
-    case.etcdctl_calls().next()?;
-    case.output_contains("etcdserver: permission denied").then(|| {
+fn permission_tip(case: &FinishedLine<'_>) -> Option<Tip> {
+    case.error_contains("etcdserver: permission denied").then(|| {
         say("This user lacks permission. root can grant key access to one of the user's roles: \
              etcdctl role grant-permission ROLE readwrite KEY. Only root can manage members and \
              users.")
@@ -225,8 +224,8 @@ fn permission_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
 }
 
 /// A restore into an existing directory.
-fn restore_dir_tip(case: &FinishedLine<'_>) -> Option<Sentence> {
-    let path = case.output_between("Error: data-dir \"", "\" exists")?;
+fn restore_dir_tip(case: &FinishedLine<'_>) -> Option<Tip> {
+    let path = case.error_between("Error: data-dir \"", "\" exists")?;
     Some(fill(
         "A restore creates a new directory, but {0} already exists. Choose another with --data-dir \
          DIR",

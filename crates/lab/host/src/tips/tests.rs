@@ -1,6 +1,7 @@
 //! Checks that no output makes a rule panic, and tests the TLS tips against errors recorded from
 //! etcd 3.5.1.
 
+use posix::{Outcome, Report};
 use proptest::prelude::*;
 use proto::Profile;
 
@@ -8,11 +9,17 @@ use super::find_tip;
 use super::finished_line::FinishedLine;
 use crate::shell_snapshot::ShellSnapshot;
 
-fn tip_for(line: &str, code: i32, output: &str) -> Option<String> {
+/// The tip for a line whose first command has ended with this error.
+fn tip_for(line: &str, code: i32, error: &str) -> Option<String> {
     let names = ShellSnapshot::for_tests("/root", &[("HOME", "/root")]);
-    let members = vec!["m1".to_string(), "m2".to_string()];
-    find_tip(&FinishedLine::new(line, code, output, Profile::V3_5, &names, members))
-        .map(|it| it.to_string())
+    let mut case = FinishedLine::new(line, code, Profile::V3_5, &names);
+    case.members = vec!["m1".to_string(), "m2".to_string()];
+    let args: Vec<String> =
+        case.commands.iter().take(1).flat_map(|it| it.words.iter().flatten().cloned()).collect();
+    let outcomes = [Outcome::Error(error.into()), Outcome::FailedInContainer(error.into())];
+    let reports =
+        outcomes.map(|outcome| Report { args: args.clone(), api: None, outcome, is_shown: true });
+    find_tip(case, &reports).map(|it| it.text.to_string())
 }
 
 const WORDS: &[&str] = &[
@@ -35,6 +42,8 @@ const WORDS: &[&str] = &[
     "ETCDCTL_API=2",
     "ETCDCTL_API=4",
     "kubectl",
+    "kubectl exec etcd-a",
+    "sh -c",
     "<key>",
     ";",
     "|",
@@ -124,17 +133,6 @@ fn members_with_certificates_are_explained() {
         let explanation = tip_for(line, 1, &format!("{output}{late}")).expect("it is explained");
         assert!(explanation.contains(hint), "{line}: {explanation}");
     }
-}
-
-#[test]
-fn an_etcd_image_without_a_shell_is_explained() {
-    let exec = "kubectl exec etcd-controlplane -n kube-system --";
-    let line = format!("{exec} sh -c \"ETCDCTL_API=3 etcdctl get / \\\n  --prefix --limit=10 /\"");
-    let output =
-        "unable to start container process: exec: \"sh\": executable file not found in $PATH";
-    let tip = tip_for(&line, 1, output).expect("it is explained");
-    assert!(tip.ends_with(&format!(": {exec} etcdctl get / --prefix --limit=10")), "{tip}");
-    assert_eq!(tip_for("kubectl exec coredns-1 -- sh", 1, output), None);
 }
 
 #[test]

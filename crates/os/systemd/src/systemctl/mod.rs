@@ -247,6 +247,9 @@ impl Invocation {
                     },
                 },
             };
+            if self.manager.unit(name).is_none_or(|it| it.config().load == LoadState::NotFound) {
+                self.process.report(posix::Outcome::UnitNotFound(name.clone()));
+            }
             status =
                 self.fail(refusal.0, &format!("Failed to {verb} {name}: {}", refusal.1)).await?;
         }

@@ -20,6 +20,7 @@ impl Invocation {
         let mut status = 0;
         for (at, name) in names.iter().enumerate() {
             let Some(unit) = manager.unit(name) else {
+                self.process.report(posix::Outcome::UnitNotFound(name.clone()));
                 status = self.fail(4, &format!("Unit {name} could not be found.")).await?;
                 continue;
             };

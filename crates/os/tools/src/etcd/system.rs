@@ -23,6 +23,10 @@ impl System for ProcessSystem<'_> {
         Host::Simulated
     }
 
+    fn on_shadowed_variable(&self, name: &str) {
+        self.process.report(posix::Outcome::ShadowedVariable(name.into()));
+    }
+
     fn release(&self) -> Release {
         self.process.kernel.release()
     }

@@ -1,6 +1,8 @@
-//! `cat`. `less` and `more` behave like it, since the console has scrollback.
+//! `cat`, `less` and `more`. The pagers print like `cat` and never wait, so that a session does not
+//! depend on how it was read. They report their text, which the page then shows in its pager.
 
-use posix::{Options, Process, ToolResult, flag};
+use host_query::PagedText;
+use posix::{Options, Outcome, Process, ToolResult, flag};
 
 pub(super) const CAT: Options = Options::new(&[
     flag('A', "show-all"),
@@ -16,15 +18,17 @@ pub(super) const CAT: Options = Options::new(&[
     flag('u', "").ignored(),
 ]);
 
-/// Most options of `less` and `more` affect only paging and are ignored.
 pub(super) const LESS: Options = Options::new(&[
     flag('N', "LINE-NUMBERS"),
-    flag('F', "quit-if-one-screen").ignored(),
-    flag('i', "ignore-case").ignored(),
+    flag('F', "quit-if-one-screen"),
+    flag('i', "ignore-case"),
     flag('R', "RAW-CONTROL-CHARS").ignored(),
-    flag('S', "chop-long-lines").ignored(),
+    flag('S', "chop-long-lines"),
     flag('X', "no-init").ignored(),
 ]);
+
+/// A longer text is only printed.
+const PAGED_BYTES_MAX: usize = 8 << 20;
 
 pub(super) async fn cat(process: Process) -> ToolResult {
     let is_cat = process.name().ends_with("cat");
@@ -35,6 +39,14 @@ pub(super) async fn cat(process: Process) -> ToolResult {
     let visible = has("Aetv");
     let numbers = has("n") && !has("b") || has("N");
     let is_plain = !ends && !tabs && !visible && !has("nbsN");
+    let is_paging = !is_cat && process.io.get(1).is_some_and(|it| it.is_terminal());
+    let mut paged = Vec::new();
+    let mut print = async |bytes: Vec<u8>| {
+        if is_paging && paged.len() <= PAGED_BYTES_MAX {
+            paged.extend(&bytes);
+        }
+        process.print(bytes).await
+    };
     let mut status = 0;
     let mut number = 0u64;
     // How many line ends came in a row.
@@ -54,7 +66,7 @@ pub(super) async fn cat(process: Process) -> ToolResult {
                 break;
             }
             if is_plain {
-                process.print(bytes).await?;
+                print(bytes).await?;
                 continue;
             }
             let mut out = Vec::new();
@@ -74,8 +86,20 @@ pub(super) async fn cat(process: Process) -> ToolResult {
                     byte => out.push(byte),
                 }
             }
-            process.print(out).await?;
+            print(out).await?;
         }
+    }
+
+    if (1..=PAGED_BYTES_MAX).contains(&paged.len()) {
+        let mut names = posix::to_strings(&options.input_files());
+        names.retain(|name| name != "-");
+        process.report(Outcome::Paged(PagedText {
+            text: String::from_utf8_lossy(&paged).into_owned(),
+            title: names.join(" "),
+            chops_lines: has("S"),
+            ignores_case: has("i"),
+            quits_if_one_screen: has("F") || process.name().ends_with("more"),
+        }));
     }
     Ok(status)
 }

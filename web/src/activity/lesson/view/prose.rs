@@ -2,12 +2,12 @@
 
 use crate::activity::controller::handle::ControllerHandle;
 use crate::activity::lesson::run::run_lesson_lines;
+use crate::activity::state::terminal::TerminalEvent;
+use crate::browser::files::copy_or_select;
 use crate::browser::language::say;
 use crate::widgets::text::render_command_line as whole_words;
 use frame::{Alignment, Block, Inline};
-use js_sys::{Function, Reflect};
 use std::rc::Rc;
-use wasm_bindgen::JsCast;
 use yew::prelude::*;
 
 /// Blocks one below the other, in the language `lang`.
@@ -93,8 +93,15 @@ pub(super) fn render_command(controller: &ControllerHandle, at: usize, lines: &[
     };
     let copy = {
         let text = text.clone();
-        Callback::from(move |_: MouseEvent| {
-            let _ = copy_to_clipboard(&text);
+        let controller = controller.clone();
+        Callback::from(move |event: MouseEvent| {
+            let button = event.target_unchecked_into::<web_sys::Element>();
+            let shown =
+                button.closest(".code-box").ok().flatten().and_then(|it| it.first_element_child());
+            let controller = controller.clone();
+            copy_or_select(&text, shown, &event, move |it| {
+                controller.dispatch(TerminalEvent::Announce(it))
+            });
         })
     };
     html! {
@@ -116,14 +123,6 @@ pub(super) fn render_command(controller: &ControllerHandle, at: usize, lines: &[
             </button>
         </div>
     }
-}
-
-/// An insecure context has no clipboard API; the text can still be selected.
-fn copy_to_clipboard(text: &str) -> Option<()> {
-    let navigator = web_sys::window()?.navigator();
-    let clipboard = Reflect::get(&navigator, &"clipboard".into()).ok()?;
-    let write: Function = Reflect::get(&clipboard, &"writeText".into()).ok()?.dyn_into().ok()?;
-    write.call1(&clipboard, &text.into()).ok().map(drop)
 }
 
 pub(crate) fn render_inlines(lang: &AttrValue, words: &[Inline]) -> Html {

@@ -48,7 +48,7 @@ pub(crate) const PROMPT: &[Case] = &[
     case("kubectl get pods -n kube-system", "no Kubernetes", "echo kubectl"),
     case(
         "kubectl exec etcd-master -n kube-system -- etcdctl get / --prefix --keys-only",
-        "Run only the etcdctl part",
+        "no Kubernetes",
         "etcdctl get / --prefix --keys-only",
     ),
     case("ETCDCTL_API=2 sudo etcdctl ls", "sudo ETCDCTL_API=2 etcdctl ls", "sudo etcdctl get k"),

@@ -112,8 +112,10 @@ impl Destination {
         if internet::is_public_host(process, &host) {
             return Err(format!("ssh: {}", internet::not_served_error(&host)));
         }
-        let unknown =
-            || format!("ssh: Could not resolve hostname {host}: Name or service not known");
+        let unknown = || {
+            process.report(posix::Outcome::HostNotFound(host.clone()));
+            format!("ssh: Could not resolve hostname {host}: Name or service not known")
+        };
         let address = format!("{}:{port}", process.kernel.resolve(&host).ok_or_else(unknown)?);
         Ok(Destination {
             user,

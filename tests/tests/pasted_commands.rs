@@ -1,0 +1,220 @@
+//! Pastes commands from course notes and from the cheat sheet on the first screen, and clicks the
+//! first button of each tip. Two clicks must lead to the result, or to the reason why there is none.
+
+use frame::{Offer, OtherCluster, Tip};
+use lab::{InProcess, Lab, LabEvent, SessionOptions};
+
+const CLICKS_MAX: usize = 2;
+/// A command that still runs after this time is one that waits, such as a watch.
+const COMMAND_US_MAX: u64 = 15_000_000;
+const SCENE_US_MAX: u64 = 600_000_000;
+
+const TLS: &str = "--cacert /etc/kubernetes/pki/etcd/ca.crt \\\n  --cert /etc/kubernetes/pki/etcd/server.crt \\\n  \
+                   --key /etc/kubernetes/pki/etcd/server.key";
+const API_SERVICES: &str = "/registry/apiregistration.k8s.io/apiservices/v1.apps\n";
+
+struct Visit {
+    run: InProcess,
+    host: String,
+}
+
+/// The end of a line.
+struct Shown {
+    /// `None` while it runs.
+    code: Option<i32>,
+    output: String,
+    tip: Option<Tip>,
+}
+
+impl Visit {
+    fn open(options: SessionOptions, script: Option<String>) -> Visit {
+        let mut run = InProcess::new(Lab::try_new(options).expect("valid options"));
+        match script {
+            Some(script) => assert_eq!(run.exec(&script, SCENE_US_MAX).map(|it| it.0), Some(0)),
+            // Members refuse changes of the membership in their first five seconds.
+            None => run.run_until(8_000_000),
+        }
+        Visit { run, host: "client".into() }
+    }
+
+    fn first_screen() -> Visit {
+        Visit::open(SessionOptions::default(), None)
+    }
+
+    fn open_scene(name: &str) -> Visit {
+        let scene =
+            crate::built_in_scenes::scenes().into_iter().find(|it| it.name == name).expect(name);
+        Visit::open(scene.options.clone(), scene.opening())
+    }
+
+    fn enter(&mut self, line: &str) -> Shown {
+        self.run.take_events();
+        let exec = self.run.lab_mut().exec(&self.host, line).expect("a console");
+        let until = self.run.lab().now() + COMMAND_US_MAX;
+        let mut shown = Shown { code: None, output: String::new(), tip: None };
+        while shown.code.is_none() && self.run.run_window(until) {
+            for event in self.run.take_events() {
+                match event {
+                    LabEvent::Output { text, .. } => shown.output += &text,
+                    LabEvent::Hint { text, .. } => {
+                        shown.tip = Some(self.run.lab().tip(exec, &text))
+                    }
+                    LabEvent::Done { code, .. } => shown.code = Some(code),
+                    _ => {}
+                }
+            }
+        }
+        shown
+    }
+
+    fn click(&mut self, offer: &Offer) -> Shown {
+        let plain = SessionOptions::default();
+        match offer.cluster.clone() {
+            None => {}
+            Some(OtherCluster::V2Api) => {
+                *self = Visit::open(SessionOptions { v2: true, ..plain }, None)
+            }
+            Some(OtherCluster::Release(profile)) => {
+                *self = Visit::open(SessionOptions { profile, ..plain }, None)
+            }
+            Some(OtherCluster::Kubernetes(scene)) => *self = Visit::open_scene(&scene),
+            Some(OtherCluster::Machines { scene, machine }) => {
+                *self = Visit::open_scene(&scene);
+                self.host = machine.unwrap_or("client".into());
+            }
+        }
+        self.enter(&offer.line)
+    }
+
+    /// Returns the number of clicks, and what is shown once no tip has a button.
+    fn follow(&mut self, line: &str) -> (usize, Shown) {
+        let mut shown = self.enter(line);
+        let mut clicks = 0;
+        while let Some(offer) = shown.tip.iter().flat_map(|it| it.offers.first().cloned()).next()
+            && clicks <= CLICKS_MAX
+        {
+            shown = self.click(&offer);
+            clicks += 1;
+        }
+        (clicks, shown)
+    }
+}
+
+impl Shown {
+    fn text(&self) -> String {
+        self.tip
+            .iter()
+            .fold(self.output.clone(), |output, tip| format!("{output}Tip: {}", tip.text))
+    }
+}
+
+/// `expected` is a part of the last output, or of its tip.
+fn assert_reached(visit: &mut Visit, line: &str, expected: &str) {
+    let (clicks, shown) = visit.follow(line);
+    println!("{clicks} clicks: {}", line.lines().next().unwrap_or_default());
+    assert!(
+        clicks <= CLICKS_MAX && shown.text().contains(expected),
+        "{line}: {clicks} clicks to {}",
+        shown.text()
+    );
+    assert!(shown.code == Some(0) || expected.starts_with("Tip: "), "{line}: {}", shown.text());
+}
+
+#[test]
+fn the_course_notes_commands_for_etcd_reach_their_results_or_reasons() {
+    let archive = "\"https://github.com/etcd-io/etcd/releases/download/v3.3.11/etcd-v3.3.11-linux-amd64.tar.gz\"";
+    let unit =
+        "ExecStart=/usr/local/bin/etcd \\\n  --name ${ETCD_NAME} \\\n  --data-dir=/var/lib/etcd";
+    for (line, expected) in [
+        (&*format!("$ wget -q --https-only {archive}"), "Tip: This archive contains"),
+        (&format!("wget -q --https-only \\\n{archive}"), "Tip: This archive contains"),
+        (&format!("# Example etcd service configuration\n{unit}"), "ExecStart=/usr/"),
+        ("systemctl status etcd", "active (running)"),
+        ("ssh controller-0 hostname", "controller-0\n"),
+        ("etcdctl backup", "Tip: backup needs more arguments"),
+        ("etcdctl cluster-health", "cluster is healthy"),
+        ("etcdctl mk", "Tip: mk needs more arguments"),
+        ("etcdctl mkdir", "Tip: mkdir needs more arguments"),
+        ("etcdctl set", "Tip: set needs more arguments"),
+        ("etcdctl set /name Alice", "Alice\n"),
+        ("ETCDCTL_API=2 etcdctl set /name Alice", "Alice\n"),
+        ("export ETCDCTL_API=2\netcdctl set /name Alice", "Alice\n"),
+        ("etcdctl snapshot save", "Tip: snapshot save needs more arguments"),
+        ("etcdctl endpoint health", "is healthy"),
+        ("etcdctl get", "Tip: The key is missing"),
+        ("etcdctl put", "Tip: put needs a key and a value"),
+        ("export ETCDCTL_API=3", ""),
+        (
+            "--cacert /etc/kubernetes/pki/etcd/ca.crt",
+            "Tip: The shell ran --cacert as a separate command",
+        ),
+    ] {
+        assert_reached(&mut Visit::first_screen(), line, expected);
+    }
+}
+
+/// The notes' commands for the pod `etcd-master` of 2018, and `etcd-controlplane` of 2022.
+fn pod_commands() -> [String; 4] {
+    let exec = "kubectl exec etcd-master -n kube-system";
+    [
+        format!("{exec} -- etcdctl get / --prefix --keys-only"),
+        format!("{exec} etcdctl get / --prefix -keys-"),
+        format!("$ {exec} -- sh -c \"ETCDCTL_API=3 etcdctl {TLS} get / --prefix --keys-only\""),
+        format!(
+            "kubectl exec etcd-controlplane -n kube-system -- sh -c \"ETCDCTL_API=3 etcdctl get / \\\n  \
+             --prefix --keys-only --limit=10 / \\\n  {TLS}\""
+        ),
+    ]
+}
+
+#[test]
+fn the_course_notes_commands_for_kubernetes_reach_their_results() {
+    assert_reached(
+        &mut Visit::first_screen(),
+        "$ kubectl get pods -n kube-system",
+        "etcd-controlplane ",
+    );
+    let save = format!("ETCDCTL_API=3 etcdctl snapshot save /tmp/s.db {TLS}");
+    assert_reached(&mut Visit::first_screen(), &save, "Snapshot saved");
+    for line in pod_commands() {
+        assert_reached(&mut Visit::first_screen(), &line, API_SERVICES);
+    }
+}
+
+#[test]
+fn a_pod_command_is_corrected_in_whichever_kubernetes_is_open() {
+    for scene in ["kubernetes-2018", "kubernetes-2022", "kubeadm"] {
+        let mut visit = Visit::open_scene(scene);
+        let variants = [
+            "kubectl exec etcd-master -- ETCDCTL_API=3 etcdctl get / --prefix --keys-only".into(),
+            "k -n kube-system exec -it etcd-controlplane -- env ETCDCTL_API=3 etcdctl get / --prefix --keys-only".into(),
+            "ETCDCTL_API=3 etcdctl get / --prefix --keys-only".into(),
+        ];
+        for line in pod_commands().into_iter().chain(variants) {
+            assert_reached(&mut visit, &line, API_SERVICES);
+        }
+    }
+}
+
+#[test]
+fn every_command_of_the_cheat_sheet_reaches_its_result_or_its_reason() {
+    let rows = include_str!("../../web/cheats.tsv").lines().filter(|line| !line.starts_with('#'));
+    let mut dead_ends = Vec::new();
+    let mut counts = [0; CLICKS_MAX + 2];
+    for (column, cell) in rows.flat_map(|row| row.split('\t').skip(2).enumerate()) {
+        // A click on the sheet inserts the variable too.
+        let clicked =
+            (column == 0 && cell.starts_with("etcdctl")).then(|| format!("ETCDCTL_API=2 {cell}"));
+        for line in clicked.into_iter().chain([cell.into()]).filter(|it| !it.starts_with('-')) {
+            let (clicks, shown) = Visit::first_screen().follow(&line);
+            // Other programs than etcd's say themselves which file they lack.
+            let is_explained = shown.tip.is_some() || !line.contains("etcd");
+            if clicks > CLICKS_MAX || (shown.code.is_some_and(|code| code != 0) && !is_explained) {
+                dead_ends.push(format!("{line}: {clicks} clicks to {}", shown.text()));
+            }
+            counts[clicks] += 1;
+        }
+    }
+    println!("commands by clicks: {counts:?}");
+    assert!(counts[1] > 50 && dead_ends.is_empty(), "{}", dead_ends.join("\n"));
+}

@@ -1,0 +1,98 @@
+//! Opens the cluster that a tip or a view offers, and leads back to the one that was left.
+
+use super::Controller;
+use super::new_cluster::{replace_cluster, scene_params};
+use super::requests::focus_console;
+use crate::activity::ActivityKind;
+use crate::activity::lesson::run::with_lesson_index;
+use crate::activity::share::save::{WayBack, offer_way_back, stored_copy};
+use crate::activity::state::Event;
+use crate::activity::state::page::PageEvent;
+use crate::activity::state::terminal::TerminalEvent;
+use crate::activity::switch::current_activity;
+use crate::browser::language::fill;
+use crate::session::params::Params;
+use crate::views::View;
+use frame::{OtherCluster, SessionOptions};
+use std::rc::Rc;
+
+/// Without a line to run, the cluster was opened for its `/registry`.
+pub(crate) fn open_other_cluster(
+    controller: &Rc<Controller>,
+    cluster: OtherCluster,
+    line: Option<String>,
+) {
+    if controller.refuse_if_attached() {
+        return;
+    }
+    let present = (*controller.state().session.params).clone();
+    let SessionOptions { seed, profile, .. } = present.options.clone();
+    let plain = |profile, v2| Params {
+        options: SessionOptions { seed, profile, v2, ..SessionOptions::default() },
+        scene: None,
+        ..present.clone()
+    };
+    let (name, machine) = match cluster {
+        OtherCluster::V2Api => return start(controller, plain(profile, true), None, line),
+        OtherCluster::Release(profile) => {
+            return start(controller, plain(profile, false), None, line);
+        }
+        OtherCluster::Machines { scene, machine } => (scene, machine),
+        OtherCluster::Kubernetes(scene) => (scene, None),
+    };
+
+    let handle = Rc::clone(controller);
+    let session = controller.connection.session_number();
+    with_lesson_index(controller, move |index| {
+        let scene = index.and_then(|index| {
+            let found = index.scenes.iter().find(|scene| scene.name == name).cloned();
+            found.ok_or_else(|| fill("This site does not have the scene {0}.", &[&name]))
+        });
+        match scene {
+            // A second click, or another activity, has come first.
+            _ if handle.connection.session_number() != session => {}
+            Ok(scene) => {
+                start(&handle, scene_params(present.clone(), scene), machine.clone(), line.clone())
+            }
+            Err(text) => handle.show_notice(text),
+        }
+    });
+}
+
+fn start(
+    controller: &Rc<Controller>,
+    params: Params,
+    machine: Option<String>,
+    line: Option<String>,
+) {
+    let way_back = match current_activity(controller).kind {
+        ActivityKind::Playground => WayBack::Playground(stored_copy(controller)),
+        kind => WayBack::Activity(kind),
+    };
+    replace_cluster(controller, params);
+    offer_way_back(controller, Some(way_back));
+
+    controller.dispatch(Event::Tab(None));
+    controller.dispatch(PageEvent::View(if line.is_some() {
+        View::default()
+    } else {
+        View::Registry
+    }));
+    if let Some(line) = line {
+        controller.change_state(|state| state.terminal.offered_line = Some((machine, line)));
+        focus_console(controller);
+    }
+}
+
+/// Runs the offered line once its cluster is ready. Earlier, it would run before a scene's script.
+pub(super) fn run_offered_line(controller: &Rc<Controller>) {
+    let is_due =
+        controller.state().session.ready && controller.state().terminal.offered_line.is_some();
+    if is_due
+        && let Some((machine, line)) = controller.change_state(|it| it.terminal.offered_line.take())
+    {
+        machine.into_iter().for_each(|it| controller.dispatch(TerminalEvent::SwitchConsole(it)));
+        let host = Rc::clone(&controller.state().terminal.consoles.host);
+        controller.enter(&host, line);
+    }
+}

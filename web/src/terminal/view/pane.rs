@@ -1,0 +1,298 @@
+//! One pane of the terminal: a console's commands with their output, the input line, and a bar
+//! about the command that is running.
+
+use super::block::BlockView;
+use super::input::{InputLine, selected_text};
+use crate::browser::language::{fill, say};
+use crate::session::handle::Request;
+use crate::terminal::console::Console;
+use crate::terminal::line_editor::History;
+use crate::terminal::{TerminalHandle, TerminalRequest};
+use crate::widgets::auto_scroll::{AutoScroll, GrowthDirection, follow_on_resize, scroll_handler};
+use crate::widgets::icons::{Icon, render_icon, render_icon_button};
+use frame::{Action, Completion};
+use std::rc::Rc;
+use wasm_bindgen::JsCast;
+use web_sys::{Element, HtmlElement};
+use yew::prelude::*;
+
+#[derive(Clone, Properties, PartialEq)]
+pub(crate) struct Props {
+    pub(crate) terminal: TerminalHandle,
+    pub(crate) host: Rc<str>,
+    pub(crate) console: Rc<Console>,
+    /// Requests about the terminal go to this pane, and it has the test ids.
+    pub(crate) is_active: bool,
+    /// There are two panes.
+    pub(crate) is_split: bool,
+    pub(crate) history: Rc<History>,
+    pub(crate) shows_tips: bool,
+    pub(crate) completion_enabled: bool,
+    pub(crate) completion_reply: Option<Rc<(u64, Completion)>>,
+    pub(crate) insert: Option<Rc<(u64, String)>>,
+    pub(crate) prompt: AttrValue,
+    /// The number of bytes at the end of the newest block that `prompt` repeats.
+    pub(crate) prompt_bytes: usize,
+    /// The foreground command waits for input.
+    pub(crate) is_reading: bool,
+    /// The terminal is the visible pane on a small screen.
+    pub(crate) shown: bool,
+    /// The simulation is paused, and so are running commands.
+    pub(crate) is_paused: bool,
+    /// The console's wasm module is still loading.
+    pub(crate) is_loading: bool,
+    /// A tip's line, which runs as soon as the cluster is ready.
+    pub(crate) offered_line: Option<String>,
+    pub(crate) dividers: Vec<Divider>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Divider {
+    /// The id of the block that follows it, or `None` at the end of the terminal.
+    pub(crate) before: Option<u64>,
+    pub(crate) text: String,
+}
+
+impl Props {
+    fn testid(&self, id: &'static str) -> AttrValue {
+        if self.is_active { id.into() } else { format!("{id}-other").into() }
+    }
+
+    /// A request about this pane, which therefore becomes the active one.
+    fn callback<E>(&self, request: TerminalRequest) -> Callback<E> {
+        let (terminal, host) = (self.terminal.clone(), self.host.clone());
+        Callback::from(move |_| {
+            terminal.request(TerminalRequest::Activate(host.clone()));
+            terminal.request(request.clone());
+            terminal.request(TerminalRequest::Focus);
+        })
+    }
+}
+
+#[component]
+pub(crate) fn Pane(props: &Props) -> Html {
+    let screen = use_node_ref();
+    let end = use_mut_ref(|| AutoScroll::new(GrowthDirection::Down));
+    let help = props.console.blocks.last().filter(|it| it.is_help()).map(|it| it.id);
+    use_effect_with(help, {
+        let (screen, end) = (screen.clone(), end.clone());
+        move |help| {
+            let is_held = help.and_then(|_| show_newest_command(&screen, &mut end.borrow_mut()));
+            move || is_held.map_or((), |()| end.borrow_mut().follow())
+        }
+    });
+    use_effect_with((props.console.clone(), props.is_paused, props.is_loading), {
+        let (screen, end) = (screen.clone(), end.clone());
+        move |_| end.borrow_mut().scroll_to_end(&screen)
+    });
+    use_effect_with((), {
+        let (screen, end) = (screen.clone(), end.clone());
+        move |()| follow_on_resize(screen, end)
+    });
+    use_effect_with(props.is_split && props.is_active, {
+        let screen = screen.clone();
+        move |takes_focus| _ = takes_focus.then(|| focus_field(&screen))
+    });
+
+    let onclick = {
+        let (screen, focus) = (screen.clone(), props.callback(TerminalRequest::Focus));
+        move |event: MouseEvent| focus_unless_selecting(&focus, &screen, &event)
+    };
+    let onfocusin = {
+        let (terminal, host) = (props.terminal.clone(), props.host.clone());
+        props.is_split.then_some(move |_| terminal.request(TerminalRequest::Activate(host.clone())))
+    };
+    let onkeydown = {
+        let (terminal, screen) = (props.terminal.clone(), screen.clone());
+        move |event: KeyboardEvent| handle_scrollback_key(&terminal, &screen, &event)
+    };
+    let onscroll = scroll_handler(&screen, &end);
+    // The notice about waiting takes up its space only when its delay ends.
+    let onanimationend = {
+        let screen = screen.clone();
+        move |_| end.borrow_mut().scroll_to_end(&screen)
+    };
+    html! {
+        <div
+            class="terminal-pane"
+            data-host={props.host.to_string()}
+            data-active={props.is_active.to_string()}
+            {onclick}
+            {onfocusin}
+            {onkeydown}
+        >
+            <div
+                class="terminal-screen"
+                ref={screen}
+                {onscroll}
+                {onanimationend}
+                data-testid={props.testid("terminal-screen")}
+            >
+                { render_blocks(props) }
+                { render_wait_reason(props) }
+                <InputLine
+                    terminal={props.terminal.clone()}
+                    history={props.history.clone()}
+                    completion_enabled={props.completion_enabled}
+                    is_secret={props.console.asks_for_secret()}
+                    completion_reply={props.completion_reply.clone()}
+                    insert={props.insert.clone()}
+                    prompt={props.prompt.clone()}
+                    shown={props.shown}
+                />
+            </div>
+            { render_bar(props) }
+        </div>
+    }
+}
+
+/// Names the running command and offers the ways out of it. With two panes, it is each one's title.
+fn render_bar(props: &Props) -> Html {
+    let running = props.console.foreground();
+    let text = running.map(|block| {
+        let command = draw::wording::ellipsise(block.line.lines().next().unwrap_or_default(), 40);
+        match props.console.is_continuing() {
+            true => fill("The command is not complete yet.", &[]),
+            false if props.is_reading => fill("{0} reads what you type.", &[&command]),
+            false => fill("{0} is running.", &[&command]),
+        }
+    });
+    html! {
+        <div class="pane-bar" hidden={running.is_none() && !props.is_split}>
+            if props.is_split { <b key="name" translate="no">{ &*props.host }</b> }
+            <span key="running" class="running" hidden={running.is_none()}>
+                <span data-testid={props.testid("console-running")}>{ text }</span>
+                <button
+                    class="interrupt"
+                    title="Ctrl-C"
+                    data-testid={props.testid("console-interrupt")}
+                    hidden={running.is_none()}
+                    onclick={props.callback(TerminalRequest::Interrupt { typed: String::new() })}
+                >
+                    { say("Stop") }
+                </button>
+                <button
+                    data-testid={props.testid("console-split")}
+                    hidden={props.is_split || props.console.is_continuing()}
+                    onclick={props.terminal.callback(TerminalRequest::Split)}
+                >
+                    { say("Second pane") }
+                </button>
+            </span>
+            if props.is_split {
+                { render_icon_button(
+                    Icon::Close,
+                    say("Close this pane"),
+                    if props.is_active { "pane-close" } else { "pane-close-other" },
+                    props.callback(TerminalRequest::ClosePane),
+                ) }
+            }
+        </div>
+    }
+}
+
+/// Explains why a command is not making progress.
+fn render_wait_reason(props: &Props) -> Html {
+    let is_running = props.console.foreground().is_some() && !props.console.is_continuing();
+    let is_running = is_running || props.console.is_uploading();
+    let is_paused = is_running && props.is_paused && !props.is_loading;
+    let reason = match (is_running, &props.offered_line) {
+        (_, Some(line)) => fill("This runs as soon as the cluster is ready: {0}", &[line]).into(),
+        (true, _) if props.is_loading => say("Loading the shell\u{2026}"),
+        (true, _) if is_paused => say("Time is paused, so this command is waiting."),
+        _ => AttrValue::default(),
+    };
+    let terminal = props.terminal.clone();
+    let play = Callback::from(move |_| {
+        terminal.session().request(Request::Act(Action::Play));
+        terminal.request(TerminalRequest::Focus);
+    });
+    html! {
+        <div role="status">
+            <p class="waiting" hidden={reason.is_empty()}>
+                <span data-testid={props.testid("console-state")}>{ &reason }</span>
+                <button class="primary" data-testid={props.testid("console-play")} hidden={!is_paused} onclick={play}>
+                    { render_icon(Icon::Play) }
+                    <span>{ say("Play") }</span>
+                </button>
+            </p>
+        </div>
+    }
+}
+
+fn render_blocks(props: &Props) -> Html {
+    let newest = props.console.blocks.last().map(|block| block.id);
+    let dropped = props.console.dropped;
+    let dividers = |before: Option<u64>| {
+        props.dividers.iter().filter(move |it| it.before == before).map(|it| {
+            html! {
+                <li key={it.text.clone()} class="fork-divider" data-testid="fork-divider">
+                    { &it.text }
+                </li>
+            }
+        })
+    };
+    // The list is not a live region. A separate one announces a short summary of each block, so
+    // that screen readers do not read out whole tables.
+    html! {
+        <ol aria-label={say("Commands and their output")} tabindex="0" data-testid={props.testid("console-log")}>
+            <li key="dropped" class="dropped" hidden={dropped == 0}>
+                { fill("{0} earlier commands were discarded.", &[&dropped]) }
+            </li>
+            { for props.console.blocks.iter().flat_map(|b| dividers(Some(b.id)).chain([html! {
+                <BlockView
+                    key={b.id}
+                    terminal={props.terminal.clone()}
+                    block={b.clone()}
+                    shows_tips={props.shows_tips}
+                    is_newest={newest == Some(b.id)}
+                    is_queued={props.console.is_queued(b)}
+                    prompt_bytes={if newest == Some(b.id) { props.prompt_bytes } else { 0 }}
+                />
+            }])).chain(dividers(None)) }
+        </ol>
+    }
+}
+
+/// Scrolls back to the newest command's line, if its output has pushed that out of sight.
+fn show_newest_command(screen: &NodeRef, end: &mut AutoScroll) -> Option<()> {
+    let screen = screen.cast::<Element>()?;
+    let block: HtmlElement =
+        screen.query_selector("ol > .block:last-child").ok()??.dyn_into().ok()?;
+    (block.offset_height() > screen.client_height())
+        .then(|| end.hold_at(&screen, block.offset_top()))
+}
+
+fn focus_field(screen: &NodeRef) -> Option<()> {
+    let field = screen.cast::<Element>()?.query_selector("textarea").ok()??;
+    field.dyn_into::<HtmlElement>().ok()?.focus().ok()
+}
+
+/// The keys that terminal emulators keep for their scrollback.
+fn handle_scrollback_key(terminal: &TerminalHandle, screen: &NodeRef, event: &KeyboardEvent) {
+    let Some(screen) = screen.cast::<Element>().filter(|_| event.shift_key()) else { return };
+    let page = screen.client_height() * 9 / 10;
+    match event.code().as_str() {
+        "PageUp" => screen.set_scroll_top(screen.scroll_top() - page),
+        "PageDown" => screen.set_scroll_top(screen.scroll_top() + page),
+        "KeyF" if event.ctrl_key() || event.meta_key() => terminal.request(TerminalRequest::Search),
+        _ => return,
+    }
+    event.prevent_default();
+}
+
+/// A click on the pane's text or background focuses the input line, unless text is selected.
+fn focus_unless_selecting(focus: &Callback<()>, screen: &NodeRef, event: &MouseEvent) {
+    let target = event.target().and_then(|t| t.dyn_into::<Element>().ok());
+    let controls = "button, label, input, summary, .on-request, .folded";
+    let on_control = target.is_some_and(|t| t.closest(controls).is_ok_and(|it| it.is_some()));
+    if let Some(screen) = screen.cast::<Element>()
+        && !on_control
+        && selected_text().is_empty()
+    {
+        // Focusing scrolls to the input line, but the user may be reading earlier output.
+        let top = screen.scroll_top();
+        focus.emit(());
+        screen.set_scroll_top(top);
+    }
+}

@@ -1,0 +1,77 @@
+//! The tips below a command, with their buttons and their link to the manual.
+
+use crate::browser::fetch::fetch;
+use crate::browser::language::{current_language, fill, say};
+use crate::terminal::{TerminalHandle, TerminalRequest};
+use frame::{Offer, OtherCluster, Tip};
+use yew::prelude::*;
+
+/// A language that has its own page of errors translates this address.
+pub(crate) fn errors_page() -> AttrValue {
+    say("manual/errors.html")
+}
+
+fn manual_url(entry: Option<&str>) -> String {
+    let Some(heading) = entry else { return "manual/using.html#talking-to-the-cluster".into() };
+    let letters = heading.chars().filter(|c| !":()".contains(*c));
+    let anchor = letters.map(|c| if c == ' ' { '-' } else { c.to_ascii_lowercase() });
+    format!("{}#{}", errors_page(), String::from_iter(anchor))
+}
+
+/// Only the newest block's tip has tab stops, so that Tab does not visit hundreds of them.
+pub(super) fn render_tips(terminal: &TerminalHandle, tips: &[Tip], is_newest: bool) -> Html {
+    let href = tips.last().map(|tip| manual_url(tip.manual_entry.as_deref()));
+    let tabindex = if is_newest { "0" } else { "-1" };
+    let offers = tips.iter().flat_map(|tip| &tip.offers);
+    html! {
+        <div class="teacher" data-testid="teacher" hidden={tips.is_empty()}>
+            <b>{ say("Tip") }</b>
+            <span>
+                { for tips.iter().enumerate().map(|(index, tip)| html! {
+                    <span key={index} class="said">{ current_language().translate(&tip.text) }</span>
+                }) }
+                <a {href} {tabindex} target="_blank" aria-label={say("Manual page")} data-testid="tip-manual" />
+                <div class="offers">{ for offers.map(|offer| render_offer(terminal, offer, tabindex)) }</div>
+            </span>
+        </div>
+    }
+}
+
+fn render_offer(terminal: &TerminalHandle, offer: &Offer, tabindex: &'static str) -> Html {
+    let onclick = terminal.callback(TerminalRequest::Offer(offer.clone()));
+    let Some(cluster) = &offer.cluster else {
+        return html! {
+            <button class="correction" title={say("Run it in the terminal")} data-testid="tip-run" {tabindex} {onclick}>
+                <b>{ say("Run") }</b>
+                <code translate="no">{ &offer.line }</code>
+            </button>
+        };
+    };
+    let label = match cluster {
+        OtherCluster::V2Api => fill("Open a cluster with v2 and run it", &[]),
+        OtherCluster::Release(release) => fill("Open etcd {0} and run it", &[release]),
+        OtherCluster::Machines { .. } => fill("Open a cluster of machines", &[]),
+        OtherCluster::Kubernetes(_) => fill("Open Kubernetes and run it", &[]),
+    };
+    let is_kubernetes = matches!(cluster, OtherCluster::Kubernetes(_));
+    html! {
+        <span class="other-cluster">
+            <button
+                title={offer.line.clone()}
+                data-testid="tip-open"
+                {tabindex}
+                {onclick}
+                onpointerenter={is_kubernetes.then(prefetch_kubernetes)}
+                onfocus={is_kubernetes.then(prefetch_kubernetes)}
+            >
+                { label }
+            </button>
+            { say("Your work here is kept.") }
+        </span>
+    }
+}
+
+/// Starts the download that a Kubernetes cluster needs, before the click that opens one.
+pub(crate) fn prefetch_kubernetes<E>() -> Callback<E> {
+    Callback::from(|_| fetch("loadModule", Some("kube"), drop))
+}

@@ -395,7 +395,7 @@ impl LabPage {
     }
 
     /// Presses a key while a modifier is held down.
-    pub fn press_chord(&self, modifier: Key, key: &str) {
+    pub fn press_chord(&self, modifier: Key, key: impl Into<TypingData>) {
         or_fail(self.webdriver().press_keys(Some(modifier), &key.into()), "type a chord");
         self.has_undrawn_keys.set(true);
     }

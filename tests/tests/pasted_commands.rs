@@ -42,8 +42,7 @@ impl Visit {
     }
 
     fn open_scene(name: &str) -> Visit {
-        let scene =
-            crate::built_in_scenes::scenes().into_iter().find(|it| it.name == name).expect(name);
+        let scene = crate::built_in_scene(name);
         Visit::open(scene.options.clone(), scene.opening())
     }
 

@@ -31,6 +31,16 @@ pub(super) const SCREENS: [(&str, &str); 10] = [
     ("drill=who-leads", "[data-drill]"),
 ];
 
+/// States of the terminal: a line to type, the buttons to press, and a test id that then appears.
+pub(super) const TERMINALS: [(&str, &[&str], &str); 6] = [
+    ("etcdctl watch a", &["console-split"], "console-input-other"),
+    ("etcdctl set /name Alice", &[], "tip-run"),
+    ("etcdctl set /name Alice", &["tip-open"], "way-back"),
+    ("etcdctl endpoint status --cluster -w table --help | less", &[], "pager-text"),
+    ("etcdctl watch a", &[], "console-split"),
+    ("true", &["registry-map"], "registry-open"),
+];
+
 const PLACES: [Place; 5] =
     [Place::Playground, Place::Lesson, Place::Presenting, Place::PresentedLesson, Place::Embedded];
 /// No lesson starts with seven members.

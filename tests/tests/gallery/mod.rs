@@ -9,15 +9,15 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 use etcd_lab_tests::browser::LabPage;
-use etcd_lab_tests::user::{dispatch_click, wait_for_leader};
+use etcd_lab_tests::user::{dispatch_click, focus_console, wait_for_leader};
 use serde_json::json;
 use test_support::sampling_step;
 use xtask::gallery::{DIR_VARIABLE, FILTER_VARIABLE};
 
 use crate::words::select_language;
 use cases::{
-    Case, KUBERNETES, KUBERNETES_VIEWS, LANGUAGES, Place, SCREENS, THEMES, VIEWS, WINDOWS,
-    pairwise_cases,
+    Case, KUBERNETES, KUBERNETES_VIEWS, LANGUAGES, Place, SCREENS, TERMINALS, THEMES, VIEWS,
+    WINDOWS, pairwise_cases,
 };
 
 /// The test run opens every n-th session, with all its cases.
@@ -95,7 +95,10 @@ fn open_session(lab: &LabPage, case: &Case) {
     if case.place.is_presented() {
         press(lab, "present");
     }
-    let tabs = VIEWS.len() + if case.cluster == KUBERNETES { KUBERNETES_VIEWS.len() } else { 0 };
+    // Every playground has the tab `/registry`.
+    let others = usize::from(!case.place.has_lesson());
+    let tabs =
+        VIEWS.len() + if case.cluster == KUBERNETES { KUBERNETES_VIEWS.len() } else { others };
     assert_eq!(lab.count(".tab-list button"), tabs, "cases.rs lists every view");
 }
 
@@ -162,16 +165,24 @@ fn examine(lab: &LabPage, name: String, minimum_px: u32) -> Exhibit {
     Exhibit { name, faults, png_base64, ..Exhibit::default() }
 }
 
-/// Shows each screen without tabs in each window. The languages and themes take turns.
+/// Shows each screen without tabs, and each state of the terminal, in each window. The languages and themes take turns.
 fn examine_screens(is_wanted: &dyn Fn(&str) -> bool) -> Vec<Exhibit> {
     let mut exhibits = Vec::new();
-    let screens = SCREENS.into_iter().enumerate().step_by(sampling_step(SAMPLING_STEP));
-    for (number, (query, view)) in screens {
+    let screens = SCREENS.map(|(query, view)| (query, "", &[][..], view.to_string()));
+    let terminals =
+        TERMINALS.map(|(line, buttons, id)| ("", line, buttons, format!("[data-testid={id}]")));
+    let screens = screens.into_iter().chain(terminals).enumerate();
+    for (number, (query, line, buttons, view)) in screens.step_by(sampling_step(SAMPLING_STEP)) {
         let lab = LabPage::start();
         for (turn, (width, height)) in (number..).zip(WINDOWS) {
             let language = LANGUAGES[turn % LANGUAGES.len()];
             let theme = THEMES[turn % THEMES.len()];
-            let name = format!("{} {width} {language} {theme}", query.replace('/', "_"));
+            let title = if line.is_empty() {
+                query.replace('/', "_")
+            } else {
+                format!("terminal {number}")
+            };
+            let name = format!("{title} {width} {language} {theme}");
             if !is_wanted(&name) {
                 continue;
             }
@@ -179,7 +190,12 @@ fn examine_screens(is_wanted: &dyn Fn(&str) -> bool) -> Vec<Exhibit> {
             lab.resize(width, height);
             set_theme(&lab, theme);
             lab.open(&format!("?view=simple&language={language}&{query}"));
-            wait_for(&lab, view);
+            if !line.is_empty() {
+                focus_console(&lab);
+                lab.type_line(line);
+            }
+            buttons.iter().for_each(|button| press(&lab, button));
+            wait_for(&lab, &view);
             let exhibit = examine(&lab, name, TEXT_PX_MIN);
             exhibits.push(Exhibit { is_on_phone: width < height, order: (true, "~"), ..exhibit });
         }

@@ -14,7 +14,7 @@ const WAIT_US: Micros = 2 * SECOND;
 const BLOCKING_COMMANDS: [&str; 11] = [
     "etcdctl watch /name",
     "etcdctl watch --recursive --forever /",
-    "etcdctl exec-watch /name -- sh -c 'echo changed'",
+    "etcdctl exec-watch date /name",
     "etcdctl watch name",
     "etcdctl watch \"\" --prefix",
     "etcdctl watch name --rev=2",

@@ -313,7 +313,7 @@ fn run_browser_tests(workspace: &Workspace) -> Result<()> {
 
 /// The browser tests that also run in Firefox and WebKitGTK. The others need Chromium's DevTools protocol, or add
 /// little.
-const SMOKE_TESTS: [&str; 13] = [
+const SMOKE_TESTS: [&str; 16] = [
     "end_to_end::leader_failure",
     "end_to_end::keys_pause",
     "editor::the_restore_lesson",
@@ -325,6 +325,9 @@ const SMOKE_TESTS: [&str; 13] = [
     "scenarios::an_exam_keeps_each_task",
     "puzzles::the_playground",
     "releases::",
+    "tips::a_v2_command",
+    "panes::a_watch",
+    "panes::less",
     "kubernetes::course_notes",
     "snapshot_explorer::a_snapshot_opens",
 ];

@@ -1,6 +1,7 @@
 //! Benchmarks of the built page in headless Chromium, printed as `name<TAB>value<TAB>mode` lines
 //! for `cargo xtask bench`. No thresholds are checked here.
 
+mod echo;
 mod first_visit;
 mod frames;
 mod idle;
@@ -21,7 +22,7 @@ const ROUNDS: u64 = 3000;
 
 const MODES: [(&str, &str); 2] = [("?seed=1", "3 workers"), ("?seed=1&workers=0", "one worker")];
 
-/// Runs all benchmarks, or the one that the arguments select: `console`, `picture`, or a load and
+/// Runs all benchmarks, or the one that the arguments select: `console`, `echo`, `picture`, or a load and
 /// its number of requests in flight (`put 100`). `loads` lists the loads and needs no browser.
 /// `kubernetes` takes all measurements of the `kubeadm` scene, and `kubeadm` times one start of it.
 /// `idle` measures the CPU use of an untouched page, `diagram` and `registry` frame times,
@@ -57,6 +58,7 @@ fn main() {
     match arguments.as_slice() {
         [] => {
             measure_console(&lab);
+            echo::measure(&lab);
             measure_diagram(&lab);
             measure_page_loads(&lab);
             measure_barrier(&lab);
@@ -65,6 +67,7 @@ fn main() {
             measure_memory(&lab);
         }
         [only] if only == "console" => measure_console(&lab),
+        [only] if only == "echo" => echo::measure(&lab),
         [only] if only == "picture" => measure_diagram(&lab),
         [only] if only == "kubeadm" => kubernetes::measure_start(&lab),
         _ => match LoadKind::chosen(&arguments) {

@@ -1,0 +1,117 @@
+//! Browser tests of the terminal's two panes, and of the ways to read its output.
+
+use etcd_lab_tests::browser::{Key, LabPage, TypingData};
+use etcd_lab_tests::user::{console_blocks, enter_ok, focus_console, has_focus};
+use serde_json::json;
+
+const INPUT: &str = "[data-testid=console-input]";
+const SCREEN: &str = "document.querySelector('[data-testid=terminal-screen]')";
+
+fn open() -> LabPage {
+    let lab = LabPage::start();
+    lab.resize(1366, 768);
+    lab.open("?view=simple");
+    enter_ok(&lab, "true");
+    lab
+}
+
+fn wait_for_text(lab: &LabPage, testid: &str, text: &str) {
+    let css = format!("[data-testid={testid}]");
+    lab.wait_until(text, || lab.count(&css) > 0 && lab.text(&css).contains(text));
+}
+
+fn click_when_shown(lab: &LabPage, testid: &str) {
+    let css = format!("[data-testid={testid}]");
+    let script = format!(
+        "const it = document.querySelector('{css}'); return !!it?.offsetWidth && getComputedStyle(it).visibility == 'visible'"
+    );
+    lab.wait_until(testid, || lab.eval(&script) == json!(true));
+    lab.click(&css);
+}
+
+#[test]
+fn a_watch_and_its_put_are_seen_together() {
+    let lab = open();
+    lab.type_line("etcdctl watch a");
+    lab.type_line("etcdctl put a 1");
+    lab.wait_until("the waiting line", || lab.count("[data-queued]") == 1);
+
+    click_when_shown(&lab, "console-split");
+    lab.wait_until("the new pane", || {
+        lab.count("[data-testid=console-input-other]") == 1 && has_focus(&lab, INPUT)
+    });
+    lab.type_keys(Key::Enter);
+    wait_for_text(&lab, "console-log", "OK");
+    wait_for_text(&lab, "console-log-other", "PUT\na\n1");
+
+    // With the watch out of sight, its tab shows the next event.
+    lab.click("[data-testid=pane-close-other]");
+    enter_ok(&lab, "etcdctl put a 2");
+    lab.wait_until("the mark", || lab.count("[data-host=client][data-unread=true]") == 1);
+    lab.type_line("exit");
+    lab.wait_until("one tab", || lab.count("[data-testid=console-host]") == 1);
+
+    click_when_shown(&lab, "console-interrupt");
+    lab.wait_until("the end", || console_blocks(&lab).iter().all(|it| it.status.is_some()));
+    assert_eq!(enter_ok(&lab, "etcdctl get a"), "a\n2\n", "Stop discards the waiting line");
+    lab.assert_clean();
+}
+
+#[test]
+fn less_pages_and_searches_but_a_script_does_not_wait_for_it() {
+    let lab = open();
+    assert_eq!(lab.exec_api("seq 3 | less"), (0, "1\n2\n3\n".into()));
+    assert_eq!(enter_ok(&lab, "seq 2 | less -F; seq 1 | less | cat"), "1\n2\n1\n");
+    lab.wait_until("no pager", || lab.count("[data-testid=pager]") == 0 && has_focus(&lab, INPUT));
+
+    lab.type_line("seq 20000 | less");
+    wait_for_text(&lab, "pager-text", "1\n2\n3\n");
+    lab.type_keys("G");
+    wait_for_text(&lab, "pager-text", "20000");
+    lab.type_keys(TypingData::from("?^1234.$") + Key::Enter + "n");
+    wait_for_text(&lab, "pager-status", "Match 9 of 10");
+    assert_eq!(lab.text("mark.current"), "12348");
+    lab.type_keys("q");
+    lab.wait_until("the prompt", || has_focus(&lab, INPUT));
+
+    lab.click("[data-testid=console-menu]");
+    lab.click("[data-testid=console-search]");
+    lab.wait_until("the field", || has_focus(&lab, "[data-testid=pager-search]"));
+    lab.type_keys("seq 2");
+    wait_for_text(&lab, "pager-status", "Match 2 of 2");
+    lab.type_keys(Key::Escape);
+    lab.wait_until("the prompt", || has_focus(&lab, INPUT));
+    lab.assert_clean();
+}
+
+#[test]
+fn long_help_and_wide_tables_can_be_read_in_a_larger_font() {
+    let lab = open();
+    let number = |script: String| lab.eval(&format!("return {script}")).as_f64().expect("a number");
+    enter_ok(&lab, "etcdctl get --help");
+    let offset =
+        format!("document.querySelector('li.block:last-child').offsetTop - {SCREEN}.scrollTop");
+    lab.wait_until("the beginning", || number(offset.clone()).abs() < 2.0);
+
+    let printed = enter_ok(&lab, "etcdctl endpoint status --cluster -w table");
+    click_when_shown(&lab, "turn-table");
+    wait_for_text(&lab, "turned-table", "IS LEADER");
+    let right = |css: &str| {
+        number(format!("document.querySelector('{css}').getBoundingClientRect().right"))
+    };
+    assert!(right("[data-testid=turned-table]") <= right("[data-testid=terminal]"));
+    assert_eq!(console_blocks(&lab).last().unwrap().output, printed);
+
+    focus_console(&lab);
+    let top = number(format!("{SCREEN}.scrollTop"));
+    lab.press_chord(Key::Shift, Key::PageUp);
+    lab.wait_until("an earlier page", || number(format!("{SCREEN}.scrollTop")) < top - 200.0);
+
+    lab.click("[data-testid=console-menu]");
+    lab.click("[data-testid=console-text-size] option[value='4']");
+    lab.reload();
+    lab.wait_until("the size", || {
+        number(format!("parseFloat(getComputedStyle({SCREEN}).fontSize)")) == 17.0
+    });
+    lab.assert_clean();
+}

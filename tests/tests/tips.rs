@@ -1,0 +1,89 @@
+//! Browser tests of the buttons that lead to a corrected command or to another cluster, and back.
+
+use etcd_lab_tests::browser::LabPage;
+use etcd_lab_tests::user::{console_blocks, enter_line, enter_ok, wait_for_leader};
+
+/// Clicks the newest element with this test id, once there is one.
+fn click_newest(lab: &LabPage, testid: &str) {
+    let css = format!("li.block:last-child [data-testid={testid}]");
+    lab.wait_until(testid, || lab.count(&css) > 0);
+    lab.click(&css);
+}
+
+fn wait_for_output(lab: &LabPage, text: &str) {
+    lab.wait_until(text, || {
+        console_blocks(lab).last().is_some_and(|it| it.status.is_some() && it.output.contains(text))
+    });
+}
+
+#[test]
+fn a_v2_command_opens_its_cluster_and_the_way_back_survives_a_reload() {
+    let lab = LabPage::start();
+    lab.open("?view=simple");
+    enter_line(&lab, "etcdctl set /mine kept");
+    let link = lab.attribute("li.block:last-child [data-testid=tip-manual]", "href");
+    assert_eq!(link.as_deref(), Some("manual/errors.html#unknown-command"));
+    click_newest(&lab, "tip-run");
+    wait_for_output(&lab, "OK");
+
+    enter_line(&lab, "ETCDCTL_API=2 etcdctl set /name Alice");
+    click_newest(&lab, "tip-open");
+    wait_for_output(&lab, "Alice\n");
+    assert_eq!(enter_ok(&lab, "etcdctl get /mine"), "");
+
+    lab.reload();
+    lab.click("[data-testid=way-back]");
+    wait_for_output(&lab, "invalid json");
+    assert_eq!(enter_ok(&lab, "etcdctl get /mine"), "/mine\nkept\n");
+    assert_eq!(lab.count("[data-testid=way-back]"), 0);
+    lab.assert_clean();
+}
+
+#[test]
+fn a_lesson_is_where_it_was_after_a_visit_to_another_cluster() {
+    let lab = LabPage::start();
+    lab.open("?lesson=v1");
+    lab.wait_until("the step", || lab.count("[data-testid=lesson-skip]:enabled") > 0);
+    assert_eq!(lab.count("[data-testid=registry-map]"), 0);
+    enter_ok(&lab, "etcdctl put mine kept");
+    enter_line(&lab, "systemctl status etcd");
+    click_newest(&lab, "tip-open");
+    wait_for_output(&lab, "active (running)");
+    assert_eq!(enter_ok(&lab, "hostname"), "etcd-1\n");
+
+    lab.click("[data-testid=way-back]");
+    wait_for_output(&lab, "could not be found");
+    assert!(lab.eval("return location.search").to_string().contains("lesson=v1"));
+    assert_eq!(enter_ok(&lab, "etcdctl get mine"), "mine\nkept\n");
+    lab.assert_clean();
+}
+
+#[test]
+fn the_registry_tab_downloads_kubernetes_when_pointed_at_and_opens_it() {
+    let lab = LabPage::start();
+    lab.open("?view=simple");
+    wait_for_leader(&lab);
+    lab.click("[data-testid=registry-map]");
+    lab.wait_until("the offer", || lab.count("[data-testid=registry-open]") == 1);
+    let has_kubernetes =
+        || lab.requested_files().iter().any(|it| it.contains("kube") && it.ends_with(".wasm"));
+    assert!(!has_kubernetes());
+    lab.eval("document.querySelector('[data-testid=registry-open]').dispatchEvent(new PointerEvent('pointerenter'))");
+    lab.wait_until("the download", has_kubernetes);
+
+    lab.click("[data-testid=registry-open]");
+    lab.wait_until("the keys", || lab.count(".key-square") > 100);
+    lab.assert_clean();
+}
+
+#[test]
+fn the_cluster_menu_switches_v2_on() {
+    let lab = LabPage::start();
+    lab.open("?seed=1");
+    lab.click("[data-testid=door-button]");
+    lab.wait_until("the switch", || lab.count("[data-testid=door-v2]:enabled") == 1);
+    lab.click("[data-testid=door-v2]");
+    lab.click("[data-testid=new-cluster]");
+    assert_eq!(enter_ok(&lab, "sleep 1; ETCDCTL_API=2 etcdctl set /a b"), "b\n");
+    lab.assert_clean();
+}

@@ -142,7 +142,7 @@ impl Page {
                 call_of(exec).map(|call| FromLab::Output { call, stderr, text })
             }
             LabEvent::Hint { exec, text } => {
-                call_of(exec).map(|call| FromLab::Hint { call, text: lab.tip_sentence(&text) })
+                call_of(exec).map(|call| FromLab::Hint { call, tip: lab.tip(exec, &text) })
             }
             LabEvent::Unfinished { exec } => call_of(exec).map(|call| FromLab::Unfinished { call }),
             LabEvent::Taken { exec, by } => {

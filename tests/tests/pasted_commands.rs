@@ -31,9 +31,9 @@ impl Visit {
         let mut run = InProcess::new(Lab::try_new(options).expect("valid options"));
         match script {
             Some(script) => assert_eq!(run.exec(&script, SCENE_US_MAX).map(|it| it.0), Some(0)),
-            // Members refuse changes of the membership in their first five seconds.
-            None => run.run_until(8_000_000),
+            None => _ = run.run_to_first_leader(SCENE_US_MAX).expect("a leader"),
         }
+        run.run_until(run.lab().now() + OtherCluster::SETTLE_US);
         Visit { run, host: "client".into() }
     }
 
@@ -202,9 +202,13 @@ fn every_command_of_the_cheat_sheet_reaches_its_result_or_its_reason() {
     let mut counts = [0; CLICKS_MAX + 2];
     for (column, cell) in rows.flat_map(|row| row.split('\t').skip(2).enumerate()) {
         // A click on the sheet inserts the variable too.
-        let clicked =
-            (column == 0 && cell.starts_with("etcdctl")).then(|| format!("ETCDCTL_API=2 {cell}"));
-        for line in clicked.into_iter().chain([cell.into()]).filter(|it| !it.starts_with('-')) {
+        let clicked = (column == 0).then(|| cell.replace("etcdctl ", "ETCDCTL_API=2 etcdctl "));
+        for line in clicked
+            .filter(|it| it != cell)
+            .into_iter()
+            .chain([cell.into()])
+            .filter(|it| !it.starts_with('-'))
+        {
             let (clicks, shown) = Visit::first_screen().follow(&line);
             // Other programs than etcd's say themselves which file they lack.
             let is_explained = shown.tip.is_some() || !line.contains("etcd");

@@ -68,8 +68,7 @@ fn parse_cell(text: &str) -> Cell {
 /// The text to insert at the prompt. v2 commands get `ETCDCTL_API=2`, since not every release
 /// defaults to v2.
 pub(crate) fn command_line(tool: usize, command: &str) -> String {
-    let is_v2 = tool == 0 && command.starts_with("etcdctl");
-    if is_v2 { format!("ETCDCTL_API=2 {command}") } else { command.into() }
+    if tool == 0 { command.replace("etcdctl ", "ETCDCTL_API=2 etcdctl ") } else { command.into() }
 }
 
 #[cfg(test)]

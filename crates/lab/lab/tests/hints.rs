@@ -323,8 +323,8 @@ fn the_tip_about_a_prefix_ends_with_a_command_that_prints_the_keys() {
 #[test]
 fn every_correction_removes_its_mistake() {
     use cases::{APIS, CONNECTIONS, PROMPT, SERVER_ERRORS, USAGE, V2_API};
-    /// Their mistake is gone, but they name a file that does not exist.
-    const MISSING_FILES: [&str; 3] = ["/x", "s.db", "status x"];
+    /// Their mistake is gone, but they need a file or an API that the session lacks.
+    const INCOMPLETE: [&str; 4] = ["/x", "s.db", "status x", "sudo ETCDCTL_API=2"];
     let mut wrong = Vec::new();
     let mut count = 0;
     for case in [PROMPT, APIS, USAGE, CONNECTIONS, SERVER_ERRORS, V2_API].into_iter().flatten() {
@@ -335,7 +335,7 @@ fn every_correction_removes_its_mistake() {
         let bad = run(&mut session, case.bad);
         for line in bad.corrections.iter().filter(|line| !line.ends_with("txn -i")) {
             let ran = run(&mut session, line);
-            let may_fail = MISSING_FILES.iter().any(|it| line.contains(it));
+            let may_fail = INCOMPLETE.iter().any(|it| line.contains(it));
             if ran.hints == bad.hints || (ran.code != 0 && !may_fail) {
                 wrong.push(format!("{} offers {line}: {}", case.bad, ran.output));
             }

@@ -34,6 +34,12 @@ pub enum OtherCluster {
     Kubernetes(String),
 }
 
+impl OtherCluster {
+    /// The time between such a cluster being ready and the offered line. Members need a moment
+    /// after their first election to publish their addresses and to notify systemd.
+    pub const SETTLE_US: u64 = 300_000;
+}
+
 impl Tip {
     /// Offers a corrected line, if there is one.
     #[must_use]

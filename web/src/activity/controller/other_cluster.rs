@@ -8,7 +8,7 @@ use crate::activity::lesson::run::with_lesson_index;
 use crate::activity::share::save::{WayBack, offer_way_back, stored_copy};
 use crate::activity::state::Event;
 use crate::activity::state::page::PageEvent;
-use crate::activity::state::terminal::TerminalEvent;
+use crate::activity::state::terminal::{OfferedLine, TerminalEvent};
 use crate::activity::switch::current_activity;
 use crate::browser::language::fill;
 use crate::session::params::Params;
@@ -79,18 +79,23 @@ fn start(
         View::Registry
     }));
     if let Some(line) = line {
-        controller.change_state(|state| state.terminal.offered_line = Some((machine, line)));
+        let offered = OfferedLine { line, machine, due_us: None };
+        controller.change_state(|state| state.terminal.offered_line = Some(offered));
         focus_console(controller);
     }
 }
 
-/// Runs the offered line once its cluster is ready. Earlier, it would run before a scene's script.
+/// Runs the offered line once its cluster is ready and has settled.
 pub(super) fn run_offered_line(controller: &Rc<Controller>) {
-    let is_due =
-        controller.state().session.ready && controller.state().terminal.offered_line.is_some();
-    if is_due
-        && let Some((machine, line)) = controller.change_state(|it| it.terminal.offered_line.take())
-    {
+    if !controller.state().session.ready || controller.state().terminal.offered_line.is_none() {
+        return;
+    }
+    let due = controller.change_state(|state| {
+        let now_us = state.session.frame.time_us;
+        let offered = &mut state.terminal.offered_line;
+        offered.take_if(|it| now_us >= *it.due_us.get_or_insert(now_us + OtherCluster::SETTLE_US))
+    });
+    if let Some(OfferedLine { line, machine, .. }) = due {
         machine.into_iter().for_each(|it| controller.dispatch(TerminalEvent::SwitchConsole(it)));
         let host = Rc::clone(&controller.state().terminal.consoles.host);
         controller.enter(&host, line);

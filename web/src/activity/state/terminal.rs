@@ -26,8 +26,16 @@ pub(crate) struct TerminalState {
     typed_line: Option<String>,
     /// The text in the pager, and whether that is the scrollback.
     pub(crate) pager: Option<(ByIdentity<PagedText>, bool)>,
-    /// The line of the tip that opened this cluster, and its machine, until the cluster is ready.
-    pub(crate) offered_line: Option<(Option<String>, String)>,
+    pub(crate) offered_line: Option<OfferedLine>,
+}
+
+/// The line of the tip that opened this cluster, until it runs.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct OfferedLine {
+    pub(crate) line: String,
+    pub(crate) machine: Option<String>,
+    /// It is known once the cluster is ready.
+    pub(crate) due_us: Option<frame::Micros>,
 }
 
 /// A change of [`TerminalState`].

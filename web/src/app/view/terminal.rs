@@ -37,7 +37,7 @@ fn pane_props(
         shown,
         is_paused: state.session.diagram.shown_frame.held,
         is_loading: state.session.diagram.shown_frame.console_loads,
-        offered_line: state.terminal.offered_line.clone().map(|(_, line)| line),
+        offered_line: state.terminal.offered_line.as_ref().map(|it| it.line.clone()),
         dividers: if is_active { state.dividers() } else { Vec::new() },
     }
 }

@@ -247,8 +247,14 @@ fn v2_directory_tip(case: &FinishedLine<'_>) -> Option<Tip> {
 /// The members do not serve the v2 API.
 fn v2_disabled_tip(case: &FinishedLine<'_>) -> Option<Tip> {
     case.failed_call().filter(|call| call.api == Some(Api::V2))?;
-    let is_off = case.error_contains("404 page not found")
-        || case.error_contains("response is invalid json. The endpoint is probably not valid etcd");
+    // Each command has its own way to fail on the page "404 page not found".
+    let errors = [
+        "404 page not found",
+        "status code 404",
+        "response is invalid json",
+        "invalid character 'p' after",
+    ];
+    let is_off = errors.iter().any(|error| case.error_contains(error));
     let tip =
         say("These members do not serve the v2 API. etcd 3.4 and 3.5 need --enable-v2 for that.");
     // The other cluster's shell does not have this one's variables.

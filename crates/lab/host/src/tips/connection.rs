@@ -2,6 +2,7 @@
 
 use etcdctl::outline::Api;
 use host_query::Tip;
+use proto::Profile;
 
 use super::finished_line::{EtcdctlCall, FinishedLine, join_words};
 use super::{Rule, fill, say};
@@ -39,7 +40,12 @@ fn plain_to_tls_tip(case: &FinishedLine<'_>) -> Option<Tip> {
     let mut words = Vec::from(super::kubectl_exec::tls_flags());
     words.extend(call.words.iter().cloned());
     let corrected = case.with_arguments(&words).filter(|_| case.etcd_pod.is_some());
-    (is_connection_closed(case.error()) && !given && call.api == Some(Api::V3)).then(|| {
+    // etcdctl 3.3 reports only the timeout.
+    let is_refused = is_connection_closed(case.error())
+        || (case.etcd_pod.is_some()
+            && case.profile == Profile::V3_3
+            && case.error_contains("deadline exceeded"));
+    (is_refused && !given && call.api == Some(Api::V3)).then(|| {
         say("The member closed the connection, so it probably requires TLS. Add --cacert, --cert \
              and --key.")
         .offer(corrected)
@@ -216,6 +222,12 @@ fn with_endpoints(
 
 /// The server reports a timeout or no leader.
 fn no_quorum_tip(case: &FinishedLine<'_>) -> Option<Tip> {
+    if case.error_contains(" has no leader") && case.failed_call()?.command() == "member add" {
+        return Some(say(
+            "The v2 client reports a refused membership change as \"has no leader\". etcd refuses \
+                         one until the members have been connected for five seconds.",
+        ));
+    }
     let has_error = case.error_contains("etcdserver: request timed out")
         || case.error_contains("etcdserver: no leader");
     has_error.then(|| {

@@ -152,6 +152,12 @@ const ERROR_TIPS: &[(&str, &str)] = &[
              the limit.",
         ),
     ),
+    (
+        "etcdserver: key not found",
+        texts(
+            "--ignore-value and --ignore-lease change an existing key, but there is no such key.",
+        ),
+    ),
     ("etcdserver: key is not provided", texts("etcd does not allow an empty key.")),
     (
         "no leader endpoint given at",
@@ -182,6 +188,20 @@ fn known_error_tip(case: &FinishedLine<'_>) -> Option<Tip> {
     let error = match case.outcome()? {
         Outcome::Succeeded { warnings } if warnings.contains(DISABLED) => DISABLED,
         _ => case.error(),
+    };
+    // The v2 API has its own words for these.
+    let error = match error.trim_end().strip_prefix("auth: ").unwrap_or_default() {
+        v2 if v2.starts_with("User ") && v2.ends_with("not exist.") => "user name not found",
+        v2 if v2.starts_with("Role ") && v2.ends_with("not exist.") => "role name not found",
+        "No root user available, please create one" => {
+            return Some(say(
+                "Create the root user before you enable authentication: etcdctl user add root:PASSWORD",
+            ));
+        }
+        "already disabled" => {
+            return Some(say("Authentication is not enabled, so there is nothing to disable."));
+        }
+        _ => error,
     };
     let (_, tip) = ERROR_TIPS.iter().find(|(text, _)| error.contains(text))?;
     Some(say(tip))

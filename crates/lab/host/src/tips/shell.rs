@@ -211,7 +211,8 @@ fn bare_subcommand_tip(case: &FinishedLine<'_>) -> Option<Tip> {
 }
 
 fn misspelt_command_tip(case: &FinishedLine<'_>) -> Option<Tip> {
-    let name = unknown_command_name(case).filter(|name| *name != "etcdutl")?;
+    let name =
+        unknown_command_name(case).filter(|name| *name != "etcdutl" && !name.starts_with('-'))?;
     let mut names: Vec<&str> = command_names(case.profile).collect();
     names.extend(case.names.functions.iter().map(String::as_str));
     let near = closest_name(name, names)?;

@@ -251,9 +251,18 @@ fn missing_peer_urls_tip(case: &FinishedLine<'_>) -> Option<Tip> {
 /// `snapshot save`
 fn missing_argument_tip(case: &FinishedLine<'_>) -> Option<Tip> {
     let call = case.failed_call()?;
-    let place = call.subcommand.as_ref().filter(|place| place.args == 0)?;
+    let place = call.subcommand.as_ref().filter(|place| place.args != 1)?;
     let name = call.command();
+    if let ["lease", "revoke" | "timetolive" | "keep-alive"] | ["member", "remove" | "promote"] =
+        place.path[..]
+    {
+        return Some(fill(
+            "{0} needs one ID. etcdctl {1} list shows the IDs.",
+            &[&name, &place.path[0]],
+        ));
+    }
     let example = match (call.api?, name.as_str()) {
+        _ if place.args > 0 => return None,
         (Api::V3, "snapshot save" | "snapshot status") => "backup.db",
         (Api::V2, "backup") if !call.has_flag("data-dir") => "--data-dir DIR --backup-dir BACKUP",
         (Api::V2, "set" | "mk" | "update") => "/name Alice",
@@ -366,7 +375,7 @@ fn missing_certificate_tip(case: &FinishedLine<'_>) -> Option<Tip> {
 
 /// A flag names a file that does not exist.
 fn missing_file_tip(case: &FinishedLine<'_>) -> Option<Tip> {
-    let before = ["Error: open ", "Error: stat "];
+    let before = ["Error: open ", "Error: stat ", "(stat ", "\topen "];
     let path = before
         .iter()
         .find_map(|before| case.error_between(before, ": no such file or directory"))?;

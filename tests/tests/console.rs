@@ -293,6 +293,8 @@ fn long_output_is_complete_and_a_large_paste_runs() {
         })(args[0])",
         vec![json!(text)],
     );
+    assert!(input_text(&lab).ends_with("\nEOF\n"), "the lines wait for Enter");
+    lab.type_keys(Key::Enter);
     lab.wait_until("its end", || {
         let seen = console_blocks(&lab);
         seen.len() > before && seen.last().is_some_and(|block| block.status.is_some())

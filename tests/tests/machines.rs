@@ -45,7 +45,9 @@ fn paste(lab: &LabPage, text: &str) {
     );
     lab.type_keys(Key::Enter);
     lab.wait_until(text, || {
-        let ended = |block: &ConsoleBlock| text.ends_with(&block.line) && block.status.is_some();
+        let ended = |block: &ConsoleBlock| {
+            text.trim_end().ends_with(block.line.trim_end()) && block.status.is_some()
+        };
         let seen = console_blocks(lab);
         seen.len() > before && seen.last().is_some_and(ended)
     });

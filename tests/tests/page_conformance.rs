@@ -95,9 +95,9 @@ fn enter_all(lab: &LabPage, lines: &[String]) {
                         {clipboardData: data, bubbles: true, cancelable: true}));
                 } else {
                     document.execCommand('insertText', false, line);
-                    field.dispatchEvent(new KeyboardEvent('keydown',
-                        {key: 'Enter', bubbles: true, cancelable: true}));
                 }
+                field.dispatchEvent(new KeyboardEvent('keydown',
+                    {key: 'Enter', bubbles: true, cancelable: true}));
             }
         })(args[0])",
         vec![json!(lines)],

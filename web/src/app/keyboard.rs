@@ -1,6 +1,6 @@
-//! Global keyboard handling. Letters go to the console from anywhere on the page, since every
-//! command starts with one; they are shortcuts only while the diagram has the focus. Tooltips and
-//! the help dialog list each shortcut.
+//! Global keyboard handling. Letters and pastes go to the console from anywhere on the page, since
+//! every command starts with a letter. Letters are shortcuts only while the diagram has the focus.
+//! Tooltips and the help dialog list each shortcut.
 
 use super::view::cheat_sheet::open_cheat_sheet;
 use crate::activity::controller::Controller;
@@ -16,6 +16,7 @@ use crate::activity::state::layout::Pane;
 use crate::activity::state::page::{Dialog, PageEvent};
 use crate::activity::state::{Event, State};
 use crate::browser::dom::{element_by_testid, focus_diagram, has_modal_dialog};
+use crate::terminal::key_names::key_name;
 use crate::views::Tab;
 use crate::views::diagram::choices::isolate_action;
 use crate::widgets::player;
@@ -68,10 +69,10 @@ pub(crate) const TIMELINE_KEYS: [(&str, &str); 4] = texts([
 ]);
 
 /// The console's line editing keys.
-pub(crate) const LINE_KEYS: [(&str, &str); 14] = texts([
+pub(crate) const LINE_KEYS: [(&str, &str); 16] = texts([
     ("Tab", "complete; press again for a list"),
     ("\u{2191} \u{2193}", "previous and next command (also Ctrl-P, Ctrl-N)"),
-    ("Ctrl-R", "search the history; Esc cancels"),
+    ("Ctrl-R", "search the history; Ctrl-G cancels"),
     ("\u{2192} End", "accept the grey suggestion"),
     ("Ctrl-A E", "move to the start or end of the line"),
     ("Alt-B F", "move back or forward by a word"),
@@ -79,7 +80,9 @@ pub(crate) const LINE_KEYS: [(&str, &str); 14] = texts([
     ("Ctrl-W", "cut the previous word; use Alt-W if Ctrl-W closes the tab"),
     ("Alt-D", "cut the next word"),
     ("Ctrl-Y", "paste the last cut; Alt-Y pastes an older one"),
-    ("Ctrl-T", "swap two characters; use Alt-T if Ctrl-T opens a tab"),
+    ("Ctrl-_", "undo; Alt-R undoes all edits of the line"),
+    ("Alt-T", "swap two words"),
+    ("Alt-U L C", "change a word to upper case or lower case, or capitalise it"),
     ("Alt-.", "insert the last word of the previous command"),
     ("Ctrl-C", "interrupt the command, or copy the selection"),
     ("Ctrl-D", "delete a character, or end the input on an empty line"),
@@ -92,10 +95,14 @@ pub(crate) fn install(controller: &Rc<Controller>) {
     let options = EventListenerOptions::enable_prevent_default();
     EventListener::new_with_options(&document, "keydown", options, move |event| {
         let Some(key) = event.dyn_ref::<KeyboardEvent>() else { return };
+        let target = key.target().and_then(|t| t.dyn_into::<Element>().ok());
+        if is_paste(key) && !is_handled_elsewhere(target.as_ref(), "v", &controller) {
+            // The browser pastes into the field that has the focus after this event.
+            return focus_console(&controller);
+        }
         if key.ctrl_key() || key.meta_key() || key.alt_key() || key.default_prevented() {
             return;
         }
-        let target = key.target().and_then(|t| t.dyn_into::<Element>().ok());
         if handle_player_key(&controller, target.as_ref(), &key.key()) {
             return key.prevent_default();
         }
@@ -126,6 +133,14 @@ pub(crate) fn follow_browser_history(controller: &Rc<Controller>) {
 
 /// The CSS selector of the elements in which letters are shortcuts.
 const SHORTCUT_AREAS: &str = ".picture, .timeline-slider, .shortcut-target";
+
+/// Ctrl-V, Cmd-V or Shift-Insert.
+fn is_paste(key: &KeyboardEvent) -> bool {
+    match key_name(key).as_str() {
+        "v" => (key.ctrl_key() || key.meta_key()) && !key.alt_key(),
+        name => name == "Insert" && key.shift_key(),
+    }
+}
 
 /// One letter of any script, not the name of a key such as `Enter`.
 fn is_letter(key: &str) -> bool {

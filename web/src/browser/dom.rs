@@ -61,3 +61,8 @@ pub(crate) fn is_touch_screen() -> bool {
 pub(crate) fn element_by_selector(selector: &str) -> Option<HtmlElement> {
     web_sys::window()?.document()?.query_selector(selector).ok()??.dyn_into().ok()
 }
+
+pub(crate) fn is_mac() -> bool {
+    let platform = web_sys::window().and_then(|it| it.navigator().platform().ok());
+    platform.is_some_and(|name| name.starts_with("Mac"))
+}

@@ -5,6 +5,7 @@ pub(crate) mod cheat_sheet;
 pub(crate) mod completion;
 pub(crate) mod console;
 pub(crate) mod editor;
+pub(crate) mod key_names;
 pub(crate) mod line_editor;
 pub(crate) mod view;
 pub(crate) mod words;

@@ -24,6 +24,7 @@ fn is_present(need: &str, variables: &[&str]) -> bool {
         "Rust 1.95" => crate::toolchain::can_split_ui(),
         "Debian" => Path::new("/etc/debian_version").is_file(),
         "systemd 252" => version_starts_with("/lib/systemd/systemd", "--version", "systemd 252 "),
+        "bash 5.2" => version_starts_with("bash", "--version", "GNU bash, version 5.2."),
         // LibreSSL installs a program of the same name.
         "openssl" => version_starts_with("openssl", "version", "OpenSSL"),
         program => is_on_path(program),

@@ -40,7 +40,7 @@ const PROPERTY_CASES: &str = "5000";
 type PartFn = fn(&Workspace) -> Result<()>;
 
 /// Every part's name, description and function.
-const PARTS: [(&str, &str, PartFn); 22] = [
+const PARTS: [(&str, &str, PartFn); 23] = [
     (
         "simulation",
         "fixed and fresh seeds under all checkers, also on machines and with Kubernetes",
@@ -66,6 +66,11 @@ const PARTS: [(&str, &str, PartFn); 22] = [
         "kernel",
         "1,000 sequences on a data directory, compared with this system",
         compare_with_kernel,
+    ),
+    (
+        "readline",
+        "2,000 key sequences of the line editor, compared with bash",
+        compare_with_readline,
     ),
     ("generator", "the generator of the protobuf code", check_codegen),
     ("doc", "rustdoc on every crate", |workspace| crate::check::doc(workspace, &[])),
@@ -213,6 +218,12 @@ fn compare_with_kernel(workspace: &Workspace) -> Result<()> {
     run(command
         .env("ETCD_LAB_SEQUENCES", "1..1000")
         .env("ETCD_LAB_PROGRAM", lab_program(workspace)?))
+}
+
+fn compare_with_readline(workspace: &Workspace) -> Result<()> {
+    let mut command = cargo(&workspace.root);
+    command.args(["test", "--locked", "--package=ui", "--lib", "--", "--ignored", "real_bash::"]);
+    run(command.env(SAMPLE_STEP_VARIABLE, "1"))
 }
 
 /// `cargo test` runs the same test.

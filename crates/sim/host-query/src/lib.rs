@@ -5,6 +5,7 @@
 
 mod completion;
 mod drill;
+mod history;
 mod line;
 mod observation;
 mod step;
@@ -12,6 +13,7 @@ mod tip;
 
 pub use completion::*;
 pub use drill::*;
+pub use history::*;
 pub use line::*;
 pub use observation::*;
 pub use step::*;

@@ -38,15 +38,6 @@ impl History {
         self.lines.get(index).map(String::as_str)
     }
 
-    /// How many steps back the first line containing `text` is, searching from `from`.
-    pub(super) fn find(&self, text: &str, from: usize) -> Option<usize> {
-        if text.is_empty() {
-            return None;
-        }
-        (from..=self.lines.len())
-            .find(|steps| self.nth_newest(*steps).is_some_and(|l| l.contains(text)))
-    }
-
     /// The rest of the newest line that starts with `text`.
     pub(super) fn suggest_suffix(&self, text: &str) -> Option<&str> {
         let rest = |line: &'_ str| !line.contains('\n') && line.len() > text.len();

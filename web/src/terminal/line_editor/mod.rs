@@ -2,21 +2,23 @@
 //!
 //! The text field handles plain typing and input methods. Before each key,
 //! [`LineEditor::sync_from_field`] copies its text and cursor, and the result is written back.
-//! Readline's configuration, macros, undo and vi mode are not implemented.
+//! Numeric arguments, macros, vi mode and readline's configuration are not implemented.
+//!
+//! Edits of recalled lines last until a line is entered, as with readline's `revert-all-at-newline`.
 
+mod buffer;
 mod edit;
 mod history;
 mod keys;
 mod search;
 mod words;
 
+use buffer::Buffer;
 pub(crate) use history::History;
 pub(crate) use keys::Key;
 use keys::{Command, Motion};
 use search::Search;
-
-/// The size of the kill ring.
-const KILLS_MAX: usize = 16;
+use std::collections::BTreeMap;
 
 /// The effect of a key press, apart from changes to the line.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -39,28 +41,35 @@ pub(crate) enum Effect {
 }
 
 /// The previous command, for commands that depend on it.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 enum LastCommand {
     #[default]
     Other,
+    /// Ctrl-X, the first of two keys.
+    Prefix,
     /// A kill, which the next kill extends.
     Kill,
-    /// A yank: its position and its kill ring entry (0 is the newest).
-    Yank { start: usize, nth: usize },
-    /// Alt-`.`: its position and how many lines back it went.
-    YankLastArg { start: usize, back: usize },
+    /// A yank, whose text is between the mark and the cursor.
+    Yank,
+    /// Alt-`.`, with the history offset of the line that it read.
+    YankLastArg { back: usize, has_inserted: bool },
 }
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct LineEditor {
-    text: String,
+    line: Buffer,
     /// A byte offset on a character boundary.
     cursor: usize,
+    /// A byte offset that later edits may have moved off its boundary.
+    mark: usize,
     kill_ring: Vec<String>,
+    /// The entry that Ctrl-Y yanks.
+    kill_index: usize,
     last: LastCommand,
-    /// How far back the arrow keys are in the history. `draft` is the line typed before that.
+    /// How many lines back in the history `line` is; 0 is the new line.
     history_offset: usize,
-    draft: String,
+    /// The other lines that were visited, by their history offset.
+    visited: BTreeMap<usize, Buffer>,
     search: Option<Search>,
     /// The last search query, reused by Ctrl-R with an empty query.
     last_search: String,
@@ -68,7 +77,7 @@ pub(crate) struct LineEditor {
 
 impl LineEditor {
     pub(crate) fn text(&self) -> &str {
-        &self.text
+        &self.line.text
     }
 
     pub(crate) fn cursor(&self) -> usize {
@@ -77,25 +86,37 @@ impl LineEditor {
 
     /// Copies the text field's content. `cursor` is a byte offset.
     pub(crate) fn sync_from_field(&mut self, text: &str, cursor: usize) {
-        if self.text != text {
+        let cursor = words::floor_boundary(text, cursor);
+        if self.text() != text {
             // Typed, pasted or dictated since the last key.
-            self.text = text.to_owned();
-            self.search = None;
-            self.last = LastCommand::Other;
+            self.set_line(text, cursor);
+        } else if self.cursor != cursor {
+            (self.cursor, self.last) = (cursor, LastCommand::Other);
         }
-        let cursor = cursor.min(self.text.len());
-        if self.cursor != cursor {
-            self.last = LastCommand::Other;
-        }
-        self.cursor = (0..=cursor).rev().find(|at| text.is_char_boundary(*at)).unwrap_or(0);
     }
 
     /// Replaces the line, as completion and the cheat sheet do.
-    pub(crate) fn set_line(&mut self, text: String, cursor: usize) {
-        self.cursor = cursor.min(text.len());
-        self.text = text;
+    pub(crate) fn set_line(&mut self, text: &str, cursor: usize) {
+        let cursor = words::floor_boundary(text, cursor);
+        self.adopt_text(text, cursor);
+        self.cursor = cursor;
         self.last = LastCommand::Other;
         self.search = None;
+    }
+
+    /// Pastes over the text from `start` to the cursor. At bash's prompt, all lines wait for Enter.
+    /// A program that reads the terminal gets the complete lines at once; they are returned.
+    pub(crate) fn paste(&mut self, start: usize, pasted: &str, is_reading: bool) -> Option<String> {
+        let pasted = pasted.replace("\r\n", "\n").replace('\r', "\n");
+        let mut head = self.text()[..start].to_owned() + &pasted;
+        let tail = self.text()[self.cursor..].to_owned();
+
+        let entered = head.rfind('\n').filter(|_| is_reading).map(|newline| {
+            self.take_line();
+            to_entry(head.drain(..=newline).collect())
+        });
+        self.set_line(&(head.clone() + &tail), head.len());
+        entered
     }
 
     /// The prompt during a search: `(reverse-i-search)` and the query.
@@ -105,11 +126,19 @@ impl LineEditor {
 
     /// The rest of the newest line that begins with this one, if the cursor is at its end.
     pub(crate) fn suggestion<'a>(&self, history: &'a History) -> Option<&'a str> {
-        let at_end = self.cursor == self.text.len() && self.search.is_none();
-        if self.text.trim().is_empty() || !at_end {
+        let at_end = self.cursor == self.text().len() && self.search.is_none();
+        if self.text().trim().is_empty() || !at_end {
             return None;
         }
-        history.suggest_suffix(&self.text)
+        history.suggest_suffix(self.text())
+    }
+
+    /// Whether a key that follows Esc is its Meta key, as in a terminal, rather than a shortcut of
+    /// the page. That needs a line to edit. After Esc, `n` and `p` always belong to the page.
+    pub(crate) fn takes_after_escape(&self, name: &str) -> bool {
+        let command = keys::key_binding(&Key { name, alt: true, ..Key::default() });
+        !self.text().is_empty()
+            && !matches!(command, None | Some(Command::PreviousHistory | Command::NextHistory))
     }
 
     /// Handles a key. `shows_suggestion` is true if the suggestion from [`LineEditor::suggestion`]
@@ -120,51 +149,59 @@ impl LineEditor {
         history: &History,
         shows_suggestion: bool,
     ) -> Effect {
+        if key.is_modifier() {
+            return Effect::Unbound;
+        }
         if let Some(effect) = self.handle_search_key(key, history) {
             return effect;
         }
-        let Some(command) = keys::key_binding(key) else { return Effect::Unbound };
+
         let last = std::mem::take(&mut self.last);
+        let command = match last {
+            LastCommand::Prefix => Some(keys::binding_after_prefix(key)),
+            _ => keys::key_binding(key),
+        };
+        let Some(command) = command else { return Effect::Unbound };
         match command {
             Command::Move(motion) => {
                 return self.move_cursor(motion, key, history, shows_suggestion);
             }
             Command::Kill(motion) => self.kill(motion, last == LastCommand::Kill),
-            Command::DeleteForward if self.text.is_empty() => return Effect::EndOfInput,
-            Command::DeleteForward => {
-                let end = words::next_grapheme(&self.text, self.cursor);
-                self.text.replace_range(self.cursor..end, "");
-            }
-            Command::DeleteBack => {
-                let start = words::previous_grapheme(&self.text, self.cursor);
-                self.replace(start, self.cursor, "");
-            }
+            Command::Delete(Motion::Right) if self.text().is_empty() => return Effect::EndOfInput,
+            Command::Delete(motion) => drop(self.delete(motion)),
             Command::Yank => self.yank(),
-            Command::YankPop => self.yank_pop(&last),
-            Command::Transpose => self.transpose(),
-            Command::YankLastArg => self.yank_last_arg(&last, history),
-            Command::PreviousHistory
-                if !key.ctrl && !key.alt && self.text[..self.cursor].contains('\n') =>
-            {
+            Command::YankPop if last == LastCommand::Yank => self.yank_pop(),
+            Command::YankPop | Command::Ignore => {}
+            Command::YankLastArg => self.yank_last_arg(last, history),
+            Command::TransposeCharacters => self.transpose_characters(),
+            Command::TransposeWords => self.transpose_words(),
+            Command::ChangeCase(case) => self.change_case(case),
+            Command::Undo => drop(self.undo()),
+            Command::Revert => while self.undo() {},
+            Command::Prefix => self.last = LastCommand::Prefix,
+            Command::SetMark => self.mark = self.cursor,
+            Command::SwapWithMark => {
+                (self.cursor, self.mark) =
+                    (words::floor_boundary(self.text(), self.mark), self.cursor)
+            }
+            Command::PreviousHistory | Command::NextHistory if self.moves_between_rows(key) => {
                 return Effect::Unbound;
             }
-            Command::NextHistory
-                if !key.ctrl && !key.alt && self.text[self.cursor..].contains('\n') =>
-            {
-                return Effect::Unbound;
-            }
-            Command::PreviousHistory => self.recall_history(history, 1),
-            Command::NextHistory => self.recall_history(history, -1),
+            Command::PreviousHistory => self.go_to_line(history, self.history_offset + 1),
+            Command::NextHistory => self.go_to_line(history, self.history_offset.saturating_sub(1)),
+            Command::OldestHistory => self.go_to_line(history, history.len()),
+            Command::NewestHistory => self.go_to_line(history, 0),
             Command::Search => self.begin_search(),
-            Command::Run => return self.accept_line(),
-            Command::Interrupt => {
-                let typed = self.take_line();
-                return Effect::Interrupt(typed);
-            }
+            Command::Run => return Effect::Run(to_entry(self.take_line())),
+            Command::Interrupt => return Effect::Interrupt(self.take_line()),
             Command::Clear => return Effect::Clear,
-            Command::Leave => return Effect::Leave,
+            Command::Leave => {
+                // Esc may be the first half of a Meta key, which continues the previous command.
+                self.last = last;
+                return Effect::Leave;
+            }
             // On an empty line Tab moves the focus, so the console is not a keyboard trap.
-            Command::Complete { .. } if self.text.trim().is_empty() => return Effect::Unbound,
+            Command::Complete { .. } if self.text().trim().is_empty() => return Effect::Unbound,
             Command::Complete { back } => return Effect::Complete { back },
         }
         Effect::Edited
@@ -179,8 +216,7 @@ impl LineEditor {
     ) -> Effect {
         let forward = matches!(motion, Motion::Right | Motion::End);
         if let (true, Some(rest)) = (shows_suggestion && forward, self.suggestion(history)) {
-            self.text.push_str(rest);
-            self.cursor = self.text.len();
+            self.insert(rest);
             return Effect::Edited;
         }
         // Leave plain arrow keys to the browser, which handles selection and text direction.
@@ -191,31 +227,56 @@ impl LineEditor {
         Effect::Edited
     }
 
-    fn recall_history(&mut self, history: &History, way: isize) {
-        if self.history_offset == 0 {
-            self.draft.clone_from(&self.text);
+    /// Up and Down move within a text of several rows, unless it has only just been recalled.
+    fn moves_between_rows(&self, key: &Key) -> bool {
+        let (before, after) = self.text().split_at(self.cursor);
+        let is_browsing = self.history_offset > 0 && !self.line.is_edited() && after.is_empty();
+        match key.name {
+            "ArrowUp" => before.contains('\n') && !is_browsing,
+            "ArrowDown" => after.contains('\n'),
+            _ => false,
         }
-        self.history_offset = self.history_offset.saturating_add_signed(way).min(history.len());
-        self.text = match history.nth_newest(self.history_offset) {
-            Some(line) => line.to_owned(),
-            None => self.draft.clone(),
-        };
-        self.cursor = self.text.len();
     }
 
-    fn accept_line(&mut self) -> Effect {
-        Effect::Run(self.take_line())
+    /// The line at a history offset, with its edits.
+    fn line_at<'a>(&'a self, history: &'a History, offset: usize) -> Option<&'a str> {
+        if offset == self.history_offset {
+            return Some(self.text());
+        }
+        self.visited.get(&offset).map(|line| &*line.text).or(history.nth_newest(offset))
+    }
+
+    /// Makes the line at a history offset the current one, if there is one.
+    fn go_to_line(&mut self, history: &History, offset: usize) {
+        let recalled = || history.nth_newest(offset).map(Buffer::new);
+        if offset != self.history_offset
+            && let Some(line) = self.visited.remove(&offset).or_else(recalled)
+        {
+            self.visited.insert(self.history_offset, std::mem::replace(&mut self.line, line));
+            self.history_offset = offset;
+            self.cursor = self.text().len();
+            self.mark = if offset == 0 { self.mark.min(self.cursor) } else { 0 };
+        }
     }
 
     /// Empties the line for the next one; the kill ring stays.
     fn take_line(&mut self) -> String {
-        self.history_offset = 0;
-        self.draft.clear();
+        (self.history_offset, self.cursor, self.mark) = (0, 0, 0);
+        self.visited.clear();
         self.search = None;
-        self.cursor = 0;
-        std::mem::take(&mut self.text)
+        std::mem::take(&mut self.line).text
     }
 }
 
+/// An entry's last line needs no newline, unless it is an empty line that closes a program's input.
+fn to_entry(mut text: String) -> String {
+    if text.ends_with('\n') && !text.ends_with("\n\n") {
+        text.pop();
+    }
+    text
+}
+
+#[cfg(all(test, unix))]
+mod real_bash;
 #[cfg(test)]
 mod tests;

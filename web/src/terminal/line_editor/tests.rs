@@ -2,6 +2,7 @@
 
 use super::*;
 
+/// `C-x` and `A-x` are Ctrl-X and Alt-X.
 fn key(name: &str) -> Key<'_> {
     let ctrl = name.starts_with("C-");
     let alt = name.starts_with("A-");
@@ -9,30 +10,50 @@ fn key(name: &str) -> Key<'_> {
     Key { name, ctrl, alt, ..Key::default() }
 }
 
-fn history(lines: &[&str]) -> History {
+pub(super) fn history(lines: &[&str]) -> History {
     let mut history = History::default();
     lines.iter().for_each(|line| history.push(line));
     history
 }
 
-/// The text with `|` at the cursor, after these keys. A letter without a modifier is typed.
-fn line_after_keys(start: &str, keys: &str, lines: &[&str]) -> String {
-    let mut editor = LineEditor::default();
-    let cursor = start.find('|').expect("a cursor");
-    editor.set_line(start.replace('|', ""), cursor);
-    let history = history(lines);
-    for name in keys.split_whitespace() {
-        let before = (editor.text.clone(), editor.cursor);
-        let typed = name.chars().count() == 1;
-        if editor.handle_key(&key(name), &history, false) == Effect::Unbound && typed {
-            let (mut text, at) = before;
-            text.insert_str(at, name);
-            editor.sync_from_field(&text, at + name.len());
-        }
+/// Presses a key. If the editor leaves it to the browser, this does what a text field would.
+pub(super) fn press(editor: &mut LineEditor, name: &str, history: &History) {
+    if editor.handle_key(&key(name), history, false) != Effect::Unbound {
+        return;
     }
-    let mut text = editor.text.clone();
-    text.insert(editor.cursor, '|');
-    text
+    let (mut text, at) = (editor.text().to_owned(), editor.cursor());
+    let (left, right) = (editor.motion_target(Motion::Left), editor.motion_target(Motion::Right));
+    let (range, typed) = match name {
+        "ArrowLeft" => (left..left, ""),
+        "ArrowRight" => (right..right, ""),
+        "Home" => (0..0, ""),
+        "End" => (text.len()..text.len(), ""),
+        "Backspace" => (left..at, ""),
+        "Delete" => (at..right, ""),
+        _ if name.chars().count() == 1 => (at..at, name),
+        _ => return,
+    };
+    text.replace_range(range.clone(), typed);
+    editor.sync_from_field(&text, range.start + typed.len());
+}
+
+/// An editor whose text has its cursor at the `|`.
+fn editor_with(text: &str) -> LineEditor {
+    let mut editor = LineEditor::default();
+    editor.set_line(&text.replace('|', ""), text.find('|').expect("a cursor"));
+    editor
+}
+
+fn text_with_cursor(editor: &LineEditor) -> String {
+    let (before, after) = editor.text().split_at(editor.cursor());
+    format!("{before}|{after}")
+}
+
+/// The text with `|` at the cursor, after these keys.
+fn line_after_keys(start: &str, keys: &str, lines: &[&str]) -> String {
+    let mut editor = editor_with(start);
+    keys.split_whitespace().for_each(|name| press(&mut editor, name, &history(lines)));
+    text_with_cursor(&editor)
 }
 
 #[test]
@@ -63,8 +84,15 @@ fn keys_move_kill_and_yank() {
         ("a|\u{e9}b", "C-d", "a|b"),
         ("ab|", "C-d", "ab|"),
         ("x|", "C-k C-y", "x|"),
-        ("one\ntwo| x", "C-a", "one\n|two x"),
-        ("on|e\ntwo", "C-k", "on|\ntwo"),
+        ("one\ntwo| x", "C-a", "|one\ntwo x"),
+        ("on|e\ntwo", "C-k", "on|"),
+        ("put a b|", "A-t", "put b a|"),
+        ("|put \u{e9}A bC", "A-u A-c A-l", "PUT \u{c9}a bc|"),
+        ("put a|", "C-w x y C-_", "put |"),
+        ("put a|", "C-w x y C-/ C-x C-u", "put a|"),
+        ("put a|", "C-w x y A-r", "|"),
+        ("put| a", "C-@ C-e C-x Control C-x", "put| a"),
+        ("a|b", "C-@ C-a \u{e9} C-x C-x", "|\u{e9}ab"),
     ] {
         assert_eq!(line_after_keys(start, keys, &[]), expected, "{keys} in {start}");
     }
@@ -78,7 +106,10 @@ fn arrows_recall_history_and_restore_the_draft() {
         ("dra|ft", "C-p C-p", "second|"),
         ("draft|", "C-p C-p C-p C-p C-p", "first|"),
         ("draft|", "C-p C-p A-n C-n", "draft|"),
-        ("draft|", "ArrowUp ArrowUp", "two\nlines|"),
+        ("draft|", "ArrowUp ArrowUp", "second|"),
+        ("draft|", "ArrowUp ArrowLeft ArrowUp", "two\nline|s"),
+        ("draft|", "A-< x A-> A-<", "firstx|"),
+        ("draft|", "A-< x A-> C-c A-<", "first|"),
         ("draft|", "C-n", "draft|"),
     ] {
         assert_eq!(line_after_keys(start, keys, &lines), expected, "{keys} in {start}");
@@ -92,7 +123,8 @@ fn alt_dot_inserts_the_last_word_of_earlier_lines() {
         ("A-.", "x heal|"),
         ("A-. A-.", "x 'b c'|"),
         ("A-. A-. A-.", "x a|"),
-        ("A-. A-. A-. A-. A-.", "x a|"),
+        ("A-. A-. A-. A-. A-.", "x |"),
+        ("Escape A-. Escape A-.", "x 'b c'|"),
         ("A-. C-a C-e A-.", "x healheal|"),
     ] {
         assert_eq!(line_after_keys("x |", keys, &lines), expected, "{keys}");
@@ -106,13 +138,14 @@ fn a_search_goes_back_through_the_history() {
         ("C-r p u t", "etcdctl |put b 2"),
         ("C-r p u t C-r", "etcdctl |put a 1"),
         ("C-r p u t C-r C-r", "etcdctl |put a 1"),
+        ("C-r g C-w C-r", "etcdctl |get a"),
         ("C-r p u t C-g", "dra|ft"),
-        ("C-r p u t Escape", "dra|ft"),
+        ("C-r p u t Escape", "etcdctl |put b 2"),
         ("C-r p u t C-e", "etcdctl put b 2|"),
         ("C-r p u t Tab", "etcdctl |put b 2"),
-        ("C-r p u t C-r Backspace", "etcdctl |put b 2"),
+        ("C-r p u t C-r Backspace", "etcdctl |put a 1"),
         ("C-r h e a l C-a", "|lab heal"),
-        ("C-r h e a l C-g C-r C-r", "lab |heal"),
+        ("C-r h e a l Tab A-> C-r C-r", "lab |heal"),
         ("C-r n o n e C-g", "dra|ft"),
     ] {
         assert_eq!(line_after_keys("dra|ft", keys, &lines), expected, "{keys}");
@@ -173,11 +206,11 @@ fn the_newest_matching_line_is_suggested_and_right_accepts_it() {
         "it is off"
     );
     for name in ["ArrowRight", "End", "C-e", "C-f"] {
-        editor.set_line("etcd".into(), 4);
+        editor.set_line("etcd", 4);
         assert_eq!(editor.handle_key(&key(name), &history, true), Effect::Edited);
         assert_eq!((editor.text(), editor.cursor()), ("etcdctl put a 1", 15), "{name}");
     }
-    editor.set_line("etcd".into(), 4);
+    editor.set_line("etcd", 4);
     let enter = editor.handle_key(&key("Enter"), &history, true);
     assert_eq!(enter, Effect::Run("etcd".into()), "a ghost never runs by itself");
 }
@@ -187,7 +220,7 @@ fn some_keys_are_the_consoles_and_some_the_browsers() {
     let history = History::default();
     let with = |text: &str, key: Key| {
         let mut editor = LineEditor::default();
-        editor.set_line(text.into(), text.len());
+        editor.set_line(text, text.len());
         editor.handle_key(&key, &history, false)
     };
     assert_eq!(with("", key("C-d")), Effect::EndOfInput);
@@ -213,4 +246,35 @@ fn a_cursor_within_a_character_is_moved_off_it() {
     assert_eq!(editor.cursor(), 0);
     editor.sync_from_field("ab", 99);
     assert_eq!(editor.cursor(), 2);
+}
+
+#[test]
+fn pasted_lines_wait_for_enter_unless_a_program_reads_them() {
+    for (pasted, is_reading, entered, left) in [
+        ("a\r\nb\r\n", false, None, "<a\nb\n|>"),
+        ("a\n\nb\n\n", true, Some("<a\n\nb\n\n"), "|>"),
+        ("a\nb", true, Some("<a"), "b|>"),
+        ("a", true, None, "<a|>"),
+    ] {
+        let mut editor = editor_with("<selected|>");
+        assert_eq!(editor.paste(1, pasted, is_reading).as_deref(), entered, "{pasted:?}");
+        assert_eq!(text_with_cursor(&editor), left, "{pasted:?}");
+    }
+    for (text, entered) in [("a\nb\n|", "a\nb"), ("txn\n\n|", "txn\n\n")] {
+        let enter = editor_with(text).handle_key(&key("Enter"), &History::default(), false);
+        assert_eq!(enter, Effect::Run(entered.into()));
+    }
+}
+
+#[test]
+fn a_key_after_escape_is_a_meta_key_only_while_there_is_a_line_to_edit() {
+    for (text, name, is_taken) in [
+        ("get |", ".", true),
+        ("get |", "b", true),
+        ("get |", "n", false),
+        ("get |", "e", false),
+        ("|", ".", false),
+    ] {
+        assert_eq!(editor_with(text).takes_after_escape(name), is_taken, "{name} in {text}");
+    }
 }

@@ -8,6 +8,11 @@ fn is_combining(c: char) -> bool {
         | '\u{200d}' | '\u{fe00}'..='\u{fe0f}' | '\u{1f3fb}'..='\u{1f3ff}')
 }
 
+/// The last character boundary at or before an offset.
+pub(super) fn floor_boundary(text: &str, at: usize) -> usize {
+    (0..=at.min(text.len())).rev().find(|at| text.is_char_boundary(*at)).unwrap_or(0)
+}
+
 /// The offset one visible character to the left.
 pub(super) fn previous_grapheme(text: &str, at: usize) -> usize {
     let mut chars = text[..at].char_indices().rev().peekable();
@@ -63,25 +68,9 @@ fn skip_forward_while(text: &str, at: usize, skip: impl Fn(char) -> bool) -> usi
     text.len() - text[at..].trim_start_matches(skip).len()
 }
 
-/// The last shell word of a line. Quoted or escaped whitespace does not split words.
+/// The last word of a line, as `!$` would insert it.
 pub(super) fn last_word(line: &str) -> &str {
-    let line = line.trim_end();
-    let mut start = 0;
-    let mut quote = None;
-    let mut escaped = false;
-    for (at, c) in line.char_indices() {
-        if std::mem::take(&mut escaped) {
-            continue;
-        }
-        match (quote, c) {
-            (None | Some('"'), '\\') => escaped = true,
-            (None, '\'' | '"') => quote = Some(c),
-            (Some(open), _) if open == c => quote = None,
-            (None, _) if c.is_whitespace() => start = at + c.len_utf8(),
-            _ => {}
-        }
-    }
-    &line[start..]
+    frame::history_words(line).pop().unwrap_or_default()
 }
 
 #[cfg(test)]
@@ -118,6 +107,9 @@ mod tests {
             ("echo a\\ b", "a\\ b"),
             ("echo \"a \\\" b\"", "\"a \\\" b\""),
             ("one", "one"),
+            ("ls|wc", "wc"),
+            ("ls 2>&1", "2>&1"),
+            ("echo $(a (b) c)\\\u{e9}", "$(a (b) c)\\\u{e9}"),
             ("", ""),
             ("echo 'open quote", "'open quote"),
         ] {

@@ -139,6 +139,8 @@ pub(crate) fn Pane(props: &Props) -> Html {
                     insert={props.insert.clone()}
                     prompt={props.prompt.clone()}
                     shown={props.shown}
+                    is_active={props.is_active}
+                    is_reading={props.is_reading}
                 />
             </div>
             { render_bar(props) }

@@ -1,7 +1,8 @@
 //! Turns the browser's keyboard, clipboard, input method and mouse events into editor input.
 
 use super::session::Handle;
-use crate::browser::dom::has_modal_dialog;
+use crate::browser::dom::{has_modal_dialog, is_mac};
+use crate::terminal::key_names::key_name;
 use crate::widgets::size::SizeObserver;
 use editor::{Key, Mode};
 use gloo::events::{EventListener, EventListenerOptions, EventListenerPhase};
@@ -133,7 +134,7 @@ impl InputHandler {
             return;
         }
         if self.handle.sync_from_field() {
-            match event.key().as_str() {
+            match key_name(event).as_str() {
                 "s" | "S" | "Enter" if event.ctrl_key() || event.meta_key() => self.handle.save(),
                 "Escape" => self.handle.request_close(),
                 _ => return,
@@ -164,11 +165,6 @@ impl InputHandler {
             return None;
         }
         // On a Mac, Option types characters, and only some of those keys are nano's shortcuts.
-        let is_mac = || {
-            web_sys::window().is_some_and(|it| {
-                it.navigator().platform().is_ok_and(|name| name.starts_with("Mac"))
-            })
-        };
         if event.alt_key() && is_mac() {
             let letter = event.code().strip_prefix("Key").and_then(|letter| letter.chars().next());
             let shortcut = letter.filter(|letter| mode == Mode::Nano && "WUEARG".contains(*letter));
@@ -177,6 +173,7 @@ impl InputHandler {
                 .map(|letter| Key::Alt(letter.to_ascii_lowercase()))
                 .or(typed.map(Key::Char));
         }
+        let typed = if ctrl || alt { typed.and(key_name(event).chars().next()) } else { typed };
         Some(match (typed, name.as_str()) {
             // Paste, copy, zoom and the developer tools.
             (Some('v'), _) if ctrl && !is_command => return None,

@@ -5,14 +5,18 @@
 //! afterwards, so the browser still handles typing, input methods, dictation, screen readers and
 //! the clipboard.
 
+mod keys;
+
 use super::completions::Completions;
-use crate::browser::dom::focus_diagram;
 use crate::browser::language::{fill, say};
-use crate::terminal::completion::{Line, TabCompletion, TabOutcome};
-use crate::terminal::line_editor::{Effect, History, Key, LineEditor};
+use crate::terminal::completion::{Line, TabCompletion};
+use crate::terminal::line_editor::{History, LineEditor};
 use crate::terminal::{TerminalHandle, TerminalRequest};
 use frame::Completion;
+use gloo::events::{EventListener, EventListenerOptions, EventListenerPhase};
 use gloo::timers::callback::Timeout;
+use keys::KeyHandler;
+use std::cell::RefCell;
 use std::rc::Rc;
 use wasm_bindgen::JsCast;
 use web_sys::{ClipboardEvent, Event as DomEvent, HtmlElement, HtmlTextAreaElement};
@@ -21,7 +25,13 @@ use yew::prelude::*;
 /// Longer lines get no history suggestion.
 const SUGGESTED_LINE_MAX: usize = 400;
 
-#[derive(Properties, PartialEq)]
+thread_local! {
+    /// The last `insert` that a field has applied. The prop outlives both a field and its turn as
+    /// the active one.
+    static APPLIED_INSERT: RefCell<Option<Rc<(u64, String)>>> = const { RefCell::new(None) };
+}
+
+#[derive(Clone, Properties, PartialEq)]
 pub(crate) struct Props {
     pub(crate) terminal: TerminalHandle,
     pub(crate) history: Rc<History>,
@@ -32,6 +42,10 @@ pub(crate) struct Props {
     pub(crate) insert: Option<Rc<(u64, String)>>,
     pub(crate) prompt: AttrValue,
     pub(crate) shown: bool,
+    /// This is the pane that the page's keys, completions and insertions go to.
+    pub(crate) is_active: bool,
+    /// A program in the foreground reads the terminal.
+    pub(crate) is_reading: bool,
 }
 
 /// Applies an edit to the text field.
@@ -42,6 +56,8 @@ type ApplyEdit = Rc<dyn Fn(&dyn Fn(&mut InputState))>;
 pub(crate) struct InputState {
     pub(crate) editor: LineEditor,
     pub(crate) tab: TabCompletion,
+    /// The time stamp of the Esc that left the field, until the next key.
+    left_ms: Option<f64>,
 }
 
 impl InputState {
@@ -50,7 +66,7 @@ impl InputState {
     }
 
     fn set_line(&mut self, (text, cursor): Line) {
-        self.editor.set_line(text, cursor);
+        self.editor.set_line(&text, cursor);
     }
 
     fn read_from_field(&mut self, field: &HtmlTextAreaElement) {
@@ -73,7 +89,7 @@ pub(crate) fn InputLine(props: &Props) -> Html {
     let field = use_node_ref();
     let typing = use_mut_ref(InputState::default);
     let redraw = use_force_update();
-    use_effect_with(props.shown, {
+    use_effect_with(props.shown && props.is_active, {
         let field = field.clone();
         move |shown| {
             if let (true, Some(field)) = (*shown, field.cast::<HtmlElement>()) {
@@ -98,10 +114,11 @@ pub(crate) fn InputLine(props: &Props) -> Html {
         let change = change.clone();
         let terminal = props.terminal.clone();
         let typing = typing.clone();
+        let is_active = props.is_active;
         move |completed: &Option<Rc<(u64, Completion)>>| {
             // The row of words asks for completions too, and writing to the field disturbs typing.
             let is_awaited = matches!(typing.borrow().tab, TabCompletion::Pending { .. });
-            if let Some(completed) = completed.as_ref().filter(|_| is_awaited) {
+            if let Some(completed) = completed.as_ref().filter(|_| is_active && is_awaited) {
                 change(&|typing| apply_completion(&terminal, typing, completed));
             }
         }
@@ -109,9 +126,15 @@ pub(crate) fn InputLine(props: &Props) -> Html {
     use_effect_with(props.insert.clone(), {
         let change = change.clone();
         let field = field.clone();
+        let is_active = props.is_active;
         move |insert: &Option<Rc<(u64, String)>>| {
-            if let (Some(insert), Some(field)) = (insert, field.cast::<HtmlElement>()) {
-                change(&|typing| typing.editor.set_line(insert.1.clone(), insert.1.len()));
+            if let (true, Some(insert), Some(field)) =
+                (is_active, insert, field.cast::<HtmlElement>())
+                && !APPLIED_INSERT
+                    .replace(Some(insert.clone()))
+                    .is_some_and(|it| Rc::ptr_eq(&it, insert))
+            {
+                change(&|typing| typing.editor.set_line(&insert.1, insert.1.len()));
                 // Deferred, because a closing dialog first restores the previous focus.
                 Timeout::new(0, move || drop(field.focus())).forget();
             }
@@ -127,6 +150,7 @@ pub(crate) fn InputLine(props: &Props) -> Html {
             });
         })
     };
+    use_stray_keys(props, &field, &typing, &redraw);
     let handlers = Handlers::new(props, &typing, redraw);
     let typing = typing.borrow();
     let prompt = typing.editor.search_prompt().map_or(props.prompt.clone(), AttrValue::from);
@@ -142,9 +166,37 @@ pub(crate) fn InputLine(props: &Props) -> Html {
     html! {
         <div class="input-line" ref={entry}>
             { render_text_field(props, &typing, prompt, field, handlers) }
-            <Completions tab={typing.tab.clone()} {pick} />
+            if props.is_active {
+                <Completions tab={typing.tab.clone()} {pick} />
+            }
         </div>
     }
+}
+
+/// Offers the active field every key of the page, before the page's shortcuts see it.
+#[hook]
+fn use_stray_keys(
+    props: &Props,
+    field: &NodeRef,
+    typing: &Rc<RefCell<InputState>>,
+    redraw: &UseForceUpdateHandle,
+) {
+    let (field, typing, redraw) = (field.clone(), typing.clone(), redraw.clone());
+    use_effect_with(props.clone(), move |props| {
+        let document = web_sys::window().and_then(|it| it.document()).filter(|_| props.is_active);
+        let props = props.clone();
+        let on_key = move |event: &DomEvent| {
+            let (Some(event), Some(field)) = (event.dyn_ref(), &field.cast()) else { return };
+            if (KeyHandler { props: &props, field, event }).take_stray_key(&mut typing.borrow_mut())
+            {
+                redraw.force_update();
+            }
+        };
+        let options = EventListenerOptions { phase: EventListenerPhase::Capture, passive: false };
+        let listener =
+            document.map(|it| EventListener::new_with_options(&it, "keydown", options, on_key));
+        move || drop(listener)
+    });
 }
 
 /// Makes room for the prompt in the field's first row. Later rows begin at the left edge.
@@ -174,18 +226,19 @@ fn render_text_field(
     } else {
         ""
     };
-    let chosen = typing.tab.candidate_list().and_then(|listed| listed.chosen);
+    let chosen = typing.tab.candidate_list().and_then(|it| it.chosen).filter(|_| props.is_active);
     // A hidden copy of the text gives the field its height. A password must not be copied.
     let copy = if props.is_secret { "" } else { text };
+    let id = if props.is_active { "console-input" } else { "console-input-other" };
     let (typed, sizing) = if suggestion.is_empty() { ("", copy) } else { (text, "") };
     html! {
         <div class={if text.is_empty() { "field empty" } else { "field" }}>
-            <label class="prompt" for="console-input" translate="no">{ prompt }</label>
+            <label class="prompt" for={id} translate="no">{ prompt }</label>
             <div
                 class="ghost"
                 aria-hidden="true"
                 translate="no"
-                data-testid="console-ghost"
+                data-testid={props.is_active.then_some("console-ghost")}
                 data-typed={sizing.to_owned()}
             >
                 <span class="ghost-typed">{ typed.to_owned() }</span>
@@ -193,9 +246,9 @@ fn render_text_field(
             </div>
             <textarea
                 ref={field}
-                id="console-input"
+                {id}
                 class={props.is_secret.then_some("secret")}
-                data-testid="console-input"
+                data-testid={id}
                 rows="1"
                 autocomplete="off"
                 autocapitalize="off"
@@ -203,7 +256,7 @@ fn render_text_field(
                 spellcheck="false"
                 enterkeyhint="go"
                 aria-autocomplete={if props.completion_enabled { "list" } else { "none" }}
-                aria-controls="completions"
+                aria-controls={props.is_active.then_some("completions")}
                 aria-activedescendant={chosen.map(|index| format!("completion-{index}"))}
                 aria-label={say("Command line. Esc leaves it.")}
                 onkeydown={on.keydown}
@@ -230,25 +283,16 @@ struct Handlers {
 impl Handlers {
     fn new(
         props: &Props,
-        typing: &Rc<std::cell::RefCell<InputState>>,
+        typing: &Rc<RefCell<InputState>>,
         redraw: UseForceUpdateHandle,
     ) -> Handlers {
-        let terminal = props.terminal.clone();
-        let history = props.history.clone();
-        let completion_enabled = props.completion_enabled;
-        let is_secret = props.is_secret;
+        let key_props = props.clone();
         let on_key = typing.clone();
         let key_redraw = redraw.clone();
         let keydown = Callback::from(move |event: KeyboardEvent| {
             let Some(field) = target_field(&event) else { return };
-            let mut typing = on_key.borrow_mut();
-            let pressed = KeyHandler {
-                terminal: &terminal,
-                history: &history,
-                completion_enabled,
-                is_secret,
-            };
-            pressed.handle_key(&event, &field, &mut typing);
+            let pressed = KeyHandler { props: &key_props, field: &field, event: &event };
+            pressed.handle_key(&mut on_key.borrow_mut(), false);
             key_redraw.force_update();
         });
         let on_input = typing.clone();
@@ -260,16 +304,10 @@ impl Handlers {
             typing.tab = TabCompletion::Idle;
             input_redraw.force_update();
         });
-        let terminal = props.terminal.clone();
-        let on_paste = typing.clone();
-        let paste_redraw = redraw;
+        let (props, typing) = (props.clone(), typing.clone());
         let paste = Callback::from(move |event: DomEvent| {
-            handle_paste(&terminal, &event);
-            // A paste that runs at once empties the field without an input event.
-            if let Some(field) = target_field(&event) {
-                on_paste.borrow_mut().read_from_field(&field);
-                paste_redraw.force_update();
-            }
+            handle_paste(&props, &event, &mut typing.borrow_mut());
+            redraw.force_update();
         });
         Handlers { keydown, input, paste }
     }
@@ -277,134 +315,6 @@ impl Handlers {
 
 fn target_field(event: &DomEvent) -> Option<HtmlTextAreaElement> {
     event.target().and_then(|t| t.dyn_into().ok())
-}
-
-/// The context for handling a key press.
-struct KeyHandler<'a> {
-    terminal: &'a TerminalHandle,
-    history: &'a History,
-    completion_enabled: bool,
-    is_secret: bool,
-}
-
-impl KeyHandler<'_> {
-    fn handle_key(
-        &self,
-        event: &KeyboardEvent,
-        field: &HtmlTextAreaElement,
-        typing: &mut InputState,
-    ) {
-        // An input method that is composing a character owns Enter and the arrows. Safari ends
-        // the composition before its last key, which only the key code marks.
-        if event.is_composing()
-            || (event.key_code() == 229 && event.key() == "Enter")
-            || event.meta_key()
-        {
-            return;
-        }
-        typing.read_from_field(field);
-        let handled =
-            self.handle_list_key(event, typing) || self.handle_line_key(event, field, typing);
-        if handled {
-            typing.write_to_field(field);
-            event.prevent_default();
-            event.stop_propagation();
-        }
-    }
-
-    /// Arrows, Enter and Esc in the list of completions.
-    fn handle_list_key(&self, event: &KeyboardEvent, typing: &mut InputState) -> bool {
-        if typing.tab.candidate_list().is_none() || event.ctrl_key() || event.alt_key() {
-            return false;
-        }
-        let line = match event.key().as_str() {
-            "ArrowDown" | "ArrowRight" => typing.tab.move_selection(1),
-            "ArrowUp" | "ArrowLeft" => typing.tab.move_selection(-1),
-            "Escape" => typing.tab.cancel(),
-            // The line already contains the selected candidate.
-            "Enter"
-                if typing.tab.candidate_list().is_some_and(|listed| listed.chosen.is_some()) =>
-            {
-                typing.tab = TabCompletion::Idle;
-                return true;
-            }
-            _ => return false,
-        };
-        if let Some(line) = line {
-            typing.set_line(line);
-        }
-        true
-    }
-
-    fn handle_line_key(
-        &self,
-        event: &KeyboardEvent,
-        field: &HtmlTextAreaElement,
-        typing: &mut InputState,
-    ) -> bool {
-        let name = key_name(event);
-        let key = Key {
-            name: &name,
-            ctrl: event.ctrl_key(),
-            alt: event.alt_key(),
-            shift: event.shift_key(),
-            has_selection: has_selection(field),
-        };
-        let shows_suggestion =
-            self.completion_enabled && !self.is_secret && typing.tab.candidate_list().is_none();
-        match typing.editor.handle_key(&key, self.history, shows_suggestion) {
-            Effect::Unbound => return false,
-            Effect::Edited => typing.tab = TabCompletion::Idle,
-            Effect::Run(line) => {
-                typing.tab = TabCompletion::Idle;
-                self.terminal.request(TerminalRequest::Enter(line));
-            }
-            Effect::Interrupt(typed) => {
-                typing.tab = TabCompletion::Idle;
-                let typed = if self.is_secret { String::new() } else { typed };
-                self.terminal.request(TerminalRequest::Interrupt { typed });
-            }
-            Effect::EndOfInput => self.terminal.request(TerminalRequest::EndOfInput),
-            Effect::Clear => self.terminal.request(TerminalRequest::Clear),
-            Effect::Leave => {
-                // On a phone this also hides the on-screen keyboard.
-                let _ = field.blur();
-                focus_diagram(None);
-            }
-            Effect::Complete { back } => return self.complete(typing, back),
-        }
-        true
-    }
-
-    fn complete(&self, typing: &mut InputState, back: bool) -> bool {
-        let listed = typing.tab.candidate_list().is_some();
-        // Shift-Tab leaves the field unless there is a list to go back in.
-        if self.is_secret || (back && !listed) {
-            return false;
-        }
-        // Swallow Tab: it neither inserts text nor moves the focus. Esc leaves the field.
-        if !self.completion_enabled {
-            self.terminal.request(TerminalRequest::Announce(fill(
-                "Completion is off. Press Esc to leave the terminal.",
-                &[],
-            )));
-            return true;
-        }
-        let line = typing.line();
-        match typing.tab.press_tab(line.clone(), back) {
-            TabOutcome::Request => {
-                let call = self.terminal.connection().request_completions(
-                    &self.terminal.active_host(),
-                    &line.0,
-                    line.1,
-                );
-                typing.tab = TabCompletion::Pending { call, line, pressed_again: false };
-            }
-            TabOutcome::Shown(Some(line)) => typing.set_line(line),
-            TabOutcome::Shown(None) => {}
-        }
-        true
-    }
 }
 
 /// Applies a completion response to the line.
@@ -430,29 +340,6 @@ fn apply_completion(
     }));
 }
 
-/// On some systems Alt changes the typed character, so use the physical key to find the letter.
-fn key_name(event: &KeyboardEvent) -> String {
-    let name = event.key();
-    if !event.alt_key() || event.ctrl_key() {
-        return name;
-    }
-    if name.len() == 1 {
-        return name.to_ascii_lowercase();
-    }
-    let code = event.code();
-    match code.strip_prefix("Key") {
-        Some(letter) => letter.to_ascii_lowercase(),
-        None if code == "Period" => ".".into(),
-        None => name,
-    }
-}
-
-/// Whether any text is selected, in which case Ctrl-C copies.
-fn has_selection(field: &HtmlTextAreaElement) -> bool {
-    let in_field = field.selection_start().ok().flatten() != field.selection_end().ok().flatten();
-    in_field || !selected_text().is_empty()
-}
-
 pub(crate) fn selected_text() -> String {
     web_sys::window()
         .and_then(|w| w.get_selection().ok().flatten())
@@ -461,22 +348,28 @@ pub(crate) fn selected_text() -> String {
         .unwrap_or_default()
 }
 
-/// Several pasted lines run as one entry; one line is pasted as usual.
-fn handle_paste(terminal: &TerminalHandle, event: &DomEvent) {
-    let Some(event) = event.dyn_ref::<ClipboardEvent>() else { return };
-    let pasted = event.clipboard_data().and_then(|data| data.get_data("text").ok());
-    let pasted = pasted.unwrap_or_default().replace("\r\n", "\n");
-    let pasted = pasted.trim_end_matches('\n');
+/// Handles a paste during a search or with a line break. The browser inserts any other text itself.
+fn handle_paste(props: &Props, event: &DomEvent, typing: &mut InputState) {
+    let data = event.dyn_ref().and_then(ClipboardEvent::clipboard_data);
+    let pasted = data.and_then(|data| data.get_data("text").ok()).unwrap_or_default();
     let Some(field) = target_field(event) else { return };
-    if pasted.contains('\n') {
-        event.prevent_default();
-        let text = field.value();
-        let place = |at: Option<u32>| utf16_to_byte_offset(&text, at.unwrap_or(u32::MAX));
-        let start = place(field.selection_start().ok().flatten());
-        let end = place(field.selection_end().ok().flatten());
-        let line = format!("{}{pasted}{}", &text[..start], &text[end.max(start)..]);
-        field.set_value("");
-        terminal.request(TerminalRequest::Enter(line));
+    if typing.editor.paste_into_search(&pasted, &props.history) {
+        typing.write_to_field(&field);
+        return event.prevent_default();
+    }
+    if !pasted.contains('\n') {
+        return;
+    }
+    event.prevent_default();
+
+    typing.read_from_field(&field);
+    let start = field.selection_start().ok().flatten().unwrap_or(0);
+    let start = utf16_to_byte_offset(typing.editor.text(), start);
+    let entered = typing.editor.paste(start, &pasted, props.is_reading);
+    typing.tab = TabCompletion::Idle;
+    typing.write_to_field(&field);
+    if let Some(lines) = entered {
+        props.terminal.request(TerminalRequest::Enter(lines));
     }
 }
 

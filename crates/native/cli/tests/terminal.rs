@@ -105,6 +105,15 @@ fn lines_can_be_edited_completed_and_recalled_in_a_later_session() {
 }
 
 #[test]
+fn the_time_spent_at_the_prompt_passes_in_the_cluster() {
+    let dir = TempDir::new("prompt-time");
+    let mut terminal = Terminal::shell(&dir, &[]);
+    terminal.run("began=$(date +%s)\r", "\n");
+    std::thread::sleep(Duration::from_secs(2));
+    terminal.run("echo passed=$(($(date +%s) - began >= 2))\r", "passed=1\r\n");
+}
+
+#[test]
 fn long_lines_are_not_truncated() {
     let dir = TempDir::new("long-lines");
     let mut terminal = Terminal::shell(&dir, &[]);

@@ -1,8 +1,8 @@
 //! The interactive shell: alternates between the prompt and running a command.
 //!
-//! Virtual time stands still at the prompt. A command runs as fast as possible, except that it runs
-//! in real time while it waits for input, and once a virtual minute has passed since the last input
-//! (as `etcdctl watch` would otherwise use a whole core).
+//! The time spent at the prompt passes when the line is entered, up to a minute. A command runs as
+//! fast as possible, except that it runs in real time while it waits for input, and once a virtual
+//! minute has passed since the last input (as `etcdctl watch` would otherwise use a whole core).
 
 use std::cell::RefCell;
 use std::collections::BTreeSet;
@@ -21,6 +21,8 @@ use crate::session::{CONSOLE, SECOND_US, Session};
 
 /// How long after the last input a command runs as fast as possible, in virtual time.
 const FAST_US: Micros = 60 * SECOND_US;
+/// The most time that passes at one prompt, so that a command after a long break starts soon.
+const PROMPT_TIME_MAX: Duration = Duration::from_secs(60);
 /// The step by which the clock advances in real time.
 const STEP_US: Micros = 50_000;
 /// How often a command that runs as fast as possible checks for Ctrl-C.
@@ -152,6 +154,8 @@ struct Shell {
     incomplete: bool,
     /// The virtual time of the last input.
     last_input_us: Micros,
+    /// The real time spent at the prompt, which the cluster has yet to run.
+    prompt_time: Duration,
     /// The exit status of the last command.
     status: i32,
     /// The program ends when the running command has finished.
@@ -181,7 +185,12 @@ impl Shell {
                 }
                 input
             }
-            Err(typed) => editor.read(prompt, &typed)?,
+            Err(typed) => {
+                let began = Instant::now();
+                let input = editor.read(prompt, &typed)?;
+                self.prompt_time = began.elapsed().min(PROMPT_TIME_MAX);
+                input
+            }
         };
         let Input::Line(text) = input else { return Ok(input) };
         // A pasted block is entered line by line, since a line can log in to another machine or
@@ -199,8 +208,13 @@ impl Shell {
 
     /// Passes input to the lab's console.
     fn send_input(&mut self, cluster: &mut InProcess, input: Input) -> Result<()> {
+        cluster.lab_mut().keep_raw_output();
+        let prompt_us = std::mem::take(&mut self.prompt_time).as_micros() as Micros;
+        if prompt_us > 0 {
+            cluster.run_until(cluster.lab().now() + prompt_us);
+        }
+
         let lab = cluster.lab_mut();
-        lab.keep_raw_output();
         let idle = self.running.is_empty();
         // After `ssh` or `su`, `exit` only returns to the previous shell.
         let in_first_shell = lab.prompt(CONSOLE).1.console == 0;

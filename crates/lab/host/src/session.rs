@@ -344,8 +344,8 @@ async fn expand_history(shell: &Shell, io: &Io, line: String) -> Result<String, 
             let _ = io.write(2, format!("{line}\n").as_bytes()).await;
             Ok(line)
         }
-        Err(event) => {
-            shell.print_error(io, format!("{event}: event not found")).await;
+        Err(message) => {
+            shell.print_error(io, message).await;
             Err(1)
         }
     }

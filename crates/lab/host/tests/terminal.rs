@@ -278,6 +278,49 @@ fn history_is_listed_and_expanded() {
 }
 
 #[test]
+fn words_of_the_previous_command_are_reused_or_replaced() {
+    check_log(
+        "words",
+        &["echo a 'b c'", "echo !$ !^", "^a^x", "echo !!:3", "^q^r", "!!:p", "echo [!0] # !$"],
+        "1:a b c| 1=0 2:echo 'b c' a| 2:b c a| 2=0 3:echo 'b c' x| 3:b c x| 3=0 \
+         4:bash: :3: bad word specifier| 4=1 5:bash: :s^q^r: substitution failed| 5=1 \
+         6:bash: :p: not in this lab| 6=1 7:[!0]| 7=0",
+    );
+}
+
+#[test]
+#[ignore = "needs bash"]
+#[allow(clippy::disallowed_methods)] // bash is a real program
+fn history_is_expanded_as_in_bash() {
+    let commands =
+        ["echo", "echo a 'b c' \"d e\" f\\ g", "echo $(echo a b)&&echo c 2>&1", "echo a;echo b"];
+    let designators = [
+        "", "$", "^", "*", ":0", ":2", ":9", ":$", ":*", ":1-2", ":2*", ":1-", ":2-$", ":3-1",
+        "$x", "$:1",
+    ];
+    let events = ["echo !!", "echo !-1", "echo x!"].into_iter();
+    let lines = events.flat_map(|event| designators.map(|words| format!("{event}{words}")));
+    let others =
+        ["^a^x", "^a^x^ y", "^o ^o &", "^q^r", "echo \"!^\" '!^' \\!^", "echo ${!*}[!^]", ": # !9"];
+    let lines = Vec::from_iter(lines.chain(others.map(String::from)));
+
+    for command in commands {
+        for line in &lines {
+            // The history shows the expanded line.
+            let script = ["exec 2> /dev/null", command, line, "history"];
+            let mut term = Terminal::new();
+            script.iter().for_each(|line| drop(term.enter(line)));
+            let printed = term.log.iter().filter_map(|entry| Some(entry.split_once(':')?.1));
+
+            let mut bash = std::process::Command::new("bash");
+            bash.args(["-c", "HISTFILE= bash --norc -i <<< \"$0\"", &script.join("\n")]);
+            let real = bash.env_remove("HISTCONTROL").output().expect("bash runs").stdout;
+            assert_eq!(String::from_iter(printed), String::from_utf8_lossy(&real), "{script:?}");
+        }
+    }
+}
+
+#[test]
 fn an_open_editor_reads_and_writes_files_until_its_process_ends() {
     let mut term = Terminal::new();
     let editor_input = |request| HostInput::Editor { edit: 1, request };

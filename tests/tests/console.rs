@@ -42,6 +42,52 @@ fn background_output_appears_below_the_last_finished_command() {
 }
 
 #[test]
+fn ctrl_z_suspends_a_command_and_ctrl_d_leaves_a_login() {
+    let lab = LabPage::start();
+    lab.open("");
+    wait_for_leader(&lab);
+    enter_ok(&lab, "sudo -i");
+    enter_ok(&lab, "place=login");
+    lab.type_keys(TypingData::from("etcdctl watch a; echo $?") + Key::Enter);
+    lab.wait_until("the watch", || lab.eval("return etcdlab.state().busy") == true);
+    lab.press_chord(Key::Control, "z");
+    lab.wait_until("the job", || {
+        console_blocks(&lab)
+            .last()
+            .is_some_and(|it| it.status.is_some() && it.output.ends_with("watch a\n148\n"))
+    });
+
+    lab.press_chord(Key::Control, "d");
+    lab.wait_until("the logout", || {
+        console_blocks(&lab).last().is_some_and(|it| it.line == "exit" && it.status.is_some())
+    });
+    assert_eq!(enter_ok(&lab, "echo ${place-outside}"), "outside\n");
+    lab.assert_clean();
+}
+
+#[test]
+fn escape_dot_and_keys_after_selecting_output_reach_the_line() {
+    let lab = LabPage::start();
+    lab.open("");
+    wait_for_leader(&lab);
+    enter_ok(&lab, "echo word");
+    lab.type_keys(TypingData::from("get ") + Key::Escape + ".");
+    assert_eq!(input_text(&lab), "get word");
+    assert!(has_focus(&lab, INPUT));
+
+    lab.eval(
+        "const log = document.querySelector('[data-testid=console-log]');
+         log.focus();
+         getSelection().selectAllChildren(log);",
+    );
+    lab.press_chord(Key::Control, "c");
+    assert_eq!(lab.eval("return getSelection().toString().includes('word')"), true);
+    lab.type_keys(Key::Up);
+    assert_eq!(input_text(&lab), "echo word");
+    lab.assert_clean();
+}
+
+#[test]
 fn a_put_without_a_value_shows_that_it_waits_for_stdin() {
     let lab = LabPage::start();
     lab.open("");

@@ -69,7 +69,7 @@ pub(crate) const TIMELINE_KEYS: [(&str, &str); 4] = texts([
 ]);
 
 /// The console's line editing keys.
-pub(crate) const LINE_KEYS: [(&str, &str); 16] = texts([
+pub(crate) const LINE_KEYS: [(&str, &str); 17] = texts([
     ("Tab", "complete; press again for a list"),
     ("\u{2191} \u{2193}", "previous and next command (also Ctrl-P, Ctrl-N)"),
     ("Ctrl-R", "search the history; Ctrl-G cancels"),
@@ -85,7 +85,8 @@ pub(crate) const LINE_KEYS: [(&str, &str); 16] = texts([
     ("Alt-U L C", "change a word to upper case or lower case, or capitalise it"),
     ("Alt-.", "insert the last word of the previous command"),
     ("Ctrl-C", "interrupt the command, or copy the selection"),
-    ("Ctrl-D", "delete a character, or end the input on an empty line"),
+    ("Ctrl-Z", "suspend the command; fg or bg continues it"),
+    ("Ctrl-D", "delete a character; on an empty line, end the input or log out"),
 ]);
 
 /// Listens on the document for as long as the page lives.

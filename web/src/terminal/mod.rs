@@ -36,6 +36,8 @@ pub(crate) enum TerminalRequest {
     Interrupt {
         typed: String,
     },
+    /// Ctrl-Z.
+    Suspend,
     EndOfInput,
     Clear,
     /// For the live region.

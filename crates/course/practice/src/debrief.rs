@@ -69,6 +69,7 @@ pub fn timeline(
                 Event::Paged
             }
             SessionInput::StepPassed => Event::Resolved,
+            key if key.is_suspend() => continue,
             action @ (SessionInput::Exec { .. } | SessionInput::Act(_)) => {
                 Event::Command(action.command().unwrap_or_default())
             }

@@ -232,6 +232,11 @@ pub enum FromLab {
         call: u64,
         report: crate::LineReport,
     },
+    /// Ctrl-D was pressed at the prompt of a login. The page enters `exit` in its place, so that
+    /// the output has a line, and so that `ctrl-d` in stored sessions keeps its effect.
+    LogOut {
+        host: String,
+    },
     /// A new session of that profile (`3.5`) is wanted in place of this one.
     Profile {
         profile: String,

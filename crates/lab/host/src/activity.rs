@@ -71,7 +71,7 @@ impl ActivityLog {
     pub(crate) fn record_exit(&self, now: Micros, proc: &Proc, status: i32) {
         let inner = &mut *self.inner.borrow_mut();
         let line = proc.command_line();
-        if let (ProcessGroup::Job(pid), 0) = (proc.group, status) {
+        if let (ProcessGroup::Job(pid), 0) = (proc.group(), status) {
             let runs = inner.jobs.entry(pid).or_default();
             runs.push_back((now, line.clone()));
             if runs.len() > JOBS_MAX {

@@ -161,6 +161,7 @@ impl Host {
                     console.interrupt();
                 }
             }
+            HostInput::Suspend => console.suspend(),
             HostInput::EndOfInput => {
                 if self.consoles.is_terminal {
                     keyboard.push_eof();

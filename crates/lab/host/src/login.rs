@@ -102,7 +102,7 @@ async fn run_command(
         depth: 0,
     };
     let pid = process.proc.pid;
-    let group = process.proc.group;
+    let group = process.proc.group();
     let downloads = kernel.extensions().get::<tools::Downloads>();
     if let Some(downloads) = &downloads {
         let visit = visit.clone();

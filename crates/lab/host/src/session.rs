@@ -44,9 +44,13 @@ pub(crate) struct Console {
     /// A command waits for its next line.
     pub(crate) unfinished: Cell<bool>,
     pub(crate) interrupted: Cell<bool>,
+    /// Ctrl-Z, which the shell takes.
+    suspend_request: Rc<Cell<bool>>,
     pub(crate) waker: RefCell<Option<Waker>>,
     /// What the last command gave to a pager.
     paged: RefCell<Option<PagedText>>,
+    /// See [`LineReport::expansion`].
+    expansion: Cell<Option<(String, String)>>,
 }
 
 /// Status of a command that Ctrl-C ended.
@@ -73,8 +77,10 @@ impl Console {
             exec: Cell::new(0),
             unfinished: Cell::new(false),
             interrupted: Cell::new(false),
+            suspend_request: Rc::default(),
             waker: RefCell::default(),
             paged: RefCell::default(),
+            expansion: Cell::default(),
         }
     }
 
@@ -105,13 +111,19 @@ impl Console {
         let group = ProcessGroup::Line(self.exec.get());
         // The terminal signals in no user's name.
         let kernel = self.machine.as_user(posix::User::ROOT);
-        let in_group = |proc: &Rc<Proc>| proc.group == group && proc.handles_interrupt();
+        let in_group = |proc: &Rc<Proc>| proc.group() == group && proc.handles_interrupt();
         let handled = kernel.live_processes().iter().any(in_group);
         let _ = kernel.signal_group(group, SIGINT);
         if !handled {
             self.interrupted.set(true);
             self.wake();
         }
+    }
+
+    /// Ctrl-Z. The shell stops its foreground programs, since it must make a job of them.
+    pub(crate) fn suspend(&self) {
+        self.suspend_request.set(true);
+        self.wake();
     }
 
     /// Hangs up: sends SIGHUP to the foreground group.
@@ -201,6 +213,7 @@ pub(crate) async fn run_batch_loop(mut shell: Shell, console: Rc<Console>) {
 pub(crate) async fn run_terminal_loop(mut shell: Shell, console: Rc<Console>) {
     let machine = &console.machine;
     let mut io = Io::terminal(shell.kernel());
+    shell.set_suspend_request(console.suspend_request.clone());
     loop {
         let (exec, first) = machine.read_command_line().await;
         let Line::Text { text, last } = first else { continue };
@@ -229,7 +242,8 @@ pub(crate) async fn run_terminal_loop(mut shell: Shell, console: Rc<Console>) {
             return visit.end(Ok(Bytes::copy_from_slice(&[code as u8])));
         }
         let hidden_failure = shell.take_untested_failure().filter(|_| code == 0);
-        let report = LineReport { hidden_failure, has_exited: leaves, paged: console.paged.take() };
+        let (paged, expansion) = (console.paged.take(), console.expansion.take());
+        let report = LineReport { hidden_failure, has_exited: leaves, paged, expansion };
         if report != LineReport::default() {
             machine.push_output(HostOutput::LineReport { exec, report });
         }
@@ -263,7 +277,7 @@ async fn read_command(
     line: String,
     mut last: bool,
 ) -> Result<List, i32> {
-    let line = expand_history(shell, io, line).await?;
+    let line = expand_history(shell, console, io, line).await?;
     let mut text = line + "\n";
     loop {
         console.listeners.tips.record_command(&text);
@@ -337,12 +351,18 @@ async fn handle_unexpected_eof(
 }
 
 /// Performs history expansion (`!!` and so on) and echoes the expanded line.
-async fn expand_history(shell: &Shell, io: &Io, line: String) -> Result<String, i32> {
+async fn expand_history(
+    shell: &Shell,
+    console: &Console,
+    io: &Io,
+    line: String,
+) -> Result<String, i32> {
     match shell.expand_history(&line) {
         Ok(None) => Ok(line),
-        Ok(Some(line)) => {
-            let _ = io.write(2, format!("{line}\n").as_bytes()).await;
-            Ok(line)
+        Ok(Some(expanded)) => {
+            let _ = io.write(2, format!("{expanded}\n").as_bytes()).await;
+            console.expansion.set(Some((line, expanded.clone())));
+            Ok(expanded)
         }
         Err(message) => {
             shell.print_error(io, message).await;

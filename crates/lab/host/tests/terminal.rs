@@ -69,12 +69,13 @@ impl Terminal {
     }
 }
 
-/// Enters the lines one by one (`^C` and `^D` are keys) and compares the whole log.
+/// Enters the lines one by one (`^C`, `^D` and `^Z` are keys) and compares the whole log.
 fn check_log(name: &str, lines: &[&str], expected: &str) {
     let mut term = Terminal::new();
     for line in lines {
         match *line {
             "^C" => drop(term.send_input(HostInput::Interrupt)),
+            "^Z" => drop(term.send_input(HostInput::Suspend)),
             "^D" => drop(term.send_input(HostInput::EndOfInput)),
             line => drop(term.enter(line)),
         }
@@ -405,4 +406,68 @@ fn a_long_here_document_is_not_reparsed_for_every_line() {
     let body = "some line of text that is long enough to matter\n".repeat(20_000);
     term.enter(&format!("wc -l <<'E'\n{body}E"));
     assert_eq!(term.take_log(), "1:20000| 1=0");
+}
+
+/// The message about a job that Ctrl-Z has stopped.
+fn stopped(number: u32, command: &str) -> String {
+    format!("|[{number}]+  Stopped                 {command}|")
+}
+
+#[test]
+fn ctrl_z_makes_a_job_of_the_foreground_pipeline_and_the_line_goes_on() {
+    for command in ["sleep 99 2> /dev/null", "sleep 99 | cat", "(sleep 99; echo no)"] {
+        let stopped = stopped(1, command);
+        check_log(
+            command,
+            &[&format!("true && {command}; echo $?"), "^Z", "jobs", "kill %1; wait %1"],
+            &format!("1:{stopped}148| 1=0 2:{} 2=0 3=143", &stopped[1..]),
+        );
+    }
+    check_log(
+        "a loop ends",
+        &["for i in 1 2; do sleep 99; done; echo $i", "^Z"],
+        &format!("1:{}1| 1=0", stopped(1, "sleep 99")),
+    );
+    check_log("the prompt and builtins ignore it", &["^Z", "read; sleep 1", "^Z", "a"], "2>1 1=0");
+}
+
+#[test]
+fn a_stopped_job_makes_no_progress_until_fg_or_bg() {
+    let job = "(sleep 15; echo late; exit 3)";
+    let start = format!("1:{} 1=148 2=0", stopped(1, job));
+    check_log("fg", &[job, "^Z", ":", "fg"], &format!("{start} 3:{job}| 3:late| 3=3"));
+    check_log("bg", &[job, "^Z", ":", "bg"], &format!("{start} 3:[1]+ {job} &| 3=0 3:late|"));
+}
+
+#[test]
+fn ctrl_c_and_ctrl_z_reach_a_job_after_fg() {
+    check_log(
+        "Ctrl-C",
+        &["sleep 999 &", "fg", "^C", "jobs; pgrep sleep"],
+        "1=0 2:sleep 999| 2=130 3=1",
+    );
+    check_log(
+        "the stopped job is the current one",
+        &["sleep 998 & sleep 999 &", "fg %1", "^Z", "sleep 997 & jobs"],
+        &format!(
+            "1=0 2:sleep 998| 2:{} 2=148 3:[1]+  Stopped                 sleep 998|\
+             [2]   Running                 sleep 999 &|[3]-  Running                 sleep 997 &| 3=0",
+            stopped(1, "sleep 998")
+        ),
+    );
+}
+
+#[test]
+fn a_job_reads_the_keyboard_only_in_the_foreground() {
+    let mut term = Terminal::new();
+    let is_reading = |term: &Terminal| term.host.prompts()[0].is_reading;
+    term.enter("cat").send_input(HostInput::Suspend).enter("bg").enter("sleep 25").take_log();
+    assert!(!is_reading(&term));
+    assert_eq!(
+        term.enter("jobs -s").run_for(10_000_000).take_log(),
+        format!("3=0 4:{} 4=0", &stopped(1, "cat")[1..])
+    );
+
+    assert!(is_reading(term.enter("fg")));
+    assert_eq!(term.enter("a").send_input(HostInput::EndOfInput).take_log(), "5:cat| 6>5 5:a| 5=0");
 }

@@ -26,6 +26,11 @@ impl ConsoleTracker {
         last.map_or(began, |(_, console_id)| *console_id)
     }
 
+    /// The console at which a running line was entered.
+    pub(crate) fn origin(&self, exec: u64) -> Option<ConsoleId> {
+        self.origins.get(&exec).copied()
+    }
+
     pub(crate) fn record_line(&mut self, exec: u64, began: ConsoleId) {
         self.origins.insert(exec, began);
     }

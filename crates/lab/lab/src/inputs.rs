@@ -121,6 +121,7 @@ impl Lab {
         let (machine, _) = self.consoles.current_console(began);
 
         match session_input {
+            key if key.is_suspend() => self.send_to_console(began, HostInput::Suspend),
             SessionInput::Act(action) => {
                 let result = self.world.try_act(action);
                 self.process_notices();
@@ -186,7 +187,7 @@ impl Lab {
     /// Enters a line at a console: that of a machine, by its name, or another of its consoles, as in
     /// `controller-0:1`. Output and end come as events with the number returned.
     pub fn try_exec(&mut self, host: &str, line: &str) -> Result<u64, LabError> {
-        self.try_apply(SessionInput::Exec { host: host.into(), line: line.into() })?;
+        self.try_apply(SessionInput::line(host.into(), line.into()))?;
         Ok(self.inputs.lines.len() as u64)
     }
 
@@ -198,6 +199,20 @@ impl Lab {
     /// Ctrl-D on an empty line of a console.
     pub fn end_of_input(&mut self, host: &str) -> Result<(), String> {
         self.apply(SessionInput::EndOfInput { host: host.into() }).map(drop)
+    }
+
+    /// Ctrl-Z at a console.
+    pub fn suspend(&mut self, host: &str) -> Result<(), LabError> {
+        self.try_apply(SessionInput::suspend(host.into())).map(drop)
+    }
+
+    /// Whether the terminal waits for a command in a login of `ssh`, `su` or `sudo -i`.
+    pub(crate) fn is_at_login_prompt(&self, host: &str) -> bool {
+        self.console_named(host).is_ok_and(|began| {
+            let mut running = self.entered_us.keys();
+            self.consoles.current_console(began) != began
+                && !running.any(|exec| self.consoles.origin(*exec) == Some(began))
+        })
     }
 
     /// The editor that [`crate::LabEvent::Edit`] opened was closed; without a text nothing is saved.
@@ -248,6 +263,29 @@ impl Lab {
                 .map(|(i, r)| (*i, *r))
                 .collect(),
             end_us: self.now(),
+        }
+    }
+}
+
+#[cfg(all(test, feature = "host"))]
+mod tests {
+    use crate::{InProcess, Lab, SessionOptions};
+
+    #[test]
+    fn ctrl_d_logs_out_only_at_the_idle_prompt_of_a_login() {
+        let mut session = InProcess::new(Lab::new(SessionOptions::default()).expect("options"));
+        for (line, logs_out) in [
+            ("true", false),
+            ("sudo -i", true),
+            ("read", false),
+            ("text", true),
+            ("echo 'one", false),
+            ("two'", true),
+            ("exit", false),
+        ] {
+            session.lab_mut().exec("client", line).expect("the host");
+            session.run_until(session.lab().now() + 200_000);
+            assert_eq!(session.lab().is_at_login_prompt("client"), logs_out, "after {line}");
         }
     }
 }

@@ -52,9 +52,12 @@ pub trait PageServer {
             ToLab::Input { call, input } => _ = self.handle_input(call, input),
             ToLab::Act { call, action } => self.handle_action(call, &action),
             ToLab::Exec { call, host, line } => {
-                _ = self.handle_input(call, SessionInput::Exec { host, line })
+                _ = self.handle_input(call, SessionInput::line(host, line))
             }
             ToLab::Interrupt { host } => _ = self.handle_input(0, SessionInput::Interrupt { host }),
+            ToLab::EndOfInput { host } if self.session().0.is_at_login_prompt(&host) => {
+                self.send(&FromLab::LogOut { host })
+            }
             ToLab::EndOfInput { host } => {
                 _ = self.handle_input(0, SessionInput::EndOfInput { host })
             }

@@ -20,6 +20,7 @@ fn enter(session: &mut InProcess, lines: &[&str]) -> String {
     for line in lines {
         match *line {
             "^D" => session.lab_mut().end_of_input("client").expect("the host"),
+            "^Z" => session.lab_mut().suspend("client").expect("the host"),
             "^C" => session.lab_mut().interrupt("client").expect("the host"),
             line => drop(session.lab_mut().exec("client", line).expect("the host")),
         }
@@ -80,4 +81,20 @@ fn curl_speaks_to_the_members() {
     assert_eq!(log, "3:HTTP/1.1 405 Method Not Allowed| 3=0", "etcd's handler takes GET only");
     let log = enter(&mut session, &["curl -f localhost:2379/nothing"]);
     assert_eq!(log, "4:curl: (22) The requested URL returned error: 404| 4=22");
+}
+
+#[test]
+fn a_watch_that_ctrl_z_has_stopped_catches_up_after_fg_and_is_replayed() {
+    let mut session = session();
+    let lines = ["etcdctl watch a", "^Z", "etcdctl put a 1", "fg", "^C", "etcdctl put a 2; jobs"];
+    assert_eq!(
+        enter(&mut session, &lines),
+        "1:|[1]+  Stopped                 etcdctl watch a| 1=148 2:OK| 2=0 \
+         3:etcdctl watch a|PUT|a|1| 3=130 4:OK| 4=0"
+    );
+
+    let log = session.lab().log();
+    let mut replayed = InProcess::new(Lab::new(log.options.clone()).expect("options"));
+    assert_eq!(replayed.replay(&log), None);
+    assert_eq!(replayed.lab().results(), session.lab().results());
 }

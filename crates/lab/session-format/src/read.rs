@@ -219,12 +219,13 @@ impl Reader<'_> {
             })
         };
         Ok(match *fields {
-            ["$", line] => SessionInput::Exec { host, line: line.into() },
+            ["$", line] => SessionInput::line(host, line.into()),
             ["action", command] => {
                 SessionInput::Act(parse_action(command).ok_or(DecodeProblem::Newer)?)
             }
             ["ctrl-c"] => SessionInput::Interrupt { host },
             ["ctrl-d"] => SessionInput::EndOfInput { host },
+            ["ctrl-z"] => SessionInput::suspend(host),
             ["editor-close", edit] => {
                 SessionInput::Edited { host, edit: parse_number(edit)?, text: None }
             }

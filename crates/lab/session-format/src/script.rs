@@ -120,6 +120,7 @@ fn group_commands(log: &SessionLog) -> Vec<Command> {
                 commands.push(new("", comment_out(&format!("Uploaded here: {name}"))));
             }
             (SessionInput::Interrupt { .. }, Some(open)) => open.is_interrupted = true,
+            (key, Some(open)) if key.is_suspend() => open.is_interrupted = true,
             (SessionInput::EndOfInput { .. }, None) => {
                 commands.push(new(terminal, "logout".into()))
             }

@@ -11,7 +11,7 @@ use session_input::{Action, DiskFault, MachineOptions, ProcessAction, SessionOpt
 use session_input::{LineResult, Moment, RecordedInput, SessionInput, SessionLog};
 
 fn arbitrary_input() -> impl Strategy<Value = SessionInput> {
-    (0..17, 0..3usize, vec(any::<char>(), 0..20), any::<u64>()).prop_map(
+    (0..18, 0..3usize, vec(any::<char>(), 0..20), any::<u64>()).prop_map(
         |(kind, host, text, edit)| {
             let host = ["client", "client:1", "node01"][host].to_string();
             let text = String::from_iter(text);
@@ -42,6 +42,7 @@ fn arbitrary_input() -> impl Strategy<Value = SessionInput> {
                 12 => SessionInput::Upload { host, name, content: None },
                 13 => SessionInput::StepBegins { id: text },
                 14 => SessionInput::StepPassed,
+                15 => SessionInput::suspend(host),
                 _ => SessionInput::Exec { host, line: text },
             }
         },

@@ -2,7 +2,7 @@
 //! through `kubectl exec -it`.
 //!
 //! It reads byte by byte, so that input after a command is left for that command. It has no history
-//! or line editor, and Ctrl-C ends the shell together with the running command.
+//! or line editor, and Ctrl-C and Ctrl-Z act on the shell together with the running command.
 
 use posix::{Fd, Io, Process};
 
@@ -32,7 +32,7 @@ pub(crate) async fn run(shell: Shell, process: &Process) -> i32 {
     loop {
         let run = match read_command(&shell, &stdin, io, &prompt).await {
             UserInput::Command(list) => {
-                shell.begin_line(shell.group);
+                shell.begin_line(shell.group());
                 shell.depth = depth;
                 shell.run_list(&list, io).await
             }
@@ -52,7 +52,7 @@ async fn read_command(shell: &Shell, stdin: &Fd, io: &Io, prompt: &str) -> UserI
     let mut prompt = prompt;
     loop {
         let _ = io.write(2, prompt.as_bytes()).await;
-        let line = read_line(stdin).await;
+        let line = read_line(shell, stdin).await;
         text.push_str(&posix::encode_lossless(&line));
         let is_end = line.last() != Some(&b'\n');
         match shell.parse_interactive(&text) {
@@ -73,10 +73,10 @@ async fn read_command(shell: &Shell, stdin: &Fd, io: &Io, prompt: &str) -> UserI
 }
 
 /// Reads a line, including its newline if it has one.
-async fn read_line(stdin: &Fd) -> Vec<u8> {
+async fn read_line(shell: &Shell, stdin: &Fd) -> Vec<u8> {
     let mut line = Vec::new();
     while line.last() != Some(&b'\n') {
-        match stdin.read(1).await.first() {
+        match shell.proc.read(stdin, 1).await.first() {
             Some(byte) => line.push(*byte),
             None => break,
         }

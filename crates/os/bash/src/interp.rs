@@ -4,8 +4,10 @@
 //! kills its foreground processes; background jobs keep running.
 
 mod compound;
+mod job_control;
 mod simple;
 
+use std::cell::RefCell;
 use std::future::Future;
 use std::pin::{Pin, pin};
 use std::rc::Rc;
@@ -13,7 +15,8 @@ use std::task::Poll;
 
 use executor::{TaskId, pipe};
 use posix::{
-    Fd, Io, Kernel, Process, ProcessEnd, ProcessGroup, SIGINT, SIGTERM, limits, path, pattern,
+    Fd, Io, Kernel, Process, ProcessEnd, ProcessGroup, SIGINT, SIGTERM, SIGTSTP, limits, path,
+    pattern,
 };
 
 use crate::arith::ERROR_TOKEN;
@@ -29,6 +32,9 @@ use crate::{builtins, quote, redirect};
 pub(crate) const PIPE_BYTES: usize = 1 << 16;
 
 type RunFuture<'a> = Pin<Box<dyn Future<Output = RunResult> + 'a>>;
+
+/// The processes that a shell waits for. Dropping it kills them.
+type Work = posix::LocalFuture<'static, ProcessEnd>;
 
 /// A subshell's task, which is killed when this handle is dropped.
 pub(crate) struct Child {
@@ -163,12 +169,13 @@ impl Shell {
     }
 
     fn spawn_background(&mut self, and_or: Rc<AndOr>, io: &Io) {
-        let number = self.jobs.iter().map(|job| job.number).max().unwrap_or(0) + 1;
+        let number = self.next_job_number();
         let shell = self.job_shell();
         let job = Job::new(number, shell.proc.pid, and_or.text.clone());
         spawn(shell, SubshellBody::AndOr(and_or), io.with_fd(0, Fd::Null), job.clone());
         self.last_background = Some(job.pid);
-        self.jobs.push(job);
+        let suspended = self.jobs.iter().position(|job| job.is_suspended.get());
+        self.jobs.insert(suspended.unwrap_or(self.jobs.len()), job);
         // Like bash, remember only as many finished jobs as there can be processes.
         if self.jobs.len() + self.finished_jobs.len() > limits::PROCESSES.max
             && self.finished_jobs.pop_first().is_none()
@@ -214,6 +221,7 @@ impl Shell {
         let began_us = self.kernel.now_us();
         // A timed command cannot replace the shell, which must print the time afterwards.
         self.exec &= pipeline.timed.is_none();
+        self.pipeline_text = pipeline.text.clone();
         let status = match pipeline.commands.as_slice() {
             [] => 0,
             [command] => {
@@ -261,16 +269,24 @@ impl Shell {
             children.push(spawn_child(self.subshell(), work, child_io));
         }
         drop(stdin);
-        let mut ends = Vec::new();
-        let all = async {
-            for child in children {
-                ends.push(child.wait().await);
+        let ends = Rc::new(RefCell::new(Vec::new()));
+        let all = {
+            let ends = ends.clone();
+            async move {
+                let mut last = ProcessEnd::Status(0);
+                for child in children {
+                    last = child.wait().await;
+                    ends.borrow_mut().push(last);
+                }
+                last
             }
-            ends.last().copied().unwrap_or(ProcessEnd::Status(0))
         };
-        let end = self.proc.wait_foreground(all).await;
+        let proc = self.proc.clone();
+        let end = proc.wait_foreground(self.wait_or_suspend(Box::pin(all), None)).await;
         let status = self.handle_foreground_exit(end).await?;
-        let statuses: Vec<i32> = ends.into_iter().map(ProcessEnd::status).collect();
+        let mut statuses: Vec<i32> = ends.take().into_iter().map(ProcessEnd::status).collect();
+        // The elements that Ctrl-Z has stopped.
+        statuses.resize(commands.len(), status);
         self.set_pipestatus(&statuses);
         if self.options.has(PIPEFAIL) {
             Ok(statuses.into_iter().rev().find(|status| *status != 0).unwrap_or(0))
@@ -291,11 +307,14 @@ impl Shell {
     }
 
     /// The status of a program that ran in the foreground. If Ctrl-C ended it, it ends the shell
-    /// too, or the console's line.
+    /// too, or the console's line. Ctrl-Z ends the loops around it.
     async fn handle_foreground_exit(&self, end: ProcessEnd) -> RunResult {
+        if end == ProcessEnd::Signal(SIGTSTP) && self.loop_depth > 0 {
+            return Err(Flow::Break(self.loop_depth));
+        }
         let interrupted = self.proc.take_deferred_sigint();
         if end == ProcessEnd::Signal(SIGINT) {
-            if self.proc.group == ProcessGroup::Console {
+            if self.proc.group() == ProcessGroup::Console {
                 return Err(Flow::Fatal(end.status()));
             }
             if interrupted {
@@ -307,31 +326,37 @@ impl Shell {
 
     /// Waits for a foreground program. Returns early on a fatal signal if the shell has an EXIT
     /// trap to run.
-    async fn wait_for_program(&self, program: impl Future<Output = ProcessEnd>) -> ProcessEnd {
-        let mut program = pin!(program);
-        let mut signal = pin!(self.proc.until_trapped());
+    async fn wait_for_program(&mut self, program: Work, can_suspend: bool) -> RunResult {
+        let proc = self.proc.clone();
         let has_exit_trap = self.traps.contains_key(&crate::traps::EXIT);
-        std::future::poll_fn(|cx| {
-            if let Poll::Ready(end) = program.as_mut().poll(cx) {
-                return Poll::Ready(end);
-            }
-            let number = if has_exit_trap && signal.as_mut().poll(cx).is_ready() {
-                self.proc.peek_trapped()
-            } else {
-                None
-            };
-            match number.filter(|number| !self.traps.contains_key(number)) {
-                Some(number) => Poll::Ready(ProcessEnd::Signal(number)),
-                None => Poll::Pending,
-            }
-        })
-        .await
+        let trapped = Vec::from_iter(self.traps.keys().copied());
+        let end = {
+            let mut program = pin!(async {
+                if can_suspend { self.wait_or_suspend(program, None).await } else { program.await }
+            });
+            let mut signal = pin!(proc.until_trapped());
+            let wait = std::future::poll_fn(|cx| {
+                if let Poll::Ready(end) = program.as_mut().poll(cx) {
+                    return Poll::Ready(end);
+                }
+                let number = if has_exit_trap && signal.as_mut().poll(cx).is_ready() {
+                    proc.peek_trapped()
+                } else {
+                    None
+                };
+                match number.filter(|number| !trapped.contains(number)) {
+                    Some(number) => Poll::Ready(ProcessEnd::Signal(number)),
+                    None => Poll::Pending,
+                }
+            });
+            proc.wait_foreground(wait).await
+        };
+        self.handle_foreground_exit(end).await
     }
 
-    /// Waits for a subshell in the foreground.
-    pub(crate) async fn wait_for_subshell(&self, child: Child) -> RunResult {
-        let end = self.proc.wait_foreground(self.wait_for_program(child.wait())).await;
-        self.handle_foreground_exit(end).await
+    /// Waits for a command substitution, which ignores Ctrl-Z.
+    pub(crate) async fn wait_for_subshell(&mut self, child: Child) -> RunResult {
+        self.wait_for_program(Box::pin(child.wait()), false).await
     }
 
     pub(crate) fn run_command<'a>(&'a mut self, command: &'a Command, io: &'a Io) -> RunFuture<'a> {

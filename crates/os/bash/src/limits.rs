@@ -42,7 +42,7 @@ impl Shell {
         is_background: bool,
         io: &Io,
     ) -> Result<(), Flow> {
-        let has_reserve = !is_background && matches!(self.group, ProcessGroup::Line(_));
+        let has_reserve = !is_background && matches!(self.group(), ProcessGroup::Line(_));
         let reserved = if has_reserve { RESERVED_PROCESSES } else { 0 };
         let processes = (self.kernel.live_processes().len() + count).saturating_sub(reserved);
         let copies = count - usize::from(has_reserve);
@@ -52,7 +52,7 @@ impl Shell {
         self.print_error(io, format!("fork: Resource temporarily unavailable: {error}")).await;
         self.kernel.sleep_us(FORK_FAILURE_US).await;
         Err(match self.abort_flow() {
-            Flow::Abort(_) if self.proc.group == ProcessGroup::Console => {
+            Flow::Abort(_) if self.proc.group() == ProcessGroup::Console => {
                 Flow::Abort(STATUS_FORK_FAILED)
             }
             _ => Flow::Exit(STATUS_FORK_FAILED),

@@ -62,12 +62,17 @@ pub struct Shell {
     pub(crate) pid: u32,
     /// The process that this shell is.
     pub(crate) proc: Rc<Proc>,
-    /// The group of the processes that it starts in its foreground.
-    pub(crate) group: ProcessGroup,
+    /// The group of the console's current line.
+    line_group: ProcessGroup,
+    /// The text of the running pipeline, for the job that Ctrl-Z makes of it.
+    pub(crate) pipeline_text: Rc<str>,
+    /// The terminal sets this at Ctrl-Z.
+    pub(crate) suspend_request: Rc<Cell<bool>>,
     /// Run the next program in the shell's own process, as bash does for the last command.
     pub(crate) exec: bool,
     /// `$!`.
     pub(crate) last_background: Option<u32>,
+    /// The current job, `%+`, is the last.
     pub(crate) jobs: Vec<Rc<Job>>,
     /// Jobs of the shell around a subshell: it may list them, but they are not its children.
     pub(crate) outer_jobs: Vec<Rc<Job>>,
@@ -138,6 +143,8 @@ pub(crate) struct Job {
     pub(crate) pid: u32,
     pub(crate) text: String,
     pub(crate) end: Cell<Option<ProcessEnd>>,
+    /// Ctrl-Z has stopped it, which keeps it the current job when others start.
+    pub(crate) is_suspended: Cell<bool>,
     wakers: RefCell<Vec<Waker>>,
 }
 
@@ -145,7 +152,7 @@ impl Job {
     pub(crate) fn new(number: u32, pid: u32, text: String) -> Rc<Job> {
         let end = Cell::new(None);
         let wakers = RefCell::default();
-        Rc::new(Job { number, pid, text, end, wakers })
+        Rc::new(Job { number, pid, text, end, is_suspended: Cell::new(false), wakers })
     }
 
     /// Records how the job ended. Only the first call has an effect.
@@ -183,7 +190,9 @@ impl Shell {
             user: process.user,
             status: 0,
             pid: process.proc.pid,
-            group: process.proc.group,
+            line_group: process.proc.group(),
+            pipeline_text: "".into(),
+            suspend_request: Rc::default(),
             proc: process.proc.clone(),
             exec: false,
             last_background: None,
@@ -240,6 +249,14 @@ impl Shell {
         shell
     }
 
+    /// The group of the processes that it starts in its foreground.
+    pub(crate) fn group(&self) -> ProcessGroup {
+        match self.proc.group() {
+            ProcessGroup::Console => self.line_group,
+            own => own,
+        }
+    }
+
     pub(crate) fn ifs(&self) -> &str {
         self.var("IFS").unwrap_or(" \t\n")
     }
@@ -254,7 +271,7 @@ impl Shell {
         let proc = if self.exec {
             self.proc.clone()
         } else {
-            self.kernel.add_process(self.proc.pid, Some(self.group))
+            self.kernel.add_process(self.proc.pid, Some(self.group()))
         };
         self.proc
             .ignored_signals()
@@ -288,7 +305,7 @@ impl Shell {
 
     /// A copy for `( )`, pipelines and `$( )`, as a process of this shell's group.
     pub(crate) fn subshell(&self) -> Shell {
-        self.fork(Some(self.group))
+        self.fork(Some(self.group()))
     }
 
     /// A copy for a background job, as the leader of a new process group.
@@ -301,7 +318,6 @@ impl Shell {
     fn fork(&self, group: Option<ProcessGroup>) -> Shell {
         let mut shell = self.clone();
         shell.proc = self.kernel.add_process(self.proc.pid, group);
-        shell.group = shell.proc.group;
         for number in self.proc.ignored_signals() {
             shell.proc.set_disposition(number, Some(Disposition::Ignored));
         }
@@ -325,9 +341,14 @@ impl Shell {
         self
     }
 
+    /// Enables Ctrl-Z. At that key, the terminal sets the flag and wakes the shell's task.
+    pub fn set_suspend_request(&mut self, flag: Rc<Cell<bool>>) {
+        self.suspend_request = flag;
+    }
+
     /// Starts a new line, whose programs run in `group`.
     pub fn begin_line(&mut self, group: ProcessGroup) {
-        self.group = group;
+        self.line_group = group;
         self.depth = 0;
         // Reset any state that an interrupted line left behind.
         (self.is_status_tested, self.eval_depth, self.loop_depth, self.source_depth) =
@@ -357,8 +378,8 @@ impl Shell {
         self.history.borrow_mut().add(text);
     }
 
-    /// Applies history expansion, such as `!!`; `None` if the line has none. The error is the event
-    /// that was not found.
+    /// Applies history expansion, such as `!!`; `None` if the line has none. The error is bash's
+    /// message.
     pub fn expand_history(&self, line: &str) -> Result<Option<String>, String> {
         if self.options.has(HISTEXPAND) { self.history.borrow().expand(line) } else { Ok(None) }
     }

@@ -150,7 +150,7 @@ impl Machine {
             .shared
             .process_table
             .get(self.pid)
-            .is_some_and(|proc| proc.group == ProcessGroup::Line(exec))
+            .is_some_and(|proc| proc.group() == ProcessGroup::Line(exec))
         {
             self.push_output(HostOutput::LineCall { exec, call });
         }

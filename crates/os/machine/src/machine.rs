@@ -254,6 +254,7 @@ impl Machine {
             | HostInput::Exec { .. }
             | HostInput::Upload { .. }
             | HostInput::Interrupt
+            | HostInput::Suspend
             | HostInput::EndOfInput
             | HostInput::Facts { .. }
             | HostInput::At { .. } => {}

@@ -4,12 +4,13 @@
 //! type-ahead, and a pasted block feeds the programs that it starts. As in a real terminal, a read
 //! returns at most one line, Ctrl-C discards unread input, and Ctrl-D is end of file for one read.
 //!
-//! Background jobs read end of file, whereas a real terminal stops them with SIGTTIN. Left out: raw
+//! Jobs started with `&` read end of file, whereas a real terminal stops them with SIGTTIN. Left out: raw
 //! mode, echo control (the page shows the input), and the limit of 4096 bytes per line.
 
 use posix::limits::{CONSOLE_OUTPUT, TERMINAL_OUTPUT};
 use std::cell::{Cell, RefCell};
 use std::collections::VecDeque;
+use std::rc::Rc;
 use std::task::{Context, Poll, Waker};
 
 use actor::HostOutput;
@@ -51,8 +52,9 @@ pub struct Keyboard {
     rest: RefCell<Vec<u8>>,
     /// The exec whose command runs in the foreground; 0 while the prompt reads.
     running: Cell<u64>,
-    /// Programs that wait for a line now.
-    readers: Cell<u32>,
+    /// Each read that waits for a line holds a copy. Every command starts a new count, which leaves
+    /// out the reads of stopped jobs.
+    readers: RefCell<Rc<()>>,
     wakers: RefCell<Vec<Waker>>,
 }
 
@@ -101,12 +103,13 @@ impl Keyboard {
 
     /// A program waits for a line.
     pub fn has_reader(&self) -> bool {
-        self.readers.get() > 0
+        Rc::strong_count(&self.readers.borrow()) > 1
     }
 
     /// Directs input to the programs of `exec`, or to the prompt if it is 0.
     pub fn set_foreground(&self, exec: u64) {
         self.rest.borrow_mut().clear();
+        self.readers.take();
         self.running.set(exec);
     }
 
@@ -244,7 +247,7 @@ impl Machine {
 
     async fn read_keyboard(&self, max_bytes: usize) -> Vec<u8> {
         let keyboard = self.keyboard();
-        let _reading = ReaderGuard::new(keyboard);
+        let reading = Cell::new(None);
         if keyboard.is_empty() && keyboard.rest.borrow().is_empty() {
             let exec = keyboard.running.get();
             let hint = self.console_state.observer.on_input_wait(exec);
@@ -252,6 +255,7 @@ impl Machine {
                 .for_each(|text| self.push_output(HostOutput::Hint { exec, tip: text.into() }));
         }
         std::future::poll_fn(|cx| {
+            reading.set(Some(keyboard.readers.borrow().clone()));
             if keyboard.rest.borrow().is_empty() {
                 let running = keyboard.running.get();
                 if running == 0 {
@@ -271,21 +275,5 @@ impl Machine {
             Poll::Ready(rest.drain(..count).collect())
         })
         .await
-    }
-}
-
-/// Counts a reader for as long as it reads.
-struct ReaderGuard<'a>(&'a Keyboard);
-
-impl<'a> ReaderGuard<'a> {
-    fn new(keyboard: &'a Keyboard) -> Self {
-        keyboard.readers.set(keyboard.readers.get() + 1);
-        ReaderGuard(keyboard)
-    }
-}
-
-impl Drop for ReaderGuard<'_> {
-    fn drop(&mut self) {
-        self.0.readers.set(self.0.readers.get().saturating_sub(1));
     }
 }

@@ -68,7 +68,7 @@ impl Process {
 
     /// Creates a child process with other arguments. It inherits everything else.
     pub fn child<W: Into<ByteString>>(&self, words: impl IntoIterator<Item = W>) -> Process {
-        let proc = self.kernel.add_process(self.proc.pid, Some(self.proc.group));
+        let proc = self.kernel.add_process(self.proc.pid, Some(self.proc.group()));
         let args = words.into_iter().map(Into::into).collect();
         Process { args, proc, depth: self.depth + 1, ..self.clone() }
     }

@@ -58,7 +58,10 @@ impl Reader {
         {
             owner.kernel.sleep_us(1_000).await;
         }
-        self.fd.read(CHUNK_BYTES).await
+        match &self.owner {
+            Some(owner) => owner.proc.read(&self.fd, CHUNK_BYTES).await,
+            None => self.fd.read(CHUNK_BYTES).await,
+        }
     }
 
     /// Kills the process if `held_bytes` of this input are more than it may hold. A regular file

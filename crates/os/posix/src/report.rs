@@ -96,6 +96,6 @@ impl Process {
             outcome,
             is_shown: self.io.get(2).as_ref().is_some_and(Fd::is_terminal),
         };
-        Reports::add(&*self.kernel, self.proc.group, report);
+        Reports::add(&*self.kernel, self.proc.group(), report);
     }
 }

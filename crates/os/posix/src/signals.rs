@@ -10,7 +10,7 @@
 //! Stopping a process suspends its threads ([`Proc::run_thread`]) and its etcd members. Unlike on
 //! Linux, it also suspends its foreground children.
 //!
-//! Left out: sessions, orphaned groups, core dumps, Ctrl-Z and real-time signals.
+//! Left out: sessions, orphaned groups, core dumps and real-time signals.
 
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, VecDeque};
@@ -22,6 +22,7 @@ use std::task::{Context, Poll, Waker};
 use crate::bytes::{ByteString, join_words};
 use crate::files::{FileRef, FsError, NO_SUCH_PROCESS, NOT_PERMITTED};
 use crate::future::LocalFuture;
+use crate::io::Fd;
 use crate::path::file_name;
 use crate::process::{Env, Process};
 use crate::user::User;
@@ -33,6 +34,7 @@ pub const SIGPIPE: i32 = 13;
 pub const SIGTERM: i32 = 15;
 pub const SIGCONT: i32 = 18;
 pub const SIGSTOP: i32 = 19;
+pub const SIGTSTP: i32 = 20;
 
 /// Names of signals, in the order of their numbers.
 pub const SIGNALS: [(&str, i32); 31] = [
@@ -55,7 +57,7 @@ pub const SIGNALS: [(&str, i32); 31] = [
     ("CHLD", 17),
     ("CONT", SIGCONT),
     ("STOP", SIGSTOP),
-    ("TSTP", 20),
+    ("TSTP", SIGTSTP),
     ("TTIN", 21),
     ("TTOU", 22),
     ("URG", 23),
@@ -149,7 +151,13 @@ pub trait Processes {
 
     /// Sends a signal to all processes of a group.
     fn signal_group(&self, group: ProcessGroup, number: i32) -> Result<(), FsError> {
-        self.signal_matching(&|proc| proc.group == group, number)
+        self.signal_matching(&|proc| proc.group() == group, number)
+    }
+
+    /// Moves all processes of a group, as job control does between foreground and background.
+    fn move_group(&self, from: ProcessGroup, to: ProcessGroup) {
+        let members = self.live_processes().into_iter().filter(|proc| proc.group() == from);
+        members.for_each(|proc| proc.group.set(to));
     }
 
     /// Like `kill(2)`: only root may signal another user's process, and the call succeeds if any
@@ -185,7 +193,7 @@ pub trait Processes {
 pub struct Proc {
     pub pid: u32,
     pub parent: u32,
-    pub group: ProcessGroup,
+    group: Cell<ProcessGroup>,
     /// Wall clock, microseconds since 1970.
     pub started_us: u64,
     user: Cell<User>,
@@ -227,7 +235,7 @@ impl Proc {
         Proc {
             pid,
             parent,
-            group,
+            group: Cell::new(group),
             started_us,
             user: Cell::new(user),
             argv: RefCell::new(vec!["bash".into()]),
@@ -281,6 +289,24 @@ impl Proc {
 
     pub fn runs_file(&self, file: &FileRef) -> bool {
         self.program.borrow().as_ref().is_some_and(|own| Rc::ptr_eq(own, file))
+    }
+
+    pub fn group(&self) -> ProcessGroup {
+        self.group.get()
+    }
+
+    /// Reads from a descriptor. A background job that reads the keyboard is stopped until `fg`, so
+    /// that it takes no line from the foreground.
+    pub async fn read(&self, fd: &Fd, max_bytes: usize) -> Vec<u8> {
+        let mut read = std::pin::pin!(fd.read(max_bytes));
+        std::future::poll_fn(|cx| match (fd, self.group()) {
+            (Fd::Keyboard(kernel), job @ ProcessGroup::Job(_)) => {
+                let _ = kernel.as_user(User::ROOT).signal_group(job, SIGSTOP);
+                Poll::Pending
+            }
+            _ => read.as_mut().poll(cx),
+        })
+        .await
     }
 
     pub fn user(&self) -> User {
@@ -346,7 +372,7 @@ impl Proc {
             _ if trap == Some(Disposition::Ignored) => return,
             _ if trap == Some(Disposition::Caught) => self.trapped.borrow_mut().push_back(number),
             // A console's shell ignores fatal signals.
-            _ if self.group == ProcessGroup::Console => return,
+            _ if self.group() == ProcessGroup::Console => return,
             SIGSTOP..=22 => self.set_stopped_and_notify(true),
             _ if IGNORED.contains(&number) => return,
             SIGINT | SIGTERM if handled => self.caught.borrow_mut().push_back(number),

@@ -413,7 +413,7 @@ impl Manager {
         // A parent has a smaller pid than its children, so one pass finds all.
         all.retain(|proc| {
             let is_related = |pid: &u32| {
-                [proc.pid, proc.parent].contains(pid) || proc.group == ProcessGroup::Job(*pid)
+                [proc.pid, proc.parent].contains(pid) || proc.group() == ProcessGroup::Job(*pid)
             };
             let is_own = pids.iter().any(is_related);
             pids.extend(is_own.then_some(proc.pid));

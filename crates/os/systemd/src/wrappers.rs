@@ -56,7 +56,7 @@ pub(crate) async fn reboot_machine(process: &Process) -> ToolResult {
         return fail(process, 1, "Call to Reboot failed: Access denied").await;
     }
     let manager = Manager::for_machine(&*process.kernel);
-    let line = Some(process.proc.group).filter(|group| matches!(group, ProcessGroup::Line(_)));
+    let line = Some(process.proc.group()).filter(|group| matches!(group, ProcessGroup::Line(_)));
     manager.reboot(line);
     if line.is_some() {
         manager.wait_until(NEVER, &|| !manager.is_rebooting.get()).await;

@@ -42,7 +42,7 @@ impl Downloads {
 pub(crate) fn send(process: &Process, name: String, content: Bytes) -> Result<(), &'static str> {
     const NO_TERMINAL: &str = "only a foreground command in a terminal can download files";
     let downloads = process.kernel.extensions().get::<Downloads>().ok_or(NO_TERMINAL)?;
-    match process.proc.group {
+    match process.proc.group() {
         ProcessGroup::Line(exec) => (downloads.to_user)(exec, name, content),
         group => {
             let remote = downloads.remote.borrow();

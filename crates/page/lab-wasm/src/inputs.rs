@@ -25,6 +25,7 @@ impl Conductor {
         self.transcript.push(entry);
         if let (SessionInput::Act(_) | SessionInput::Exec { .. }, Applied::Done(_)) =
             (&new_input, &applied)
+            && !new_input.is_suspend()
         {
             let call = REPLAYED_CALL_MIN + u64::from(index);
             self.transcript

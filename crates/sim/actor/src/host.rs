@@ -265,6 +265,8 @@ pub enum HostInput {
     Upload { exec: u64, name: String, content: Option<Bytes> },
     /// Answer to a [`HostOutput::Manual`] with these words, which ask for an explanation.
     Facts { call: u64, words: Vec<String>, facts: Bytes },
+    /// Ctrl-Z: stops the programs in the foreground, which become a job.
+    Suspend,
 }
 
 /// An output of a host.

@@ -10,6 +10,8 @@ pub struct LineReport {
     /// `exit` or `set -e` ended the shell, so a script would not go on.
     pub has_exited: bool,
     pub paged: Option<PagedText>,
+    /// The command's first line before and after history expansion, if that changed it.
+    pub expansion: Option<(String, String)>,
 }
 
 /// What `less` or `more` has printed to the terminal. They never wait, so the page does the paging.

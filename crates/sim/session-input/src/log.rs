@@ -127,10 +127,32 @@ pub enum SessionInput {
     StepPassed,
 }
 
+/// The character that a terminal receives for Ctrl-Z.
+const SUSPEND_CHARACTER: &str = "\u{1a}";
+
 impl SessionInput {
+    /// Ctrl-Z. This enum cannot grow, so the key is entered as its control character.
+    pub fn suspend(host: String) -> SessionInput {
+        SessionInput::Exec { host, line: SUSPEND_CHARACTER.into() }
+    }
+
+    /// A line for a terminal. One that would be mistaken for Ctrl-Z gets its optional newline.
+    pub fn line(host: String, line: String) -> SessionInput {
+        SessionInput::Exec {
+            host,
+            line: if line == SUSPEND_CHARACTER { line + "\n" } else { line },
+        }
+    }
+
+    /// Whether this is [`SessionInput::suspend`], which is a key and starts no line.
+    pub fn is_suspend(&self) -> bool {
+        matches!(self, SessionInput::Exec { line, .. } if line == SUSPEND_CHARACTER)
+    }
+
     /// The equivalent command line, for inputs that have one.
     pub fn command(&self) -> Option<String> {
         match self {
+            _ if self.is_suspend() => None,
             SessionInput::Act(action) => Some(action.as_command()),
             SessionInput::Exec { line, .. } | SessionInput::HiddenExec { line, .. } => {
                 Some(line.clone())

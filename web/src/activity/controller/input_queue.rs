@@ -41,6 +41,9 @@ pub(crate) enum Input {
     Interrupt {
         host: String,
     },
+    Suspend {
+        host: String,
+    },
     EndOfFile {
         host: String,
     },
@@ -162,6 +165,7 @@ pub(crate) fn queued_commands(controller: &Controller) -> Vec<String> {
             Input::Action(action) => action.as_command(),
             Input::Upload { name, .. } => crate::terminal::console::format_upload_line(name),
             Input::Interrupt { .. } => frame::CTRL_C.into(),
+            Input::Suspend { .. } => "^Z".into(),
             Input::EndOfFile { .. } => frame::CTRL_D.into(),
             Input::Seek { .. } | Input::StepBack { .. } | Input::ResumeAfterSeek => {
                 return None;

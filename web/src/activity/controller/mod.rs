@@ -336,6 +336,10 @@ impl Controller {
             }
             Input::ResumeAfterSeek => resume_after_seek(self),
             Input::Interrupt { host } => self.connection.send(&ToLab::Interrupt { host }),
+            Input::Suspend { host } => self.connection.send(&ToLab::Input {
+                call: 0,
+                input: frame::session::SessionInput::suspend(host),
+            }),
             Input::EndOfFile { host } => self.connection.send(&ToLab::EndOfInput { host }),
         }
         Deferred::new()
@@ -411,6 +415,15 @@ impl Controller {
         }
         submit_input(self, Input::Interrupt { host: host.into() });
         if is_by_user {
+            submit_input(self, Input::ResumeAfterSeek);
+        }
+    }
+
+    /// Ctrl-Z in the active terminal. At the prompt it does nothing.
+    pub(crate) fn suspend(self: &Rc<Self>, host: &str) {
+        if self.state().terminal.console.can_suspend() {
+            self.dispatch(TerminalEvent::Suspended);
+            submit_input(self, Input::Suspend { host: host.into() });
             submit_input(self, Input::ResumeAfterSeek);
         }
     }
@@ -499,6 +512,9 @@ impl Controller {
             FromLab::Profile { profile } => Some(profile.clone()),
             _ => None,
         };
+        if let FromLab::LogOut { host } = &message {
+            self.exec(host, "exit".into());
+        }
         if let FromLab::Download { name, content } = &message
             && crate::activity::library::course::allows_download(self, name)
         {

@@ -142,6 +142,7 @@ impl TerminalOwner for Controller {
                 change_settings(&self, Settings { text_size, ..settings })
             }
             TerminalRequest::Interrupt { typed } => self.interrupt(&host, Some(typed)),
+            TerminalRequest::Suspend => self.suspend(&host),
             TerminalRequest::EndOfInput => self.send_eof(&host),
             TerminalRequest::Clear => self.dispatch(TerminalEvent::ClearConsole),
             TerminalRequest::Announce(text) => self.dispatch(TerminalEvent::Announce(text)),

@@ -56,6 +56,7 @@ impl Settlement {
             | FromLab::LineReport { .. }
             | FromLab::Board { .. }
             | FromLab::Profile { .. }
+            | FromLab::LogOut { .. }
             | FromLab::Completed { .. }
             | FromLab::Looked { .. }
             | FromLab::Judged { .. }

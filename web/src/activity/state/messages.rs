@@ -48,8 +48,12 @@ impl State {
                 self.confirm_history(call);
             }
             FromLab::Taken { call, by } => {
+                if self.console_for_call(call).lines_before(call).is_some() {
+                    self.confirm_history(call);
+                }
                 self.console_for_call(call).mark_read_as_input(call, by);
-                self.terminal.pending_history.retain(|(of, _)| *of != call); self.collect_commands();
+                self.terminal.pending_history.retain(|(of, _)| *of != call);
+                self.collect_commands();
             }
             FromLab::Edit { call, edit, path, text } => self.open_editor(call, edit, path, text),
             FromLab::Editor { call, edit, event } => {
@@ -58,7 +62,10 @@ impl State {
             // A tip could answer a look-up.
             FromLab::Hint { .. } if self.activities.drill.hides_answer() => {}
             FromLab::Hint { call, tip } => self.console_for_call(call).add_tip(call, tip),
-            FromLab::LineReport { call, report } => self.receive_line_report(call, report),
+            FromLab::LineReport { call, report } => {
+                report.expansion.iter().for_each(|it| self.expand_in_history(call, it));
+                self.receive_line_report(call, report)
+            }
             FromLab::Completed { call, completion } => {
                 self.terminal.completion_reply = Some(Rc::new((call, completion)));
             }
@@ -80,6 +87,7 @@ impl State {
             | FromLab::Measured { .. }
             | FromLab::Workers { .. }
             | FromLab::Profile { .. }
+            | FromLab::LogOut { .. }
             | FromLab::Judged { .. }
             // Replies to queries whose session has ended.
 | FromLab::Looked { .. }
@@ -104,9 +112,10 @@ impl State {
         self.collect_commands();
     }
 
-    /// Adds a line to the history, or defers that if a running command may read it as input.
+    /// Adds a line to the history, or defers that if it may be a command's input or its next
+    /// line.
     pub(crate) fn add_to_history(&mut self, call: u64, line: &str) {
-        if self.terminal.console.running_count() == 0 || self.terminal.console.is_continuing() {
+        if self.terminal.console.running_count() == 0 {
             Rc::make_mut(&mut self.page.history).push(line);
         } else {
             self.terminal.pending_history.push((call, line.to_owned()));
@@ -116,7 +125,21 @@ impl State {
     fn confirm_history(&mut self, call: u64) {
         if let Some(at) = self.terminal.pending_history.iter().position(|(of, _)| *of == call) {
             let (_, line) = self.terminal.pending_history.remove(at);
-            Rc::make_mut(&mut self.page.history).push(&line);
+            let before = self.console_for_call(call).lines_before(call);
+            let history = Rc::make_mut(&mut self.page.history);
+            match before {
+                Some(before) => history.replace(&before, &format!("{before}\n{line}")),
+                None => history.push(&line),
+            }
+        }
+    }
+
+    /// As in bash, the history holds the words that `!$` stood for, which later commands change.
+    fn expand_in_history(&mut self, call: u64, (typed, expanded): &(String, String)) {
+        self.confirm_history(call);
+        if let Some(newest) = self.page.history.nth_newest(1).map(String::from) {
+            let line = newest.replacen(typed, expanded, 1);
+            Rc::make_mut(&mut self.page.history).replace(&newest, &line);
         }
     }
 

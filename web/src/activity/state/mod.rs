@@ -336,8 +336,27 @@ mod tests {
         assert_eq!(block.after.as_ref().map(|a| a.leader.as_str()), Some("m1"));
         assert_eq!(
             (state.page.history.nth_newest(2), state.page.history.nth_newest(1)),
-            (Some("echo 'one"), Some("two'"))
+            (None, Some("echo 'one\ntwo'"))
         );
+    }
+
+    #[test]
+    fn the_history_holds_whole_commands_with_their_expansions() {
+        let mut state = state();
+        for (call, line) in (1..).zip(["cat !$ - <<E", "", "x", "E"]) {
+            send(&mut state, call, line);
+        }
+        for call in 2..=4 {
+            state.reduce(Event::FromLab(FromLab::Unfinished { call: 1 }));
+            state.reduce(Event::FromLab(FromLab::Taken { call, by: 1 }));
+        }
+        let expansion = Some(("cat !$ - <<E".into(), "cat a - <<E".into()));
+        let report = frame::LineReport { expansion, ..Default::default() };
+        state.reduce(Event::FromLab(FromLab::LineReport { call: 1, report }));
+        state.reduce(done_event(1));
+
+        assert_eq!(state.page.history.nth_newest(1), Some("cat a - <<E\n\nx\nE"));
+        assert_eq!(state.page.history.len(), 1);
     }
 
     #[test]

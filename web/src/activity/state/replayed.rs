@@ -75,6 +75,7 @@ impl State {
         let prompt = crate::activity::state::consoles::terminal_prompt(terminal);
         let host = terminal.name.as_str();
         match input {
+            key if key.is_suspend() => self.console_for_host(host).show_suspend(),
             SessionInput::Exec { host: target, line }
                 if target == DIRECT_HOST && line.starts_with("lab ") =>
             {

@@ -65,6 +65,8 @@ pub(crate) enum TerminalEvent {
     Interrupted {
         typed: String,
     },
+    /// Ctrl-Z.
+    Suspended,
     /// Puts a text into the console's line.
     Insert(String),
     /// The editor with this id was closed in that terminal.
@@ -117,6 +119,7 @@ impl State {
                 let prompt = self.line_prompt(&self.terminal.consoles.host);
                 Rc::make_mut(&mut self.terminal.console).show_interrupt(prompt, &typed);
             }
+            TerminalEvent::Suspended => Rc::make_mut(&mut self.terminal.console).show_suspend(),
             TerminalEvent::Insert(text) => {
                 let number = self.page.insert.as_ref().map_or(1, |last| last.0 + 1);
                 self.page.insert = Some(Rc::new((number, text)));

@@ -161,6 +161,26 @@ impl Console {
         }
     }
 
+    /// A command is running, and not still being typed.
+    pub(crate) fn can_suspend(&self) -> bool {
+        self.foreground().is_some() && !self.is_continuing()
+    }
+
+    /// Shows Ctrl-Z in the running command's block. The shell ends the row.
+    pub(crate) fn show_suspend(&mut self) {
+        if let Some(block) = self.blocks.iter_mut().find(|b| b.exit_code.is_none() && !b.is_echo) {
+            Rc::make_mut(block).output.push(Kind::Typed, "^Z", BLOCK_BYTES_MAX);
+        }
+    }
+
+    /// The lines of a command that came before this call's, if that is a continuation line.
+    pub(crate) fn lines_before(&self, call: u64) -> Option<String> {
+        let block = self.block(call)?;
+        let count = block.calls.iter().position(|it| *it == call)?.checked_sub(1)?;
+        let lines = block.continuation_lines.iter().take(count);
+        Some(lines.fold(block.line.clone(), |text, line| text + "\n" + line))
+    }
+
     fn push_block(&mut self, block: Block) {
         self.next_id += 1;
         self.blocks.push(Rc::new(Block { id: self.next_id, ..block }));
@@ -214,7 +234,8 @@ impl Console {
         let gone = self.blocks.remove(at);
         if let Some(reader) = self.block_mut(by) {
             let secret = reader.output.asks_for_secret();
-            let shown = if secret { "" } else { gone.line.as_str() };
+            let shown =
+                if secret { "" } else { gone.line.strip_suffix('\n').unwrap_or(&gone.line) };
             reader.output.push(Kind::Typed, &format!("{shown}\n"), BLOCK_BYTES_MAX);
         }
     }

@@ -28,6 +28,14 @@ impl History {
         }
     }
 
+    /// Adds a line in place of the newest one, if that is `old`.
+    pub(crate) fn replace(&mut self, old: &str, line: &str) {
+        if self.lines.pop_if(|newest| newest == old).is_some() {
+            self.bytes -= old.len();
+        }
+        self.push(line);
+    }
+
     pub(crate) fn len(&self) -> usize {
         self.lines.len()
     }

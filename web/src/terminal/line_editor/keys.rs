@@ -70,6 +70,7 @@ pub(super) enum Command {
     Search,
     Run,
     Interrupt,
+    Suspend,
     Clear,
     Leave,
     Complete {
@@ -138,6 +139,7 @@ fn ctrl_binding(key: &Key) -> Option<Command> {
         "j" | "m" => Command::Run,
         "c" if !key.has_selection => Command::Interrupt,
         "x" if !key.has_selection => Command::Prefix,
+        "z" => Command::Suspend,
         "l" => Command::Clear,
         _ => return None,
     })

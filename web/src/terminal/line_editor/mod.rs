@@ -30,6 +30,8 @@ pub(crate) enum Effect {
     Run(String),
     /// Ctrl-C with this text in the line.
     Interrupt(String),
+    /// Ctrl-Z.
+    Suspend,
     /// Ctrl-D in an empty line.
     EndOfInput,
     Clear,
@@ -194,6 +196,7 @@ impl LineEditor {
             Command::Search => self.begin_search(),
             Command::Run => return Effect::Run(to_entry(self.take_line())),
             Command::Interrupt => return Effect::Interrupt(self.take_line()),
+            Command::Suspend => return Effect::Suspend,
             Command::Clear => return Effect::Clear,
             Command::Leave => {
                 // Esc may be the first half of a Meta key, which continues the previous command.

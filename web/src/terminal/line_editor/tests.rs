@@ -227,6 +227,7 @@ fn some_keys_are_the_consoles_and_some_the_browsers() {
     assert_eq!(with("abc", key("C-c")), Effect::Interrupt("abc".into()));
     let selected = Key { has_selection: true, ..key("C-c") };
     assert_eq!(with("abc", selected), Effect::Unbound, "it copies");
+    assert_eq!(with("abc", key("C-z")), Effect::Suspend);
     assert_eq!(with("abc", key("C-l")), Effect::Clear);
     assert_eq!(with("abc", key("Escape")), Effect::Leave);
     assert_eq!(with("", key("Tab")), Effect::Unbound, "no trap");

@@ -100,7 +100,7 @@ impl Observer {
     /// The line that started a process, in the foreground or as a job. A service has none.
     fn line_of(&self, process: &Process) -> Option<Line> {
         let lines = self.lines.borrow();
-        let leader = match process.proc.group {
+        let leader = match process.proc.group() {
             ProcessGroup::Line(exec) => return lines.iter().rfind(|it| it.exec == exec).cloned(),
             ProcessGroup::Job(leader) => leader,
             ProcessGroup::Console => return None,
@@ -108,7 +108,7 @@ impl Observer {
         let alive = process.kernel.live_processes();
         let find = |pid: u32| alive.iter().find(|it| it.pid == pid);
         let parent = find(find(leader)?.parent)?;
-        let is_typed = !matches!(parent.group, ProcessGroup::Job(_));
+        let is_typed = !matches!(parent.group(), ProcessGroup::Job(_));
         lines.iter().rfind(|it| it.first_pid <= leader && is_typed).cloned()
     }
 

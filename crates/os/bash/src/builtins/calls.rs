@@ -85,7 +85,7 @@ impl Shell {
     pub async fn report_syntax_error(&self, error: &SyntaxError, io: &Io) -> i32 {
         let outcome = posix::Outcome::Syntax(error.text.clone());
         let report = posix::Report { args: Vec::new(), api: None, outcome, is_shown: true };
-        posix::Reports::add(&*self.kernel, self.group, report);
+        posix::Reports::add(&*self.kernel, self.group(), report);
         self.print_error(io, &error.text).await;
         2
     }

@@ -16,7 +16,7 @@ pub(super) async fn exec(shell: &mut Shell, call: Invocation, io: &Io) -> RunRes
         return Ok(0);
     }
     // The console's own shell must live on.
-    let prompt = shell.proc.group == ProcessGroup::Console;
+    let prompt = shell.proc.group() == ProcessGroup::Console;
     shell.exec = true;
     let startable = shell.kernel.programs().check_startable(&shell.new_process(words.clone(), io));
     shell.exec = !prompt;

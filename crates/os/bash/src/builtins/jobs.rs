@@ -5,7 +5,7 @@ use std::rc::Rc;
 use std::task::Poll;
 
 use posix::{
-    Io, ProcessEnd, ProcessGroup, SIGCONT, SIGINT, SIGKILL, SIGNALS, SIGTERM, signal_number,
+    Io, ProcessEnd, ProcessGroup, SIGCONT, SIGHUP, SIGINT, SIGKILL, SIGNALS, SIGTERM, signal_number,
 };
 
 use super::{Invocation, print_text, print_usage_by_name, write_stdout};
@@ -116,7 +116,7 @@ async fn wait_next(shell: &mut Shell) -> (Option<u32>, i32) {
 /// The job that `fg`, `bg` or `disown` refers to. On failure, reports the error and returns the
 /// status.
 async fn resolve_job_spec(shell: &Shell, call: &Invocation, io: &Io) -> Result<Rc<Job>, i32> {
-    let is_prompt = shell.proc.group == ProcessGroup::Console && shell.kernel.is_terminal();
+    let is_prompt = shell.proc.group() == ProcessGroup::Console && shell.kernel.is_terminal();
     if call.name != "disown" && !is_prompt {
         shell.print_error(io, format!("{}: no job control", call.name)).await;
         return Err(1);
@@ -132,17 +132,13 @@ async fn resolve_job_spec(shell: &Shell, call: &Invocation, io: &Io) -> Result<R
     }
 }
 
-/// Waits for a job as for a program in the foreground. Ctrl-C ends the wait, and the job lives on.
 pub(super) async fn fg(shell: &mut Shell, call: Invocation, io: &Io) -> RunResult {
     let job = match resolve_job_spec(shell, &call, io).await {
         Ok(job) => job,
         Err(status) => return Ok(status),
     };
     print_text(io, &format!("{}\n", job.text)).await?;
-    let _ = shell.kernel.processes().signal_group(ProcessGroup::Job(job.pid), SIGCONT);
-    let end = job.wait().await;
-    reap_job(shell, &job, end);
-    Ok(end.status())
+    shell.resume_in_foreground(job).await
 }
 
 pub(super) async fn bg(shell: &mut Shell, call: Invocation, io: &Io) -> RunResult {
@@ -151,6 +147,7 @@ pub(super) async fn bg(shell: &mut Shell, call: Invocation, io: &Io) -> RunResul
         Err(status) => return Ok(status),
     };
     let _ = shell.kernel.processes().signal_group(ProcessGroup::Job(job.pid), SIGCONT);
+    job.is_suspended.set(false);
     print_text(io, &format!("[{}]+ {} &\n", job.number, job.text)).await?;
     Ok(0)
 }
@@ -187,10 +184,12 @@ pub(super) async fn jobs(shell: &mut Shell, call: Invocation, io: &Io) -> RunRes
             }
         }
     }
-    for (at, job) in listed.iter().enumerate() {
+    let mut by_number = Vec::from_iter(listed.iter().enumerate());
+    by_number.sort_by_key(|(_, job)| job.number);
+    for (at, job) in by_number {
         let is_stopped = || {
             let alive = shell.kernel.processes().live_processes();
-            alive.iter().any(|proc| proc.pid == job.pid && proc.is_stopped())
+            alive.iter().any(|proc| proc.group() == ProcessGroup::Job(job.pid) && proc.is_stopped())
         };
         let (state, tail) = match job.end.get() {
             None if is_stopped() => ("Stopped".to_string(), ""),
@@ -322,7 +321,13 @@ fn send_signal(shell: &Shell, word: &str, number: i32) -> Option<String> {
     let table = shell.kernel.processes();
     let (sent, pid) = if word.starts_with('%') {
         let Some(job) = find_job(shell, word) else { return Some(format!("{word}: no such job")) };
-        (table.signal_group(ProcessGroup::Job(job.pid), number), job.pid)
+        let sent = table.signal_group(ProcessGroup::Job(job.pid), number);
+        // A stopped job would not act on the signal.
+        if job.is_suspended.get() && [SIGTERM, SIGHUP].contains(&number) {
+            job.is_suspended.set(false);
+            let _ = table.signal_group(ProcessGroup::Job(job.pid), SIGCONT);
+        }
+        (sent, job.pid)
     } else if let Some(pid) = word.strip_prefix('-').and_then(|pid| pid.parse().ok()) {
         (table.signal_group(ProcessGroup::Job(pid), number), pid)
     } else if let Ok(pid) = word.parse() {

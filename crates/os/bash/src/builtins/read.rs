@@ -48,7 +48,7 @@ fn parse_settings(call: &Invocation) -> Result<Settings, String> {
 
 impl Settings {
     /// Reads up to the end of the line, the count or the end of file; true if the line was ended.
-    async fn read_line(&self, stdin: &Fd, line: &RefCell<Vec<u8>>) -> bool {
+    async fn read_line(&self, proc: &posix::Proc, stdin: &Fd, line: &RefCell<Vec<u8>>) -> bool {
         loop {
             let length = || String::from_utf8_lossy(&line.borrow()).chars().count();
             if self.count.is_some_and(|count| length() >= count) {
@@ -58,7 +58,7 @@ impl Settings {
                 return false;
             }
             // Read byte by byte, so that input after the line is left for the next reader.
-            let byte = stdin.read(1).await;
+            let byte = proc.read(stdin, 1).await;
             let Some(byte) = byte.first().copied() else { return false };
             let escaped = !self.raw && byte == b'\n' && line.borrow().last() == Some(&b'\\');
             if escaped {
@@ -106,7 +106,7 @@ pub(super) async fn read(shell: &mut Shell, call: Invocation, io: &Io) -> RunRes
     }
     let line = RefCell::new(Vec::new());
     let status = {
-        let mut reading = pin!(settings.read_line(&stdin, &line));
+        let mut reading = pin!(settings.read_line(&shell.proc, &stdin, &line));
         let mut limit = settings.timeout_us.map(|us| Box::pin(shell.kernel.sleep_us(us)));
         std::future::poll_fn(|cx| {
             if let Poll::Ready(ended) = reading.as_mut().poll(cx) {

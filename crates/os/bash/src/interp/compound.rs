@@ -8,7 +8,7 @@ impl Shell {
             CommandKind::Subshell(list) => {
                 Box::pin(self.check_fork(1, false, io)).await?;
                 let child = spawn_list(self.subshell(), list.clone(), io.clone());
-                self.wait_for_subshell(child).await
+                self.wait_for_program(Box::pin(child.wait()), true).await
             }
             CommandKind::Group(list) => self.execute_list(list, io).await,
             CommandKind::If { branches, otherwise } => {

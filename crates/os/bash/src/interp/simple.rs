@@ -310,12 +310,11 @@ impl Shell {
         self.run_in_foreground(process).await
     }
 
-    async fn run_in_foreground(&self, process: Process) -> RunResult {
+    async fn run_in_foreground(&mut self, process: Process) -> RunResult {
         if self.exec {
             return Ok(self.kernel.programs().run(process).await);
         }
-        let end = self.proc.wait_foreground(self.wait_for_program(process.run())).await;
-        self.handle_foreground_exit(end).await
+        self.wait_for_program(Box::pin(process.run()), true).await
     }
 }
 

@@ -37,6 +37,8 @@ pub struct Pipeline {
     /// `time pipeline`; true for `time -p`.
     pub timed: Option<bool>,
     pub commands: Vec<Rc<Command>>,
+    /// The text as typed, for `jobs`.
+    pub text: Rc<str>,
 }
 
 #[derive(Clone, Debug, PartialEq)]

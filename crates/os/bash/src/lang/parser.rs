@@ -418,13 +418,15 @@ impl Parser {
         }
         self.skip_blanks();
         if timed.is_some() && self.peek().is_none_or(|c| "\n;".contains(c)) {
-            return Ok(Pipeline { negated, timed, commands: Vec::new() });
+            return Ok(Pipeline { negated, timed, commands: Vec::new(), text: "".into() });
         }
+        let start = self.at;
         let mut commands = vec![Rc::new(self.parse_command()?)];
         loop {
             let both = self.eat("|&");
             if !both && !self.eat("|") {
-                return Ok(Pipeline { negated, timed, commands });
+                let text = String::from_iter(&self.text[start..self.at]).trim().into();
+                return Ok(Pipeline { negated, timed, commands, text });
             }
             if both && let Some(last) = commands.last_mut().and_then(Rc::get_mut) {
                 let one = vec![WordPart::Literal("1".into())];

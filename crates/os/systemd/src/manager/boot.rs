@@ -33,7 +33,7 @@ impl Manager {
         self.write_journal("", ("systemd-logind", OWN_PID), INFO, "System is rebooting.");
         self.until_stopped(&self.stop(self.units())).await;
         for (signal, wait_us) in [(SIGTERM, GRACE_US), (SIGKILL, DOWN_US)] {
-            let _ = self.kernel.signal_matching(&|proc| Some(proc.group) != exempt_group, signal);
+            let _ = self.kernel.signal_matching(&|proc| Some(proc.group()) != exempt_group, signal);
             self.kernel.sleep_us(wait_us).await;
         }
         for directory in ["/run", "/tmp"] {

@@ -352,6 +352,7 @@ impl Checkers {
             HostInput::ConnectionLost { call } => self.record_cancellation((host, *call)),
             HostInput::Exec { .. }
             | HostInput::Interrupt
+            | HostInput::Suspend
             | HostInput::MemberEnded { .. }
             | HostInput::MemberSaid { .. }
             | HostInput::MemberPaused { .. }

@@ -128,6 +128,7 @@ impl KeyHandler<'_> {
                 let typed = if self.props.is_secret { String::new() } else { typed };
                 self.props.terminal.request(TerminalRequest::Interrupt { typed });
             }
+            Effect::Suspend => self.props.terminal.request(TerminalRequest::Suspend),
             Effect::EndOfInput => self.props.terminal.request(TerminalRequest::EndOfInput),
             Effect::Clear => self.props.terminal.request(TerminalRequest::Clear),
             Effect::Leave => {

@@ -293,8 +293,12 @@ fn words_of_the_previous_command_are_reused_or_replaced() {
 #[ignore = "needs bash"]
 #[allow(clippy::disallowed_methods)] // bash is a real program
 fn history_is_expanded_as_in_bash() {
-    let commands =
-        ["echo", "echo a 'b c' \"d e\" f\\ g", "echo $(echo a b)&&echo c 2>&1", "echo a;echo b"];
+    let commands = [
+        "echo",
+        "echo a 'b c' \"d e\" f\\ g",
+        "echo $(echo a b) c d&&echo e 2>&1",
+        "echo a;echo b",
+    ];
     let designators = [
         "", "$", "^", "*", ":0", ":2", ":9", ":$", ":*", ":1-2", ":2*", ":1-", ":2-$", ":3-1",
         "$x", "$:1",
@@ -302,7 +306,7 @@ fn history_is_expanded_as_in_bash() {
     let events = ["echo !!", "echo !-1", "echo x!"].into_iter();
     let lines = events.flat_map(|event| designators.map(|words| format!("{event}{words}")));
     let others =
-        ["^a^x", "^a^x^ y", "^o ^o &", "^q^r", "echo \"!^\" '!^' \\!^", "echo ${!*}[!^]", ": # !9"];
+        ["^a^x", "^a^x^ y", "^o ^o &", "^q^r", "echo \"!^\" '!^' \\!^", "echo [!^] $!^", ": # !9"];
     let lines = Vec::from_iter(lines.chain(others.map(String::from)));
 
     for command in commands {
@@ -310,7 +314,7 @@ fn history_is_expanded_as_in_bash() {
             // The history shows the expanded line.
             let script = ["exec 2> /dev/null", command, line, "history"];
             let mut term = Terminal::new();
-            script.iter().for_each(|line| drop(term.enter(line)));
+            script.iter().for_each(|line| _ = term.enter(line));
             let printed = term.log.iter().filter_map(|entry| Some(entry.split_once(':')?.1));
 
             let mut bash = std::process::Command::new("bash");
@@ -420,13 +424,13 @@ fn ctrl_z_makes_a_job_of_the_foreground_pipeline_and_the_line_goes_on() {
         check_log(
             command,
             &[&format!("true && {command}; echo $?"), "^Z", "jobs", "kill %1; wait %1"],
-            &format!("1:{stopped}148| 1=0 2:{} 2=0 3=143", &stopped[1..]),
+            &format!("1:{stopped} 1:148| 1=0 2:{} 2=0 3=143", &stopped[1..]),
         );
     }
     check_log(
         "a loop ends",
         &["for i in 1 2; do sleep 99; done; echo $i", "^Z"],
-        &format!("1:{}1| 1=0", stopped(1, "sleep 99")),
+        &format!("1:{} 1:1| 1=0", stopped(1, "sleep 99")),
     );
     check_log("the prompt and builtins ignore it", &["^Z", "read; sleep 1", "^Z", "a"], "2>1 1=0");
 }
@@ -435,7 +439,7 @@ fn ctrl_z_makes_a_job_of_the_foreground_pipeline_and_the_line_goes_on() {
 fn a_stopped_job_makes_no_progress_until_fg_or_bg() {
     let job = "(sleep 15; echo late; exit 3)";
     let start = format!("1:{} 1=148 2=0", stopped(1, job));
-    check_log("fg", &[job, "^Z", ":", "fg"], &format!("{start} 3:{job}| 3:late| 3=3"));
+    check_log("fg", &[job, "^Z", ":", "fg"], &format!("{start} 3:{job}|late| 3=3"));
     check_log("bg", &[job, "^Z", ":", "bg"], &format!("{start} 3:[1]+ {job} &| 3=0 3:late|"));
 }
 

@@ -47,8 +47,6 @@ pub(crate) enum Effect {
 enum LastCommand {
     #[default]
     Other,
-    /// Ctrl-X, the first of two keys.
-    Prefix,
     /// A kill, which the next kill extends.
     Kill,
     /// A yank, whose text is between the mark and the cursor.
@@ -68,6 +66,8 @@ pub(crate) struct LineEditor {
     /// The entry that Ctrl-Y yanks.
     kill_index: usize,
     last: LastCommand,
+    /// The previous key was Ctrl-X, the first of two.
+    has_prefix: bool,
     /// How many lines back in the history `line` is; 0 is the new line.
     history_offset: usize,
     /// The other lines that were visited, by their history offset.
@@ -102,7 +102,7 @@ impl LineEditor {
         let cursor = words::floor_boundary(text, cursor);
         self.adopt_text(text, cursor);
         self.cursor = cursor;
-        self.last = LastCommand::Other;
+        (self.last, self.has_prefix) = (LastCommand::Other, false);
         self.search = None;
     }
 
@@ -159,9 +159,10 @@ impl LineEditor {
         }
 
         let last = std::mem::take(&mut self.last);
-        let command = match last {
-            LastCommand::Prefix => Some(keys::binding_after_prefix(key)),
-            _ => keys::key_binding(key),
+        let command = if std::mem::take(&mut self.has_prefix) {
+            Some(keys::binding_after_prefix(key))
+        } else {
+            keys::key_binding(key)
         };
         let Some(command) = command else { return Effect::Unbound };
         match command {
@@ -180,7 +181,7 @@ impl LineEditor {
             Command::ChangeCase(case) => self.change_case(case),
             Command::Undo => drop(self.undo()),
             Command::Revert => while self.undo() {},
-            Command::Prefix => self.last = LastCommand::Prefix,
+            Command::Prefix => (self.has_prefix, self.last) = (true, last),
             Command::SetMark => self.mark = self.cursor,
             Command::SwapWithMark => {
                 (self.cursor, self.mark) =

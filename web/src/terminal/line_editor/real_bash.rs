@@ -3,8 +3,8 @@
 
 #![allow(clippy::disallowed_methods)] // bash is a real program
 
+use super::LineEditor;
 use super::tests::{history, press};
-use super::{LastCommand, LineEditor};
 use nix::pty::openpty;
 use std::fs::File;
 use std::io::{BufRead, BufReader, Read, Write};
@@ -164,7 +164,7 @@ fn generate(seed: u64) -> Vec<Input> {
 
 /// The shortest start of a sequence that shows a difference, and does not end within a command.
 fn shrink(inputs: &[Input]) -> &[Input] {
-    let is_complete = |it: &&[Input]| edit_here(it).last != LastCommand::Prefix;
+    let is_complete = |it: &&[Input]| !edit_here(it).has_prefix;
     let mut starts = (0..inputs.len()).map(|end| &inputs[..end]).filter(is_complete);
     starts.find(|start| difference(start).is_some()).unwrap_or(inputs)
 }

@@ -86,6 +86,7 @@ fn keys_move_kill_and_yank() {
         ("x|", "C-k C-y", "x|"),
         ("one\ntwo| x", "C-a", "|one\ntwo x"),
         ("on|e\ntwo", "C-k", "on|"),
+        ("a b|", "C-w C-x Backspace C-y", "a b|"),
         ("put a b|", "A-t", "put b a|"),
         ("|put \u{e9}A bC", "A-u A-c A-l", "PUT \u{c9}a bc|"),
         ("put a|", "C-w x y C-_", "put |"),

@@ -242,7 +242,8 @@ pub(crate) async fn run_terminal_loop(mut shell: Shell, console: Rc<Console>) {
             return visit.end(Ok(Bytes::copy_from_slice(&[code as u8])));
         }
         let hidden_failure = shell.take_untested_failure().filter(|_| code == 0);
-        let (paged, expansion) = (console.paged.take(), console.expansion.take());
+        let paged = console.paged.take();
+        let expansion = console.expansion.take();
         let report = LineReport { hidden_failure, has_exited: leaves, paged, expansion };
         if report != LineReport::default() {
             machine.push_output(HostOutput::LineReport { exec, report });

@@ -42,7 +42,9 @@ fn starts_substitution(text: &[u8]) -> bool {
 
 fn word_len(text: &str) -> usize {
     let bytes = text.as_bytes();
-    let (mut at, mut depth, mut quote) = (0, 0, None);
+    let mut at = 0;
+    let mut depth = 0;
+    let mut quote = None;
     while let Some(&byte) = bytes.get(at) {
         match (quote, byte) {
             (None | Some(b'"' | b'`'), b'\\') => at += 1,

@@ -33,7 +33,8 @@ impl Buffer {
 impl LineEditor {
     /// Inserts text at the cursor.
     pub(super) fn insert(&mut self, text: &str) {
-        let (start, end) = (self.cursor, self.cursor + text.len());
+        let start = self.cursor;
+        let end = self.cursor + text.len();
         self.splice(start..start, text);
         match self.line.undo.last_mut() {
             Some(UndoStep::Insert(run))
@@ -78,9 +79,11 @@ impl LineEditor {
     pub(super) fn adopt_text(&mut self, text: &str, cursor: usize) {
         let old = self.text();
         let suffix = common_len(old.chars().rev(), text[cursor..].chars().rev());
-        let (old, new) = (&old[..old.len() - suffix], &text[..text.len() - suffix]);
+        let old = &old[..old.len() - suffix];
+        let new = &text[..text.len() - suffix];
         let start = common_len(old[..old.len().min(self.cursor)].chars(), new.chars());
-        let (end, inserted) = (old.len(), &new[start..]);
+        let end = old.len();
+        let inserted = &new[start..];
 
         if start == end {
             self.cursor = start;

@@ -9,7 +9,8 @@ const KILLS_MAX: usize = 10;
 impl LineEditor {
     /// The position that a motion leads to.
     pub(super) fn motion_target(&self, motion: Motion) -> usize {
-        let (text, at) = (self.text(), self.cursor);
+        let text = self.text();
+        let at = self.cursor;
         match motion {
             Motion::Left => words::previous_grapheme(text, at),
             Motion::Right => words::next_grapheme(text, at),

@@ -21,8 +21,10 @@ pub(super) fn press(editor: &mut LineEditor, name: &str, history: &History) {
     if editor.handle_key(&key(name), history, false) != Effect::Unbound {
         return;
     }
-    let (mut text, at) = (editor.text().to_owned(), editor.cursor());
-    let (left, right) = (editor.motion_target(Motion::Left), editor.motion_target(Motion::Right));
+    let mut text = editor.text().to_owned();
+    let at = editor.cursor();
+    let left = editor.motion_target(Motion::Left);
+    let right = editor.motion_target(Motion::Right);
     let (range, typed) = match name {
         "ArrowLeft" => (left..left, ""),
         "ArrowRight" => (right..right, ""),

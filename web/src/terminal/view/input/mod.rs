@@ -181,7 +181,9 @@ fn use_stray_keys(
     typing: &Rc<RefCell<InputState>>,
     redraw: &UseForceUpdateHandle,
 ) {
-    let (field, typing, redraw) = (field.clone(), typing.clone(), redraw.clone());
+    let field = field.clone();
+    let typing = typing.clone();
+    let redraw = redraw.clone();
     use_effect_with(props.clone(), move |props| {
         let document = web_sys::window().and_then(|it| it.document()).filter(|_| props.is_active);
         let props = props.clone();
@@ -304,7 +306,8 @@ impl Handlers {
             typing.tab = TabCompletion::Idle;
             input_redraw.force_update();
         });
-        let (props, typing) = (props.clone(), typing.clone());
+        let props = props.clone();
+        let typing = typing.clone();
         let paste = Callback::from(move |event: DomEvent| {
             handle_paste(&props, &event, &mut typing.borrow_mut());
             redraw.force_update();

@@ -296,7 +296,7 @@ fn history_is_expanded_as_in_bash() {
     let commands = [
         "echo",
         "echo a 'b c' \"d e\" f\\ g",
-        "echo $(echo a b) c d&&echo e 2>&1",
+        "echo $(echo a b) c 2>&1 d&&echo e",
         "echo a;echo b",
     ];
     let designators = [

@@ -33,6 +33,8 @@ fn background_output_appears_below_the_last_finished_command() {
     lab.open("");
     wait_for_leader(&lab);
     enter_ok(&lab, "etcdctl watch name &");
+    let notice = lab.text("[data-testid=job-notice]");
+    assert_eq!(enter_ok(&lab, "echo [1] $!").trim(), notice);
     enter_ok(&lab, "(sleep 1; etcdctl put name Alice > put.txt) &");
     lab.wait_until("the event", || {
         console_blocks(&lab).last().is_some_and(|block| block.output.contains("PUT\nname\nAlice\n"))

@@ -94,7 +94,8 @@ fn continuation_lines_and_stdin_appear_in_their_command_block() {
     lab.wait_until("a hidden line", || lab.count("textarea.secret") == 1);
     let secret = exec(&lab, "secret");
     deliver_message(&lab, &FromLab::Taken { call: secret, by: password });
-    deliver_message(&lab, &FromLab::Hint { call: password, text: "A second time, please.".into() });
+    let tip = frame::Sentence::from("A second time, please.").into();
+    deliver_message(&lab, &FromLab::Hint { call: password, tip });
     deliver_message(&lab, &done_message(password, 1));
     lab.wait_until("a hint", || lab.count("[data-testid=teacher]:not([hidden])") == 1);
     let lines: Vec<_> = console_blocks(&lab).into_iter().map(|b| (b.line, b.output)).collect();

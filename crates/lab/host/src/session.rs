@@ -218,6 +218,7 @@ pub(crate) async fn run_terminal_loop(mut shell: Shell, console: Rc<Console>) {
         let (exec, first) = machine.read_command_line().await;
         let Line::Text { text, last } = first else { continue };
         console.begin_command(&mut shell, exec);
+        let first_pid = machine.next_pid();
         let read = read_command(&mut shell, &console, &io, text, last).await;
         machine.keyboard().set_foreground(exec);
         let run = match read {
@@ -244,7 +245,9 @@ pub(crate) async fn run_terminal_loop(mut shell: Shell, console: Rc<Console>) {
         let hidden_failure = shell.take_untested_failure().filter(|_| code == 0);
         let paged = console.paged.take();
         let expansion = console.expansion.take();
-        let report = LineReport { hidden_failure, has_exited: leaves, paged, expansion };
+        let started_jobs = shell.background_jobs().filter(|(_, pid)| *pid >= first_pid).collect();
+        let report =
+            LineReport { hidden_failure, has_exited: leaves, paged, expansion, started_jobs };
         if report != LineReport::default() {
             machine.push_output(HostOutput::LineReport { exec, report });
         }

@@ -69,7 +69,8 @@ static TEMPLATES: LazyLock<Vec<Regex>> = LazyLock::new(|| {
 fn run(session: &mut InProcess, line: &str) -> LineOutcome {
     let until = session.lab().now() + UNTIL_US;
     let exec = session.lab_mut().exec("client", line).expect("there is a client");
-    let (mut hints, mut corrections) = (Vec::new(), Vec::new());
+    let mut hints = Vec::new();
+    let mut corrections = Vec::new();
     loop {
         for event in session.take_events() {
             match event {

@@ -403,6 +403,11 @@ impl Shell {
         self.untested_failure.take()
     }
 
+    /// The number and the pid of each job, except those that Ctrl-Z has stopped.
+    pub fn background_jobs(&self) -> impl Iterator<Item = (u32, u32)> {
+        self.jobs.iter().filter(|job| !job.is_suspended.get()).map(|job| (job.number, job.pid))
+    }
+
     /// Runs the EXIT trap if the shell is exiting.
     pub async fn handle_exit(&mut self, run: RunResult, io: &Io) -> RunResult {
         match run {

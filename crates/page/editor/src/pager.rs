@@ -70,7 +70,8 @@ impl Pager {
 
         self.rows.clear();
         for (index, line) in self.lines.iter().enumerate() {
-            let (mut start, mut width) = (0, 0);
+            let mut start = 0;
+            let mut width = 0;
             for (at, c) in line.char_indices() {
                 if width + cell_width(c) > columns {
                     self.rows.push((index, start..at));
@@ -133,7 +134,8 @@ impl Pager {
             for (number, (_, it)) in
                 own.take_while(|(_, it)| (it.0, it.1.start) < (*index, row.end))
             {
-                let (start, end) = (it.start.max(row.start), it.end.min(row.end));
+                let start = it.start.max(row.start);
+                let end = it.end.min(row.end);
                 runs.push((&line[done..start], None));
                 runs.push((&line[start..end], Some(self.current == Some(number))));
                 done = end;
@@ -251,7 +253,8 @@ impl Pager {
 /// An extended regular expression in vim's syntax, in which more punctuation has a meaning.
 fn very_magic(pattern: &str) -> String {
     let mut magic = String::from(r"\v");
-    let (mut is_escaped, mut is_in_class) = (false, false);
+    let mut is_escaped = false;
+    let mut is_in_class = false;
     for c in pattern.chars() {
         match c {
             '<' | '>' if is_escaped => drop(magic.pop()),

@@ -12,6 +12,9 @@ pub struct LineReport {
     pub paged: Option<PagedText>,
     /// The command's first line before and after history expansion, if that changed it.
     pub expansion: Option<(String, String)>,
+    /// The number and the pid of each job that the line has put into the background. bash's
+    /// `[1] 123` is for people, so it is not part of the output that programs and sessions get.
+    pub started_jobs: Vec<(u32, u32)>,
 }
 
 /// What `less` or `more` has printed to the terminal. They never wait, so the page does the paging.

@@ -99,8 +99,8 @@ impl State {
                 let is_typed = self.terminal.typed_line.take_if(|typed| *typed == line).is_some();
                 let console = self.console_for_host(&host);
                 console.add_line(call, prompt, line);
-                if is_typed {
-                    console.mark_typed(call);
+                if let Some(block) = console.block_mut(call) {
+                    block.is_typed |= is_typed;
                 }
                 self.terminal.pager = None;
                 self.collect_commands();
@@ -154,6 +154,9 @@ impl State {
     /// Only a person's line pages or closes its console, so no script finds the terminal changed.
     pub(super) fn receive_line_report(&mut self, call: u64, report: LineReport) {
         let host = self.host_for_call(call);
+        if let Some(block) = self.console_for_call(call).block_mut(call).filter(|it| it.is_typed) {
+            block.started_jobs = report.started_jobs;
+        }
         let newest = self.console_named(&host).blocks.last();
         if !newest.is_some_and(|block| block.is_typed && block.calls.contains(&call)) {
             return;

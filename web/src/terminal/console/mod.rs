@@ -39,6 +39,8 @@ pub(crate) struct Block {
     pub(crate) is_cleared: bool,
     /// A person has entered the line, and not a script, a lesson or a replay.
     pub(crate) is_typed: bool,
+    /// The number and the pid of each job that the line has started.
+    pub(crate) started_jobs: Vec<(u32, u32)>,
 }
 
 impl Block {
@@ -251,10 +253,6 @@ impl Console {
         }
     }
 
-    pub(crate) fn mark_typed(&mut self, call: u64) {
-        self.block_mut(call).into_iter().for_each(|block| block.is_typed = true);
-    }
-
     pub(crate) fn finish_command(&mut self, call: u64, code: i32, after: Option<CommandEnd>) {
         if self
             .unfinished_call
@@ -331,7 +329,7 @@ impl Console {
         self.blocks.iter().rposition(|b| b.calls.contains(&call))
     }
 
-    fn block_mut(&mut self, call: u64) -> Option<&mut Block> {
+    pub(crate) fn block_mut(&mut self, call: u64) -> Option<&mut Block> {
         let at = self.block_index(call)?;
         Some(Rc::make_mut(&mut self.blocks[at]))
     }

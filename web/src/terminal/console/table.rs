@@ -55,8 +55,10 @@ mod tests {
     #[test]
     fn bordered_and_aligned_tables_keep_all_their_cells() {
         for text in [
-            "+----+-----------+---+\n| ID | IS LEADER | E |\n+----+-----------+---+\n| a1 | not  yet |   |\n+----+---+---+\n",
-            "\u{250c}\u{2500}\u{2510}\n\u{2502} ID \u{2502} IS LEADER \u{2502} E \u{2502}\n\u{2502} a1 \u{2502} not  yet \u{2502} \u{2502}\n",
+            "+----+-----------+---+\n| ID | IS LEADER | E |\n+----+-----------+---+\n\
+             | a1 | not  yet |   |\n+----+---+---+\n",
+            "\u{250c}\u{2500}\u{2510}\n\u{2502} ID \u{2502} IS LEADER \u{2502} E \u{2502}\n\
+             \u{2502} a1 \u{2502} not  yet \u{2502} \u{2502}\n",
             "ID   IS LEADER   E\na1   not  yet\n",
         ] {
             let expected = Table {

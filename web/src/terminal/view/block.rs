@@ -57,7 +57,8 @@ pub(crate) fn BlockView(props: &Props) -> Html {
     let is_wide = use_state_eq(|| false);
     let is_turned = use_state(|| false);
     use_effect_with((block.output.bytes, output), {
-        let (pre, is_wide) = (pre.clone(), is_wide.setter());
+        let pre = pre.clone();
+        let is_wide = is_wide.setter();
         move |(_, table)| {
             let observer = table
                 .map(|_| SizeObserver::new(&[&pre.clone()], move || measure_table(&pre, &is_wide)));
@@ -79,6 +80,11 @@ pub(crate) fn BlockView(props: &Props) -> Html {
                     <span class="typed" translate="no">{ truncate_line(line) }</span>
                 </div>
             }) }
+            <div translate="no">
+                { for block.started_jobs.iter().map(|(number, pid)| html! {
+                    <div data-testid="job-notice">{ format!("[{number}] {pid}") }</div>
+                }) }
+            </div>
             <p class="dropped" hidden={dropped == 0}>
                 { fill("{0} earlier lines were discarded.", &[&dropped]) }
             </p>

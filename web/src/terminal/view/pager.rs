@@ -44,7 +44,9 @@ pub(crate) fn PagerView(props: &Props) -> Html {
     use_effect_with(if *is_scrollback { field.clone() } else { screen.clone() }, focus);
     let size = use_size(&screen);
     use_effect_with(size, {
-        let (pager, ruler, redraw) = (pager.clone(), ruler.clone(), redraw.clone());
+        let pager = pager.clone();
+        let ruler = ruler.clone();
+        let redraw = redraw.clone();
         let close = paged.0.quits_if_one_screen.then(|| close.clone());
         move |&(width, height)| {
             let Some((cell, row)) = cell_size(&ruler).filter(|_| height > 0) else { return };
@@ -59,20 +61,25 @@ pub(crate) fn PagerView(props: &Props) -> Html {
         }
     });
     use_effect({
-        let (pager, screen, ruler) = (pager.clone(), screen.clone(), ruler.clone());
+        let pager = pager.clone();
+        let screen = screen.clone();
+        let ruler = ruler.clone();
         move || _ = move_scroll_bar(&pager.borrow(), &screen, &ruler)
     });
 
-    let change = |act: fn(&mut Pager)| {
-        let (pager, redraw) = (pager.clone(), redraw.clone());
+    let go_to_match = |is_backward| {
+        let pager = pager.clone();
+        let redraw = redraw.clone();
         Callback::from(move |_: MouseEvent| {
-            act(&mut pager.borrow_mut());
+            pager.borrow_mut().next_match(is_backward);
             redraw.force_update();
         })
     };
     let onscroll = {
-        let (pager, screen, ruler, redraw) =
-            (pager.clone(), screen.clone(), ruler.clone(), redraw.clone());
+        let pager = pager.clone();
+        let screen = screen.clone();
+        let ruler = ruler.clone();
+        let redraw = redraw.clone();
         move |_| {
             if let Some((screen, (_, row))) = screen.cast::<HtmlElement>().zip(cell_size(&ruler)) {
                 pager
@@ -83,16 +90,20 @@ pub(crate) fn PagerView(props: &Props) -> Html {
         }
     };
     let oninput = {
-        let (pager, redraw) = (pager.clone(), redraw.clone());
+        let pager = pager.clone();
+        let redraw = redraw.clone();
         move |event: InputEvent| {
             pager.borrow_mut().search(&event.target_unchecked_into::<HtmlInputElement>().value());
             redraw.force_update();
         }
     };
     let onkeydown = {
-        let (pager, screen, field, redraw) =
-            (pager.clone(), screen.clone(), field.clone(), redraw.clone());
-        let (close, is_scrollback) = (close.clone(), *is_scrollback);
+        let pager = pager.clone();
+        let screen = screen.clone();
+        let field = field.clone();
+        let redraw = redraw.clone();
+        let close = close.clone();
+        let is_scrollback = *is_scrollback;
         move |event: KeyboardEvent| {
             let target = event.target_unchecked_into::<HtmlElement>().tag_name();
             let key = event.key();
@@ -134,7 +145,7 @@ pub(crate) fn PagerView(props: &Props) -> Html {
     let has_pattern = field.cast::<HtmlInputElement>().is_some_and(|it| !it.value().is_empty());
     let search = say(if *is_scrollback { "Search the output" } else { "Search (/)" });
     html! {
-        <div class="pager" data-testid="pager" {onkeydown}>
+        <div class="terminal-pager" data-testid="pager" {onkeydown}>
             <div
                 class="pager-screen"
                 ref={screen}
@@ -158,8 +169,8 @@ pub(crate) fn PagerView(props: &Props) -> Html {
                     spellcheck="false"
                     {oninput}
                 />
-                { render_icon_button(Icon::Up, say("Previous match"), "pager-previous", change(|it| it.next_match(true))) }
-                { render_icon_button(Icon::Down, say("Next match"), "pager-next", change(|it| it.next_match(false))) }
+                { render_icon_button(Icon::Up, say("Previous match"), "pager-previous", go_to_match(true)) }
+                { render_icon_button(Icon::Down, say("Next match"), "pager-next", go_to_match(false)) }
                 <span role="status" data-testid="pager-status">{ status(&pager, &paged.0.title, has_pattern) }</span>
                 <button data-testid="pager-close" onclick={close.reform(drop)}>
                     { say(if *is_scrollback { "Close" } else { "Close (q)" }) }
@@ -198,7 +209,8 @@ fn focus(node: &NodeRef) {
 /// The width and the height of a character.
 fn cell_size(ruler: &NodeRef) -> Option<(f64, f64)> {
     let ruler = ruler.cast::<HtmlElement>()?;
-    let (size, zoom) = (ruler.get_bounding_client_rect(), zoom_of(&ruler));
+    let size = ruler.get_bounding_client_rect();
+    let zoom = zoom_of(&ruler);
     (size.height() > 0.0).then(|| (size.width() / zoom / RULER.len() as f64, size.height() / zoom))
 }
 

@@ -60,7 +60,8 @@ impl Props {
 
     /// A request about this pane, which therefore becomes the active one.
     fn callback<E>(&self, request: TerminalRequest) -> Callback<E> {
-        let (terminal, host) = (self.terminal.clone(), self.host.clone());
+        let terminal = self.terminal.clone();
+        let host = self.host.clone();
         Callback::from(move |_| {
             terminal.request(TerminalRequest::Activate(host.clone()));
             terminal.request(request.clone());
@@ -75,18 +76,21 @@ pub(crate) fn Pane(props: &Props) -> Html {
     let end = use_mut_ref(|| AutoScroll::new(GrowthDirection::Down));
     let help = props.console.blocks.last().filter(|it| it.is_help()).map(|it| it.id);
     use_effect_with(help, {
-        let (screen, end) = (screen.clone(), end.clone());
+        let screen = screen.clone();
+        let end = end.clone();
         move |help| {
             let is_held = help.and_then(|_| show_newest_command(&screen, &mut end.borrow_mut()));
             move || is_held.map_or((), |()| end.borrow_mut().follow())
         }
     });
     use_effect_with((props.console.clone(), props.is_paused, props.is_loading), {
-        let (screen, end) = (screen.clone(), end.clone());
+        let screen = screen.clone();
+        let end = end.clone();
         move |_| end.borrow_mut().scroll_to_end(&screen)
     });
     use_effect_with((), {
-        let (screen, end) = (screen.clone(), end.clone());
+        let screen = screen.clone();
+        let end = end.clone();
         move |()| follow_on_resize(screen, end)
     });
     use_effect_with(props.is_split && props.is_active, {
@@ -95,15 +99,18 @@ pub(crate) fn Pane(props: &Props) -> Html {
     });
 
     let onclick = {
-        let (screen, focus) = (screen.clone(), props.callback(TerminalRequest::Focus));
+        let screen = screen.clone();
+        let focus = props.callback(TerminalRequest::Focus);
         move |event: MouseEvent| focus_unless_selecting(&focus, &screen, &event)
     };
     let onfocusin = {
-        let (terminal, host) = (props.terminal.clone(), props.host.clone());
+        let terminal = props.terminal.clone();
+        let host = props.host.clone();
         props.is_split.then_some(move |_| terminal.request(TerminalRequest::Activate(host.clone())))
     };
     let onkeydown = {
-        let (terminal, screen) = (props.terminal.clone(), screen.clone());
+        let terminal = props.terminal.clone();
+        let screen = screen.clone();
         move |event: KeyboardEvent| handle_scrollback_key(&terminal, &screen, &event)
     };
     let onscroll = scroll_handler(&screen, &end);
@@ -166,7 +173,7 @@ fn render_bar(props: &Props) -> Html {
                 <span data-testid={props.testid("console-running")}>{ text }</span>
                 <button
                     class="interrupt"
-                    title="Ctrl-C"
+                    title={say("Ctrl-C")}
                     data-testid={props.testid("console-interrupt")}
                     hidden={running.is_none()}
                     onclick={props.callback(TerminalRequest::Interrupt { typed: String::new() })}

@@ -53,6 +53,7 @@ fn a_watch_and_its_put_are_seen_together() {
 
     click_when_shown(&lab, "console-interrupt");
     lab.wait_until("the end", || console_blocks(&lab).iter().all(|it| it.status.is_some()));
+    assert_eq!(lab.attribute("[data-queued]", "data-queued").as_deref(), Some("did not run"));
     assert_eq!(enter_ok(&lab, "etcdctl get a"), "a\n2\n", "Stop discards the waiting line");
     lab.assert_clean();
 }

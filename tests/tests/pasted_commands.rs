@@ -23,7 +23,7 @@ struct Shown {
     /// `None` while it runs.
     code: Option<i32>,
     output: String,
-    tip: Option<Tip>,
+    tips: Vec<Tip>,
 }
 
 impl Visit {
@@ -50,14 +50,12 @@ impl Visit {
         self.run.take_events();
         let exec = self.run.lab_mut().exec(&self.host, line).expect("a console");
         let until = self.run.lab().now() + COMMAND_US_MAX;
-        let mut shown = Shown { code: None, output: String::new(), tip: None };
+        let mut shown = Shown { code: None, output: String::new(), tips: Vec::new() };
         while shown.code.is_none() && self.run.run_window(until) {
             for event in self.run.take_events() {
                 match event {
                     LabEvent::Output { text, .. } => shown.output += &text,
-                    LabEvent::Hint { text, .. } => {
-                        shown.tip = Some(self.run.lab().tip(exec, &text))
-                    }
+                    LabEvent::Hint { text, .. } => shown.tips.push(self.run.lab().tip(exec, &text)),
                     LabEvent::Done { code, .. } => shown.code = Some(code),
                     _ => {}
                 }
@@ -89,7 +87,7 @@ impl Visit {
     fn follow(&mut self, line: &str) -> (usize, Shown) {
         let mut shown = self.enter(line);
         let mut clicks = 0;
-        while let Some(offer) = shown.tip.iter().flat_map(|it| it.offers.first().cloned()).next()
+        while let Some(offer) = shown.tips.iter().flat_map(|it| it.offers.first().cloned()).next()
             && clicks <= CLICKS_MAX
         {
             shown = self.click(&offer);
@@ -101,7 +99,7 @@ impl Visit {
 
 impl Shown {
     fn text(&self) -> String {
-        self.tip
+        self.tips
             .iter()
             .fold(self.output.clone(), |output, tip| format!("{output}Tip: {}", tip.text))
     }
@@ -138,15 +136,14 @@ fn the_course_notes_commands_for_etcd_reach_their_results_or_reasons() {
         ("etcdctl set /name Alice", "Alice\n"),
         ("ETCDCTL_API=2 etcdctl set /name Alice", "Alice\n"),
         ("export ETCDCTL_API=2\netcdctl set /name Alice", "Alice\n"),
+        ("etcdctl mkdir /b\netcdctl ls /", "/b\n"),
+        ("etcdctl snapshot save\netcdctl get\netcdctl put", "Tip: put needs a key"),
         ("etcdctl snapshot save", "Tip: snapshot save needs more arguments"),
         ("etcdctl endpoint health", "is healthy"),
         ("etcdctl get", "Tip: The key is missing"),
         ("etcdctl put", "Tip: put needs a key and a value"),
         ("export ETCDCTL_API=3", ""),
-        (
-            "--cacert /etc/kubernetes/pki/etcd/ca.crt",
-            "Tip: The shell ran --cacert as a separate command",
-        ),
+        ("--cacert /etc/kubernetes/pki/etcd/ca.crt", "Tip: --cacert is a flag"),
     ] {
         assert_reached(&mut Visit::first_screen(), line, expected);
     }
@@ -175,7 +172,8 @@ fn the_course_notes_commands_for_kubernetes_reach_their_results() {
     );
     let save = format!("ETCDCTL_API=3 etcdctl snapshot save /tmp/s.db {TLS}");
     assert_reached(&mut Visit::first_screen(), &save, "Snapshot saved");
-    for line in pod_commands() {
+    let both = format!("kubectl get pods -n kube-system\n\n{}", pod_commands()[1]);
+    for line in pod_commands().into_iter().chain([both]) {
         assert_reached(&mut Visit::first_screen(), &line, API_SERVICES);
     }
 }
@@ -211,7 +209,7 @@ fn every_command_of_the_cheat_sheet_reaches_its_result_or_its_reason() {
         {
             let (clicks, shown) = Visit::first_screen().follow(&line);
             // Other programs than etcd's say themselves which file they lack.
-            let is_explained = shown.tip.is_some() || !line.contains("etcd");
+            let is_explained = !shown.tips.is_empty() || !line.contains("etcd");
             if clicks > CLICKS_MAX || (shown.code.is_some_and(|code| code != 0) && !is_explained) {
                 dead_ends.push(format!("{line}: {clicks} clicks to {}", shown.text()));
             }

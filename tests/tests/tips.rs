@@ -35,7 +35,8 @@ fn a_v2_command_opens_its_cluster_and_the_way_back_survives_a_reload() {
     lab.click("[data-testid=way-back]");
     wait_for_output(&lab, "invalid json");
     assert_eq!(enter_ok(&lab, "etcdctl get /mine"), "/mine\nkept\n");
-    assert_eq!(lab.count("[data-testid=way-back]"), 0);
+    lab.click("[data-testid=way-back-close]");
+    lab.wait_until("no way back", || lab.count("[data-testid=way-back]") == 0);
     lab.assert_clean();
 }
 
@@ -73,6 +74,15 @@ fn the_registry_tab_downloads_kubernetes_when_pointed_at_and_opens_it() {
 
     lab.click("[data-testid=registry-open]");
     lab.wait_until("the keys", || lab.count(".key-square") > 100);
+    enter_ok(&lab, "kubectl create namespace mine");
+    assert_eq!(lab.count("[data-testid=registry-map][aria-pressed=true]"), 1);
+
+    // A second visit finds the work of the first.
+    lab.click("[data-testid=way-back]");
+    lab.wait_until("the plain cluster", || lab.count("[data-testid=view-cluster]") == 1);
+    enter_line(&lab, "kubectl get namespaces");
+    click_newest(&lab, "tip-open");
+    wait_for_output(&lab, "mine ");
     lab.assert_clean();
 }
 

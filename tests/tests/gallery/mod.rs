@@ -169,8 +169,8 @@ fn examine(lab: &LabPage, name: String, minimum_px: u32) -> Exhibit {
 fn examine_screens(is_wanted: &dyn Fn(&str) -> bool) -> Vec<Exhibit> {
     let mut exhibits = Vec::new();
     let screens = SCREENS.map(|(query, view)| (query, "", &[][..], view.to_string()));
-    let terminals =
-        TERMINALS.map(|(line, buttons, id)| ("", line, buttons, format!("[data-testid={id}]")));
+    let terminals = TERMINALS
+        .map(|(line, buttons, id)| ("seed=1", line, buttons, format!("[data-testid={id}]")));
     let screens = screens.into_iter().chain(terminals).enumerate();
     for (number, (query, line, buttons, view)) in screens.step_by(sampling_step(SAMPLING_STEP)) {
         let lab = LabPage::start();

@@ -70,6 +70,10 @@ impl Pager {
 
         self.rows.clear();
         for (index, line) in self.lines.iter().enumerate() {
+            // Wrapping would scramble a table's columns.
+            let is_table = line.starts_with(['|', '\u{2502}', '\u{250c}', '\u{251c}', '\u{2514}'])
+                || line.starts_with("+--");
+            let columns = if is_table { usize::MAX } else { columns };
             let mut start = 0;
             let mut width = 0;
             for (at, c) in line.char_indices() {

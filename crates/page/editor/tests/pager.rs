@@ -99,4 +99,8 @@ fn lines_wrap_by_cells_and_a_match_continues_in_the_next_row() {
         Pager::new("abcdefgh", PagerOptions { chops_lines: true, ..Default::default() });
     pager.resize(4, 9);
     assert_eq!(rows(&pager), ["abcdefgh"]);
+
+    let mut pager = Pager::new("| a | b |", PagerOptions::default());
+    pager.resize(4, 9);
+    assert_eq!(rows(&pager), ["| a | b |"]);
 }

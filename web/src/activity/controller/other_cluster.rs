@@ -3,17 +3,17 @@
 use super::Controller;
 use super::new_cluster::{replace_cluster, scene_params};
 use super::requests::focus_console;
-use crate::activity::ActivityKind;
 use crate::activity::lesson::run::with_lesson_index;
-use crate::activity::share::save::{WayBack, offer_way_back, stored_copy};
+use crate::activity::share::save::{go_back, leads_back_to, offer_way_back, way_back_here};
 use crate::activity::state::Event;
+use crate::activity::state::layout::Pane;
 use crate::activity::state::page::PageEvent;
 use crate::activity::state::terminal::{OfferedLine, TerminalEvent};
-use crate::activity::switch::current_activity;
+use crate::browser::fetch::when_settled;
 use crate::browser::language::fill;
 use crate::session::params::Params;
 use crate::views::View;
-use frame::{OtherCluster, SessionOptions};
+use frame::{HighlightTarget, OtherCluster, Scene, SessionOptions};
 use std::rc::Rc;
 
 /// Without a line to run, the cluster was opened for its `/registry`.
@@ -42,6 +42,14 @@ pub(crate) fn open_other_cluster(
     };
 
     let handle = Rc::clone(controller);
+    // The user's work in that scene goes on.
+    if leads_back_to(controller, &name)
+        && let Some(arrival) = go_back(controller)
+    {
+        return when_settled(&arrival.promise, move |result| {
+            result.into_iter().for_each(|_| arrive(&handle, machine.clone(), line.clone()));
+        });
+    }
     let session = controller.connection.session_number();
     with_lesson_index(controller, move |index| {
         let scene = index.and_then(|index| {
@@ -51,6 +59,10 @@ pub(crate) fn open_other_cluster(
         match scene {
             // A second click, or another activity, has come first.
             _ if handle.connection.session_number() != session => {}
+            Ok(scene) if line.is_none() => {
+                let scene = Scene { picture: vec![HighlightTarget::RegistrySquares], ..scene };
+                start(&handle, scene_params(present.clone(), scene), None, None)
+            }
             Ok(scene) => {
                 start(&handle, scene_params(present.clone(), scene), machine.clone(), line.clone())
             }
@@ -65,13 +77,13 @@ fn start(
     machine: Option<String>,
     line: Option<String>,
 ) {
-    let way_back = match current_activity(controller).kind {
-        ActivityKind::Playground => WayBack::Playground(stored_copy(controller)),
-        kind => WayBack::Activity(kind),
-    };
+    let way_back = way_back_here(controller);
     replace_cluster(controller, params);
     offer_way_back(controller, Some(way_back));
+    arrive(controller, machine, line);
+}
 
+fn arrive(controller: &Rc<Controller>, machine: Option<String>, line: Option<String>) {
     controller.dispatch(Event::Tab(None));
     controller.dispatch(PageEvent::View(if line.is_some() {
         View::default()
@@ -81,6 +93,7 @@ fn start(
     if let Some(line) = line {
         let offered = OfferedLine { line, machine, due_us: None };
         controller.change_state(|state| state.terminal.offered_line = Some(offered));
+        controller.dispatch(Event::Show(Pane::Console));
         focus_console(controller);
     }
 }
@@ -92,8 +105,9 @@ pub(super) fn run_offered_line(controller: &Rc<Controller>) {
     }
     let due = controller.change_state(|state| {
         let now_us = state.session.frame.time_us;
+        let wait_us = if state.session.is_paused() { 0 } else { OtherCluster::SETTLE_US };
         let offered = &mut state.terminal.offered_line;
-        offered.take_if(|it| now_us >= *it.due_us.get_or_insert(now_us + OtherCluster::SETTLE_US))
+        offered.take_if(|it| wait_us == 0 || now_us >= *it.due_us.get_or_insert(now_us + wait_us))
     });
     if let Some(OfferedLine { line, machine, .. }) = due {
         machine.into_iter().for_each(|it| controller.dispatch(TerminalEvent::SwitchConsole(it)));

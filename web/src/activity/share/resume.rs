@@ -34,7 +34,7 @@ pub(crate) fn render_resume_chip(controller: &ControllerHandle, offer: Option<&S
 pub(crate) fn render_way_back(controller: &ControllerHandle) -> Html {
     html! {
         <span class="offer resume" data-testid="way-back-offer">
-            <button data-testid="way-back" onclick={click_callback(controller, go_back)}>
+            <button data-testid="way-back" onclick={click_callback(controller, |it| drop(go_back(it)))}>
                 <span class="long">{ say("Back to your previous cluster") }</span>
                 <span class="short">{ say("Previous cluster") }</span>
             </button>

@@ -12,6 +12,7 @@ use crate::activity::state::page::PageEvent;
 use crate::activity::switch::{current_activity, show_activity};
 use crate::browser::fetch::call_boot;
 use crate::browser::language::fill;
+use crate::browser::promise::Deferred;
 use crate::browser::storage::Stores;
 use crate::browser::stored;
 use crate::browser::stored::{KEY_PREFIX, Summary};
@@ -29,7 +30,7 @@ use web_sys::Window;
 /// In `sessionStorage`: the session's key and the page's URL, and the session's text.
 const TAB_KEY: &str = "etcd-lab.tab";
 const TAB_TEXT: &str = "etcd-lab.tab-session";
-/// In `sessionStorage`: the key and the text of the playground to go back to.
+/// In `sessionStorage`: the scene, the key and the text of the playground to go back to.
 const TAB_WAY_BACK: &str = "etcd-lab.way-back";
 
 /// The virtual time that is kept after the last command of a running session, and of a paused one.
@@ -49,8 +50,8 @@ pub(crate) struct StoredSession {
 /// The session that was left for a cluster that a tip or a view offered.
 #[derive(Clone)]
 pub(crate) enum WayBack {
-    /// The page has its own copy, in case the storage is blocked.
-    Playground(StoredSession),
+    /// The page has its own copy, in case the storage is blocked. `scene` may be empty.
+    Playground { stored: StoredSession, scene: String },
     /// Its session is suspended.
     Activity(ActivityKind),
 }
@@ -335,24 +336,42 @@ pub(crate) fn offer_last_session(controller: &Controller) {
     *controller.sharing.saver.offer.borrow_mut() = summaries().into_iter().next();
 }
 
-/// Stores the active session, and returns what was stored.
-pub(crate) fn stored_copy(controller: &Rc<Controller>) -> StoredSession {
+/// Stores the active session, and returns the way back to it.
+pub(crate) fn way_back_here(controller: &Rc<Controller>) -> WayBack {
     let state = controller.state().clone();
-    write_session(controller, &state, &query_string(controller))
+    let scene = state.session.params.scene.iter().map(|scene| scene.name.as_str()).collect();
+    match current_activity(controller).kind {
+        ActivityKind::Playground => WayBack::Playground {
+            stored: write_session(controller, &state, &query_string(controller)),
+            scene,
+        },
+        kind => WayBack::Activity(kind),
+    }
 }
 
 fn load_way_back() -> Option<WayBack> {
+    web_sys::window().filter(is_reload)?;
     let stored = Stores::of_browser().tab.read(TAB_WAY_BACK)?;
-    let (key, text) =
-        stored.split_once('\n').filter(|_| web_sys::window().is_some_and(|it| is_reload(&it)))?;
-    Some(WayBack::Playground(StoredSession { key: key.into(), text: text.into() }))
+    let mut parts = stored.splitn(3, '\n').map(String::from);
+    let scene = parts.next()?;
+    Some(WayBack::Playground {
+        stored: StoredSession { key: parts.next()?, text: parts.next()? },
+        scene,
+    })
+}
+
+/// Whether the way back leads to a playground with this scene.
+pub(crate) fn leads_back_to(controller: &Controller, name: &str) -> bool {
+    let way_back = controller.sharing.saver.way_back.borrow();
+    has_way_back(controller)
+        && matches!(&*way_back, Some(WayBack::Playground { scene, .. }) if scene == name)
 }
 
 pub(crate) fn offer_way_back(controller: &Rc<Controller>, way_back: Option<WayBack>) {
     let storage = Stores::of_browser().tab;
     storage.remove(TAB_WAY_BACK);
-    if let Some(WayBack::Playground(StoredSession { key, text })) = &way_back {
-        storage.write(TAB_WAY_BACK, &format!("{key}\n{text}"));
+    if let Some(WayBack::Playground { stored: StoredSession { key, text }, scene }) = &way_back {
+        storage.write(TAB_WAY_BACK, &format!("{scene}\n{key}\n{text}"));
     }
     controller.sharing.saver.way_back.replace(way_back);
     withdraw_resume_offer(controller);
@@ -363,15 +382,17 @@ pub(crate) fn has_way_back(controller: &Controller) -> bool {
         && current_activity(controller).kind == ActivityKind::Playground
 }
 
-pub(crate) fn go_back(controller: &Rc<Controller>) {
-    let way_back = controller.sharing.saver.way_back.take();
-    offer_way_back(controller, None);
-    match way_back {
-        Some(WayBack::Playground(stored)) => {
-            drop(open_session(controller, super::Source::Stored(stored), None))
+/// From one playground to another, the way back then leads here. Settles on arrival.
+pub(crate) fn go_back(controller: &Rc<Controller>) -> Option<Deferred> {
+    match controller.sharing.saver.way_back.take()? {
+        WayBack::Playground { stored, .. } => {
+            offer_way_back(controller, Some(way_back_here(controller)));
+            Some(open_session(controller, super::Source::Stored(stored), None))
         }
-        Some(WayBack::Activity(kind)) => show_activity(controller, kind),
-        None => {}
+        WayBack::Activity(kind) => {
+            show_activity(controller, kind);
+            None
+        }
     }
 }
 

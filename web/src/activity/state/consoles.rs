@@ -185,12 +185,10 @@ impl State {
     /// The names of all consoles: each machine's first, followed by its extra ones.
     pub(crate) fn console_names(&self) -> Vec<Rc<str>> {
         let mut all: Vec<Rc<str>> = Vec::new();
-        for view in self
-            .session
-            .frame
-            .hosts
-            .iter()
-            .filter(|view| view.at != draw::external_clients::OUTSIDE)
+        for view in
+            self.session.frame.hosts.iter().filter(|view| {
+                view.at != draw::external_clients::OUTSIDE && !view.name.contains(':')
+            })
         {
             all.push(view.name.as_str().into());
         }
@@ -365,6 +363,8 @@ mod tests {
         let mut state = state();
         let report = frame::LineReport { has_exited: true, ..Default::default() };
         state.reduce(TerminalEvent::Split);
+        let extra = HostView { name: "controller-0:1".into(), ..HostView::default() };
+        Rc::make_mut(&mut state.session.frame).hosts.push(extra);
         for call in [1, 2] {
             state.reduce(TerminalEvent::Typed("exit".into()));
             send(&mut state, call, "exit");

@@ -137,6 +137,7 @@ impl State {
                 // The line that was typed into the busy pane is most likely meant for the new one.
                 let console = Rc::clone(&self.terminal.console);
                 self.split_terminal();
+                self.reduce(Event::Show(Pane::Console));
                 if let Some(block) = console.blocks.iter().find(|it| console.is_queued(it)) {
                     self.reduce(TerminalEvent::Insert(block.line.clone()));
                 }
@@ -165,6 +166,9 @@ impl State {
             self.close_console(&host);
         } else if host == self.terminal.consoles.host {
             self.terminal.pager = report.paged.map(|paged| (ByIdentity(paged.into()), false));
+            if self.terminal.pager.is_some() {
+                self.reduce(Event::Show(Pane::Console));
+            }
         }
     }
 

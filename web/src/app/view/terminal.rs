@@ -26,6 +26,7 @@ fn pane_props(
         console: state.console_named(host).clone(),
         is_active,
         is_split: state.terminal.consoles.shown().len() > 1,
+        text_size: state.page.settings.text_size,
         history: state.page.history.clone(),
         shows_tips: state.page.settings.shows_tips,
         completion_enabled: state.is_completion_enabled(),

@@ -39,6 +39,8 @@ pub(crate) struct Block {
     pub(crate) is_cleared: bool,
     /// A person has entered the line, and not a script, a lesson or a replay.
     pub(crate) is_typed: bool,
+    /// The line was waiting when Ctrl-C discarded it.
+    pub(crate) is_discarded: bool,
     /// The number and the pid of each job that the line has started.
     pub(crate) started_jobs: Vec<(u32, u32)>,
 }
@@ -242,8 +244,10 @@ impl Console {
         }
     }
 
+    /// A scene's script gets none, because the user did not write it.
     pub(crate) fn add_tip(&mut self, call: u64, mut tip: Tip) {
-        if let Some(block) = self.block_mut(call).filter(|b| b.tips.len() < TIPS_MAX) {
+        if let Some(block) = self.block_mut(call).filter(|b| b.tips.len() < TIPS_MAX && !b.is_echo)
+        {
             let text = tip.text.to_string();
             if text.len() > TIP_BYTES_MAX {
                 tip.text = Sentence::verbatim(&draw::wording::ellipsise(&text, TIP_BYTES_MAX));
@@ -260,7 +264,9 @@ impl Console {
         {
             self.unfinished_call = None;
         }
+        let was_queued = self.block(call).is_some_and(|block| self.is_queued(block));
         if let Some(block) = self.block_mut(call) {
+            block.is_discarded = was_queued && code == status_line::INTERRUPTED;
             // The shell keeps `$?` across an empty line, but that status is an earlier command's.
             let is_empty = block.line.trim().is_empty();
             block.exit_code = Some(if is_empty { 0 } else { code });

@@ -25,7 +25,7 @@ const READ_ONLY_CALLS: [&str; 12] = [
 ];
 
 /// The exit status after Ctrl-C.
-const INTERRUPTED: i32 = 130;
+pub(super) const INTERRUPTED: i32 = 130;
 
 /// Whether the command ended with an error. Ctrl-C is the usual way to end a watch, so it counts
 /// only if it left the outcome of a write unknown.

@@ -10,6 +10,7 @@ use crate::widgets::icons::{Icon, render_icon_button};
 use crate::widgets::size::{use_size, zoom_of};
 use editor::{Pager, PagerEffect, PagerOptions};
 use frame::PagedText;
+use wasm_bindgen::JsCast;
 use web_sys::{HtmlElement, HtmlInputElement};
 use yew::prelude::*;
 
@@ -65,6 +66,12 @@ pub(crate) fn PagerView(props: &Props) -> Html {
         let screen = screen.clone();
         let ruler = ruler.clone();
         move || _ = move_scroll_bar(&pager.borrow(), &screen, &ruler)
+    });
+
+    let number = pager.borrow().match_count().ok();
+    use_effect_with(number, {
+        let screen = screen.clone();
+        move |_| _ = scroll_to_match(&screen)
     });
 
     let go_to_match = |is_backward| {
@@ -212,6 +219,15 @@ fn cell_size(ruler: &NodeRef) -> Option<(f64, f64)> {
     let size = ruler.get_bounding_client_rect();
     let zoom = zoom_of(&ruler);
     (size.height() > 0.0).then(|| (size.width() / zoom / RULER.len() as f64, size.height() / zoom))
+}
+
+/// The match may be far to the right, in a line that is not wrapped.
+fn scroll_to_match(screen: &NodeRef) -> Option<()> {
+    let text = screen.cast::<HtmlElement>()?.first_element_child()?;
+    let mark: HtmlElement = text.query_selector("mark.current").ok()??.unchecked_into();
+    let is_hidden = mark.offset_left() + mark.offset_width() > text.client_width();
+    text.set_scroll_left(if is_hidden { mark.offset_left() - text.client_width() / 2 } else { 0 });
+    Some(())
 }
 
 fn move_scroll_bar(pager: &Pager, screen: &NodeRef, ruler: &NodeRef) -> Option<()> {

@@ -27,6 +27,7 @@ pub(crate) struct Props {
     pub(crate) is_split: bool,
     pub(crate) history: Rc<History>,
     pub(crate) shows_tips: bool,
+    pub(crate) text_size: u8,
     pub(crate) completion_enabled: bool,
     pub(crate) completion_reply: Option<Rc<(u64, Completion)>>,
     pub(crate) insert: Option<Rc<(u64, String)>>,
@@ -83,7 +84,7 @@ pub(crate) fn Pane(props: &Props) -> Html {
             move || is_held.map_or((), |()| end.borrow_mut().follow())
         }
     });
-    use_effect_with((props.console.clone(), props.is_paused, props.is_loading), {
+    use_effect_with((props.console.clone(), props.is_paused, props.is_loading, props.text_size), {
         let screen = screen.clone();
         let end = end.clone();
         move |_| end.borrow_mut().scroll_to_end(&screen)
@@ -159,9 +160,12 @@ pub(crate) fn Pane(props: &Props) -> Html {
 fn render_bar(props: &Props) -> Html {
     let running = props.console.foreground();
     let text = running.map(|block| {
-        let command = draw::wording::ellipsise(block.line.lines().next().unwrap_or_default(), 40);
+        let command = draw::wording::ellipsise(&block.line, 40);
+        // The page does not know which of several commands runs, or what `fg` has resumed.
+        let is_named = !block.line.contains(['\n', ';']) && !block.line.starts_with("fg");
         match props.console.is_continuing() {
             true => fill("The command is not complete yet.", &[]),
+            false if !is_named => fill("A command is running.", &[]),
             false if props.is_reading => fill("{0} reads what you type.", &[&command]),
             false => fill("{0} is running.", &[&command]),
         }
@@ -250,7 +254,7 @@ fn render_blocks(props: &Props) -> Html {
             </li>
             { for props.console.blocks.iter().flat_map(|b| dividers(Some(b.id)).chain([html! {
                 <BlockView
-                    key={b.id}
+                    key={format!("{} {}", props.host, b.id)}
                     terminal={props.terminal.clone()}
                     block={b.clone()}
                     shows_tips={props.shows_tips}

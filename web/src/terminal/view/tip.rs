@@ -20,19 +20,21 @@ fn manual_url(entry: Option<&str>) -> String {
 
 /// Only the newest block's tip has tab stops, so that Tab does not visit hundreds of them.
 pub(super) fn render_tips(terminal: &TerminalHandle, tips: &[Tip], is_newest: bool) -> Html {
-    let href = tips.last().map(|tip| manual_url(tip.manual_entry.as_deref()));
     let tabindex = if is_newest { "0" } else { "-1" };
-    let offers = tips.iter().flat_map(|tip| &tip.offers);
+    let render = |tip: &Tip| {
+        let href = manual_url(tip.manual_entry.as_deref());
+        html! {
+            <div>
+                <span class="said">{ current_language().translate(&tip.text) }</span>
+                <a {href} {tabindex} target="_blank" aria-label={say("Manual page")} data-testid="tip-manual" />
+                <div class="offers">{ for tip.offers.iter().map(|it| render_offer(terminal, it, tabindex)) }</div>
+            </div>
+        }
+    };
     html! {
         <div class="teacher" data-testid="teacher" hidden={tips.is_empty()}>
             <b>{ say("Tip") }</b>
-            <span>
-                { for tips.iter().enumerate().map(|(index, tip)| html! {
-                    <span key={index} class="said">{ current_language().translate(&tip.text) }</span>
-                }) }
-                <a {href} {tabindex} target="_blank" aria-label={say("Manual page")} data-testid="tip-manual" />
-                <div class="offers">{ for offers.map(|offer| render_offer(terminal, offer, tabindex)) }</div>
-            </span>
+            <div>{ for tips.iter().map(render) }</div>
         </div>
     }
 }

@@ -21,6 +21,7 @@ pub(super) const RULES: &[Rule] = &[
     moved_to_etcdutl_tip,
     wrong_subcommand_tip,
     v2_syntax_tip,
+    needless_variable_tip,
 ];
 
 fn unsupported_version_tip(case: &FinishedLine<'_>) -> Option<Tip> {
@@ -325,5 +326,15 @@ fn wrong_subcommand_tip(case: &FinishedLine<'_>) -> Option<Tip> {
                 &[&name, &typed, &names.join(", ")],
             )
         }
+    })
+}
+
+/// `export ETCDCTL_API=3` where there is only that API.
+fn needless_variable_tip(case: &FinishedLine<'_>) -> Option<Tip> {
+    let posix::Outcome::Succeeded { warnings } = case.outcome()? else { return None };
+    let is_exported = case.names.exported_variable("ETCDCTL_API") == Some("3");
+    (is_exported && warnings.contains("ETCDCTL_API")).then(|| {
+        say("The warning is harmless: from 3.6 on, etcdctl has only API v3. To stop it, type unset ETCDCTL_API")
+            .offer("unset ETCDCTL_API".to_string())
     })
 }

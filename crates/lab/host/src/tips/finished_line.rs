@@ -175,11 +175,23 @@ impl EtcdctlCall {
         })
     }
 
-    /// The words after the command name that do not start with `-`. This includes flag values given
-    /// as separate words.
+    /// The words after the command's name, without the flags and their values.
     pub(super) fn arguments(&self) -> Vec<&str> {
-        let named = self.subcommand.as_ref().map_or(1, |place| place.path.len());
-        let plain = self.words.iter().map(String::as_str).filter(|word| !word.starts_with('-'));
-        plain.skip(named).collect()
+        let place = self.subcommand.as_ref();
+        let takes_value = |word: &str| {
+            let flags = place.iter().flat_map(|place| &place.flags);
+            flags.filter(|flag| flag.takes_value).any(|flag| {
+                word.strip_prefix("--") == Some(flag.name)
+                    || flag.short.is_some_and(|short| word == format!("-{short}"))
+            })
+        };
+        let words = self.words.iter().enumerate();
+        let plain = words.filter(|(at, word)| {
+            !word.starts_with('-') && (*at == 0 || !takes_value(&self.words[at - 1]))
+        });
+        plain
+            .map(|(_, word)| word.as_str())
+            .skip(place.map_or(1, |place| place.path.len()))
+            .collect()
     }
 }

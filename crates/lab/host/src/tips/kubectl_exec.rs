@@ -146,7 +146,9 @@ fn etcd_pod_tip(case: &FinishedLine<'_>) -> Option<Tip> {
             .filter(|it| is_pod_wrong && **it != command.outer[command.pod_at])?;
         case.with_replaced(&command.outer[command.pod_at], pod)
     });
-    Some(tip.offer(line))
+    let Some(line) = line else { return Some(tip) };
+    let text = say("{cause} The command below has every correction that this cluster needs.").text;
+    Some(Tip::from(text.with("cause", tip.text)).offer(line))
 }
 
 fn missing_pod_tip(case: &FinishedLine<'_>, name: &str) -> Tip {

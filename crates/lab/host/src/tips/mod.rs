@@ -46,6 +46,7 @@ const RULES: &[&[Rule]] = &[
     server_errors::RULES,
 ];
 
+const ENTRY_TIPS_MAX: usize = 4;
 const ETCD_MANIFEST: &[u8] = b"/etc/kubernetes/manifests/etcd.yaml";
 
 /// Generates a console's tips, and holds the shell's names as of the last command.
@@ -58,8 +59,10 @@ pub(crate) struct Tips {
     command: RefCell<String>,
     has_output: Cell<bool>,
     has_kubernetes: Cell<bool>,
-    /// The tip to show when the entry ends.
-    pending_tip: RefCell<Option<Tip>>,
+    /// The commands of the entry that have ended.
+    entry: RefCell<String>,
+    /// The tips to show when the entry ends, each with its command.
+    pending: RefCell<Vec<(Tip, String)>>,
     /// The last entry that got the waiting-for-input tip.
     last_waiting_exec: Cell<u64>,
 }
@@ -87,12 +90,14 @@ impl Tips {
         self.has_output.set(true);
     }
 
-    /// Called when a command ends. In an entry with several commands, only the first tip is kept.
+    /// Called when a command ends. A command gets at most one tip.
     pub(crate) fn after_command(&self, shell: &Shell, code: i32, reports: &[Report]) {
         self.snapshot.replace(ShellSnapshot::from_shell(shell));
         let command = self.command.take();
         let has_output = self.has_output.take();
-        if !self.is_enabled.get() || self.pending_tip.borrow().is_some() {
+        self.entry.borrow_mut().push_str(&command);
+        let mut pending = self.pending.borrow_mut();
+        if !self.is_enabled.get() || pending.len() == ENTRY_TIPS_MAX {
             return;
         }
 
@@ -111,7 +116,10 @@ impl Tips {
             case.scripts = posix::to_strings(&files);
             case.scripts.retain(|name| name.ends_with(".sh"));
         }
-        self.pending_tip.replace(find_tip(case, reports));
+        let line = case.line.to_string();
+        let tip =
+            find_tip(case, reports).filter(|tip| pending.iter().all(|it| it.0.text != tip.text));
+        pending.extend(tip.map(|tip| (tip, line)));
     }
 
     /// The tip for a program in this entry that is waiting for input. A user who forgot the value
@@ -131,9 +139,23 @@ impl Tips {
         })
     }
 
-    /// Takes the tip to show before the entry's end is reported.
-    pub(crate) fn take_pending(&self) -> Option<Tip> {
-        self.pending_tip.take()
+    /// Takes the tips to show before the entry's end is reported. Another cluster is offered only
+    /// once, and for the whole entry, since none of its commands has run there.
+    pub(crate) fn take_pending(&self) -> Vec<Tip> {
+        let entry = self.entry.take();
+        let mut offered = Vec::new();
+        let widen = |(mut tip, command): (Tip, String)| {
+            tip.offers.retain_mut(|offer| {
+                let Some(cluster) = &offer.cluster else { return true };
+                if let Some(before) = offer.line.strip_suffix(&command) {
+                    offer.line = format!("{before}{}", entry.trim_end());
+                }
+                offered.push(cluster.clone());
+                !offered[..offered.len() - 1].contains(cluster)
+            });
+            tip
+        };
+        self.pending.take().into_iter().map(widen).collect()
     }
 }
 

@@ -62,8 +62,10 @@ fn pasted_prompt_tip(case: &FinishedLine<'_>) -> Option<Tip> {
 fn root_prompt_tip(case: &FinishedLine<'_>) -> Option<Tip> {
     let rest = case.line.trim().strip_prefix("# ")?.trim_start();
     let name = rest.split_whitespace().next()?;
-    let known =
-        ["etcdctl", "etcd", "etcdutl", "kubectl"].contains(&name) || name.starts_with("ETCDCTL_");
+    // A sentence may begin with "etcd" too.
+    let known = ["etcdctl", "etcdutl", "kubectl"].contains(&name)
+        || name.starts_with("ETCDCTL_")
+        || rest.starts_with("etcd -");
     (known && !rest.contains('\n')).then(|| {
         fill(
             "The shell treats everything after # as a comment, so nothing ran. If # is a copied \
@@ -156,8 +158,8 @@ fn broken_line_tip(case: &FinishedLine<'_>) -> Option<Tip> {
     let is_unit = case.line.contains("ExecStart=");
     (name.starts_with("--") && !is_unit).then(|| {
         fill(
-            "The shell ran {0} as a separate command. A line that continues on the next needs a \\ \
-             as its last character.",
+            "{0} is a flag, and belongs to a command such as etcdctl. A line that continues on the next \
+             needs a \\ as its last character.",
             &[&name],
         )
     })

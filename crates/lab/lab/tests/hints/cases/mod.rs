@@ -26,6 +26,7 @@ pub(crate) const PROMPT: &[Case] = &[
     case("$ etcdctl get k", "Type only: etcdctl get k", "etcdctl get k"),
     case("root@master:~# etcdctl get k", "Type only: etcdctl get k", "echo root@master:~#"),
     case("# etcdctl put k v", "type only: etcdctl put k v", "# put a key"),
+    case("# etcd --version", "type only: etcd --version", "# etcd 3.5 lacks this flag"),
     case("etcdctl put k “hello world”", "curly quotes", "etcdctl put k 'hello world'"),
     case("etcdctl put k ‘hello’", "curly quotes", "etcdctl put k 'it’s'"),
     case("etcdctl get k –-prefix", "Type --prefix", "etcdctl get k --prefix"),
@@ -132,6 +133,14 @@ pub(crate) const APIS: &[Case] = &[
         profile: "3.3",
         ..case("etcdctl put k v", "ETCDCTL_API=3 etcdctl put k v", "ETCDCTL_API=3 etcdctl put k v")
     },
+    Case {
+        profile: "3.7",
+        ..case(
+            "export ETCDCTL_API=3; etcdctl get k",
+            "unset ETCDCTL_API",
+            "ETCDCTL_API=3 etcdctl get k",
+        )
+    },
     case_in_3_5("etcdctl set k v", "etcdctl put KEY VALUE", "etcdctl put k v"),
     case_in_3_5("ETCDCTL_API=2 etcdctl put k v", "API v3", "etcdctl put k v"),
 ];
@@ -173,6 +182,11 @@ pub(crate) const USAGE: &[Case] = &[
         "etcdctl get --prefix --keys-only",
         "etcdctl get \"\" --prefix",
         "etcdctl get \"\" --prefix --keys-only",
+    ),
+    case(
+        "etcdctl get / --prefix /b --limit 3",
+        "both / and /b.",
+        "etcdctl get / --prefix --limit 3",
     ),
     case("etcdctl put k -4", "etcdctl put k -- -4", "etcdctl put k -- -4"),
     case("etcdctl get", "The key is missing", "etcdctl get k"),

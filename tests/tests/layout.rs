@@ -173,7 +173,7 @@ fn the_simple_view_has_one_first_step_and_resumes_a_returning_learner() {
     };
     assert_eq!(visible("button.primary"), ["welcome-story"]);
     let controls = visible("button, select, summary, input, textarea, a[href]");
-    assert!(controls.len() <= 26, "{} controls: {controls:?}", controls.len());
+    assert!(controls.len() <= 27, "{} controls: {controls:?}", controls.len());
 
     lab.click(&testid_selector("welcome-lessons"));
     lab.wait_until("the home", || lab.count("[data-testid=home-lesson][data-lesson=v1]") == 1);

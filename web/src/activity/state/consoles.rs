@@ -345,6 +345,23 @@ mod tests {
     }
 
     #[test]
+    fn a_here_document_runs_until_its_end_and_is_one_entry_of_the_history() {
+        let mut state = state();
+        for (call, line) in [(1, "cat <<EOF"), (2, "x"), (3, "y"), (4, "EOF")] {
+            send(&mut state, call, line);
+            if call > 1 {
+                state.reduce(Event::FromLab(FromLab::Taken { call, by: 1 }));
+            }
+            if call < 4 {
+                state.reduce(Event::FromLab(FromLab::Unfinished { call: 1 }));
+            }
+            assert_eq!(state.terminal.console.running_count(), 1, "after {line}");
+        }
+        let history = &state.page.history;
+        assert_eq!((history.len(), history.nth_newest(1)), (1, Some("cat <<EOF\nx\ny\nEOF")));
+    }
+
+    #[test]
     fn only_output_that_is_out_of_sight_marks_a_tab() {
         let mut state = state();
         send(&mut state, 1, "etcdctl watch a");

@@ -231,7 +231,11 @@ impl Console {
     /// not shown.
     pub(crate) fn mark_read_as_input(&mut self, call: u64, by: u64) {
         let Some(at) = self.block_index(call) else { return };
-        if self.block_index(by).is_none() || self.blocks[at].calls.contains(&by) {
+        if self.blocks[at].calls.contains(&by) {
+            // A continuation line. Its command has not ended.
+            return;
+        }
+        if self.block_index(by).is_none() {
             // The reader is unknown, so just mark the call as finished.
             return self.finish_command(call, 0, None);
         }

@@ -234,7 +234,7 @@ fn other_lines_get_no_tip() {
 
 /// The words that end a command inside a tip's sentence.
 const PROSE: &str = "shows lists prints changes adds creates writes deletes is supports takes to or \
-                     and on if instead directly part run before was";
+                     and on if instead directly part run before was has";
 
 /// Suggestions that leave something to the reader, each with a line that supplies it around `{}`.
 const COMPLETIONS: [(&str, &str); 10] = [

@@ -65,7 +65,7 @@ pub(crate) fn BlockView(props: &Props) -> Html {
             move || drop(observer)
         }
     });
-    let text = (*is_wide && output.is_some()).then(|| block.output.stdout()).unwrap_or_default();
+    let text = if *is_wide && output.is_some() { block.output.stdout() } else { String::new() };
     let table = table::parse(&text).filter(|it| it.rows.len() <= TURNED_ROWS_MAX);
     let turn = {
         let is_turned = is_turned.clone();
@@ -162,9 +162,10 @@ fn render_command(block: &Block, is_queued: bool) -> Html {
     };
     let typed = html! { <span class="typed" translate="no">{ truncate_line(&block.line) }</span> };
     let lines = block.line.lines().count();
-    let note = match is_queued {
-        true => Some(say("waits for the running command")),
-        false => block.is_discarded.then(|| say("did not run")),
+    let note = if is_queued {
+        Some(say("waits for the running command"))
+    } else {
+        block.is_discarded.then(|| say("did not run"))
     };
     html! {
         <div

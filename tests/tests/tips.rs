@@ -22,7 +22,8 @@ fn a_v2_command_opens_its_cluster_and_the_way_back_survives_a_reload() {
     lab.open("?view=simple");
     enter_line(&lab, "etcdctl set /mine kept");
     let link = lab.attribute("li.block:last-child [data-testid=tip-manual]", "href");
-    assert_eq!(link.as_deref(), Some("manual/errors.html#unknown-command"));
+    // WebKit's driver returns the absolute address.
+    assert!(link.expect("a link").ends_with("manual/errors.html#unknown-command"));
     click_newest(&lab, "tip-run");
     wait_for_output(&lab, "OK");
 

@@ -26,13 +26,15 @@ const READ_ONLY_CALLS: [&str; 12] = [
 
 /// The exit status after Ctrl-C.
 pub(super) const INTERRUPTED: i32 = 130;
+/// The status after Ctrl-Z.
+const SUSPENDED: i32 = 148;
 
-/// Whether the command ended with an error. Ctrl-C is the usual way to end a watch, so it counts
-/// only if it left the outcome of a write unknown.
+/// Whether the command ended with an error. Ctrl-C and Ctrl-Z are the usual ways to leave a watch, so
+/// they count only if they left the outcome of a write unknown.
 pub(crate) fn has_failed(block: &Block) -> bool {
-    block
-        .exit_code
-        .is_some_and(|code| code != 0 && (code != INTERRUPTED || is_outcome_unknown(block)))
+    block.exit_code.is_some_and(|code| {
+        code != 0 && (![INTERRUPTED, SUSPENDED].contains(&code) || is_outcome_unknown(block))
+    })
 }
 
 fn is_outcome_unknown(block: &Block) -> bool {

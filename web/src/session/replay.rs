@@ -413,7 +413,7 @@ mod tests {
     use crate::activity::state::terminal::TerminalEvent;
     use crate::activity::state::{Event, State};
     use frame::{CallView, FromLab};
-    use timeline::facts::{Answer, Call, Facts, Member, Request, Run};
+    use timeline::facts::{Answer, Call, Facts, Member, MemberIndex, Request, Run};
 
     fn at(time_us: Micros) -> Event {
         Event::FromLab(FromLab::Frame(Box::new(Frame { time_us, ..Frame::default() })))
@@ -432,7 +432,7 @@ mod tests {
                 is_serializable: true,
                 needs: Default::default(),
             },
-            member: Some(0),
+            member: Some(MemberIndex(0)),
             state: facts.now.clone(),
             answer: Some(Answer::Ok { revision: 1, is_negative: false }),
             answered_us: 2_000,

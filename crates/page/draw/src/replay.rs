@@ -10,6 +10,7 @@ use frame::{
     Flight, Frame, LOG_CELLS_MAX, LinkTls, LogCell, MemberView, MessageKind, Micros, PeerView,
     Role, Status, fill,
 };
+use timeline::facts::MemberIndex;
 use why::{
     ClusterState, Explanation, Mark, MemberState, Message, ProcessState, Sentence, Tone,
     format_seconds,
@@ -117,7 +118,7 @@ struct Builder<'a> {
 }
 
 impl<'a> Builder<'a> {
-    fn name(&self, member: u16) -> String {
+    fn name(&self, member: MemberIndex) -> String {
         self.names.get(usize::from(member)).cloned().unwrap_or_default()
     }
 
@@ -184,7 +185,7 @@ impl<'a> Builder<'a> {
                     race_us = *timeout_us;
                     self.mark_race(step, (*first, race_us), &mut moving, &mut highlights);
                     // A sole voter wins in the same instant, but that is the next step.
-                    if step.state.members[usize::from(*first)].role == Role::Leader {
+                    if step.state.members[*first].role == Role::Leader {
                         rest.members = self.frame(&moving).members;
                     }
                 }
@@ -193,7 +194,7 @@ impl<'a> Builder<'a> {
         }
 
         // A follower's log can look complete while its disk keeps it from applying the entries.
-        for (at, own) in (0..).zip(&step.state.members) {
+        for (at, own) in MemberIndex::all().zip(&step.state.members) {
             let is_follower = (own.process, own.role) == (ProcessState::Running, Role::Follower);
             if is_follower && own.synced_us > step.state.time_us + SLOW_DISK_US {
                 let variants = vec![fill("waits for its disk", &[]), fill("slow disk", &[])];
@@ -215,18 +216,19 @@ impl<'a> Builder<'a> {
     fn mark_race(
         &self,
         step: &why::Step,
-        (first, timeout_us): (u16, Micros),
+        (first, timeout_us): (MemberIndex, Micros),
         moving: &mut ClusterState,
         highlights: &mut Highlights,
     ) {
         let time_us = step.state.time_us;
-        for (at, (own, before)) in (0..).zip(step.state.members.iter().zip(&step.before.members)) {
+        for (at, (own, before)) in
+            MemberIndex::all().zip(step.state.members.iter().zip(&step.before.members))
+        {
             let is_campaigning = matches!(own.role, Role::Candidate | Role::PreCandidate);
             if at == first || (is_campaigning && (own.role, own.term) != (before.role, before.term))
             {
                 rewind(moving, &step.before, at.into());
-                moving.members[usize::from(at)].timer =
-                    Some(why::Timer { due_us: time_us, timeout_us });
+                moving.members[at].timer = Some(why::Timer { due_us: time_us, timeout_us });
             } else if let Some(timer) =
                 own.timer.filter(|it| it.due_us > time_us && own.process == ProcessState::Running)
             {
@@ -253,7 +255,9 @@ impl<'a> Builder<'a> {
         // The facts do not say in which state the services were.
         frame.hosts.iter_mut().for_each(|host| (host.services, host.listens) = Default::default());
 
-        let index_of = |name: &String| (0..).zip(self.names).find(|it| it.1 == name).map(|it| it.0);
+        let index_of = |name: &String| {
+            MemberIndex::all().zip(self.names).find(|it| it.1 == name).map(|it| it.0)
+        };
         for link in &mut frame.links {
             let Some(ends) = index_of(&link.from).zip(index_of(&link.to)) else { continue };
             link.cut = state.cuts.contains(&ends);
@@ -274,16 +278,15 @@ impl<'a> Builder<'a> {
             ProcessState::Crashed => Status::Crashed,
             _ => Status::Stopped,
         };
-        let all = || (0..).zip(&state.members);
+        let all = || MemberIndex::all().zip(&state.members);
         let name_of = |id: &u64| {
             all()
                 .find(|it| it.1.id == *id && *id != 0)
                 .map(|it| self.name(it.0))
                 .unwrap_or_default()
         };
-        let is_in = |set: u64, at: u16| set.checked_shr(at.into()).is_some_and(|it| it & 1 == 1);
-        let started = all().filter(|it| is_in(own.voters | own.learners, it.0)).map(|(at, it)| {
-            PeerView { id: it.id, name: self.name(at), learner: is_in(own.learners, at) }
+        let started = all().filter(|it| it.0.is_in(own.voters | own.learners)).map(|(at, it)| {
+            PeerView { id: it.id, name: self.name(at), learner: at.is_in(own.learners) }
         });
         let unstarted = own.unstarted.iter().map(|&(id, learner)| {
             let listed = self.known_members().flat_map(|it| &it.peers).find(|it| it.id == id);

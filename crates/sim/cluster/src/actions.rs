@@ -12,7 +12,9 @@ use crate::queue::Event;
 use crate::slot::Process;
 use crate::tamper::InjectedBug;
 use crate::world::HealthWait;
-use crate::{ActorId, HostCall, HostId, HostInput, LabError, MachineId, Micros, World};
+use crate::{
+    ActorId, HostCall, HostId, HostInput, LabError, MachineId, MemberIndex, Micros, World,
+};
 
 impl World {
     /// Runs an action now. Returns the output of the `lab` command, or its one-line error.
@@ -105,25 +107,27 @@ impl World {
         self.network.reseed(seed);
         self.new_seed = Some(seed);
         let at = time + self.options.network.latency_us;
-        for (actor, slot) in (0..).zip(&self.members).filter(|(_, slot)| slot.process.is_alive()) {
+        for (actor, slot) in
+            MemberIndex::all().zip(&self.members).filter(|(_, slot)| slot.process.is_alive())
+        {
             let input = Input::Reseed { seed };
             let event = Event::Member { incarnation: slot.incarnation, from: None, input };
-            self.queue.push(at, Some(ActorId::Member(actor)), event);
+            self.queue.push(at, Some(ActorId::from(actor)), event);
         }
         self.log.record_action(time, "lab", fill("election timeouts now use seed {0}", &[&seed]));
     }
 
     /// Index of the member with this name. `leader` names the current leader.
     pub fn member_named(&self, name: &str) -> Result<u16, String> {
-        self.find_member(name).map_err(|error| error.message)
+        self.find_member(name).map(|member| member.0).map_err(|error| error.message)
     }
 
-    pub(crate) fn find_member(&self, name: &str) -> Result<u16, LabError> {
+    pub(crate) fn find_member(&self, name: &str) -> Result<MemberIndex, LabError> {
         let found = self.members.iter().position(|slot| slot.name == name);
         match found {
-            Some(at) => Ok(at as u16),
+            Some(at) => Ok(MemberIndex::at(at)),
             None if name == "leader" => {
-                self.leader().ok_or_else(|| NoLeader.error("no leader now"))
+                self.leader().map(MemberIndex).ok_or_else(|| NoLeader.error("no leader now"))
             }
             None => Err(UnknownMember.error(format!("no member named '{name}'"))),
         }
@@ -161,13 +165,13 @@ impl World {
     /// is.
     pub fn is_settled(&self, port: Option<u16>) -> bool {
         match port {
-            Some(port) => (0..)
+            Some(port) => MemberIndex::all()
                 .zip(&self.members)
-                .any(|(at, slot)| slot.client_port() == port && self.is_healthy(at)),
+                .any(|(at, slot)| slot.client_port() == port && self.is_healthy(at.0)),
             None => {
-                let running = |at: &u16| self.members[usize::from(*at)].process == Process::Running;
-                let mut all = (0..self.members.len() as u16).filter(running).peekable();
-                all.peek().is_some() && all.all(|at| self.is_healthy(at))
+                let running = |at: &MemberIndex| self.members[*at].process == Process::Running;
+                let mut all = MemberIndex::of(&self.members).filter(running).peekable();
+                all.peek().is_some() && all.all(|at| self.is_healthy(at.0))
             }
         }
     }
@@ -234,7 +238,7 @@ impl World {
         let mut found = Vec::new();
         for name in names {
             if !self.has_network() {
-                found.push(ActorId::Member(self.find_member(name)?));
+                found.push(ActorId::from(self.find_member(name)?));
                 continue;
             }
             let host = self.hosts.iter().position(|host| host.name == *name).map(|at| at as u16);
@@ -243,8 +247,9 @@ impl World {
                 None => self.members[usize::from(self.find_member(name)?)].machine,
             };
             found.push(machine.actor());
-            let hosted = (0..).zip(&self.members).filter(|(_, slot)| slot.machine == machine);
-            found.extend(hosted.map(|(at, _)| ActorId::Member(at)));
+            let hosted =
+                MemberIndex::all().zip(&self.members).filter(|(_, slot)| slot.machine == machine);
+            found.extend(hosted.map(|(at, _)| ActorId::from(at)));
         }
         Ok(found)
     }
@@ -258,7 +263,7 @@ impl World {
     }
 
     /// Updates the diagram's state and the event log from a member's trace.
-    pub(crate) fn handle_trace(&mut self, time: Micros, actor: u16, trace: &Trace) {
+    pub(crate) fn handle_trace(&mut self, time: Micros, actor: MemberIndex, trace: &Trace) {
         let id_name = |id: u64| {
             // 0 means no member, but is also the id of one that has not joined yet.
             let slot = self.members.iter().find(|slot| slot.id == id && id != 0);
@@ -267,55 +272,55 @@ impl World {
         match *trace {
             Trace::Role { role, term, leader } => {
                 let text = format_role_change(role, term, &id_name(leader));
-                let slot = &mut self.members[usize::from(actor)];
+                let slot = &mut self.members[actor];
                 slot.facts = crate::slot::RaftState { role, term, leader, ..slot.facts };
                 self.log.record_role_change(time, &slot.name, text);
                 self.record_state(time, actor);
             }
             Trace::Voted { term, vote } => {
                 let text = fill("votes for {0} in term {1}", &[&id_name(vote), &term]);
-                let name = self.members[usize::from(actor)].name.clone();
+                let name = self.members[actor].name.clone();
                 self.log.record_role_change(time, &name, text);
-                self.members[usize::from(actor)].notes.vote = (term, vote);
+                self.members[actor].notes.vote = (term, vote);
                 // A candidate's vote for itself is not sent.
-                if vote != self.members[usize::from(actor)].id {
+                if vote != self.members[actor].id {
                     self.maybe_crash_after_vote(time, actor);
                 }
             }
             Trace::Started { term, commit, cluster_id, first_index, ref log, .. } => {
-                let slot = &mut self.members[usize::from(actor)];
+                let slot = &mut self.members[actor];
                 slot.cluster_id = cluster_id;
                 slot.facts.term = term;
                 slot.facts.last_index = (first_index + log.len() as u64).saturating_sub(1);
                 slot.facts.commit = commit;
                 self.record_state(time, actor);
             }
-            Trace::Committed { index } => self.members[usize::from(actor)].facts.commit = index,
+            Trace::Committed { index } => self.members[actor].facts.commit = index,
             Trace::Applied { index, revision } => {
-                let slot = &mut self.members[usize::from(actor)];
+                let slot = &mut self.members[actor];
                 (slot.facts.applied, slot.revision) = (index, revision);
                 let name = slot.name.clone();
                 self.log.record_apply(time, &name, index, revision);
             }
             Trace::Installed { index, revision } => {
-                let slot = &mut self.members[usize::from(actor)];
+                let slot = &mut self.members[actor];
                 (slot.facts.applied, slot.revision) = (index, revision);
                 let text =
                     fill("installs a snapshot: index {0}, revision {1}", &[&index, &revision]);
                 self.log.record_role_change(time, &slot.name, text);
             }
             Trace::Membership { cluster_id, ref members, ref version } => {
-                let slot = &mut self.members[usize::from(actor)];
+                let slot = &mut self.members[actor];
                 slot.cluster_id = cluster_id;
                 slot.membership.clone_from(members);
                 slot.cluster_version.clone_from(version);
             }
             Trace::Appended { first_index, ref log } => {
                 let last_index = (first_index + log.len() as u64).saturating_sub(1);
-                self.members[usize::from(actor)].facts.last_index = last_index;
+                self.members[actor].facts.last_index = last_index;
             }
             Trace::Snapshot { index, .. } => {
-                self.members[usize::from(actor)].facts.last_index = index;
+                self.members[actor].facts.last_index = index;
             }
             Trace::State { .. } | Trace::Entries { .. } => {}
         }

@@ -9,7 +9,7 @@ use timeline::membership::{AddedMember, Report};
 use crate::LabErrorKind::{StartFailed, UnsupportedAction};
 use crate::data_dirs::DirKey;
 use crate::slot::{MemberSlot, Process};
-use crate::{LabError, MachineId, Micros, World};
+use crate::{LabError, MachineId, MemberIndex, Micros, World};
 
 impl World {
     /// A name that is not fit for a path and a command line is ignored.
@@ -22,7 +22,7 @@ impl World {
 
     /// The member with the newest member list. A running one is preferred.
     fn most_recent_member(&self) -> Option<&MemberSlot> {
-        let runs = |at: u16| self.members[usize::from(at)].process == Process::Running;
+        let runs = |at| self.process(at) == Process::Running;
         self.best_informed(runs)
             .or(self.best_informed(|_| true))
             .map(|at| &self.members[usize::from(at)])
@@ -124,19 +124,19 @@ impl World {
         };
         let actor = match self.find_member(name) {
             Ok(actor) => {
-                let slot = &mut self.members[usize::from(actor)];
+                let slot = &mut self.members[actor];
                 slot.sockets = MemberSlot::new(*id, config.clone(), client_port).sockets;
                 slot.config = config;
                 actor
             }
-            Err(_) => self.add_member(*id, config, client_port),
+            Err(_) => MemberIndex(self.add_member(*id, config, client_port)),
         };
         self.use_data_dir(actor, DirKey { machine: MachineId::default(), path: data_dir });
-        self.members[usize::from(actor)].joins = true;
+        self.members[actor].joins = true;
         self.bootstrap_from_peers(time, actor).map_err(|message| StartFailed.error(message))?;
         // A joining member knows its peers before its log has any entries about them.
         self.start_process(time, actor);
-        let slot = &mut self.members[usize::from(actor)];
+        let slot = &mut self.members[actor];
         slot.membership =
             slot.config.join.as_ref().map(|it| it.members.clone()).unwrap_or_default();
         Ok(command)

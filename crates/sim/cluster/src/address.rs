@@ -8,7 +8,7 @@ use core::net::Ipv4Addr;
 use actor::{Socket, authority};
 
 use crate::slot::MemberSlot;
-use crate::{HostId, MachineId, World};
+use crate::{HostId, MachineId, MemberIndex, World};
 
 impl World {
     /// Adds a host that is a separate machine on the network and listens on `ports`.
@@ -68,7 +68,7 @@ impl World {
 
     /// The running member that `from` reaches at a peer URL. Uses the host names that its machine
     /// knew when it started.
-    pub(crate) fn peer_at(&self, from: &MemberSlot, url: &str) -> Option<u16> {
+    pub(crate) fn peer_at(&self, from: &MemberSlot, url: &str) -> Option<MemberIndex> {
         let (name, port) = authority(url).rsplit_once(':')?;
         let number = from.host_names.get(name).map_or(name, String::as_str);
         let (machine, socket) = self.resolve_address(from.machine, &format!("{number}:{port}"))?;
@@ -77,7 +77,7 @@ impl World {
                 && slot.process.is_alive()
                 && slot.sockets.peers.iter().any(|own| own.hears(socket))
         };
-        self.members.iter().position(accepts).map(|at| at as u16)
+        self.members.iter().position(accepts).map(MemberIndex::at)
     }
 
     /// Whether a program or a running member on the machine already listens on `socket`.

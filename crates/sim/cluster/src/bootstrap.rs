@@ -15,7 +15,9 @@ use member::{ClusterVersion, MemberInfo};
 use proto::Profile;
 
 use crate::slot::{MemberSlot, Process};
-use crate::{ActorId, BootstrapQuery, IncompatibleVersion, MemberEvent, Micros, World};
+use crate::{
+    ActorId, BootstrapQuery, IncompatibleVersion, MemberEvent, MemberIndex, Micros, World,
+};
 use actor::authority;
 
 impl World {
@@ -24,8 +26,12 @@ impl World {
     /// # Errors
     /// Returns etcd's fatal message if the member cannot bootstrap or join.
     #[cold]
-    pub(crate) fn bootstrap_from_peers(&mut self, time: Micros, actor: u16) -> Result<(), String> {
-        let slot = &self.members[usize::from(actor)];
+    pub(crate) fn bootstrap_from_peers(
+        &mut self,
+        time: Micros,
+        actor: MemberIndex,
+    ) -> Result<(), String> {
+        let slot = &self.members[actor];
         if slot.disk.has_wal() {
             return Ok(());
         }
@@ -38,17 +44,17 @@ impl World {
         let peer = urls
             .iter()
             .find_map(|url| self.query_peer_url(time, actor, BootstrapQuery::Members, 0, url));
-        let peer = peer.map(|at| &self.members[usize::from(at)]);
+        let peer = peer.map(|at| &self.members[at]);
         if !joins {
             return join::check_not_bootstrapped(own_id, peer.map_or(&[], |peer| &peer.membership));
         }
         let cluster = peer.map(|peer| (peer.cluster_id, peer.membership.clone()));
-        let slot = &self.members[usize::from(actor)];
+        let slot = &self.members[actor];
         let join = join::validate(&slot.config, &slot.host_names, cluster)?;
         if !self.is_compatible_with_cluster(time, actor, join.id, &join.members) {
             return Err(join::INCOMPATIBLE.into());
         }
-        let slot = &mut self.members[usize::from(actor)];
+        let slot = &mut self.members[actor];
         slot.id = join.id;
         slot.config.join = Some(join);
         Ok(())
@@ -58,11 +64,11 @@ impl World {
     fn query_peer_url(
         &mut self,
         time: Micros,
-        actor: u16,
+        actor: MemberIndex,
         question: BootstrapQuery,
         peer: u64,
         url: &str,
-    ) -> Option<u16> {
+    ) -> Option<MemberIndex> {
         let error = match self.connect_to_peer(actor, url) {
             Ok(at) => match self.dial(time, actor, at, url) {
                 None => return Some(at),
@@ -74,7 +80,7 @@ impl World {
             },
             Err(error) => error,
         };
-        if self.members[usize::from(actor)].joins {
+        if self.members[actor].joins {
             let event = MemberEvent::Unanswered { question, peer, url: url.into(), error };
             self.notify_event(time, actor, event);
         }
@@ -82,8 +88,12 @@ impl World {
     }
 
     /// The member that runs at a URL, or why there is no connection.
-    pub(crate) fn connect_to_peer(&self, actor: u16, url: &str) -> Result<u16, String> {
-        let slot = &self.members[usize::from(actor)];
+    pub(crate) fn connect_to_peer(
+        &self,
+        actor: MemberIndex,
+        url: &str,
+    ) -> Result<MemberIndex, String> {
+        let slot = &self.members[actor];
         let authority = authority(url);
         let (host, port) = authority.rsplit_once(':').unwrap_or((authority, ""));
         let address = slot.host_names.get(host).map_or(host, String::as_str);
@@ -98,7 +108,7 @@ impl World {
             // Without a network, a member may listen at a URL other than the one set by `etcdctl
             // member update`.
             let runs = |peer: &MemberSlot| peer.process.is_alive() && has_peer_url(peer, url);
-            self.members.iter().position(runs).map(|at| at as u16)
+            self.members.iter().position(runs).map(MemberIndex::at)
         };
         let timeout = || Err(format!("dial tcp {address}:{port}: i/o timeout"));
         let is_parted =
@@ -107,16 +117,12 @@ impl World {
         let verdict = machine.map(|(on, socket)| self.connection_verdict(slot.machine, on, socket));
         match (found.filter(|_| verdict != Some(Verdict::Reject)), machine) {
             _ if verdict == Some(Verdict::Drop) => timeout(),
-            (Some(at), _) if is_parted(ActorId::Member(actor), ActorId::Member(at)) => timeout(),
-            (Some(at), _) if self.members[usize::from(at)].process == Process::Paused => {
+            (Some(at), _) if is_parted(ActorId::from(actor), ActorId::from(at)) => timeout(),
+            (Some(at), _) if self.members[at].process == Process::Paused => {
                 Err("context deadline exceeded (Client.Timeout exceeded while awaiting headers)"
                     .into())
             }
-            (Some(at), _)
-                if at != actor && !self.members[usize::from(at)].membership.is_empty() =>
-            {
-                Ok(at)
-            }
+            (Some(at), _) if at != actor && !self.members[at].membership.is_empty() => Ok(at),
             (None, None) => timeout(),
             (None, Some((machine, _))) if is_parted(slot.machine.actor(), machine.actor()) => {
                 timeout()
@@ -130,7 +136,7 @@ impl World {
     fn is_compatible_with_cluster(
         &mut self,
         time: Micros,
-        actor: u16,
+        actor: MemberIndex,
         id: u64,
         members: &[MemberInfo],
     ) -> bool {
@@ -138,15 +144,15 @@ impl World {
         let mut versions: BTreeMap<u64, ClusterVersion> = BTreeMap::new();
         for peer in &others {
             if let Some(at) = self.query_peer(time, actor, BootstrapQuery::Version, peer) {
-                versions.insert(peer.id, self.members[usize::from(at)].cluster_version.clone());
+                versions.insert(peer.id, self.members[at].cluster_version.clone());
             }
         }
-        let profile = self.members[usize::from(actor)].config.profile;
+        let profile = self.members[actor].config.profile;
         let goes_back = profile >= Profile::V3_5
             && others
                 .iter()
                 .find_map(|peer| self.query_peer(time, actor, BootstrapQuery::Downgrade, peer))
-                .is_some_and(|at| self.members[usize::from(at)].cluster_version.goes_back);
+                .is_some_and(|at| self.members[at].cluster_version.goes_back);
         let checked = join::check_versions(profile, &versions, goes_back);
         if let Err(Some(OutOfRange { peer, cluster, from, to })) = checked {
             let version = IncompatibleVersion::of_minors(cluster, from, to);
@@ -159,10 +165,10 @@ impl World {
     fn query_peer(
         &mut self,
         time: Micros,
-        actor: u16,
+        actor: MemberIndex,
         question: BootstrapQuery,
         peer: &MemberInfo,
-    ) -> Option<u16> {
+    ) -> Option<MemberIndex> {
         peer.peer_urls
             .iter()
             .find_map(|url| self.query_peer_url(time, actor, question, peer.id, url))

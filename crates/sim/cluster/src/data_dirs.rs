@@ -8,7 +8,7 @@ use member::Input;
 use crate::disk::Disk;
 use crate::queue::Event;
 use crate::slot::Process;
-use crate::{ActorId, DataDir, HostId, HostInput, MachineId, Micros, Volume, World};
+use crate::{ActorId, DataDir, HostId, HostInput, MachineId, MemberIndex, Micros, Volume, World};
 
 /// A directory on a machine.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -44,7 +44,7 @@ impl World {
                 let incarnation = slot.incarnation;
                 let input = Input::Commit;
                 let event = Event::Member { incarnation, from: None, input };
-                self.queue.push(at, Some(ActorId::Member(actor as u16)), event);
+                self.queue.push(at, Some(ActorId::from(MemberIndex::at(actor))), event);
                 commits = true;
             }
         }
@@ -105,8 +105,8 @@ impl World {
 
     /// Switches a member to another data directory or machine. The old directory keeps its
     /// contents.
-    pub(crate) fn use_data_dir(&mut self, actor: u16, dir: DirKey) {
-        let slot = &mut self.members[usize::from(actor)];
+    pub(crate) fn use_data_dir(&mut self, actor: MemberIndex, dir: DirKey) {
+        let slot = &mut self.members[actor];
         if slot.uses_data_dir(&dir) {
             return;
         }
@@ -128,7 +128,7 @@ impl World {
             }
             None => self.data_dirs.remove(&dir),
         };
-        let disk = &mut self.members[usize::from(actor)].disk;
+        let disk = &mut self.members[actor].disk;
         *disk = left_there.unwrap_or_default();
         disk.mark_externally_modified();
         if is_other {

@@ -10,7 +10,7 @@ use primitives::fill;
 use session_input::{Action, ProcessAction};
 
 use crate::queue::Event;
-use crate::{ActorId, Micros, World};
+use crate::{ActorId, MemberIndex, Micros, World};
 
 /// A fault that ends by itself.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -62,14 +62,14 @@ impl World {
     /// Fires the trigger if it waits for this message between two members.
     pub(crate) fn check_trigger(
         &mut self,
-        ends: [u16; 2],
+        ends: [MemberIndex; 2],
         kind: MessageKind,
         sent_us: Micros,
         arrives_us: Micros,
     ) {
         let fired = self.trigger.take_if(|trigger| {
             trigger.kind == kind
-                && ends.contains(&trigger.member)
+                && ends.contains(&MemberIndex(trigger.member))
                 && trigger.sent_us.contains(&sent_us)
         });
         for delay in fired.into_iter().flat_map(|trigger| trigger.delays) {

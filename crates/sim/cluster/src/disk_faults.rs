@@ -15,7 +15,7 @@ use crate::disk::{CrashEffect, TornWrite};
 use crate::queue::Event;
 use crate::slot::MemberSlot;
 use crate::tamper::InjectedBug;
-use crate::{ActorId, LabError, Micros, World};
+use crate::{ActorId, LabError, MemberIndex, Micros, World};
 
 const FULL_DISK_NOT_NOTICED: InjectedBug = InjectedBug::Member(MemberBug::FullDiskNotNoticed);
 
@@ -78,12 +78,12 @@ impl World {
     pub(crate) fn inject_disk_fault(
         &mut self,
         time: Micros,
-        actor: u16,
+        actor: MemberIndex,
         fault: DiskFault,
     ) -> Result<(), LabError> {
         let seed = self.options.seed;
         let lookahead_us = self.lookahead_us();
-        let slot = &mut self.members[usize::from(actor)];
+        let slot = &mut self.members[actor];
         let text = match fault {
             DiskFault::Slow { latency_ms } => {
                 slot.disk_latency_us = Some((u64::from(latency_ms) * 1000).max(lookahead_us));
@@ -104,7 +104,7 @@ impl World {
                 let bits = slot.disk.durable_bits();
                 let drawn = || {
                     let number = self.disk_tally.rotten;
-                    random_range(seed, Purpose::DiskRot, u64::from(actor), number, 0, bits)
+                    random_range(seed, Purpose::DiskRot, u64::from(actor.0), number, 0, bits)
                 };
                 let bit = bit.unwrap_or_else(drawn);
                 let path = slot
@@ -128,9 +128,13 @@ impl World {
 
     /// Damages the newest value in a member's database. The file stays valid, so only etcd's
     /// corruption checks or a comparison of hashes find it.
-    pub(crate) fn corrupt_database(&mut self, time: Micros, actor: u16) -> Result<(), LabError> {
+    pub(crate) fn corrupt_database(
+        &mut self,
+        time: Micros,
+        actor: MemberIndex,
+    ) -> Result<(), LabError> {
         let text = fill("the newest value in its database is corrupted", &[]);
-        let slot = &mut self.members[usize::from(actor)];
+        let slot = &mut self.members[actor];
         let name = slot.name.clone();
         let is_alive = slot.process.is_alive();
         let no_values = || {
@@ -154,12 +158,12 @@ impl World {
     pub(crate) fn issue_disk_ops(
         &mut self,
         time: Micros,
-        actor: u16,
+        actor: MemberIndex,
         op: u64,
         mut ops: Vec<DiskOp>,
     ) {
         self.shared_appends.deduplicate(&mut ops);
-        let slot = &mut self.members[usize::from(actor)];
+        let slot = &mut self.members[actor];
         let incarnation = slot.incarnation;
         let was_full = slot.disk.is_full();
         let input = match slot.disk.issue(op, ops) {
@@ -179,7 +183,7 @@ impl World {
         let own = self.options.disk_latency_us;
         let slowest = slot.disk_latency_us.filter(|slowest| *slowest > own);
         let latency_us = slowest.map_or(own, |slowest| {
-            let stream_id = u64::from(actor);
+            let stream_id = u64::from(actor.0);
             let number = slot.disk_ops;
             random_range(
                 self.options.seed,
@@ -194,15 +198,16 @@ impl World {
         // First in, first out.
         slot.disk_free_us = slot.disk_free_us.max(time + latency_us);
         let event = Event::Member { incarnation, from: None, input };
-        self.queue.push(slot.disk_free_us, Some(ActorId::Member(actor)), event);
+        self.queue.push(slot.disk_free_us, Some(ActorId::from(actor)), event);
     }
 
     /// Destroys a disk and kills its process. The member cannot start again, because a member that
     /// forgot its votes must not return under the same id.
     pub fn lose_disk(&mut self, actor: u16) {
         let time = self.now();
-        self.end_process(time, actor, MemberEnd::Killed);
-        let slot = &mut self.members[usize::from(actor)];
+        let member = MemberIndex(actor);
+        self.end_process(time, member, MemberEnd::Killed);
+        let slot = &mut self.members[member];
         slot.disk.wipe();
         slot.disk_is_lost = true;
         let name = slot.name.clone();
@@ -214,7 +219,7 @@ impl World {
     pub fn commit_backend(&mut self, actor: u16) {
         self.signal_process(
             self.now(),
-            actor,
+            MemberIndex(actor),
             Input::Commit,
             fill("told to write its database", &[]),
         );
@@ -224,12 +229,13 @@ impl World {
     /// the checkers take this for the beginning of a new history.
     pub fn restart_as_new_cluster(&mut self, actor: u16) {
         let time = self.now();
+        let member = MemberIndex(actor);
         // A write of the database has had time to finish, which makes no WAL record durable.
-        self.members[usize::from(actor)].disk.complete_unawaited();
-        self.end_process(time, actor, MemberEnd::Killed);
-        self.members[usize::from(actor)].config.force_new_cluster = true;
-        self.start_process(time, actor);
-        self.members[usize::from(actor)].config.force_new_cluster = false;
+        self.members[member].disk.complete_unawaited();
+        self.end_process(time, member, MemberEnd::Killed);
+        self.members[member].config.force_new_cluster = true;
+        self.start_process(time, member);
+        self.members[member].config.force_new_cluster = false;
     }
 
     /// Stops injecting random crashes.
@@ -245,17 +251,29 @@ impl World {
 
     /// May crash a starting process between its first writes, before it sends any message. Its
     /// other outputs are then discarded. Returns whether it survives.
-    pub(crate) fn survives_start(&mut self, time: Micros, actor: u16, outputs: &[Output]) -> bool {
+    pub(crate) fn survives_start(
+        &mut self,
+        time: Micros,
+        actor: MemberIndex,
+        outputs: &[Output],
+    ) -> bool {
         let percent = u64::from(self.options.crash_at_start_percent);
         let first = outputs.iter().find_map(|output| match output {
             Output::Disk { op: 0, ops } => Some(ops),
             _ => None,
         });
         let Some(ops) = first.filter(|_| percent > 0) else { return true };
-        let slot = &mut self.members[usize::from(actor)];
+        let slot = &mut self.members[actor];
         let draw = |salt: u64, high: u64| {
             let number = u64::from(slot.incarnation) * 2 + salt;
-            random_range(self.options.seed, Purpose::StartCrash, u64::from(actor), number, 0, high)
+            random_range(
+                self.options.seed,
+                Purpose::StartCrash,
+                u64::from(actor.0),
+                number,
+                0,
+                high,
+            )
         };
         let back_us = time + 1 + draw(1, 1_000_000);
         if draw(0, 100) >= percent {
@@ -276,7 +294,7 @@ impl World {
     }
 
     /// May crash a member just after it votes, when the vote could be sent but not yet persisted.
-    pub(crate) fn maybe_crash_after_vote(&mut self, time: Micros, actor: u16) {
+    pub(crate) fn maybe_crash_after_vote(&mut self, time: Micros, actor: MemberIndex) {
         let percent = u64::from(self.options.crash_after_vote_percent);
         if percent == 0 {
             return;
@@ -284,12 +302,12 @@ impl World {
         self.votes += 1;
         let draw = |salt: u64, high: u64| {
             let number = self.votes * 4 + salt;
-            random_range(self.options.seed, Purpose::VoteCrash, u64::from(actor), number, 0, high)
+            random_range(self.options.seed, Purpose::VoteCrash, u64::from(actor.0), number, 0, high)
         };
         if draw(0, 100) >= percent {
             return;
         }
-        let slot = &self.members[usize::from(actor)];
+        let slot = &self.members[actor];
         let member = slot.name.clone();
         let is_run = slot.owner.is_some();
         // Mostly while the vote is still being written.
@@ -306,13 +324,13 @@ impl World {
     }
 
     /// Applies a crash to the disk: synced data survives, and unsynced data may.
-    pub(crate) fn crash_disk(&mut self, actor: u16) {
+    pub(crate) fn crash_disk(&mut self, actor: MemberIndex) {
         let seed = self.options.seed;
-        let slot = &mut self.members[usize::from(actor)];
+        let slot = &mut self.members[actor];
         slot.disk.apply_completed();
         let mut crash = CrashEffect::default();
         if self.options.crash_keeps_torn_tail {
-            crash = random_crash_effect(seed, u64::from(actor), slot);
+            crash = random_crash_effect(seed, u64::from(actor.0), slot);
             let between = (1..slot.disk.pending_ops()).contains(&crash.done_ops);
             self.disk_tally.crashes_between_ops += u64::from(between);
         }

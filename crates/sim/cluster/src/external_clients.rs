@@ -15,7 +15,7 @@ use crate::LabErrorKind::{InvalidPartition, UnknownMember};
 use crate::messages::{CallStart, ServerInput};
 use crate::sequence::CallLabel;
 use crate::slot::MemberSlot;
-use crate::{ActorId, HostCall, HostId, HostInput, LabError, Micros, World};
+use crate::{ActorId, HostCall, HostId, HostInput, LabError, MemberIndex, Micros, World};
 
 /// In a partition, the name for all outside clients.
 pub const ALL_CLIENTS: &str = "clients";
@@ -265,7 +265,7 @@ impl World {
         &mut self,
         time: Micros,
         client: &str,
-        member: u16,
+        member: MemberIndex,
         only: Option<Direction>,
     ) {
         let (directions, sign): (&[Direction], _) = match only {
@@ -275,12 +275,12 @@ impl World {
         };
         let known = &mut self.external_clients.get_or_insert_default().blackholes;
         for &direction in directions {
-            let blackhole = Blackhole { client: client.into(), member, direction };
+            let blackhole = Blackhole { client: client.into(), member: member.0, direction };
             if !known.contains(&blackhole) {
                 known.push(blackhole);
             }
         }
-        let link = format!("{client} {sign} {}", self.name(ActorId::Member(member)));
+        let link = format!("{client} {sign} {}", self.name(ActorId::from(member)));
         self.log.record_action(time, "lab", fill("cut {0}", &[&link]));
     }
 

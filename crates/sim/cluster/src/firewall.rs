@@ -14,10 +14,11 @@ use primitives::fill;
 
 use actor::Socket;
 use actor::firewall::{Firewall, Packet, Verdict};
+use timeline::facts::Link;
 
 use crate::network::Filter;
 use crate::queue::Event;
-use crate::{ActorId, HostCall, HostId, HostInput, MachineId, Micros, World};
+use crate::{ActorId, HostCall, HostId, HostInput, MachineId, MemberIndex, Micros, World};
 
 /// Stands for any ephemeral source port.
 const CLIENT_PORT: u16 = 45_678;
@@ -99,19 +100,24 @@ impl World {
     }
 
     /// The fate of a connection from one member to another's peer port.
-    pub(crate) fn peer_verdict(&self, from: u16, to: u16) -> Verdict {
-        let [from, to] = [from, to].map(|at| &self.members[usize::from(at)]);
+    pub(crate) fn peer_verdict(&self, from: MemberIndex, to: MemberIndex) -> Verdict {
+        let [from, to] = [from, to].map(|at| &self.members[at]);
         let socket = to.sockets.peers.first();
         socket.map_or(Verdict::Accept, |it| self.connection_verdict(from.machine, to.machine, *it))
     }
 
+    /// Every pair of a sending member and another, receiving one.
+    pub(crate) fn member_links(&self) -> impl Iterator<Item = Link> + use<> {
+        let all = MemberIndex::of(&self.members);
+        let pairs = all.clone().flat_map(move |from| all.clone().map(move |to| (from, to)));
+        pairs.filter(|(from, to)| from != to)
+    }
+
     /// Updates the links between members after a change of rules, or the start of a member.
-    pub(crate) fn filter_peer_links(&mut self, started: Option<u16>) {
-        let count = self.members.len() as u16;
-        let pairs = (0..count).flat_map(|from| (0..count).map(move |to| (from, to)));
-        for (from, to) in pairs.filter(|(from, to)| from != to) {
-            let link = (ActorId::Member(from), ActorId::Member(to));
-            let is_alive = |at: u16| self.members[usize::from(at)].process.is_alive();
+    pub(crate) fn filter_peer_links(&mut self, started: Option<MemberIndex>) {
+        for (from, to) in self.member_links() {
+            let link = (ActorId::from(from), ActorId::from(to));
+            let is_alive = |at: MemberIndex| self.members[at].process.is_alive();
             let has_cut_stream = match self.network.filter(link.0, link.1) {
                 Filter::Open => started.is_none() && is_alive(from) && is_alive(to),
                 Filter::CutStream => started != Some(from),

@@ -1,11 +1,17 @@
 //! Identifiers that would otherwise be easy to confuse.
 //!
-//! A member is a `u16` index into the world's list, which is not its Raft id, a `u64`. A host is a
-//! [`HostId`], except in [`ActorId`] and in public signatures, which the stable API exposes.
+//! A member is a [`MemberIndex`] and a host a [`HostId`]. Both are a plain `u16` in [`ActorId`] and
+//! in public signatures, which the stable API exposes.
 
-pub(crate) use timeline::facts::HostId;
+pub(crate) use timeline::facts::{HostId, MemberIndex};
 
 use crate::ActorId;
+
+impl From<MemberIndex> for ActorId {
+    fn from(member: MemberIndex) -> ActorId {
+        ActorId::Member(member.0)
+    }
+}
 
 impl From<HostId> for ActorId {
     fn from(host: HostId) -> ActorId {

@@ -8,7 +8,7 @@ use raft_rules::Control;
 use timeline::facts::FaultKind;
 
 use crate::queue::Event;
-use crate::{ActorId, HostId, Micros, Process, World};
+use crate::{ActorId, HostId, MemberIndex, Micros, Process, World};
 
 impl World {
     /// Runs the command, or returns `None` if it belongs to manual mode.
@@ -46,9 +46,9 @@ impl World {
     fn expire_timers(&mut self, time: Micros, names: &str) -> Result<(), String> {
         let mut members = Vec::new();
         for name in names.split(',') {
-            let member = self.member_named(name)?;
-            let raft = self.facts(member);
-            let problem = match (self.process(member), raft.role) {
+            let member = self.member_named(name).map(MemberIndex)?;
+            let raft = self.members[member].facts;
+            let problem = match (self.members[member].process, raft.role) {
                 (Process::Paused, _) => "is paused",
                 (Process::Stopped | Process::Crashed, _) => "is not running",
                 _ if raft.term == 0 => "is still starting",
@@ -60,21 +60,22 @@ impl World {
                     continue;
                 }
             };
-            return Err(format!("{} {problem}", self.name(ActorId::Member(member))));
+            return Err(format!("{} {problem}", self.members[member].name));
         }
 
         for member in members {
             self.send_input(time, member, Control::ElectionTimeout.into());
             self.record_instant_fault(time, FaultKind::Timeout { member });
-            let name = &self.members[usize::from(member)].name;
+            let name = &self.members[member].name;
             self.log.record_action(time, name, fill("its election timeout is cut short", &[]));
         }
         Ok(())
     }
 
     fn drop_message(&mut self, time: Micros, message: &MessageRef) -> Result<(), String> {
-        let link = (self.member_named(&message.from)?, self.member_named(&message.to)?);
-        let [from, to] = [link.0, link.1].map(ActorId::Member);
+        let named = |name| self.member_named(name).map(MemberIndex);
+        let link = (named(&message.from)?, named(&message.to)?);
+        let [from, to] = [link.0, link.1].map(ActorId::from);
         let kind = message_name(message.kind);
         let missing =
             || format!("no such {kind} from {} to {} is in flight", message.from, message.to);
@@ -96,7 +97,7 @@ impl World {
         flight.dropped_us = Some(time - 1);
         self.record_instant_fault(time, FaultKind::Dropped { link, kind: message.kind });
         let text = fill("a message to {0} is dropped: {1}", &[&self.name(to), &kind]);
-        self.log.record_action(time, &self.members[usize::from(link.0)].name, text);
+        self.log.record_action(time, &self.members[link.0].name, text);
         Ok(())
     }
 
@@ -120,7 +121,7 @@ impl World {
 
         let members = |places: &[ActorId]| {
             Vec::from_iter(
-                (0..self.members.len() as u16).filter(|it| places.contains(&self.place_of(*it))),
+                MemberIndex::of(&self.members).filter(|it| places.contains(&self.place_of(*it))),
             )
         };
         let near = members(&near);
@@ -149,15 +150,15 @@ impl World {
     /// Gives the members the latencies of their machines.
     #[cold]
     pub(crate) fn spread_latencies(&mut self) {
-        let members = 0..self.members.len() as u16;
+        let members = MemberIndex::of(&self.members);
         let hosts = (0..self.hosts.len() as u16).map(|it| [ActorId::Host(it); 2]);
         let actors = Vec::from_iter(
-            members.clone().map(|it| [ActorId::Member(it), self.place_of(it)]).chain(hosts),
+            members.clone().map(|it| [ActorId::from(it), self.place_of(it)]).chain(hosts),
         );
         for member in members {
             for &[other, place] in &actors {
                 let latency_us = self.network.latency(self.place_of(member), place);
-                self.network.set_latency(ActorId::Member(member), other, latency_us);
+                self.network.set_latency(ActorId::from(member), other, latency_us);
             }
         }
     }
@@ -172,16 +173,16 @@ impl World {
         Ok(())
     }
 
-    pub(crate) fn zone_of(&self, member: u16) -> &str {
+    pub(crate) fn zone_of(&self, member: MemberIndex) -> &str {
         self.zones.iter().find(|it| it.0 == self.place_of(member)).map_or("", |it| &it.1)
     }
 
     /// A member's machine or, where all share one, the member itself.
-    fn place_of(&self, member: u16) -> ActorId {
+    fn place_of(&self, member: MemberIndex) -> ActorId {
         if self.has_network() {
-            self.members[usize::from(member)].machine.actor()
+            self.members[member].machine.actor()
         } else {
-            ActorId::Member(member)
+            ActorId::from(member)
         }
     }
 

@@ -62,7 +62,7 @@ pub use disk_faults::DiskTally;
 pub use error::{LabError, LabErrorKind};
 pub use executor;
 pub use external_clients::{ALL_CLIENTS, Blackhole, Direction, OwnerCommand};
-pub(crate) use ids::{HostCall, HostId, HostProcess, MachineId};
+pub(crate) use ids::{HostCall, HostId, HostProcess, MachineId, MemberIndex};
 pub use in_process::{run_host, run_member};
 pub use network::{LATENCY_US_MIN, NetworkOptions};
 pub use payloads::{restore_payloads, take_payloads};

@@ -6,7 +6,7 @@ use primitives::fill;
 use crate::LabErrorKind::{UnknownHost, UnsupportedAction};
 use crate::checkers::Observation;
 use crate::queue::Event;
-use crate::{ActorId, HostInput, LabError, Micros, World};
+use crate::{ActorId, HostInput, LabError, MemberIndex, Micros, World};
 use crate::{HostId, MemberEnd};
 
 impl World {
@@ -36,7 +36,7 @@ impl World {
     /// Members read the clock of the machine that they run on.
     pub(crate) fn sync_member_clocks(&mut self, time: Micros, host: HostId, epoch_us: u64) {
         let machine = self.machine_of(host);
-        for (at, slot) in (0..).zip(&mut self.members) {
+        for (at, slot) in MemberIndex::all().zip(&mut self.members) {
             if slot.machine != machine {
                 continue;
             }
@@ -46,7 +46,7 @@ impl World {
                 let input = Input::Clock { epoch_us };
                 let event = Event::Member { incarnation, from: None, input };
                 let at_us = time + self.options.network.latency_us;
-                self.queue.push(at_us, Some(ActorId::Member(at)), event);
+                self.queue.push(at_us, Some(ActorId::from(at)), event);
             }
         }
     }
@@ -63,11 +63,12 @@ impl World {
         }
 
         let machine = self.machine_of(host);
-        let hosted = (0..).zip(&self.members).filter(|(_, slot)| slot.machine == machine);
-        let hosted: Vec<u16> = hosted.map(|(at, _)| at).collect();
+        let hosted =
+            MemberIndex::all().zip(&self.members).filter(|(_, slot)| slot.machine == machine);
+        let hosted: Vec<MemberIndex> = hosted.map(|(at, _)| at).collect();
         for at in hosted {
             self.end_process(time, at, MemberEnd::Killed);
-            let slot = &mut self.members[usize::from(at)];
+            let slot = &mut self.members[at];
             slot.exit_reason = world_view::MACHINE_LOST_REASON.into();
             slot.end_state = timeline::sequence::ProcessState::Killed;
             if !slot.data_dir.is_empty() {

@@ -10,8 +10,8 @@ use crate::disk::Disk;
 use crate::queue::Event;
 use crate::slot::{ListenSockets, MemberSlot};
 use crate::{
-    ActorId, HostId, HostInput, HostProcess, MachineId, MemberEnd, MemberEvent, MemberStart,
-    Micros, World,
+    ActorId, HostId, HostInput, HostProcess, MachineId, MemberEnd, MemberEvent, MemberIndex,
+    MemberStart, Micros, World,
 };
 use actor::Socket;
 
@@ -46,7 +46,7 @@ impl World {
         let dir = DirKey { machine: self.machine_of(host), path: start.data_dir.clone() };
         if let Err(end) = self.try_start_member(time, HostProcess { host, process }, &dir, start) {
             if let Some(actor) = self.members.iter().position(|slot| slot.uses_data_dir(&dir)) {
-                self.record_failed_start(time, actor as u16, end.reason());
+                self.record_failed_start(time, MemberIndex::at(actor), end.reason());
             }
             self.send_exit_notice(time, host, process, end);
         }
@@ -63,7 +63,7 @@ impl World {
         let actor = self.choose_slot(dir, &start);
         self.use_data_dir(actor, dir.clone());
 
-        let slot = &mut self.members[usize::from(actor)];
+        let slot = &mut self.members[actor];
         if !slot.disk.has_wal() && !start.joins {
             let token = &start.config.initial_cluster_token;
             slot.id = member::id::member_id(start.config.peer_urls(), token, None);
@@ -89,11 +89,11 @@ impl World {
         slot.owner = Some(owner);
 
         if let Err(reason) = self.bootstrap_from_peers(time, actor) {
-            self.members[usize::from(actor)].owner = None;
+            self.members[actor].owner = None;
             return Err(MemberEnd::Unfounded { reason });
         }
         // A joining member knows its peers before its log has any entries about them.
-        let slot = &mut self.members[usize::from(actor)];
+        let slot = &mut self.members[actor];
         if let Some(join) = &slot.config.join {
             slot.membership.clone_from(&join.members);
         }
@@ -166,7 +166,7 @@ impl World {
     /// Picks the slot for a starting member: that of a stopped member with the same directory or
     /// name, or else a new one. As in etcd, two running members may share a name. The lab then
     /// appends the port to the second one's.
-    fn choose_slot(&mut self, dir: &DirKey, start: &MemberStart) -> u16 {
+    fn choose_slot(&mut self, dir: &DirKey, start: &MemberStart) -> MemberIndex {
         let name = &start.config.name;
         let gone = |slot: &&MemberSlot| !slot.process.is_alive();
         let find = |is_it: &dyn Fn(&MemberSlot) -> bool| {
@@ -185,12 +185,12 @@ impl World {
         match found {
             Some(at) => {
                 self.members[at].name = label;
-                at as u16
+                MemberIndex::at(at)
             }
             None => {
                 let actor = self.add_member(0, start.config.clone(), port.unwrap_or(0));
                 self.members[usize::from(actor)].name = label;
-                actor
+                MemberIndex(actor)
             }
         }
     }
@@ -199,7 +199,7 @@ impl World {
     pub(crate) fn signal_member(&mut self, time: Micros, host: HostId, process: u64, kill: bool) {
         let owner = Some(HostProcess { host, process });
         let Some(at) = self.members.iter().position(|slot| slot.owner == owner) else { return };
-        let actor = at as u16;
+        let actor = MemberIndex::at(at);
         if kill {
             self.end_process(time, actor, MemberEnd::Killed);
         } else {
@@ -226,8 +226,8 @@ impl World {
     }
 
     /// Notifies the owning host that a member was paused or resumed.
-    pub(crate) fn notify_paused(&mut self, time: Micros, actor: u16, is_paused: bool) {
-        let Some(HostProcess { host, process }) = self.members[usize::from(actor)].owner else {
+    pub(crate) fn notify_paused(&mut self, time: Micros, actor: MemberIndex, is_paused: bool) {
+        let Some(HostProcess { host, process }) = self.members[actor].owner else {
             return;
         };
         let input = HostInput::MemberPaused { process, is_paused };
@@ -236,8 +236,8 @@ impl World {
 
     /// Notifies the owning program once the member knows a leader and has published its client
     /// URLs.
-    pub(crate) fn notify_ready(&mut self, time: Micros, actor: u16) {
-        let slot = &mut self.members[usize::from(actor)];
+    pub(crate) fn notify_ready(&mut self, time: Micros, actor: MemberIndex) {
+        let slot = &mut self.members[actor];
         let is_known = |member: &MemberInfo| member.id == slot.id && !member.client_urls.is_empty();
         let is_ready = slot.facts.leader != 0 && slot.membership.iter().any(is_known);
         if slot.owner.is_none() || slot.is_ready || !is_ready {
@@ -248,8 +248,8 @@ impl World {
         self.notify_event(time, actor, event);
     }
 
-    pub(crate) fn notify_event(&mut self, time: Micros, actor: u16, event: MemberEvent) {
-        let Some(HostProcess { host, process }) = self.members[usize::from(actor)].owner else {
+    pub(crate) fn notify_event(&mut self, time: Micros, actor: MemberIndex, event: MemberEvent) {
+        let Some(HostProcess { host, process }) = self.members[actor].owner else {
             return;
         };
         let at = time + self.options.network.latency_us;
@@ -258,8 +258,13 @@ impl World {
     }
 
     /// Notifies the owning program that its member has ended.
-    pub(crate) fn notify_owner_of_exit(&mut self, time: Micros, actor: u16, end: MemberEnd) {
-        if let Some(HostProcess { host, process }) = self.members[usize::from(actor)].owner.take() {
+    pub(crate) fn notify_owner_of_exit(
+        &mut self,
+        time: Micros,
+        actor: MemberIndex,
+        end: MemberEnd,
+    ) {
+        if let Some(HostProcess { host, process }) = self.members[actor].owner.take() {
             self.send_exit_notice(time, host, process, end);
         }
     }

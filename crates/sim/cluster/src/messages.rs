@@ -11,7 +11,7 @@ use crate::network::Delivery;
 use crate::queue::Event;
 use crate::sequence::CallLabel;
 use crate::slot::MemberSlot;
-use crate::{ActorId, HostCall, HostId, HostInput, MachineId, Micros, World};
+use crate::{ActorId, HostCall, HostId, HostInput, MachineId, MemberIndex, Micros, World};
 use crate::{ForeignMember, MemberEvent};
 use actor::Socket;
 use actor::firewall::Verdict;
@@ -58,7 +58,7 @@ impl World {
     pub(crate) fn send_peer_message(
         &mut self,
         time: Micros,
-        from: u16,
+        from: MemberIndex,
         to_id: u64,
         bytes: Bytes,
         label: member::PeerLabel,
@@ -75,8 +75,8 @@ impl World {
             return;
         }
 
-        let source = ActorId::Member(from);
-        let target = ActorId::Member(to);
+        let source = ActorId::from(from);
+        let target = ActorId::from(to);
         let is_connected = reached.is_some() && self.try_connect_peers(time, from, to);
         let delivery = if is_connected {
             self.network.send_to_peer(time, source, target, label.kind)
@@ -86,8 +86,8 @@ impl World {
 
         let bytes = self.tamper_append(bytes, &label);
         if let Some(arrives_us) = delivery.arrives_us() {
-            let input = Input::Peer { from: self.members[usize::from(from)].id, bytes };
-            let incarnation = self.members[usize::from(to)].incarnation;
+            let input = Input::Peer { from: self.members[from].id, bytes };
+            let incarnation = self.members[to].incarnation;
             let event = Event::Member { incarnation, from: Some(source), input };
             // Proposals and similar messages travel on a stream that never duplicates. Raft tolerates
             // duplicates of all others.
@@ -108,15 +108,20 @@ impl World {
 
     /// The member that gets a message for `to_id`. rafthttp sends on the stream that the receiver
     /// opened, or else dials the receiver's URL. A snapshot always takes the second way.
-    fn reachable_peer(&self, from: u16, to_id: u64, kind: MessageKind) -> Option<u16> {
+    fn reachable_peer(
+        &self,
+        from: MemberIndex,
+        to_id: u64,
+        kind: MessageKind,
+    ) -> Option<MemberIndex> {
         let known = self.member_by_id(to_id);
         if !self.has_network() {
             return known;
         }
-        let from_id = self.members[usize::from(from)].id;
-        let has_stream = |to: &u16| {
+        let from_id = self.members[from].id;
+        let has_stream = |to: &MemberIndex| {
             kind != MessageKind::Snapshot
-                && self.members[usize::from(*to)].process.is_alive()
+                && self.members[*to].process.is_alive()
                 && self.peer_by_url(*to, from_id) == Some(from)
         };
         known.filter(has_stream).or_else(|| self.peer_by_url(from, to_id))
@@ -128,8 +133,8 @@ impl World {
     }
 
     /// The member that runs at the peer URLs that the sender has for `to_id`.
-    fn peer_by_url(&self, from: u16, to_id: u64) -> Option<u16> {
-        let slot = &self.members[usize::from(from)];
+    fn peer_by_url(&self, from: MemberIndex, to_id: u64) -> Option<MemberIndex> {
+        let slot = &self.members[from];
         let known = slot.membership.iter().find(|member| member.id == to_id);
         let urls = known.map(|member| &member.peer_urls).or_else(|| slot.remotes.get(&to_id))?;
         urls.iter().find_map(|url| self.peer_at(slot, url))
@@ -140,35 +145,35 @@ impl World {
     /// Every rafthttp request carries the sender's peer URLs, and the receiver keeps them as a
     /// "remote" (`addRemoteFromRequest`). Without that, a follower that missed the addition of the
     /// current leader could never catch up.
-    fn add_remote(&mut self, sender: u16, receiver: u16) {
-        let [from, to] = [sender, receiver].map(|at| &self.members[usize::from(at)]);
+    fn add_remote(&mut self, sender: MemberIndex, receiver: MemberIndex) {
+        let [from, to] = [sender, receiver].map(|at| &self.members[at]);
         let is_member = to.membership.iter().any(|member| member.id == from.id);
         if !is_member && !to.remotes.contains_key(&from.id) {
             let id = from.id;
             let urls = from.config.peer_urls().to_vec();
-            self.members[usize::from(receiver)].remotes.insert(id, urls);
+            self.members[receiver].remotes.insert(id, urls);
         }
     }
 
     /// Whether the two members are known to belong to different clusters.
-    pub(crate) fn in_different_clusters(&self, from: u16, to: u16) -> bool {
-        let [from, to] = [from, to].map(|at| self.members[usize::from(at)].cluster_id);
+    pub(crate) fn in_different_clusters(&self, from: MemberIndex, to: MemberIndex) -> bool {
+        let [from, to] = [from, to].map(|at| self.members[at].cluster_id);
         from != 0 && to != 0 && from != to
     }
 
     /// A member of another cluster that listens at the peer URLs of `to_id`.
-    fn foreign_member_at_urls(&self, from: u16, to_id: u64) -> Option<u16> {
-        let known = self.members[usize::from(from)].membership.iter().find(|m| m.id == to_id)?;
+    fn foreign_member_at_urls(&self, from: MemberIndex, to_id: u64) -> Option<MemberIndex> {
+        let known = self.members[from].membership.iter().find(|m| m.id == to_id)?;
         let listens = |slot: &MemberSlot| {
             slot.process.is_alive() && slot.config.peer_urls() == known.peer_urls
         };
-        let other = self.members.iter().position(listens)? as u16;
+        let other = self.members.iter().position(listens).map(MemberIndex::at)?;
         self.in_different_clusters(from, other).then_some(other)
     }
 
     /// rafthttp checks the cluster id of every connection and rejects other clusters.
-    fn refuse_other_cluster(&mut self, time: Micros, from: u16, to: u16) {
-        let slot = &mut self.members[usize::from(to)];
+    fn refuse_other_cluster(&mut self, time: Micros, from: MemberIndex, to: MemberIndex) {
+        let slot = &mut self.members[to];
         let logged_us = slot.mismatched_peers.get(&from).copied();
         if logged_us.is_some_and(|logged_us| time < logged_us + MISMATCH_LOG_INTERVAL_US) {
             return;
@@ -176,9 +181,9 @@ impl World {
         slot.mismatched_peers.insert(from, time);
         if logged_us.is_none() {
             let name = slot.name.clone();
-            let other = &self.members[usize::from(from)];
+            let other = &self.members[from];
             let theirs = other.cluster_id;
-            let ours = self.members[usize::from(to)].cluster_id;
+            let ours = self.members[to].cluster_id;
             let error = format!("request cluster ID mismatch (got {theirs:x} want {ours:x})");
             let text = fill("refuses {0}: {1}", &[&other.name, &error]);
             self.log.record_action(time, &name, text);
@@ -188,12 +193,17 @@ impl World {
     }
 
     /// Logs a cluster id mismatch on both sides.
-    pub(crate) fn log_cluster_id_mismatch(&mut self, time: Micros, refused: u16, by: u16) {
+    pub(crate) fn log_cluster_id_mismatch(
+        &mut self,
+        time: Micros,
+        refused: MemberIndex,
+        by: MemberIndex,
+    ) {
         for (at, other, is_refused) in [(by, refused, false), (refused, by, true)] {
-            let slot = &self.members[usize::from(other)];
+            let slot = &self.members[other];
             let release = slot.config.release.unwrap_or(slot.config.profile.release());
             let peer = ForeignMember { id: slot.id, cluster_id: slot.cluster_id, release };
-            let slot = &self.members[usize::from(at)];
+            let slot = &self.members[at];
             let id = slot.id;
             let cluster_id = slot.cluster_id;
             self.notify_event(
@@ -264,7 +274,7 @@ impl World {
         address: &str,
         mut start: CallStart,
         label: Option<CallLabel>,
-    ) -> Option<u16> {
+    ) -> Option<MemberIndex> {
         let line_calls = &mut self.hosts[usize::from(client.host)].line_calls;
         line_calls.record_sent(time, client.call, address, &start.method);
         let (target, socket) = self.connect(time, client, address, &start.method)?;
@@ -303,7 +313,7 @@ impl World {
         );
         self.deliver_or_hold(source, target, delivery.arrives_us(), event);
         match target {
-            ActorId::Member(member) => Some(member),
+            ActorId::Member(member) => Some(MemberIndex(member)),
             ActorId::Host(_) => None,
         }
     }
@@ -451,9 +461,9 @@ impl World {
                     || slot.config.profile <= Profile::V3_5
                         && slot.sockets.peers.iter().any(accepts))
         };
-        let all = || (0..).zip(&self.members).filter(|(_, slot)| serves(slot));
+        let all = || MemberIndex::all().zip(&self.members).filter(|(_, slot)| serves(slot));
         let alive = all().find(|(_, slot)| slot.process.is_alive());
-        let member = |(at, _)| ActorId::Member(at);
+        let member = |(at, _)| ActorId::from(at);
         let program =
             self.hosts[usize::from(machine.host)].listener(socket).map(|_| machine.actor());
         alive.map(member).or(program).or_else(|| all().next().map(member))
@@ -461,8 +471,8 @@ impl World {
 
     /// The member with this id. If several were restored from the same backup, prefers a running
     /// one.
-    pub(crate) fn member_by_id(&self, id: u64) -> Option<u16> {
-        let all = || (0..).zip(&self.members).filter(|(_, slot)| slot.id == id);
+    pub(crate) fn member_by_id(&self, id: u64) -> Option<MemberIndex> {
+        let all = || MemberIndex::all().zip(&self.members).filter(|(_, slot)| slot.id == id);
         let alive = all().find(|(_, slot)| slot.process.is_alive());
         alive.or_else(|| all().next()).map(|(at, _)| at)
     }

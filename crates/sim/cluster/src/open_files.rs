@@ -13,7 +13,7 @@ use bytes::Bytes;
 use member::DiskFile;
 
 use crate::data_dirs::DirKey;
-use crate::{HostId, World};
+use crate::{HostId, MemberIndex, World};
 
 /// The difference between a member's disk and its data directory.
 #[derive(Default)]
@@ -77,13 +77,13 @@ impl World {
             open.names_at_move = Some(names.collect());
         }
         if !slot.process.is_alive() {
-            self.close_files(actor as u16);
+            self.close_files(MemberIndex::at(actor));
         }
     }
 
     /// Makes the programs' changes part of the disk of a member that is not running.
-    pub(crate) fn close_files(&mut self, actor: u16) {
-        let slot = &mut self.members[usize::from(actor)];
+    pub(crate) fn close_files(&mut self, actor: MemberIndex) {
+        let slot = &mut self.members[actor];
         let mut open = std::mem::take(&mut slot.open_files);
         slot.open_files.state.start_error = open.state.start_error.take();
         if open.edits.is_empty() {

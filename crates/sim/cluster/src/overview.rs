@@ -13,7 +13,7 @@ use timeline::overview::{LeaderSpan, Mark, MarkKind, Overview, Query};
 use world_view::LogKind;
 
 use crate::slot::{Process, RaftState};
-use crate::{ActorId, Micros, World};
+use crate::{ActorId, MemberIndex, Micros, World};
 
 /// The number of spans that are kept, and of marks.
 const ENTRIES_MAX: usize = 2_000;
@@ -100,16 +100,16 @@ impl World {
     }
 
     /// Records a member's turn, which began with the facts `before`.
-    pub(crate) fn record_turn(&mut self, time: Micros, actor: u16, before: RaftState) {
-        let after = self.facts(actor);
-        if self.process(actor).is_alive() {
+    pub(crate) fn record_turn(&mut self, time: Micros, actor: MemberIndex, before: RaftState) {
+        let after = self.members[actor].facts;
+        if self.members[actor].process.is_alive() {
             if after.commit > before.commit {
                 self.overview.record_step(StepTarget::Commit, time);
             }
             if (after.role, after.term) != (before.role, before.term) {
                 self.overview.record_step(StepTarget::Role, time);
                 if after.role == Role::Leader {
-                    let actor = self.name(ActorId::Member(actor)).to_string();
+                    let actor = self.name(ActorId::from(actor)).to_string();
                     let text = crate::events::format_role_change(after.role, after.term, "");
                     let line = Line { time_us: time, actor, text, ..Line::default() };
                     self.overview.add_mark(MarkKind::Election, &line);
@@ -151,21 +151,21 @@ impl World {
     /// The number of running members, less the cut links between members. An action that raises it
     /// is a repair.
     fn health_score(&self) -> isize {
-        let all = || 0..self.members.len() as u16;
-        let running = all().filter(|at| self.process(*at) == Process::Running).count();
+        let all = || MemberIndex::of(&self.members);
+        let running = all().filter(|at| self.members[*at].process == Process::Running).count();
         let pairs = all().flat_map(|from| all().map(move |to| (from, to)));
         running as isize - pairs.filter(|(from, to)| self.is_link_cut(*from, *to)).count() as isize
     }
 
-    fn is_link_cut(&self, from: u16, to: u16) -> bool {
-        self.network.is_cut(ActorId::Member(from), ActorId::Member(to))
+    fn is_link_cut(&self, from: MemberIndex, to: MemberIndex) -> bool {
+        self.network.is_cut(ActorId::from(from), ActorId::from(to))
     }
 
     /// The leadership of the first member's cluster. A leader with a quorum is preferred to a stale
     /// one that has not stepped down yet.
     fn leadership_span(&self, from_us: Micros) -> LeaderSpan {
         let cluster_id = self.members.first().map(|slot| slot.cluster_id);
-        let leaders = (0..).zip(&self.members).filter(|(_, slot)| {
+        let leaders = MemberIndex::all().zip(&self.members).filter(|(_, slot)| {
             let leads = slot.process.is_alive() && slot.facts.role == Role::Leader;
             leads && Some(slot.cluster_id) == cluster_id
         });
@@ -179,10 +179,10 @@ impl World {
         best.unwrap_or(LeaderSpan { from_us, ..LeaderSpan::default() })
     }
 
-    fn reaches_quorum(&self, leader: u16) -> bool {
-        let own = &self.members[usize::from(leader)];
+    fn reaches_quorum(&self, leader: MemberIndex) -> bool {
+        let own = &self.members[leader];
         let is_reached = |id: u64| {
-            (0..).zip(&self.members).any(|(at, slot)| {
+            MemberIndex::all().zip(&self.members).any(|(at, slot)| {
                 let is_cut = self.is_link_cut(leader, at) || self.is_link_cut(at, leader);
                 let is_peer = (slot.id, slot.cluster_id) == (id, own.cluster_id);
                 is_peer && slot.process == Process::Running && !is_cut

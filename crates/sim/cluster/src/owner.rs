@@ -2,7 +2,7 @@
 
 use member::{DiskFile, Input, MemberConfig};
 
-use crate::{HostCall, HostId, OwnerCommand, World};
+use crate::{HostCall, HostId, MemberIndex, OwnerCommand, World};
 
 impl World {
     /// The outside host for the owner's own calls, after [`World::serve_outside`].
@@ -29,7 +29,7 @@ impl World {
 
     /// Gives a member an input, ahead of any call that is sent from now on.
     pub fn tell_member(&mut self, member: u16, input: Input) {
-        self.send_input(self.now() + 1, member, input);
+        self.send_input(self.now() + 1, MemberIndex(member), input);
     }
 
     pub fn member_config(&self, member: u16) -> &MemberConfig {

@@ -16,7 +16,7 @@ use world_view::LinkTls;
 
 use crate::queue::Event;
 use crate::slot::MemberSlot;
-use crate::{ActorId, HostProcess, MemberEvent, Micros, World};
+use crate::{ActorId, HostProcess, MemberEvent, MemberIndex, Micros, World};
 use actor::authority;
 
 /// Retry interval after a rejected connection.
@@ -57,8 +57,13 @@ impl DialFailure {
 
 impl World {
     /// Whether messages can travel between two members.
-    pub(crate) fn try_connect_peers(&mut self, time: Micros, from: u16, to: u16) -> bool {
-        let slots = [from, to].map(|at| &self.members[usize::from(at)]);
+    pub(crate) fn try_connect_peers(
+        &mut self,
+        time: Micros,
+        from: MemberIndex,
+        to: MemberIndex,
+    ) -> bool {
+        let slots = [from, to].map(|at| &self.members[at]);
         if slots.iter().all(|slot| slot.peer_tls.is_none()) {
             return true;
         }
@@ -66,9 +71,9 @@ impl World {
         // A connection lasts until either process ends. A failed one is retried after a pause.
         let low = from.min(to);
         let high = from.max(to);
-        let incarnation = |at: u16| self.members[usize::from(at)].incarnation;
+        let incarnation = |at: MemberIndex| self.members[at].incarnation;
         let incarnations = (incarnation(low), incarnation(high));
-        let links = &self.members[usize::from(low)].links;
+        let links = &self.members[low].links;
         let last = links.get(&high).filter(|link| link.incarnations == incarnations).cloned();
         let mut link = last.unwrap_or_default();
         if link.incarnations == incarnations && (link.is_up || time < link.retry_us) {
@@ -77,26 +82,27 @@ impl World {
 
         // Both members dial, and one successful connection is enough.
         let faults = [(from, to), (to, from)].map(|(a, b)| {
-            let url = peer_url(&self.members[usize::from(a)], &self.members[usize::from(b)]);
+            let url = peer_url(&self.members[a], &self.members[b]);
             (a, b, self.dial(time, a, b, url))
         });
         link.incarnations = incarnations;
         link.is_up = faults.iter().any(|(.., fault)| fault.is_none());
         link.retry_us = time + RETRY_US;
 
-        let is_down = !link.is_up && [from, to].iter().all(|at| self.process(*at).is_alive());
+        let is_down =
+            !link.is_up && [from, to].iter().all(|at| self.members[*at].process.is_alive());
         let error = faults[0].2.as_ref().filter(|_| is_down).map(|fault| fault.dialer.as_str());
         self.record_peer_tls(time, (low, high), error);
         for (dialer, listener, fault) in faults {
             let Some(fault) = fault else { continue };
-            let error_key = format!("{dialer} {}", fault.dialer);
+            let error_key = format!("{} {}", dialer.0, fault.dialer);
             if !link.logged_errors.contains(&error_key) {
                 link.logged_errors.push(error_key);
                 self.log_dial_failure(time, dialer, listener, fault);
             }
         }
         let is_up = link.is_up;
-        self.members[usize::from(low)].links.insert(high, link);
+        self.members[low].links.insert(high, link);
         is_up
     }
 
@@ -123,12 +129,12 @@ impl World {
         let input = Input::Reload(Box::new(files));
         let event = Event::Member { incarnation, from: None, input };
         let due_us = time + self.options.network.latency_us;
-        self.queue.push(due_us, Some(ActorId::Member(at as u16)), event);
+        self.queue.push(due_us, Some(ActorId::from(MemberIndex::at(at))), event);
     }
 
     /// The link's last known TLS state, for the diagram.
-    pub(crate) fn link_tls_state(&self, from: u16, to: u16) -> LinkTls {
-        let slots = [from.min(to), from.max(to)].map(|at| &self.members[usize::from(at)]);
+    pub(crate) fn link_tls_state(&self, from: MemberIndex, to: MemberIndex) -> LinkTls {
+        let slots = [from.min(to), from.max(to)].map(|at| &self.members[at]);
         if slots.iter().all(|slot| slot.peer_tls.is_none()) {
             return LinkTls::None;
         }
@@ -145,11 +151,11 @@ impl World {
     pub(crate) fn log_dial_failure(
         &mut self,
         time: Micros,
-        dialer: u16,
-        listener: u16,
+        dialer: MemberIndex,
+        listener: MemberIndex,
         fault: DialFailure,
     ) {
-        let peer = self.members[usize::from(listener)].id;
+        let peer = self.members[listener].id;
         if !fault.dialer.is_empty() {
             let error = fault.dialer.clone();
             self.notify_event(time, dialer, MemberEvent::Unreachable { peer, error });
@@ -161,8 +167,8 @@ impl World {
     pub(crate) fn log_rejection(
         &mut self,
         time: Micros,
-        dialer: u16,
-        listener: u16,
+        dialer: MemberIndex,
+        listener: MemberIndex,
         fault: DialFailure,
     ) {
         if let Some(error) = fault.listener {
@@ -177,22 +183,28 @@ impl World {
     }
 
     /// The source address of a member's connections.
-    fn member_address(&self, at: u16) -> Ipv4Addr {
-        let machine = self.members[usize::from(at)].machine;
+    fn member_address(&self, at: MemberIndex) -> Ipv4Addr {
+        let machine = self.members[at].machine;
         let host = self.hosts.get(usize::from(machine.host));
         host.and_then(|host| host.address).unwrap_or(Ipv4Addr::LOCALHOST)
     }
 
     /// Unix time on a member's machine.
-    fn unix_time_s(&self, time: Micros, at: u16) -> i64 {
-        let epoch_us = self.members[usize::from(at)].config.epoch_us;
+    fn unix_time_s(&self, time: Micros, at: MemberIndex) -> i64 {
+        let epoch_us = self.members[at].config.epoch_us;
         i64::try_from((epoch_us + time) / 1_000_000).unwrap_or(i64::MAX)
     }
 
     /// Connects `from` to `to` at `url`. Returns the failure, if any.
-    pub(crate) fn dial(&self, time: Micros, from: u16, to: u16, url: &str) -> Option<DialFailure> {
-        let dialer = &self.members[usize::from(from)];
-        let listener = &self.members[usize::from(to)];
+    pub(crate) fn dial(
+        &self,
+        time: Micros,
+        from: MemberIndex,
+        to: MemberIndex,
+        url: &str,
+    ) -> Option<DialFailure> {
+        let dialer = &self.members[from];
+        let listener = &self.members[to];
         let listens = listener.peer_tls.as_ref().filter(|tls| tls.listens);
         let plain = |dialer: &str, listener: Option<&str>| {
             let listener = listener.map(String::from);

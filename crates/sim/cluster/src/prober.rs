@@ -5,14 +5,14 @@
 
 use member::{LogEvent, LogMessage};
 
-use crate::{ActorId, MemberEvent, Micros, World};
+use crate::{ActorId, MemberEvent, MemberIndex, Micros, World};
 
 /// Clocks that differ by more than this are logged.
 const CLOCK_DRIFT_US_MAX: Micros = 1_000_000;
 
 impl World {
-    pub(crate) fn probe_peers(&mut self, time: Micros, actor: u16) {
-        let slot = &self.members[usize::from(actor)];
+    pub(crate) fn probe_peers(&mut self, time: Micros, actor: MemberIndex) {
+        let slot = &self.members[actor];
         let peers = slot.membership.iter().filter(|member| member.id != slot.id);
         let peers: Vec<(u64, String)> = peers
             .filter_map(|member| Some((member.id, member.peer_urls.first()?.clone())))
@@ -33,9 +33,9 @@ impl World {
         }
     }
 
-    fn check_clock_drift(&mut self, time: Micros, actor: u16, peer: u16) {
-        let latency_us = self.network.latency(ActorId::Member(actor), ActorId::Member(peer));
-        let [own, peer] = [actor, peer].map(|at| &self.members[usize::from(at)]);
+    fn check_clock_drift(&mut self, time: Micros, actor: MemberIndex, peer: MemberIndex) {
+        let latency_us = self.network.latency(ActorId::from(actor), ActorId::from(peer));
+        let [own, peer] = [actor, peer].map(|at| &self.members[at]);
         let drift_us = own.config.epoch_us.abs_diff(peer.config.epoch_us);
         if drift_us <= CLOCK_DRIFT_US_MAX {
             return;

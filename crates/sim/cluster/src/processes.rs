@@ -15,24 +15,24 @@ use crate::queue::Event;
 use crate::slot::Process;
 use crate::tamper::InjectedBug;
 use crate::world::WorldEvent;
-use crate::{ActorId, HostInput, LabError, MemberEnd, Micros, World};
+use crate::{ActorId, HostInput, LabError, MemberEnd, MemberIndex, Micros, World};
 
 impl World {
     #[cold]
     pub(crate) fn apply_member_action(
         &mut self,
         time: Micros,
-        actor: u16,
+        actor: MemberIndex,
         kind: ProcessAction,
     ) -> Result<(), LabError> {
-        let slot = &self.members[usize::from(actor)];
+        let slot = &self.members[actor];
         let name = slot.name.clone();
         let process = slot.process;
 
         match (kind, process) {
             (ProcessAction::Start, _) => self.start_by_action(time, actor)?,
             (ProcessAction::Wipe, Process::Stopped | Process::Crashed) => {
-                self.members[usize::from(actor)].disk.wipe();
+                self.members[actor].disk.wipe();
                 self.log.record_action(time, &name, fill("its data directory was deleted", &[]));
             }
             (ProcessAction::Wipe, _) => {
@@ -45,7 +45,7 @@ impl World {
             }
             (ProcessAction::Kill, _) => self.end_process(time, actor, MemberEnd::Killed),
             (ProcessAction::Pause, Process::Running) => {
-                self.members[usize::from(actor)].process = Process::Paused;
+                self.members[actor].process = Process::Paused;
                 self.log.record_action(time, &name, fill("paused (SIGSTOP)", &[]));
                 self.record_state(time, actor);
                 self.notify_paused(time, actor, true);
@@ -69,8 +69,8 @@ impl World {
 
     /// `lab start`, which uses the flags that the member already has.
     #[cold]
-    fn start_by_action(&mut self, time: Micros, actor: u16) -> Result<(), LabError> {
-        let slot = &self.members[usize::from(actor)];
+    fn start_by_action(&mut self, time: Micros, actor: MemberIndex) -> Result<(), LabError> {
+        let slot = &self.members[actor];
         let name = &slot.name;
         if slot.disk_is_lost {
             return Err(StartFailed.error(format!("{name} has no disk")));
@@ -98,8 +98,8 @@ impl World {
     }
 
     /// Fails if a port that the member needs is already in use.
-    fn check_ports(&self, actor: u16) -> Result<(), LabError> {
-        let slot = &self.members[usize::from(actor)];
+    fn check_ports(&self, actor: MemberIndex) -> Result<(), LabError> {
+        let slot = &self.members[actor];
         for socket in slot.sockets.peers.iter().chain(&slot.sockets.clients) {
             if self.is_socket_in_use(slot.machine, *socket) {
                 let port = socket.port;
@@ -112,9 +112,9 @@ impl World {
 
     /// Starts a member process on its existing disk. All members tick in phase.
     #[cold]
-    pub(crate) fn start_process(&mut self, time: Micros, actor: u16) {
+    pub(crate) fn start_process(&mut self, time: Micros, actor: MemberIndex) {
         let latency_us = self.options.network.latency_us;
-        let slot = &mut self.members[usize::from(actor)];
+        let slot = &mut self.members[actor];
         slot.begin_incarnation();
 
         if slot.disk.take_externally_modified() {
@@ -139,7 +139,7 @@ impl World {
         let config = Box::new(MemberConfig { seed, ..slot.config.clone() });
         let input = Input::Start { config, disk: slot.disk.contents() };
         let name = slot.name.clone();
-        let target = Some(ActorId::Member(actor));
+        let target = Some(ActorId::from(actor));
         let at = time + latency_us;
         self.queue.push(at, target, Event::Member { incarnation, from: None, input });
         if self.manual.is_some() || !self.rules_off.is_empty() {
@@ -156,24 +156,24 @@ impl World {
             self.record_firewalls(time);
             self.record_partition(time);
         }
-        self.push_notice(WorldEvent::Started { actor });
+        self.push_notice(WorldEvent::Started { actor: actor.0 });
     }
 
     pub(crate) fn signal_process(
         &mut self,
         time: Micros,
-        actor: u16,
+        actor: MemberIndex,
         input: Input,
         text: primitives::Sentence,
     ) {
         if matches!(input, Input::Stop | Input::Trap) {
             self.note_signal(actor, matches!(input, Input::Trap));
         }
-        let slot = &self.members[usize::from(actor)];
+        let slot = &self.members[actor];
         let event = Event::Member { incarnation: slot.incarnation, from: None, input };
         let name = slot.name.clone();
         let at = time + self.options.network.latency_us;
-        self.queue.push(at, Some(ActorId::Member(actor)), event);
+        self.queue.push(at, Some(ActorId::from(actor)), event);
         self.log.record_action(time, &name, text);
     }
 
@@ -205,9 +205,9 @@ impl World {
     }
 
     /// Resumes a paused process and delivers the input that was queued meanwhile.
-    fn resume_process(&mut self, time: Micros, actor: u16) {
+    fn resume_process(&mut self, time: Micros, actor: MemberIndex) {
         let at = time + self.options.network.latency_us;
-        let slot = &mut self.members[usize::from(actor)];
+        let slot = &mut self.members[actor];
         slot.process = Process::Running;
         let incarnation = slot.incarnation;
         let name = slot.name.clone();
@@ -215,7 +215,7 @@ impl World {
         slot.backlog_calls = slot.backlog.iter().filter_map(input_call_id).collect();
         for input in std::mem::take(&mut slot.backlog) {
             let event = Event::Member { incarnation, from: None, input };
-            self.queue.push(at, Some(ActorId::Member(actor)), event);
+            self.queue.push(at, Some(ActorId::from(actor)), event);
         }
         self.log.record_action(time, &name, fill("resumed (SIGCONT)", &[]));
         self.record_state(time, actor);
@@ -225,7 +225,7 @@ impl World {
     /// Ends a process and breaks its connections. Unless it stopped cleanly, unsynced writes may be
     /// lost.
     #[cold]
-    pub(crate) fn end_process(&mut self, time: Micros, actor: u16, end: MemberEnd) {
+    pub(crate) fn end_process(&mut self, time: Micros, actor: MemberIndex, end: MemberEnd) {
         let state = match end {
             MemberEnd::Failed { .. } => ProcessState::Crashed,
             MemberEnd::Killed => ProcessState::Killed,
@@ -238,11 +238,11 @@ impl World {
     pub(crate) fn end_process_as(
         &mut self,
         time: Micros,
-        actor: u16,
+        actor: MemberIndex,
         end: MemberEnd,
         state: ProcessState,
     ) {
-        let slot = &mut self.members[usize::from(actor)];
+        let slot = &mut self.members[actor];
         if !slot.process.is_alive() {
             return;
         }
@@ -258,27 +258,27 @@ impl World {
         self.settle_disk(actor, &end);
         self.report_exit_to_checkers(time, actor, &end);
 
-        let slot = &self.members[usize::from(actor)];
+        let slot = &self.members[actor];
         let id = slot.id;
         self.log.record_fault(time, &slot.name, end.reason().into());
         self.record_state(time, actor);
         self.record_manual_exit(time, actor, &end);
         self.break_connections(time, actor, id);
         self.notify_owner_of_exit(time, actor, end);
-        self.push_notice(WorldEvent::Ended { actor });
+        self.push_notice(WorldEvent::Ended { actor: actor.0 });
     }
 
     /// Decides what the next process finds on the disk. A clean stop completes all writes. The lab
     /// treats any other end as a power cut, after which only synced bytes are certain.
     #[cold]
-    fn settle_disk(&mut self, actor: u16, end: &MemberEnd) {
+    fn settle_disk(&mut self, actor: MemberIndex, end: &MemberEnd) {
         if matches!(end, MemberEnd::Stopped { .. }) {
-            self.members[usize::from(actor)].disk.complete_all();
+            self.members[actor].disk.complete_all();
         } else {
             self.crash_disk(actor);
         }
 
-        let slot = &mut self.members[usize::from(actor)];
+        let slot = &mut self.members[actor];
         if let Some(InjectedBug::LyingDisk { bytes }) = self.options.planted {
             slot.disk.lose_durable_bytes(bytes);
         }
@@ -289,14 +289,14 @@ impl World {
     }
 
     #[cold]
-    fn report_exit_to_checkers(&mut self, time: Micros, actor: u16, end: &MemberEnd) {
+    fn report_exit_to_checkers(&mut self, time: Micros, actor: MemberIndex, end: &MemberEnd) {
         self.checkers.record_exit(time, actor);
         if !matches!(end, MemberEnd::Failed { .. }) {
             return;
         }
 
         // Exiting because of a corrupt or full disk is correct behaviour.
-        let slot = &self.members[usize::from(actor)];
+        let slot = &self.members[actor];
         self.disk_tally.refused += u64::from(slot.started_on_corrupt_disk);
         let has_bad_disk = slot.started_on_corrupt_disk || slot.disk.is_full();
         let lacks_log = end.reason().starts_with("tocommit(");
@@ -309,8 +309,8 @@ impl World {
     /// A joining member takes its id from the first peer that answers, which may lag and list the
     /// removed member with the same URL. A deposed leader then expects that member's log, and etcd
     /// panics.
-    fn has_joined_with_removed_id(&self, actor: u16) -> bool {
-        let slot = &self.members[usize::from(actor)];
+    fn has_joined_with_removed_id(&self, actor: MemberIndex) -> bool {
+        let slot = &self.members[actor];
         let peers = self.members.iter().filter(|it| it.cluster_id == slot.cluster_id);
         let latest = peers.max_by_key(|it| it.facts.applied);
         slot.facts.last_index == 0
@@ -319,11 +319,11 @@ impl World {
             })
     }
 
-    fn break_connections(&mut self, time: Micros, actor: u16, id: u64) {
+    fn break_connections(&mut self, time: Micros, actor: MemberIndex, id: u64) {
         let at = time + self.options.network.latency_us;
-        let gone = ActorId::Member(actor);
+        let gone = ActorId::from(actor);
         for (peer, slot) in self.members.iter().enumerate() {
-            let target = ActorId::Member(peer as u16);
+            let target = ActorId::from(MemberIndex::at(peer));
             if target == gone || self.network.is_cut(gone, target) {
                 continue;
             }

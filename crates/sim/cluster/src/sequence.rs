@@ -10,7 +10,7 @@ use primitives::MessageKind;
 use timeline::sequence::{Lane, Message, Partition, Query, Sequence, StateChange};
 
 use crate::flights::FlightRecord;
-use crate::{ActorId, Micros, World};
+use crate::{ActorId, MemberIndex, Micros, World};
 
 const RECORDS_MAX: usize = 2048;
 const PARTITIONS_MAX: usize = 64;
@@ -250,12 +250,12 @@ impl Recorder {
 
 impl World {
     /// Records a member's state if it has changed.
-    pub(crate) fn record_state(&mut self, time_us: Micros, actor: u16) {
-        let slot = &self.members[usize::from(actor)];
+    pub(crate) fn record_state(&mut self, time_us: Micros, actor: MemberIndex) {
+        let slot = &self.members[actor];
         let process = slot.process_state();
         let role = slot.facts.role;
         let term = slot.facts.term;
-        self.sequence.add_change(StateChange { time_us, lane: actor, process, role, term });
+        self.sequence.add_change(StateChange { time_us, lane: actor.0, process, role, term });
     }
 
     /// Records the blocked links if they have changed.

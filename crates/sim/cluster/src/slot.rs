@@ -16,7 +16,7 @@ use crate::line_calls::LineCalls;
 use crate::open_files::OpenFiles;
 use crate::peer_tls::Link;
 use crate::trace::ActorTrace;
-use crate::{HostProcess, MachineId, Micros};
+use crate::{HostProcess, MachineId, MemberIndex, Micros};
 use actor::Socket;
 use actor::firewall::Firewall;
 
@@ -90,7 +90,7 @@ pub(crate) struct MemberSlot {
     /// `None` if it has neither a TLS peer listener nor peer certificates.
     pub(crate) peer_tls: Option<Box<PeerTls>>,
     /// Connections to members with a higher index.
-    pub(crate) links: BTreeMap<u16, Link>,
+    pub(crate) links: BTreeMap<MemberIndex, Link>,
     /// Host names and addresses, as its machine knew them when it started.
     pub(crate) host_names: BTreeMap<String, String>,
     pub(crate) process: Process,
@@ -131,7 +131,7 @@ pub(crate) struct MemberSlot {
     pub(crate) cluster_version: ClusterVersion,
     /// Members of other clusters whose messages it refused since its start, and when it last
     /// logged that.
-    pub(crate) mismatched_peers: BTreeMap<u16, Micros>,
+    pub(crate) mismatched_peers: BTreeMap<MemberIndex, Micros>,
     /// Path of its data directory on its machine. Empty if none was set.
     pub(crate) data_dir: String,
     /// Changes that programs made to its data directory while it was running.

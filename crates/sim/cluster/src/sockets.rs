@@ -88,7 +88,7 @@ impl World {
 
     /// A member's connections to its running, reachable peers.
     fn peer_sockets(&self, member: &MemberSlot, owner: SocketOwner) -> Vec<OpenSocket> {
-        let place = |id: u64| self.member_by_id(id).map(ActorId::Member);
+        let place = |id: u64| self.member_by_id(id).map(ActorId::from);
         let is_peer = |other: &&MemberSlot| {
             let is_known = member.membership.iter().any(|known| known.id == other.id);
             let both = place(member.id).zip(place(other.id));

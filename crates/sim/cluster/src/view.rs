@@ -8,7 +8,7 @@ use world_view::{Flight, Frame, LinkView, LogCell, MemberView, PeerView};
 
 use crate::flights::FlightRecord;
 use crate::slot::{MemberSlot, Process, RaftState};
-use crate::{ActorId, Micros, World};
+use crate::{ActorId, MemberIndex, Micros, World};
 
 /// Maximum event log lines and flights in a frame.
 pub(crate) const LOG_LINES_MAX: usize = 60;
@@ -33,7 +33,7 @@ impl World {
             violations: self.violations().to_vec(),
             losses: self.losses().to_vec(),
             checkers: self.checkers.property_names(),
-            members: (0..statuses.len() as u16).map(|at| self.member_view(at, statuses)).collect(),
+            members: MemberIndex::of(statuses).map(|at| self.member_view(at, statuses)).collect(),
             links: self.link_views(),
             flights,
             log: self.log.tail(LOG_LINES_MAX),
@@ -94,16 +94,16 @@ impl World {
 
     /// The live leader with the highest term.
     pub fn leader(&self) -> Option<u16> {
-        self.leader_among(|_| true)
+        self.leader_among(|_| true).map(|leader| leader.0)
     }
 
     /// The leader among the selected members. A restored member may lead a separate cluster.
-    fn leader_among(&self, is_one: impl Fn(&MemberSlot) -> bool) -> Option<u16> {
-        (0..self.members.len() as u16)
-            .filter(|at| is_one(&self.members[usize::from(*at)]))
-            .filter(|at| self.process(*at).is_alive())
-            .filter(|at| self.facts(*at).role == primitives::Role::Leader)
-            .max_by_key(|at| self.facts(*at).term)
+    fn leader_among(&self, is_one: impl Fn(&MemberSlot) -> bool) -> Option<MemberIndex> {
+        MemberIndex::of(&self.members)
+            .filter(|at| is_one(&self.members[*at]))
+            .filter(|at| self.members[*at].process.is_alive())
+            .filter(|at| self.members[*at].facts.role == primitives::Role::Leader)
+            .max_by_key(|at| self.members[*at].facts.term)
     }
 
     /// The member that answers a look: the leader or, without one, the member with the highest
@@ -137,9 +137,9 @@ impl World {
         let cluster_id = self.members[usize::from(actor)].cluster_id;
         let leader = self.leader_among(|slot| slot.cluster_id == cluster_id);
         let Some(leader) = leader else { return false };
-        let leads = self.facts(leader);
+        let leads = self.members[leader].facts;
         self.process(actor) == Process::Running
-            && facts.leader == self.members[usize::from(leader)].id
+            && facts.leader == self.members[leader].id
             && facts.term == leads.term
             && facts.applied >= leads.commit
     }
@@ -166,10 +166,10 @@ impl World {
     #[cold]
     pub(crate) fn status_text(&self) -> String {
         let mut text = String::new();
-        for (at, slot) in (0..).zip(&self.members) {
+        for (at, slot) in MemberIndex::all().zip(&self.members) {
             let facts = slot.facts;
             let state = process_status(slot.process).as_str();
-            let why = match self.end_reason(at) {
+            let why = match self.end_reason(at.0) {
                 reason if slot.process.is_alive() || reason.is_empty() => String::new(),
                 reason => format!("  ({reason})"),
             };
@@ -203,9 +203,10 @@ impl World {
         let count = count as u16;
         let pairs = (0..count).flat_map(|from| (0..count).map(move |to| (actor(from), actor(to))));
         let members_on = |host: ActorId| {
-            let hosted =
-                (0..).zip(&self.members).filter(move |(_, slot)| slot.machine.actor() == host);
-            hosted.map(|(at, _)| ActorId::Member(at))
+            let hosted = MemberIndex::all()
+                .zip(&self.members)
+                .filter(move |(_, slot)| slot.machine.actor() == host);
+            hosted.map(|(at, _)| ActorId::from(at))
         };
         let is_filtered = |from, to| {
             members_on(from)
@@ -216,8 +217,8 @@ impl World {
         cut.map(|(from, to)| format!("{}>{}", self.name(from), self.name(to))).collect()
     }
 
-    fn endpoint(&self, actor: u16) -> String {
-        let slot = &self.members[usize::from(actor)];
+    fn endpoint(&self, actor: MemberIndex) -> String {
+        let slot = &self.members[actor];
         let host = self.hosts.get(usize::from(slot.machine.host)).and_then(|host| host.address);
         format!("{}:{}", host.unwrap_or(Ipv4Addr::LOCALHOST), slot.client_port())
     }
@@ -225,8 +226,8 @@ impl World {
     /// The status of a member when its process ended. Its last report is older if it ran in a
     /// worker, which reports only for frames.
     #[cold]
-    fn final_status(&self, at: u16, statuses: &[MemberStatus]) -> MemberStatus {
-        let slot = &self.members[usize::from(at)];
+    fn final_status(&self, at: MemberIndex, statuses: &[MemberStatus]) -> MemberStatus {
+        let slot = &self.members[at];
         let state = self.member_state(at, self.now());
         let peers = || {
             self.members
@@ -246,7 +247,7 @@ impl World {
             })
         };
 
-        let mut status = statuses[usize::from(at)].clone();
+        let mut status = statuses[at].clone();
         let RaftState { term, commit, applied, last_index, .. } = slot.facts;
         if (status.term, status.commit, status.last_index) == (term, commit, last_index)
             || term == 0
@@ -268,10 +269,11 @@ impl World {
         }
     }
 
-    fn member_view(&self, at: u16, statuses: &[MemberStatus]) -> MemberView {
-        let final_status = (!self.process(at).is_alive()).then(|| self.final_status(at, statuses));
-        let status_now = final_status.as_ref().unwrap_or(&statuses[usize::from(at)]);
-        let slot = &self.members[usize::from(at)];
+    fn member_view(&self, at: MemberIndex, statuses: &[MemberStatus]) -> MemberView {
+        let final_status =
+            (!self.members[at].process.is_alive()).then(|| self.final_status(at, statuses));
+        let status_now = final_status.as_ref().unwrap_or(&statuses[at]);
+        let slot = &self.members[at];
         let name = |id: u64| {
             let found = self.members.iter().find(|slot| slot.id == id && id != 0);
             found.map(|slot| slot.name.clone()).unwrap_or_default()
@@ -321,14 +323,11 @@ impl World {
     }
 
     pub(crate) fn link_views(&self) -> Vec<LinkView> {
-        let count = self.members.len() as u16;
-        let pairs = (0..count).flat_map(|from| (0..count).map(move |to| (from, to)));
-        pairs
-            .filter(|(from, to)| from != to)
+        self.member_links()
             .map(|(from, to)| {
                 let lock = self.link_tls_state(from, to);
-                let from = ActorId::Member(from);
-                let to = ActorId::Member(to);
+                let from = ActorId::from(from);
+                let to = ActorId::from(to);
                 LinkView {
                     lock,
                     from: self.name(from).to_string(),

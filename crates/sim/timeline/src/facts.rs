@@ -1,8 +1,7 @@
 //! The facts from which explanations are built: faults, Raft's decisions, the user's requests and
 //! the writes, each with the input that caused it.
 //!
-//! A `u16` is the index of a member in the world. Every list is bounded, and is in
-//! order of time.
+//! Every list is bounded, and is in order of time.
 
 use std::collections::VecDeque;
 
@@ -14,11 +13,11 @@ use primitives::{Micros, Role};
 pub use raft_rules::{CampaignTrigger, KeyChange, RaftDecision, VoteRefusal, Write, WriteKind};
 use serde::{Deserialize, Serialize};
 
-pub use crate::ids::{Connection, HostId, Port};
+pub use crate::ids::{Connection, HostId, MemberIndex, Port};
 use crate::sequence::ProcessState;
 
 /// The sending member and the receiving one.
-pub type Link = (u16, u16);
+pub type Link = (MemberIndex, MemberIndex);
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Facts {
@@ -80,7 +79,7 @@ pub struct Peer {
     /// It has published its client URLs, so it has once been part of the cluster.
     pub has_joined: bool,
     /// The running member that the list's owner finds at those URLs.
-    pub listener: Option<u16>,
+    pub listener: Option<MemberIndex>,
 }
 
 /// All members at one time.
@@ -170,7 +169,7 @@ impl Fault {
     }
 
     /// Whether it keeps a member from handling some messages.
-    pub fn can_lose_messages_to(&self, to: u16) -> bool {
+    pub fn can_lose_messages_to(&self, to: MemberIndex) -> bool {
         match &self.kind {
             FaultKind::Down { member, .. } | FaultKind::Paused { member } => *member == to,
             FaultKind::Partition { links, .. } | FaultKind::Firewall { links, .. } => {
@@ -192,7 +191,7 @@ pub struct Repair {
 pub enum FaultKind {
     /// `error` is its last log line, if it crashed or has failed to start since.
     Down {
-        member: u16,
+        member: MemberIndex,
         end: ProcessState,
         error: String,
         failed_start_us: Micros,
@@ -200,7 +199,7 @@ pub enum FaultKind {
         is_trap: bool,
     },
     Paused {
-        member: u16,
+        member: MemberIndex,
     },
     /// `machines` is empty where all members share one.
     Partition {
@@ -219,21 +218,21 @@ pub enum FaultKind {
         error: String,
     },
     SlowDisk {
-        member: u16,
+        member: MemberIndex,
         latency_us: Micros,
     },
     FullDisk {
-        member: u16,
+        member: MemberIndex,
         room_bytes: u64,
     },
     /// A flipped bit or a deleted data directory, which shows at the next start.
     DamagedData {
-        member: u16,
+        member: MemberIndex,
         is_removed: bool,
     },
     /// A changed value, which only the corruption checks find.
     Corruption {
-        member: u16,
+        member: MemberIndex,
     },
     /// It was added, and has not run yet.
     Unstarted {
@@ -245,7 +244,7 @@ pub enum FaultKind {
     },
     /// `lab timeout`. It is over at once, as is `Dropped`.
     Timeout {
-        member: u16,
+        member: MemberIndex,
     },
     Dropped {
         link: Link,
@@ -260,7 +259,7 @@ pub enum FaultKind {
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct RaftFact {
-    pub member: u16,
+    pub member: MemberIndex,
     pub event: RaftEvent,
     /// Just after it, but for an overwritten entry just before.
     pub state: ClusterState,
@@ -311,7 +310,7 @@ pub struct Call {
     /// `None` if no machine has the address.
     pub connection: Option<Connection>,
     /// The member that listens there, or did until it ended.
-    pub member: Option<u16>,
+    pub member: Option<MemberIndex>,
     /// When it was sent.
     pub state: ClusterState,
     pub answer: Option<Answer>,
@@ -348,14 +347,14 @@ pub struct Outcome {
     /// False if an entry of another term was committed in its place, or before it.
     pub is_committed: bool,
     /// The member that committed.
-    pub by: u16,
+    pub by: MemberIndex,
     pub state: ClusterState,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct WriteFact {
     pub write: Write,
-    pub leader: u16,
+    pub leader: MemberIndex,
     pub origin: WriteOrigin,
     pub state: ClusterState,
 }
@@ -367,7 +366,7 @@ pub enum WriteOrigin {
     Expiry,
     /// A member raised the alarm, because the request of `line` did not fit.
     Quota {
-        member: u16,
+        member: MemberIndex,
         line: Option<TypedLine>,
         size_bytes: u64,
         quota_bytes: u64,
@@ -388,7 +387,7 @@ impl WriteFact {
 /// The way of one entry through one member. A time is 0 until it has come.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct EntryCopy {
-    pub member: u16,
+    pub member: MemberIndex,
     pub index: u64,
     pub term: u64,
     pub appended_us: Micros,
@@ -402,7 +401,7 @@ pub struct EntryCopy {
 /// A member wrote a Raft snapshot: its own, or one that it had received.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SnapshotFact {
-    pub member: u16,
+    pub member: MemberIndex,
     pub began_us: Micros,
     pub synced_us: Micros,
 }

@@ -1,8 +1,70 @@
-//! Hosts and ports. Both are 16 bits wide, like the index of a member, so each has a type of its own.
+//! Members, hosts and ports. All are 16 bits wide, so each has a type of its own.
 
 use std::fmt;
+use std::ops::{Index, IndexMut};
 
 use serde::{Deserialize, Serialize};
+
+/// A member's place in the world's list of members, and in every list with an item per member.
+/// Unlike the member's Raft id, it stays the same when the member is wiped and joins again.
+#[derive(
+    Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
+)]
+pub struct MemberIndex(pub u16);
+
+impl MemberIndex {
+    pub fn at(position: usize) -> MemberIndex {
+        MemberIndex(position as u16)
+    }
+
+    /// For zipping with a list that has an item per member.
+    pub fn all() -> impl Iterator<Item = MemberIndex> + Clone {
+        (0..).map(MemberIndex)
+    }
+
+    /// The indexes of a list that has an item per member.
+    pub fn of<T>(members: &[T]) -> impl DoubleEndedIterator<Item = MemberIndex> + Clone + use<T> {
+        (0..members.len()).map(MemberIndex::at)
+    }
+
+    /// Whether the member's bit is set.
+    pub fn is_in(self, mask: u64) -> bool {
+        mask.checked_shr(self.0.into()).is_some_and(|rest| rest & 1 == 1)
+    }
+
+    /// The members whose bits are set.
+    pub fn in_mask(mask: u64) -> impl Iterator<Item = MemberIndex> + Clone {
+        (0..64).map(MemberIndex).filter(move |member| member.is_in(mask))
+    }
+}
+
+impl From<MemberIndex> for usize {
+    fn from(member: MemberIndex) -> usize {
+        member.0.into()
+    }
+}
+
+impl<T> Index<MemberIndex> for Vec<T> {
+    type Output = T;
+
+    fn index(&self, member: MemberIndex) -> &T {
+        &self[usize::from(member)]
+    }
+}
+
+impl<T> IndexMut<MemberIndex> for Vec<T> {
+    fn index_mut(&mut self, member: MemberIndex) -> &mut T {
+        &mut self[usize::from(member)]
+    }
+}
+
+impl<T> Index<MemberIndex> for [T] {
+    type Output = T;
+
+    fn index(&self, member: MemberIndex) -> &T {
+        &self[usize::from(member)]
+    }
+}
 
 /// A host's index in the world. A machine is named by the host that owns it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]

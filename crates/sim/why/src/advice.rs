@@ -1,6 +1,6 @@
 //! The end of an explanation of etcdctl: what the user can do about the answer. Replays omit it.
 
-use timeline::facts::{Answer, Call, ErrorKind, Run};
+use timeline::facts::{Answer, Call, ErrorKind, MemberIndex, Run};
 
 use crate::diagnosis::{Program, identity, peers};
 use crate::draft::Draft;
@@ -49,8 +49,8 @@ pub(crate) fn tell_advice(
 
     let is_change = ["member add", "member remove", "member update", "member promote"]
         .contains(&&*run.client.verb);
-    let has_no_leader = |at: u16| {
-        let state = &draft.facts.now.members[usize::from(at)];
+    let has_no_leader = |at: MemberIndex| {
+        let state = &draft.facts.now.members[at];
         state.process.is_alive() && state.leader == 0
     };
     if is_change && run.code != Some(0) && call.member.is_some_and(has_no_leader) {
@@ -81,9 +81,8 @@ fn tell_aftermath(draft: &mut Draft<'_>, run: &Run, call: &Call) {
 
     // These commands judge a successful response themselves.
     if run.code.is_some_and(|code| code != 0) {
-        let is_follower = call
-            .member
-            .is_some_and(|it| state.members[usize::from(it)].role != primitives::Role::Leader);
+        let is_follower =
+            call.member.is_some_and(|it| state.members[it].role != primitives::Role::Leader);
         if run.client.verb == "move-leader" && is_follower {
             return draft.conclude(fill("That was only a query of its status. {0} is not the leader, and this command needs the leader's endpoint", &[&name]));
         }

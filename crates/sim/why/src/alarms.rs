@@ -5,7 +5,9 @@ use crate::draft::{Draft, Probe};
 use crate::keys::history;
 use crate::{Sentence, fill};
 use primitives::Micros;
-use timeline::facts::{Call, Facts, Fault, FaultKind, Request, WriteFact, WriteKind, WriteOrigin};
+use timeline::facts::{
+    Call, Facts, Fault, FaultKind, MemberIndex, Request, WriteFact, WriteKind, WriteOrigin,
+};
 
 /// The entry that raised an alarm that was still active at a time.
 pub(crate) fn active_alarm(
@@ -77,11 +79,11 @@ pub(crate) fn tell_quota(draft: &mut Draft<'_>, time_us: Micros) -> Option<Sente
 pub(crate) fn tell_way_out(draft: &mut Draft<'_>, client: Option<Program<'_>>) {
     let facts = draft.facts;
     let Some(alarm) = active_alarm(facts, true, Micros::MAX) else { return };
-    let running = (0..).zip(&facts.now.members).filter(|it| it.1.process.is_alive());
+    let running = MemberIndex::all().zip(&facts.now.members).filter(|it| it.1.process.is_alive());
     let members = Vec::from_iter(running.map(|it| it.0));
 
     // The alarm is a part of the replicated state, so neither a restart nor a larger quota ends it.
-    let quota_now = members.iter().map(|at| facts.members[usize::from(*at)].quota_bytes).min();
+    let quota_now = members.iter().map(|at| facts.members[*at].quota_bytes).min();
     if let WriteOrigin::Quota { quota_bytes, .. } = alarm.origin
         && let Some(quota_now) = quota_now.filter(|it| *it > quota_bytes)
     {
@@ -93,7 +95,7 @@ pub(crate) fn tell_way_out(draft: &mut Draft<'_>, client: Option<Program<'_>>) {
         return draft.conclude(text);
     }
 
-    let is_larger = |at: &u16| Some(facts.members[usize::from(*at)].quota_bytes) > quota_now;
+    let is_larger = |at: &MemberIndex| Some(facts.members[*at].quota_bytes) > quota_now;
     if let WriteOrigin::Quota { member, .. } = alarm.origin
         && !is_larger(&member)
         && members.iter().any(is_larger)
@@ -125,11 +127,15 @@ pub(crate) fn tell_way_out(draft: &mut Draft<'_>, client: Option<Program<'_>>) {
 }
 
 /// A compaction frees pages, a defragmentation gives them back, and only then does disarming last.
-fn describe_missing_step(draft: &Draft<'_>, alarm: &WriteFact, members: &[u16]) -> Sentence {
+fn describe_missing_step(
+    draft: &Draft<'_>,
+    alarm: &WriteFact,
+    members: &[MemberIndex],
+) -> Sentence {
     let facts = draft.facts;
 
     // The writes that filled the database have made any earlier work void, but a few small ones have not.
-    let quota_bytes = members.iter().map(|at| facts.members[usize::from(*at)].quota_bytes).min();
+    let quota_bytes = members.iter().map(|at| facts.members[*at].quota_bytes).min();
     let is_put = |it: &&WriteFact| it.write.changes.iter().any(|it| it.version > 0);
     let mut puts = Vec::from_iter(facts.writes.iter().chain(&facts.other_writes).filter(is_put));
     puts.sort_by_key(|it| it.state.time_us);
@@ -140,7 +146,7 @@ fn describe_missing_step(draft: &Draft<'_>, alarm: &WriteFact, members: &[u16]) 
     });
     let filled_us = filling.or(puts.first()).map_or(0, |it| it.state.time_us);
     let compacted_us = last_compaction_us(facts).filter(|it| *it > filled_us);
-    let (done, left): (Vec<u16>, Vec<u16>) = members
+    let (done, left): (Vec<MemberIndex>, Vec<MemberIndex>) = members
         .iter()
         .partition(|at| last_defrag_us(facts, **at) > compacted_us.or(Some(filled_us)));
     let has_deleted = facts.writes.iter().any(|it| {
@@ -186,7 +192,7 @@ fn describe_missing_step(draft: &Draft<'_>, alarm: &WriteFact, members: &[u16]) 
 }
 
 /// Why a member has not compacted by itself.
-fn describe_retention(draft: &Draft<'_>, member: u16) -> Option<Sentence> {
+fn describe_retention(draft: &Draft<'_>, member: MemberIndex) -> Option<Sentence> {
     let retention = draft.machines.member_program(member)?.value("auto-compaction-retention");
     if ["", "0"].contains(&retention) {
         // The API server compacts by itself.
@@ -206,7 +212,7 @@ pub(crate) fn last_compaction_us(facts: &Facts) -> Option<Micros> {
     facts.writes.iter().rfind(is_compaction).map(|it| it.state.time_us)
 }
 
-pub(crate) fn last_defrag_us(facts: &Facts, member: u16) -> Option<Micros> {
+pub(crate) fn last_defrag_us(facts: &Facts, member: MemberIndex) -> Option<Micros> {
     let runs = facts.runs.iter().filter(|it| it.client.verb == "defrag" && it.code == Some(0));
     let mut own = runs.filter(|run| run.calls.iter().any(|it| it.member == Some(member)));
     own.next_back().map(|it| it.began_us)

@@ -2,7 +2,7 @@
 
 use kube_report::control_plane::{Component, Connection, RunState};
 use primitives::Status;
-use timeline::facts::{Facts, HostId, Member, MemberState};
+use timeline::facts::{Facts, HostId, Member, MemberIndex, MemberState};
 use world_view::{Frame, HostView, LinkView, MACHINE_LOST_REASON, MemberView, PeerView};
 
 use crate::diagnosis::routes::{self, API_SERVER_FLAGS};
@@ -47,7 +47,7 @@ fn find_causes(all: &Machines<'_>, subject: &Subject) -> Vec<Finding> {
         |diagnose: &dyn Fn(Machine<'_>) -> Vec<Finding>| all.iter().flat_map(diagnose).collect();
     // This also covers the members without a program: those of lost machines, and the lab's own.
     let members =
-        || (0..all.facts.members.len() as u16).flat_map(|at| diagnose_member(all, at)).collect();
+        || MemberIndex::of(&all.facts.members).flat_map(|at| diagnose_member(all, at)).collect();
 
     match *subject {
         Subject::Installation => Vec::new(),
@@ -62,8 +62,8 @@ fn find_causes(all: &Machines<'_>, subject: &Subject) -> Vec<Finding> {
     }
 }
 
-fn diagnose_member(all: &Machines<'_>, member: u16) -> Vec<Finding> {
-    let state = &all.facts.now.members[usize::from(member)];
+fn diagnose_member(all: &Machines<'_>, member: MemberIndex) -> Vec<Finding> {
+    let state = &all.facts.now.members[member];
     let mut lists = all
         .facts
         .members
@@ -80,7 +80,7 @@ fn diagnose_member(all: &Machines<'_>, member: u16) -> Vec<Finding> {
         ProcessState::Running if state.leader == state.id => peers::explain_peers(all, member),
         ProcessState::Running => peers::explain_quorum(all, member),
         _ => {
-            let name = &all.facts.members[usize::from(member)].name;
+            let name = &all.facts.members[member].name;
             let text = fill("So the member {0} does not answer", &[name]);
             let reword = |it| Finding { text: text.clone(), is_implied: true, ..it };
             peers::explain_quorum(all, member).into_iter().map(reword).collect()
@@ -166,7 +166,7 @@ fn present_frame(all: &Machines<'_>) -> Frame {
         address: it.address.clone(),
         ..HostView::default()
     };
-    let name = |member: u16| members[usize::from(member)].name.clone();
+    let name = |member: MemberIndex| members[member].name.clone();
     let cut =
         |&(from, to)| LinkView { from: name(from), to: name(to), cut: true, ..LinkView::default() };
     Frame {

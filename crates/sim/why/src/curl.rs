@@ -26,9 +26,8 @@ pub(crate) fn explain(draft: &mut Draft<'_>, program: Program<'_>) -> bool {
     }
 
     let state = draft.state_at(run.ended_us.unwrap_or(run.began_us));
-    let member = routes::reached_members(program, &CURL_FLAGS)
-        .next()
-        .map(|at| &draft.facts.members[usize::from(at)]);
+    let member =
+        routes::reached_members(program, &CURL_FLAGS).next().map(|at| &draft.facts.members[at]);
     let server = routes::reached_server(program, &CURL_FLAGS).filter(|_| status == 503);
     if draft.tell(Vec::from_iter(server.and_then(tls::explain_gateway))) {
         return true;

@@ -4,7 +4,8 @@ use std::rc::Rc;
 
 use primitives::Micros;
 use timeline::facts::{
-    Call, ClusterState, Facts, Fault, FaultKind, HostId, Link, MemberState, Run, TypedLine,
+    Call, ClusterState, Facts, Fault, FaultKind, HostId, Link, MemberIndex, MemberState, Run,
+    TypedLine,
 };
 use timeline::sequence::ProcessState;
 
@@ -78,7 +79,7 @@ impl Step {
         self
     }
 
-    pub(crate) fn is_running(&self, member: u16) -> bool {
+    pub(crate) fn is_running(&self, member: MemberIndex) -> bool {
         let member = self.state.members.get(usize::from(member));
         member.is_some_and(|it| it.process == ProcessState::Running)
     }
@@ -211,11 +212,11 @@ impl<'f> Draft<'f> {
         self.out
     }
 
-    pub(crate) fn name(&self, member: u16) -> &'f str {
+    pub(crate) fn name(&self, member: MemberIndex) -> &'f str {
         self.facts.members.get(usize::from(member)).map_or("?", |it| &it.name)
     }
 
-    pub(crate) fn names(&self, members: &[u16]) -> String {
+    pub(crate) fn names(&self, members: &[MemberIndex]) -> String {
         Vec::from_iter(members.iter().map(|member| self.name(*member))).join(", ")
     }
 
@@ -415,7 +416,7 @@ impl<'f> Draft<'f> {
     pub(crate) fn describe_fault(
         &self,
         fault: &Fault,
-        group: &[u16],
+        group: &[MemberIndex],
     ) -> (Sentence, Option<Sentence>) {
         let text = match &fault.kind {
             FaultKind::Down { member, end, error, is_trap, .. } => {
@@ -435,7 +436,7 @@ impl<'f> Draft<'f> {
                     ProcessState::Killed
                         if group.is_empty()
                             && fault.repair.is_none()
-                            && self.facts.members[usize::from(*member)].has_lost_machine =>
+                            && self.facts.members[*member].has_lost_machine =>
                     {
                         fill(
                             "You replaced the machine of {0} with an empty one, so its data is gone",
@@ -626,7 +627,7 @@ impl<'f> Draft<'f> {
 #[derive(Clone, Copy)]
 pub(crate) struct Diagnoser {
     pub(crate) tell_fault: fn(&mut Draft<'_>, &Fault) -> bool,
-    pub(crate) tell_leaderless: fn(&mut Draft<'_>, u16, bool),
+    pub(crate) tell_leaderless: fn(&mut Draft<'_>, MemberIndex, bool),
     pub(crate) tell_result: fn(&mut Draft<'_>, &Run, &Call, Read<'_>, bool),
 }
 

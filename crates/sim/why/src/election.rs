@@ -3,8 +3,8 @@
 use crate::interventions::{forced_timeouts, latency};
 use primitives::{Micros, Role};
 use timeline::facts::{
-    CampaignTrigger, ClusterState, Facts, Fault, FaultKind, RaftDecision, RaftEvent, RaftFact,
-    Request, WriteKind,
+    CampaignTrigger, ClusterState, Facts, Fault, FaultKind, MemberIndex, RaftDecision, RaftEvent,
+    RaftFact, Request, WriteKind,
 };
 use timeline::sequence::ProcessState;
 
@@ -24,13 +24,13 @@ pub(crate) fn is_win(fact: &RaftFact) -> bool {
 }
 
 fn cluster_of(fact: &RaftFact) -> u64 {
-    fact.state.members[usize::from(fact.member)].cluster_id
+    fact.state.members[fact.member].cluster_id
 }
 
 /// The leader with the highest term, unless it is paused or about to step down.
-pub(crate) fn current_leader(facts: &Facts) -> Option<u16> {
+pub(crate) fn current_leader(facts: &Facts) -> Option<MemberIndex> {
     let now = &facts.now;
-    let leaders = (0..)
+    let leaders = MemberIndex::all()
         .zip(&now.members)
         .filter(|(_, it)| it.role == Role::Leader && it.process == ProcessState::Running);
     leaders.max_by_key(|(_, it)| it.term).map(|(at, _)| at)
@@ -47,7 +47,7 @@ pub(crate) fn explain(draft: &mut Draft<'_>) {
     }
 }
 
-pub(crate) fn explain_leader(draft: &mut Draft<'_>, leader: u16) {
+pub(crate) fn explain_leader(draft: &mut Draft<'_>, leader: MemberIndex) {
     let facts = draft.facts;
     let name = draft.name(leader);
     draft.out.question = fill("Why is {0} the leader?", &[&name]);
@@ -64,7 +64,7 @@ pub(crate) fn explain_leader(draft: &mut Draft<'_>, leader: u16) {
     }
 
     let RaftEvent::Decided(RaftDecision::Elected { term, votes }) = &win.event else { return };
-    let votes: Vec<u16> =
+    let votes: Vec<MemberIndex> =
         votes.iter().filter_map(|id| peer_with_id(&win.state, leader, *id)).collect();
 
     // The election consists of the rounds since the previous win in the same cluster.
@@ -81,7 +81,7 @@ pub(crate) fn explain_leader(draft: &mut Draft<'_>, leader: u16) {
         _ => None,
     });
     // The campaign that began this change is the one with which a member gave up on the old leader.
-    let gave_up = |member: &u16| {
+    let gave_up = |member: &MemberIndex| {
         let own = |it: &Round<'_>| it.candidate() == *member;
         let had_leader = |it: &Round<'_>| {
             !matches!(
@@ -117,7 +117,7 @@ pub(crate) fn explain_leader(draft: &mut Draft<'_>, leader: u16) {
         tell_step_down(draft, fact);
         draft.conclude_last_step();
     } else if let Some((fact, _)) = deposition
-        && fact.state.members[usize::from(fact.member)].term != *term
+        && fact.state.members[fact.member].term != *term
     {
         // The request that deposed it is of an earlier round, which may have no step of its own.
         tell_step_down(draft, fact);
@@ -142,10 +142,10 @@ pub(crate) fn explain_leader(draft: &mut Draft<'_>, leader: u16) {
     }
 }
 
-fn tell_win(draft: &mut Draft<'_>, win: &RaftFact, term: u64, votes: &[u16]) {
+fn tell_win(draft: &mut Draft<'_>, win: &RaftFact, term: u64, votes: &[MemberIndex]) {
     let leader = win.member;
     let name = draft.name(leader);
-    let voters: Vec<u16> = votes.iter().copied().filter(|it| *it != leader).collect();
+    let voters: Vec<MemberIndex> = votes.iter().copied().filter(|it| *it != leader).collect();
     let text = match &voters[..] {
         [] => fill("{0} was the only voter, so it won term {1} at once", &[&name, &term]),
         [voter] => fill(
@@ -163,7 +163,7 @@ fn tell_win(draft: &mut Draft<'_>, win: &RaftFact, term: u64, votes: &[u16]) {
         step.message((*voter, leader), Message::Vote);
     }
     let granted = [leader].into_iter().chain(voters).collect();
-    let needed = quorum_of(&win.state.members[usize::from(leader)]);
+    let needed = quorum_of(&win.state.members[leader]);
     step.mark(Mark::Votes { candidate: leader, granted, needed, is_pre_vote: false });
 }
 
@@ -185,7 +185,7 @@ fn tell_root_cause<'f>(
     let old_leader = old_win.member;
     let names: [&dyn std::fmt::Display; 2] = [&draft.name(candidate), &draft.name(old_leader)];
 
-    let id = root.campaign.state.members[usize::from(old_leader)].id;
+    let id = root.campaign.state.members[old_leader].id;
     let removal = facts
         .writes
         .iter()
@@ -218,7 +218,7 @@ fn tell_root_cause<'f>(
 
     // The candidate has missed that leader's election, so it never got its heartbeats.
     if candidate != old_leader && blamed.iter().all(|it| it.state.time_us < old_win.state.time_us) {
-        let term = old_win.state.members[usize::from(old_leader)].term;
+        let term = old_win.state.members[old_leader].term;
         let text = fill("Meanwhile, {0} became the leader of term {1}", &[names[1], &term]);
         draft.main_step(&old_win.state, text);
         draft.conclude(fill("{0} got no heartbeats from {1}", &names));
@@ -234,7 +234,7 @@ fn tell_root_cause<'f>(
 }
 
 /// A leader hands over for `move-leader`, and also when it is stopped.
-fn tell_transfer(draft: &mut Draft<'_>, root: &Round<'_>, old_leader: u16, end_us: Micros) {
+fn tell_transfer(draft: &mut Draft<'_>, root: &Round<'_>, old_leader: MemberIndex, end_us: Micros) {
     let facts = draft.facts;
     let candidate = root.candidate();
     let time_us = root.time_us();
@@ -263,7 +263,7 @@ fn tell_transfer(draft: &mut Draft<'_>, root: &Round<'_>, old_leader: u16, end_u
 fn find_silence<'f>(
     draft: &Draft<'f>,
     root: &Round<'f>,
-    old_leader: u16,
+    old_leader: MemberIndex,
     is_forced: bool,
 ) -> Option<Vec<&'f Fault>> {
     let facts = draft.facts;
@@ -301,7 +301,7 @@ fn find_silence<'f>(
     }
 
     // A rise in latency leaves a gap between two heartbeats, and between two of their responses.
-    let peers = voters_of(&state.members[usize::from(old_leader)])
+    let peers = voters_of(&state.members[old_leader])
         .into_iter()
         .filter(|it| has_stepped_down || *it == candidate);
     let slow = peers.filter_map(|it| latency(facts, (old_leader, it), time_us));
@@ -314,7 +314,7 @@ fn find_silence<'f>(
 
 /// One step for a whole election, where that is only the background of the story.
 pub(crate) fn tell_new_leader(draft: &mut Draft<'_>, win: &RaftFact) {
-    let term = win.state.members[usize::from(win.member)].term;
+    let term = win.state.members[win.member].term;
     let text = fill("{0} was elected as the leader of term {1}", &[&draft.name(win.member), &term]);
     draft.step(&win.state, text);
 }
@@ -337,10 +337,14 @@ pub(crate) fn tell_step_down(draft: &mut Draft<'_>, fact: &RaftFact) {
 }
 
 /// Tells of a member's campaigns since it last had a leader, without an election.
-pub(crate) fn tell_failed_campaigns(draft: &mut Draft<'_>, member: Option<u16>, since_us: Micros) {
+pub(crate) fn tell_failed_campaigns(
+    draft: &mut Draft<'_>,
+    member: Option<MemberIndex>,
+    since_us: Micros,
+) {
     let facts: Vec<&RaftFact> =
         draft.facts.raft.iter().filter(|it| it.state.time_us >= since_us).collect();
-    let is_own = |at: u16| member.is_none_or(|member| member == at);
+    let is_own = |at: MemberIndex| member.is_none_or(|member| member == at);
     let step_down = facts
         .iter()
         .rfind(|it| is_own(it.member) && it.event == RaftEvent::Decided(RaftDecision::LostQuorum));
@@ -357,7 +361,7 @@ fn explain_no_leader(draft: &mut Draft<'_>) {
     let facts = draft.facts;
     let now: &ClusterState = &facts.now;
     draft.out.question = fill("Why is there no leader?", &[]);
-    let Some(member) = (0..)
+    let Some(member) = MemberIndex::all()
         .zip(&now.members)
         .max_by_key(|(_, it)| (it.process.is_alive(), it.commit))
         .map(|it| it.0)

@@ -1,7 +1,7 @@
 //! Adds `lab timeout`, `lab drop` and `lab latency` to an explanation.
 
 use primitives::Micros;
-use timeline::facts::{Facts, Fault, FaultKind, Link};
+use timeline::facts::{Facts, Fault, FaultKind, Link, MemberIndex};
 
 use crate::draft::Draft;
 use crate::model::{quorum_of, voters_of};
@@ -11,7 +11,7 @@ use crate::{Mark, Message, Step, fill};
 const DROPS_MAX: usize = 3;
 
 /// The commands that made timers run out at this instant.
-pub(crate) fn forced_timeouts(facts: &Facts, time_us: Micros) -> Vec<(u16, &Fault)> {
+pub(crate) fn forced_timeouts(facts: &Facts, time_us: Micros) -> Vec<(MemberIndex, &Fault)> {
     let at_time = facts.faults.iter().filter(|it| it.state.time_us == time_us);
     at_time
         .filter_map(|it| match it.kind {

@@ -4,8 +4,8 @@ use std::cmp::Ordering;
 
 use primitives::Micros;
 use timeline::facts::{
-    Call, ClusterState, Comparison, ComparisonTarget, Facts, KeyChange, Request, WriteFact,
-    WriteKind, WriteOrigin,
+    Call, ClusterState, Comparison, ComparisonTarget, Facts, KeyChange, MemberIndex, Request,
+    WriteFact, WriteKind, WriteOrigin,
 };
 
 use crate::alarms::corruptions_of;
@@ -141,7 +141,7 @@ fn tell_lost_renewals<'f>(draft: &mut Draft<'f>, lease: i64, end: &'f WriteFact)
 /// Tells that a restore has undone a key's later changes, and drops those. Returns whether it has.
 pub(crate) fn tell_undone<'f>(
     draft: &mut Draft<'f>,
-    member: Option<u16>,
+    member: Option<MemberIndex>,
     changes: &mut Vec<Change<'f>>,
 ) -> bool {
     let machines = draft.machines.clone();
@@ -301,7 +301,7 @@ pub(crate) fn v2_write<'f>(
 /// Tells that a member is in another cluster, or does not run on the data that has the wanted keys.
 pub(crate) fn tell_other_data(
     draft: &mut Draft<'_>,
-    member: Option<u16>,
+    member: Option<MemberIndex>,
     is_wanted: &dyn Fn(&str) -> bool,
 ) -> bool {
     let machines = draft.machines.clone();
@@ -343,9 +343,9 @@ pub(crate) fn tell_stale_read<'f>(draft: &mut Draft<'f>, call: &'f Call, revisio
     else {
         return false;
     };
-    let cluster_id = call.state.members[usize::from(member)].cluster_id;
+    let cluster_id = call.state.members[member].cluster_id;
     let missed = draft.facts.writes.iter().rev().find_map(|fact| {
-        let is_peer = fact.state.members[usize::from(fact.leader)].cluster_id == cluster_id;
+        let is_peer = fact.state.members[fact.leader].cluster_id == cluster_id;
         let is_read =
             |it: &&KeyChange| if *is_one_key { it.key == *key } else { it.key.starts_with(key) };
         let is_missed =

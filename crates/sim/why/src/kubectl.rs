@@ -1,7 +1,7 @@
 //! Explains a kubectl command: its kubeconfig, the API server, etcd, and the data in etcd.
 
 use crate::diagnosis::pending;
-use timeline::facts::{Answer, Call, Connection, Request, Run};
+use timeline::facts::{Answer, Call, Connection, MemberIndex, Request, Run};
 
 use crate::diagnosis::routes::{self, API_SERVER_FLAGS, KUBECTL_FLAGS};
 use crate::diagnosis::{Program, clients, code, data, encryption, kubeadm};
@@ -281,18 +281,18 @@ fn tell_deletion(draft: &mut Draft<'_>, program: Program<'_>) {
 /// Blames the faults that kept kubectl from the API server, or the API server from etcd.
 fn tell_faults<'f>(draft: &mut Draft<'f>, run: &Run, call: &'f Call) -> Option<Sentence> {
     let machine = call.connection?.to;
-    let all = || 0..call.state.members.len() as u16;
+    let all = || MemberIndex::of(&call.state.members);
     // A stacked API server uses only its own machine's member, and any other all of them.
-    let own: Vec<u16> =
-        all().filter(|at| draft.facts.members[usize::from(*at)].machine == machine).collect();
+    let own: Vec<MemberIndex> =
+        all().filter(|at| draft.facts.members[*at].machine == machine).collect();
     let members = if own.is_empty() { all().collect() } else { own };
     let end_us = run.ended_us.unwrap_or(call.answered_us);
     let faults = faults_between(draft.facts, run.began_us, end_us, 10_000_000);
     let mut model = Model::new(draft.facts, &call.state, *members.first()?, faults, end_us);
     model.is_write = true;
     let has_etcd = |hypothesis: Hypothesis<'_, '_, '_>| {
-        let reaches = |at: u16| {
-            let to = draft.facts.members[usize::from(at)].machine;
+        let reaches = |at: MemberIndex| {
+            let to = draft.facts.members[at].machine;
             hypothesis.can_connect(Connection { from: machine, to, port: routes::CLIENT_PORT })
         };
         members.iter().any(|at| reaches(*at) && hypothesis.can_serve(*at))

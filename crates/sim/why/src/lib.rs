@@ -52,6 +52,7 @@ pub use message::Message;
 pub use narration::{has_slow_disk, narrate, was_refused};
 pub use output::answer;
 pub use replay::{replay, replay_election};
+use timeline::facts::MemberIndex;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Question {
@@ -273,12 +274,12 @@ pub struct Step {
     pub exhibit: Option<Exhibit>,
 }
 
-/// Something that a step's picture highlights. Members are named by index.
+/// Something that a step's picture highlights.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Mark {
     Message {
-        from: u16,
-        to: u16,
+        from: MemberIndex,
+        to: MemberIndex,
         message: Message,
         is_lost: bool,
     },
@@ -286,25 +287,25 @@ pub enum Mark {
     Client {
         program: &'static str,
         request: String,
-        member: Option<u16>,
+        member: Option<MemberIndex>,
         tone: Tone,
     },
     /// Replaces "OK" on the step's reply, which has no error but lacks what the user asked for.
     Caveat(Sentence),
     Votes {
-        candidate: u16,
-        granted: Vec<u16>,
+        candidate: MemberIndex,
+        granted: Vec<MemberIndex>,
         needed: usize,
         is_pre_vote: bool,
     },
     Entry {
-        member: u16,
+        member: MemberIndex,
         index: u64,
         note: Option<Sentence>,
     },
     /// This member's timer has just run out. The others' are in the step's state.
     Race {
-        first: u16,
+        first: MemberIndex,
         timeout_us: Micros,
     },
     Caption(Sentence),

@@ -2,7 +2,9 @@
 //! became of an entry.
 
 use primitives::{Micros, Role};
-use timeline::facts::{ClusterState, Facts, Fault, FaultKind, RaftDecision, RaftEvent, RaftFact};
+use timeline::facts::{
+    ClusterState, Facts, Fault, FaultKind, MemberIndex, RaftDecision, RaftEvent, RaftFact,
+};
 use timeline::sequence::ProcessState;
 
 use crate::diagnosis::{ETCD, peers};
@@ -20,7 +22,7 @@ const REPAIR_US: Micros = 1_000_000;
 
 pub(crate) fn explain(draft: &mut Draft<'_>, name: &str) {
     let facts = draft.facts;
-    let Some(member) = facts.members.iter().position(|it| it.name == name).map(|at| at as u16)
+    let Some(member) = facts.members.iter().position(|it| it.name == name).map(MemberIndex::at)
     else {
         return explain_unstarted(draft, name);
     };
@@ -39,7 +41,7 @@ pub(crate) fn explain(draft: &mut Draft<'_>, name: &str) {
 
 /// Explains a running member that is in the wrong cluster, or cannot reach its peers for a reason that
 /// is on their machines. Returns false if neither is the case.
-fn explain_process(draft: &mut Draft<'_>, member: u16) -> bool {
+fn explain_process(draft: &mut Draft<'_>, member: MemberIndex) -> bool {
     let machines = draft.machines.clone();
     if !machines.member_program(member).is_some_and(|it| it.is_running()) {
         return false;
@@ -49,7 +51,7 @@ fn explain_process(draft: &mut Draft<'_>, member: u16) -> bool {
         draft.out.question = fill("Why is {0} not in the cluster?", &[&name]);
         return true;
     }
-    let is_leaderless = draft.facts.now.members[usize::from(member)].leader == 0;
+    let is_leaderless = draft.facts.now.members[member].leader == 0;
     let findings =
         if is_leaderless { peers::explain_peers(&machines, member) } else { Default::default() };
     draft.out.question = fill("Why is {0} not keeping up with a leader?", &[&name]);
@@ -86,11 +88,11 @@ fn explain_unstarted(draft: &mut Draft<'_>, name: &str) {
     draft.main_step(&facts.now, text);
 }
 
-fn explain_state(draft: &mut Draft<'_>, member: u16) {
+fn explain_state(draft: &mut Draft<'_>, member: MemberIndex) {
     let facts = draft.facts;
     let now = &facts.now;
     let name = draft.name(member);
-    let own = &now.members[usize::from(member)];
+    let own = &now.members[member];
     if election::current_leader(facts) == Some(member) {
         return election::explain(draft);
     }
@@ -156,20 +158,20 @@ fn explain_state(draft: &mut Draft<'_>, member: u16) {
 }
 
 /// Whether the voters that would elect a leader are all in a member's cluster, and can be reached.
-pub(crate) fn is_electing(facts: &Facts, member: u16) -> bool {
-    let own = &facts.now.members[usize::from(member)];
+pub(crate) fn is_electing(facts: &Facts, member: MemberIndex) -> bool {
+    let own = &facts.now.members[member];
     let voters = voters_of(own).into_iter().filter_map(|at| facts.now.members.get(usize::from(at)));
     let count = voters
         .filter(|it| it.cluster_id == own.cluster_id && it.process == ProcessState::Running)
         .count();
-    let peers = &facts.members[usize::from(member)].peers;
+    let peers = &facts.members[member].peers;
     let has_network = peers.iter().any(|it| it.listener.is_some());
     let found = peers.iter().filter(|it| it.id == own.id || it.listener.is_some()).count();
     count >= quorum_of(own) && (!has_network || found >= quorum_of(own))
 }
 
 /// Explains a healthy follower: the last repair of its log, or else the leader that it follows.
-pub(crate) fn explain_recovery(draft: &mut Draft<'_>, member: u16) {
+pub(crate) fn explain_recovery(draft: &mut Draft<'_>, member: MemberIndex) {
     let is_repair =
         |it: &&RaftFact| it.member == member && !matches!(it.event, RaftEvent::Decided(_));
     let mut repairs = Vec::from_iter(draft.facts.raft.iter().filter(is_repair));
@@ -187,10 +189,10 @@ pub(crate) fn explain_recovery(draft: &mut Draft<'_>, member: u16) {
     draft.probe(Probe::Status);
 }
 
-fn explain_follower(draft: &mut Draft<'_>, member: u16) {
+fn explain_follower(draft: &mut Draft<'_>, member: MemberIndex) {
     let facts = draft.facts;
     let name = draft.name(member);
-    let own = &facts.now.members[usize::from(member)];
+    let own = &facts.now.members[member];
     draft.out.question = fill("Why is {0} a follower?", &[&name]);
 
     let text = match peer_with_id(&facts.now, member, own.leader) {
@@ -218,7 +220,7 @@ fn explain_follower(draft: &mut Draft<'_>, member: u16) {
 /// the state just before that repair.
 fn find_absence<'f>(
     draft: &Draft<'f>,
-    member: u16,
+    member: MemberIndex,
     until_us: Micros,
 ) -> Option<(Vec<&'f Fault>, ClusterState)> {
     let facts = draft.facts;
@@ -237,7 +239,7 @@ fn find_absence<'f>(
 }
 
 /// Tells why a member's log needed these repairs, and what the others did while it was away.
-fn tell_absence(draft: &mut Draft<'_>, member: u16, repairs: &[&RaftFact]) {
+fn tell_absence(draft: &mut Draft<'_>, member: MemberIndex, repairs: &[&RaftFact]) {
     let facts = draft.facts;
     let start_us = repairs[0].state.time_us;
     let Some((blamed, state)) = find_absence(draft, member, start_us) else { return };
@@ -246,7 +248,7 @@ fn tell_absence(draft: &mut Draft<'_>, member: u16, repairs: &[&RaftFact]) {
     // The entries that it appended alone, and that the new leader overwrites.
     for fact in repairs {
         if let RaftEvent::Overwritten { first_index, .. } = fact.event {
-            let term = fact.state.members[usize::from(member)].term_at(first_index);
+            let term = fact.state.members[member].term_at(first_index);
             tell_origin(draft, first_index, term, false);
         }
     }
@@ -259,16 +261,17 @@ fn tell_absence(draft: &mut Draft<'_>, member: u16, repairs: &[&RaftFact]) {
         election::is_win(it) && it.member != member && it.state.time_us <= state.time_us
     });
     if let Some(win) = win {
-        let term = win.state.members[usize::from(win.member)].term;
+        let term = win.state.members[win.member].term;
         let text =
             fill("Meanwhile, {0} became the leader of term {1}", &[&draft.name(win.member), &term]);
         draft.main_step(&win.state, text);
     }
 
-    let ahead =
-        (0..).zip(&state.members).max_by_key(|(_, it)| (it.commit, it.role == Role::Leader));
+    let ahead = MemberIndex::all()
+        .zip(&state.members)
+        .max_by_key(|(_, it)| (it.commit, it.role == Role::Leader));
     if let Some((at, ahead)) = ahead
-        && ahead.commit > state.members[usize::from(member)].commit
+        && ahead.commit > state.members[member].commit
     {
         let index = ahead.commit;
         let text = fill(
@@ -281,7 +284,7 @@ fn tell_absence(draft: &mut Draft<'_>, member: u16, repairs: &[&RaftFact]) {
             .writes
             .iter()
             .rfind(|it| it.write.index == index && it.state.time_us <= state.time_us);
-        let at_win = win.filter(|it| it.state.members[usize::from(at)].last_index == index);
+        let at_win = win.filter(|it| it.state.members[at].last_index == index);
         let committed = write.map(|it| &it.state).or(at_win.map(|it| &it.state));
         let step = draft.main_step(committed.unwrap_or(&state), text);
         step.mark(Mark::Entry { member: at, index, note: None });
@@ -309,10 +312,9 @@ fn tell_absence(draft: &mut Draft<'_>, member: u16, repairs: &[&RaftFact]) {
 pub(crate) fn tell_repair(draft: &mut Draft<'_>, fact: &RaftFact) -> Sentence {
     let member = fact.member;
     let name = draft.name(member);
-    let leader = member_with_id(&fact.state, fact.state.members[usize::from(member)].leader)
-        .unwrap_or(member);
+    let leader = member_with_id(&fact.state, fact.state.members[member].leader).unwrap_or(member);
     let leader_name = draft.name(leader);
-    let leader_last_index = fact.state.members[usize::from(leader)].last_index;
+    let leader_last_index = fact.state.members[leader].last_index;
     let caught_up = |index| (index >= leader_last_index).then(|| fill("caught up", &[]));
 
     let (text, detail, message, mark) = match fact.event {
@@ -392,7 +394,7 @@ fn tell_origin(draft: &mut Draft<'_>, index: u64, term: Option<u64>, has_all_ste
 
     // A new leader appends an empty entry, because it may commit only entries of its own term.
     let is_first_entry = |fact: &&RaftFact| {
-        let own = &fact.state.members[usize::from(fact.member)];
+        let own = &fact.state.members[fact.member];
         matches!(fact.event, RaftEvent::Decided(RaftDecision::Elected { .. }))
             && own.terms.last().copied() == entry
     };
@@ -419,7 +421,7 @@ pub(crate) fn explain_entry(draft: &mut Draft<'_>, index: u64, term: Option<u64>
     draft.probe(Probe::Status);
 
     // By the election restriction, the most up-to-date log has every committed entry.
-    let newest = (0..)
+    let newest = MemberIndex::all()
         .zip(&now.members)
         .max_by_key(|(_, it)| (it.term_at(it.last_index), it.last_index, it.commit));
     let Some(((member, best), term)) =
@@ -465,7 +467,9 @@ pub(crate) fn explain_entry(draft: &mut Draft<'_>, index: u64, term: Option<u64>
     let is_rival = |it: &crate::MemberState| {
         it.cluster_id == best.cluster_id && it.term_at(index).is_some_and(|own| own != term)
     };
-    let rivals = Vec::from_iter((0..).zip(&now.members).filter(|it| is_rival(it.1)).map(|it| it.0));
+    let rivals = Vec::from_iter(
+        MemberIndex::all().zip(&now.members).filter(|it| is_rival(it.1)).map(|it| it.0),
+    );
     if committed == Some(term) && !rivals.is_empty() {
         draft.conclude(text.clone());
         let text = fill(

@@ -2,7 +2,9 @@
 
 use primitives::Micros;
 use reconfig::{Connection, Peer};
-use timeline::facts::{Call, ErrorKind, Fault, FaultKind, Request, WriteFact, WriteKind};
+use timeline::facts::{
+    Call, ErrorKind, Fault, FaultKind, MemberIndex, Request, WriteFact, WriteKind,
+};
 
 use crate::draft::{Draft, Probe};
 use crate::model::{Hypothesis, Model, faults_between, member_with_id};
@@ -38,9 +40,9 @@ pub(crate) fn tell_unsafe_change<'f>(
     let model = Model::new(draft.facts, &call.state, member, faults, time_us);
 
     // The peers as this member would have seen them under some of the faults.
-    let needs_all = draft.facts.members[usize::from(member)].is_before_3_6;
+    let needs_all = draft.facts.members[member].is_before_3_6;
     let peers = |hypothesis: Hypothesis<'_, '_, '_>| {
-        let peer = |at: &u16| {
+        let peer = |at: &MemberIndex| {
             let is_gone = hypothesis.is_down(*at)
                 || hypothesis.is_paused(*at)
                 || hypothesis.is_cut((*at, member));
@@ -52,12 +54,7 @@ pub(crate) fn tell_unsafe_change<'f>(
                 true if is_back => Connection::Recent,
                 true => Connection::Inactive,
             };
-            Peer {
-                id: call.state.members[usize::from(*at)].id,
-                is_learner: false,
-                is_started: true,
-                connection,
-            }
+            Peer { id: call.state.members[*at].id, is_learner: false, is_started: true, connection }
         };
         let unstarted =
             Peer { id: 0, is_learner: false, is_started: false, connection: Connection::Inactive };
@@ -170,7 +167,7 @@ pub(crate) fn tell_lagging_learner<'f>(draft: &mut Draft<'f>, call: &'f Call) ->
 }
 
 pub(crate) fn describe_unknown_id(draft: &Draft<'_>, call: &Call) -> Sentence {
-    let peers = call.member.map_or(&[][..], |at| &draft.facts.members[usize::from(at)].peers);
+    let peers = call.member.map_or(&[][..], |at| &draft.facts.members[at].peers);
     let (Request::MemberRemove { id } | Request::MemberPromote { id }) = call.request else {
         return fill("No member of the cluster has that ID", &[]);
     };

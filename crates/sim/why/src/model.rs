@@ -7,8 +7,8 @@ use std::ops::Range;
 
 use primitives::Micros;
 use timeline::facts::{
-    CampaignTrigger, ClusterState, Connection, Facts, Fault, FaultKind, Link, MemberState,
-    RaftDecision, RaftEvent,
+    CampaignTrigger, ClusterState, Connection, Facts, Fault, FaultKind, Link, MemberIndex,
+    MemberState, RaftDecision, RaftEvent,
 };
 use timeline::sequence::ProcessState;
 
@@ -26,10 +26,10 @@ const STALL_US: Micros = 100_000;
 pub(crate) struct Model<'f, 's> {
     pub(crate) state: &'s ClusterState,
     pub(crate) faults: Vec<&'f Fault>,
-    pub(crate) voters: Vec<u16>,
+    pub(crate) voters: Vec<MemberIndex>,
     pub(crate) unstarted_voters: usize,
     /// The leaders that followed each other because of these faults, the oldest first.
-    pub(crate) leaders: Vec<u16>,
+    pub(crate) leaders: Vec<MemberIndex>,
     /// The first of those was elected for another reason, but during one of these faults.
     pub(crate) has_leader_by_chance: bool,
     /// The leader before that one was stopped, and could not hand over. Without the faults, its
@@ -51,19 +51,23 @@ pub(crate) struct Hypothesis<'m, 'f, 's> {
 }
 
 /// The index of the member with an id. A running one is preferred.
-pub(crate) fn member_with_id(state: &ClusterState, id: u64) -> Option<u16> {
-    let all = || (0..).zip(&state.members).filter(|(_, it)| it.id == id && id != 0);
+pub(crate) fn member_with_id(state: &ClusterState, id: u64) -> Option<MemberIndex> {
+    let all = || MemberIndex::all().zip(&state.members).filter(|(_, it)| it.id == id && id != 0);
     all().find(|(_, it)| it.process.is_alive()).or(all().next()).map(|(at, _)| at)
 }
 
 /// The same as a member means it. Separate clusters can have members with the same id.
-pub(crate) fn peer_with_id(state: &ClusterState, member: u16, id: u64) -> Option<u16> {
+pub(crate) fn peer_with_id(
+    state: &ClusterState,
+    member: MemberIndex,
+    id: u64,
+) -> Option<MemberIndex> {
     let is_own = state.members.get(usize::from(member)).is_some_and(|it| it.id == id && id != 0);
     if is_own { Some(member) } else { member_with_id(state, id) }
 }
 
-pub(crate) fn voters_of(member: &MemberState) -> Vec<u16> {
-    (0..64).filter(|at| member.voters >> at & 1 == 1).collect()
+pub(crate) fn voters_of(member: &MemberState) -> Vec<MemberIndex> {
+    MemberIndex::in_mask(member.voters).collect()
 }
 
 pub(crate) fn quorum_of(member: &MemberState) -> usize {
@@ -94,7 +98,7 @@ pub(crate) fn faults_between(
 }
 
 /// Whether a leader was stopped in a span, which ends with a win that it had not asked for.
-fn has_failed_handover(facts: &Facts, leader: u16, span: &Range<Micros>) -> bool {
+fn has_failed_handover(facts: &Facts, leader: MemberIndex, span: &Range<Micros>) -> bool {
     let is_stop = |it: &Fault| {
         span.contains(&it.state.time_us)
             && matches!(it.kind, FaultKind::Down { member, end: ProcessState::Stopped, .. } if member == leader)
@@ -115,7 +119,7 @@ impl<'f, 's> Model<'f, 's> {
     pub(crate) fn new(
         facts: &'f Facts,
         state: &'s ClusterState,
-        member: u16,
+        member: MemberIndex,
         mut faults: Vec<&'f Fault>,
         end_us: Micros,
     ) -> Model<'f, 's> {
@@ -143,7 +147,7 @@ impl<'f, 's> Model<'f, 's> {
         let mut successor_us = None;
         for fact in facts.raft.iter().rev().filter(|it| it.state.time_us <= end_us) {
             let is_win = matches!(fact.event, RaftEvent::Decided(RaftDecision::Elected { .. }));
-            if !is_win || !is_peer(&&fact.state.members[usize::from(fact.member)]) {
+            if !is_win || !is_peer(&&fact.state.members[fact.member]) {
                 continue;
             }
             if successor_us.is_some_and(|time_us| model.until(time_us).can_lead(fact.member)) {
@@ -161,7 +165,11 @@ impl<'f, 's> Model<'f, 's> {
 
     /// The model of `member`'s cluster with the faults that are in effect now. A slow disk counts
     /// from `slow_us` on.
-    pub(crate) fn at_present(facts: &'f Facts, member: u16, slow_us: Micros) -> Model<'f, 'f> {
+    pub(crate) fn at_present(
+        facts: &'f Facts,
+        member: MemberIndex,
+        slow_us: Micros,
+    ) -> Model<'f, 'f> {
         let now_us = facts.now.time_us;
         Model::new(
             facts,
@@ -237,7 +245,7 @@ impl Hypothesis<'_, '_, '_> {
         (is_observed && found.peek().is_none()) || found.any(|(at, _)| self.present >> at & 1 == 1)
     }
 
-    fn process(self, member: u16) -> ProcessState {
+    fn process(self, member: MemberIndex) -> ProcessState {
         self.model
             .state
             .members
@@ -245,25 +253,25 @@ impl Hypothesis<'_, '_, '_> {
             .map_or(ProcessState::Stopped, |it| it.process)
     }
 
-    pub(crate) fn is_down(self, at: u16) -> bool {
+    pub(crate) fn is_down(self, at: MemberIndex) -> bool {
         self.has(
             !self.process(at).is_alive(),
             &|it| matches!(it.kind, FaultKind::Down { member, .. } if member == at),
         )
     }
 
-    pub(crate) fn is_paused(self, at: u16) -> bool {
+    pub(crate) fn is_paused(self, at: MemberIndex) -> bool {
         self.has(self.process(at) == ProcessState::Paused, &|it| {
             it.kind == FaultKind::Paused { member: at }
         })
     }
 
-    pub(crate) fn has_slow_disk(self, at: u16) -> bool {
+    pub(crate) fn has_slow_disk(self, at: MemberIndex) -> bool {
         self.has(false, &|it| matches!(it.kind, FaultKind::SlowDisk { member, .. } if member == at))
     }
 
     /// Whether it handles messages. A member that waits for its disk does not.
-    pub(crate) fn is_responsive(self, at: u16) -> bool {
+    pub(crate) fn is_responsive(self, at: MemberIndex) -> bool {
         let state = self.model.state;
         let is_syncing = state
             .members
@@ -280,7 +288,7 @@ impl Hypothesis<'_, '_, '_> {
     }
 
     /// Whether it does its part for the request in question.
-    fn can_help(self, at: u16) -> bool {
+    fn can_help(self, at: MemberIndex) -> bool {
         self.is_responsive(at) && !(self.model.is_write && self.has_slow_disk(at))
     }
 
@@ -294,7 +302,7 @@ impl Hypothesis<'_, '_, '_> {
         })
     }
 
-    pub(crate) fn are_linked(self, one: u16, other: u16) -> bool {
+    pub(crate) fn are_linked(self, one: MemberIndex, other: MemberIndex) -> bool {
         one == other || !(self.is_cut((one, other)) || self.is_cut((other, one)))
     }
 
@@ -320,15 +328,15 @@ impl Hypothesis<'_, '_, '_> {
     }
 
     /// The voters that would support a member as their leader, including itself.
-    pub(crate) fn supporters(self, leader: u16) -> usize {
-        let log = |at: u16| {
+    pub(crate) fn supporters(self, leader: MemberIndex) -> usize {
+        let log = |at: MemberIndex| {
             self.model
                 .state
                 .members
                 .get(usize::from(at))
                 .map(|it| (it.term_at(it.last_index), it.last_index))
         };
-        let supports = |voter: &&u16| {
+        let supports = |voter: &&MemberIndex| {
             self.can_help(**voter)
                 && self.are_linked(leader, **voter)
                 && (!self.model.compares_logs || log(**voter) <= log(leader))
@@ -336,14 +344,14 @@ impl Hypothesis<'_, '_, '_> {
         self.model.voters.iter().filter(supports).count()
     }
 
-    pub(crate) fn can_lead(self, member: u16) -> bool {
+    pub(crate) fn can_lead(self, member: MemberIndex) -> bool {
         self.model.voters.contains(&member)
             && self.is_responsive(member)
             && self.supporters(member) >= self.quorum()
     }
 
     /// The member that leads, as far as the past tells.
-    pub(crate) fn leader(self) -> Option<u16> {
+    pub(crate) fn leader(self) -> Option<MemberIndex> {
         self.model.leaders.iter().copied().find(|leader| self.can_lead(*leader))
     }
 
@@ -352,8 +360,9 @@ impl Hypothesis<'_, '_, '_> {
     }
 
     /// Whether a member can serve a request that needs a quorum.
-    pub(crate) fn can_serve(self, member: u16) -> bool {
-        let serves_it = |leader: &u16| self.can_lead(*leader) && self.are_linked(member, *leader);
+    pub(crate) fn can_serve(self, member: MemberIndex) -> bool {
+        let serves_it =
+            |leader: &MemberIndex| self.can_lead(*leader) && self.are_linked(member, *leader);
         self.can_help(member)
             && self
                 .leader()

@@ -3,7 +3,8 @@
 
 use primitives::Micros;
 use timeline::facts::{
-    Answer, Call, Facts, FaultKind, Outcome, RaftDecision, RaftEvent, RaftFact, WriteKind,
+    Answer, Call, Facts, FaultKind, MemberIndex, Outcome, RaftDecision, RaftEvent, RaftFact,
+    WriteKind,
 };
 
 use crate::draft::Draft;
@@ -97,8 +98,9 @@ fn narrate_raft(draft: &Draft<'_>, fact: &RaftFact) -> Option<Sentence> {
 }
 
 pub fn has_slow_disk(facts: &Facts, name: &str) -> bool {
-    let is_named =
-        |member: u16| facts.members.get(usize::from(member)).is_some_and(|it| it.name == name);
+    let is_named = |member: MemberIndex| {
+        facts.members.get(usize::from(member)).is_some_and(|it| it.name == name)
+    };
     let mut faults = facts.faults.iter().filter(|it| it.repair.is_none());
     faults.any(|it| matches!(it.kind, FaultKind::SlowDisk { member, .. } if is_named(member)))
 }

@@ -7,7 +7,7 @@ use crate::v2::tell_api_choice;
 use crate::{
     MemberState, ProcessState, Sentence, Tone, access, command, fill, keys, markup, membership,
 };
-use timeline::facts::{Call, ErrorKind, Request, Run};
+use timeline::facts::{Call, ErrorKind, MemberIndex, Request, Run};
 
 /// A part of an error, the flag that sets its limit, and that flag's default.
 const LIMITS: [(&str, &str, &str); 3] = [
@@ -166,14 +166,12 @@ fn describe_rule(
 }
 
 /// A change of the members was refused, because some of them are not connected to `member`.
-fn tell_absent_peers(draft: &mut Draft<'_>, run: &Run, call: &Call, member: u16) {
+fn tell_absent_peers(draft: &mut Draft<'_>, run: &Run, call: &Call, member: MemberIndex) {
     let machines = draft.machines.clone();
     let state = draft.state_at(call.answered_us);
     let is_down = |it: &MemberState| !it.process.is_alive() && it.process != ProcessState::Removed;
 
-    if run.client.verb == "member remove"
-        && draft.facts.members[usize::from(member)].peers.len() == 1
-    {
+    if run.client.verb == "member remove" && draft.facts.members[member].peers.len() == 1 {
         draft.conclude(fill("The last member of a cluster cannot be removed", &[]));
     } else if draft.out.causes.is_empty() {
         // No fault accounts for it, but a mistake on the machines may.

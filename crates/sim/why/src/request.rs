@@ -2,8 +2,8 @@
 
 use primitives::Micros;
 use timeline::facts::{
-    Answer, Call, ClusterState, ErrorKind, FaultKind, HostId, Outcome, Proposal, Request, Run,
-    WriteFact, WriteKind,
+    Answer, Call, ClusterState, ErrorKind, FaultKind, HostId, MemberIndex, Outcome, Proposal,
+    Request, Run, WriteFact, WriteKind,
 };
 use timeline::sequence::ProcessState;
 
@@ -256,8 +256,8 @@ pub(crate) fn tell_sending<'f>(draft: &mut Draft<'f>, run: &Run, call: &'f Call)
 }
 
 /// The members whose logs hold an entry.
-pub(crate) fn holders(state: &ClusterState, (index, term): (u64, u64)) -> Vec<u16> {
-    (0..)
+pub(crate) fn holders(state: &ClusterState, (index, term): (u64, u64)) -> Vec<MemberIndex> {
+    MemberIndex::all()
         .zip(&state.members)
         .filter(|(_, it)| it.term_at(index) == Some(term))
         .map(|it| it.0)
@@ -286,7 +286,7 @@ pub(crate) fn tell_proposal<'f>(draft: &mut Draft<'f>, run: &Run, call: &'f Call
 
     let (Some(entry), Some(copied)) = (proposal.entry, &proposal.copied) else { return };
     let index = entry.0;
-    let own = &proposal.proposed.members[usize::from(leader)];
+    let own = &proposal.proposed.members[leader];
     let commit = proposal.commit().filter(|it| it.state.time_us <= call.answered_us);
     // Copies that were made after the answer belong to another story.
     let copied = if copied.time_us <= call.answered_us {
@@ -382,7 +382,7 @@ fn tell_effect<'f>(draft: &mut Draft<'f>, run: &Run, call: &'f Call) {
         && run.ended_us.is_some()
     {
         let values: [&dyn std::fmt::Display; 2] = [&draft.name(*by), &index];
-        let text = if proposal.is_some_and(|it| it.leader == state.members[usize::from(*by)].id) {
+        let text = if proposal.is_some_and(|it| it.leader == state.members[*by].id) {
             fill("Later, {0} committed entry {1}", &values)
         } else {
             fill("A later leader, {0}, had entry {1} too, and committed it", &values)
@@ -393,7 +393,7 @@ fn tell_effect<'f>(draft: &mut Draft<'f>, run: &Run, call: &'f Call) {
     let now = &draft.facts.now;
     let is_waiting = |id| {
         member_with_id(now, id).is_some_and(|at| {
-            let member = &now.members[usize::from(at)];
+            let member = &now.members[at];
             member.process == ProcessState::Paused
                 || (member.process.is_alive() && member.synced_us > now.time_us)
         })
@@ -535,7 +535,7 @@ fn tell_read_index<'f>(draft: &mut Draft<'f>, run: &Run, call: &'f Call) {
     let Some(leader) = peer_with_id(&state, member, leader) else { return };
 
     let names: [&dyn std::fmt::Display; 3] = [&draft.name(member), &draft.name(leader), &index];
-    let own = &state.members[usize::from(leader)];
+    let own = &state.members[leader];
     let voters = voters_of(own);
     if leader != member {
         let text = fill("{0} asked the leader, {1}, for its commit index", &names);

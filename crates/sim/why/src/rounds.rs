@@ -4,7 +4,8 @@ use std::collections::BTreeSet;
 
 use primitives::Micros;
 use timeline::facts::{
-    CampaignTrigger, Fault, MemberState, RaftDecision, RaftEvent, RaftFact, VoteRefusal,
+    CampaignTrigger, Fault, MemberIndex, MemberState, RaftDecision, RaftEvent, RaftFact,
+    VoteRefusal,
 };
 
 use crate::draft::Draft;
@@ -22,7 +23,7 @@ pub(crate) struct Round<'f> {
 }
 
 impl Round<'_> {
-    pub(crate) fn candidate(&self) -> u16 {
+    pub(crate) fn candidate(&self) -> MemberIndex {
         self.campaign.member
     }
 
@@ -31,7 +32,7 @@ impl Round<'_> {
     }
 
     /// The candidate and the members that gave it their vote up to a time.
-    fn granted(&self, until_us: Micros) -> Vec<u16> {
+    fn granted(&self, until_us: Micros) -> Vec<MemberIndex> {
         let candidate = self.candidate();
         let granted = self.answers.iter().filter(|(fact, refusal)| {
             refusal.is_none()
@@ -45,8 +46,9 @@ impl Round<'_> {
     fn is_rival_of(&self, other: &Round<'_>) -> bool {
         let link = (self.candidate(), other.candidate());
         let state = &self.campaign.state;
-        let reaches = |from: u16, to: u16| from == to || !state.cuts.contains(&(from, to));
-        let voters = voters_of(&state.members[usize::from(link.0)]);
+        let reaches =
+            |from: MemberIndex, to: MemberIndex| from == to || !state.cuts.contains(&(from, to));
+        let voters = voters_of(&state.members[link.0]);
         !self.is_pre_vote
             && !other.is_pre_vote
             && self.term == other.term
@@ -106,7 +108,7 @@ pub(crate) fn timeout_us(draft: &Draft<'_>, round: &Round<'_>) -> Option<Micros>
 pub(crate) fn tell_rounds<'f>(
     draft: &mut Draft<'f>,
     rounds: &[Round<'f>],
-    won: Option<(u16, u64)>,
+    won: Option<(MemberIndex, u64)>,
     order: TimerOrder,
 ) {
     let Some(winning) =
@@ -218,7 +220,7 @@ fn tell_timer(
     let first = round.candidate();
     let name = draft.name(first);
     let state = &round.campaign.state;
-    let (forced, faults): (Vec<u16>, Vec<&Fault>) =
+    let (forced, faults): (Vec<MemberIndex>, Vec<&Fault>) =
         forced_timeouts(draft.facts, round.time_us()).into_iter().unzip();
     if forced.contains(&first) {
         let text = match forced.len() {
@@ -271,7 +273,7 @@ fn tell_request(draft: &mut Draft<'_>, round: &Round<'_>) {
     } else if round.trigger == CampaignTrigger::PreVote {
         step.detail(fill("A quorum had granted its pre-vote", &[]));
     }
-    for voter in voters_of(&state.members[usize::from(candidate)]) {
+    for voter in voters_of(&state.members[candidate]) {
         step.message((candidate, voter), Message::VoteRequest { is_pre_vote: round.is_pre_vote });
     }
 }
@@ -310,7 +312,7 @@ fn tell_split(draft: &mut Draft<'_>, rivals: &[&Round<'_>]) {
 /// could show.
 fn ignored_note(draft: &Draft<'_>, rounds: &[&Round<'_>]) -> Option<Mark> {
     let answers = || rounds.iter().flat_map(|it| &it.answers);
-    let has_ignored = |member: &u16| {
+    let has_ignored = |member: &MemberIndex| {
         answers()
             .filter(|it| it.0.member == *member)
             .all(|it| it.1 == Some(VoteRefusal::LeaderLease))
@@ -333,7 +335,7 @@ fn tell_refusal(draft: &mut Draft<'_>, round: &Round<'_>) {
 
     let voter = fact.member;
     let names: [&dyn std::fmt::Display; 2] = [&draft.name(voter), &draft.name(candidate)];
-    let [own, other] = [voter, candidate].map(|at| &fact.state.members[usize::from(at)]);
+    let [own, other] = [voter, candidate].map(|at| &fact.state.members[at]);
     let (text, label) = match refusal {
         VoteRefusal::ShorterLog => (
             fill("{0} refused its vote: the log of {1} is behind", &names),

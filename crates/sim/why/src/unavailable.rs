@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use primitives::Micros;
 use timeline::facts::{
-    Answer, Call, Fault, FaultKind, RaftDecision, RaftEvent, RaftFact, Request, Run,
+    Answer, Call, Fault, FaultKind, MemberIndex, RaftDecision, RaftEvent, RaftFact, Request, Run,
 };
 
 use crate::diagnosis::peers;
@@ -73,7 +73,7 @@ pub(crate) fn explain<'f>(draft: &mut Draft<'f>, run: &'f Run, calls: &[&'f Call
         .find_map(|scope| find_causes(draft, run, calls, scope, end_us));
 
     // A member that runs refuses a client only at an address where it serves none.
-    let is_running = |at: u16| {
+    let is_running = |at: MemberIndex| {
         last.state
             .members
             .get(usize::from(at))
@@ -92,7 +92,7 @@ pub(crate) fn explain<'f>(draft: &mut Draft<'f>, run: &'f Run, calls: &[&'f Call
 
     // The faults do not include members that have never run, or that do not find each other.
     let is_leaderless =
-        |at: &u16| draft.facts.now.members[usize::from(*at)].leader == 0 && is_running(*at);
+        |at: &MemberIndex| draft.facts.now.members[*at].leader == 0 && is_running(*at);
     if let Some((member, diagnoser)) = last.member.filter(is_leaderless).zip(draft.diagnoser) {
         (diagnoser.tell_leaderless)(draft, member, causes.is_some());
     }
@@ -182,7 +182,7 @@ struct Attempt<'a> {
     calls: &'a [&'a Call],
     /// The last call that was for a member, and that member.
     last: &'a Call,
-    member: u16,
+    member: MemberIndex,
     sent_us: Micros,
     scope: Scope,
     /// Whether a request that was passed to a failed leader counts as a failure.
@@ -192,7 +192,7 @@ struct Attempt<'a> {
 impl Attempt<'_> {
     fn fails(&self, hypothesis: Hypothesis<'_, '_, '_>) -> bool {
         // `None` is a refused connection, the only failure after which etcdctl tries its next endpoint.
-        let outcome = |call: &Call, member: u16| {
+        let outcome = |call: &Call, member: MemberIndex| {
             if can_connect(hypothesis, call) {
                 (!hypothesis.is_down(member)).then(|| self.is_served(hypothesis, call, member))
             } else {
@@ -208,7 +208,12 @@ impl Attempt<'_> {
         }
     }
 
-    fn is_served(&self, hypothesis: Hypothesis<'_, '_, '_>, call: &Call, member: u16) -> bool {
+    fn is_served(
+        &self,
+        hypothesis: Hypothesis<'_, '_, '_>,
+        call: &Call,
+        member: MemberIndex,
+    ) -> bool {
         if needs_quorum(self.run, call) || self.scope >= Scope::Stuck {
             hypothesis.can_serve(member) && !self.is_lost_at_leader(hypothesis, member)
         } else {
@@ -218,7 +223,7 @@ impl Attempt<'_> {
 
     /// A follower forwards a write once. If that leader has failed, the write is lost, even if
     /// another leader is elected before the client gives up.
-    fn is_lost_at_leader(&self, hypothesis: Hypothesis<'_, '_, '_>, member: u16) -> bool {
+    fn is_lost_at_leader(&self, hypothesis: Hypothesis<'_, '_, '_>, member: MemberIndex) -> bool {
         let Attempt { last, sent_us, scope, .. } = *self;
         let model = hypothesis.model;
         let known_leader =
@@ -386,7 +391,7 @@ fn tell_call<'f>(draft: &mut Draft<'f>, run: &Run, call: &'f Call) {
     // The request never became an entry. This finds where it waited.
     let faults = faults_between(draft.facts, call.state.time_us, call.state.time_us, Micros::MAX);
     let model = Model::new(draft.facts, &call.state, member, faults, call.state.time_us);
-    let own = &call.state.members[usize::from(member)];
+    let own = &call.state.members[member];
     let text = if !can_connect(model.actual(), call) {
         let step = draft.out.steps.last_mut().expect("the request was sent");
         step.marks.clear();
@@ -428,7 +433,7 @@ fn explain_wrong_address(draft: &mut Draft<'_>, run: &Run, call: &Call) {
 }
 
 /// `has_faults` means that the lack of a quorum has been told already.
-pub(crate) fn tell_leaderless(draft: &mut Draft<'_>, member: u16, has_faults: bool) {
+pub(crate) fn tell_leaderless(draft: &mut Draft<'_>, member: MemberIndex, has_faults: bool) {
     let explain = if has_faults { peers::explain_peers } else { peers::explain_quorum };
     let findings = explain(&draft.machines, member);
     draft.tell(findings);

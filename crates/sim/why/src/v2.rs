@@ -24,7 +24,7 @@ pub(crate) fn explain<'f>(draft: &mut Draft<'f>, run: &'f Run, call: &'f Call, s
     }
 
     let name = member_name(draft, call);
-    let serves_v2 = call.member.is_none_or(|at| draft.facts.members[usize::from(at)].serves_v2);
+    let serves_v2 = call.member.is_none_or(|at| draft.facts.members[at].serves_v2);
     let operand = run.client.operand.as_bytes();
     let is_in_v3 = keys::history(draft.facts, operand, call.state.time_us)
         .last()

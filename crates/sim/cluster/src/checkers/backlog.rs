@@ -6,18 +6,18 @@ use member::Trace;
 
 use super::clients::BoundaryEvent;
 use super::{Checkers, StepEvent};
-use crate::{HostCall, HostId, HostInput, Micros};
+use crate::{HostCall, HostId, HostInput, MemberIndex, Micros};
 
 /// An owned copy of one observation.
 pub(crate) enum Observation {
     /// A member emitted a trace.
-    Trace { member: u16, trace: Trace },
+    Trace { member: MemberIndex, trace: Trace },
     /// A member acknowledged the write at this index.
-    Acknowledged { member: u16, index: u64 },
+    Acknowledged { member: MemberIndex, index: u64 },
     /// The inputs that a host received in one turn.
     HostInputs { host: HostId, inputs: Vec<HostInput> },
     /// A host called a member. `member` is `None` if no member listens at the address.
-    Called { call: HostCall, member: Option<u16>, method: String, request: Bytes },
+    Called { call: HostCall, member: Option<MemberIndex>, method: String, request: Bytes },
     /// A host opened a stream.
     Opened { call: HostCall, method: String },
     /// A host sent a message on a stream.

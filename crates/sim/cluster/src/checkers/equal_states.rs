@@ -6,11 +6,12 @@ use std::collections::BTreeMap;
 use member::Trace;
 
 use super::{Checker, Step, StepEvent};
+use crate::MemberIndex;
 
 #[derive(Default)]
 pub(crate) struct EqualStates {
     /// The digest at each index, and the first member that reported it.
-    digests: BTreeMap<u64, (u64, u16)>,
+    digests: BTreeMap<u64, (u64, MemberIndex)>,
 }
 
 impl Checker for EqualStates {
@@ -32,7 +33,7 @@ impl Checker for EqualStates {
         if first == *digest {
             return Ok(());
         }
-        let name = |member: u16| &step.members[usize::from(member)].name;
+        let name = |member: MemberIndex| &step.members[member].name;
         Err(format!("{} and {} differ at index {index}", name(teller), name(step.member)))
     }
 }

@@ -10,6 +10,7 @@ use std::collections::BTreeMap;
 use member::{LogDigest, Trace};
 
 use super::{Checker, Step, StepEvent};
+use crate::MemberIndex;
 
 #[derive(Default)]
 pub(crate) struct LogMatching {
@@ -54,9 +55,9 @@ impl Checker for LogMatching {
 
 impl LogMatching {
     /// Forgets the entries from `end` on that only this member ever had.
-    fn forget_lost_entries(&mut self, member: u16, end: u64) {
+    fn forget_lost_entries(&mut self, member: MemberIndex, end: u64) {
         // The last bit may represent several members, so their entries are kept.
-        let exclusive_bit = if member < 63 { member_bit(member) } else { 0 };
+        let exclusive_bit = if member.0 < 63 { member_bit(member) } else { 0 };
         self.entries
             .extract_if((end, 0).., |_, known| known.reporters == exclusive_bit)
             .for_each(drop);
@@ -68,7 +69,7 @@ impl LogMatching {
         first_index: u64,
         log: &[LogDigest],
     ) -> Result<(), String> {
-        let shadow = &step.members[usize::from(step.member)];
+        let shadow = &step.members[step.member];
         let mut before = shadow.entry(first_index - 1).map_or(0, |entry| entry.term);
         for (index, entry) in (first_index..).zip(log) {
             // The term of the entry before the first one after a snapshot is not traced.
@@ -93,6 +94,6 @@ impl LogMatching {
 }
 
 /// The member's bit in a 64-bit set. Members from 63 on share the last bit.
-fn member_bit(member: u16) -> u64 {
-    1 << member.min(63)
+fn member_bit(member: MemberIndex) -> u64 {
+    1 << member.0.min(63)
 }

@@ -18,7 +18,7 @@ use proto::etcdserverpb::{DeleteRangeRequest, PutRequest, RequestOp, TxnRequest,
 use proto::method;
 
 use super::ShadowMember;
-use crate::{HostCall, HostId};
+use crate::{HostCall, HostId, MemberIndex};
 
 /// How many of the most recent writes are recorded.
 const ACKNOWLEDGED_WRITES_MAX: usize = 1_000;
@@ -27,7 +27,7 @@ const ACKNOWLEDGED_WRITES_MAX: usize = 1_000;
 struct OpenWrite {
     method: String,
     request: Bytes,
-    member: u16,
+    member: MemberIndex,
 }
 
 /// An acknowledged write.
@@ -36,7 +36,7 @@ struct AcknowledgedWrite {
     /// A description of each change, such as `name` or `the deletion of name`.
     keys: Vec<String>,
     /// The member that acknowledged it, and its cluster.
-    member: u16,
+    member: MemberIndex,
     cluster_id: u64,
 }
 
@@ -47,7 +47,7 @@ pub(super) struct LossDetector {
     open_writes: BTreeMap<HostCall, OpenWrite>,
     acknowledged: VecDeque<AcknowledgedWrite>,
     /// New leaders, with their last log index at election.
-    elected: BTreeMap<u16, u64>,
+    elected: BTreeMap<MemberIndex, u64>,
 }
 
 impl LossDetector {
@@ -58,7 +58,7 @@ impl LossDetector {
     pub(super) fn record_request(
         &mut self,
         call: HostCall,
-        member: u16,
+        member: MemberIndex,
         method: &str,
         request: &Bytes,
     ) {
@@ -86,7 +86,7 @@ impl LossDetector {
         if self.acknowledged.len() == ACKNOWLEDGED_WRITES_MAX {
             self.acknowledged.pop_front();
         }
-        let cluster_id = members[usize::from(member)].cluster_id;
+        let cluster_id = members[member].cluster_id;
         self.acknowledged.push_back(AcknowledgedWrite { revision, keys, member, cluster_id });
     }
 
@@ -94,13 +94,13 @@ impl LossDetector {
     /// lost writes.
     pub(super) fn check_trace(
         &mut self,
-        member: u16,
+        member: MemberIndex,
         trace: &Trace,
         members: &[ShadowMember],
     ) -> Option<(String, Vec<String>)> {
         match trace {
             Trace::Role { role: Role::Leader, .. } => {
-                let shadow = &members[usize::from(member)];
+                let shadow = &members[member];
                 self.elected.insert(member, shadow.offset + shadow.log.len() as u64);
             }
             Trace::Role { .. } => drop(self.elected.remove(&member)),
@@ -117,18 +117,18 @@ impl LossDetector {
     /// Removes and returns the acknowledged writes above the leader's revision.
     fn take_lost_writes(
         &mut self,
-        leader: u16,
+        leader: MemberIndex,
         revision: i64,
         members: &[ShadowMember],
     ) -> Option<(String, Vec<String>)> {
-        let cluster_id = members[usize::from(leader)].cluster_id;
+        let cluster_id = members[leader].cluster_id;
         let mut lost = Vec::new();
         self.acknowledged.retain_mut(|promise| {
             let runs =
                 |other: &ShadowMember| other.is_running && other.cluster_id == promise.cluster_id;
             // The cluster has replaced the earlier one, as after a restore.
-            let is_heir = members[usize::from(promise.member)].cluster_id == cluster_id
-                && !members.iter().any(runs);
+            let is_heir =
+                members[promise.member].cluster_id == cluster_id && !members.iter().any(runs);
             if promise.cluster_id != cluster_id && !is_heir {
                 return true;
             }
@@ -139,7 +139,7 @@ impl LossDetector {
             }
             promise.revision <= revision
         });
-        let leader = members[usize::from(leader)].name.clone();
+        let leader = members[leader].name.clone();
         (!lost.is_empty()).then_some((leader, lost))
     }
 }

@@ -29,7 +29,7 @@ use member::{LogDigest, Trace};
 use proto::{Profile, Status};
 use world_view::Loss;
 
-use crate::{HostCall, HostId, HostInput, Micros};
+use crate::{HostCall, HostId, HostInput, MemberIndex, Micros};
 pub(crate) use backlog::Observation;
 pub use clients::CheckedCounts;
 use clients::{BoundaryEvent, ClientChecker};
@@ -54,7 +54,7 @@ pub(crate) struct ShadowMember {
 /// One step, passed to the checkers after the shadow log has been updated.
 pub(crate) struct Step<'a> {
     /// The member that acted or was called. [`NO_MEMBER`] for the end of a call.
-    pub(crate) member: u16,
+    pub(crate) member: MemberIndex,
     pub(crate) members: &'a [ShadowMember],
     pub(crate) event: StepEvent<'a>,
 }
@@ -152,7 +152,7 @@ fn safety_properties() -> Properties {
 }
 
 /// Placeholder for a step that belongs to no member.
-const NO_MEMBER: u16 = u16::MAX;
+const NO_MEMBER: MemberIndex = MemberIndex(u16::MAX);
 
 /// Violations kept: one bug can break a property at every step.
 const VIOLATIONS_MAX: usize = 50;
@@ -223,31 +223,30 @@ impl Checkers {
     }
 
     /// A member's process ended. Its next start reports the state that it recovered.
-    pub(crate) fn record_exit(&mut self, time: Micros, member: u16) {
+    pub(crate) fn record_exit(&mut self, time: Micros, member: MemberIndex) {
         self.process_backlog();
         self.now = time;
-        let shadow = &mut self.members[usize::from(member)];
+        let shadow = &mut self.members[member];
         shadow.applied = 0;
         shadow.is_running = false;
         self.notify_client_checker(&BoundaryEvent::Ended { member });
     }
 
     /// Records that the member's files were changed externally before its next start.
-    pub(crate) fn record_external_change(&mut self, member: u16) {
+    pub(crate) fn record_external_change(&mut self, member: MemberIndex) {
         self.process_backlog();
-        self.members[usize::from(member)].externally_modified = true;
+        self.members[member].externally_modified = true;
     }
 
     /// Stops comparing the states of this member's cluster, because the user has corrupted one on
     /// purpose. Raft's properties still hold and are still checked.
-    pub(crate) fn record_corruption(&mut self, member: u16) {
+    pub(crate) fn record_corruption(&mut self, member: MemberIndex) {
         self.process_backlog();
         let of_states = [
             equal_states::EqualStates::default().name(),
             revision_order::RevisionOrder::default().name(),
         ];
-        if let Some(checkers) = self.clusters.get_mut(&self.members[usize::from(member)].cluster_id)
-        {
+        if let Some(checkers) = self.clusters.get_mut(&self.members[member].cluster_id) {
             checkers.retain(|checker| !of_states.contains(&checker.name()));
         }
     }
@@ -255,12 +254,12 @@ impl Checkers {
     /// Deleting or restoring the files of a whole cluster starts a new history, even though the
     /// cluster id, derived from the members' addresses, may stay the same. While any member still
     /// runs, the old history continues and any conflict with it is a violation.
-    fn record_start(&mut self, member: u16, cluster_id: u64) {
-        let shadow = &mut self.members[usize::from(member)];
+    fn record_start(&mut self, member: MemberIndex, cluster_id: u64) {
+        let shadow = &mut self.members[member];
         shadow.cluster_id = cluster_id;
         shadow.is_running = true;
         let by_hand = std::mem::take(&mut shadow.externally_modified);
-        let goes_on = (0..)
+        let goes_on = MemberIndex::all()
             .zip(&self.members)
             .any(|(at, other)| at != member && other.is_running && other.cluster_id == cluster_id);
         // Simulated operators never restore a cluster. There, a founder's late first start over
@@ -273,22 +272,22 @@ impl Checkers {
 
     /// A member crashed on its own. This is a violation only in a simulated run, since users may
     /// cause it on purpose.
-    pub(crate) fn record_crash(&mut self, time: Micros, member: u16, reason: &str) {
+    pub(crate) fn record_crash(&mut self, time: Micros, member: MemberIndex, reason: &str) {
         self.process_backlog();
         self.now = time;
         if self.client_checker.is_some() {
-            let text = format!("{}: {reason}", self.members[usize::from(member)].name);
+            let text = format!("{}: {reason}", self.members[member].name);
             self.report_violation("no crashes", &text);
         }
     }
 
-    fn check_trace(&mut self, member: u16, trace: &Trace) {
+    fn check_trace(&mut self, member: MemberIndex, trace: &Trace) {
         if let Trace::Started { cluster_id, .. } = trace {
             self.record_start(member, *cluster_id);
         }
 
         // The shadow follows the member's log, so the checkers never look inside a member.
-        let shadow = &mut self.members[usize::from(member)];
+        let shadow = &mut self.members[member];
         match trace {
             Trace::Started { commit, first_index, log, .. } => {
                 shadow.log = log.clone();
@@ -385,7 +384,7 @@ impl Checkers {
         self.process_backlog();
         self.now = time;
         for member in 0..self.members.len() {
-            self.dispatch(member as u16, StepEvent::Finish);
+            self.dispatch(MemberIndex::at(member), StepEvent::Finish);
         }
         self.notify_client_checker(&BoundaryEvent::Finish);
     }
@@ -407,7 +406,7 @@ impl Checkers {
     }
 
     /// Passes a member's step to its cluster's checkers, and any other step to all checkers.
-    fn dispatch(&mut self, member: u16, event: StepEvent<'_>) {
+    fn dispatch(&mut self, member: MemberIndex, event: StepEvent<'_>) {
         let step = Step { member, members: &self.members, event };
         let mut found = Vec::new();
         let mut check = |checkers: &mut Properties| {

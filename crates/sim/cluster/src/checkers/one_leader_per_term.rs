@@ -6,10 +6,11 @@ use member::Trace;
 use primitives::Role;
 
 use super::{Checker, Step, StepEvent};
+use crate::MemberIndex;
 
 #[derive(Default)]
 pub(crate) struct OneLeaderPerTerm {
-    leaders: BTreeMap<u64, u16>,
+    leaders: BTreeMap<u64, MemberIndex>,
 }
 
 impl Checker for OneLeaderPerTerm {
@@ -29,7 +30,7 @@ impl Checker for OneLeaderPerTerm {
         if first == step.member {
             return Ok(());
         }
-        let name = |member: u16| &step.members[usize::from(member)].name;
+        let name = |member: MemberIndex| &step.members[member].name;
         Err(format!("{} and {} both lead term {term}", name(first), name(step.member)))
     }
 }

@@ -29,7 +29,7 @@ impl Checker for StateMachineSafety {
 
     fn check_step(&mut self, step: &Step<'_>) -> Result<(), String> {
         let StepEvent::Applied { from, to } = step.event else { return Ok(()) };
-        let shadow = &step.members[usize::from(step.member)];
+        let shadow = &step.members[step.member];
         for index in from..=to {
             let Some(entry) = shadow.entry(index) else {
                 return Err(format!("{} applied index {index}, not in its log", shadow.name));

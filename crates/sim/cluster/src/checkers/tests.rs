@@ -1,7 +1,11 @@
 //! Each checker detects an injected violation and reports nothing for a correct run.
 
 use super::*;
+use crate::MemberIndex;
 use primitives::Role;
+
+const M1: MemberIndex = MemberIndex(0);
+const M2: MemberIndex = MemberIndex(1);
 
 fn entry(term: u64, digest: u64) -> LogDigest {
     LogDigest { term, digest }
@@ -34,13 +38,20 @@ fn violated_properties(
         checkers.add_member(name);
     }
     for (time, (member, trace)) in (0..).zip(steps) {
-        checkers.enqueue(time, Observation::Trace { member: *member, trace: trace.clone() });
+        checkers.enqueue(
+            time,
+            Observation::Trace { member: MemberIndex(*member), trace: trace.clone() },
+        );
     }
     for (member, index) in acknowledged {
-        checkers.enqueue(50, Observation::Acknowledged { member: *member, index: *index });
+        checkers
+            .enqueue(50, Observation::Acknowledged { member: MemberIndex(*member), index: *index });
     }
     for (time, (member, trace)) in (100..).zip(after) {
-        checkers.enqueue(time, Observation::Trace { member: *member, trace: trace.clone() });
+        checkers.enqueue(
+            time,
+            Observation::Trace { member: MemberIndex(*member), trace: trace.clone() },
+        );
     }
     checkers.finish(1000);
     let mut names: Vec<&str> =
@@ -73,7 +84,7 @@ fn a_correct_run_has_no_violations() {
 fn trimmed_checkers_hold_few_entries_and_still_catch_a_lost_one() {
     let mut checkers = Checkers::with_all_properties();
     let see = |checkers: &mut Checkers, member, trace| {
-        checkers.enqueue(0, Observation::Trace { member, trace });
+        checkers.enqueue(0, Observation::Trace { member: MemberIndex(member), trace });
         checkers.process_backlog();
         checkers.trim(3);
     };
@@ -214,7 +225,7 @@ fn record_call(checkers: &mut Checkers, call: u64, method: &str, revision: i64) 
         call,
         Observation::Called {
             call: HostCall { host: HostId::FIRST, call },
-            member: Some(0),
+            member: Some(M1),
             method,
             request,
         },
@@ -280,17 +291,17 @@ fn replaced_files_start_a_new_history_if_no_member_runs() {
     let run = |others_run: bool| {
         let mut checkers = Checkers::with_all_properties();
         (0..2).for_each(|_| checkers.add_member("m"));
-        checkers.enqueue(1, Observation::Trace { member: 0, trace: start_trace(&[entry(1, 10)]) });
-        checkers.enqueue(1, Observation::Trace { member: 1, trace: start_trace(&[entry(1, 10)]) });
-        checkers.enqueue(2, Observation::Trace { member: 0, trace: apply_trace(1) });
-        checkers.enqueue(3, Observation::Acknowledged { member: 0, index: 1 });
-        checkers.record_exit(4, 0);
+        checkers.enqueue(1, Observation::Trace { member: M1, trace: start_trace(&[entry(1, 10)]) });
+        checkers.enqueue(1, Observation::Trace { member: M2, trace: start_trace(&[entry(1, 10)]) });
+        checkers.enqueue(2, Observation::Trace { member: M1, trace: apply_trace(1) });
+        checkers.enqueue(3, Observation::Acknowledged { member: M1, index: 1 });
+        checkers.record_exit(4, M1);
         if !others_run {
-            checkers.record_exit(4, 1);
+            checkers.record_exit(4, M2);
         }
-        checkers.record_external_change(0);
-        checkers.enqueue(5, Observation::Trace { member: 0, trace: start_trace(&[entry(1, 11)]) });
-        checkers.enqueue(6, Observation::Trace { member: 0, trace: leader_trace(2) });
+        checkers.record_external_change(M1);
+        checkers.enqueue(5, Observation::Trace { member: M1, trace: start_trace(&[entry(1, 11)]) });
+        checkers.enqueue(6, Observation::Trace { member: M1, trace: leader_trace(2) });
         checkers.process_backlog();
         checkers.violations().to_vec()
     };
@@ -357,12 +368,12 @@ fn a_late_first_start_does_not_erase_the_history_of_a_simulation() {
     let mut checkers = Checkers::with_all_properties();
     checkers.enable_client_checks(Profile::V3_7);
     (0..2).for_each(|_| checkers.add_member("m"));
-    checkers.enqueue(1, Observation::Trace { member: 0, trace: start_trace(&[entry(1, 10)]) });
-    checkers.enqueue(2, Observation::Trace { member: 0, trace: apply_trace(1) });
-    checkers.record_exit(3, 0);
-    checkers.record_external_change(1);
-    checkers.enqueue(4, Observation::Trace { member: 1, trace: start_trace(&[entry(1, 11)]) });
-    checkers.enqueue(5, Observation::Trace { member: 1, trace: apply_trace(1) });
+    checkers.enqueue(1, Observation::Trace { member: M1, trace: start_trace(&[entry(1, 10)]) });
+    checkers.enqueue(2, Observation::Trace { member: M1, trace: apply_trace(1) });
+    checkers.record_exit(3, M1);
+    checkers.record_external_change(M2);
+    checkers.enqueue(4, Observation::Trace { member: M2, trace: start_trace(&[entry(1, 11)]) });
+    checkers.enqueue(5, Observation::Trace { member: M2, trace: apply_trace(1) });
     checkers.process_backlog();
     let violations = checkers.violations();
     assert!(

@@ -5,7 +5,7 @@ use primitives::Micros;
 use timeline::facts::{EntryCopy, SnapshotFact};
 
 use super::push_bounded;
-use crate::World;
+use crate::{MemberIndex, World};
 
 const COPIES_MAX: usize = 384;
 const SNAPSHOTS_MAX: usize = 32;
@@ -14,15 +14,15 @@ impl World {
     /// Begins to record the copies of an entry that a leader is appending.
     #[cold]
     pub(super) fn follow_entry(&mut self, (index, term): (u64, u64)) {
-        for member in 0..self.members.len() as u16 {
+        for member in MemberIndex::of(&self.members) {
             let copy = EntryCopy { member, index, term, ..EntryCopy::default() };
             push_bounded(&mut self.recorder.facts.copies, copy, COPIES_MAX);
         }
     }
 
     /// Called after each turn of a member.
-    pub(crate) fn record_progress(&mut self, time: Micros, actor: u16) {
-        let slot = &self.members[usize::from(actor)];
+    pub(crate) fn record_progress(&mut self, time: Micros, actor: MemberIndex) {
+        let slot = &self.members[actor];
         for copy in self.recorder.facts.copies.iter_mut().rev().filter(|it| it.member == actor) {
             if copy.applied_us > 0 {
                 break;
@@ -41,7 +41,7 @@ impl World {
     }
 
     /// Called when a member has committed the entries up to `index` to its database.
-    pub(super) fn record_batch(&mut self, time: Micros, actor: u16, index: u64) {
+    pub(super) fn record_batch(&mut self, time: Micros, actor: MemberIndex, index: u64) {
         let copies = self.recorder.facts.copies.iter_mut().rev().filter(|it| it.member == actor);
         for copy in copies.take_while(|it| it.stored_us == 0).filter(|it| it.index <= index) {
             copy.stored_us = time;
@@ -50,8 +50,8 @@ impl World {
 
     /// Called when a member's disk operations have been scheduled.
     #[cold]
-    pub(crate) fn record_snapshot(&mut self, began_us: Micros, member: u16) {
-        let synced_us = self.members[usize::from(member)].disk_free_us;
+    pub(crate) fn record_snapshot(&mut self, began_us: Micros, member: MemberIndex) {
+        let synced_us = self.members[member].disk_free_us;
         let fact = SnapshotFact { member, began_us, synced_us };
         push_bounded(&mut self.recorder.facts.snapshots, fact, SNAPSHOTS_MAX);
     }

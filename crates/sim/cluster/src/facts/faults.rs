@@ -11,7 +11,7 @@ use timeline::facts::{Connection, Fault, FaultKind, Link, Port, Repair, WriteKin
 use timeline::sequence::ProcessState;
 
 use super::push_bounded;
-use crate::{ActorId, HostId, LabError, MachineId, MemberEnd, World};
+use crate::{ActorId, HostId, LabError, MachineId, MemberEnd, MemberIndex, World};
 
 const FAULTS_MAX: usize = 256;
 const FIREWALLS_MAX: usize = 64;
@@ -102,7 +102,7 @@ impl World {
         };
         let result = self.perform_action(time, action);
         match (&result, action, member) {
-            (Ok(_), ..) => self.record_action(time, action, member.unwrap_or(0)),
+            (Ok(_), ..) => self.record_action(time, action, member.unwrap_or_default()),
             (Err(error), Action::Member { kind: ProcessAction::Start, .. }, Some(member))
                 if error.kind == crate::LabErrorKind::StartFailed =>
             {
@@ -115,7 +115,7 @@ impl World {
     }
 
     #[cold]
-    fn record_action(&mut self, time: Micros, action: &Action, member: u16) {
+    fn record_action(&mut self, time: Micros, action: &Action, member: MemberIndex) {
         let kind = match *action {
             Action::Member { kind: ProcessAction::Pause, .. } => FaultKind::Paused { member },
             Action::Member { kind: ProcessAction::Wipe, .. } => {
@@ -172,7 +172,9 @@ impl World {
             for (_, other) in sides.iter().enumerate().filter(|(other, _)| *other != at) {
                 for pair in side.iter().flat_map(|from| other.iter().map(move |to| (*from, *to))) {
                     match pair {
-                        (ActorId::Member(from), ActorId::Member(to)) => links.push((from, to)),
+                        (ActorId::Member(from), ActorId::Member(to)) => {
+                            links.push((MemberIndex(from), MemberIndex(to)))
+                        }
                         (ActorId::Host(from), ActorId::Host(to)) => {
                             machines.push((HostId(from), HostId(to)))
                         }
@@ -212,14 +214,14 @@ impl World {
         }
     }
 
-    pub(crate) fn note_signal(&mut self, actor: u16, is_trap: bool) {
-        self.members[usize::from(actor)].notes.is_trapping = is_trap;
-        self.members[usize::from(actor)].notes.signalled_by.clone_from(&self.recorder.input);
+    pub(crate) fn note_signal(&mut self, actor: MemberIndex, is_trap: bool) {
+        self.members[actor].notes.is_trapping = is_trap;
+        self.members[actor].notes.signalled_by.clone_from(&self.recorder.input);
     }
 
     #[cold]
-    pub(crate) fn record_exit(&mut self, time: Micros, actor: u16, end: &MemberEnd) {
-        let slot = &mut self.members[usize::from(actor)];
+    pub(crate) fn record_exit(&mut self, time: Micros, actor: MemberIndex, end: &MemberEnd) {
+        let slot = &mut self.members[actor];
         let signalled_by = slot.notes.signalled_by.take();
         let is_trap = std::mem::take(&mut slot.notes.is_trapping);
         let id = slot.id;
@@ -257,8 +259,8 @@ impl World {
 
     /// The inputs that have changed a member's files or, if it failed, its disk, since it last ran well.
     #[cold]
-    fn latent_inputs(&self, actor: u16, has_failed: bool) -> Vec<TypedLine> {
-        let slot = &self.members[usize::from(actor)];
+    fn latent_inputs(&self, actor: MemberIndex, has_failed: bool) -> Vec<TypedLine> {
+        let slot = &self.members[actor];
         let mut inputs = Vec::new();
         for fault in self.recorder.facts.faults.iter().filter(|it| it.repair.is_none()) {
             let is_cause = match fault.kind {
@@ -279,7 +281,7 @@ impl World {
 
     /// Adds the error and its causes to the fault of a member that is still down.
     #[cold]
-    pub(crate) fn record_failed_start(&mut self, time: Micros, actor: u16, reason: &str) {
+    pub(crate) fn record_failed_start(&mut self, time: Micros, actor: MemberIndex, reason: &str) {
         let latent = self.latent_inputs(actor, true);
         for fault in self.recorder.facts.faults.iter_mut().filter(|it| it.repair.is_none()) {
             if let FaultKind::Down { member, error, failed_start_us, .. } = &mut fault.kind
@@ -294,9 +296,9 @@ impl World {
     }
 
     #[cold]
-    pub(crate) fn record_start(&mut self, time: Micros, actor: u16) {
+    pub(crate) fn record_start(&mut self, time: Micros, actor: MemberIndex) {
         self.record_history(time, actor);
-        let own_id = self.members[usize::from(actor)].id;
+        let own_id = self.members[actor].id;
         self.repair(time, &|kind| match *kind {
             FaultKind::Down { member, .. } | FaultKind::Paused { member } => member == actor,
             FaultKind::PeerTls { link: (one, other), .. } => one == actor || other == actor,
@@ -307,7 +309,7 @@ impl World {
 
     /// A member that applies entries has started well, so earlier changes to its files did no harm.
     #[cold]
-    pub(super) fn record_serving(&mut self, time: Micros, actor: u16) {
+    pub(super) fn record_serving(&mut self, time: Micros, actor: MemberIndex) {
         self.repair(
             time,
             &|it| matches!(*it, FaultKind::DamagedData { member, .. } if member == actor),
@@ -404,7 +406,7 @@ impl World {
             }
         };
         for (from, to) in new_links {
-            let [one, other] = [from, to].map(|at| self.members[usize::from(at)].machine.host);
+            let [one, other] = [from, to].map(|at| self.members[at].machine.host);
             let is_blocked = |world: &World| {
                 [(from, to), (to, from)]
                     .iter()
@@ -431,17 +433,12 @@ impl World {
 
     #[cold]
     fn filtered_connections(&self) -> (Vec<Link>, Vec<Connection>) {
-        let pairs = |count: usize| {
-            (0..count * count).map(move |at| ((at / count) as u16, (at % count) as u16))
-        };
-        let mut links = Vec::new();
-        for (from, to) in pairs(self.members.len()) {
-            if self.network.filter(ActorId::Member(from), ActorId::Member(to)).is_cut() {
-                links.push((from, to));
-            }
-        }
+        let is_cut = |&(from, to): &Link| self.network.filter(from.into(), to.into()).is_cut();
+        let links = self.member_links().filter(is_cut).collect();
+
         let mut ports = Vec::new();
-        for (from, to) in pairs(self.hosts.len()).map(|(from, to)| (HostId(from), HostId(to))) {
+        let hosts = HostId::all().take(self.hosts.len());
+        for (from, to) in hosts.clone().flat_map(|from| hosts.clone().map(move |to| (from, to))) {
             let own =
                 self.members.iter().filter(|it| it.machine.host == to).map(|it| it.client_port());
             for port in own.chain(USUAL_PORTS) {

@@ -25,7 +25,7 @@ use timeline::facts::{
 pub(crate) use copies::writes_snapshot;
 
 use crate::queue::Event;
-use crate::{ActorId, HostCall, HostId, HostInput, World};
+use crate::{ActorId, HostCall, HostId, HostInput, MemberIndex, World};
 
 /// Enough for an election with several rounds, and the one before it.
 const RECENT_RAFT_FACTS: usize = 96;
@@ -176,27 +176,27 @@ impl World {
     #[cold]
     fn cluster_state(&self, time_us: Micros) -> ClusterState {
         let mut state = ClusterState { time_us, ..ClusterState::default() };
-        let all = 0..self.members.len() as u16;
+        let all = MemberIndex::of(&self.members);
         for from in all.clone() {
             state.members.push(self.member_state(from, time_us));
             let is_broken =
-                |to: &u16| self.link_tls_state(from, *to) == world_view::LinkTls::Broken;
+                |to: &MemberIndex| self.link_tls_state(from, *to) == world_view::LinkTls::Broken;
             state.broken.extend(all.clone().filter(is_broken).map(|to| (from, to)));
-            let latency_us = |to| self.network.latency(ActorId::Member(from), ActorId::Member(to));
+            let latency_us = |to| self.network.latency(ActorId::from(from), ActorId::from(to));
             state.latencies_ms.extend(
                 all.clone().filter_map(|to| Some(((from, to), (latency_us(to)? / 1000) as u32))),
             );
         }
         for link in self.network.cut_links() {
             if let (ActorId::Member(from), ActorId::Member(to)) = link {
-                state.cuts.push((from, to));
+                state.cuts.push((MemberIndex(from), MemberIndex(to)));
             }
         }
         state
     }
 
     /// Called after a turn that may have changed the member.
-    pub(crate) fn record_history(&mut self, time: Micros, actor: u16) {
+    pub(crate) fn record_history(&mut self, time: Micros, actor: MemberIndex) {
         let state = MemberState { timer: None, synced_us: 0, ..self.member_state(actor, time) };
         // These facts outlive the history, and were recorded before their turn had committed.
         for fact in
@@ -214,14 +214,14 @@ impl World {
 
         let histories = &mut self.recorder.facts.histories;
         histories.resize_with(self.members.len(), VecDeque::new);
-        let history = &mut histories[usize::from(actor)];
+        let history = &mut histories[actor];
         if history.back().is_none_or(|it| it.1 != state) {
             push_bounded(history, (time, state), HISTORY_MAX);
         }
     }
 
-    pub(crate) fn member_state(&self, at: u16, time_us: Micros) -> MemberState {
-        let slot = &self.members[usize::from(at)];
+    pub(crate) fn member_state(&self, at: MemberIndex, time_us: Micros) -> MemberState {
+        let slot = &self.members[at];
         let RaftState { role, term, leader, last_index, commit, .. } = slot.facts;
         let notes = &slot.notes;
         // A timer that was not reported at the last tick has been reset.
@@ -248,7 +248,7 @@ impl World {
 
         for peer in &slot.membership {
             let index = if peer.id == slot.id { Some(at) } else { self.member_by_id(peer.id) };
-            match index.and_then(|index| 1_u64.checked_shl(index.into())) {
+            match index.and_then(|index| 1_u64.checked_shl(index.0.into())) {
                 Some(bit) if peer.is_learner => member.learners |= bit,
                 Some(bit) => member.voters |= bit,
                 None => member.unstarted.push((peer.id, peer.is_learner)),

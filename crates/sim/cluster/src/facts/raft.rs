@@ -6,7 +6,7 @@ use raft_rules::{Decision, RaftDecision};
 use timeline::facts::{RaftEvent, RaftFact, Timer, WriteOrigin};
 
 use super::push_bounded;
-use crate::World;
+use crate::{MemberIndex, World};
 
 const RAFT_FACTS_MAX: usize = 1024;
 /// The terms that are kept of each log.
@@ -15,8 +15,8 @@ const EXPIRED_LEASES_MAX: usize = 64;
 
 impl World {
     /// Called after the turn's outputs, except for proposals, which precede their entries.
-    pub(crate) fn record_decision(&mut self, time: Micros, actor: u16, decision: Decision) {
-        let slot = &mut self.members[usize::from(actor)];
+    pub(crate) fn record_decision(&mut self, time: Micros, actor: MemberIndex, decision: Decision) {
+        let slot = &mut self.members[actor];
         match decision {
             Decision::Waiting { elapsed_ticks, timeout_ticks } => {
                 let left_us =
@@ -62,7 +62,7 @@ impl World {
     }
 
     #[cold]
-    fn push_raft_fact(&mut self, time: Micros, member: u16, event: RaftEvent) {
+    fn push_raft_fact(&mut self, time: Micros, member: MemberIndex, event: RaftEvent) {
         let fact = RaftFact { member, event, state: self.cluster_state(time) };
         let facts = &mut self.recorder.facts.raft;
         // A member that keeps losing elections for hours must not displace the last election.
@@ -78,8 +78,13 @@ impl World {
     }
 
     /// Called before the trace changes the member's state.
-    pub(crate) fn record_replaced_entries(&mut self, time: Micros, actor: u16, trace: &Trace) {
-        let last_index = self.members[usize::from(actor)].facts.last_index;
+    pub(crate) fn record_replaced_entries(
+        &mut self,
+        time: Micros,
+        actor: MemberIndex,
+        trace: &Trace,
+    ) {
+        let last_index = self.members[actor].facts.last_index;
         if let Trace::Appended { first_index, .. } = *trace
             && first_index <= last_index
         {
@@ -88,8 +93,8 @@ impl World {
     }
 
     /// Called after the trace has changed the member's state.
-    pub(crate) fn record_trace(&mut self, time: Micros, actor: u16, trace: &Trace) {
-        let slot = &mut self.members[usize::from(actor)];
+    pub(crate) fn record_trace(&mut self, time: Micros, actor: MemberIndex, trace: &Trace) {
+        let slot = &mut self.members[actor];
         match *trace {
             Trace::Started { first_index, ref log, .. } => {
                 slot.notes.terms.clear();
@@ -117,8 +122,8 @@ impl World {
         }
     }
 
-    fn record_catch_up(&mut self, time: Micros, actor: u16, mut first_index: u64) {
-        let slot = &self.members[usize::from(actor)];
+    fn record_catch_up(&mut self, time: Micros, actor: MemberIndex, mut first_index: u64) {
+        let slot = &self.members[actor];
         let leader = self.members.iter().find(|it| it.id == slot.facts.leader);
         if slot.facts.role == Role::Leader || leader.is_none_or(|it| it.facts.commit < first_index)
         {

@@ -13,7 +13,7 @@ use timeline::facts::{
 };
 
 use super::{ProgramRun, push_bounded};
-use crate::{ActorId, HostCall, HostId, World};
+use crate::{ActorId, HostCall, HostId, MemberIndex, World};
 
 const RUNS_MAX: usize = 128;
 const CALLS_MAX: usize = 16;
@@ -61,8 +61,8 @@ impl World {
             }
             Observation::Removed { line, path } => {
                 let inputs = Vec::from_iter(line.or_else(|| self.remote_line()));
-                for member in 0..self.members.len() as u16 {
-                    let slot = &self.members[usize::from(member)];
+                for member in MemberIndex::of(&self.members) {
+                    let slot = &self.members[member];
                     let data = format!("{}/member/", slot.data_dir);
                     let kind = FaultKind::DamagedData { member, is_removed: true };
                     // `rm -r` reports every file.
@@ -172,7 +172,7 @@ impl World {
             port: Port(port),
         });
         if let Some(ActorId::Member(member)) = listener {
-            call.member = Some(member);
+            call.member = Some(MemberIndex(member));
         }
         push_bounded(&mut self.recorder.world_calls, world_call, CALLS_MAX);
     }
@@ -234,8 +234,8 @@ impl World {
 
     /// An entry is lost once another is committed at its index, or one of a later term before it.
     #[cold]
-    pub(super) fn decide_proposals(&mut self, time: Micros, actor: u16, commit: u64) {
-        let slot = &self.members[usize::from(actor)];
+    pub(super) fn decide_proposals(&mut self, time: Micros, actor: MemberIndex, commit: u64) {
+        let slot = &self.members[actor];
         let cluster_id = slot.cluster_id;
         let terms = slot.notes.terms.clone();
         self.update_proposals(time, &|proposal, state| {
@@ -256,7 +256,7 @@ impl World {
     }
 
     #[cold]
-    pub(super) fn record_write(&mut self, time: Micros, leader: u16, write: Write) {
+    pub(super) fn record_write(&mut self, time: Micros, leader: MemberIndex, write: Write) {
         let recorder = &mut self.recorder;
         let is_own =
             |call: &Call| call.proposal.as_ref().is_some_and(|it| it.digest == write.digest);

@@ -6,7 +6,7 @@ use raft_rules::Control;
 
 use super::ManualMember;
 use super::steps::Step;
-use crate::World;
+use crate::{MemberIndex, World};
 
 impl World {
     #[cold]
@@ -26,9 +26,9 @@ impl World {
 
     #[cold]
     pub(super) fn plan_drawing(&self, logs: &Logs) -> Vec<Step> {
-        let actors = 0..logs.0.len() as u16;
+        let actors = MemberIndex::of(&logs.0);
         let mut steps = Vec::new();
-        for actor in actors.clone().filter(|actor| self.process(*actor).is_alive()) {
+        for actor in actors.clone().filter(|actor| self.members[*actor].process.is_alive()) {
             steps.push(Step::Crash(actor));
         }
         steps.push(Step::Draw(logs.clone()));

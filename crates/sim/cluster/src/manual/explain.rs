@@ -7,7 +7,7 @@ use primitives::{MessageKind, Role};
 use raft_rules::{Control, Report, Rule, RuleSet};
 
 use super::HeldMessage;
-use crate::{Micros, World};
+use crate::{MemberIndex, Micros, World};
 
 /// The input of a step.
 pub(super) enum Cause {
@@ -21,7 +21,7 @@ pub(super) enum Cause {
 #[derive(Default)]
 pub(super) struct Turn {
     /// The member that the current step gave an input. `None` for an automatic step.
-    pub(super) cause: Option<(u16, Cause)>,
+    pub(super) cause: Option<(MemberIndex, Cause)>,
     pub(super) sent: Vec<MessageKind>,
     pub(super) answers: Vec<Event>,
     /// The member's reason for refusing the vote request of this turn.
@@ -58,12 +58,12 @@ impl super::Manual {
 
 impl World {
     #[cold]
-    pub(crate) fn receive_report(&mut self, time: Micros, actor: u16, after: Report) {
+    pub(crate) fn receive_report(&mut self, time: Micros, actor: MemberIndex, after: Report) {
         let Some(manual) = &mut self.manual else { return };
         let cause = manual.turn.cause.take_if(|(to, _)| *to == actor).map(|(_, cause)| cause);
         let sent = std::mem::take(&mut manual.turn.sent);
         let answers = std::mem::take(&mut manual.turn.answers);
-        let member = &mut manual.members[usize::from(actor)];
+        let member = &mut manual.members[actor];
         let before = std::mem::replace(&mut member.report, after.clone());
         let mut is_write_held = false;
         match &mut member.write {
@@ -134,7 +134,7 @@ impl World {
     fn explain_message(&self, message: &HeldMessage, change: &Change<'_>) -> Option<Event> {
         let Change { before, after, .. } = *change;
         let label = &message.label;
-        let from = self.members[usize::from(message.from)].name.clone();
+        let from = self.members[message.from].name.clone();
         let is_accepted = after.turn.is_accepted;
         Some(match label.kind {
             _ if (1..before.term).contains(&label.term) => {
@@ -223,7 +223,7 @@ impl World {
     fn explain_no_effect(&self, cause: &Cause) -> Option<Event> {
         match cause {
             Cause::Message(message) => {
-                let from = self.members[usize::from(message.from)].name.clone();
+                let from = self.members[message.from].name.clone();
                 Some(Event::Received { from, kind: message.label.kind })
             }
             Cause::Request(_) => Some(Event::RequestWaits),
@@ -262,15 +262,15 @@ impl World {
     }
 
     /// Checks the two properties that concern availability, after an election timeout.
-    fn check_isolation(&mut self, actor: u16, change: &Change<'_>) {
+    fn check_isolation(&mut self, actor: MemberIndex, change: &Change<'_>) {
         let Some(manual) = &mut self.manual else { return };
         let Change { before, after, .. } = *change;
-        let slot = &self.members[usize::from(actor)];
+        let slot = &self.members[actor];
         let waived = |rule| {
             let outcome = Outcome { member: slot.name.clone(), event: Event::Waived(rule) };
             self.rules_off.contains(rule).then_some(outcome)
         };
-        let heard = manual.members[usize::from(actor)].heard.replace(Vec::new());
+        let heard = manual.members[actor].heard.replace(Vec::new());
         if before.role == Role::Leader
             && after.role == Role::Leader
             && heard.is_some_and(|it| it.len() + 1 < quorum(after))

@@ -27,7 +27,7 @@ use crate::checkers::Observation;
 use crate::flights::FlightRecord;
 use crate::queue::Event as QueueEvent;
 use crate::sequence::CallLabel;
-use crate::{ActorId, HostCall, HostId, HostInput, MemberEnd, Micros, World};
+use crate::{ActorId, HostCall, HostId, HostInput, MemberEnd, MemberIndex, Micros, World};
 use steps::Step;
 
 /// See [`World::has_drawn_logs`].
@@ -70,14 +70,14 @@ struct ManualMember {
     write: Option<(u64, Option<Report>)>,
     holds_writes: bool,
     /// The members that it has heard from since its election timer last fired, if it has.
-    heard: Option<Vec<u16>>,
+    heard: Option<Vec<MemberIndex>>,
 }
 
 #[derive(Clone)]
 struct HeldMessage {
     id: u32,
-    from: u16,
-    to: u16,
+    from: MemberIndex,
+    to: MemberIndex,
     bytes: Bytes,
     label: PeerLabel,
     entries: Vec<LogEntry>,
@@ -102,12 +102,12 @@ impl Manual {
     }
 
     /// Completing an operation also completes the earlier ones, so only the newest is kept.
-    pub(crate) fn hold_write(&mut self, actor: u16, op: u64) {
-        self.members[usize::from(actor)].write = Some((op, None));
+    pub(crate) fn hold_write(&mut self, actor: MemberIndex, op: u64) {
+        self.members[actor].write = Some((op, None));
     }
 
-    fn report(&self, actor: u16) -> &Report {
-        &self.members[usize::from(actor)].report
+    fn report(&self, actor: MemberIndex) -> &Report {
+        &self.members[actor].report
     }
 
     fn record_violation(&mut self, property: Property, text: String) {
@@ -209,7 +209,7 @@ impl World {
         self.log.record_action(time, "lab", command.to_string().trim_start_matches("lab ").into());
         // A member that is starting gets its first input one latency after its start.
         let at = time + self.options.network.latency_us;
-        (0..self.members.len() as u16).for_each(|actor| self.configure_member(at, actor));
+        MemberIndex::of(&self.members).for_each(|actor| self.configure_member(at, actor));
         vec![Step::Wait]
     }
 
@@ -218,27 +218,27 @@ impl World {
     fn release_everything(&mut self, time: Micros) {
         let Some(manual) = self.manual.take() else { return };
         let at = time + self.options.network.latency_us;
-        for (actor, member) in (0..).zip(manual.members) {
+        for (actor, member) in MemberIndex::all().zip(manual.members) {
             if let Some((op, _)) = member.write {
                 self.send_input(at, actor, Input::DiskDone { op });
             }
         }
         for message in manual.messages {
-            let to = self.members[usize::from(message.to)].id;
+            let to = self.members[message.to].id;
             self.send_peer_message(time, message.from, to, message.bytes, message.label);
         }
     }
 
-    pub(crate) fn configure_member(&mut self, at: Micros, actor: u16) {
+    pub(crate) fn configure_member(&mut self, at: Micros, actor: MemberIndex) {
         let control =
             Control::Configure { is_manual: self.manual.is_some(), rules_off: self.rules_off };
         self.send_input(at, actor, control.into());
     }
 
-    pub(crate) fn send_input(&mut self, at: Micros, actor: u16, input: Input) {
-        let incarnation = self.members[usize::from(actor)].incarnation;
+    pub(crate) fn send_input(&mut self, at: Micros, actor: MemberIndex, input: Input) {
+        let incarnation = self.members[actor].incarnation;
         let event = QueueEvent::Member { incarnation, from: None, input };
-        self.queue.push(at, Some(ActorId::Member(actor)), event);
+        self.queue.push(at, Some(ActorId::from(actor)), event);
     }
 
     /// Puts a message on the board, unless its receiver is down or cut off.
@@ -246,14 +246,14 @@ impl World {
     pub(crate) fn hold_message(
         &mut self,
         time: Micros,
-        from: u16,
+        from: MemberIndex,
         to_id: u64,
         bytes: Bytes,
         label: PeerLabel,
     ) {
         let Some(to) = self.member_by_id(to_id) else { return };
-        let is_reachable = self.process(to).is_alive()
-            && !self.network.is_cut(ActorId::Member(from), ActorId::Member(to))
+        let is_reachable = self.members[to].process.is_alive()
+            && !self.network.is_cut(ActorId::from(from), ActorId::from(to))
             && !self.in_different_clusters(from, to);
         let Some(manual) = &mut self.manual else { return };
         if label.kind == MessageKind::LinkHeartbeat {
@@ -287,8 +287,14 @@ impl World {
     }
 
     /// The diagrams show a message when it is delivered or lost.
-    fn record_flight(&mut self, time: Micros, ends: [u16; 2], label: PeerLabel, lost: bool) {
-        let [from, to] = ends.map(ActorId::Member);
+    fn record_flight(
+        &mut self,
+        time: Micros,
+        ends: [MemberIndex; 2],
+        label: PeerLabel,
+        lost: bool,
+    ) {
+        let [from, to] = ends.map(ActorId::from);
         let arrives_us = time + steps::INPUT_DELAY_US;
         let flight =
             FlightRecord { from, to, label, sent_us: time, arrives_us, lost, dropped_us: None };
@@ -330,10 +336,10 @@ impl World {
     }
 
     #[cold]
-    pub(crate) fn record_manual_exit(&mut self, time: Micros, actor: u16, end: &MemberEnd) {
+    pub(crate) fn record_manual_exit(&mut self, time: Micros, actor: MemberIndex, end: &MemberEnd) {
         let Some(manual) = &mut self.manual else { return };
-        let member = self.members[usize::from(actor)].name.clone();
-        let loses_write = manual.members[usize::from(actor)].write.take().is_some();
+        let member = self.members[actor].name.clone();
+        let loses_write = manual.members[actor].write.take().is_some();
         let event = match end {
             MemberEnd::Killed => Event::Crashed { loses_write },
             _ => Event::Exited { reason: end.reason().into() },

@@ -11,7 +11,7 @@ use raft_rules::Control;
 
 use super::Manual;
 use super::steps::{Selection, Step};
-use crate::{Process, World};
+use crate::{MemberIndex, Process, World};
 
 impl World {
     /// Whether [`World::play`] would accept the command.
@@ -36,14 +36,14 @@ impl World {
         }
     }
 
-    fn named(&self, name: &str) -> Result<u16, Refusal> {
+    fn named(&self, name: &str) -> Result<MemberIndex, Refusal> {
         let found = self.members.iter().position(|slot| slot.name == name);
-        found.map(|at| at as u16).ok_or_else(|| Refusal::UnknownMember(name.into()))
+        found.map(MemberIndex::at).ok_or_else(|| Refusal::UnknownMember(name.into()))
     }
 
-    fn running(&self, name: &str) -> Result<u16, Refusal> {
+    fn running(&self, name: &str) -> Result<MemberIndex, Refusal> {
         let actor = self.named(name)?;
-        if self.process(actor) == Process::Running {
+        if self.members[actor].process == Process::Running {
             Ok(actor)
         } else {
             Err(Refusal::Down(name.into()))
@@ -92,7 +92,7 @@ impl World {
                 request(member, method::kv::RANGE, range.encode_to_vec())
             }
             Move::Remove { member, target } => {
-                let id = self.member_id(self.named(target)?);
+                let id = self.members[self.named(target)?].id;
                 let voters = &manual.report(self.running(member)?).voters;
                 if voters.len() < 2 || !voters.contains(&id) {
                     return Err(Refusal::CannotRemove(target.clone()));
@@ -160,7 +160,7 @@ impl World {
         name: &str,
     ) -> Result<Vec<Step>, Refusal> {
         let actor = self.named(name)?;
-        if action == MemberAction::Restart && !self.process(actor).is_alive() {
+        if action == MemberAction::Restart && !self.members[actor].process.is_alive() {
             return Ok(vec![Step::Start(actor)]);
         }
         let member = &manual.members[usize::from(self.running(name)?)];

@@ -11,7 +11,7 @@ use super::explain::{Cause, summarise};
 use super::{CLIENT_HOST, HeldMessage, Manual};
 use crate::checkers::Observation;
 use crate::queue::Event as QueueEvent;
-use crate::{ActorId, HostCall, HostInput, Micros, Process, World};
+use crate::{ActorId, HostCall, HostInput, MemberIndex, Micros, Process, World};
 
 /// The time from a step to the input that it gives a member, and from there to the next step.
 pub(super) const INPUT_DELAY_US: Micros = 250;
@@ -22,31 +22,31 @@ const STEPS_US_MAX: Micros = COMMAND_US - 30_000;
 pub(super) enum Step {
     /// Waits for the inputs that are on their way to the members.
     Wait,
-    Control(u16, Control),
+    Control(MemberIndex, Control),
     Deliver(u32),
     /// Delivers a link's messages that are newer than `after_id`, but not those that they cause.
     DeliverReplies {
-        from: u16,
-        to: u16,
+        from: MemberIndex,
+        to: MemberIndex,
         after_id: u32,
     },
     /// Delivers selected messages until none is left.
     DeliverSelected(Selection),
     Drop(u32),
     Duplicate(u32),
-    Sync(u16),
-    FinishFlush(u16),
-    Crash(u16),
-    Start(u16),
+    Sync(MemberIndex),
+    FinishFlush(MemberIndex),
+    Crash(MemberIndex),
+    Start(MemberIndex),
     Draw(board::whiteboard::Logs),
     Request {
-        actor: u16,
+        actor: MemberIndex,
         method: &'static str,
         body: Bytes,
         sent: Move,
     },
     GiveUp {
-        actor: u16,
+        actor: MemberIndex,
         at: usize,
         call: CallId,
     },
@@ -56,7 +56,7 @@ pub(super) enum Step {
 #[derive(Default)]
 pub(super) struct Selection {
     /// A member and its peers.
-    pub(super) between: Option<(u16, Vec<u16>)>,
+    pub(super) between: Option<(MemberIndex, Vec<MemberIndex>)>,
     /// Only the member's vote requests, and the replies to them.
     pub(super) is_election: bool,
     pub(super) after_id: u32,
@@ -115,7 +115,7 @@ impl World {
         let Some(manual) = &self.manual else { return false };
         let mut members = manual.members.iter();
         if let Some(actor) = members.position(|it| it.write.is_some() && !it.holds_writes) {
-            self.complete_write(time, actor as u16);
+            self.complete_write(time, MemberIndex::at(actor));
             return true;
         }
         let idle = manual.messages.iter().find(|message| self.is_idle(manual, message));
@@ -126,7 +126,7 @@ impl World {
     fn is_idle(&self, manual: &Manual, message: &HeldMessage) -> bool {
         let receiver = manual.report(message.to);
         let label = &message.label;
-        let sender = self.member_id(message.from);
+        let sender = self.members[message.from].id;
         let is_past = label.term < receiver.term;
         let is_current = label.term == receiver.term && message.read_context.is_none();
         let follows = is_current && receiver.leader == sender && label.commit <= receiver.commit;
@@ -150,20 +150,21 @@ impl World {
             }
             _ => false,
         };
-        is_idle && self.process(message.to) == Process::Running
+        is_idle && self.members[message.to].process == Process::Running
     }
 
     /// The oldest selected message whose receiver runs.
     pub(super) fn next_selected(&self, manual: &Manual, selection: &Selection) -> Option<u32> {
         let mut term = None;
         if let (Some(index), Some((leader, peers))) = (selection.until_index, &selection.between) {
-            let entry = |actor: u16| manual.report(actor).log.iter().find(|it| it.index == index);
+            let entry =
+                |actor: MemberIndex| manual.report(actor).log.iter().find(|it| it.index == index);
             entry(*leader).filter(|own| entry(peers[0]) != Some(own))?;
             term = Some(manual.report(*leader).term);
         }
         let is_due = |it: &&HeldMessage| {
             selection.contains(it)
-                && self.process(it.to) == Process::Running
+                && self.members[it.to].process == Process::Running
                 && term.is_none_or(|term| term == it.label.term)
         };
         manual.messages.iter().find(is_due).map(|message| message.id)
@@ -181,7 +182,7 @@ impl World {
                 self.send_input(at, actor, control.into());
                 // All clocks run at the same rate, so the timeout has passed for the others too.
                 if control == Control::ElectionTimeout {
-                    for other in (0..self.members.len() as u16).filter(|other| *other != actor) {
+                    for other in MemberIndex::of(&self.members).filter(|other| *other != actor) {
                         self.send_input(at, other, Control::ExpireLeaderLease.into());
                     }
                 }
@@ -209,7 +210,7 @@ impl World {
             Step::Duplicate(id) => {
                 let message = manual.messages.iter().find(|message| message.id == id)?.clone();
                 manual.next_id += 1;
-                let to = self.members[usize::from(message.to)].name.clone();
+                let to = self.members[message.to].name.clone();
                 let event = Event::Duplicated { to, kind: message.label.kind };
                 let from = message.from;
                 manual.messages.push(HeldMessage { id: manual.next_id, ..message });
@@ -220,8 +221,8 @@ impl World {
                 self.complete_write(time, actor);
             }
             // The disk works in order, so behind a held write the database has to wait too.
-            Step::FinishFlush(actor) if manual.members[usize::from(actor)].write.is_some() => {}
-            Step::FinishFlush(actor) => self.members[usize::from(actor)].disk.complete_all(),
+            Step::FinishFlush(actor) if manual.members[actor].write.is_some() => {}
+            Step::FinishFlush(actor) => self.members[actor].disk.complete_all(),
             Step::Crash(actor) => {
                 self.apply_member_action(time, actor, ProcessAction::Kill).ok()?
             }
@@ -263,8 +264,8 @@ impl World {
         Some(())
     }
 
-    fn complete_write(&mut self, time: Micros, actor: u16) -> Option<()> {
-        let member = &mut self.manual.as_mut()?.members[usize::from(actor)];
+    fn complete_write(&mut self, time: Micros, actor: MemberIndex) -> Option<()> {
+        let member = &mut self.manual.as_mut()?.members[actor];
         let (op, durable) = member.write.take()?;
         member.durable = durable;
         self.send_input(time + INPUT_DELAY_US, actor, Input::DiskDone { op });
@@ -275,33 +276,31 @@ impl World {
     fn deliver(&mut self, time: Micros, id: u32) -> Option<HeldMessage> {
         let manual = self.manual.as_mut()?;
         let message = manual.take_message(id)?;
-        if self.network.is_cut(ActorId::Member(message.from), ActorId::Member(message.to)) {
+        if self.network.is_cut(ActorId::from(message.from), ActorId::from(message.to)) {
             self.lose(time, message.clone());
             return Some(message);
         }
-        if let Some(heard) = &mut manual.members[usize::from(message.to)].heard
+        if let Some(heard) = &mut manual.members[message.to].heard
             && !heard.contains(&message.from)
         {
             heard.push(message.from);
         }
         let input =
-            Input::Peer { from: self.member_id(message.from), bytes: message.bytes.clone() };
+            Input::Peer { from: self.members[message.from].id, bytes: message.bytes.clone() };
         self.send_input(time + INPUT_DELAY_US, message.to, input);
         self.record_flight(time, [message.from, message.to], message.label.clone(), false);
         Some(message)
     }
 
     fn lose(&mut self, time: Micros, message: HeldMessage) {
-        let to = self.members[usize::from(message.to)].name.clone();
+        let to = self.members[message.to].name.clone();
         self.record_outcome(message.from, Event::Dropped { to, kind: message.label.kind });
         self.record_flight(time, [message.from, message.to], message.label, true);
     }
 
-    pub(super) fn record_outcome(&mut self, actor: u16, event: Event) {
+    pub(super) fn record_outcome(&mut self, actor: MemberIndex, event: Event) {
         if let Some(manual) = self.manual.as_mut().filter(|manual| manual.playing.is_some()) {
-            manual
-                .outcomes
-                .push(Outcome { member: self.members[usize::from(actor)].name.clone(), event });
+            manual.outcomes.push(Outcome { member: self.members[actor].name.clone(), event });
         }
     }
 

@@ -97,7 +97,7 @@ impl World {
             .iter()
             .filter(|it| (it.from, it.to, it.label.kind) == (from, to, label.kind));
         let ordinal = similar.filter(|it| it.id <= id).count() as u32;
-        let [from, to] = [from, to].map(|actor| self.members[usize::from(actor)].name.clone());
+        let [from, to] = [from, to].map(|actor| self.members[actor].name.clone());
         Message {
             id,
             reference: MessageRef { from, to, kind: label.kind, ordinal },

@@ -14,7 +14,7 @@ use std::collections::VecDeque;
 use member::{Effect, Input, Member, MetricsSample, Output, TICK_US};
 use timeline::metrics::{Alert, AlertRule, Metrics, TimeRange};
 
-use crate::{Micros, World};
+use crate::{MemberIndex, Micros, World};
 use target::Target;
 
 const SECOND_US: Micros = 1_000_000;
@@ -35,7 +35,7 @@ pub(crate) fn sample_output(member: &Member) -> Option<Output> {
 struct Scrape {
     member_id: u64,
     /// The actor and its incarnation. Counters restart when this changes.
-    process: (u16, u32),
+    process: (MemberIndex, u32),
     sample: MetricsSample,
 }
 
@@ -108,8 +108,8 @@ impl Recorder {
 }
 
 impl World {
-    pub(crate) fn receive_sample(&mut self, actor: u16, sample: MetricsSample) {
-        let slot = &self.members[usize::from(actor)];
+    pub(crate) fn receive_sample(&mut self, actor: MemberIndex, sample: MetricsSample) {
+        let slot = &self.members[actor];
         let scrape = Scrape { member_id: slot.id, process: (actor, slot.incarnation), sample };
         self.metrics.record_scrape(&slot.name, scrape);
     }

@@ -4,6 +4,7 @@ use member::{CounterId, Input, Member, MemberConfig, MetricsSample, PeerConfig};
 use timeline::metrics::{AlertRule, Sample, TimeRange};
 
 use super::{Recorder, Scrape};
+use crate::MemberIndex;
 use crate::trace::{TurnResult, TurnTrace};
 
 const MIB: u64 = 1 << 20;
@@ -38,7 +39,7 @@ fn record_seconds(
         let samples = [first(recorder.next_s), Some(healthy_sample()), Some(healthy_sample())];
         for (actor, sample) in (1..).zip(samples) {
             let Some(sample) = sample else { continue };
-            let process = (actor, if actor == 1 { incarnation } else { 0 });
+            let process = (MemberIndex(actor), if actor == 1 { incarnation } else { 0 });
             let scrape = Scrape { member_id: actor.into(), process, sample };
             recorder.record_scrape(&format!("m{actor}"), scrape);
         }
@@ -154,7 +155,7 @@ fn members_are_insufficient_without_a_majority_and_removed_ones_do_not_count() {
     let mut only_m3 = |expected: &[&str]| {
         recorder.record_scrape(
             "m3",
-            Scrape { member_id: 3, process: (3, 0), sample: healthy_sample() },
+            Scrape { member_id: 3, process: (MemberIndex(3), 0), sample: healthy_sample() },
         );
         recorder.finish_second(|target| expected.contains(&target.name.as_str()));
         active_rules(&recorder)

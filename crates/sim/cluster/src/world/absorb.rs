@@ -13,7 +13,8 @@ use crate::messages::{CallStart, without_listener_metadata};
 use crate::queue::Event;
 use crate::trace::{TurnResult, TurnTrace};
 use crate::{
-    ActorId, HostCall, HostId, HostInput, HostOutput, HostProcess, MemberEnd, MemberEvent, Micros,
+    ActorId, HostCall, HostId, HostInput, HostOutput, HostProcess, MemberEnd, MemberEvent,
+    MemberIndex, Micros,
 };
 
 enum FinishedTurn {
@@ -60,16 +61,17 @@ impl World {
             debug_assert!((window.start..window.end).contains(&time), "a turn outside its window");
             self.record_metrics_before(time);
             let (ActorId::Member(actor) | ActorId::Host(actor)) = actor;
+            let member = MemberIndex(actor);
             match turn {
                 FinishedTurn::Member(inputs, done) => {
-                    let before = self.facts(actor);
+                    let before = self.members[member].facts;
                     self.overview.record_inputs(time, &inputs);
-                    self.absorb_member_turn(time, actor, inputs, done);
-                    self.record_turn(time, actor, before);
+                    self.absorb_member_turn(time, member, inputs, done);
+                    self.record_turn(time, member, before);
                 }
                 FinishedTurn::Trapped(inputs, text) => {
                     self.overview.record_inputs(time, &inputs);
-                    self.absorb_trapped_turn(time, actor, inputs, text);
+                    self.absorb_trapped_turn(time, member, inputs, text);
                 }
                 FinishedTurn::Host(turn) => self.absorb_host_turn(HostId(actor), turn),
             }
@@ -99,11 +101,11 @@ impl World {
     fn absorb_member_turn(
         &mut self,
         time: Micros,
-        actor: u16,
+        actor: MemberIndex,
         inputs: Vec<Input>,
         done: TurnResult,
     ) {
-        let slot = &mut self.members[usize::from(actor)];
+        let slot = &mut self.members[actor];
         if !slot.process.is_alive() {
             // The process ended earlier in this window, so later input has no receiver.
             for input in inputs {
@@ -139,12 +141,12 @@ impl World {
             self.handle_member_output(time, actor, output);
             if is_first_write {
                 // etcd creates or repairs its files before it does anything else.
-                self.members[usize::from(actor)].disk.complete_all();
+                self.members[actor].disk.complete_all();
             }
         }
         for decision in &decisions {
             if let Decision::CommittedBatch(batch) = decision {
-                let slot = &mut self.members[usize::from(actor)];
+                let slot = &mut self.members[actor];
                 slot.notes.keys = batch.keys;
                 slot.disk.commit_batch((**batch).clone());
             }
@@ -160,7 +162,7 @@ impl World {
         if has_changed {
             self.record_history(time, actor);
         }
-        let slot = &mut self.members[usize::from(actor)];
+        let slot = &mut self.members[actor];
         if starts && slot.started_on_corrupt_disk && slot.process.is_alive() {
             slot.started_on_corrupt_disk = false;
             self.disk_tally.harmless += 1;
@@ -188,11 +190,11 @@ impl World {
     fn absorb_trapped_turn(
         &mut self,
         time: Micros,
-        actor: u16,
+        actor: MemberIndex,
         inputs: Vec<Input>,
         text: Option<String>,
     ) {
-        let slot = &self.members[usize::from(actor)];
+        let slot = &self.members[actor];
         let Some(text) = text.filter(|_| slot.process.is_alive()) else {
             for input in inputs {
                 self.reject_input(time, input);
@@ -209,7 +211,7 @@ impl World {
         );
     }
 
-    fn handle_member_output(&mut self, time: Micros, actor: u16, output: Output) {
+    fn handle_member_output(&mut self, time: Micros, actor: MemberIndex, output: Output) {
         // Newer effects travel inside an `Output`, because that enum cannot grow.
         let output = match Effect::from(output) {
             Effect::Output(output) => output,
@@ -220,7 +222,7 @@ impl World {
             _ => return,
         };
 
-        let from = ActorId::Member(actor);
+        let from = ActorId::from(actor);
         match output {
             Output::Peer { to, bytes, label } if self.manual.is_some() => {
                 self.hold_message(time, actor, to, bytes, label)

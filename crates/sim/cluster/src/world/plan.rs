@@ -12,7 +12,7 @@ use crate::messages::input_call_id;
 use crate::network::Delivery;
 use crate::queue::Event;
 use crate::slot::Process;
-use crate::{ActorId, HostCall, HostInput, Micros};
+use crate::{ActorId, HostCall, HostInput, MemberIndex, Micros};
 
 impl World {
     /// Builds the next window, no wider than `width_us` or the lookahead and up to `limit`
@@ -91,7 +91,7 @@ impl World {
                 Some(ActorId::Member(to)) => {
                     let mut items = Vec::with_capacity(events.len());
                     for event in events {
-                        items.extend(self.input_for_event(time, to, event));
+                        items.extend(self.input_for_event(time, MemberIndex(to), event));
                     }
                     if !items.is_empty() {
                         members.entry(to).or_default().push(Turn { time, items });
@@ -136,18 +136,18 @@ impl World {
     }
 
     /// The input that an event gives a member, if any. A tick also schedules the next one.
-    fn input_for_event(&mut self, time: Micros, to: u16, event: Event) -> Option<Input> {
+    fn input_for_event(&mut self, time: Micros, to: MemberIndex, event: Event) -> Option<Input> {
         match event {
             Event::Member { incarnation, from, input } => {
                 self.filter_deliverable(time, to, incarnation, from, input)
             }
             Event::Tick { incarnation } => {
-                let slot = &self.members[usize::from(to)];
+                let slot = &self.members[to];
                 let runs = slot.process == Process::Running && self.manual.is_none();
                 if slot.incarnation != incarnation {
                     return None;
                 }
-                let actor = Some(ActorId::Member(to));
+                let actor = Some(ActorId::from(to));
                 self.queue.push(time + TICK_US, actor, Event::Tick { incarnation });
                 runs.then_some(Input::Tick)
             }
@@ -159,12 +159,12 @@ impl World {
     fn filter_deliverable(
         &mut self,
         time: Micros,
-        to: u16,
+        to: MemberIndex,
         incarnation: u32,
         from: Option<ActorId>,
         input: Input,
     ) -> Option<Input> {
-        let slot = &mut self.members[usize::from(to)];
+        let slot = &mut self.members[to];
         let alive = slot.incarnation == incarnation && slot.process.is_alive();
         if !alive {
             self.reject_input(time, input);
@@ -173,17 +173,17 @@ impl World {
 
         // A partition also catches the messages that were already on their way.
         if let Some(from) = from
-            && self.network.is_cut(from, ActorId::Member(to))
+            && self.network.is_cut(from, ActorId::from(to))
         {
             // Raft messages are lost, but a client connection keeps its data.
             if matches!(from, ActorId::Host(_)) {
                 let event = Event::Member { incarnation, from: Some(from), input };
-                self.hold_in_flight(from, ActorId::Member(to), event);
+                self.hold_in_flight(from, ActorId::from(to), event);
             }
             return None;
         }
 
-        let target = ActorId::Member(to);
+        let target = ActorId::from(to);
         // A call's new data must not overtake what a process that has just resumed has yet to read.
         let is_behind_backlog = time <= slot.backlog_read_us
             && input_call_id(&input).is_some_and(|call| slot.backlog_calls.contains(&call));

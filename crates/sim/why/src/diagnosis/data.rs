@@ -263,9 +263,7 @@ fn explain_empty_start(server: Program<'_>) -> Option<Finding> {
 
     // With its old flags it gets its old IDs, and the leader may then send it everything.
     let had_ids = first.last_working().is_some_and(|it| it.run.served_as == first.run.served_as);
-    let peers = server
-        .member()
-        .map_or(0, |at| server.machine.all.facts.members[usize::from(at)].peers.len());
+    let peers = server.member().map_or(0, |at| server.machine.all.facts.members[at].peers.len());
     (!had_ids || peers <= first.values("initial-cluster").count()).then_some(())?;
 
     // A first start is always empty. It is a fault only after a working run or a restore.
@@ -354,9 +352,7 @@ fn with_revision_check(finding: Finding) -> Finding {
 
 /// One member of several must not get other data than the rest.
 fn use_restore(server: Program<'_>, machine: Machine<'_>, path: &str) -> Option<Fix> {
-    let is_alone = server
-        .member()
-        .is_some_and(|at| machine.all.facts.members[usize::from(at)].peers.len() == 1);
+    let is_alone = server.member().is_some_and(|at| machine.all.facts.members[at].peers.len() == 1);
     let is_copy =
         |it: &Program<'_>| data_dir(*it).map(|it| it.data) == machine.file(path).map(|it| it.data);
     let is_alone = is_alone

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use timeline::facts::WriteKind;
+use timeline::facts::{MemberIndex, WriteKind};
 
 use super::data::{self, Origin};
 use super::joins::{initial_cluster, is_loopback, own_entry, rejoin};
@@ -14,21 +14,27 @@ use super::{Finding, Machines, Program, code};
 use crate::{LinkState, fill};
 
 /// Two members that should work together have different cluster IDs.
-pub(super) fn explain_mismatch(all: &Machines<'_>, one: u16, other: u16) -> Option<Finding> {
+pub(super) fn explain_mismatch(
+    all: &Machines<'_>,
+    one: MemberIndex,
+    other: MemberIndex,
+) -> Option<Finding> {
     // The stranger is the one with fewer companions, or else the one that began later.
-    let companions = |at: u16| {
+    let companions = |at: MemberIndex| {
         running_members(all)
             .filter(|it| member(all, *it).1.cluster_id == member(all, at).1.cluster_id)
             .count()
     };
-    let began_us =
-        |at: u16| all.member_program(at).map_or(0, |it| data::origin(it).first.run.began_us);
-    let is_edited = |at: u16| {
+    let began_us = |at: MemberIndex| {
+        all.member_program(at).map_or(0, |it| data::origin(it).first.run.began_us)
+    };
+    let is_edited = |at: MemberIndex| {
         all.member_program(at).is_some_and(|it| {
             ["initial-cluster", "initial-cluster-token"].iter().any(|name| it.has_changed(name))
         })
     };
-    let is_current = |at: u16| all.member_program(at).is_none_or(|it| outdated_flag(it).is_none());
+    let is_current =
+        |at: MemberIndex| all.member_program(at).is_none_or(|it| outdated_flag(it).is_none());
     let [stranger, known] = match [one, other].map(|at| {
         (companions(at).max(1), is_current(at), !is_edited(at), std::cmp::Reverse(began_us(at)))
     }) {
@@ -46,8 +52,9 @@ pub(super) fn explain_mismatch(all: &Machines<'_>, one: u16, other: u16) -> Opti
         &[&member(all, stranger).0.name, &ids[0], &member(all, known).0.name, &ids[1]],
     );
     let mut finding = Finding::new(&member(all, stranger).0.name, LinkState::OtherCluster, text);
-    let dials =
-        |from: u16, to: u16| member(all, from).0.peers.iter().any(|it| it.listener == Some(to));
+    let dials = |from: MemberIndex, to: MemberIndex| {
+        member(all, from).0.peers.iter().any(|it| it.listener == Some(to))
+    };
     if dials(stranger, known) || dials(known, stranger) {
         finding.error = "cluster ID mismatch".into();
     }
@@ -100,7 +107,7 @@ fn outdated_flag(server: Program<'_>) -> Option<&'static str> {
 }
 
 /// Tells where a server's cluster ID came from, given a member of the cluster that it should be in.
-fn tell_origin(server: Program<'_>, known: u16, finding: &mut Finding) {
+fn tell_origin(server: Program<'_>, known: MemberIndex, finding: &mut Finding) {
     let all = server.machine.all;
     let Origin { first, restore } = data::origin(server);
     let other = all.member_program(known).map(data::origin);
@@ -247,15 +254,15 @@ pub(super) fn explain_loopback_peer(server: Program<'_>) -> Option<Finding> {
 }
 
 /// A member is in a cluster without the members that it is meant to be with.
-pub(crate) fn explain_split(all: &Machines<'_>, at: u16) -> Vec<Finding> {
+pub(crate) fn explain_split(all: &Machines<'_>, at: MemberIndex) -> Vec<Finding> {
     let Some(server) = all.member_program(at).filter(|it| it.is_running()) else {
         return Vec::new();
     };
     let (known, state) = member(all, at);
     let is_expecting =
-        |other: &u16| member(all, *other).0.peers.iter().any(|it| it.listener == Some(at));
+        |other: &MemberIndex| member(all, *other).0.peers.iter().any(|it| it.listener == Some(at));
     let named = initial_cluster(server).into_iter().filter_map(|it| member_at(server, it.1));
-    let is_stranger = |other: &u16| {
+    let is_stranger = |other: &MemberIndex| {
         *other != at
             && !known.peers.iter().any(|it| {
                 it.listener == Some(*other) && member(all, *other).1.cluster_id == state.cluster_id
@@ -265,7 +272,7 @@ pub(crate) fn explain_split(all: &Machines<'_>, at: u16) -> Vec<Finding> {
         let first = data::origin(it).first;
         Some(first.earlier().find_map(|it| it.run.served_as)?.1)
     };
-    let is_former_peer = |other: &u16| {
+    let is_former_peer = |other: &MemberIndex| {
         let theirs = all.member_program(*other).filter(|it| data::origin(*it).restore.is_some());
         known.peers.len() == 1
             && former_id(server).is_some()
@@ -278,7 +285,7 @@ pub(crate) fn explain_split(all: &Machines<'_>, at: u16) -> Vec<Finding> {
         return Vec::new();
     };
     // Members that each began alone have the same fault, and none of them is the odd one out.
-    let is_alone = |it: &u16| member(all, *it).0.peers.len() == 1;
+    let is_alone = |it: &MemberIndex| member(all, *it).0.peers.len() == 1;
     let loners = running_members(all).filter(is_alone).filter_map(|it| all.member_program(it));
     let outdated = Vec::from_iter(
         loners.filter(|it| outdated_flag(*it).is_some()).flat_map(explain_stored_list),

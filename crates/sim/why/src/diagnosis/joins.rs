@@ -7,7 +7,7 @@ use super::routes::{self, Url};
 use super::starts::failed;
 use super::{ETCD, Finding, Fix, Program, code};
 use crate::fill;
-use timeline::facts::{Member, Peer};
+use timeline::facts::{Member, MemberIndex, Peer};
 
 /// The pairs of `--initial-cluster`.
 pub(super) fn initial_cluster(server: Program<'_>) -> Vec<(&str, &str)> {
@@ -33,21 +33,20 @@ pub(super) fn own_entry<'m>(server: Program<'_>, cluster: &'m Member) -> Option<
 }
 
 /// Makes a server a new member of a running cluster, in place of the one that it was.
-pub(super) fn rejoin(server: Program<'_>, member: u16) -> Option<Fix> {
+pub(super) fn rejoin(server: Program<'_>, member: MemberIndex) -> Option<Fix> {
     let machine = server.machine;
     let facts = machine.all.facts;
-    let cluster = &facts.members[usize::from(member)];
+    let cluster = &facts.members[member];
     let name = server.value("name");
     let url = server.value("initial-advertise-peer-urls");
     let entry = own_entry(server, cluster)
         .or(cluster.peers.iter().find(|it| it.name == name || !it.has_joined));
     let others = Vec::from_iter(cluster.peers.iter().filter(|it| Some(*it) != entry));
 
-    let is_up =
-        |it: &Peer| it.listener.is_some_and(|at| facts.now.members[usize::from(at)].id == it.id);
+    let is_up = |it: &Peer| it.listener.is_some_and(|at| facts.now.members[at].id == it.id);
     // With another member down, etcd refuses the change, or the change could cost the quorum.
-    let has_leader = facts.now.members[usize::from(member)].leader != 0
-        && others.len() > cluster.peers.len() / 2;
+    let has_leader =
+        facts.now.members[member].leader != 0 && others.len() > cluster.peers.len() / 2;
     let is_added = entry.is_some_and(|it| !it.has_joined && own_entry(server, cluster).is_some());
     (others.iter().all(|it| it.has_joined)
         && (is_added || has_leader && others.iter().all(|it| is_up(it))))
@@ -138,7 +137,7 @@ pub(super) fn explain_bootstrap(server: Program<'_>) -> Vec<Finding> {
     let Some(member) = peers::cluster_of(server) else {
         return if joins { explain_no_answer(server) } else { Vec::new() };
     };
-    let cluster = &all.facts.members[usize::from(member)];
+    let cluster = &all.facts.members[member];
     let entry = own_entry(server, cluster);
     let name = server.value("name");
     let url = server.value("initial-advertise-peer-urls");
@@ -345,7 +344,7 @@ fn explain_no_answer(server: Program<'_>) -> Vec<Finding> {
         others.filter_map(|it| Url::parse(it.1)?.target(server.machine)?.machine.service(ETCD));
     let servers = Vec::from_iter(servers.filter(|it| it.machine.index != server.machine.index));
     let has_served = |it: &Program<'_>| it.run.served_as.is_some() || it.last_working().is_some();
-    if let Some(member) = (0..)
+    if let Some(member) = MemberIndex::all()
         .zip(&all.facts.now.members)
         .find(|it| it.1.leader != 0 && it.1.process.is_alive())
         .map(|it| it.0)
@@ -365,7 +364,7 @@ fn explain_no_answer(server: Program<'_>) -> Vec<Finding> {
     vec![finding]
 }
 
-fn explain_version(server: Program<'_>, member: u16) -> Vec<Finding> {
+fn explain_version(server: Program<'_>, member: MemberIndex) -> Vec<Finding> {
     let other = server.machine.all.member_program(member).map_or("", |it| it.value("version"));
     let minor = |version: &str| version.split('.').nth(1).and_then(|it| it.parse::<u32>().ok());
     let own = server.value("version");

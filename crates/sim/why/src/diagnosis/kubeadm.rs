@@ -2,7 +2,7 @@
 //!
 //! It offers no repair: kubeadm leaves files behind, so the same command would fail again.
 
-use timeline::facts::{Port, WriteFact, WriteKind};
+use timeline::facts::{MemberIndex, Port, WriteFact, WriteKind};
 
 use super::files::{file_name, parent};
 use super::program::{KUBELET, Starter};
@@ -218,7 +218,8 @@ fn explain_components(kubeadm: Program<'_>, error: &str) -> Vec<Finding> {
         let servers = all.runs().filter(|it| it.name == ETCD && it.is_running());
         findings.extend(servers.filter_map(super::tls::explain_advertised_hosts));
     }
-    let running = (0..).zip(&all.facts.now.members).filter(|it| it.1.process.is_alive());
+    let running =
+        MemberIndex::all().zip(&all.facts.now.members).filter(|it| it.1.process.is_alive());
     let member = running.max_by_key(|it| it.1.leader == it.1.id).map(|it| it.0);
     if let Some(member) = member.filter(|_| findings.is_empty()) {
         if error.contains("etcd") {
@@ -253,7 +254,7 @@ fn explain_stale_member(kubeadm: Program<'_>) -> Option<Finding> {
     let leader = crate::election::current_leader(facts)?;
     ["tocommit", "already been bootstrapped"].iter().find(|it| etcd.run.error().contains(**it))?;
     let is_here = |url: &String| url.contains(&format!("/{}:", machine.address));
-    let mut peers = facts.members[usize::from(leader)].peers.iter();
+    let mut peers = facts.members[leader].peers.iter();
     let peer = peers.find(|it| it.has_joined && it.urls.iter().any(is_here))?;
     let is_addition =
         |it: &WriteFact| matches!(it.write.kind, WriteKind::MemberAdd { id, .. } if id == peer.id);
@@ -273,7 +274,7 @@ fn explain_stale_member(kubeadm: Program<'_>) -> Option<Finding> {
 fn explain_learner(kubeadm: Program<'_>) -> Option<Finding> {
     let all = kubeadm.machine.all;
     let leader = crate::election::current_leader(all.facts)?;
-    let learner = all.facts.members[usize::from(leader)].peers.iter().find(|it| it.is_learner)?;
+    let learner = all.facts.members[leader].peers.iter().find(|it| it.is_learner)?;
     let text = fill(
         "kubeadm adds a member as a learner, and etcd allows only one. Its list still has the learner at {0}, as a failed join leaves it. Run `etcdctl member remove {1}`, `kubeadm reset` on {2}, and join again",
         &[&code(&learner.urls.join(",")), &format!("{:x}", learner.id), &kubeadm.machine.name()],

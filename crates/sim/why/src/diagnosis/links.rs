@@ -1,7 +1,7 @@
 //! Explains why a member did not reach its peers during a start that has ended. The members need not be
 //! running: this uses the faults that the world recorded then, and the settings of the last runs.
 
-use timeline::facts::FaultKind;
+use timeline::facts::{FaultKind, MemberIndex};
 
 use super::joins::initial_cluster;
 use super::routes::{self, PEER_URLS, Url};
@@ -193,7 +193,7 @@ pub(crate) fn explain_warnings(server: Program<'_>) -> Vec<Finding> {
 }
 
 /// A member that has its quorum still logs each peer that it does not reach.
-pub(crate) fn explain_absent_peers(server: Program<'_>, member: u16) -> Vec<Finding> {
+pub(crate) fn explain_absent_peers(server: Program<'_>, member: MemberIndex) -> Vec<Finding> {
     let all = server.machine.all;
     let (known, state) = peers::member(all, member);
     let others = known.peers.iter().filter(|it| it.id != state.id && state.leader != 0);

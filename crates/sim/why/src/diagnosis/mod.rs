@@ -34,7 +34,7 @@ use std::cell::Cell;
 use std::ops::Deref;
 
 use primitives::Micros;
-use timeline::facts::{Facts, HostId, TypedLine};
+use timeline::facts::{Facts, HostId, MemberIndex, TypedLine};
 
 pub(crate) use finding::{Finding, Fix};
 pub(crate) use program::{API_SERVER, ETCD, KUBELET, Program};
@@ -126,7 +126,7 @@ impl<'f> Machines<'f> {
     }
 
     /// The program behind a member. `None` for one that the lab runs itself.
-    pub(crate) fn member_program(&self, member: u16) -> Option<Program<'_>> {
+    pub(crate) fn member_program(&self, member: MemberIndex) -> Option<Program<'_>> {
         let known = self.facts.members.get(usize::from(member))?;
         let machine = self.get(known.machine);
         let own = machine.runs().filter(|it| it.name == ETCD && it.member() == Some(member));

@@ -1,7 +1,7 @@
 //! Explains why members do not work together: one is down, is not where the others look for it,
 //! or fails their TLS checks.
 
-use timeline::facts::{FaultKind, Member, MemberState, Peer, WriteKind};
+use timeline::facts::{FaultKind, Member, MemberIndex, MemberState, Peer, WriteKind};
 
 use super::data::{self, Origin};
 use super::identity::explain_mismatch;
@@ -15,16 +15,21 @@ use crate::inspection::{Author, FailureKind};
 use crate::model::{Model, SLOW_DISK_US};
 use crate::{LinkState, ProcessState, fill};
 
-pub(super) fn member<'m>(all: &'m Machines<'_>, at: u16) -> (&'m Member, &'m MemberState) {
-    (&all.facts.members[usize::from(at)], &all.facts.now.members[usize::from(at)])
+pub(super) fn member<'m>(all: &'m Machines<'_>, at: MemberIndex) -> (&'m Member, &'m MemberState) {
+    (&all.facts.members[at], &all.facts.now.members[at])
 }
 
-pub(super) fn running_members<'m>(all: &'m Machines<'_>) -> impl Iterator<Item = u16> + use<'m> {
-    (0..).zip(&all.facts.now.members).filter(|it| it.1.process.is_alive()).map(|it| it.0)
+pub(super) fn running_members<'m>(
+    all: &'m Machines<'_>,
+) -> impl Iterator<Item = MemberIndex> + use<'m> {
+    MemberIndex::all()
+        .zip(&all.facts.now.members)
+        .filter(|it| it.1.process.is_alive())
+        .map(|it| it.0)
 }
 
 /// The running member at a peer URL, as a server's machine resolves it.
-pub(super) fn member_at(server: Program<'_>, url: &str) -> Option<u16> {
+pub(super) fn member_at(server: Program<'_>, url: &str) -> Option<MemberIndex> {
     let all = server.machine.all;
     let target = Url::parse(url)?.target(server.machine)?;
     let listener =
@@ -40,7 +45,7 @@ pub(super) fn member_at(server: Program<'_>, url: &str) -> Option<u16> {
 
 /// A running member of the cluster that a server's `--initial-cluster` points to, preferably one with
 /// a leader.
-pub(super) fn cluster_of(server: Program<'_>) -> Option<u16> {
+pub(super) fn cluster_of(server: Program<'_>) -> Option<MemberIndex> {
     let all = server.machine.all;
     let own =
         server.member().filter(|_| server.is_running()).map(|at| member(all, at).1.cluster_id);
@@ -59,7 +64,7 @@ pub(super) fn api_choice(server: Program<'_>) -> &'static str {
 }
 
 /// An etcdctl command for a member, with the certificates that it accepts.
-pub(super) fn ask_cluster(all: &Machines<'_>, at: u16, command: &str) -> Option<Fix> {
+pub(super) fn ask_cluster(all: &Machines<'_>, at: MemberIndex, command: &str) -> Option<Fix> {
     let Some(server) = all.member_program(at) else {
         return Some(Fix::at_console(format!("etcdctl {command}")));
     };
@@ -97,7 +102,7 @@ pub(super) fn blame_addition(all: &Machines<'_>, peer: &Peer, finding: &mut Find
 }
 
 /// Why a running member cannot serve requests that need a quorum. Empty if it can.
-pub(crate) fn explain_quorum(all: &Machines<'_>, at: u16) -> Vec<Finding> {
+pub(crate) fn explain_quorum(all: &Machines<'_>, at: MemberIndex) -> Vec<Finding> {
     let (known, state) = member(all, at);
     let model = Model::at_present(all.facts, at, SLOW_DISK_US);
     let blamed = model.blame(&|it| !it.can_serve(at));
@@ -151,7 +156,7 @@ pub(crate) fn explain_quorum(all: &Machines<'_>, at: u16) -> Vec<Finding> {
 }
 
 /// What is wrong with the other voters in a member's list.
-pub(crate) fn explain_peers(all: &Machines<'_>, at: u16) -> Vec<Finding> {
+pub(crate) fn explain_peers(all: &Machines<'_>, at: MemberIndex) -> Vec<Finding> {
     let (known, state) = member(all, at);
     let others = known.peers.iter().filter(|it| it.id != state.id && !it.is_learner);
     let ignored = all.member_program(at).and_then(|server| explain_ignored_list(server, known));
@@ -350,7 +355,7 @@ pub(crate) fn describe_releases(all: &Machines<'_>) -> crate::Sentence {
 }
 
 /// Why a member does not reach one entry of its list.
-pub(crate) fn explain_peer(all: &Machines<'_>, at: u16, peer: &Peer) -> Vec<Finding> {
+pub(crate) fn explain_peer(all: &Machines<'_>, at: MemberIndex, peer: &Peer) -> Vec<Finding> {
     let (known, state) = member(all, at);
     let from = all.get(known.machine);
     let Some(url) = peer.urls.first().and_then(|it| Url::parse(it)) else { return Vec::new() };
@@ -390,7 +395,7 @@ pub(crate) fn explain_peer(all: &Machines<'_>, at: u16, peer: &Peer) -> Vec<Find
 /// An entry in the list of the member `at`, at whose URL nothing listens.
 struct Entry<'m> {
     all: &'m Machines<'m>,
-    at: u16,
+    at: MemberIndex,
     peer: &'m Peer,
     url: Url<'m>,
 }
@@ -538,7 +543,7 @@ pub(crate) fn explain_certificates(server: Program<'_>) -> Vec<Finding> {
 }
 
 /// The faults of the handshakes between a server and a member, in both directions.
-pub(crate) fn explain_peer_tls(server: Program<'_>, other: u16) -> Vec<Finding> {
+pub(crate) fn explain_peer_tls(server: Program<'_>, other: MemberIndex) -> Vec<Finding> {
     let Some(other) = server.machine.all.member_program(other) else { return Vec::new() };
     let mut findings: Vec<Finding> = Vec::new();
     for (dialer, listener) in [(server, other), (other, server)] {
@@ -549,11 +554,9 @@ pub(crate) fn explain_peer_tls(server: Program<'_>, other: u16) -> Vec<Finding> 
         // The URL in the member list counts, whatever the flags say by now.
         let known = dialer
             .member()
-            .and_then(|at| own_entry(listener, &dialer.machine.all.facts.members[usize::from(at)]));
-        let listed = dialer
-            .member()
-            .into_iter()
-            .flat_map(|at| &dialer.machine.all.facts.members[usize::from(at)].peers);
+            .and_then(|at| own_entry(listener, &dialer.machine.all.facts.members[at]));
+        let listed =
+            dialer.member().into_iter().flat_map(|at| &dialer.machine.all.facts.members[at].peers);
         let id = listener.member().map(|at| member(listener.machine.all, at).1.id);
         let listed = listed
             .filter(|it| {

@@ -3,7 +3,7 @@
 use std::sync::LazyLock;
 
 use primitives::Micros;
-use timeline::facts::TypedLine;
+use timeline::facts::{MemberIndex, TypedLine};
 
 use super::files::{Edit, absolute, file_name, is_within, numbered_lines};
 use super::finding::Restart;
@@ -254,9 +254,9 @@ impl<'m> Program<'m> {
     }
 
     /// The world's member that this etcd is, or was.
-    pub(crate) fn member(self) -> Option<u16> {
+    pub(crate) fn member(self) -> Option<MemberIndex> {
         let dir = &self.run.data_dir.as_ref()?.path;
-        let members = (0..).zip(&self.machine.all.facts.members);
+        let members = MemberIndex::all().zip(&self.machine.all.facts.members);
         members
             .filter(|(_, it)| it.machine == self.machine.index && it.data_dir == *dir)
             .map(|it| it.0)

@@ -4,6 +4,7 @@ use super::data::{blame_restore, origin};
 use super::peers::{member, running_members};
 use super::{Finding, Program, code};
 use crate::{LinkState, fill};
+use timeline::facts::MemberIndex;
 
 /// The members of one cluster were restored from different snapshots. Raft does not notice: a restore
 /// begins a new log, and only the logs are compared.
@@ -11,7 +12,7 @@ pub(crate) fn explain_divergence(server: Program<'_>) -> Option<Finding> {
     let all = server.machine.all;
     let at = server.member()?;
     let own = origin(server).restore?;
-    let is_peer = |other: &u16| {
+    let is_peer = |other: &MemberIndex| {
         member(all, at).0.peers.iter().any(|it| it.listener == Some(*other))
             && member(all, *other).1.cluster_id == member(all, at).1.cluster_id
     };

@@ -1,6 +1,6 @@
 //! Follows a client's URL: to a machine, through the network, to a listener, its process and its TLS.
 
-use timeline::facts::{Connection, Port};
+use timeline::facts::{Connection, MemberIndex, Port};
 
 use super::endpoint::Route;
 use super::tls;
@@ -164,9 +164,9 @@ impl<'m> Target<'m> {
     }
 
     /// The member at this port that the lab runs itself, without a process.
-    fn own_member(&self) -> Option<u16> {
+    fn own_member(&self) -> Option<MemberIndex> {
         let all = self.machine.all;
-        let members = (0..)
+        let members = MemberIndex::all()
             .zip(&all.facts.members)
             .filter(|it| (it.1.machine, it.1.client_port) == (self.machine.index, self.port));
         members.map(|it| it.0).find(|at| all.member_program(*at).is_none())
@@ -205,7 +205,7 @@ pub(super) fn urls<'m>(client: Program<'m>, flags: &ClientFlags) -> Vec<&'m str>
 pub(crate) fn reached_members<'m>(
     client: Program<'m>,
     flags: &ClientFlags,
-) -> impl Iterator<Item = u16> + use<'m> {
+) -> impl Iterator<Item = MemberIndex> + use<'m> {
     urls(client, flags).into_iter().filter_map(move |it| {
         let target = Url::parse(it)?.target(client.machine)?;
         let listener = target.listener().filter(|it| it.setting != PEER_URLS);

@@ -357,7 +357,7 @@ fn offer_start(server: Program<'_>, finding: &mut Finding) {
     let is_moved = explain_pending_edit(server).is_some();
     let is_removed =
         server.run.served_as.zip(peers::cluster_of(server)).is_some_and(|((id, _), at)| {
-            machine.all.facts.members[usize::from(at)].peers.iter().all(|it| it.id != id)
+            machine.all.facts.members[at].peers.iter().all(|it| it.id != id)
         });
     if let Some(dir) = lost.filter(|_| !is_moved) {
         finding.notes.push(fill("Its data is no longer in `{0}`", &[&code(dir)]));
@@ -436,7 +436,7 @@ fn explain_signal(server: Program<'_>) -> Option<Finding> {
         return Some(finding);
     }
 
-    let known = &server.machine.all.facts.members[usize::from(own)];
+    let known = &server.machine.all.facts.members[own];
     let name = &known.name;
     let mut finding = down(server, fill("So {0} is not running", &[name]));
     offer_start(server, &mut finding);

@@ -433,7 +433,7 @@ pub(super) fn explain_removed(server: Program<'_>) -> Option<Finding> {
     );
     let mut finding = failed(server, text);
     let facts = server.machine.all.facts;
-    let id = server.member().map(|at| facts.now.members[usize::from(at)].id);
+    let id = server.member().map(|at| facts.now.members[at].id);
     let removal = facts.writes.iter().rfind(|it| {
         Some(it.write.kind.clone()) == id.map(|id| timeline::facts::WriteKind::MemberRemove { id })
     });

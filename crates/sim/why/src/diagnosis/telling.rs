@@ -1,6 +1,6 @@
 //! Adds findings to an explanation, and asks the machines about the world's faults.
 
-use timeline::facts::{Fault, FaultKind, HostId};
+use timeline::facts::{Fault, FaultKind, HostId, MemberIndex};
 
 use super::{Finding, Fix, Machines, Program, code, peers, services};
 use crate::draft::Draft;
@@ -129,9 +129,9 @@ impl Machines<'_> {
                 findings.into_iter().flatten().map(|it| it.with_tls_error(error)).collect()
             }
             FaultKind::Unstarted { id, .. } => {
-                let members = (0..)
+                let members = MemberIndex::all()
                     .zip(&self.facts.members)
-                    .filter(|it| self.facts.now.members[usize::from(it.0)].process.is_alive());
+                    .filter(|it| self.facts.now.members[it.0].process.is_alive());
                 let mut entries = members
                     .filter_map(|(at, it)| Some((at, it.peers.iter().find(|it| it.id == id)?)));
                 entries
@@ -155,8 +155,8 @@ impl Machines<'_> {
 
     /// The command that ends a fault. The outer `None` means that none is needed.
     fn undo(&self, fault: &Fault) -> Option<Option<Fix>> {
-        let lab = |verb: &str, member: u16, rest: &str| {
-            let name = &self.facts.members[usize::from(member)].name;
+        let lab = |verb: &str, member: MemberIndex, rest: &str| {
+            let name = &self.facts.members[member].name;
             Some(Fix::at_console(format!("lab {verb} {name}{rest}")).and(Fix::wait()))
         };
         Some(match fault.kind {

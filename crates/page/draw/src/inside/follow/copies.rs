@@ -1,7 +1,7 @@
 //! The copies of one entry on the disks of all members, from which its commit follows.
 
 use frame::Micros;
-use timeline::facts::{EntryCopy, Facts, FaultKind, MemberState};
+use timeline::facts::{EntryCopy, Facts, FaultKind, MemberIndex, MemberState};
 
 use crate::Language;
 use crate::inside::{Panel, Row, Tone};
@@ -28,7 +28,7 @@ struct Holder {
 impl Copies {
     /// `leader` has the member list.
     pub(super) fn new(facts: &Facts, own: &EntryCopy, leader: &MemberState) -> Copies {
-        let holder = |at: u16| {
+        let holder = |at: MemberIndex| {
             let is_own =
                 |it: &&EntryCopy| (it.member, it.index, it.term) == (at, own.index, own.term);
             let copy = facts.copies.iter().rfind(is_own).filter(|it| it.appended_us > 0);
@@ -41,14 +41,14 @@ impl Copies {
             let lost_us =
                 ends.map(|it| it.state.time_us).find(|us| (appended_us..synced_us).contains(us));
             Holder {
-                name: facts.members[usize::from(at)].name.clone(),
-                is_voter: leader.voters >> at & 1 == 1,
+                name: facts.members[at].name.clone(),
+                is_voter: at.is_in(leader.voters),
                 appended_us,
                 synced_us,
                 lost_us: lost_us.unwrap_or(Micros::MAX),
             }
         };
-        let listed = (0..64).filter(|at| (leader.voters | leader.learners) >> at & 1 == 1);
+        let listed = MemberIndex::in_mask(leader.voters | leader.learners);
         Copies {
             index: own.index,
             voters: leader.voters.count_ones() as usize + usize::from(leader.unstarted_voters),

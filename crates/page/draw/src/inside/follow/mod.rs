@@ -14,8 +14,8 @@ use std::fmt::Display;
 use frame::Micros;
 use mvcc_report::inside::{Memory, Query};
 use timeline::facts::{
-    Answer, Call, EntryCopy, ErrorKind, Facts, FaultKind, RaftEvent, Request, Run, SnapshotFact,
-    WriteFact, WriteOrigin,
+    Answer, Call, EntryCopy, ErrorKind, Facts, FaultKind, MemberIndex, RaftEvent, Request, Run,
+    SnapshotFact, WriteFact, WriteOrigin,
 };
 
 use super::{Caption, Focus, Part, PowerCut, Report, key_text, pair_text};
@@ -35,7 +35,7 @@ const CATCH_UP_AFTER_START_US: Micros = 500_000;
 pub struct Subject {
     pub label: String,
     pub time_us: Micros,
-    member: u16,
+    member: MemberIndex,
     /// The etcdctl behind it, without its other calls.
     run: Option<Run>,
     kind: Kind,
@@ -75,7 +75,7 @@ pub struct Step {
 
 /// The latest subjects of a member, the newest first.
 pub fn subjects(facts: &Facts, name: &str, language: &Language) -> Vec<Subject> {
-    let Some(member) = facts.members.iter().position(|it| it.name == name).map(|at| at as u16)
+    let Some(member) = facts.members.iter().position(|it| it.name == name).map(MemberIndex::at)
     else {
         return Vec::new();
     };
@@ -86,7 +86,7 @@ pub fn subjects(facts: &Facts, name: &str, language: &Language) -> Vec<Subject> 
         all.extend(run.calls.iter().rev().find_map(subject).filter(|_| all.len() < SUBJECTS_MAX));
     }
     for write in facts.writes.iter().filter(|it| it.origin == WriteOrigin::Expiry) {
-        let term = write.state.members[usize::from(write.leader)].term_at(write.write.index);
+        let term = write.state.members[write.leader].term_at(write.write.index);
         all.extend(
             copies().rfind(|it| (it.index, Some(it.term)) == (write.write.index, term)).map(
                 |copy| Subject {
@@ -97,12 +97,8 @@ pub fn subjects(facts: &Facts, name: &str, language: &Language) -> Vec<Subject> 
                     kind: Kind::Entry {
                         copy: *copy,
                         write: Some(write.clone().into()),
-                        leader: facts.members[usize::from(write.leader)].name.clone(),
-                        copies: Copies::new(
-                            facts,
-                            copy,
-                            &write.state.members[usize::from(write.leader)],
-                        ),
+                        leader: facts.members[write.leader].name.clone(),
+                        copies: Copies::new(facts, copy, &write.state.members[write.leader]),
                     },
                 },
             ),
@@ -155,7 +151,7 @@ pub fn has_just_started(facts: &Facts, newest: Option<&Subject>) -> bool {
     })
 }
 
-fn call_subject(facts: &Facts, member: u16, run: &Run, call: &Call) -> Option<Subject> {
+fn call_subject(facts: &Facts, member: MemberIndex, run: &Run, call: &Call) -> Option<Subject> {
     let verb = &run.client.verb;
     let mut label = match &call.request {
         Request::Range { key, is_one_key: false, .. }

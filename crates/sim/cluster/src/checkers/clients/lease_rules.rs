@@ -29,7 +29,7 @@ use proto::method;
 
 use super::linearizable::is_undecided;
 use super::{Call, CheckedCounts, Property, PropertyEvent};
-use crate::{HostCall, Micros};
+use crate::{HostCall, MemberIndex, Micros};
 
 /// The minimum lease TTL.
 const TTL_S_MIN: i64 = 2;
@@ -94,9 +94,9 @@ pub(super) struct LeaseRules {
     renewals: BTreeMap<HostCall, VecDeque<Question>>,
     queries: BTreeMap<u64, Question>,
     /// Members that consider themselves leader.
-    leaders: BTreeSet<u16>,
+    leaders: BTreeSet<MemberIndex>,
     /// The member that was elected last. Any other in `leaders` is deposed.
-    last_elected: u16,
+    last_elected: MemberIndex,
     /// When that set last changed, or the cluster last recovered from a stall.
     steady_since_us: Micros,
     applied_us: Micros,
@@ -223,7 +223,7 @@ impl LeaseRules {
         found
     }
 
-    fn record_role(&mut self, now: Micros, member: u16, is_leader: bool) {
+    fn record_role(&mut self, now: Micros, member: MemberIndex, is_leader: bool) {
         if is_leader {
             self.leaders.insert(member);
             self.last_elected = member;

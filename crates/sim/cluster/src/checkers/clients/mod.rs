@@ -38,7 +38,7 @@ use prost::Message;
 use proto::etcdserverpb::InternalRaftRequest;
 use proto::{Profile, Status};
 
-use crate::{HostCall, HostId, Micros};
+use crate::{HostCall, HostId, MemberIndex, Micros};
 use linearizable::Linearizable;
 
 /// Counts of the items checked.
@@ -101,12 +101,12 @@ pub(crate) enum BoundaryEvent<'a> {
     },
     /// A trace from a member.
     Traced {
-        member: u16,
+        member: MemberIndex,
         trace: &'a Trace,
     },
     /// A member's process ended.
     Ended {
-        member: u16,
+        member: MemberIndex,
     },
     Finish,
 }
@@ -156,11 +156,11 @@ pub(crate) enum PropertyEvent<'a> {
     Applied(&'a InternalRaftRequest),
 
     Role {
-        member: u16,
+        member: MemberIndex,
         role: Role,
     },
     Ended {
-        member: u16,
+        member: MemberIndex,
     },
     Finish,
 }

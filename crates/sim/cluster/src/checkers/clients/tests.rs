@@ -10,6 +10,7 @@ use proto::mvccpb::{Event, KeyValue};
 use proto::{error, method};
 
 use super::*;
+use crate::MemberIndex;
 
 /// The client checkers with a test clock and one host.
 struct Fixture {
@@ -72,7 +73,7 @@ impl Fixture {
         self.index += 1;
         let entries = vec![AppliedEntry { data: encode_message(&request), refused: false }];
         let trace = Trace::Entries { first_index: self.index, entries };
-        self.observe(&BoundaryEvent::Traced { member: 0, trace: &trace });
+        self.observe(&BoundaryEvent::Traced { member: MemberIndex(0), trace: &trace });
     }
 
     /// A correct put: requested, applied, and answered with its revision.
@@ -375,7 +376,7 @@ fn a_deposed_leader_may_report_a_revoked_lease_even_after_its_successor_stepped_
         scene.revoke_lease(7);
         for (member, role) in [(0, Role::Leader), (1, Role::Leader), (last, Role::Follower)] {
             let trace = &Trace::Role { role, term: 1, leader: 0 };
-            scene.observe(&BoundaryEvent::Traced { member, trace });
+            scene.observe(&BoundaryEvent::Traced { member: MemberIndex(member), trace });
         }
         let query = proto::etcdserverpb::LeaseTimeToLiveRequest { id: 7, keys: false };
         scene.send_request(2, method::lease::LEASE_TIME_TO_LIVE, &query);

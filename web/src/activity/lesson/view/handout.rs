@@ -2,7 +2,8 @@
 
 use super::prose::{render_blocks, render_inlines};
 use crate::activity::controller::handle::ControllerHandle;
-use crate::activity::lesson::timed::option_order;
+use crate::activity::lesson::comparison::by_hand;
+use crate::activity::lesson::timed::{option_order, shown_solution};
 use crate::browser::language::say;
 use frame::{Lesson, LessonStep, Question};
 use std::rc::Rc;
@@ -44,9 +45,10 @@ fn render_sheet(controller: &ControllerHandle, lesson: &Lesson) -> Html {
         }
     };
     let solution = |(at, step): (usize, &LessonStep)| {
+        let lines = by_hand(&shown_solution(step));
         html! {
             <pre key={at} translate="no">
-                { format!("{}. {}", at + 1, crate::activity::lesson::timed::shown_solution(step).join("\n   ")) }
+                { format!("{}. {}", at + 1, lines.join("\n   ")) }
             </pre>
         }
     };

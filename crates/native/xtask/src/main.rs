@@ -24,7 +24,7 @@ usage: cargo xtask COMMAND
                  one part of the complete run
   test --changed [COMMIT]
                  the checks and tests of the changed crates and their dependants
-  soak [PART]    the long checks, which tests/README.md lists
+  soak [PART]    the long checks; `soak list` names their parts
   soak upstream [--suite NAME] [--pairing server|tools] [--test PATTERN] [--jobs N]
                  a selection of etcd's own test suites: common, e2e, robustness
   gallery [WORD...]

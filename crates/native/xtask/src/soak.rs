@@ -108,21 +108,21 @@ const PARTS: [(&str, &str, PartFn); 23] = [
     ),
 ];
 
-/// Runs the named parts, or all of them.
+/// Runs the named parts, or all of them. `list` prints them.
 ///
 /// # Errors
 /// The first part that fails, or an unknown name.
 pub fn soak(workspace: &Workspace, names: &[&str]) -> Result<()> {
     let start = std::time::Instant::now();
-    for name in names {
-        if !PARTS.iter().any(|(known, ..)| known == name) {
-            let known: Vec<_> = PARTS
-                .iter()
-                .map(|(name, description, _)| format!("  {name:<16} {description}"))
-                .collect();
-            bail!("unknown part: {name}; there are\n{}", known.join("\n"));
-        }
+    let list = PARTS.map(|(name, description, _)| format!("  {name:<16} {description}")).join("\n");
+    if names == ["list"] {
+        println!("{list}");
+        return Ok(());
     }
+    if let Some(name) = names.iter().find(|name| !PARTS.iter().any(|(known, ..)| known == *name)) {
+        bail!("unknown part: {name}; there are\n{list}");
+    }
+
     for (name, description, part) in PARTS {
         if names.is_empty() || names.contains(&name) {
             run_step(&format!("{name}: {description}"), || part(workspace))?;

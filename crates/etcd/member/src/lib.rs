@@ -6,9 +6,12 @@
 //!
 //! It has three layers, which interact only through their interfaces:
 //!
-//! - `consensus`: raft, the log and its files. Proposals in, committed entries out.
-//! - `state`: the state machine of keys, leases, users, alarms and members. A function of the log.
-//! - `services`: KV, Watch, Lease, Auth, Cluster, Maintenance, Lock, Election, HTTP and API v2.
+//! - `consensus`: raft, the log and its files. Proposals in, committed entries out. It does not know
+//!   what an entry means.
+//! - `state`: the state machine of keys, leases, users, alarms and members. A function of the log,
+//!   without peers, clients or randomness.
+//! - `services`: KV, Watch, Lease, Auth, Cluster, Maintenance, Lock, Election, HTTP and API v2. They
+//!   use neither raft-rs nor files, nor each other's state.
 //!
 //! `member` connects the layers, as `etcdserver/server.go` does. `offline` implements the tools
 //! that work on a stopped member's files. The other modules hold types that all layers share.

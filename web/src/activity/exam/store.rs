@@ -2,7 +2,10 @@
 //!
 //! Storage is the only owner of an attempt. Every change reads it first, so that a tab changes only
 //! what its own user did. An exam's first attempt has the key `etcd-lab.exam.ID`, and others add
-//! `.SEED`.
+//! `.SEED`. Of two tabs that diverged in a task, the one with more points wins.
+//!
+//! If `localStorage` is full, the sessions of lessons and drills make room. Failing that, the attempt
+//! goes to `sessionStorage`, and is merged by task once there is room again.
 
 use crate::browser::storage::Stores;
 use crate::browser::stored::write_making_room;

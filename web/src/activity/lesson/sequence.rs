@@ -2,6 +2,10 @@
 //!
 //! One button leads through all of them, and [`Onward`] says what it does now. The verdict waits
 //! until the stage shows the outcome, so that text and picture never disagree.
+//!
+//! In a walkthrough the button drives the player of an explanation or of Inside. The position is then
+//! in the session's state, and the view only reports the steps' titles and draws the current one. On
+//! a phone the verdict is a step of its own.
 
 use super::update::LessonEvent;
 use super::{Phase, Run, timed};

@@ -3,6 +3,23 @@
 //! The suites start whatever is called `etcd`, `etcdctl` and `etcdutl` in one directory. Each
 //! [`Pairing`] fills it with our programs on one side and the real ones on the other, so that two
 //! matching mistakes cannot cancel out.
+//!
+//! `--test` takes a pattern as for `go test -run`, and also reaches tests outside the default
+//! selection. Each test's log stays in `target/xtask/upstream`. A test counts as skipped if all its
+//! subtests are. The run also fails if an excluded test does not exist, or if a suite skips every
+//! test.
+//!
+//! The tests use fixed ports from 20000. Where `unshare` and `ip` work, each gets its own network
+//! namespace, and one runs per core unless `--jobs N` says otherwise. Elsewhere they run one at a
+//! time. Many have deadlines of a few seconds, so use an idle machine. A robustness scenario with
+//! many failed requests can keep the linearizability checker busy until its five-minute limit, with
+//! several gigabytes of memory; such a run is undecided and counts as a failure.
+//!
+//! | Variable | Replaces the build of |
+//! |---|---|
+//! | `ETCD_LAB_PROGRAM` | `etcd-lab` |
+//! | `ETCD_LAB_REAL_ETCD` | etcd 3.7.4: the path of `etcd`, with `etcdctl` and `etcdutl` beside it |
+//! | `ETCD_LAB_SUITES` | A Go module that requires `go.etcd.io/etcd/tests/v3` and contains `common.test`, `e2e.test` and `robustness.test` |
 
 mod exclusions;
 mod go_test;

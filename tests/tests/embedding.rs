@@ -20,9 +20,16 @@ fn open_document(attributes: &str, body: &str) -> Embedding {
     let host = MockHost::start(&dist);
     let html = document(attributes, body).replace("LAB/", &lab_host.url());
     host.site().files = [("index.html".into(), html.into_bytes().into())].into();
+    Embedding { page: load_document(&host), lab_host, _document_host: host }
+}
+
+/// Waits for `embed.js` too, so that a failed download is reported with the browser's log.
+fn load_document(host: &MockHost) -> LabPage {
     let page = LabPage::from_url(&host.url());
     page.goto("");
-    Embedding { page, lab_host, _document_host: host }
+    let has_loaded = "return document.readyState === 'complete' && !!window.etcdlabEmbed";
+    page.wait_until("embed.js", || page.eval(has_loaded) == true);
+    page
 }
 
 fn document(attributes: &str, body: &str) -> String {
@@ -280,8 +287,7 @@ fn a_document_written_against_552d11cd_runs_its_blocks_and_drives_a_frame() {
     let script = with_lab(include_str!("../promises/552d11cd/embedding.js"));
     host.site().files =
         [("index.html".into(), html.into()), ("embedding.js".into(), script.into())].into();
-    let page = LabPage::from_url(&host.url());
-    page.goto("");
+    let page = load_document(&host);
     page.await_promise("checkBlocks()", vec![]);
     page.await_promise("checkFrame()", vec![]);
 }

@@ -6,7 +6,7 @@ use std::ops::{Index, IndexMut};
 use serde::{Deserialize, Serialize};
 
 /// A member's place in the world's list of members, and in every list with an item per member.
-/// Unlike the member's Raft id, it stays the same when the member is wiped and joins again.
+/// It is not the member's Raft id, which is a `u64`.
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
 )]
@@ -22,7 +22,7 @@ impl MemberIndex {
         (0..).map(MemberIndex)
     }
 
-    /// The indexes of a list that has an item per member.
+    /// Every index of a list that has an item per member.
     pub fn of<T>(members: &[T]) -> impl DoubleEndedIterator<Item = MemberIndex> + Clone + use<T> {
         (0..members.len()).map(MemberIndex::at)
     }

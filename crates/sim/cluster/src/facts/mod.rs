@@ -85,6 +85,51 @@ fn push_bounded<T>(list: &mut VecDeque<T>, item: T, length_max: usize) {
     list.push_back(item);
 }
 
+/// A copy of `list` without its first `skipped` items.
+#[cold]
+fn copy_tail<T: Clone>(list: &VecDeque<T>, skipped: usize) -> VecDeque<T> {
+    let mut tail = VecDeque::with_capacity(list.len() - skipped);
+    for item in list.iter().skip(skipped) {
+        tail.push_back(item.clone());
+    }
+    tail
+}
+
+impl Recorder {
+    /// The facts that a replay from `since_us` needs, or all of them for 0.
+    ///
+    /// Older facts are not even copied: the page asks after each command, and its next checkpoint
+    /// stores all memory that was written, including what has been freed again.
+    #[cold]
+    fn facts_since(&self, since_us: Micros, time: Micros) -> Facts {
+        let all = &self.facts;
+        let (old_raft, old_other_writes, writes_complete_us) = match since_us {
+            0 => (0, 0, all.writes_complete_us),
+            _ => (all.raft.len().saturating_sub(RECENT_RAFT_FACTS), all.other_writes.len(), time),
+        };
+        let has_ended = |run: &&Run| run.ended_us.is_some_and(|ended_us| ended_us < since_us);
+        let old_runs = all.runs.iter().take_while(has_ended).count();
+        let old_writes = all.writes.iter().take_while(|it| it.state.time_us < since_us).count();
+
+        // The last state before `since_us` stays, because it still held then.
+        let copy_history = |history: &VecDeque<(Micros, MemberState)>| {
+            copy_tail(history, history.iter().skip(1).take_while(|it| it.0 < since_us).count())
+        };
+        Facts {
+            faults: all.faults.clone(),
+            raft: copy_tail(&all.raft, old_raft),
+            runs: copy_tail(&all.runs, old_runs),
+            writes: copy_tail(&all.writes, old_writes),
+            other_writes: copy_tail(&all.other_writes, old_other_writes),
+            copies: all.copies.clone(),
+            snapshots: all.snapshots.clone(),
+            histories: all.histories.iter().map(copy_history).collect(),
+            writes_complete_us,
+            ..Facts::default()
+        }
+    }
+}
+
 impl World {
     /// The encoded [`Facts`] up to `time`. A replay asks after each command, and needs only the
     /// latest.
@@ -95,27 +140,8 @@ impl World {
         time: Micros,
         inspections: Vec<Vec<u8>>,
     ) -> Vec<u8> {
-        let mut facts = self.recorder.facts.clone();
+        let mut facts = self.recorder.facts_since(since_us, time);
         facts.inspections = inspections;
-        if since_us > 0 {
-            let has_ended = |run: &Run| run.ended_us.is_some_and(|ended_us| ended_us < since_us);
-            while facts.runs.front().is_some_and(has_ended) {
-                facts.runs.pop_front();
-            }
-            while facts.writes.front().is_some_and(|it| it.state.time_us < since_us) {
-                facts.writes.pop_front();
-            }
-            while facts.raft.len() > RECENT_RAFT_FACTS {
-                facts.raft.pop_front();
-            }
-            for history in &mut facts.histories {
-                while history.get(1).is_some_and(|it| it.0 < since_us) {
-                    history.pop_front();
-                }
-            }
-            facts.other_writes.clear();
-            facts.writes_complete_us = time;
-        }
         facts.now = self.cluster_state(time);
         facts.data_dirs = self.data_dir_reports();
         for slot in &self.members {

@@ -179,3 +179,27 @@ fn the_diagram_shows_the_call_of_a_background_etcdctl() {
     let (_, frame) = replay(SessionOptions::default(), "etcdctl put a 1", "etcdctl del a & wait");
     assert_eq!(frame.hosts[0].last_call.as_ref().expect("a call").method, "DeleteRange");
 }
+
+#[test]
+fn a_replay_gets_the_facts_since_its_command_and_the_state_before_it() {
+    let mut run = InProcess::new(Lab::new(SessionOptions::default()).expect("good options"));
+    run.run_to_first_leader(10_000_000).expect("a leader");
+    let earlier = "for m in m1 m2 m3; do lab kill $m; sleep 3; lab start $m; etcdctl put a 1; done";
+    run.exec(&format!("for i in $(seq 15); do {earlier}; done; sleep 1"), 600_000_000)
+        .expect("it ends");
+    let since_us = run.lab().now();
+    run.exec("etcdctl put b 1", since_us + 10_000_000).expect("it ends");
+    let all = crate::facts(&run, 0);
+    let recent = crate::facts(&run, since_us);
+
+    assert_eq!(Vec::from_iter(&recent.runs), Vec::from_iter(all.runs.back()));
+    assert_eq!(Vec::from_iter(&recent.writes), Vec::from_iter(all.writes.back()));
+    assert!(!recent.raft.is_empty() && recent.raft.len() < all.raft.len());
+    assert!(Vec::from(all.raft).ends_with(&Vec::from(recent.raft)));
+
+    assert_eq!(recent.histories.len(), 3);
+    for (recent, all) in recent.histories.into_iter().zip(all.histories) {
+        assert!(recent[0].0 < since_us && since_us <= recent[1].0);
+        assert!(Vec::from(all).ends_with(&Vec::from(recent)));
+    }
+}

@@ -88,28 +88,24 @@ fn push_bounded<T>(list: &mut VecDeque<T>, item: T, length_max: usize) {
 /// A copy of `list` without its first `skipped` items.
 #[cold]
 fn copy_tail<T: Clone>(list: &VecDeque<T>, skipped: usize) -> VecDeque<T> {
-    let mut tail = VecDeque::with_capacity(list.len() - skipped);
-    for item in list.iter().skip(skipped) {
-        tail.push_back(item.clone());
-    }
-    tail
+    list.iter().skip(skipped).cloned().collect()
 }
 
 impl Recorder {
-    /// The facts that a replay from `since_us` needs, or all of them for 0.
+    /// The facts that a replay from `since_us` needs, or all of them if `since_us` is 0.
     ///
-    /// Older facts are not even copied: the page asks after each command, and its next checkpoint
-    /// stores all memory that was written, including what has been freed again.
+    /// Cloning everything and then trimming it would enlarge the page's checkpoints: the page asks
+    /// after each command, and a checkpoint stores all changed memory, even if it has been freed.
     #[cold]
     fn facts_since(&self, since_us: Micros, time: Micros) -> Facts {
         let all = &self.facts;
-        let (old_raft, old_other_writes, writes_complete_us) = match since_us {
+        let (skipped_raft, skipped_other_writes, writes_complete_us) = match since_us {
             0 => (0, 0, all.writes_complete_us),
             _ => (all.raft.len().saturating_sub(RECENT_RAFT_FACTS), all.other_writes.len(), time),
         };
         let has_ended = |run: &&Run| run.ended_us.is_some_and(|ended_us| ended_us < since_us);
-        let old_runs = all.runs.iter().take_while(has_ended).count();
-        let old_writes = all.writes.iter().take_while(|it| it.state.time_us < since_us).count();
+        let skipped_runs = all.runs.iter().take_while(has_ended).count();
+        let skipped_writes = all.writes.iter().take_while(|it| it.state.time_us < since_us).count();
 
         // The last state before `since_us` stays, because it still held then.
         let copy_history = |history: &VecDeque<(Micros, MemberState)>| {
@@ -117,10 +113,10 @@ impl Recorder {
         };
         Facts {
             faults: all.faults.clone(),
-            raft: copy_tail(&all.raft, old_raft),
-            runs: copy_tail(&all.runs, old_runs),
-            writes: copy_tail(&all.writes, old_writes),
-            other_writes: copy_tail(&all.other_writes, old_other_writes),
+            raft: copy_tail(&all.raft, skipped_raft),
+            runs: copy_tail(&all.runs, skipped_runs),
+            writes: copy_tail(&all.writes, skipped_writes),
+            other_writes: copy_tail(&all.other_writes, skipped_other_writes),
             copies: all.copies.clone(),
             snapshots: all.snapshots.clone(),
             histories: all.histories.iter().map(copy_history).collect(),
@@ -131,8 +127,7 @@ impl Recorder {
 }
 
 impl World {
-    /// The encoded [`Facts`] up to `time`. A replay asks after each command, and needs only the
-    /// latest.
+    /// The encoded [`Facts`] from `since_us` up to `time`.
     #[cold]
     pub(crate) fn encode_facts(
         &self,

@@ -256,25 +256,26 @@ pub(crate) fn describe_grants(
     let has_star = ranges.iter().any(|it| it.0.contains(&b'*'));
     let single = ranges.iter().find(|it| it.1.is_empty() && key.starts_with(it.0) && !has_star);
 
+    if roles.is_empty() && !has_user(writes, user) {
+        return fill(
+            "etcd has no user `{0}`. It needs `etcdctl user add`, and then a role",
+            &values[..1],
+        );
+    }
+    if roles.is_empty() {
+        return fill(
+            "`{0}` has no role, and so no permission. `etcdctl user grant-role` gives it one",
+            &values[..1],
+        );
+    }
+    if let Some((single, _)) = single {
+        return fill(
+            "`{0}` was granted without `--prefix`, so `{1}` may use only that one key",
+            &[&quote(single), &name],
+        );
+    }
+
     let text = match is_write {
-        _ if roles.is_empty() && !has_user(writes, user) => {
-            return fill(
-                "etcd has no user `{0}`. It needs `etcdctl user add`, and then a role",
-                &values[..1],
-            );
-        }
-        _ if roles.is_empty() => {
-            return fill(
-                "`{0}` has no role, and so no permission. `etcdctl user grant-role` gives it one",
-                &values[..1],
-            );
-        }
-        _ if let Some((single, _)) = single => {
-            return fill(
-                "`{0}` was granted without `--prefix`, so `{1}` may use only that one key",
-                &[&quote(single), &name],
-            );
-        }
         true if has_permission(writes, &|_| false, user, key, false) && is_one_key => {
             return fill("`{0}` may read `{1}`, but no role of theirs may write it", &values[..2]);
         }

@@ -117,14 +117,17 @@ pub(crate) fn tell_result(
         }
     }
 
-    match changes.last() {
-        None if tell_near_miss(draft, (key, is_one_key), time_us) => {}
-        None if let Some(text) = describe_v2_keys(draft, key)
-            .filter(|_| !is_one_key)
-            .or_else(|| describe_layout(draft, key)) =>
-        {
-            draft.conclude(text)
+    if changes.is_empty() {
+        if tell_near_miss(draft, (key, is_one_key), time_us) {
+            return;
         }
+        let v2_keys = describe_v2_keys(draft, key).filter(|_| !is_one_key);
+        if let Some(text) = v2_keys.or_else(|| describe_layout(draft, key)) {
+            return draft.conclude(text);
+        }
+    }
+
+    match changes.last() {
         None if key == [0] => draft.conclude(fill("No key is in that range", &[])),
         None if !is_one_key && !may_be_outdated(draft.facts, None, time_us) => {
             draft.conclude(fill(

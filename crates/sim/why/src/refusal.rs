@@ -156,12 +156,14 @@ fn describe_rule(
                 &[],
             )
         }
-        _ if let Some(rule) = program.and_then(crate::errors::describe) => rule,
-        _ if error.contains("downgrade target") => peers::describe_releases(machines),
-        _ => {
-            let (_, flag, default) = LIMITS.iter().find(|it| error.contains(it.0))?;
-            fill("The limit is each member's `{0}`, by default {1}", &[flag, default])
-        }
+        _ => match program.and_then(crate::errors::describe) {
+            Some(rule) => rule,
+            None if error.contains("downgrade target") => peers::describe_releases(machines),
+            None => {
+                let (_, flag, default) = LIMITS.iter().find(|it| error.contains(it.0))?;
+                fill("The limit is each member's `{0}`, by default {1}", &[flag, default])
+            }
+        },
     })
 }
 

@@ -278,19 +278,19 @@ pub(crate) fn tell_silent_watch(draft: &mut Draft<'_>, run: &Run, program: Progr
 
     draft.out.question =
         fill("Why did `{0}` give this answer?", &[&crate::request::command_name(run)]);
-    let text = match below.next() {
-        Some(change) => fill(
+    let text = match (below.next(), first_revision) {
+        (Some(change), _) => fill(
             "The watch was for exactly `{0}`, so it did not show the change of `{1}`. That needs `--prefix`",
             &[&quote(key.as_bytes()), &quote(&change.key)],
         ),
-        None if let Some(first) = first_revision => fill(
+        (None, Some(first)) => fill(
             "`{0}` has had no change at revision {1} or later",
             &[&quote(key.as_bytes()), &first],
         ),
-        None if writes.clone().any(|it| matches!(it.write.kind, WriteKind::V2 { .. })) => {
+        _ if writes.clone().any(|it| matches!(it.write.kind, WriteKind::V2 { .. })) => {
             fill("The writes meanwhile used the v2 API, whose keys a v3 watch cannot see", &[])
         }
-        None => fill(
+        _ => fill(
             "`{0}` did not change while the watch ran. A watch prints no present value, and shows earlier changes only with `--rev`",
             &[&quote(key.as_bytes())],
         ),

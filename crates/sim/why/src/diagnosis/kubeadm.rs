@@ -120,15 +120,15 @@ fn describe_refusal(kubeadm: Program<'_>) -> Option<Sentence> {
     let machine = kubeadm.machine.name();
     let text = &kubeadm.run.error_text;
     let has = |words: &str| text.contains(words);
+    if let Some(rest) = kubeadm.run.error().split("lookup ").nth(1).filter(|_| has("no such host"))
+    {
+        return Some(fill(
+            "{0} cannot resolve the name `{1}`. It needs an entry in `/etc/hosts`",
+            &[&machine, &code(rest.split([':', ' ']).next()?)],
+        ));
+    }
+
     Some(match () {
-        () if let Some(rest) =
-            kubeadm.run.error().split("lookup ").nth(1).filter(|_| has("no such host")) =>
-        {
-            fill(
-                "{0} cannot resolve the name `{1}`. It needs an entry in `/etc/hosts`",
-                &[&machine, &code(rest.split([':', ' ']).next()?)],
-            )
-        }
         () if has("doesn't have a stable controlPlaneEndpoint") => fill(
             "The cluster was created without `--control-plane-endpoint`, which a second control plane node needs. It is `controlPlaneEndpoint` in the ConfigMap `kubeadm-config`",
             &[],

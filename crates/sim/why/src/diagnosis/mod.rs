@@ -232,13 +232,13 @@ impl Execution {
             Some(line.split_once(&format!("\"{name}\":\""))?.1.split('"').next()?.to_string())
         };
         let fatal = self.error_text.lines().find(|it| it.starts_with(r#"{"level":"fatal""#));
-        match marked.or(lines.first()) {
-            None if let Some(line) = fatal => Vec::from_iter(
+        match (marked.or(lines.first()), fatal) {
+            (None, Some(line)) => Vec::from_iter(
                 ["msg", "environment-variable"].iter().filter_map(|name| field(line, name)),
             )
             .join(": "),
             _ if !checks.is_empty() => checks.join(" "),
-            line => line.copied().unwrap_or_default().into(),
+            (line, _) => line.copied().unwrap_or_default().into(),
         }
     }
 }

@@ -241,16 +241,12 @@ pub(crate) fn explain_probe(server: Program<'_>) -> Option<Finding> {
     let url = error.split('"').nth(1).and_then(Url::parse);
     let listener =
         |url: Url<'_>| listeners(server).into_iter().find(|it| accepts(machine, &it.url, &url));
-    let reason = match url {
-        Some(url)
-            if let Some(own) = listener(url).filter(|it| it.url.is_secure != url.is_secure) =>
-        {
-            fill(
-                "The probe asks {0}, but the server has {1}. The schemes must agree, and a probe has no client certificate, so etcd is usually probed at an `http` URL of `--listen-metrics-urls`",
-                &[&code(&url.text()), &code(&own.url.text())],
-            )
-        }
-        Some(url) if listener(url).is_none() => fill(
+    let reason = match url.map(|url| (url, listener(url))) {
+        Some((url, Some(own))) if own.url.is_secure != url.is_secure => fill(
+            "The probe asks {0}, but the server has {1}. The schemes must agree, and a probe has no client certificate, so etcd is usually probed at an `http` URL of `--listen-metrics-urls`",
+            &[&code(&url.text()), &code(&own.url.text())],
+        ),
+        Some((url, None)) => fill(
             "The probe asks {0}, where {1} does not listen",
             &[&code(&url.text()), &server.name],
         ),

@@ -278,18 +278,16 @@ fn explain_setup(server: Program<'_>, unit: &Unit, setting: &str, error: &str) -
             attempt.show_setting(&mut finding, setting);
             return finding.with_error(error);
         }
-        "ExecStart"
-            if let Some(mut denied) = attempt
-                .spot("User")
-                .filter(|it| it.value != "root")
-                .and_then(|it| explain_forbidden_program(machine, it.value, value)) =>
-        {
-            attempt.show_setting(&mut denied, "User");
-            attempt.show_setting(&mut denied, setting);
-            denied.fix = denied.fix.map(|it| it.and(server.restart()));
-            return denied.with_error(error);
-        }
         _ => {
+            if setting == "ExecStart"
+                && let Some(user) = attempt.spot("User").filter(|it| it.value != "root")
+                && let Some(mut denied) = explain_forbidden_program(machine, user.value, value)
+            {
+                attempt.show_setting(&mut denied, "User");
+                attempt.show_setting(&mut denied, setting);
+                denied.fix = denied.fix.map(|it| it.and(server.restart()));
+                return denied.with_error(error);
+            }
             if let Some(missing) =
                 explain_missing(attempt, value, Some(setting)).filter(|_| value.starts_with('/'))
             {

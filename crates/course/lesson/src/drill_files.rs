@@ -14,6 +14,15 @@ pub(crate) fn is_drill_file(path: &str) -> bool {
     name.and_then(|name| name.strip_suffix(".toml")).is_some_and(is_id)
 }
 
+/// Whether a file defines a drill. It does not parse the text, which may have errors.
+pub(crate) fn has_drills(bytes: &[u8]) -> bool {
+    let text = primitives::text::decode(bytes).unwrap_or_else(|error| error.text);
+    text.lines().any(|line| {
+        let key = line.split([']', '=', '.']).next().unwrap_or_default();
+        key.trim_matches([' ', '\t', '[', '"', '\'']) == "drill"
+    })
+}
+
 pub(crate) fn compile_drills(files: &Files, problems: &mut Problems) -> Vec<Pattern> {
     let validate_check = |check: &str| judge::validate_check(check).err().map(|it| it.to_string());
     let mut all: Vec<Pattern> = Vec::new();

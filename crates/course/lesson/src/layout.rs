@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 use crate::Sources;
-use crate::drill_files::is_drill_file;
+use crate::drill_files::{has_drills, is_drill_file};
 use crate::index::INDEX;
 use crate::sources::{MANIFESTS, file_language, is_image};
 use crate::validate::is_id;
@@ -36,6 +36,7 @@ pub enum UnreadReason {
     OutsideLesson,
     SeveralIndexes,
     Duplicate,
+    NoDrills,
 }
 
 impl fmt::Display for UnreadReason {
@@ -52,6 +53,7 @@ impl fmt::Display for UnreadReason {
             Self::OutsideLesson => "there is no lesson.toml in its directory or above it",
             Self::SeveralIndexes => "there are several, so all lessons form one track",
             Self::Duplicate => "another file has the same place in the course",
+            Self::NoDrills => "it has no [[drill]]",
         })
     }
 }
@@ -77,6 +79,9 @@ impl Sources {
             let reason = match (place, bytes) {
                 (Ok(place), _) if sources.original_paths.contains_key(&place) => {
                     UnreadReason::Duplicate
+                }
+                (Ok(place), Some(bytes)) if is_drill_file(&place) && !has_drills(bytes) => {
+                    UnreadReason::NoDrills
                 }
                 (Ok(place), Some(bytes)) if Sources::is_lesson_file(&place) => {
                     sources.add(&place, bytes.clone(), name);
@@ -145,12 +150,11 @@ impl<'p> Layout<'p> {
         let is_alone = dirs.len() == 1;
         let mut used = BTreeSet::from(SHARED_DIRS.map(String::from));
         let mut choose_id = |dir| {
-            let id = match dir_name(dir) {
-                _ if let Some(id) = declared_id(dir) => id,
+            let id = declared_id(dir).unwrap_or_else(|| match dir_name(dir) {
                 name if is_plain(dir) => name.into(),
                 _ if is_alone => DEFAULT_ID.into(),
                 name => to_id(name, DEFAULT_ID),
-            };
+            });
             let numbered = (2..).map(|number| format!("{id}-{number}"));
             std::iter::once(id.clone()).chain(numbered).find(|id| used.insert(id.clone()))
         };
@@ -179,7 +183,10 @@ impl<'p> Layout<'p> {
         let shared =
             shared.map(|at| &rest[at + 1..]).filter(|_| owner.is_none() || !is_image(name));
         let as_drills = format!("drills/{name}");
-        if rest.ends_with(&format!("/{as_drills}")) && is_drill_file(&as_drills) {
+        if rest.ends_with(&format!("/{as_drills}"))
+            && is_drill_file(&as_drills)
+            && (has_drills(bytes) || !is_puzzle(bytes))
+        {
             return Ok(as_drills);
         }
         if let Some(stem) = name.strip_suffix(".toml").filter(|_| !MANIFESTS.contains(&name))
@@ -264,6 +271,8 @@ mod tests {
         let content = |path: &str| match path {
             _ if path.contains("rown") => "moves = []\ngoal = ''",
             _ if path.contains("topic") => "id = 'k1' # short\n[[step]]\nid = 'put'",
+            _ if path.contains("shop") => "[[ drill ]]\nid = ",
+            _ if path.contains("ideas") => "todo = 'a drill'\n[[drills]]",
             _ => "",
         };
         let file =
@@ -289,6 +298,8 @@ mod tests {
             "index.toml=index.toml,my-topic/lesson.toml=my-topic/lesson.toml",
             "index.toml=index.toml,k1-topic copy/lesson.toml=Copy",
             "x/k1-topic/lesson.toml=k1/lesson.toml,k1-b/lesson.toml=k1-b/lesson.toml",
+            "index.toml=index.toml,drills/shop.toml=drills/shop.toml,drills/ideas.toml=NoDrills",
+            "x/drills/crown.toml=puzzles/crown.toml,x/drills/shop.toml=drills/shop.toml",
             "1/index.toml=SeveralIndexes,2/index.toml=SeveralIndexes,2/b/lesson.toml=b/lesson.toml",
         ] {
             let pairs = Vec::from_iter(case.split(',').filter_map(|pair| pair.split_once('=')));

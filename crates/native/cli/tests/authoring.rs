@@ -183,9 +183,11 @@ fn added_lessons_join_the_built_in_ones_and_clashes_are_errors() {
         "/incidents/quota/incident.toml:1: a built-in incident already has the id quota",
         "/exams/cka/exam.toml:1: a built-in exam already has the id cka",
         ": a built-in path already has the id cka",
+        "/exams/etcdctl/exam.toml:1: warning: this replaces the built-in exam etcdctl",
     ] {
         assert!(error.contains(clash), "{clash}: {error}");
     }
+    assert!(!error.contains("already has the id etcdctl"), "{error}");
     let (code, _, error) = run(&mut etcd_lab(&["serve", "--lessons=a", "--add-lessons=b"]));
     assert!(code == 2 && error.contains("cannot be used with"), "{error}");
 }

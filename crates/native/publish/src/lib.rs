@@ -21,22 +21,20 @@ pub fn build_on(base: Indexes, sources: &Sources) -> (Vec<BundleFile>, Indexes, 
     build_and_warn(base, sources, &mut drop)
 }
 
-/// Like [`build_on`], and passes each of the compiler's warnings to `warn`.
+/// Like [`build_on`], and passes each warning to `warn`.
 pub fn build_and_warn(
     base: Indexes,
     sources: &Sources,
     warn: &mut dyn FnMut(Problem),
 ) -> (Vec<BundleFile>, Indexes, Vec<Problem>) {
-    let mut course = compile(sources);
-    course.warnings.drain(..).for_each(warn);
-    lesson_files::build(base, sources, course, &hashed_name)
+    lesson_files::build(base, sources, compile(sources), &hashed_name, warn)
 }
 
 /// Like [`build_on`] for the built-in course, whose warnings are problems too.
 pub fn build_strictly(sources: &Sources) -> (Vec<BundleFile>, Indexes, Vec<Problem>) {
     let mut course = compile(sources);
     course.problems.append(&mut course.warnings);
-    lesson_files::build(Indexes::default(), sources, course, &hashed_name)
+    lesson_files::build(Indexes::default(), sources, course, &hashed_name, &mut drop)
 }
 
 #[cfg(test)]

@@ -108,21 +108,23 @@ impl Compiler {
         self.add_built_in_to(&mut sources);
         let course = lesson_files::compile(&sources);
         course.lessons.iter().for_each(|it| report_steps(&sources, it));
-        for it in &course.warnings {
-            warning(sources.original_path(&it.file), it.line, &it.text);
-        }
-        let build =
-            |base, course| lesson_files::build(base, &sources, course, &|name, _| name.into());
-        let (mut files, indexes, problems) = build(Indexes::default(), course);
+        let build = |base, course| {
+            let mut warnings = Vec::new();
+            let warn = &mut |it| warnings.push(it);
+            (lesson_files::build(base, &sources, course, &|name, _| name.into(), warn), warnings)
+        };
+        let ((mut files, indexes, problems), mut warnings) = build(Indexes::default(), course);
         let mut missing = indexes.missing_content();
         if let Ok(base) = Indexes::decode(|name| self.indexes.get(name).cloned()) {
-            let (with_built_in, all, clashes) = build(base, lesson_files::compile(&sources));
-            // A course that reuses a built-in id replaces the built-in lessons, as any other does.
+            let ((with_built_in, all, clashes), all_warnings) =
+                build(base, lesson_files::compile(&sources));
+            // A course that reuses a reserved id replaces the built-in lessons, as any other does.
             if clashes.len() == problems.len() {
-                (files, missing) = (with_built_in, all.missing_content());
+                (files, missing, warnings) = (with_built_in, all.missing_content(), all_warnings);
             }
         }
 
+        warnings.iter().for_each(|it| warning(sources.original_path(&it.file), it.line, &it.text));
         files.iter().filter(|it| it.name == it.source).for_each(|it| file(&it.name, &it.bytes));
         problems.iter().for_each(|it| problem(sources.original_path(&it.file), it.line, &it.text));
         for card in &indexes.catalogue.puzzles {

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use draw::library::{Category, Contents, SearchDocument, TEACHER_AUDIENCE};
 use drills::Pattern;
-use lesson::{BundleFile, CATALOGUE_FILE, Course, FIRST_LANGUAGE, INDEX_FILE, Problem};
+use lesson::{BundleFile, CATALOGUE_FILE, FIRST_LANGUAGE, INDEX_FILE};
 use lesson_data::LessonIndex;
 use practice::Catalogue;
 
@@ -85,42 +85,6 @@ impl Indexes {
             (DRILLS_FILE, primitives::encode(&self.drills)),
         ]
         .map(|(file, bytes)| BundleFile { source: file.into(), name: file.into(), bytes })
-    }
-
-    /// Removes each item of `course` whose id is already listed here, and reports it. Links, saved
-    /// progress and results refer to an item by its id, so an id must keep its meaning.
-    pub(crate) fn remove_clashes(&self, course: &mut Course) {
-        let Course { index, catalogue, outline, lessons, scenarios, problems, .. } = course;
-        let mut report = |kind: &str, id: &str, file: String, line| {
-            let text = format!(
-                "a built-in {kind} already has the id {id}; rename yours, \
-                 or use --lessons to replace all built-in lessons"
-            );
-            problems.push(Problem { file, line, text });
-        };
-        let ids = self.lesson_ids();
-        for card in index.lessons.extract_if(.., |card| ids.contains(&card.id)) {
-            let manifest = format!("{}/lesson.toml", card.id);
-            lessons.retain(|lesson| lesson.manifest != manifest);
-            report("lesson", &card.id, manifest, 1);
-        }
-        let has_incident = |id: &str| self.catalogue.incident(id).is_some();
-        for incident in catalogue.incidents.extract_if(.., |it| has_incident(&it.scenario.id)) {
-            let dir = format!("incidents/{}", incident.scenario.id);
-            scenarios.retain(|scenario| scenario.dir != dir);
-            report("incident", &incident.scenario.id, format!("{dir}/incident.toml"), 1);
-        }
-        for exam in catalogue.exams.extract_if(.., |it| self.catalogue.exam(&it.id).is_some()) {
-            report("exam", &exam.id, format!("exams/{}/exam.toml", exam.id), 1);
-        }
-        let has_puzzle = |id: &str| self.catalogue.puzzles.iter().any(|puzzle| puzzle.id == id);
-        for puzzle in catalogue.puzzles.extract_if(.., |it| has_puzzle(&it.id)) {
-            report("puzzle", &puzzle.id, format!("puzzles/{}.toml", puzzle.id), 1);
-        }
-        let has_path = |id: &str| self.contents.paths.iter().any(|path| path.id == id);
-        for path in outline.paths.extract_if(.., |path| has_path(&path.id)) {
-            report("path", &path.id, "index.toml".into(), path.line);
-        }
     }
 
     /// These drills and an author's, sorted by topic. As with scenes, the author's may replace one.

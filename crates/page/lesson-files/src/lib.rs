@@ -2,6 +2,7 @@
 //!
 //! It opens no files, so crate `publish` and the compiler in the browser can both use it.
 
+mod clashes;
 mod course_files;
 mod indexes;
 mod library;
@@ -31,14 +32,17 @@ pub fn compile(sources: &Sources) -> Course {
 }
 
 /// The files of everything that compiled, `base` with those items added, and the problems of the
-/// rest. `course` is compiled from `sources`, and `name` is as for [`lesson::bundle`].
+/// rest. `course` is compiled from `sources`, `name` is as for [`lesson::bundle`], and `warn` gets the
+/// warnings.
 pub fn build(
     mut base: Indexes,
     sources: &Sources,
     mut course: Course,
     name: &dyn Fn(&str, &[u8]) -> String,
+    warn: &mut dyn FnMut(Problem),
 ) -> (Vec<BundleFile>, Indexes, Vec<Problem>) {
-    base.remove_clashes(&mut course);
+    clashes::resolve(&mut base, &mut course);
+    course.warnings.drain(..).for_each(warn);
     course.drills = base.drills_with(course.drills);
     let contents = library::build_contents(&course);
     let mut files = lesson::bundle(sources, &mut course, name);

@@ -12,8 +12,8 @@ use drills::Pattern;
 use etcdctl::outline::Api;
 
 use crate::args;
-use crate::lessons::describe_problem;
-use crate::output::outln;
+use crate::lessons::{describe_problem, describe_unread};
+use crate::output::{errln, outln};
 
 const CHECK_EXAMPLES: &str = "\
 Examples:
@@ -103,6 +103,12 @@ pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
 fn load_patterns(dir: Option<&str>) -> Result<Vec<Pattern>> {
     let Some(dir) = dir else { return Ok(lab::built_in_drills().to_vec()) };
     let sources = publish::read(Path::new(dir))?;
+    let mut unread = sources.unread.clone();
+    unread.retain(|it| it.file.contains("drills/"));
+    for line in describe_unread(dir, &unread) {
+        errln!("{line}");
+    }
+
     match sources.compile_drills() {
         Ok(patterns) if patterns.is_empty() => Err(anyhow!("{dir} has no drills")),
         Ok(patterns) => Ok(patterns),

@@ -212,6 +212,11 @@ fn mistakes_are_reported_with_file_and_line() {
             "x1/lesson.toml:5: step put: a right way fails: does not end: sleep 1000",
         ),
         (
+            "why",
+            TestLesson::with_manifest_edit("settle_s = 2", "why = \"entry 999\""),
+            "x1/lesson.toml:5: step put: after the solution, `lab why entry 999` has no answer",
+        ),
+        (
             "goal",
             TestLesson::with_text_edit("### goal stored\n\nThe key `a` holds 1.\n\n", ""),
             "x1/en.md:5: goal stored of step put has no text",

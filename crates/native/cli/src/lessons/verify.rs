@@ -261,8 +261,13 @@ impl Verifier<'_> {
             problems.extend(self.check_prediction(at, &outcome).err().map(problem));
         }
         if let Some(words) = &self.guidance[at].question {
-            let check = |copy: &mut InProcess| check_answer(copy, words).err().map(problem);
-            warnings.extend(self.check_on_copy(session, at + 1, check));
+            let ask = |copy: &mut InProcess| Some(count_answer_steps(copy, words));
+            let report = |text| problem(format!("after the solution, `lab why {words}` {text}"));
+            match self.check_on_copy(session, at + 1, ask).pop() {
+                Some(Err(summary)) => problems.push(report(format!("has no answer: {summary}"))),
+                Some(Ok(0 | 1)) => warnings.push(report("has fewer than two steps to show".into())),
+                _ => {}
+            }
         }
         if depth == Depth::AllWays && !self.ways[at].run_blocks.is_empty() {
             problems.extend(self.check_on_copy(session, at + 1, |it| self.check_examples(it, at)));
@@ -670,16 +675,13 @@ fn join_lines(lines: &[String]) -> String {
     lines.join(" ⏎ ")
 }
 
-/// Checks that the lab can answer a step's question, in more than one step.
-fn check_answer(session: &mut InProcess, words: &str) -> Result<(), String> {
+/// The number of steps in the answer to a step's question, or its summary if the lab cannot tell.
+fn count_answer_steps(session: &mut InProcess, words: &str) -> Result<usize, String> {
     let until = session.lab().now() + ANSWER_US;
     let (_, text) = session.exec(&format!("lab why --json {words}"), until).unwrap_or_default();
     let answer: serde_json::Value = serde_json::from_str(&text).unwrap_or_default();
-    if answer["is_known"] == true && answer["steps"].as_array().is_some_and(|it| it.len() > 1) {
-        return Ok(());
+    match answer["steps"].as_array() {
+        Some(steps) if answer["is_known"] == true => Ok(steps.len()),
+        _ => Err(answer["summary"].to_string()),
     }
-    Err(format!(
-        "after the solution, `lab why {words}` has fewer than two steps to show: {}",
-        answer["summary"]
-    ))
 }

@@ -38,6 +38,12 @@ pub struct Host {
     explainer: Explainer,
 }
 
+impl Drop for Host {
+    fn drop(&mut self) {
+        self.machine.dismantle();
+    }
+}
+
 impl Host {
     pub fn new(options: HostOptions) -> Host {
         Host::with_explainer(options, why::answer)

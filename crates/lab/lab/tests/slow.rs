@@ -19,6 +19,7 @@ mod kubernetes_faults;
 mod listeners;
 mod machine_session;
 mod managers;
+mod memory;
 mod on_nodes;
 mod quota;
 mod recorded_cluster;
@@ -29,6 +30,5 @@ mod tokens;
 mod unsupported;
 mod why;
 
-/// As in `etcd-lab`.
 #[global_allocator]
-static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+static ALLOCATOR: memory::CountingAllocator = memory::CountingAllocator;

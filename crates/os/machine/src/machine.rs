@@ -173,6 +173,14 @@ impl Machine {
         }
     }
 
+    /// Drops all tasks, processes and extensions. They refer to the machine, which could otherwise
+    /// never be freed.
+    pub fn dismantle(&self) {
+        self.shared.executor.clear();
+        self.shared.process_table.clear();
+        self.shared.extensions.clear();
+    }
+
     /// The same machine with a new console.
     pub fn with_console(&self, is_terminal: bool, audience: Rc<dyn Observer>) -> Machine {
         Machine { console_state: ConsoleState::new(is_terminal, audience), ..self.clone() }

@@ -72,6 +72,10 @@ impl ProcessTable {
         self.alive.borrow().get(&pid).cloned()
     }
 
+    pub(crate) fn clear(&self) {
+        drop(self.alive.take());
+    }
+
     fn remove(&self, pid: u32) -> Option<Rc<Proc>> {
         self.alive.borrow_mut().remove(&pid)
     }

@@ -22,6 +22,12 @@ impl Extensions {
         })
     }
 
+    /// Drops all of them.
+    pub fn clear(&self) {
+        // The borrow ends first, because a destructor may look for an extension.
+        drop(self.0.take());
+    }
+
     /// The one of that type.
     pub fn get<T: 'static>(&self) -> Option<Rc<T>> {
         self.0.borrow().iter().find_map(|extension| extension.clone().downcast().ok())

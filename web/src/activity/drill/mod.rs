@@ -155,11 +155,6 @@ impl DrillState {
         self.find_pattern(id).map_or(&self.release, |it| it.choose_release(&self.release))
     }
 
-    /// The solution is available after one attempt or a hint.
-    pub(crate) fn can_show_solution(&self) -> bool {
-        self.phase == Phase::Open && (self.tries > 0 || self.shows_nudge || self.shows_hint)
-    }
-
     /// Whether the learner has had a hint, or a view that may have shown the answer.
     pub(crate) fn was_helped(&self) -> bool {
         self.shows_nudge || self.shows_hint || (self.is_lookup && self.has_looked)

@@ -309,8 +309,6 @@ fn render_task_actions(props: &Props) -> Html {
             <button
                 key="solution"
                 data-testid="drill-solution"
-                disabled={!drill_state.can_show_solution()}
-                title={say("Available after one attempt or the hint")}
                 onclick={send_callback(controller, DrillEvent::Solution)}
             >
                 { say("Solution") }

@@ -57,15 +57,6 @@ fn neither_a_reload_nor_reset_takes_a_hint_back_or_records_a_drill_again() {
     assert_eq!(outcomes(&page), [Outcome::Hinted, Outcome::Clean]);
 }
 
-#[test]
-fn the_solution_is_offered_after_a_try_or_the_hint() {
-    let mut page = Page::new();
-    page.open_drill("x", 1);
-    assert!(!page.state.activities.drill.can_show_solution());
-    page.enter("ls");
-    assert!(page.state.activities.drill.can_show_solution());
-}
-
 /// The outcome of the look-up after `before` and the line `answer`.
 fn lookup_outcome(before: fn(&mut Page), answer: &str) -> Vec<Outcome> {
     let mut page = Page::new();

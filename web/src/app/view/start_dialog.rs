@@ -54,7 +54,10 @@ pub(crate) fn StartDialog(props: &Props) -> Html {
         };
         let counts: Vec<String> = (1..=MEMBERS_MAX).map(|count| count.to_string()).collect();
         let counts: Vec<&str> = counts.iter().map(String::as_str).collect();
-        let SessionOptions { seed: number, .. } = props.options;
+        // Yew writes `value` into the field with every render, so it must be the typed text.
+        let seed_text = seed
+            .cast::<HtmlInputElement>()
+            .map_or(props.options.seed.to_string(), |field| field.value());
         html! {
             <>
                 { render_status(props) }
@@ -75,7 +78,7 @@ pub(crate) fn StartDialog(props: &Props) -> Html {
                         <input
                             ref={seed}
                             inputmode="numeric"
-                            value={number.to_string()}
+                            value={seed_text}
                             data-testid="door-seed"
                         />
                     </label>

@@ -38,11 +38,11 @@ impl QuestionView<'_> {
                     { for self.order.iter().map(|at| self.render_option(*at, lang)) }
                 </ul>
                 <div
-                    class="why"
+                    class={if self.is_withheld { "unseen" } else { "why" }}
                     role="status"
                     tabindex="-1"
                     data-testid={format!("{testid}-why")}
-                    hidden={!is_revealed || self.is_withheld}
+                    hidden={!is_revealed}
                 >
                     { self.verdict.clone() }
                     {

@@ -331,12 +331,23 @@ async function startPage() {
     .catch((error) => console.warn('Offline support is not loaded:', error));
 }
 
+// The last CSS features of the layout to arrive: in Chromium 125, Firefox 126 and Safari 17.6.
+const NEWEST_CSS = '(height: round(1px, 1px)) and (zoom: 2) and (justify-content: safe center)';
+
+/** @type {() => void} */
+function warnOfOldBrowser() {
+  const notice = document.getElementById('old-browser');
+  notice.hidden = CSS.supports(NEWEST_CSS);
+  notice.querySelector('button').onclick = () => notice.remove();
+}
+
 function start() {
   tellParent('loading');
   if (typeof WebAssembly !== 'object' || typeof Worker !== 'function') {
     fail(say('This browser has no WebAssembly or no web workers'));
     return;
   }
+  warnOfOldBrowser();
   addEventListener('etcdlab-file', ({ detail }) => receiveFileReport(detail));
   reportLoads();
   // An iPhone zooms in on any focused field with text below 16 px. This stops that, and only there

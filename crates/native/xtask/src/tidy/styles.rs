@@ -1,5 +1,5 @@
-//! Rules for the page's style sheets: media queries use the shared breakpoints, and no view selects
-//! its ancestors with `:has()`.
+//! Rules for the page's style sheets: media queries use the shared breakpoints, no view selects its
+//! ancestors with `:has()`, and no selector makes the browser restyle whole subtrees in every frame.
 
 use super::Source;
 
@@ -38,7 +38,70 @@ pub fn findings(source: &Source) -> Vec<String> {
             ));
         }
     }
+    for at in find_unnamed_subjects(text) {
+        found.push(format!(
+            "{path}:{}: after :has(), + or ~, name the element by class or tag, or every change of the \
+             page restyles all of it",
+            line(at)
+        ));
+    }
     found
+}
+
+/// The ends of the selectors that depend on a `:has()` or a sibling, and whose subject can be any element.
+/// Chromium keeps one list of subjects for all rules of each kind, so one such rule slows down the others.
+fn find_unnamed_subjects(text: &str) -> Vec<usize> {
+    let mut found = Vec::new();
+    // For each open block, whether its selector has a `:has()`.
+    let mut blocks = Vec::new();
+    let mut start = 0;
+    for (at, mark) in text.match_indices(['{', '}', ';']) {
+        let selectors = text[start..at].rsplit("*/").next().unwrap_or_default();
+        start = at + 1;
+        if mark == "}" {
+            blocks.pop();
+        }
+        if mark != "{" {
+            continue;
+        }
+
+        let is_nested_in_has = blocks.contains(&true);
+        let has_unnamed_subject =
+            split_outside_brackets(selectors, |it| it == ',').any(|selector| {
+                let compounds =
+                    Vec::from_iter(split_outside_brackets(selector, char::is_whitespace));
+                let [before @ .., subject] = &compounds[..] else { return false };
+                let depends = |it: &&str| it.contains(":has(") || ["+", "~"].contains(it);
+                (is_nested_in_has || before.iter().any(depends)) && !names_an_element(subject)
+            });
+        found.extend(has_unnamed_subject.then_some(at));
+        blocks.push(selectors.contains(":has("));
+    }
+    found
+}
+
+fn names_an_element(compound: &str) -> bool {
+    match compound.strip_prefix(":is(").and_then(|it| it.strip_suffix(')')) {
+        Some(list) => split_outside_brackets(list, |it| it == ',').all(|selector| {
+            split_outside_brackets(selector, char::is_whitespace)
+                .last()
+                .is_some_and(names_an_element)
+        }),
+        None => !compound.starts_with(['*', ':']) || compound.starts_with(":is("),
+    }
+}
+
+/// The parts of a selector that are not empty.
+fn split_outside_brackets(
+    text: &str,
+    is_separator: fn(char) -> bool,
+) -> impl Iterator<Item = &str> {
+    let mut depth = 0;
+    let parts = text.split(move |character| {
+        depth += i32::from("([".contains(character)) - i32::from(")]".contains(character));
+        depth == 0 && is_separator(character)
+    });
+    parts.map(str::trim).filter(|part| !part.is_empty())
 }
 
 /// Whether a media feature is a breakpoint or is not about size. A `min-` value is one pixel above
@@ -85,6 +148,20 @@ mod tests {
             assert_eq!(count("web/styles/a.css", text), expected, "{text}");
         }
         assert_eq!(count("web/manual/a.css", "@media (max-width: 860px) {}"), 0);
+    }
+
+    #[test]
+    fn the_subject_of_a_rule_with_has_or_a_sibling_is_named() {
+        for (text, expected) in [
+            ("body:has(.slides) > :not(#app) {}", 1),
+            (".a, .b:has(.c, .d) :is(.e > :not(.f), button) {}", 1),
+            (".a > * + * { margin: 0; }", 1),
+            (".a:has(.b) { gap: 0; .c * {} } .d * {}", 1),
+            ("/* :has(a) */ .a * {} .a:has(> :not(.b)) {} .a + .b, .c > :not(.d) {}", 0),
+            ("@media print { .a:has(.b) :is(.c, [hidden]):hover, .a ~ p {} }", 0),
+        ] {
+            assert_eq!(count("web/styles/a.css", text), expected, "{text}");
+        }
     }
 
     #[test]

@@ -574,7 +574,9 @@ fn render_verdict(run: &Run, correct_option: u8) -> Html {
     html! {
         <div class="bet-verdict" data-testid="predict-verdict">
             <b {class} hidden={text.is_empty()}>{ text }</b>
-            <pre translate="no" {tabindex} hidden={evidence.is_empty()}>{ for lines }</pre>
+            <pre class="evidence" translate="no" {tabindex} hidden={evidence.is_empty()}>
+                { for lines }
+            </pre>
             <p class="hint" hidden={evidence.is_empty() || evidence.contains('\n')}>
                 { say("It printed nothing.") }
             </p>

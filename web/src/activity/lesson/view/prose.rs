@@ -121,7 +121,7 @@ pub(super) fn render_command(controller: &ControllerHandle, at: usize, lines: &[
             >
                 { say("Run") }
             </button>
-            <span aria-hidden="true">{ "\u{b7}" }</span>
+            <span class="separator" aria-hidden="true">{ "\u{b7}" }</span>
             <button class="link-like" title={say("Copy it to the clipboard")} onclick={copy}>
                 { say("Copy") }
             </button>

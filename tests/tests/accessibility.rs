@@ -4,7 +4,7 @@
 use etcd_lab_tests::browser::{Key, LabPage, TypingData};
 use etcd_lab_tests::user;
 use serde_json::{Value, json};
-use test_support::sampling_step;
+use test_support::{sample, sampler};
 
 /// The impact levels that fail the test.
 const IMPACTS: [&str; 2] = ["serious", "critical"];
@@ -66,14 +66,13 @@ fn the_page_has_no_serious_violation_in_its_states() {
     let axe = axe_script();
     let lab = LabPage::start();
     let mut found = Vec::new();
-    for (width, height) in [(1366, 768), (390, 844)].into_iter().step_by(sampling_step(2)) {
+    for (width, height) in sample([(1366, 768), (390, 844)], 2) {
         lab.resize(width, height);
-        let mut states = 0_usize;
+        let mut is_sampled = sampler(3);
         let mut audit = |state: &str| {
-            if states.is_multiple_of(sampling_step(3)) {
+            if is_sampled() {
                 found.extend(audit_both_schemes(&lab, &axe, &format!("{state}, {width} wide")));
             }
-            states += 1;
         };
         lab.open("?lesson=v1&step=again");
         lab.wait_until("the lesson", || lab.count("[data-testid=lesson-goals] li") > 0);

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use etcd_lab_tests::browser::LabPage;
 use serde_json::{Value, json};
-use test_support::sampling_step;
+use test_support::sample;
 use test_support::wandering::{Step, steps};
 
 use crate::lessons::course;
@@ -333,7 +333,7 @@ fn a_wandering_candidate_keeps_every_solved_task() {
         let is_solving = |pair: &[Step]| matches!(pair, [Step::OpenTask { .. }, Step::SolveTask]);
         steps[..8].windows(2).any(is_solving) && steps[8..].contains(&Step::SwitchTab)
     };
-    for seed in (1..).filter(solves).take(4).step_by(sampling_step(4)) {
+    for seed in sample((1..).filter(solves).take(4), 4) {
         let lab = LabPage::start();
         lab.goto("manifest.webmanifest");
         lab.eval(&format!("{TAB_SCRIPT}; window.base = {}", json!(lab.url())));

@@ -6,7 +6,7 @@ use std::time::Instant;
 use etcd_lab_tests::browser::LabPage;
 use etcd_lab_tests::plan::Step::{Exec, KillLeader, Run, StartVictim};
 use etcd_lab_tests::plan::{Outcome, Step, WindowPolicy, run_native, run_on_page};
-use test_support::sampling_step;
+use test_support::sample;
 
 const SEEDS: std::ops::Range<u64> = 1..21;
 /// Only one in this many seeds runs on the page.
@@ -35,8 +35,8 @@ fn assert_valid_outcome(outcome: &Outcome, label: &str) {
 fn assert_pages_match_native(members: u32) {
     let lab = LabPage::start();
     let start = Instant::now();
-    let seeds = SEEDS.step_by(sampling_step(SAMPLING_STEP));
-    let pages = 2 * seeds.clone().count();
+    let seeds = sample(SEEDS, SAMPLING_STEP);
+    let pages = 2 * seeds.len();
     for seed in seeds {
         let native = run_native(seed, members, &PLAN, WindowPolicy::Widest);
         assert_valid_outcome(&native, &format!("seed {seed} natively"));

@@ -159,7 +159,7 @@ fn check_forecast(run: &mut InProcess, name: &str, action: Maintenance) {
 
 #[test]
 fn the_view_agrees_with_etcdctl_and_inspect_in_generated_sessions() {
-    for seed in (1..=24).step_by(test_support::sampling_step(5)) {
+    for seed in test_support::sample(1..=24, 5) {
         let mut rng = XorShift64(seed * 7919);
         let profile = ["3.4", "3.5", "3.6", "3.7"][seed as usize % 4].into();
         let mut run = start(SessionOptions { seed, profile, ..options(3) });

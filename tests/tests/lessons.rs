@@ -12,7 +12,7 @@ use etcd_lab_tests::user::{
 };
 use frame::{CTRL_C, CTRL_D, Lesson, LessonStep};
 use serde_json::{Value, json};
-use test_support::sampling_step;
+use test_support::sample;
 
 /// Only one in this many lessons is solved.
 const SAMPLING_STEP: usize = 100;
@@ -47,7 +47,7 @@ pub(crate) fn sample_lessons(first: &str, default_step: usize) -> Vec<&'static [
     }
     let first = position(first);
     all.rotate_left(first);
-    all.into_iter().step_by(sampling_step(default_step)).collect()
+    sample(all, default_step)
 }
 
 fn lesson(id: &str) -> Lesson {

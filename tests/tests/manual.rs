@@ -6,7 +6,7 @@ use etcd_lab_tests::browser::{LabPage, dist_dir};
 use etcd_lab_tests::mock_host::MockHost;
 use etcd_lab_tests::user::{enter_line, wait_for_leader};
 use serde_json::json;
-use test_support::sampling_step;
+use test_support::sample;
 
 use crate::offline::wait_for_service_worker;
 
@@ -105,7 +105,7 @@ fn examples_run_at_their_buttons() {
     pages.retain(|_, html| html.contains("<pre class=\"run\""));
     assert!(pages.contains_key("using.html"));
     let lab = LabPage::from_dist(dist);
-    for name in pages.keys().step_by(sampling_step(10)) {
+    for name in sample(pages.keys(), 10) {
         lab.goto(&format!("manual/{name}"));
         let output = run_examples(&lab);
         assert!(!output.is_empty() && !output.contains("command not found"), "{name}: {output}");
@@ -143,8 +143,7 @@ fn a_link_on_the_page_of_errors_produces_its_message_and_its_fix_works() {
     let entries: Vec<[String; 4]> = serde_json::from_value(entries).unwrap();
     assert!(entries.len() >= 20);
     let mut failures = Vec::new();
-    for (at, [heading, message, link, fix]) in entries.iter().enumerate().step_by(sampling_step(24))
-    {
+    for (at, [heading, message, link, fix]) in sample(&entries, 24).into_iter().enumerate() {
         assert!(message.contains(heading), "{heading}");
         // Opening a link in the running page saves compiling the modules again.
         if at == 0 {

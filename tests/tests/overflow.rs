@@ -9,7 +9,7 @@ use etcd_lab_tests::browser::{LabPage, in_parallel};
 use etcd_lab_tests::user::dispatch_click;
 use frame::Lesson;
 use serde_json::json;
-use test_support::sampling_step;
+use test_support::sampler;
 
 use crate::gallery::find_overflows;
 use crate::lessons::{has_passed, sample_lessons, type_lines, wait_for_step};
@@ -56,10 +56,9 @@ fn check_page(lab: &LabPage, languages: &mut [&str], place: &str, found: &mut BT
 fn check_lesson(lab: &LabPage, translations: &[Lesson], found: &mut BTreeSet<String>) {
     let lesson = &translations[0];
     let mut languages = Vec::from_iter(translations.iter().map(|it| it.language.as_str()));
-    let mut states = 0_usize;
+    let mut is_sampled = sampler(3);
     let mut check = |step: &str| {
-        states += 1;
-        if !states.is_multiple_of(sampling_step(3)) {
+        if !is_sampled() {
             return;
         }
         lab.eval(FREEZE);
@@ -110,7 +109,6 @@ fn check_lessons(lessons: Vec<&[Lesson]>) -> BTreeSet<String> {
 
 #[test]
 fn no_text_of_a_lesson_leaves_its_box() {
-    // The sample begins with v3, where the longest captions meet the lowest bar.
     let lessons = sample_lessons("v3", SAMPLING_STEP);
     let browsers = lessons.len().div_ceil(LESSONS_PER_BROWSER);
     // Dealt out in turn, because the slow lessons on Kubernetes are neighbours.

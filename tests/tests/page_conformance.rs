@@ -10,15 +10,13 @@
 //! whose members listen on `https`, which no URL parameter can request ([`skip_reason`]).
 //! `conformance.rs` runs all cases natively.
 
-use std::time::Instant;
-
 use etcd_lab_tests::browser::LabPage;
 use etcd_lab_tests::recordings::{known_differences, recordings};
 use etcd_lab_tests::user::{ConsoleBlock, console_blocks};
 use host::transcript::{self, Case};
 use lab::{CasePlan, SessionOptions, known_difference};
 use serde_json::json;
-use test_support::sampling_step;
+use test_support::{daily_shares, sample};
 
 /// Only one in this many cases runs.
 const SAMPLING_STEP: usize = 20;
@@ -41,8 +39,8 @@ fn skip_reason(case: &Case) -> Option<&str> {
     tls.then_some("its members listen at https")
 }
 
-/// Every n-th case, starting at `offset`.
-fn sample_cases(profile: &str, offset: usize) -> Vec<PageCase> {
+/// This run's sample. Another `shift` gives other cases.
+fn sample_cases(profile: &str, shift: usize) -> Vec<PageCase> {
     let list = known_differences();
     let mut cases = Vec::new();
     for (name, text) in recordings(profile) {
@@ -53,12 +51,12 @@ fn sample_cases(profile: &str, offset: usize) -> Vec<PageCase> {
         }
     }
 
-    let step = sampling_step(SAMPLING_STEP);
+    cases.rotate_left(shift);
     let plan = |(name, case): (String, Case)| {
         let plan = CasePlan::read(&case, profile).unwrap_or_else(|why| panic!("{name}: {why}"));
         PageCase { name, case, plan }
     };
-    cases.into_iter().skip(offset % step).step_by(step).map(plan).collect()
+    sample(cases, SAMPLING_STEP).into_iter().map(plan).collect()
 }
 
 /// The query string that starts a session with these options.
@@ -148,18 +146,17 @@ fn compare_output(page_case: &PageCase, seen: &[ConsoleBlock]) -> Verdict {
 }
 
 /// Asserts that the chosen cases of a profile produce the recorded output on the page.
-fn check_profile(profile: &str, offset: usize) {
+fn check_profile(profile: &str, shift: usize) {
     let lab = LabPage::start();
-    let start = Instant::now();
     let mut wrong = Vec::new();
-    let mut compared = 0;
-    let chosen = sample_cases(profile, offset);
+    let mut compared = Vec::new();
+    let chosen = sample_cases(profile, shift);
     for page_case in &chosen {
         match replay(&lab, page_case) {
             Err(why) => wrong.push(format!("{}: {why}", page_case.name)),
             Ok(seen) => {
                 let verdict = compare_output(page_case, &seen);
-                compared += verdict.compared;
+                compared.push(verdict.compared);
                 if !verdict.diffs.is_empty() {
                     wrong.push(format!("{}:\n{}", page_case.name, verdict.diffs.join("")));
                 }
@@ -168,14 +165,11 @@ fn check_profile(profile: &str, offset: usize) {
         lab.assert_clean();
     }
     let all = recordings(profile).len();
-    let took_s = start.elapsed().as_secs_f64();
-    println!(
-        "{profile} on the page: {} of {all} recordings, {compared} commands, {took_s:.0} s",
-        chosen.len()
-    );
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
     assert!(chosen.len() * SAMPLING_STEP >= all, "only {} of {all}", chosen.len());
-    assert!(compared >= 5 * chosen.len(), "only {compared} commands");
+    for share in daily_shares(&compared, SAMPLING_STEP) {
+        assert!(share.iter().copied().sum::<usize>() >= 5 * share.len(), "only {share:?} commands");
+    }
 }
 
 #[test]

@@ -5,7 +5,7 @@ use std::fs;
 use draw::linearizability_drill::{find_moments, generate};
 use etcd_lab_tests::browser::{Key, LabPage};
 use etcd_lab_tests::user;
-use test_support::sampling_step;
+use test_support::sample;
 
 pub(crate) fn testid(id: &str) -> String {
     format!("[data-testid={id}]")
@@ -75,7 +75,7 @@ pub(crate) fn click_move(lab: &LabPage, line: &str) {
 fn each_puzzle_is_won_with_the_mouse_and_the_replay_stops_at_the_rule() {
     let lab = LabPage::start();
     lab.resize(1366, 768);
-    for (id, moves) in solutions().into_iter().step_by(sampling_step(10)) {
+    for (id, moves) in sample(solutions(), 10) {
         open_puzzle(&lab, &id);
         moves.iter().for_each(|line| click_move(&lab, line));
         wait_for(&lab, "[data-verdict=won]");

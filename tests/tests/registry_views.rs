@@ -234,9 +234,9 @@ fn check_closeup(closeup: &Closeup, store: &BTreeMap<String, String>, context: &
 
 #[test]
 fn every_step_of_generated_commands_shows_the_store_at_its_revision() {
-    let mut counts = 0;
-    let step = test_support::sampling_step(3);
-    for seed in (1..=6).step_by(step) {
+    let mut counts = Vec::new();
+    for seed in test_support::sample(1..=6, 3) {
+        let mut count = 0;
         let mut rng = XorShift64(seed * 7919);
         let mut session = Session::with_seed(seed);
         let create =
@@ -252,10 +252,13 @@ fn every_step_of_generated_commands_shows_the_store_at_its_revision() {
             [create].into_iter().chain(changes).chain(["kubectl delete deployment web".into()])
         {
             session.exec(&line, 12);
-            counts += session.check_steps();
+            count += session.check_steps();
         }
+        counts.push(count);
     }
-    assert!(counts * step > 150, "{counts}");
+    for share in test_support::daily_shares(&counts, 3) {
+        assert!(share.iter().copied().sum::<usize>() > 25 * share.len(), "{share:?}");
+    }
 }
 
 fn places(drawing: &Drawing) -> BTreeMap<String, (f64, f64)> {

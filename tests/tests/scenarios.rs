@@ -5,7 +5,7 @@ use etcd_lab_tests::browser::LabPage;
 use frame::Lesson;
 use lesson::Course;
 use serde_json::json;
-use test_support::sampling_step;
+use test_support::{sample, sampling_step};
 
 use crate::lessons::{course, type_lines};
 
@@ -33,9 +33,7 @@ fn an_incident_is_resolved_and_its_debrief_survives_a_reload() {
     let lab = LabPage::start();
     let course = course();
     assert!(course.catalogue.incidents.len() >= 10);
-    let mut incidents: Vec<_> = course.catalogue.incidents.iter().collect();
-    incidents.sort_by_key(|incident| incident.scenario.id != "quota");
-    for incident in incidents.into_iter().step_by(sampling_step(100)) {
+    for incident in sample(&course.catalogue.incidents, 100) {
         let id = &incident.scenario.id;
         let lesson = variant(course, &format!("incidents/{id}"));
         lab.open(&format!("?incident={id}&seed={SEED}"));
@@ -77,7 +75,7 @@ fn an_exam_keeps_each_task_and_explains_the_missed_checks() {
     let lab = LabPage::start();
     let course = course();
     let solves_all = sampling_step(2) == 1;
-    for exam in course.catalogue.exams.iter().step_by(sampling_step(100)) {
+    for exam in sample(&course.catalogue.exams, 100) {
         lab.open(&format!("?exam={}&seed={SEED}", exam.id));
         until_shown(&lab, "[data-testid=exam-start]");
         assert_eq!(lab.count("[data-testid=lesson-text]"), 0, "the clock has not started");

@@ -5,13 +5,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::mpsc;
-use std::time::Instant;
 
 use lab::{
     Action, EtcdBug, Frame, InProcess, InjectedBug, Lab, LabEvent, MemberBug, ProcessAction,
     SessionOptions, SimBug, SimOptions, SimReport, WorldOptions, simulate, simulate_with_bug,
 };
-use test_support::sampling_step;
+use test_support::{daily_shares, sample};
 
 const SECOND_US: u64 = 1_000_000;
 
@@ -54,11 +53,14 @@ fn failures(reports: &[SimReport]) -> Vec<String> {
 
 #[test]
 fn seeds_of_clients_faults_and_membership_changes_break_nothing() {
-    let start = Instant::now();
-    let runs = options_for_seeds(1..=80, 30 * SECOND_US);
-    let reports = simulate_all(runs.into_iter().step_by(sampling_step(3)).collect());
+    let reports = simulate_all(sample(options_for_seeds(1..=80, 30 * SECOND_US), 3));
     let failed = failures(&reports);
-    let sum = |of: fn(&SimReport) -> u64| reports.iter().map(of).sum::<u64>();
+    assert!(failed.is_empty(), "{}", failed.join("\n"));
+    daily_shares(&reports, 3).iter().for_each(|share| assert_everything_happens(share));
+}
+
+fn assert_everything_happens(reports: &[&SimReport]) {
+    let sum = |of: fn(&SimReport) -> u64| reports.iter().copied().map(of).sum::<u64>();
     let happened = [
         ("faults", sum(|r| u64::from(r.faults))),
         ("elections", sum(|r| r.tally.elections)),
@@ -71,13 +73,6 @@ fn seeds_of_clients_faults_and_membership_changes_break_nothing() {
         ("watch events judged", sum(|r| r.tally.judged.watch_events)),
         ("leases expired", sum(|r| r.tally.judged.leases_expired)),
     ];
-    println!(
-        "{} seeds of 30 s: {happened:?}, {} failed, {:.1} s",
-        reports.len(),
-        failed.len(),
-        start.elapsed().as_secs_f64()
-    );
-    assert!(failed.is_empty(), "{}", failed.join("\n"));
     for (label, times) in happened {
         assert!(4 * times > reports.len() as u64, "hardly any {label}: {times}");
     }
@@ -255,19 +250,20 @@ fn members_on_machines_survive_operator_actions() {
     for options in &mut runs {
         (options.machines, options.upgrades) = (true, options.seed > 24);
     }
-    let step = sampling_step(3);
-    let reports = simulate_all(runs.into_iter().step_by(step).collect());
+    let reports = simulate_all(sample(runs, 3));
     let failed = failures(&reports);
     assert!(failed.is_empty(), "{}", failed.join("\n"));
 
-    let (still, upgraded) = reports.split_at(24_usize.div_ceil(step));
-    let lost: u64 = still.iter().map(|report| report.disks.lost).sum();
-    let joined: u32 = reports.iter().map(|report| report.joined).sum();
-    assert!(
-        lost as usize * step > 3 && joined as usize * step > 10,
-        "{lost} lost, {joined} joined"
-    );
-    for report in upgraded {
+    for share in daily_shares(&reports, 3) {
+        let lost: u64 = share.iter().filter(|it| it.seed <= 24).map(|it| it.disks.lost).sum();
+        let joined: u32 = share.iter().map(|report| report.joined).sum();
+        let scale = 36 / share.len();
+        assert!(
+            lost as usize * scale > 3 && joined as usize * scale > 10,
+            "{lost} lost, {joined} joined"
+        );
+    }
+    for report in reports.iter().filter(|report| report.seed > 24) {
         let releases: Vec<&str> = report.releases.iter().map(String::as_str).collect();
         assert_eq!(releases, ["3.6.17"], "seed {}", report.seed);
     }
@@ -317,12 +313,10 @@ fn injected_bugs_are_found_on_machines() {
     let known: Vec<&str> = all.iter().map(|(name, _)| name.as_str()).collect();
     assert_eq!(EXPOSING_SEEDS.map(|(name, _)| name).to_vec(), known);
     let run = |seed| SimOptions { machines: true, ..SimOptions::new(seed, 30 * SECOND_US) };
-    let step = sampling_step(2);
-    let sample = Vec::from_iter(EXPOSING_SEEDS.into_iter().step_by(step));
-    let injected = all.iter().step_by(step).zip(&sample);
+    let injected = all.iter().zip(&EXPOSING_SEEDS);
     let injected = injected
         .map(|((_, injected), (_, seed))| SimOptions { planted: Some(*injected), ..run(*seed) });
-    for ((name, seed), report) in sample.iter().zip(simulate_all(injected.collect())) {
+    for ((name, seed), report) in EXPOSING_SEEDS.iter().zip(simulate_all(injected.collect())) {
         assert!(!report.failures.is_empty(), "{name} is not found by seed {seed}");
         let fired = failures_by_checker(&[report]);
         for (_, checker) in REPORTING_CHECKERS.iter().filter(|(bug, _)| bug == name) {
@@ -330,7 +324,7 @@ fn injected_bugs_are_found_on_machines() {
         }
     }
     // The same runs pass without the bugs.
-    let mut seeds = Vec::from_iter(sample.iter().map(|(_, seed)| *seed));
+    let mut seeds = Vec::from(EXPOSING_SEEDS.map(|(_, seed)| seed));
     seeds.sort_unstable();
     seeds.dedup();
     let failed = failures(&simulate_all(seeds.into_iter().map(run).collect()));

@@ -4,7 +4,7 @@
 use etcd_lab_tests::browser::{Key, LabPage};
 use etcd_lab_tests::user::{dispatch_click, wait_for_leader};
 use serde_json::{Value, json};
-use test_support::sampling_step;
+use test_support::sample;
 
 use crate::gallery::find_faults_of_page;
 
@@ -175,7 +175,7 @@ fn walk(lab: &LabPage, key: Key, goal: &str) -> Vec<String> {
 #[test]
 fn the_arrow_keys_lead_through_each_demonstration_and_back() {
     let cases = PROJECTORS.into_iter().flat_map(|size| DEMONSTRATIONS.map(|id| (id, size)));
-    for (id, (width, height)) in cases.step_by(sampling_step(2 * DEMONSTRATIONS.len())) {
+    for (id, (width, height)) in sample(cases, 2 * DEMONSTRATIONS.len()) {
         println!("{id} at {width}");
         let lab = LabPage::start();
         lab.resize(width, height);

@@ -6,7 +6,7 @@ use std::time::Duration;
 use etcd_lab_tests::browser::{Key, LabPage, TypingData};
 use etcd_lab_tests::user::{self, enter_ok, has_focus, tab_to, wait_for_leader};
 use serde_json::{Value, json};
-use test_support::sampling_step;
+use test_support::sample;
 
 const INPUT: &str = "[data-testid=console-input]";
 const HEADLINE: &str = "[data-testid=headline]";
@@ -129,29 +129,29 @@ fn the_diagram_and_console_have_enough_space_at_any_size_and_zoom() {
     lab.click("[data-testid=invite-close]");
     // Phones, tablets, laptops and projectors, in portrait and landscape. 683 x 384 is a laptop at
     // 200% zoom.
-    for (width, height) in [
-        (320, 480),
-        (320, 568),
-        (360, 640),
-        (390, 600),
-        (390, 844),
-        (412, 915),
-        (568, 320),
-        (683, 384),
-        (768, 432),
-        (820, 1180),
-        (844, 390),
-        (911, 512),
-        (960, 540),
-        (1024, 600),
-        (1280, 720),
-        (1366, 768),
-        (1920, 1080),
-        (2560, 1440),
-    ]
-    .into_iter()
-    .step_by(sampling_step(3))
-    {
+    for (width, height) in sample(
+        [
+            (320, 480),
+            (320, 568),
+            (360, 640),
+            (390, 600),
+            (390, 844),
+            (412, 915),
+            (568, 320),
+            (683, 384),
+            (768, 432),
+            (820, 1180),
+            (844, 390),
+            (911, 512),
+            (960, 540),
+            (1024, 600),
+            (1280, 720),
+            (1366, 768),
+            (1920, 1080),
+            (2560, 1440),
+        ],
+        3,
+    ) {
         lab.resize(width, height);
         let least_lines = if height >= 600 { 8 } else { 1 };
         let fits = || {

@@ -265,14 +265,12 @@ fn check_session(seed: u64, found: &mut BTreeSet<String>) -> usize {
 
 #[test]
 fn every_drawn_role_term_vote_log_and_gauge_is_true_of_its_moment() {
-    let sessions =
-        std::env::var("ETCD_LAB_PICTURE_SESSIONS").map_or(25, |it| it.parse().expect("a number"));
     let mut found = BTreeSet::new();
-    let pictures: usize = (1..=sessions).map(|seed| check_session(seed, &mut found)).sum();
-    println!("{pictures} pictures of {sessions} sessions");
-    assert!(
-        found.is_empty() && pictures as u64 > 5 * sessions,
-        "{} are false: {found:#?}",
-        found.len()
-    );
+    let seeds = test_support::sample(1..=500, 20).into_iter();
+    let pictures = Vec::from_iter(seeds.map(|seed| check_session(seed, &mut found)));
+    assert!(found.is_empty(), "{} are false: {found:#?}", found.len());
+
+    for share in test_support::daily_shares(&pictures, 20) {
+        assert!(share.iter().copied().sum::<usize>() > 5 * share.len(), "{share:?}");
+    }
 }

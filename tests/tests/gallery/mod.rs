@@ -11,7 +11,7 @@ use std::path::PathBuf;
 use etcd_lab_tests::browser::LabPage;
 use etcd_lab_tests::user::{dispatch_click, focus_console, wait_for_leader};
 use serde_json::json;
-use test_support::sampling_step;
+use test_support::sample;
 use xtask::gallery::{DIR_VARIABLE, FILTER_VARIABLE};
 
 use crate::words::select_language;
@@ -172,7 +172,7 @@ fn examine_screens(is_wanted: &dyn Fn(&str) -> bool) -> Vec<Exhibit> {
     let terminals = TERMINALS
         .map(|(line, buttons, id)| ("seed=1", line, buttons, format!("[data-testid={id}]")));
     let screens = screens.into_iter().chain(terminals).enumerate();
-    for (number, (query, line, buttons, view)) in screens.step_by(sampling_step(SAMPLING_STEP)) {
+    for (number, (query, line, buttons, view)) in sample(screens, SAMPLING_STEP) {
         let lab = LabPage::start();
         for (turn, (width, height)) in (number..).zip(WINDOWS) {
             let language = LANGUAGES[turn % LANGUAGES.len()];
@@ -214,7 +214,7 @@ fn every_view_fits_wherever_it_is_shown() {
 
     let mut exhibits = examine_screens(&is_wanted);
     let sessions = cases.chunk_by(|a, b| (a.place, a.cluster) == (b.place, b.cluster));
-    for session in sessions.step_by(sampling_step(SAMPLING_STEP)) {
+    for session in sample(sessions, SAMPLING_STEP) {
         let lab = LabPage::start();
         open_session(&lab, &session[0]);
         for case in session {

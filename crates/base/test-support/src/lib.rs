@@ -12,7 +12,10 @@ mod xorshift;
 use std::path::{Path, PathBuf};
 
 pub use mutations::mutations;
-pub use sampling::{SAMPLE_STEP_VARIABLE, sampling_step};
+pub use sampling::{
+    SAMPLE_OFFSET_VARIABLE, SAMPLE_STEP_VARIABLE, daily_shares, sample, sampler, sampling_offset,
+    sampling_step,
+};
 pub use xorshift::XorShift64;
 
 /// Names the directory with other projects' test tables, which are not part of this repository.

@@ -103,7 +103,7 @@ fn a_stale_copy_of_a_leaf_is_not_counted_twice() {
 #[test]
 fn no_damage_causes_a_panic_or_escapes_the_checksum() {
     let intact = with_checksum(sample_file());
-    for seed in (1..=1500_u64).step_by(test_support::sampling_step(10)) {
+    for seed in test_support::sample(1..=1500_u64, 10) {
         let mut random = Random(seed.wrapping_mul(0x9e37_79b9_7f4a_7c15));
         let mut file = intact.clone();
         let pages = file.len() / PAGE;

@@ -4,17 +4,20 @@
 //! A drill takes one of its profiles and one of three seeds here, and all in `cargo xtask soak sweeps`.
 
 use lab::{DrillCase, check_drill};
-use test_support::sampling_step;
+use test_support::{sampling_offset, sampling_step};
 
 fn check_all(profile: &str, count_min: usize) {
     let mut failed = Vec::new();
+    let offset = sampling_offset();
     for seed in 1..=3 {
         let mut count = 0;
         for (number, case) in DrillCase::all(seed).enumerate() {
             let Some(at) = case.profiles.iter().position(|it| *it == profile) else { continue };
             count += 1;
             let combination = 3 * at + seed as usize;
-            if !(number + combination).is_multiple_of(sampling_step(3 * case.profiles.len())) {
+            if !(offset + number + combination)
+                .is_multiple_of(sampling_step(3 * case.profiles.len()))
+            {
                 continue;
             }
             if let Err(text) = check_drill(&case, profile) {

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::io::Write;
 use std::process::Stdio;
 
-use test_support::sampling_step;
+use test_support::sample;
 
 use crate::support::{TempDir, check_lessons, etcd_lab, run, run_line};
 
@@ -45,9 +45,10 @@ fn try_drill(args: &[&str], typed: &str) -> (i32, String) {
 #[test]
 fn drills_pass_their_equivalents_and_fail_their_changes() {
     for (first, release) in ["3.5", "3.7"].into_iter().enumerate() {
-        let step = sampling_step(6);
-        let sample = lab::built_in_drills().iter().skip(first % step).step_by(step);
-        let ids = Vec::from_iter(sample.map(|it| it.id.as_str())).join(" ");
+        // Each release takes other drills.
+        let mut ids = Vec::from_iter(lab::built_in_drills().iter().map(|it| it.id.as_str()));
+        ids.rotate_left(first);
+        let ids = sample(ids, 6).join(" ");
         let (code, text, errors) =
             run_line(&format!("drills check --seed 1 --profile {release} {ids}"));
         assert!(code == 0 && text.contains(" equivalents"), "{text}{errors}");

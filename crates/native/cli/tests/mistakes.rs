@@ -1,21 +1,41 @@
 //! `lab why` points at generated mistakes, and its repairs work. `cargo xtask soak why` makes all of them.
 
+use serde_json::Value;
+use test_support::{sampling_offset, sampling_step};
+
 use crate::support::{etcd_lab, lessons_dir, run};
 
-const STEP_VARIABLE: &str = "ETCD_LAB_MISTAKE_STEP";
+const SAMPLING_STEP: usize = 17;
+
+fn assert_mostly_sufficient(answers: &[&Value], count_min: usize, percent_min: usize) {
+    let sufficient = answers.iter().filter(|it| it["grade"] == "sufficient").count();
+    let count = answers.len();
+    assert!(
+        count >= count_min && 100 * sufficient >= percent_min * count,
+        "{sufficient} of {count}"
+    );
+}
 
 #[test]
 fn most_mistakes_get_their_cause_and_none_a_false_answer() {
-    let step = std::env::var(STEP_VARIABLE).unwrap_or("17".into());
+    let step = sampling_step(SAMPLING_STEP);
+    let sample = [format!("--every={step}"), format!("--offset={}", sampling_offset())];
     let (code, text, _) =
-        run(etcd_lab(&["lessons", "mistakes", "--every", &step]).arg(lessons_dir()));
-    println!("{text}");
+        run(etcd_lab(&["lessons", "mistakes", "--verbose"]).args(sample).arg(lessons_dir()));
+    let answers: Vec<Value> = text.lines().flat_map(serde_json::from_str).collect();
+    answers.iter().filter(|it| it["grade"] == "false").for_each(|it| println!("{it}"));
+    println!("{}", text.lines().last().expect("the totals"));
     assert_eq!(code, 0);
 
-    let totals = text.lines().last().expect("the totals").split(' ');
-    let counts = Vec::from_iter(totals.filter_map(|word| word.parse::<usize>().ok()));
-    let [failures, sufficient, ..] = counts[..] else { panic!("no totals") };
-    // The share in a sample varies by about five points.
-    let (failures_min, percent_min) = if step == "1" { (1_000, 90) } else { (60, 85) };
-    assert!(failures >= failures_min && 100 * sufficient >= percent_min * failures);
+    if step == 1 {
+        assert_mostly_sufficient(&Vec::from_iter(&answers), 1_000, 90);
+    }
+    // The share in one day's sample varies by about five points.
+    let day = |it: &&Value| it["number"].as_u64().expect("a number") % SAMPLING_STEP as u64;
+    let mut by_day = Vec::from_iter(&answers);
+    by_day.sort_by_key(day);
+    assert!(!by_day.is_empty());
+    for share in by_day.chunk_by(|one, other| step != 1 || day(one) == day(other)) {
+        assert_mostly_sufficient(share, 60, 85);
+    }
 }

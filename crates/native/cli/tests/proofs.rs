@@ -1,6 +1,6 @@
 //! The project's lessons, incidents and exams pass `etcd-lab lessons check`.
 
-use test_support::sampling_step;
+use test_support::sample;
 
 use crate::support::{check_lessons, lessons_dir};
 
@@ -12,7 +12,7 @@ fn the_lessons_and_scenes_hold() {
         dir.file_name().unwrap().to_string_lossy().split('-').next().unwrap().to_owned()
     }));
     ids.sort();
-    let sample = Vec::from_iter(ids.iter().step_by(sampling_step(6)));
+    let sample = sample(&ids, 6);
     let others = Vec::from_iter(ids.iter().filter(|id| !sample.contains(id)));
 
     for (checked, skipped, depth) in [(&sample, &others, None), (&others, &sample, Some("--quick"))]

@@ -6,7 +6,7 @@ use frame::board::whiteboard::{
 use frame::board::{Board, Command, Move, Property, RequestState};
 use lab::manual::Game;
 use primitives::SplitMix64;
-use test_support::sampling_step;
+use test_support::{daily_shares, sample};
 
 use crate::support::{etcd_lab, run};
 
@@ -146,13 +146,11 @@ fn real_members_play_the_histories_of_three_short_logs() {
         all.extend(Vec::from_iter(terms.map(|term| [&all[at][..], &[term]].concat())));
     }
     let triples = (0..35).flat_map(|a| (a..35).flat_map(move |b| (b..35).map(move |c| [b, c, a])));
-    let mut played = 0;
-    for triple in triples.step_by(sampling_step(29)) {
-        let log = |at: usize| Log { entries: all[at].clone(), ..Log::default() };
-        played += usize::from(check_history(&Logs(triple.map(log).into())).expect("an answer"));
-    }
-    println!("{played} histories were played");
-    assert!(played > 0);
+    let log = |at: usize| Log { entries: all[at].clone(), ..Log::default() };
+    let play =
+        |triple: [usize; 3]| check_history(&Logs(triple.map(log).into())).expect("an answer");
+    let were_played = Vec::from_iter(sample(triples, 29).into_iter().map(play));
+    assert!(daily_shares(&were_played, 29).iter().all(|share| share.contains(&&true)));
 }
 
 #[test]

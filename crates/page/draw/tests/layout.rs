@@ -211,7 +211,7 @@ pub(crate) fn check_drawing(scene: &Drawing, size: (f64, f64), case: &str) {
 /// Indexes into [`STATES`]. Each round takes others, so that the sizes together cover them all.
 fn sample_states(round: usize) -> impl Iterator<Item = usize> {
     let step = test_support::sampling_step(7);
-    (round % step..STATES.len()).step_by(step)
+    ((round + test_support::sampling_offset()) % step..STATES.len()).step_by(step)
 }
 
 #[test]

@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use board::whiteboard::{Answers, Log, Logs};
-use test_support::sampling_step;
+use test_support::{daily_shares, sample};
 
 const ENTRIES: usize = 3;
 const TERMS: u8 = 4;
@@ -137,11 +137,11 @@ fn three_logs_with_current_terms_get_the_answer_of_the_exhaustive_search() {
         terms
     });
 
-    let mut counts = BTreeMap::new();
+    let mut verdicts = Vec::new();
     let all_terms = (0..125).map(|it: u8| [it % 5, it / 5 % 5, it / 25]);
     let cases = positions().into_iter().flat_map(|it| all_terms.clone().map(move |to| (it, to)));
     let cases = cases.filter(|(logs, terms)| (0..3).all(|at| rank(logs[at]).0 <= terms[at]));
-    for (position, terms) in cases.step_by(sampling_step(7)) {
+    for (position, terms) in sample(cases, 7) {
         let mut state: State = std::array::from_fn(|at| (position[at], terms[at]));
         state.sort_unstable();
         // A member can raise its term by itself.
@@ -150,9 +150,11 @@ fn three_logs_with_current_terms_get_the_answer_of_the_exhaustive_search() {
             reached.any(|least| (0..3).all(|at| least[at] <= state[at].1))
         });
         let logs = Logs(Vec::from_iter((0..3).map(|at| draw(position[at], Some(terms[at])))));
-        *counts.entry(compare(&logs, in_paper, in_etcd)).or_insert(0) += 1;
+        verdicts.push(compare(&logs, in_paper, in_etcd));
     }
-    println!("with current terms: {counts:?}");
-    let decided = counts["possible"] + counts["impossible"];
-    assert!(decided * 100 >= counts.values().sum::<i32>() * 98, "{counts:?}");
+    for share in daily_shares(&verdicts, 7) {
+        let decided = share.iter().filter(|it| ["possible", "impossible"].contains(it)).count();
+        assert!(decided * 100 >= share.len() * 98, "{decided} of {} are decided", share.len());
+        assert!(share.contains(&&"possible") && share.contains(&&"impossible"));
+    }
 }

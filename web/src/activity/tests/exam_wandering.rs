@@ -285,7 +285,7 @@ impl Browser {
 
 #[test]
 fn a_wandering_candidate_loses_nothing() {
-    for seed in (1..=SEEDS).step_by(test_support::sampling_step(5)) {
+    for seed in test_support::sample(1..=SEEDS, 5) {
         let mut steps = steps(seed, STEPS);
         if !breaks_a_rule(&steps) {
             continue;

@@ -179,7 +179,7 @@ fn breaks_a_rule(is_assigned: bool, actions: &[(usize, usize)]) -> bool {
 
 #[test]
 fn a_wandering_learner_loses_nothing_and_gets_only_their_own_marks() {
-    for seed in (1..=SEEDS).step_by(test_support::sampling_step(5)) {
+    for seed in test_support::sample(1..=SEEDS, 5) {
         let mut random = SplitMix64(seed);
         let mut actions =
             Vec::from_iter((0..ACTIONS).map(|_| (random.index(KINDS), random.index(3))));

@@ -9,7 +9,7 @@ use nix::pty::openpty;
 use std::fs::File;
 use std::io::{BufRead, BufReader, Read, Write};
 use std::process::{Command, Stdio};
-use test_support::{XorShift64, sampling_step};
+use test_support::{XorShift64, sample};
 
 /// The number of sequences in the soak tests.
 const SEQUENCES: u64 = 2000;
@@ -172,7 +172,7 @@ fn shrink(inputs: &[Input]) -> &[Input] {
 #[test]
 #[ignore = "needs bash 5.2"]
 fn generated_key_sequences_edit_the_line_as_in_bash() {
-    let seeds = (1..=SEQUENCES).step_by(sampling_step(20));
+    let seeds = sample(1..=SEQUENCES, 20).into_iter();
     let failed = Vec::from_iter(seeds.filter(|seed| difference(&generate(*seed)).is_some()));
 
     let describe = |seed: &u64| {

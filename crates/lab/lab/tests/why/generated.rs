@@ -2,11 +2,11 @@
 
 use lab::SessionOptions;
 use member::rng::{Purpose, random_range};
+use test_support::{daily_shares, sample};
 
 use super::{Line, Lines, Run, Script};
 
-/// The seeds to run, as in `1..2000`.
-const SEEDS_VARIABLE: &str = "ETCD_LAB_WHY_SEEDS";
+const SAMPLING_STEP: usize = 50;
 
 struct Dice {
     seed: u64,
@@ -89,23 +89,21 @@ fn test_effect(run: &mut Run, members: u32, claim: &str) -> Result<(), String> {
     }
 }
 
-#[derive(Default, Debug)]
-struct Tally {
-    sessions: u32,
-    failures: u32,
-    explained: u32,
+/// The result of a session's last command.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Probe {
+    Succeeded,
+    Explained,
+    Unexplained,
 }
 
-fn test_session(seed: u64, tally: &mut Tally) -> Result<(), String> {
+fn test_session(seed: u64) -> Result<Probe, String> {
     let (script, faults) = generate(seed);
     let mut run = script.run(script.all_lines());
     let answer = run.ask("");
     let description = script.describe(&mut run);
     let has_failed = !run.outcome.starts_with("ok");
     let is_known = answer["is_known"] == true;
-    tally.sessions += 1;
-    tally.failures += u32::from(has_failed);
-    tally.explained += u32::from(has_failed && is_known);
     let mut test = || {
         let blamed = script.blamed(&run, &answer)?;
         if !has_failed && blamed != 0 {
@@ -120,18 +118,26 @@ fn test_session(seed: u64, tally: &mut Tally) -> Result<(), String> {
             None => Ok(()),
         }
     };
-    test().map_err(|error| format!("{error}\n{description}"))
+    test().map_err(|error| format!("{error}\n{description}"))?;
+
+    Ok(match (has_failed, is_known) {
+        (false, _) => Probe::Succeeded,
+        (true, true) => Probe::Explained,
+        (true, false) => Probe::Unexplained,
+    })
 }
 
 #[test]
 fn random_failures_are_blamed_on_exactly_their_causes() {
-    #[expect(clippy::disallowed_methods, reason = "the soak run chooses more seeds")]
-    let seeds = std::env::var(SEEDS_VARIABLE).unwrap_or("1..40".into());
-    let (first, last) = seeds.split_once("..").expect("FIRST..LAST");
-    let mut tally = Tally::default();
-    let seeds = first.parse().expect("a seed")..=last.parse().expect("a seed");
-    let errors = Vec::from_iter(seeds.filter_map(|seed| test_session(seed, &mut tally).err()));
-    println!("{tally:?}, wrong: {}", errors.len());
+    let probes = Vec::from_iter(sample(1..=2_000, SAMPLING_STEP).into_iter().map(test_session));
+    let errors = Vec::from_iter(probes.iter().filter_map(|it| it.clone().err()));
     assert!(errors.is_empty(), "{}", errors.join("\n"));
-    assert!(tally.failures * 4 > tally.sessions && tally.explained * 100 >= tally.failures * 95);
+
+    for share in daily_shares(&probes, SAMPLING_STEP) {
+        let count = |probe| share.iter().filter(|it| ***it == Ok(probe)).count();
+        let explained = count(Probe::Explained);
+        let failures = explained + count(Probe::Unexplained);
+        println!("{explained} of {failures} failures in {} sessions are explained", share.len());
+        assert!(failures * 4 > share.len() && explained * 100 >= failures * 95);
+    }
 }

@@ -328,7 +328,7 @@ mod tests {
 
     #[test]
     fn the_whiteboard_finds_no_violation_in_a_position_that_the_explorer_reaches() {
-        for seed in (0..200).step_by(test_support::sampling_step(13)) {
+        for seed in test_support::sample(0..200, 13) {
             let (schedule, _) = play(seed, &[]);
             let mut game = schedule.start();
             // The whiteboard has a fixed membership.

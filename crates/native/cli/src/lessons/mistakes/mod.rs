@@ -50,6 +50,7 @@ pub(super) fn command() -> Command {
         .arg(dir.default_value("lessons").help("Directory that contains index.toml"))
         .arg(args::option("lesson", "IDS", "Only these lessons or directories, as in d3,exams/cka"))
         .arg(args::number_option("every", "Make only every Nth mistake").default_value("1"))
+        .arg(args::number_option("offset", "Shift the choice of --every").default_value("0"))
         .arg(verbose.help("Print every answer, and not only the false ones"))
         .after_help(EXAMPLES)
 }
@@ -69,6 +70,7 @@ pub(super) fn run(matches: &ArgMatches) -> Result<u8> {
     let course = publish::compile(&super::read_sources(&dir)?.0);
     let only = args::optional_text(matches, "lesson");
     let every = args::required_value::<u64>(matches, "every").max(1);
+    let offset = args::required_value::<u64>(matches, "offset") % every;
     let scenarios = course.scenarios.iter().filter_map(|it| it.variants.first());
     let is_wanted = |it: &&CompiledLesson| {
         only.is_none_or(|ids| ids.split(',').any(|id| super::is_within(&it.manifest, id)))
@@ -77,11 +79,11 @@ pub(super) fn run(matches: &ArgMatches) -> Result<u8> {
     let mut made = 0;
     let mut results = Vec::new();
     for compiled in course.lessons.iter().chain(scenarios).filter(is_wanted) {
-        let is_chosen = || {
+        let choose = || {
             made += 1;
-            made % every == 0
+            (made % every == offset).then_some(made)
         };
-        for result in try_procedure(compiled, is_chosen).map_err(Error::msg)? {
+        for result in try_procedure(compiled, choose).map_err(Error::msg)? {
             if result["grade"] == "false" || matches.get_flag("verbose") {
                 outln!("{result}")?;
             }
@@ -101,10 +103,11 @@ pub(super) fn run(matches: &ArgMatches) -> Result<u8> {
     Ok(u8::from(count("grade", "false".into()) > 0))
 }
 
-/// Returns the graded answers for the mistakes that have made a command fail.
+/// Returns the graded answers for the mistakes that have made a command fail. `choose` returns the
+/// number of the next mistake, if it is to be made.
 fn try_procedure(
     compiled: &CompiledLesson,
-    mut is_chosen: impl FnMut() -> bool,
+    mut choose: impl FnMut() -> Option<u64>,
 ) -> Result<Vec<Value>, String> {
     let Some(lesson) = compiled.lessons.first() else { return Ok(Vec::new()) };
     let machines = Vec::from_iter(lesson.options.machines.iter().map(|it| it.name.as_str()));
@@ -132,7 +135,8 @@ fn try_procedure(
         let texts = Vec::from_iter(entries[at..].iter().take_while(is_own).map(|it| &*it.text));
         let is_changeable = !texts.is_empty() && entry.must_succeed && operates(entry.step);
         let mistakes = is_changeable.then(|| generate::mistakes(&texts, &machines));
-        for mistake in mistakes.into_iter().flatten().filter(|_| is_chosen()) {
+        for mistake in mistakes.into_iter().flatten() {
+            let Some(number) = choose() else { continue };
             let rest = entries[at + mistake.replaced..].iter();
             let rest = Vec::from_iter(rest.take_while(|it| it.step < entry.step + STEPS_MAX));
             let result = on_copy(|| try_mistake(&mut session, &mistake, &rest, &machines));
@@ -141,6 +145,7 @@ fn try_procedure(
                 let step = &lesson.steps[entry.step].id;
                 result["mistake"] =
                     format!("{} {step}: {}", compiled.manifest, mistake.name).into();
+                result["number"] = number.into();
                 results.push(result);
             }
         }

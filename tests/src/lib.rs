@@ -6,6 +6,7 @@ pub mod incomplete_copy;
 pub mod long_session;
 pub mod mock_host;
 pub mod plan;
+pub mod program;
 pub mod recordings;
 mod tab;
 pub mod user;

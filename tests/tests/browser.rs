@@ -26,6 +26,7 @@ mod history;
 mod inside;
 #[cfg(unix)]
 mod installed;
+mod journey;
 mod jq;
 mod keys;
 mod kubernetes;

@@ -28,7 +28,7 @@ fn press_unless(lab: &LabPage, css: &str) {
 }
 
 /// Goes on to a step, which then waits at its beginning.
-fn advance_to(lab: &LabPage, step: &str) {
+pub(crate) fn advance_to(lab: &LabPage, step: &str) {
     let css = format!("[data-step={step}]");
     lab.wait_until(&css, || {
         if lab.state()["held"] == true {
@@ -40,7 +40,7 @@ fn advance_to(lab: &LabPage, step: &str) {
 }
 
 /// Goes on to a step, and plays it to its end.
-fn play(lab: &LabPage, step: &str) {
+pub(crate) fn play(lab: &LabPage, step: &str) {
     advance_to(lab, step);
     let css = format!("[data-step={step}][data-passed=true]");
     lab.wait_until(&css, || {

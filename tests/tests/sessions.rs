@@ -1,7 +1,5 @@
 //! Tests reloads, links to a moment, session files and the browser's storage.
 
-use std::process::Command;
-
 use etcd_lab_tests::browser::LabPage;
 use etcd_lab_tests::user::{choose_file, console_blocks};
 use serde_json::json;
@@ -30,13 +28,12 @@ fn download(lab: &LabPage, testid: &str) -> String {
     lab.await_promise("window.saved.text()", vec![]).as_str().expect("a text").to_owned()
 }
 
-/// The output of `etcd-lab trace --link`. The program is built beside the tests.
+/// The output of `etcd-lab trace --link`.
 fn trace_natively(link: &str) -> String {
-    let tests = std::env::current_exe().expect("the test has a path");
-    let places = tests.ancestors().skip(1).take(2);
-    let mut programs = places.flat_map(|dir| [dir.join("etcd-lab"), dir.join("debug/etcd-lab")]);
-    let program = programs.find(|path| path.is_file()).expect("`cargo build` has built etcd-lab");
-    let output = Command::new(program).args(["trace", "--link", link]).output().expect("it starts");
+    let output = etcd_lab_tests::program::command()
+        .args(["trace", "--link", link])
+        .output()
+        .expect("it starts");
     assert!(output.status.success() && output.stderr.is_empty(), "{output:?}");
     String::from_utf8_lossy(&output.stdout).into_owned()
 }

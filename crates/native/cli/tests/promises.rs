@@ -50,6 +50,7 @@ fn recorded_links_replay_with_the_recorded_results() {
         "552d11cd-recorded/data/solution",
         "e466fabf/data/played",
         "e466fabf/data/taken-over",
+        "403343d2/data/session",
     ] {
         let link = test_support::read_recording(&format!("promises/{name}.link"));
         let output = etcd_lab(&["trace", "--link", link.trim()], Stdio::null());
@@ -73,6 +74,20 @@ fn command_lines_end_as_they_did() {
             assert_eq!(output.status.code(), status.parse().ok(), "{line}: {text}");
             assert!(text.contains(words), "{line}: {text}");
         }
+    }
+}
+
+/// The scripts use GNU sed.
+#[cfg(target_os = "linux")]
+#[test]
+fn a_bash_script_gets_the_same_answers_from_the_program() {
+    for version in versions_with_file("program.sh") {
+        let dir = crate::support::TempDir::new("promised-program");
+        let mut bash = Command::new("bash");
+        bash.arg(version.join("program.sh")).env("LAB", env!("CARGO_BIN_EXE_etcd-lab"));
+        let (code, text, errors) =
+            crate::support::run(bash.current_dir(&dir.0).stdin(Stdio::null()));
+        assert_eq!(code, 0, "{text}{errors}");
     }
 }
 

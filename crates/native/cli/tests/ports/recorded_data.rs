@@ -29,9 +29,11 @@ fn etcdctl(etcd: &Etcd, command: &str) -> String {
 #[tokio::test]
 async fn the_directory_of_a_killed_member_opens_whole_and_survives_another_kill() {
     let zeros = format!("end{}\n", "\0".repeat(5000));
-    for (version, user, revision, last) in [
-        ("552d11cd-recorded", "", 30, "acknowledged\n"),
-        ("e466fabf", "--user=root:pw", 29, "梨\n"),
+    let plums = "plum\n".repeat(60_000);
+    for (version, user, revision, last, big, compacted) in [
+        ("552d11cd-recorded", "", 30, "acknowledged\n", &plums, 3),
+        ("e466fabf", "--user=root:pw", 29, "梨\n", &plums, 3),
+        ("403343d2", "--user=root:pw", 29, "梨\n", &"quince\n".repeat(40_000), 6),
     ] {
         let mut etcd = unpack(version, "killed.tar.gz", "killed");
         for revision in [revision, revision + 1] {
@@ -39,10 +41,17 @@ async fn the_directory_of_a_killed_member_opens_whole_and_survives_another_kill(
             let ctl = |command: &str| etcdctl(&etcd, &format!("{user} {command}"));
             let value = |key: &str| ctl(&format!("get --print-value-only {key}"));
             assert_eq!(["/app/name", "/app/gone", "/app/last"].map(value), ["three\n", "", last]);
-            assert_eq!(["/app/name --rev=3", "/app/gone --rev=5"].map(value), ["two\n", "x\n"]);
-            assert!(value("/app/name --rev=2").contains("has been compacted"));
+            let at = |key: &str, revision: u64| value(&format!("{key} --rev={revision}"));
+            assert!(at("/app/name", compacted - 1).contains("has been compacted"));
+            if compacted == 3 {
+                assert_eq!([at("/app/name", 3), at("/app/gone", 5)], ["two\n", "x\n"]);
+            } else {
+                assert_eq!(at("/app/ --prefix", compacted), "three\n");
+            }
+            let revisions = r#""create_revision":2,"mod_revision":4,"version":3,"#;
+            assert!(ctl("get /app/name -w json").contains(revisions));
             assert_eq!(value("/many/ --prefix").lines().count(), 20);
-            assert!(value("/big") == "plum\n".repeat(60_000) + "\n");
+            assert!(value("/big") == format!("{big}\n"));
             assert!(ctl("get /app/name -w json").contains(&format!("\"revision\":{revision},")));
 
             let lease = ctl(&format!(
@@ -81,7 +90,9 @@ async fn etcdutl_warns_while_a_database_is_behind_its_wal() {
 #[tokio::test]
 async fn three_directories_form_their_cluster_again() {
     // The peer ports are part of the stored membership.
-    for (version, first_port) in [("552d11cd-recorded", 26206), ("e466fabf", 18157)] {
+    for (version, first_port) in
+        [("552d11cd-recorded", 26206), ("e466fabf", 18157), ("403343d2", 18217)]
+    {
         let mut members =
             [1, 2, 3].map(|it| unpack(version, "cluster.tar.gz", &format!("cluster/n{it}")));
         for (port, member) in (first_port..).zip(&mut members) {

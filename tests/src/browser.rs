@@ -15,7 +15,7 @@ use site::Server;
 use xtask::check::DIST_VARIABLE;
 
 use crate::driver::{BoundsChecks, Motion, is_chromium};
-use crate::tab::Tab;
+use crate::tab::{Sharing, Tab};
 use crate::webdriver::Session;
 pub use crate::webdriver::{Key, TypingData};
 
@@ -169,6 +169,7 @@ impl LabPage {
             || PageServer::External(url.to_owned()),
             Motion::Reduced,
             BoundsChecks::Explicit,
+            Sharing::Nothing,
         )
     }
 
@@ -178,6 +179,7 @@ impl LabPage {
             || PageServer::External(url.to_owned()),
             Motion::Full,
             BoundsChecks::SignalHandler,
+            Sharing::Nothing,
         )
     }
 
@@ -188,10 +190,15 @@ impl LabPage {
         motion: Motion,
         bounds: BoundsChecks,
     ) -> LabPage {
-        let lab = LabPage::launch(page, motion, bounds);
+        let lab = LabPage::launch(page, motion, bounds, Sharing::Renderer);
         if is_chromium() {
             let source = "delete Navigator.prototype.serviceWorker";
             lab.call_cdp("Page.addScriptToEvaluateOnNewDocument", json!({"source": source}));
+            // An earlier test may have had the same port.
+            let origin = String::from_iter(lab.url().split_inclusive('/').take(3));
+            let all = json!({"origin": origin.trim_end_matches('/'), "storageTypes": "all"});
+            lab.call_cdp("Storage.clearDataForOrigin", all);
+            lab.call_cdp("Network.clearBrowserCache", json!({}));
         } else {
             let size = json!({"width": 1366, "height": 853});
             or_fail(lab.webdriver().post("/window/rect", size), "resize the window");
@@ -199,10 +206,15 @@ impl LabPage {
         lab
     }
 
-    fn launch(page: impl FnOnce() -> PageServer, motion: Motion, bounds: BoundsChecks) -> LabPage {
+    fn launch(
+        page: impl FnOnce() -> PageServer,
+        motion: Motion,
+        bounds: BoundsChecks,
+        sharing: Sharing,
+    ) -> LabPage {
         let turn = (!SHARES_LOCK.get()).then(BrowserLock::acquire);
         let lab = LabPage {
-            tab: Tab::open(motion, bounds),
+            tab: Tab::open(motion, bounds, sharing),
             server: page(),
             has_undrawn_input: Cell::new(false),
             _lock: turn,

@@ -187,10 +187,11 @@ pub(crate) fn capabilities(motion: Motion, bounds: BoundsChecks) -> Value {
         args.push("--no-sandbox".into());
     }
     if bounds == BoundsChecks::Explicit {
-        args.push("--disable-features=WebAssemblyTrapHandler".into());
-        // A test's tab closes before optimised code pays off, except for the hottest functions.
-        // Benchmarks do not use this mode.
-        args.push("--js-flags=--wasm-tiering-budget=1000000000".into());
+        args.push("--disable-features=WebAssemblyTrapHandler,OriginKeyedProcessesByDefault".into());
+        // With these, the tabs of a browser context share their compiled code.
+        args.extend(["--process-per-site".into(), "--renderer-process-limit=1".into()]);
+        // Optimising pays off only for the hottest functions. Benchmarks do not use this mode.
+        args.push("--js-flags=--wasm-tiering-budget=100000000".into());
     }
     if motion == Motion::Reduced {
         args.push("--force-prefers-reduced-motion".into());

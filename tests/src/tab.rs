@@ -1,17 +1,21 @@
 //! A tab with no stored data, in a browser that the tests of one program share.
 //!
-//! Each tab gets a new browser context, which has its own storage, cache, service workers and
-//! renderer processes. WebDriver cannot create one, so that takes a DevTools connection.
+//! Starting a renderer process and compiling the page's modules is half the cost of a short test, so
+//! most tabs share one process. Their storage is apart because each test's server has its own port. The
+//! others get a new browser context, which has its own cache, service workers and processes. WebDriver
+//! cannot create one, so that takes a DevTools connection.
 
 use std::fs;
 use std::net::TcpStream;
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicU32, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 
 use serde_json::{Value, json};
+use site::Server;
 use tungstenite::WebSocket;
 
+use crate::browser::dist_dir;
 use crate::driver::{BoundsChecks, Driver, Motion, capabilities, is_chromium};
 use crate::webdriver::Session;
 
@@ -28,6 +32,7 @@ pub(crate) struct Browser {
     motion: Motion,
     driver: Driver,
     profile: PathBuf,
+    holder: OnceLock<ModuleHolder>,
 }
 
 impl Browser {
@@ -42,7 +47,13 @@ impl Browser {
         fs::create_dir_all(&profile).expect("a directory for the profile");
         let driver = Driver::start(&profile);
         let web = Session::start(&driver.url(), &capabilities(motion, bounds));
-        Arc::new(Browser { webdriver: web.expect("a browser session"), motion, driver, profile })
+        Arc::new(Browser {
+            webdriver: web.expect("a browser session"),
+            motion,
+            driver,
+            profile,
+            holder: OnceLock::new(),
+        })
     }
 
     /// The id of the browser's root process.
@@ -73,6 +84,14 @@ fn close_idle_at_exit() {
     unsafe { libc::atexit(close) };
 }
 
+/// What a tab has in common with those of earlier tests.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Sharing {
+    /// The renderer process, with the code that it has compiled. The caller clears the tab's origin.
+    Renderer,
+    Nothing,
+}
+
 /// The current window of its browser's WebDriver session.
 pub(crate) struct Tab {
     pub(crate) browser: Arc<Browser>,
@@ -82,17 +101,18 @@ pub(crate) struct Tab {
 
 impl Tab {
     /// Benchmarks, which use a visitor's bounds checks, and other engines get their own browser.
-    pub(crate) fn open(motion: Motion, bounds: BoundsChecks) -> Tab {
+    pub(crate) fn open(motion: Motion, bounds: BoundsChecks, sharing: Sharing) -> Tab {
         if bounds == BoundsChecks::SignalHandler || !is_chromium() {
             return Tab { browser: Browser::start(motion, bounds), context: None };
         }
+
         // The last one to be used, so that tests in a row share one even if several are idle.
         let reused = {
             let mut idle = idle_browsers();
             idle.iter().rposition(|browser| browser.motion == motion).map(|at| idle.remove(at))
         };
         let browser = reused.unwrap_or_else(|| Browser::start(motion, bounds));
-        let context = BrowserContext::open(&browser.webdriver).expect("a browser context");
+        let context = BrowserContext::open(&browser, sharing).expect("a browser context");
         Tab { browser, context: Some(context) }
     }
 
@@ -104,7 +124,7 @@ impl Tab {
 impl Drop for Tab {
     fn drop(&mut self) {
         let context = self.context.take().filter(|_| !std::thread::panicking());
-        if context.is_some_and(|context| context.close(&self.browser.webdriver).is_ok()) {
+        if context.is_some_and(|context| context.close(&self.browser).is_ok()) {
             idle_browsers().push(self.browser.clone());
         }
     }
@@ -112,46 +132,123 @@ impl Drop for Tab {
 
 type Result<T> = std::result::Result<T, Box<dyn std::error::Error>>;
 
+/// A window that holds the page's wasm modules. While one of them lives in a process, V8 gives its
+/// compiled functions to every module with the same bytes.
+struct ModuleHolder {
+    context_id: Value,
+    window: Value,
+}
+
+impl ModuleHolder {
+    fn open(devtools: &mut DevTools, web: &Session) -> Result<ModuleHolder> {
+        let context_id = devtools.create_context()?;
+        let window = devtools.open_window(&context_id, web)?;
+
+        let server = Server::ephemeral(dist_dir())?;
+        let names = fs::read_dir(dist_dir())?.flatten().flat_map(|it| it.file_name().into_string());
+        let names = Vec::from_iter(names.filter(|name| name.ends_with(".wasm")));
+        let script = "const [names, done] = arguments;
+            Promise.all(names.map((name) => WebAssembly.compileStreaming(fetch(name))))
+                .then((modules) => { window.modules = modules; done(null) }, (error) => done(`${error}`))";
+        // A document of the server's origin in which the lab does not run. Its 404 must not stay in the log.
+        web.post("/url", json!({"url": server.url() + "absent"}))?;
+        web.post("/se/log", json!({"type": "browser"}))?;
+        match web.post("/execute/async", json!({"script": script, "args": [names]}))? {
+            Value::Null => Ok(ModuleHolder { context_id, window }),
+            error => Err(error.to_string().into()),
+        }
+    }
+}
+
 struct BrowserContext {
-    devtools: WebSocket<TcpStream>,
+    devtools: DevTools,
     id: Value,
     /// The blank window that keeps the session alive between tests.
     first_window: Value,
 }
 
 impl BrowserContext {
-    fn open(web: &Session) -> Result<BrowserContext> {
-        let address = web.capabilities["goog:chromeOptions"]["debuggerAddress"].as_str();
-        let address = address.ok_or("the driver names no DevTools address")?;
-        let version = web.agent.get(format!("http://{address}/json/version")).call()?;
-        let version: Value = serde_json::from_reader(version.into_body().as_reader())?;
-        let url = version["webSocketDebuggerUrl"].as_str().ok_or("no DevTools URL")?;
-        let stream = TcpStream::connect(address)?;
-        stream.set_read_timeout(Some(crate::browser::TIMEOUT))?;
-        let (devtools, _) = tungstenite::client(url, stream)?;
-        let mut context =
-            BrowserContext { devtools, id: Value::Null, first_window: web.get("/window")? };
-        context.id =
-            context.call_cdp("Target.createBrowserContext", json!({}))?["browserContextId"].take();
-        let blank = json!({"url": "about:blank", "browserContextId": context.id});
-        let target = context.call_cdp("Target.createTarget", blank)?;
-        web.post("/window", json!({"handle": target["targetId"]}))?;
-        Ok(context)
+    fn open(browser: &Browser, sharing: Sharing) -> Result<BrowserContext> {
+        let web = &browser.webdriver;
+        let mut devtools = DevTools::connect(web)?;
+        let first_window = web.get("/window")?;
+        let id = match (sharing, browser.holder.get()) {
+            (Sharing::Nothing, _) => devtools.create_context()?,
+            (Sharing::Renderer, Some(holder)) => holder.context_id.clone(),
+            (Sharing::Renderer, None) => {
+                let holder = ModuleHolder::open(&mut devtools, web)?;
+                browser.holder.get_or_init(|| holder).context_id.clone()
+            }
+        };
+
+        devtools.open_window(&id, web)?;
+        Ok(BrowserContext { devtools, id, first_window })
     }
 
-    fn close(mut self, web: &Session) -> Result<()> {
+    fn close(mut self, browser: &Browser) -> Result<()> {
+        let web = &browser.webdriver;
         web.post("/window", json!({"handle": self.first_window}))?;
-        self.call_cdp("Target.disposeBrowserContext", json!({"browserContextId": self.id}))?;
+        match browser.holder.get().filter(|holder| holder.context_id == self.id) {
+            Some(holder) => self.close_windows_except(&holder.window)?,
+            None => {
+                let context = json!({"browserContextId": self.id});
+                self.devtools.call("Target.disposeBrowserContext", context)?;
+            }
+        }
+
         // The driver keeps one log for all windows.
         web.post("/se/log", json!({"type": "browser"}))?;
         Ok(())
     }
 
-    fn call_cdp(&mut self, method: &str, params: Value) -> Result<Value> {
+    /// The test may have opened more windows than its own.
+    fn close_windows_except(&mut self, kept: &Value) -> Result<()> {
+        let targets = self.devtools.call("Target.getTargets", json!({}))?;
+        for target in targets["targetInfos"].as_array().into_iter().flatten() {
+            let is_ours = target["browserContextId"] == self.id && target["type"] == "page";
+            if is_ours && target["targetId"] != *kept {
+                self.devtools
+                    .call("Target.closeTarget", json!({"targetId": target["targetId"]}))?;
+            }
+        }
+        Ok(())
+    }
+}
+
+/// A connection to the whole browser.
+struct DevTools(WebSocket<TcpStream>);
+
+impl DevTools {
+    fn connect(web: &Session) -> Result<DevTools> {
+        let address = web.capabilities["goog:chromeOptions"]["debuggerAddress"].as_str();
+        let address = address.ok_or("the driver names no DevTools address")?;
+        let version = web.agent.get(format!("http://{address}/json/version")).call()?;
+        let version: Value = serde_json::from_reader(version.into_body().as_reader())?;
+        let url = version["webSocketDebuggerUrl"].as_str().ok_or("no DevTools URL")?;
+
+        let stream = TcpStream::connect(address)?;
+        stream.set_read_timeout(Some(crate::browser::TIMEOUT))?;
+        Ok(DevTools(tungstenite::client(url, stream)?.0))
+    }
+
+    fn create_context(&mut self) -> Result<Value> {
+        Ok(self.call("Target.createBrowserContext", json!({}))?["browserContextId"].take())
+    }
+
+    /// Opens a blank window, and makes it the session's current one.
+    fn open_window(&mut self, context_id: &Value, web: &Session) -> Result<Value> {
+        let blank =
+            json!({"url": "about:blank", "browserContextId": context_id, "newWindow": true});
+        let window = self.call("Target.createTarget", blank)?["targetId"].take();
+        web.post("/window", json!({"handle": window}))?;
+        Ok(window)
+    }
+
+    fn call(&mut self, method: &str, params: Value) -> Result<Value> {
         let request = json!({"id": 1, "method": method, "params": params});
-        self.devtools.send(request.to_string().into())?;
+        self.0.send(request.to_string().into())?;
         // No events are enabled, so the next message is the reply.
-        let reply: Value = serde_json::from_slice(&self.devtools.read()?.into_data())?;
+        let reply: Value = serde_json::from_slice(&self.0.read()?.into_data())?;
         Ok(reply.get("result").ok_or_else(|| format!("{method}: {reply}"))?.clone())
     }
 }

@@ -3,10 +3,11 @@
 
 use serde_json::{Value, json};
 
-use crate::browser::{Key, LabPage};
+use crate::browser::{Key, LabPage, TypingData};
 
 /// Maximum number of Tab presses between two controls.
 const TABS_MAX: usize = 120;
+const TABS_PER_BATCH: usize = 8;
 
 /// One block of the console, as it is drawn.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -145,13 +146,26 @@ pub fn has_focus(lab: &LabPage, css: &str) -> bool {
 
 /// Presses Tab until the focused element matches the selector.
 pub fn tab_to(lab: &LabPage, css: &str) {
-    for _ in 0..TABS_MAX {
-        if has_focus(lab, css) {
-            return;
-        }
-        lab.type_keys(Key::Tab);
+    // Looking after each press would cost a frame each, so the page ignores the surplus ones of a batch.
+    lab.eval(&format!(
+        "window.stopTabbing = (event) => {{
+             if (!document.activeElement.matches({})) return;
+             event.preventDefault();
+             event.stopImmediatePropagation();
+         }};
+         addEventListener('keydown', stopTabbing, true)",
+        json!(css)
+    ));
+
+    let mut presses = 0;
+    while !has_focus(lab, css) {
+        assert!(presses < TABS_MAX, "{TABS_MAX} presses of Tab do not lead to {css}");
+        lab.type_keys(
+            (1..TABS_PER_BATCH).fold(Key::Tab.into(), |keys: TypingData, _| keys + Key::Tab),
+        );
+        presses += TABS_PER_BATCH;
     }
-    panic!("{TABS_MAX} presses of Tab do not lead to {css}");
+    lab.eval("removeEventListener('keydown', stopTabbing, true)");
 }
 
 /// Selects a text file with this content in a file input.

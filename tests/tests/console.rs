@@ -27,57 +27,50 @@ fn press_keys(lab: &LabPage, keys: &str) {
     }
 }
 
-#[test]
-fn background_output_appears_below_the_last_finished_command() {
-    let lab = LabPage::start();
-    lab.open("");
-    wait_for_leader(&lab);
-    enter_ok(&lab, "etcdctl watch name &");
+/// Empties the line and the screen.
+fn clear_terminal(lab: &LabPage) {
+    lab.click(INPUT);
+    press_keys(lab, "C-e C-u C-l");
+    lab.wait_until("an empty terminal", || console_blocks(lab).is_empty());
+}
+
+fn background_output_appears_below_the_last_finished_command(lab: &LabPage) {
+    enter_ok(lab, "etcdctl watch name &");
     let notice = lab.text("[data-testid=job-notice]");
-    assert_eq!(enter_ok(&lab, "echo [1] $!").trim(), notice);
-    enter_ok(&lab, "(sleep 1; etcdctl put name Alice > put.txt) &");
+    assert_eq!(enter_ok(lab, "echo [1] $!").trim(), notice);
+    enter_ok(lab, "(sleep 1; etcdctl put name Alice > put.txt) &");
     lab.wait_until("the event", || {
-        console_blocks(&lab).last().is_some_and(|block| block.output.contains("PUT\nname\nAlice\n"))
+        console_blocks(lab).last().is_some_and(|block| block.output.contains("PUT\nname\nAlice\n"))
     });
     let source = lab.attribute(".piece[data-source]", "data-source").expect("a label");
     assert!(source.contains("etcdctl watch name &"), "{source}");
-    enter_ok(&lab, "kill %1");
-    lab.assert_clean();
+    enter_ok(lab, "kill %1");
 }
 
-#[test]
-fn ctrl_z_suspends_a_command_and_ctrl_d_leaves_a_login() {
-    let lab = LabPage::start();
-    lab.open("");
-    wait_for_leader(&lab);
-    enter_ok(&lab, "sudo -i");
-    enter_ok(&lab, "place=login");
+fn ctrl_z_suspends_a_command_and_ctrl_d_leaves_a_login(lab: &LabPage) {
+    enter_ok(lab, "sudo -i");
+    enter_ok(lab, "place=login");
     lab.type_keys(TypingData::from("etcdctl watch a; echo $?") + Key::Enter);
     lab.wait_until("the watch", || lab.eval("return etcdlab.state().busy") == true);
     lab.press_chord(Key::Control, "z");
     lab.wait_until("the job", || {
-        console_blocks(&lab)
+        console_blocks(lab)
             .last()
             .is_some_and(|it| it.status.is_some() && it.output.ends_with("watch a\n148\n"))
     });
 
     lab.press_chord(Key::Control, "d");
     lab.wait_until("the logout", || {
-        console_blocks(&lab).last().is_some_and(|it| it.line == "exit" && it.status.is_some())
+        console_blocks(lab).last().is_some_and(|it| it.line == "exit" && it.status.is_some())
     });
-    assert_eq!(enter_ok(&lab, "echo ${place-outside}"), "outside\n");
-    lab.assert_clean();
+    assert_eq!(enter_ok(lab, "echo ${place-outside}"), "outside\n");
 }
 
-#[test]
-fn escape_dot_and_keys_after_selecting_output_reach_the_line() {
-    let lab = LabPage::start();
-    lab.open("");
-    wait_for_leader(&lab);
-    enter_ok(&lab, "echo word");
+fn escape_dot_and_keys_after_selecting_output_reach_the_line(lab: &LabPage) {
+    enter_ok(lab, "echo word");
     lab.type_keys(TypingData::from("get ") + Key::Escape + ".");
-    assert_eq!(input_text(&lab), "get word");
-    assert!(has_focus(&lab, INPUT));
+    assert_eq!(input_text(lab), "get word");
+    assert!(has_focus(lab, INPUT));
 
     lab.eval(
         "const log = document.querySelector('[data-testid=console-log]');
@@ -87,15 +80,10 @@ fn escape_dot_and_keys_after_selecting_output_reach_the_line() {
     lab.press_chord(Key::Control, "c");
     assert_eq!(lab.eval("return getSelection().toString().includes('word')"), true);
     lab.type_keys(Key::Up);
-    assert_eq!(input_text(&lab), "echo word");
-    lab.assert_clean();
+    assert_eq!(input_text(lab), "echo word");
 }
 
-#[test]
-fn a_put_without_a_value_shows_that_it_waits_for_stdin() {
-    let lab = LabPage::start();
-    lab.open("");
-    wait_for_leader(&lab);
+fn a_put_without_a_value_shows_that_it_waits_for_stdin(lab: &LabPage) {
     lab.click(INPUT);
     lab.type_keys(TypingData::from("etcdctl put name") + Key::Enter);
     lab.wait_until("the tip", || lab.text("[data-testid=console-log]").contains("press Ctrl-D"));
@@ -104,17 +92,13 @@ fn a_put_without_a_value_shows_that_it_waits_for_stdin() {
     });
     lab.type_keys(TypingData::from("Alice") + Key::Enter);
     lab.press_chord(Key::Control, "d");
-    lab.wait_until("its end", || console_blocks(&lab).iter().all(|block| block.status.is_some()));
-    assert_eq!(enter_ok(&lab, "etcdctl get name --print-value-only"), "Alice\n\n");
+    lab.wait_until("its end", || console_blocks(lab).iter().all(|block| block.status.is_some()));
+    assert_eq!(enter_ok(lab, "etcdctl get name --print-value-only"), "Alice\n\n");
 }
 
-#[test]
-fn the_line_is_edited_with_readlines_keys_and_found_again_with_ctrl_r() {
-    let lab = LabPage::start();
-    lab.open("");
-    wait_for_leader(&lab);
-    enter_ok(&lab, "etcdctl put name 'Alice B'");
-    enter_ok(&lab, "echo two words");
+fn the_line_is_edited_with_readlines_keys_and_found_again_with_ctrl_r(lab: &LabPage) {
+    enter_ok(lab, "etcdctl put name 'Alice B'");
+    enter_ok(lab, "echo two words");
     lab.click(INPUT);
     lab.type_keys("one two three");
     for (keys, expected) in [
@@ -127,29 +111,28 @@ fn the_line_is_edited_with_readlines_keys_and_found_again_with_ctrl_r() {
         ("A-.", "'Alice B'"),
         ("C-c", ""),
     ] {
-        press_keys(&lab, keys);
-        assert_eq!(input_text(&lab), expected, "after {keys}");
+        press_keys(lab, keys);
+        assert_eq!(input_text(lab), expected, "after {keys}");
     }
     lab.wait_until("an echo of ^C", || {
-        console_blocks(&lab).last().is_some_and(|block| block.line == "'Alice B'^C")
+        console_blocks(lab).last().is_some_and(|block| block.line == "'Alice B'^C")
     });
 
-    let before = console_blocks(&lab).len();
-    press_keys(&lab, "C-r put");
-    assert_eq!(input_text(&lab), "etcdctl put name 'Alice B'");
+    let before = console_blocks(lab).len();
+    press_keys(lab, "C-r put");
+    assert_eq!(input_text(lab), "etcdctl put name 'Alice B'");
     let prompt = lab.text("label.prompt");
     assert!(prompt.starts_with("(reverse-i-search)`put'"), "{prompt}");
     lab.type_keys(Key::Enter);
-    assert_eq!(wait_for_result(&lab, before, "etcdctl put name 'Alice B'"), (0, "OK\n".to_owned()));
+    assert_eq!(wait_for_result(lab, before, "etcdctl put name 'Alice B'"), (0, "OK\n".to_owned()));
 
     // Right accepts the grey suggestion from history, which never runs by itself.
     lab.type_keys("echo tw");
     lab.wait_until("a ghost", || lab.text("[data-testid=console-ghost]").ends_with("o words"));
     lab.type_keys(Key::Right);
-    assert_eq!(input_text(&lab), "echo two words");
-    press_keys(&lab, "C-l");
-    lab.wait_until("an empty log", || console_blocks(&lab).is_empty());
-    lab.assert_clean();
+    assert_eq!(input_text(lab), "echo two words");
+    press_keys(lab, "C-l");
+    lab.wait_until("an empty log", || console_blocks(lab).is_empty());
 }
 
 #[test]
@@ -205,29 +188,20 @@ fn the_console_works_without_local_storage() {
     lab.assert_clean();
 }
 
-#[test]
-fn the_console_does_not_trap_keyboard_focus() {
-    let lab = LabPage::start();
-    lab.open("");
-    wait_for_leader(&lab);
-    tab_to(&lab, INPUT);
+fn the_console_does_not_trap_keyboard_focus(lab: &LabPage) {
+    tab_to(lab, INPUT);
     lab.type_keys(Key::Tab);
-    assert!(!has_focus(&lab, INPUT), "Tab on an empty line leads on");
+    assert!(!has_focus(lab, INPUT), "Tab on an empty line leads on");
     lab.type_keys("/");
-    assert!(has_focus(&lab, INPUT));
+    assert!(has_focus(lab, INPUT));
     lab.type_keys("etcdctl ");
     lab.type_keys(Key::Escape);
-    assert!(!has_focus(&lab, INPUT), "Esc leaves");
-    lab.assert_clean();
+    assert!(!has_focus(lab, INPUT), "Esc leaves");
 }
 
-#[test]
-fn the_status_line_appears_on_failure_or_request_and_is_not_part_of_the_output() {
-    let lab = LabPage::start();
-    lab.open("");
-    wait_for_leader(&lab);
+fn the_status_line_appears_on_failure_or_request_and_is_not_part_of_the_output(lab: &LabPage) {
     let strip = || lab.text("[data-testid=console-log] li:last-child [data-testid=strip]");
-    assert_eq!(enter_ok(&lab, "etcdctl put name Alice"), "OK\n");
+    assert_eq!(enter_ok(lab, "etcdctl put name Alice"), "OK\n");
     assert_eq!(strip(), "", "a success needs no status line");
     let prompt_top = "return document.querySelector('label.prompt').getBoundingClientRect().top";
     let before = lab.eval(prompt_top);
@@ -237,7 +211,7 @@ fn the_status_line_appears_on_failure_or_request_and_is_not_part_of_the_output()
     for part in ["exit 0", "revision 2", "127.0.0.1:2379", "leader m", "at ", "took "] {
         assert!(put.contains(part), "{part} is not in: {put}");
     }
-    enter_line(&lab, "nosuch");
+    enter_line(lab, "nosuch");
     assert!(strip().starts_with("exit 127"), "{}", strip());
     assert!(!strip().contains("2379"), "it made no call: {}", strip());
     let colour = "return getComputedStyle(document.querySelector('.block .stderr')).color";
@@ -253,19 +227,14 @@ fn the_status_line_appears_on_failure_or_request_and_is_not_part_of_the_output()
     assert!(copied.contains("OK") && !copied.contains("revision"), "{copied}");
     lab.click("[data-testid=hold-play]");
     lab.wait_until("an echo", || {
-        console_blocks(&lab).last().is_some_and(|b| b.echo && b.status == Some(0))
+        console_blocks(lab).last().is_some_and(|b| b.echo && b.status == Some(0))
     });
     let hidden =
         lab.count("[data-testid=console-log] li:last-child [data-testid=strip]:not([hidden])");
     assert_eq!(hidden, 0, "a click's echo has no strip");
-    lab.assert_clean();
 }
 
-#[test]
-fn the_cheat_sheet_is_fetched_on_demand_and_puts_commands_into_the_line() {
-    let lab = LabPage::start();
-    lab.open("");
-    wait_for_leader(&lab);
+fn the_cheat_sheet_is_fetched_on_demand_and_puts_commands_into_the_line(lab: &LabPage) {
     let fetched = || {
         let names = lab.eval("return performance.getEntriesByType('resource').map((e) => e.name)");
         names.to_string().contains("/cheats-")
@@ -275,7 +244,7 @@ fn the_cheat_sheet_is_fetched_on_demand_and_puts_commands_into_the_line() {
     lab.type_keys(Key::Escape + "e");
     lab.wait_until("the sheet", || lab.count("[data-testid=cheats] tbody button") > 80);
     assert!(fetched());
-    assert!(has_focus(&lab, "[data-testid=cheats-search]"));
+    assert!(has_focus(lab, "[data-testid=cheats-search]"));
     let top =
         "return document.querySelector('[data-testid=cheats-search]').getBoundingClientRect().top";
     let before = lab.eval(top);
@@ -284,15 +253,31 @@ fn the_cheat_sheet_is_fetched_on_demand_and_puts_commands_into_the_line() {
     assert_eq!(lab.eval(top), before, "the search jumps as it finds less");
     lab.click("[data-testid=cheats] tbody td:nth-child(2) button");
     lab.wait_until("a closed dialog", || lab.count("dialog[open]") == 0);
-    lab.wait_until("the focus in the line", || has_focus(&lab, INPUT));
-    assert_eq!(input_text(&lab), "ETCDCTL_API=2 etcdctl set /name Alice");
-    lab.assert_clean();
+    lab.wait_until("the focus in the line", || has_focus(lab, INPUT));
+    assert_eq!(input_text(lab), "ETCDCTL_API=2 etcdctl set /name Alice");
 }
 
 #[test]
-fn endless_output_can_be_interrupted() {
+fn the_keyboard_works_as_in_a_terminal() {
     let lab = LabPage::start();
     lab.open("");
+    wait_for_leader(&lab);
+    for check in [
+        the_cheat_sheet_is_fetched_on_demand_and_puts_commands_into_the_line,
+        background_output_appears_below_the_last_finished_command,
+        escape_dot_and_keys_after_selecting_output_reach_the_line,
+        a_put_without_a_value_shows_that_it_waits_for_stdin,
+        the_console_does_not_trap_keyboard_focus,
+        the_line_is_edited_with_readlines_keys_and_found_again_with_ctrl_r,
+        ctrl_z_suspends_a_command_and_ctrl_d_leaves_a_login,
+    ] {
+        check(&lab);
+        clear_terminal(&lab);
+    }
+    lab.assert_clean();
+}
+
+fn endless_output_can_be_interrupted(lab: &LabPage) {
     let script = "(async () => {
         const done = etcdlab.exec('yes');
         let chars = 0;
@@ -301,14 +286,13 @@ fn endless_output_can_be_interrupted() {
         return (await done).code;
     })()";
     assert_eq!(lab.await_promise(script, vec![]), 130);
-    lab.assert_clean();
 }
 
 #[test]
 fn endless_output_ends_by_itself_and_the_session_goes_on() {
     let lab = LabPage::start();
     lab.open("");
-    for line in ["cat /dev/zero", "yes"].into_iter().step_by(test_support::sampling_step(2)) {
+    for line in test_support::sample(["cat /dev/zero", "yes"], 2) {
         let script =
             "etcdlab.exec(args[0]).then(({code, output}) => `${code} ${output.slice(-99)}`)";
         let end = lab.await_promise(script, vec![line.into()]);
@@ -319,20 +303,16 @@ fn endless_output_ends_by_itself_and_the_session_goes_on() {
     lab.assert_clean();
 }
 
-#[test]
-fn long_output_is_complete_and_a_large_paste_runs() {
-    let lab = LabPage::start();
-    lab.open("");
-    wait_for_leader(&lab);
+fn long_output_is_complete_and_a_large_paste_runs(lab: &LabPage) {
     let expected: String = (1..=10_000).map(|n| format!("{n}\n")).collect();
-    assert_eq!(enter_ok(&lab, "seq 1 10000"), expected);
+    assert_eq!(enter_ok(lab, "seq 1 10000"), expected);
     lab.wait_until("an offer to copy", || {
         lab.text("[data-testid=console-log] li:last-child [data-testid=copy-output]")
             == "Copy all 10000 lines"
     });
     let text = "\u{e9}\u{20ac}\u{1f600} \n".repeat(10_000);
     lab.click(INPUT);
-    let before = console_blocks(&lab).len();
+    let before = console_blocks(lab).len();
     lab.await_promise(
         "(async (text) => {
             const data = new DataTransfer();
@@ -343,23 +323,18 @@ fn long_output_is_complete_and_a_large_paste_runs() {
         })(args[0])",
         vec![json!(text)],
     );
-    assert!(input_text(&lab).ends_with("\nEOF\n"), "the lines wait for Enter");
+    assert!(input_text(lab).ends_with("\nEOF\n"), "the lines wait for Enter");
     lab.type_keys(Key::Enter);
     lab.wait_until("its end", || {
-        let seen = console_blocks(&lab);
+        let seen = console_blocks(lab);
         seen.len() > before && seen.last().is_some_and(|block| block.status.is_some())
     });
-    let last = console_blocks(&lab).pop().expect("a block");
+    let last = console_blocks(lab).pop().expect("a block");
     assert_eq!((last.status, last.output.trim()), (Some(0), text.len().to_string().as_str()));
     assert!(last.line.len() < 10_000, "the pasted text pushes everything else away");
-    lab.assert_clean();
 }
 
-#[test]
-fn the_console_follows_output_until_the_user_scrolls_up() {
-    let lab = LabPage::start();
-    lab.open("");
-    wait_for_leader(&lab);
+fn the_console_follows_output_until_the_user_scrolls_up(lab: &LabPage) {
     let list = "const list = document.querySelector('[data-testid=terminal-screen]');";
     let below = || {
         let below = "return Math.round(list.scrollHeight - list.clientHeight - list.scrollTop)";
@@ -375,6 +350,23 @@ fn the_console_follows_output_until_the_user_scrolls_up() {
     lab.wait_until("more below, for new output leaves the reader there", || below() > 400);
     lab.type_keys("e");
     lab.wait_until("the prompt, since a key returns to it", || below() == 0);
+}
+
+#[test]
+fn output_of_any_length_is_shown_with_its_status() {
+    let lab = LabPage::start();
+    lab.open("");
+    wait_for_leader(&lab);
+    for check in [
+        the_status_line_appears_on_failure_or_request_and_is_not_part_of_the_output,
+        the_console_follows_output_until_the_user_scrolls_up,
+        long_output_is_complete_and_a_large_paste_runs,
+        endless_output_can_be_interrupted,
+    ] {
+        check(&lab);
+        lab.act(json!({"kind": "play"}));
+        clear_terminal(&lab);
+    }
     lab.assert_clean();
 }
 

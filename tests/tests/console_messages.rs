@@ -72,33 +72,30 @@ fn input_text(lab: &LabPage) -> String {
     value.as_str().expect("a text").to_owned()
 }
 
-#[test]
-fn continuation_lines_and_stdin_appear_in_their_command_block() {
-    let lab = LabPage::start();
-    open_intercepted(&lab);
-    let first = exec(&lab, "cat <<X");
-    deliver_message(&lab, &FromLab::Unfinished { call: first });
-    lab.wait_until("the other prompt", || prompt(&lab) == "> ");
-    let second = exec(&lab, "X");
-    deliver_message(&lab, &output_message(second, "done\n"));
-    deliver_message(&lab, &done_message(second, 0));
-    lab.wait_until("its end", || console_blocks(&lab).last().is_some_and(|b| b.status == Some(0)));
-    assert_eq!(prompt(&lab), "client:~$ ");
-    let reader = exec(&lab, "cat");
-    let input = exec(&lab, "hello");
-    deliver_message(&lab, &FromLab::Taken { call: input, by: reader });
-    deliver_message(&lab, &output_message(reader, "hello\n"));
-    let password = exec(&lab, "etcdctl user add root");
-    deliver_message(&lab, &done_message(reader, 0));
-    deliver_message(&lab, &output_message(password, "Password of root: "));
+fn continuation_lines_and_stdin_appear_in_their_command_block(lab: &LabPage) {
+    let first = exec(lab, "cat <<X");
+    deliver_message(lab, &FromLab::Unfinished { call: first });
+    lab.wait_until("the other prompt", || prompt(lab) == "> ");
+    let second = exec(lab, "X");
+    deliver_message(lab, &output_message(second, "done\n"));
+    deliver_message(lab, &done_message(second, 0));
+    lab.wait_until("its end", || console_blocks(lab).last().is_some_and(|b| b.status == Some(0)));
+    assert_eq!(prompt(lab), "client:~$ ");
+    let reader = exec(lab, "cat");
+    let input = exec(lab, "hello");
+    deliver_message(lab, &FromLab::Taken { call: input, by: reader });
+    deliver_message(lab, &output_message(reader, "hello\n"));
+    let password = exec(lab, "etcdctl user add root");
+    deliver_message(lab, &done_message(reader, 0));
+    deliver_message(lab, &output_message(password, "Password of root: "));
     lab.wait_until("a hidden line", || lab.count("textarea.secret") == 1);
-    let secret = exec(&lab, "secret");
-    deliver_message(&lab, &FromLab::Taken { call: secret, by: password });
+    let secret = exec(lab, "secret");
+    deliver_message(lab, &FromLab::Taken { call: secret, by: password });
     let tip = frame::Sentence::from("A second time, please.").into();
-    deliver_message(&lab, &FromLab::Hint { call: password, tip });
-    deliver_message(&lab, &done_message(password, 1));
+    deliver_message(lab, &FromLab::Hint { call: password, tip });
+    deliver_message(lab, &done_message(password, 1));
     lab.wait_until("a hint", || lab.count("[data-testid=teacher]:not([hidden])") == 1);
-    let lines: Vec<_> = console_blocks(&lab).into_iter().map(|b| (b.line, b.output)).collect();
+    let lines: Vec<_> = console_blocks(lab).into_iter().map(|b| (b.line, b.output)).collect();
     let expected = [
         ("cat <<X", "done\n"),
         ("cat", "hello\nhello\n"),
@@ -107,17 +104,13 @@ fn continuation_lines_and_stdin_appear_in_their_command_block() {
     assert_eq!(lines, expected.map(|(line, output)| (line.to_owned(), output.to_owned())));
     lab.click("[data-testid=switch-teacher]");
     lab.wait_until("no hint", || lab.count("[data-testid=teacher]:not([hidden])") == 0);
-    lab.assert_clean();
 }
 
-#[test]
-fn tab_completes_and_opens_a_keyboard_navigable_list() {
-    let lab = LabPage::start();
-    open_intercepted(&lab);
+fn tab_completes_and_opens_a_keyboard_navigable_list(lab: &LabPage) {
     lab.click(INPUT);
     lab.type_keys("lab st");
     lab.type_keys(Key::Tab);
-    let ToLab::Complete { call, line, cursor, .. } = last_sent_message(&lab) else {
+    let ToLab::Complete { call, line, cursor, .. } = last_sent_message(lab) else {
         panic!("no question")
     };
     assert_eq!((line.as_str(), cursor), ("lab st", 6));
@@ -132,28 +125,33 @@ fn tab_completes_and_opens_a_keyboard_navigable_list() {
         candidate("step", "one event on"),
     ];
     let completion = Completion { start: 4, candidates, more: false };
-    deliver_message(&lab, &FromLab::Completed { call, completion });
+    deliver_message(lab, &FromLab::Completed { call, completion });
     let listed = "[data-testid=completions]:not([hidden]) [role=option]";
     lab.wait_until("the hint", || lab.text(".completions .hint").contains("3 matches"));
-    assert_eq!((input_text(&lab), lab.count(listed)), ("lab st".to_owned(), 0));
+    assert_eq!((input_text(lab), lab.count(listed)), ("lab st".to_owned(), 0));
     lab.type_keys(Key::Tab);
     lab.wait_until("a list", || lab.count(listed) == 3);
     lab.type_keys(Key::Down + Key::Down);
-    assert_eq!(input_text(&lab), "lab status ");
+    assert_eq!(input_text(lab), "lab status ");
     let active = lab.attribute(INPUT, "aria-activedescendant").expect("an active option");
     assert_eq!(lab.attribute(&format!("#{active}"), "aria-selected").as_deref(), Some("true"));
     lab.type_keys(Key::Escape);
     lab.wait_until("no list", || lab.count(listed) == 0);
-    assert_eq!(input_text(&lab), "lab st");
-    lab.assert_clean();
+    assert_eq!(input_text(lab), "lab st");
+}
+
+fn ctrl_d_on_an_empty_line_is_the_end_of_input(lab: &LabPage) {
+    lab.click(INPUT);
+    lab.press_chord(Key::Control, "d");
+    assert_eq!(last_sent_message(lab), ToLab::EndOfInput { host: "client".into() });
 }
 
 #[test]
-fn ctrl_d_on_an_empty_line_is_the_end_of_input() {
+fn the_console_handles_the_conductors_rarer_messages() {
     let lab = LabPage::start();
     open_intercepted(&lab);
-    lab.click(INPUT);
-    lab.press_chord(Key::Control, "d");
-    assert_eq!(last_sent_message(&lab), ToLab::EndOfInput { host: "client".into() });
+    ctrl_d_on_an_empty_line_is_the_end_of_input(&lab);
+    continuation_lines_and_stdin_appear_in_their_command_block(&lab);
+    tab_completes_and_opens_a_keyboard_navigable_list(&lab);
     lab.assert_clean();
 }

@@ -47,68 +47,59 @@ fn wait_for_step(lab: &LabPage, step: &str) {
     lab.wait_until(step, || lab.count(&css) > 0 && lab.state()["busy"] == json!(false));
 }
 
-#[test]
-fn vi_and_nano_take_their_keys_and_write_real_files() {
-    let lab = LabPage::start();
-    lab.open("");
-    wait_for_leader(&lab);
-    enter_ok(&lab, "printf 'one\\ntwo\\n' > f; echo 'set nu' > .vimrc");
-    open_editor(&lab, "vi +2 f");
-    wait_for_text(&lab, "editor-screen", "  2 two");
-    type_keys(&lab, "A ");
+fn vi_and_nano_take_their_keys_and_write_real_files(lab: &LabPage) {
+    enter_ok(lab, "printf 'one\\ntwo\\n' > f; echo 'set nu' > .vimrc");
+    open_editor(lab, "vi +2 f");
+    wait_for_text(lab, "editor-screen", "  2 two");
+    type_keys(lab, "A ");
     lab.call_cdp(
         "Input.imeSetComposition",
         json!({"text": "´", "selectionStart": 1, "selectionEnd": 1}),
     );
     lab.call_cdp("Input.insertText", json!({"text": "é"}));
     eval_on_field(
-        &lab,
+        lab,
         "const clipboardData = new DataTransfer();
          clipboardData.setData('text/plain', '\\n  :q!');
          field.dispatchEvent(new ClipboardEvent('paste', {clipboardData, cancelable: true}))",
     );
     // The keys reach the editor even after the focus has left it.
-    eval_on_field(&lab, "field.blur()");
-    type_keys(&lab, "⎋:q⏎");
-    wait_for_text(&lab, "editor-status", "E37");
-    type_keys(&lab, ":w⏎");
-    wait_for_text(&lab, "editor-status", "\"f\" 3L, 17B written");
+    eval_on_field(lab, "field.blur()");
+    type_keys(lab, "⎋:q⏎");
+    wait_for_text(lab, "editor-status", "E37");
+    type_keys(lab, ":w⏎");
+    wait_for_text(lab, "editor-status", "\"f\" 3L, 17B written");
     let read = lab.await_promise("etcdlab.exec('cat f', {console: 1})", vec![]);
     assert_eq!(read["output"], json!("one\ntwo é\n  :q!\n"));
-    assert_eq!(eval_on_field(&lab, "return field.value"), read["output"]);
-    type_keys(&lab, "dd:q!⏎");
-    wait_until_closed(&lab);
-    assert!(has_focus(&lab, "[data-testid=console-input]"));
+    assert_eq!(eval_on_field(lab, "return field.value"), read["output"]);
+    type_keys(lab, "dd:q!⏎");
+    wait_until_closed(lab);
+    assert!(has_focus(lab, "[data-testid=console-input]"));
 
-    open_editor(&lab, "nano f");
-    wait_for_text(&lab, "editor-screen", "GNU nano");
+    open_editor(lab, "nano f");
+    wait_for_text(lab, "editor-screen", "GNU nano");
     lab.press_chord(Key::Alt, "w");
-    type_keys(&lab, "two⏎");
+    type_keys(lab, "two⏎");
     lab.press_chord(Key::Control, "k");
     lab.press_chord(Key::Control, "x");
-    type_keys(&lab, "y⏎");
-    wait_until_closed(&lab);
-    assert_eq!(read_file(&lab, "f"), "one\n  :q!\n");
+    type_keys(lab, "y⏎");
+    wait_until_closed(lab);
+    assert_eq!(read_file(lab, "f"), "one\n  :q!\n");
 
-    enter_ok(&lab, "useradd guest; cp f /etc/f");
-    open_editor(&lab, "sudo -u guest vi /etc/f");
-    type_keys(&lab, "x:wq!⏎");
-    wait_for_text(&lab, "editor-status", "E212");
+    enter_ok(lab, "useradd guest; cp f /etc/f");
+    open_editor(lab, "sudo -u guest vi /etc/f");
+    type_keys(lab, "x:wq!⏎");
+    wait_for_text(lab, "editor-status", "E212");
     lab.click(SAVE);
-    wait_for_text(&lab, "editor-status", "E45");
-    assert_eq!(eval_on_field(&lab, "return field.value"), json!("ne\n  :q!\n"));
+    wait_for_text(lab, "editor-status", "E45");
+    assert_eq!(eval_on_field(lab, "return field.value"), json!("ne\n  :q!\n"));
     lab.click("[data-testid=editor-close]");
-    wait_until_closed(&lab);
-    assert_eq!(read_file(&lab, "/etc/f"), "one\n  :q!\n");
-    lab.assert_clean();
+    wait_until_closed(lab);
+    assert_eq!(read_file(lab, "/etc/f"), "one\n  :q!\n");
 }
 
-#[test]
-fn a_program_can_fill_the_text_and_press_save() {
-    let lab = LabPage::start();
-    lab.open("");
-    wait_for_leader(&lab);
-    let set = |script: &str| drop(eval_on_field(&lab, script));
+fn a_program_can_fill_the_text_and_press_save(lab: &LabPage) {
+    let set = |script: &str| drop(eval_on_field(lab, script));
     let ways: [(&str, &dyn Fn()); 4] = [
         // WebDriver's commands, on a file that does not exist yet.
         ("dd typed", &|| lab.clear_and_type(TEXT, "dd typed")),
@@ -121,54 +112,48 @@ fn a_program_can_fill_the_text_and_press_save() {
         }),
     ];
     for (text, fill) in ways {
-        open_editor(&lab, "vi f");
+        open_editor(lab, "vi f");
         fill();
         lab.click(SAVE);
-        wait_until_closed(&lab);
-        assert_eq!(read_file(&lab, "f"), text);
+        wait_until_closed(lab);
+        assert_eq!(read_file(lab, "f"), text);
     }
 
     // A failed write keeps the editor open with its text.
     lab.exec_api("cat /dev/zero > ballast");
-    open_editor(&lab, "vi f");
+    open_editor(lab, "vi f");
     set("field.value = 'x'.repeat(100_000)");
     lab.click(SAVE);
-    wait_for_text(&lab, "editor", "could not be saved: No space left on device");
-    assert_eq!(eval_on_field(&lab, "return field.value.length"), json!(100_000));
+    wait_for_text(lab, "editor", "could not be saved: No space left on device");
+    assert_eq!(eval_on_field(lab, "return field.value.length"), json!(100_000));
     set("field.value = 'ab'");
     lab.click(SAVE);
-    wait_until_closed(&lab);
-    assert_eq!(read_file(&lab, "f"), "ab");
-    lab.assert_clean();
+    wait_until_closed(lab);
+    assert_eq!(read_file(lab, "f"), "ab");
 }
 
-#[test]
-fn the_plain_editor_saves_and_asks_before_it_discards_changes() {
-    let lab = LabPage::start();
-    lab.open("");
-    wait_for_leader(&lab);
-    enter_ok(&lab, "printf 'one\\ntwo\\n' > f");
-    open_editor(&lab, "vi f");
+fn the_plain_editor_saves_and_asks_before_it_discards_changes(lab: &LabPage) {
+    enter_ok(lab, "printf 'one\\ntwo\\n' > f");
+    open_editor(lab, "vi f");
     lab.click("[data-testid=editor-plain]");
-    type_keys(&lab, "k");
+    type_keys(lab, "k");
     lab.wait_until("a place", || {
         lab.text("[data-testid=editor-place]") == "changed, line 1, column 2"
     });
-    type_keys(&lab, "⎋");
+    type_keys(lab, "⎋");
     lab.wait_until("a question", || lab.text(".editor .ask").contains("not saved"));
-    type_keys(&lab, "⎋");
+    type_keys(lab, "⎋");
     lab.wait_until("no question", || lab.text(".editor .ask").is_empty());
     lab.press_chord(Key::Control, "s");
-    wait_until_closed(&lab);
-    assert!(has_focus(&lab, "[data-testid=console-input]"));
-    assert_eq!(read_file(&lab, "f"), "kone\ntwo\n");
+    wait_until_closed(lab);
+    assert!(has_focus(lab, "[data-testid=console-input]"));
+    assert_eq!(read_file(lab, "f"), "kone\ntwo\n");
 
-    open_editor(&lab, "vi new");
+    open_editor(lab, "vi new");
     lab.click("[data-testid=editor-plain]");
-    type_keys(&lab, "⎋");
-    wait_until_closed(&lab);
+    type_keys(lab, "⎋");
+    wait_until_closed(lab);
     assert_eq!(lab.exec_api("test -e new").0, 1);
-    lab.assert_clean();
 }
 
 #[test]
@@ -222,22 +207,35 @@ fn a_touch_screen_gets_the_plain_editor_at_the_top_of_the_file() {
     lab.assert_clean();
 }
 
-#[test]
-fn unsaved_text_survives_a_reload_but_not_a_discard() {
-    let lab = LabPage::start();
-    lab.open("");
-    open_editor(&lab, "vi notes");
-    type_keys(&lab, "isaved⎋:w⏎");
-    wait_for_text(&lab, "editor-status", "written");
-    type_keys(&lab, "A and unsaved⎋");
+fn unsaved_text_survives_a_reload_but_not_a_discard(lab: &LabPage) {
+    open_editor(lab, "vi notes");
+    type_keys(lab, "isaved⎋:w⏎");
+    wait_for_text(lab, "editor-status", "written");
+    type_keys(lab, "A and unsaved⎋");
     lab.reload();
-    wait_for_text(&lab, "editor-screen", "saved and unsaved");
-    type_keys(&lab, ":q⏎");
-    wait_for_text(&lab, "editor-status", "E37");
-    type_keys(&lab, ":q!⏎");
-    wait_until_closed(&lab);
-    assert_eq!(read_file(&lab, "notes"), "saved\n");
+    wait_for_text(lab, "editor-screen", "saved and unsaved");
+    type_keys(lab, ":q⏎");
+    wait_for_text(lab, "editor-status", "E37");
+    type_keys(lab, ":q!⏎");
+    wait_until_closed(lab);
+    assert_eq!(read_file(lab, "notes"), "saved\n");
     let drafts = "return Object.keys(localStorage).filter((key) => key.includes('.draft.')).length";
     lab.wait_until("no draft", || lab.eval(drafts) == 0);
+}
+
+#[test]
+fn the_editors_work_for_people_and_for_programs() {
+    let lab = LabPage::start();
+    lab.open("");
+    wait_for_leader(&lab);
+    for check in [
+        vi_and_nano_take_their_keys_and_write_real_files,
+        the_plain_editor_saves_and_asks_before_it_discards_changes,
+        unsaved_text_survives_a_reload_but_not_a_discard,
+        a_program_can_fill_the_text_and_press_save,
+    ] {
+        check(&lab);
+        lab.exec_api("rm -f f .vimrc");
+    }
     lab.assert_clean();
 }

@@ -66,7 +66,7 @@ fn leader_failure_restart_and_partition_work_by_mouse() {
     wait_for_echo(&lab, &format!("lab kill {first}"));
     wait_for_status(&lab, &first, "stopped");
     let second = wait_for_new_leader(&lab, &first);
-    enter_ok(&lab, "lab speed max");
+    enter_ok(&lab, "lab speed 5");
     let others: Vec<&str> = MEMBERS.into_iter().filter(|name| *name != first).collect();
     assert_value(&lab, &others, "name", "Alice");
     let get = format!("etcdctl --endpoints={} get name", endpoint(&first));
@@ -107,10 +107,10 @@ fn member_shortcut(name: &str) -> String {
 
 #[test]
 fn leader_failure_restart_and_partition_work_by_keyboard() {
-    let lab = LabPage::start_animated();
+    let lab = LabPage::start();
     lab.open("?seed=3");
     let first = wait_for_leader(&lab);
-    assert_eq!(enter_by_keys(&lab, "lab speed max"), (0, String::new()));
+    assert_eq!(enter_by_keys(&lab, "lab speed 5"), (0, String::new()));
     let all = "--endpoints=127.0.0.1:2379,127.0.0.1:22379,127.0.0.1:32379";
     let put = format!("etcdctl {all} put name Alice");
     assert_eq!(enter_by_keys(&lab, &put), (0, "OK\n".to_owned()));
@@ -152,11 +152,7 @@ fn leader_failure_restart_and_partition_work_by_keyboard() {
     assert_healed(&lab);
 }
 
-#[test]
-fn keys_pause_step_and_play_and_arrows_recall_history() {
-    let lab = LabPage::start_animated();
-    lab.open("");
-    wait_for_leader(&lab);
+fn keys_pause_step_and_play_and_arrows_recall_history(lab: &LabPage) {
     let time = || lab.state()["time_ms"].as_u64().expect("a time");
     lab.type_keys(" ");
     lab.wait_for("a hold", |state| state["held"] == true);
@@ -171,50 +167,50 @@ fn keys_pause_step_and_play_and_arrows_recall_history() {
     lab.type_keys(" ");
     lab.wait_for("play", |state| state["held"] == false);
 
-    assert_eq!(enter_by_keys(&lab, "echo one"), (0, "one\n".to_owned()));
-    assert_eq!(enter_by_keys(&lab, "echo two"), (0, "two\n".to_owned()));
-    let before = console_blocks(&lab).len();
+    assert_eq!(enter_by_keys(lab, "echo one"), (0, "one\n".to_owned()));
+    assert_eq!(enter_by_keys(lab, "echo two"), (0, "two\n".to_owned()));
+    let before = console_blocks(lab).len();
     lab.type_keys("/");
     lab.type_keys(Key::Up + Key::Up + Key::Enter);
-    assert_eq!(wait_for_result(&lab, before, "echo one"), (0, "one\n".to_owned()));
-    lab.assert_clean();
+    assert_eq!(wait_for_result(lab, before, "echo one"), (0, "one\n".to_owned()));
 }
 
-#[test]
-fn animated_messages_do_not_steal_the_focus() {
-    let lab = LabPage::start_animated();
-    lab.open("");
-    wait_for_leader(&lab);
+fn animated_messages_do_not_steal_the_focus(lab: &LabPage) {
     for css in ["[data-testid=link][data-from=m1][data-to=m2]", "[data-testid=member]"] {
-        tab_to(&lab, css);
+        tab_to(lab, css);
         lab.eval("window.focused = document.activeElement");
         // Heartbeats appear and disappear ten times a second.
         std::thread::sleep(std::time::Duration::from_millis(600));
         let kept = lab.eval("return focused.isConnected && document.activeElement === focused");
         assert_eq!(kept, json!(true), "{css} was made anew while it had the focus");
     }
-    lab.assert_clean();
 }
 
-#[test]
-fn pressing_a_link_partitions_it_and_pressing_again_heals_it() {
-    let lab = LabPage::start_animated();
-    lab.open("");
-    wait_for_leader(&lab);
-    tab_to(&lab, "[data-testid=link][data-from=m1][data-to=m2]");
+fn pressing_a_link_partitions_it_and_pressing_again_heals_it(lab: &LabPage) {
+    tab_to(lab, "[data-testid=link][data-from=m1][data-to=m2]");
     lab.type_keys(Key::Enter);
-    wait_for_echo(&lab, "lab cut 'm1|m2'");
+    wait_for_echo(lab, "lab cut 'm1|m2'");
     let cut = "[data-testid=link][data-cut=true]";
     lab.wait_until("both directions cut", || lab.count(cut) == 2);
     lab.type_keys(Key::Enter);
-    wait_for_echo(&lab, "lab heal");
+    wait_for_echo(lab, "lab heal");
     lab.wait_until("no direction cut", || lab.count(cut) == 0);
     lab.click("[data-testid=link][data-from=m1][data-to=m3]");
-    wait_for_echo(&lab, "lab cut 'm1|m3'");
+    wait_for_echo(lab, "lab cut 'm1|m3'");
     lab.wait_until("both directions cut", || lab.count(cut) == 2);
     lab.click("[data-testid=heal-all]");
-    wait_for_echo(&lab, "lab heal");
+    wait_for_echo(lab, "lab heal");
     lab.wait_until("no direction cut", || lab.count(cut) == 0);
+}
+
+#[test]
+fn keys_pause_the_animated_diagram_and_work_its_links() {
+    let lab = LabPage::start_animated();
+    lab.open("");
+    wait_for_leader(&lab);
+    keys_pause_step_and_play_and_arrows_recall_history(&lab);
+    animated_messages_do_not_steal_the_focus(&lab);
+    pressing_a_link_partitions_it_and_pressing_again_heals_it(&lab);
     lab.assert_clean();
 }
 
@@ -223,7 +219,7 @@ fn invalid_input_prints_the_tools_error_and_the_console_still_works() {
     let lab = LabPage::start();
     lab.open("");
     wait_for_leader(&lab);
-    enter_ok(&lab, "lab speed max");
+    enter_ok(&lab, "lab speed 5");
     for (line, status, message) in [
         ("nosuch", 127, "bash: nosuch: command not found\n"),
         (
@@ -310,8 +306,13 @@ fn a_browser_without_webassembly_or_workers_gets_a_readable_page() {
 }
 
 #[test]
-fn a_browser_without_module_workers_gets_a_readable_page() {
+fn an_old_browser_is_told_which_releases_the_lab_needs() {
     let lab = LabPage::start();
+    open_without_feature(&lab, "CSS.supports = () => false;");
+    lab.wait_until("the notice", || lab.text("#old-browser").contains("Firefox 126"));
+    lab.click("#old-browser button");
+    assert_eq!(lab.count("#old-browser, #failure:not([hidden])"), 0);
+
     // Imitate browsers that support only classic workers: they never read the `type` option.
     open_without_feature(
         &lab,

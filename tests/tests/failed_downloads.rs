@@ -3,7 +3,7 @@
 use etcd_lab_tests::browser::{LabPage, dist_dir};
 use etcd_lab_tests::mock_host::{Fault, MockHost};
 use serde_json::{Value, json};
-use test_support::sampling_step;
+use test_support::sample;
 
 const PLAIN: &str = "?seed=1";
 /// Its set-up needs `tools.wasm`.
@@ -47,6 +47,14 @@ const COMMAND: &str = r#"
 /// Shortens the time after which a download counts as stalled, and leaves retrying to the test.
 const TIMERS: &str = "const real = setTimeout;
     window.setTimeout = (run, ms, ...rest) => real(run, {10000: 1000, 5000: 500000}[ms] ?? ms, ...rest)";
+
+/// Keeps the page from starting before its `load` event. Otherwise a style sheet that it adds, and that
+/// stalls, would delay the event, and WebDriver waits for it before every command.
+const LATE_START: &str = "const loaded = new Promise((go) => addEventListener('load', go));
+    for (const name of ['compile', 'compileStreaming']) {
+        const compile = WebAssembly[name];
+        WebAssembly[name] = (source) => compile(source).then((module) => loaded.then(() => module));
+    }";
 
 /// Navigates, runs `script`, and returns the trace hash and the session. If the host has a fault, the
 /// page must offer to try again, and the fault then ends.
@@ -103,7 +111,9 @@ fn no_failed_download_changes_the_run_or_the_stored_session() {
 
     let first_visit = |query: &str, script: &str| {
         let lab = LabPage::from_url(&host.url());
-        lab.call_cdp("Page.addScriptToEvaluateOnNewDocument", json!({"source": TIMERS}));
+        for source in [TIMERS, LATE_START] {
+            lab.call_cdp("Page.addScriptToEvaluateOnNewDocument", json!({"source": source}));
+        }
         let navigation = format!("location.href = '{}{query}'", host.url());
         let outcome = visit(&lab, &host, &navigation, &format!("{COMMAND} {script}"));
         (lab, outcome)
@@ -111,7 +121,7 @@ fn no_failed_download_changes_the_run_or_the_stored_session() {
     let mut undisturbed = std::collections::BTreeMap::new();
     let faults = [Fault::Unreachable, Fault::Cut, Fault::Stall];
     let cases = FILES.into_iter().flat_map(|file| faults.map(|fault| (file, fault)));
-    for ((file, query, script), fault) in cases.step_by(sampling_step(26)) {
+    for ((file, query, script), fault) in sample(cases, 26) {
         // A browser runs no script while it waits for the first style sheet.
         if (file, fault) == ("style.css", Fault::Stall) {
             continue;

@@ -16,13 +16,9 @@ fn assert_outputs(lab: &LabPage, lines: &[(&str, i64, &str)]) {
     }
 }
 
-#[test]
-fn the_first_use_fetches_one_more_file_and_the_next_ones_none() {
-    let lab = LabPage::start();
-    lab.open("");
-    wait_for_leader(&lab);
-    assert_eq!(enter_ok(&lab, "which jq"), "/usr/bin/jq\n");
-    enter_ok(&lab, "etcdctl put name Alice");
+fn the_first_use_fetches_one_more_file_and_the_next_ones_none(lab: &LabPage) {
+    assert_eq!(enter_ok(lab, "which jq"), "/usr/bin/jq\n");
+    enter_ok(lab, "etcdctl put name Alice");
     // Completing the command name does not need the module.
     lab.type_keys("jq");
     lab.type_keys(Key::Tab);
@@ -33,14 +29,14 @@ fn the_first_use_fetches_one_more_file_and_the_next_ones_none() {
     assert!(!before.iter().any(|name| is_jq_module(name)), "it weighs on every start: {before:?}");
 
     let value = "etcdctl get name -w json | jq -r '.kvs[0].value' | base64 -d";
-    assert_eq!(enter_ok(&lab, value), "Alice");
+    assert_eq!(enter_ok(lab, value), "Alice");
     let after = lab.requested_files();
     let more = &after[before.len()..];
     assert!(more.len() == 1 && is_jq_module(&more[0]) && more[0].ends_with(".wasm"), "{more:?}");
 
-    enter_ok(&lab, "echo '{\"b\":[1,{\"c\":\"x y\"}],\"a\":null}' > o");
+    enter_ok(lab, "echo '{\"b\":[1,{\"c\":\"x y\"}],\"a\":null}' > o");
     assert_outputs(
-        &lab,
+        lab,
         &[
             ("jq -c '{a, n: (.b | length)}' o", 0, "{\"a\":null,\"n\":2}\n"),
             ("jq -r '.b[1].c' o", 0, "x y\n"),
@@ -63,17 +59,12 @@ fn the_first_use_fetches_one_more_file_and_the_next_ones_none() {
         ],
     );
     assert_eq!(lab.requested_files().len(), after.len(), "it is fetched once");
-    lab.assert_clean();
 }
 
-#[test]
-fn a_jq_program_that_exceeds_its_limits_does_not_affect_the_lab() {
-    let lab = LabPage::start();
-    lab.open("");
-    wait_for_leader(&lab);
+fn a_jq_program_that_exceeds_its_limits_does_not_affect_the_lab(lab: &LabPage) {
     let trapped = "jq: error: the program needs more memory than it can have\n";
     assert_outputs(
-        &lab,
+        lab,
         &[
             ("jq -n '[repeat(1)]'", 5, "jq: error: the program takes too many steps\n"),
             (
@@ -93,10 +84,19 @@ fn a_jq_program_that_exceeds_its_limits_does_not_affect_the_lab() {
             ("etcdctl put name Alice", 0, "OK\n"),
         ],
     );
-    let (status, output) = enter_line(&lab, "jq -n 'def f: 1 + f; f'");
+    let (status, output) = enter_line(lab, "jq -n 'def f: 1 + f; f'");
     assert!(status != 0 && output.starts_with("jq: error: the program n"), "{status} {output}");
-    assert_eq!(enter_ok(&lab, "jq -n '\"x\" * 100 | length'"), "100\n");
+    assert_eq!(enter_ok(lab, "jq -n '\"x\" * 100 | length'"), "100\n");
     assert_eq!(lab.requested_files().iter().filter(|name| is_jq_module(name)).count(), 1);
+}
+
+#[test]
+fn jq_is_fetched_once_and_keeps_its_limits() {
+    let lab = LabPage::start();
+    lab.open("");
+    wait_for_leader(&lab);
+    the_first_use_fetches_one_more_file_and_the_next_ones_none(&lab);
+    a_jq_program_that_exceeds_its_limits_does_not_affect_the_lab(&lab);
     lab.assert_clean();
 }
 

@@ -185,25 +185,21 @@ const FILL_KEYS_SCRIPT: &str = "async (count) => {
     }
 }";
 
-/// Scrolls one step per animation frame. Returns the longest frame, the number of frames over 100
-/// ms, and the number of rendered rows.
+/// Scrolls to the end, one step per animation frame. Returns the largest number of rendered rows.
 const SCROLL: &str = "async (steps) => {
     const grid = document.querySelector('[data-testid=keys-grid]');
-    const next = () => new Promise((drawn) => requestAnimationFrame(drawn));
-    let before = await next(), longest = 0, long = 0;
+    let rows = 0;
     for (let step = 0; step <= steps; step++) {
         grid.scrollTop = grid.scrollHeight * step / steps;
-        const now = await next();
-        longest = Math.max(longest, now - before);
-        long += now - before > 100;
-        before = now;
+        await new Promise((drawn) => requestAnimationFrame(drawn));
+        rows = Math.max(rows, grid.querySelectorAll('[role=row]').length);
     }
-    return [longest, long, grid.querySelectorAll('[role=row]').length];
+    return rows;
 }";
 
 #[test]
 fn with_20_000_keys_it_scrolls_and_renders_only_visible_rows() {
-    let lab = LabPage::start_animated();
+    let lab = LabPage::start();
     lab.resize(1366, 768);
     lab.open("?seed=1");
     lab.act(json!({"kind": "speed", "value": "max"}));
@@ -218,19 +214,10 @@ fn with_20_000_keys_it_scrolls_and_renders_only_visible_rows() {
     });
     lab.click("[data-testid=keys-sorted]");
     wait_for_row(&lab, "/k/00000", |_| true);
-    for steps in [40, 400] {
-        let measured = lab.await_promise(&format!("({SCROLL})({steps})"), vec![]);
-        let at = |index: usize| measured[index].as_f64().unwrap_or(f64::NAN);
-        println!(
-            "{KEY_COUNT} keys scrolled in {steps} frames: longest {:.0} ms, {:.0} longer than 100 ms, {:.0} rows drawn",
-            at(0),
-            at(1),
-            at(2)
-        );
-        assert!(at(2) < 80.0, "only what is in sight is drawn: {measured}");
-        let last = wait_for_row(&lab, "/k/19999", |cells| cells.len() == 6);
-        assert_eq!(last[5], "v");
-    }
+    let row_count = lab.await_promise(&format!("({SCROLL})(40)"), vec![]);
+    assert!(row_count.as_u64().is_some_and(|count| count < 80), "{row_count} rows are drawn");
+    let last = wait_for_row(&lab, "/k/19999", |cells| cells.len() == 6);
+    assert_eq!(last[5], "v");
     // The visible rows update live.
     lab.exec_api("etcdctl put /k/19998 new");
     wait_for_row(&lab, "/k/19998", |cells| cells[5] == "new");

@@ -65,58 +65,49 @@ fn the_first_screen_says_what_this_is_and_keeps_its_old_controls_clickable() {
     lab.assert_clean();
 }
 
-#[test]
-fn panes_can_be_rearranged_and_a_detail_tab_never_hides_the_diagram() {
-    let lab = LabPage::start();
-    lab.resize(1366, 768);
-    lab.open("?seed=1");
-    wait_for_leader(&lab);
+fn panes_can_be_rearranged_and_a_detail_tab_never_hides_the_diagram(lab: &LabPage) {
     let stage = testid_selector("stage");
     let terminal = testid_selector("terminal");
-    assert!(element_edges(&lab, &stage)[2] <= element_edges(&lab, &terminal)[0], "side by side");
+    assert!(element_edges(lab, &stage)[2] <= element_edges(lab, &terminal)[0], "side by side");
     lab.click(&testid_selector("side-log"));
-    lab.wait_until("the log", || width(&lab, ".details") > 0.0);
+    lab.wait_until("the log", || width(lab, ".details") > 0.0);
     assert!(
-        element_edges(&lab, ".picture")[3] <= element_edges(&lab, ".details")[1],
+        element_edges(lab, ".picture")[3] <= element_edges(lab, ".details")[1],
         "the log is below"
     );
-    assert!(is_clickable(&lab, "member"));
+    assert!(is_clickable(lab, "member"));
 
     lab.click(&testid_selector("layout"));
-    lab.wait_until("a wide terminal", || width(&lab, &terminal) > 1300.0);
+    lab.wait_until("a wide terminal", || width(lab, &terminal) > 1300.0);
     assert!(
-        element_edges(&lab, &stage)[3] <= element_edges(&lab, &terminal)[1],
+        element_edges(lab, &stage)[3] <= element_edges(lab, &terminal)[1],
         "one above the other"
     );
     assert!(
-        element_edges(&lab, ".picture")[2] <= element_edges(&lab, ".details")[0],
+        element_edges(lab, ".picture")[2] <= element_edges(lab, ".details")[0],
         "the log is beside"
     );
     lab.click(&testid_selector("view-cluster"));
-    lab.wait_until("no detail tab", || width(&lab, ".details") == 0.0);
+    lab.wait_until("no detail tab", || width(lab, ".details") == 0.0);
 
     lab.click(&testid_selector("maximise-terminal"));
-    lab.wait_until("only the terminal", || width(&lab, &stage) == 0.0);
-    assert_eq!(enter_ok(&lab, "etcdctl put name Alice"), "OK\n");
+    lab.wait_until("only the terminal", || width(lab, &stage) == 0.0);
+    assert_eq!(enter_ok(lab, "etcdctl put name Alice"), "OK\n");
     lab.click(&testid_selector("maximise-terminal"));
-    lab.wait_until("both panes", || width(&lab, &stage) > 0.0);
+    lab.wait_until("both panes", || width(lab, &stage) > 0.0);
     lab.click(&testid_selector("maximise-stage"));
-    lab.wait_until("only the diagram", || width(&lab, &terminal) == 0.0);
+    lab.wait_until("only the diagram", || width(lab, &terminal) == 0.0);
     lab.type_keys("/");
     lab.wait_until("the terminal, to type in", || {
-        has_focus(&lab, &testid_selector("console-input"))
+        has_focus(lab, &testid_selector("console-input"))
     });
-    lab.assert_clean();
 }
 
-#[test]
-fn a_menu_closes_after_a_choice_on_escape_and_on_a_click_elsewhere() {
-    let lab = LabPage::start();
-    lab.open("?seed=1");
+fn a_menu_closes_after_a_choice_on_escape_and_on_a_click_elsewhere(lab: &LabPage) {
     let open = || lab.count("details.menu[open]");
     lab.click(&testid_selector("speed"));
     lab.click("details.menu[open] button:nth-child(4)");
-    wait_for_echo(&lab, "lab speed 5");
+    wait_for_echo(lab, "lab speed 5");
     assert_eq!(open(), 0);
     lab.wait_until("the new speed", || lab.text(&testid_selector("speed")) == "5\u{d7}");
 
@@ -124,10 +115,20 @@ fn a_menu_closes_after_a_choice_on_escape_and_on_a_click_elsewhere() {
     lab.click(&testid_selector("more"));
     assert_eq!(open(), 1, "opening one menu closes the other");
     lab.type_keys(Key::Escape);
-    assert_eq!((open(), has_focus(&lab, &testid_selector("more"))), (0, true));
+    assert_eq!((open(), has_focus(lab, &testid_selector("more"))), (0, true));
     lab.click(&testid_selector("step"));
     lab.click("header h1");
     assert_eq!(open(), 0);
+}
+
+#[test]
+fn menus_and_panes_open_and_close() {
+    let lab = LabPage::start();
+    lab.resize(1366, 768);
+    lab.open("?seed=1");
+    wait_for_leader(&lab);
+    a_menu_closes_after_a_choice_on_escape_and_on_a_click_elsewhere(&lab);
+    panes_can_be_rearranged_and_a_detail_tab_never_hides_the_diagram(&lab);
     lab.assert_clean();
 }
 

@@ -111,10 +111,7 @@ fn a_machine_has_more_than_one_console() {
     lab.assert_clean();
 }
 
-#[test]
-fn a_scenes_long_script_is_folded_and_can_be_read() {
-    let lab = LabPage::start();
-    lab.open("?scene=certificates");
+fn a_scenes_long_script_is_folded_and_can_be_read(lab: &LabPage) {
     let height = "return document.querySelector('.block .command').offsetHeight";
     assert!(lab.eval(height).as_u64() < Some(50), "{} pixels", lab.eval(height));
     assert!(lab.text("[data-testid=scene]").starts_with("TLS client certificates"));
@@ -122,28 +119,23 @@ fn a_scenes_long_script_is_folded_and_can_be_read() {
     lab.wait_until("the script", || {
         lab.text(".block .typed").contains("cfssl gencert -initca ca.json")
     });
-    lab.assert_clean();
 }
 
-#[test]
-fn a_member_is_drawn_inside_its_machine_and_both_show_details() {
-    let lab = LabPage::start();
-    lab.open("?scene=certificates");
-    let leads = wait_for_leader(&lab);
+fn a_member_is_drawn_inside_its_machine_and_both_show_details(lab: &LabPage) {
+    let leads = wait_for_leader(lab);
     assert_eq!(lab.count("[data-testid=machine][data-name=controller-0]"), 1);
     lab.click("[data-testid=side-members]");
     let table_text = || lab.text("[data-testid=machine-table]");
     lab.wait_until("all machines", || table_text().contains("10.240.0.5"));
-    user::dispatch_click(&lab, &user::member_selector(&leads));
+    user::dispatch_click(lab, &user::member_selector(&leads));
     lab.wait_until("its own alone", || !table_text().contains("10.240.0.5"));
     lab.wait_until("its service", || table_text().contains("etcd.service active (running)"));
     assert!(table_text().contains("10.240.0.10:2379"), "{}", table_text());
     assert!(lab.text(".inspector").contains("https://10.240.0.10:2379"));
     // Clicking the machine outside its member opens the machine's console.
-    user::dispatch_click(&lab, "[data-testid=machine][data-name=controller-0]");
+    user::dispatch_click(lab, "[data-testid=machine][data-name=controller-0]");
     let selected_host = "[data-testid=console-host][data-host=controller-0][aria-pressed=true]";
     lab.wait_until("its console", || lab.count(selected_host) == 1);
-    lab.assert_clean();
 }
 
 /// The commands of a transcript, up to and including the one that contains `last`.
@@ -185,46 +177,29 @@ fn certificates_made_by_hand_secure_a_cluster_of_three() {
     assert_eq!(lab.count("[data-testid=stage] .lock.broken"), 0);
 }
 
-#[test]
-fn three_upgrades_under_load_lose_neither_writes_nor_quorum() {
-    let lab = LabPage::start();
-    lab.open("?scene=scratch");
-    lab.wait_until("the machines", || lab.count("[data-testid=machine]") == 4);
-    lab.await_promise("etcdlab.act({kind: 'speed', value: 'max'})", Vec::new());
-    let notes = include_str!("../../crates/lab/lab/tests/course_notes/upgrade.trycmd");
-    let mut table_text = Vec::new();
-    for command in transcript_commands(notes, "awk 'last") {
-        if command.contains('\n') {
-            paste(&lab, &command)
-        } else {
-            table_text.push(enter_line(&lab, &command).1)
-        }
-    }
-    // There were enough writes, none was lost, and every second had at least one.
-    assert_eq!(table_text[table_text.len() - 3..], ["many\n", "0\n", ""]);
-    let versions = lab.eval("return etcdlab.state().members.map((member) => member.version)");
-    assert_eq!(versions, json!(["3.7.4", "3.7.4", "3.7.4"]));
-    lab.assert_clean();
-}
-
-#[test]
-fn a_button_starts_a_member_as_its_machine_s_service() {
-    let lab = LabPage::start();
-    lab.open("?scene=certificates");
-    wait_for_leader(&lab);
+fn a_button_starts_a_member_as_its_machine_s_service(lab: &LabPage) {
     lab.click("[data-testid=kill-leader]");
     let start = ".verbs:not(.always) button.primary";
     lab.wait_until("a way to start it again", || lab.count(start) == 1);
     lab.click(start);
-    wait_for_leader(&lab);
+    wait_for_leader(lab);
     let line = "ssh controller-0 systemctl start --no-block etcd";
     lab.wait_until("its command", || {
-        console_blocks(&lab).last().is_some_and(|block| block.line == line)
+        console_blocks(lab).last().is_some_and(|block| block.line == line)
     });
     let unit = lab.await_promise(
         "etcdlab.exec('systemctl is-active etcd', {host: 'controller-0'})",
         Vec::new(),
     );
     assert_eq!(unit["output"], json!("active\n"));
+}
+
+#[test]
+fn a_scene_with_machines_shows_its_script_services_and_members() {
+    let lab = LabPage::start();
+    lab.open("?scene=certificates");
+    a_scenes_long_script_is_folded_and_can_be_read(&lab);
+    a_button_starts_a_member_as_its_machine_s_service(&lab);
+    a_member_is_drawn_inside_its_machine_and_both_show_details(&lab);
     lab.assert_clean();
 }

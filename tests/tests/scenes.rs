@@ -4,7 +4,7 @@ use crate::built_in_scenes::scenes;
 use etcd_lab_tests::browser::LabPage;
 use lab::InProcess;
 use serde_json::json;
-use test_support::sampling_step;
+use test_support::sample;
 
 /// The virtual time at which runs are compared. Every scene's script has finished long before.
 const UNTIL_MS: u64 = 60_000;
@@ -25,7 +25,7 @@ fn a_scene_is_the_same_run_on_the_page_as_natively() {
     let mut all = scenes();
     all.retain(|scene| !scene.script.is_empty());
     assert!(!all.is_empty(), "no scene has a script");
-    for scene in all.into_iter().step_by(sampling_step(14)) {
+    for scene in sample(all, 14) {
         page.open(&format!("?scene={}", scene.name));
         assert_eq!(page.count("[data-testid=console-log] li.block"), 1, "{}", scene.name);
         page.act(json!({"kind": "run", "until_ms": UNTIL_MS}));
@@ -51,10 +51,11 @@ fn the_scene_picker_opens_other_clusters_and_restarts_them() {
     });
     members(3);
     page.click("[data-testid=door-button]");
+    page.clear_and_type("[data-testid=door-seed]", "12");
     page.click("[data-testid=door-members] option[value='5']");
     page.click("[data-testid=new-cluster]");
     members(5);
-    assert_eq!(address(), "?seed=1&members=5&profile=3.4");
+    assert_eq!(address(), "?seed=12&members=5&profile=3.4");
     page.click("[data-testid=door-button]");
     page.click("[data-testid=scene-lost-quorum]");
     page.wait_until("what it is about", || page.count("[data-testid=scene]") == 1);

@@ -5,8 +5,10 @@
 //! `cargo run` does not wait for it. Set `ETCD_LAB_PAGE=1` to embed it there too, as for `cargo
 //! install --path crates/native/cli`.
 
+use std::fs::File;
+use std::io::{BufRead, BufReader, Write};
 use std::path::{Path, PathBuf};
-use std::process::Command;
+use std::process::{Command, ExitStatus};
 
 /// Overrides whether the page is embedded.
 const EMBED_VARIABLE: &str = "ETCD_LAB_PAGE";
@@ -139,15 +141,37 @@ fn build_page(root: &Path, out: &Path, page: &Path) -> Result<(), String> {
     }
     // Use a separate target directory, because the outer build holds the lock on its own.
     command.env("CARGO_TARGET_DIR", out.join("page"));
-    let output = command.output().map_err(|error| format!("cargo cannot be started: {error}"))?;
-    if output.status.success() {
+    let (status, text) =
+        run_with_progress(command).map_err(|error| format!("cargo cannot be started: {error}"))?;
+    if status.success() {
         // The intermediate artefacts are no longer needed and would otherwise stay in the target
         // directory.
         let _ = std::fs::remove_dir_all(out.join("page"));
         return Ok(());
     }
-    let text = String::from_utf8_lossy(&output.stderr).into_owned();
-    eprintln!("{}{text}", String::from_utf8_lossy(&output.stdout));
+    eprintln!("{text}");
     let last = text.lines().rev().find(|line| line.starts_with("error")).unwrap_or("see above");
     Err(last.to_owned())
+}
+
+/// Runs xtask and returns its output. Cargo shows nothing of a running build script, so the headings of
+/// the steps go straight to the terminal, if there is one.
+fn run_with_progress(mut command: Command) -> std::io::Result<(ExitStatus, String)> {
+    let (output, writer) = std::io::pipe()?;
+    let mut child = command.stderr(writer.try_clone()?).stdout(writer).spawn()?;
+    // The command holds the pipe open.
+    drop(command);
+    let terminal = if cfg!(windows) { "CONOUT$" } else { "/dev/tty" };
+    let mut terminal = File::options().write(true).open(terminal).ok();
+
+    let mut text = String::new();
+    for line in BufReader::new(output).split(b'\n') {
+        let line = String::from_utf8_lossy(&line?).into_owned();
+        if let (Some(heading), Some(terminal)) = (line.strip_prefix("== "), &mut terminal) {
+            // The padding overwrites cargo's progress bar.
+            let _ = writeln!(terminal, "\r{:>12} {heading:<66}", "Page");
+        }
+        text.extend([&line, "\n"]);
+    }
+    Ok((child.wait()?, text))
 }

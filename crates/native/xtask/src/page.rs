@@ -1,8 +1,6 @@
 //! The web build: the page's wasm modules, how each is compiled, and running the bundler.
 //!
-//! Each module is compiled by its own cargo call. In a single call cargo would unify their features:
-//! `console.wasm` would contain Kubernetes, and the UI's `getrandom/js` would leak into `lab.wasm`.
-//! `cargo xtask deps` checks that the modules still share the crates that they have in common.
+//! `cargo xtask deps` checks that the modules share the crates that they have in common.
 //!
 //! The release profile `web` optimises the hot path of messages and log entries for speed, and the
 //! rest (commands, printers, the shell) for size. All modules use 128-bit SIMD, mostly for hashes.
@@ -16,7 +14,7 @@ use std::time::Duration;
 
 use anyhow::{Result, ensure};
 
-use crate::process::{cargo, run, run_step, run_to_end};
+use crate::process::{cargo, nice, run, run_step, run_to_end, side_by_side};
 use crate::toolchain::{TARGET, can_split_ui, ensure_target, is_reference};
 use crate::workspace::Workspace;
 
@@ -82,7 +80,7 @@ pub struct Module {
     pub request_timeout: Option<Duration>,
 }
 
-/// Every module, in the order in which they are compiled.
+/// Every module, in the order in which `cargo xtask serve` compiles them.
 pub const MODULES: [Module; 9] = [
     Module {
         file: "lab.wasm",
@@ -140,6 +138,16 @@ pub const MODULES: [Module; 9] = [
     },
 ];
 
+/// The packages of each cargo call of an optimised build. A module's last step takes minutes on one
+/// core, so those of a call run beside each other. A single call would unify too many features:
+/// `console.wasm` would contain Kubernetes and jq, and the UI's `getrandom/js` would leak into `lab.wasm`.
+pub(crate) const OPTIMISED_BUILDS: [&[&str]; 4] = [
+    &["ui", "course-wasm", "why-wasm"],
+    &["lab-wasm", "kube-wasm"],
+    &["console-wasm", "inspect-wasm", "runbook-wasm"],
+    &["jq-wasm"],
+];
+
 /// The scratch file in which the bundler records the sizes of a release build's parts. Its
 /// tab-separated columns are the name and the raw, gzip and brotli bytes.
 pub const SIZES: &str = "sizes.tsv";
@@ -154,11 +162,6 @@ impl Module {
         glue.into_iter().chain([self.file.to_owned()]).collect()
     }
 
-    /// Whether optimised builds split this module in two.
-    fn is_split(&self) -> bool {
-        self.package == "ui" && can_split_ui()
-    }
-
     /// Whether the page is served before this module is built.
     pub fn is_deferred(&self, purpose: BuildMode) -> bool {
         purpose == BuildMode::Serve && self.request_timeout.is_some()
@@ -171,22 +174,21 @@ impl Module {
     }
 }
 
-/// Compiles a module.
-pub(crate) fn compile(workspace: &Workspace, module: &Module, purpose: BuildMode) -> Result<()> {
+/// Compiles the modules of these packages.
+pub(crate) fn compile(workspace: &Workspace, packages: &[&str], purpose: BuildMode) -> Result<()> {
     let command = |options: &[&str]| {
         let mut command = cargo(&workspace.root);
-        command.args(["rustc", "--locked", "--lib", "--crate-type=cdylib"]).args(options);
-        command.args(["--package", module.package, "--target", TARGET]);
+        command.args(["build", "--locked", "--lib", "--target", TARGET]).args(options);
+        command.args(packages.iter().flat_map(|package| ["--package", package]));
         command.args(["--profile", purpose.cargo_profile().0]);
         if !purpose.is_optimised() {
             command.args(["--config", SERVE_PROFILE]);
-        } else if module.is_split() {
-            // The splitter needs the relocations to find the references between symbols.
-            command.args(["--features=split", "--", "-Clink-arg=--emit-relocs"]);
+        } else if packages.contains(&"ui") && can_split_ui() {
+            command.arg("--features=ui/split");
         }
         command
     };
-    run_step(&format!("compile {}", module.file), || {
+    run_step(&format!("compile {}", packages.join(", ")), || {
         run(&mut command(&[]))?;
         if purpose == BuildMode::Test && is_reference() {
             // `-D warnings` would need artefacts of its own. Cargo repeats the warnings of these.
@@ -211,9 +213,16 @@ pub(crate) fn bundle(workspace: &Workspace, purpose: BuildMode, dir: &Path) -> R
 /// The first step that fails. Compiled artefacts are kept.
 pub fn build(workspace: &Workspace, purpose: BuildMode, dir: &Path) -> Result<()> {
     ensure_target(&workspace.root, TARGET)?;
-    build_bundler(workspace, purpose)?;
-    for module in MODULES.iter().filter(|module| !module.is_deferred(purpose)) {
-        compile(workspace, module, purpose)?;
+    if purpose.is_optimised() {
+        let compile_all =
+            || OPTIMISED_BUILDS.iter().try_for_each(|it| compile(workspace, it, purpose));
+        side_by_side(|| build_bundler(workspace, purpose).map(drop), compile_all)?;
+    } else {
+        // These builds share cargo's lock.
+        build_bundler(workspace, purpose)?;
+        for module in MODULES.iter().filter(|module| !module.is_deferred(purpose)) {
+            compile(workspace, &[module.package], purpose)?;
+        }
     }
     bundle(workspace, purpose, dir)
 }
@@ -223,7 +232,7 @@ pub fn build(workspace: &Workspace, purpose: BuildMode, dir: &Path) -> Result<()
 /// # Errors
 /// When it cannot be compiled.
 pub fn add_deferred_module(workspace: &Workspace, module: &Module, dir: &Path) -> Result<()> {
-    compile(workspace, module, BuildMode::Serve)?;
+    compile(workspace, &[module.package], BuildMode::Serve)?;
     let mut command = Command::new(bundler_path(workspace, BuildMode::Serve));
     run(command.arg(module.file).arg(dir).current_dir(&workspace.root))
 }
@@ -244,6 +253,8 @@ pub fn build_bundler(workspace: &Workspace, purpose: BuildMode) -> Result<PathBu
         // Brotli's encoder and the wasm re-encoder are generic, so they are compiled in this crate.
         command.arg("--config=profile.dev.package.bundle.opt-level=2");
         command.arg("--config=profile.dev.package.bundle.debug-assertions=false");
+        // It is needed last, so it takes only the cores that the modules leave idle.
+        command = nice(&command);
     }
     // Cargo writes the bundler to the same path whatever its features are. Each purpose keeps a copy,
     // made under a lock, so that `serve` and `test` can run side by side.
@@ -259,4 +270,18 @@ pub fn build_bundler(workspace: &Workspace, purpose: BuildMode) -> Result<PathBu
 
 fn bundler_path(workspace: &Workspace, purpose: BuildMode) -> PathBuf {
     workspace.scratch_path(&format!("bundle-{}{EXE_SUFFIX}", purpose.name()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_optimised_build_compiles_each_module_once() {
+        let mut built = OPTIMISED_BUILDS.concat();
+        let mut packages = MODULES.map(|module| module.package);
+        built.sort_unstable();
+        packages.sort_unstable();
+        assert_eq!(built, packages);
+    }
 }

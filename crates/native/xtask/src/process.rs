@@ -64,6 +64,20 @@ pub fn run_step<T>(title: &str, work: impl FnOnce() -> Result<T>) -> Result<T> {
     result.with_context(|| format!("step failed: {title}"))
 }
 
+/// Runs both to their end, and returns the errors of both.
+pub(crate) fn side_by_side(
+    first: impl FnOnce() -> Result<()> + Send,
+    second: impl FnOnce() -> Result<()>,
+) -> Result<()> {
+    std::thread::scope(|scope| {
+        let first = scope.spawn(first);
+        match (second(), first.join().ok().context("a step has panicked")?) {
+            (Err(second), Err(first)) => bail!("{first:#}\n{second:#}"),
+            (second, first) => first.and(second),
+        }
+    })
+}
+
 /// Runs a program to its end, reads those of its streams that are piped, and adds its CPU time to the
 /// current step.
 ///

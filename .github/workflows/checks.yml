@@ -23,7 +23,7 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          - { name: lints, image: "rust:1.95-bookworm", run: .ci/run --only lints }
+          - { name: lints, image: "rust:1.95-bookworm", run: .ci/run --only lints && cargo xtask soak doc }
           - { name: newest stable Rust, image: "rust:bookworm", run: .ci/run }
           - { name: oldest Rust, image: "rust:1.92-bookworm", run: cargo test --locked && cargo xtask build }
     runs-on: ubuntu-latest

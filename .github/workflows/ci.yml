@@ -38,4 +38,6 @@ jobs:
       - uses: Swatinem/rust-cache@v2
         with:
           key: ${{ matrix.part }}
+      # With this directory, `.ci/run` builds where the action above saves its cache.
+      - run: mkdir -p target
       - run: .ci/run --only ${{ matrix.part }}

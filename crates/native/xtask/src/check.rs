@@ -9,15 +9,19 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
-use std::time::Instant;
+use std::time::{Instant, UNIX_EPOCH};
+use std::{fs, io};
 
-use anyhow::{Context, Result, bail, ensure};
+use anyhow::{Result, bail, ensure};
+use test_support::{SAMPLE_OFFSET_VARIABLE, sampling_offset};
 
-use crate::page::{self, BuildMode, MODULES};
-use crate::process::{capture_stdout, cargo, format_step_times, is_on_path, nice, run, run_step};
+use crate::page::{self, BuildMode, OPTIMISED_BUILDS};
+use crate::process::{
+    capture_stdout, cargo, format_step_times, is_on_path, nice, run, run_step, side_by_side,
+};
 use crate::toolchain::{TARGET, enforce_on_reference, ensure_target, lint_option};
 use crate::workspace::{Workspace, crates};
-use crate::{axe, browser, changed, deps, libtest, needs, scripts, tidy};
+use crate::{axe, browser, changed, deps, libtest, needs, scripts, tidy, user_cache};
 
 /// The directory of the built page, for the browser tests.
 pub const DIST_VARIABLE: &str = "ETCD_LAB_DIST";
@@ -82,8 +86,16 @@ pub fn test(workspace: &Workspace, scope: Scope<'_>) -> Result<()> {
         println!("cargo xtask test: no crate is affected");
         return Ok(());
     };
+    // Prints it, and keeps it the same if a commit is made during the run.
+    run.env.push((SAMPLE_OFFSET_VARIABLE, sampling_offset().to_string().into()));
     let result = run.check(scope);
-    println!("\n{}", format_step_times(start));
+    let costs = format_step_times(start);
+    println!("\n{costs}");
+    match save_costs(scope, &costs, result.is_ok()) {
+        Ok(Some(path)) => println!("This table is in {}", path.display()),
+        Ok(None) => {}
+        Err(error) => println!("warning: this table could not be saved: {error}"),
+    }
     let totals = run.totals();
     for (reason, tests) in &totals.skipped {
         println!("\nSkipped: {reason}\n   {}", tests.join("\n   "));
@@ -94,6 +106,19 @@ pub fn test(workspace: &Workspace, scope: Scope<'_>) -> Result<()> {
     ensure!(totals.missing.is_empty(), totals.missing.join("\n"));
     println!("cargo xtask test: passed in {:.0} s", start.elapsed().as_secs_f64());
     Ok(())
+}
+
+/// Keeps a run's table of costs in the user's cache, because a CI service may keep no output of a run that
+/// passes. Returns its path, unless the cache is turned off.
+fn save_costs(scope: Scope<'_>, costs: &str, has_passed: bool) -> io::Result<Option<PathBuf>> {
+    let Some(dir) = user_cache::dir().map(|dir| dir.join("costs")) else { return Ok(None) };
+    let now_s = UNIX_EPOCH.elapsed().unwrap_or_default().as_secs();
+    let path = dir.join(format!("{now_s}.txt"));
+    let verdict = if has_passed { "passed" } else { "failed" };
+
+    fs::create_dir_all(&dir)?;
+    fs::write(&path, format!("cargo xtask test, scope {scope:?}: {verdict}\n{costs}\n"))?;
+    Ok(Some(path))
 }
 
 impl<'w> Run<'w> {
@@ -191,9 +216,10 @@ impl<'w> Run<'w> {
 
         let has_failed = AtomicBool::new(false);
         let compile_page = || {
-            let mut modules =
-                MODULES.iter().take_while(|_| has_page && !has_failed.load(Ordering::Relaxed));
-            modules.try_for_each(|module| page::compile(workspace, module, BuildMode::Test))
+            let mut builds = OPTIMISED_BUILDS
+                .iter()
+                .take_while(|_| has_page && !has_failed.load(Ordering::Relaxed));
+            builds.try_for_each(|packages| page::compile(workspace, packages, BuildMode::Test))
         };
         let mut check_native = || {
             // These steps mostly wait for downloads, so the page compiles meanwhile.
@@ -240,7 +266,7 @@ impl<'w> Run<'w> {
     /// The browser tests take longest and leave a core free, so these run beside them.
     fn unoptimised_checks(&self) -> Result<()> {
         self.fast_tests()?;
-        self.lint()
+        self.clippy()
     }
 
     fn compile_optimised_tests(&self, has_browser: bool) -> Result<()> {
@@ -255,17 +281,9 @@ impl<'w> Run<'w> {
         Ok(())
     }
 
-    fn lint(&self) -> Result<()> {
-        if !self.parts.contains(&Part::Lints) {
-            return Ok(());
-        }
-        self.clippy()?;
-        doc(self.workspace, &self.packages)
-    }
-
     fn clippy(&self) -> Result<()> {
         let installed = || ensure_component(&self.workspace.root, "clippy", "clippy");
-        if !self.has_tool("clippy", installed()) {
+        if !self.parts.contains(&Part::Lints) || !self.has_tool("clippy", installed()) {
             return Ok(());
         }
         let lint = |targets, packages| {
@@ -345,27 +363,6 @@ impl<'w> Run<'w> {
         }
         Ok(())
     }
-}
-
-/// Runs rustdoc's lints. Without `--package` options, it checks all crates.
-pub(crate) fn doc(workspace: &Workspace, packages: &[String]) -> Result<()> {
-    let mut command = cargo(&workspace.root);
-    command.args(["doc", "--locked", "--no-deps", "--document-private-items"]).args(packages);
-    run_step("cargo doc", || run(nice(&command).env("RUSTDOCFLAGS", lint_option())))
-}
-
-/// Runs both to their end, and returns the errors of both.
-fn side_by_side(
-    first: impl FnOnce() -> Result<()> + Send,
-    second: impl FnOnce() -> Result<()>,
-) -> Result<()> {
-    std::thread::scope(|scope| {
-        let first = scope.spawn(first);
-        match (second(), first.join().ok().context("a step has panicked")?) {
-            (Err(second), Err(first)) => bail!("{first:#}\n{second:#}"),
-            (second, first) => first.and(second),
-        }
-    })
 }
 
 /// The package with this name, or in a directory of this name.

@@ -73,11 +73,15 @@ const PARTS: [(&str, &str, PartFn); 23] = [
         compare_with_readline,
     ),
     ("generator", "the generator of the protobuf code", check_codegen),
-    ("doc", "rustdoc on every crate", |workspace| crate::check::doc(workspace, &[])),
+    ("doc", "rustdoc on every crate", lint_docs),
     ("wasm-lints", "clippy on the few lines that only the wasm target compiles", lint_wasm),
-    ("systems", "a type check for macOS and Windows", crate::other_systems::check),
+    (
+        "systems",
+        "a type check for macOS and Windows, and with the oldest supported Rust",
+        crate::other_systems::check,
+    ),
     ("semver", "the stable Rust API, compared with the commit that fixed it", semver),
-    ("sweeps", "all native tests, with every item of their sweeps", run_sweeps),
+    ("sweeps", "all other native tests, with every item of their sweeps", run_sweeps),
     ("properties", "many cases of each property test", run_property_tests),
     (
         "page",
@@ -205,12 +209,11 @@ fn run_kill_tests(workspace: &Workspace) -> Result<()> {
     run(&mut command)
 }
 
+/// The sweeps that `soak why` takes, and `soak sweeps` leaves out.
+const EXPLANATION_TESTS: [&str; 3] = ["why::generated", "true_pictures::", "mistakes::"];
+
 fn test_explanations(workspace: &Workspace) -> Result<()> {
-    run(test_command(workspace, "slow")?
-        .args(["why::generated", "true_pictures", "mistakes::"])
-        .env("ETCD_LAB_MISTAKE_STEP", "1")
-        .env("ETCD_LAB_PICTURE_SESSIONS", "500")
-        .env("ETCD_LAB_WHY_SEEDS", "1..2000"))
+    run(test_command(workspace, "slow")?.args(EXPLANATION_TESTS).env(SAMPLE_STEP_VARIABLE, "1"))
 }
 
 fn compare_with_kernel(workspace: &Workspace) -> Result<()> {
@@ -232,6 +235,12 @@ fn check_codegen(workspace: &Workspace) -> Result<()> {
     run(cargo(&workspace.root).args(["test", "--locked", "--package=codegen"]))
 }
 
+fn lint_docs(workspace: &Workspace) -> Result<()> {
+    let mut command = cargo(&workspace.root);
+    command.args(["doc", "--locked", "--no-deps", "--document-private-items"]);
+    run(command.env("RUSTDOCFLAGS", lint_option()))
+}
+
 /// `cargo xtask test` lints the same crates natively.
 fn lint_wasm(workspace: &Workspace) -> Result<()> {
     ensure_target(&workspace.root, TARGET)?;
@@ -242,7 +251,7 @@ fn lint_wasm(workspace: &Workspace) -> Result<()> {
 }
 
 /// See `docs/rust-api.md`.
-const API_BASELINE: &str = "552d11cd";
+const API_BASELINE: &str = "403343d2";
 /// It must read the JSON of the installed rustdoc.
 const SEMVER_CHECKS: &str = "cargo-semver-checks@0.49.0";
 
@@ -281,6 +290,9 @@ fn run_sweeps(workspace: &Workspace) -> Result<()> {
     for targets in ["--tests", "--test=slow"] {
         let mut command = cargo(&workspace.root);
         command.args(["test", "--locked", "--no-fail-fast", OPTIMISED, targets]);
+        if targets == "--test=slow" {
+            command.arg("--").args(EXPLANATION_TESTS.iter().flat_map(|name| ["--skip", name]));
+        }
         run(command.env(SAMPLE_STEP_VARIABLE, "1"))?;
     }
     Ok(())
@@ -332,7 +344,7 @@ const SMOKE_TESTS: [&str; 16] = [
     "editor::the_restore_lesson",
     "promises::old_links",
     "equal_runs::",
-    "layout::a_menu",
+    "layout::menus",
     "activities::the_playground_and_the_drills",
     "activities::a_click_that_meets",
     "scenarios::an_exam_keeps_each_task",

@@ -1,4 +1,4 @@
-//! The directory in which checkouts share downloaded browsers.
+//! The directory in which checkouts share downloaded browsers, and leave the costs of their test runs.
 
 use std::fs::{self, File};
 use std::io;

@@ -245,17 +245,21 @@ fn rare_but_correct_runs_are_not_reported() {
 
 #[test]
 fn members_on_machines_survive_operator_actions() {
-    let mut runs: Vec<SimOptions> = options_for_seeds(1..=24, 30 * SECOND_US);
+    let is_upgrade = |seed| (25..=36).contains(&seed);
+    let mut runs: Vec<SimOptions> = options_for_seeds(1..=23, 30 * SECOND_US);
+    // Few seeds lose a disk. With this one, each day's sample loses two.
+    runs.push(SimOptions::new(43, 30 * SECOND_US));
     runs.extend(options_for_seeds(25..=36, 40 * SECOND_US));
     for options in &mut runs {
-        (options.machines, options.upgrades) = (true, options.seed > 24);
+        (options.machines, options.upgrades) = (true, is_upgrade(options.seed));
     }
     let reports = simulate_all(sample(runs, 3));
     let failed = failures(&reports);
     assert!(failed.is_empty(), "{}", failed.join("\n"));
 
     for share in daily_shares(&reports, 3) {
-        let lost: u64 = share.iter().filter(|it| it.seed <= 24).map(|it| it.disks.lost).sum();
+        let lost: u64 =
+            share.iter().filter(|it| !is_upgrade(it.seed)).map(|it| it.disks.lost).sum();
         let joined: u32 = share.iter().map(|report| report.joined).sum();
         let scale = 36 / share.len();
         assert!(
@@ -263,7 +267,7 @@ fn members_on_machines_survive_operator_actions() {
             "{lost} lost, {joined} joined"
         );
     }
-    for report in reports.iter().filter(|report| report.seed > 24) {
+    for report in reports.iter().filter(|report| is_upgrade(report.seed)) {
         let releases: Vec<&str> = report.releases.iter().map(String::as_str).collect();
         assert_eq!(releases, ["3.6.17"], "seed {}", report.seed);
     }

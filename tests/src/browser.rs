@@ -124,6 +124,13 @@ impl LabPage {
         LabPage::from_dist(dist_dir())
     }
 
+    /// Like [`LabPage::start`], but in a browser context and a renderer process of its own.
+    pub fn start_in_own_context() -> LabPage {
+        let page = || PageServer::serve(dist_dir());
+        LabPage::launch(page, Motion::Reduced, BoundsChecks::Explicit, Sharing::Nothing)
+            .hide_service_workers()
+    }
+
     /// Like [`LabPage::start`], but with the diagram animated, as most visitors see it.
     pub fn start_animated() -> LabPage {
         let dist = dist_dir();
@@ -183,8 +190,7 @@ impl LabPage {
         )
     }
 
-    /// Hides service workers from the page. One would copy the build into each test's fresh profile,
-    /// and answer the requests that tests count or make fail.
+    /// Without a service worker, the tab can share its renderer process with earlier ones.
     fn without_service_worker(
         page: impl FnOnce() -> PageServer,
         motion: Motion,
@@ -192,18 +198,26 @@ impl LabPage {
     ) -> LabPage {
         let lab = LabPage::launch(page, motion, bounds, Sharing::Renderer);
         if is_chromium() {
-            let source = "delete Navigator.prototype.serviceWorker";
-            lab.call_cdp("Page.addScriptToEvaluateOnNewDocument", json!({"source": source}));
             // An earlier test may have had the same port.
             let origin = String::from_iter(lab.url().split_inclusive('/').take(3));
             let all = json!({"origin": origin.trim_end_matches('/'), "storageTypes": "all"});
             lab.call_cdp("Storage.clearDataForOrigin", all);
             lab.call_cdp("Network.clearBrowserCache", json!({}));
+        }
+        lab.hide_service_workers()
+    }
+
+    /// One would copy the build into each test's fresh storage, and answer the requests that tests count
+    /// or make fail.
+    fn hide_service_workers(self) -> LabPage {
+        if is_chromium() {
+            let source = "delete Navigator.prototype.serviceWorker";
+            self.call_cdp("Page.addScriptToEvaluateOnNewDocument", json!({"source": source}));
         } else {
             let size = json!({"width": 1366, "height": 853});
-            or_fail(lab.webdriver().post("/window/rect", size), "resize the window");
+            or_fail(self.webdriver().post("/window/rect", size), "resize the window");
         }
-        lab
+        self
     }
 
     fn launch(

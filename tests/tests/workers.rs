@@ -35,8 +35,12 @@ fn instances(lab: &LabPage) -> BTreeMap<String, Instance> {
 /// The ids of the dedicated workers, according to the browser. It reports names only for workers
 /// that the page started, not for nested ones.
 fn browser_workers(lab: &LabPage) -> BTreeSet<String> {
-    let targets = lab.call_cdp("Target.getTargets", json!({"filter": [{"type": "worker"}]}));
-    let targets = targets["targetInfos"].as_array().expect("a list of targets");
+    let own = lab.call_cdp("Target.getTargetInfo", json!({}));
+    let mut targets = lab.call_cdp("Target.getTargets", json!({"filter": [{"type": "worker"}]}));
+    let targets = targets["targetInfos"].as_array_mut().expect("a list of targets");
+    // The renderer that other tests share can still list workers of their closed tabs.
+    targets.retain(|target| target["browserContextId"] == own["targetInfo"]["browserContextId"]);
+
     let conductors = targets.iter().filter(|target| target["title"] == "conductor").count();
     assert_eq!(conductors, 1, "{targets:?}");
     let id = |target: &Value| target["targetId"].as_str().expect("an id").to_owned();
@@ -91,7 +95,7 @@ fn trap_and_restart(lab: &LabPage) -> [BTreeMap<String, Instance>; 3] {
 
 #[test]
 fn a_trap_kills_only_its_worker_and_a_restart_creates_a_new_one() {
-    let lab = LabPage::start();
+    let lab = LabPage::start_in_own_context();
     lab.open("?seed=1");
     let workers_before = browser_workers(&lab);
     assert_eq!(workers_before.len(), 4, "a conductor and three members");
@@ -124,7 +128,7 @@ fn a_trap_kills_only_its_worker_and_a_restart_creates_a_new_one() {
 
 #[test]
 fn in_a_single_worker_a_trap_kills_only_its_instance() {
-    let lab = LabPage::start();
+    let lab = LabPage::start_in_own_context();
     lab.open("?seed=1&workers=0");
     assert_eq!(browser_workers(&lab).len(), 1);
     let [before, without, after] = trap_and_restart(&lab);
@@ -138,7 +142,7 @@ fn in_a_single_worker_a_trap_kills_only_its_instance() {
 
 #[test]
 fn five_members_are_five_workers_and_a_killed_one_is_gone() {
-    let lab = LabPage::start();
+    let lab = LabPage::start_in_own_context();
     lab.open("?seed=2&members=5");
     let workers_before = browser_workers(&lab);
     assert_eq!(workers_before.len(), 6, "a conductor and five members");

@@ -10,8 +10,11 @@ use crate::validate::{Problems, is_id};
 
 /// An author may also have a lesson with the id `drills`, whose manifest is in the same directory.
 pub(crate) fn is_drill_file(path: &str) -> bool {
-    let name = path.strip_prefix("drills/").filter(|name| !MANIFESTS.contains(name));
-    name.and_then(|name| name.strip_suffix(".toml")).is_some_and(is_id)
+    file_stem(path).is_some_and(|stem| !stem.contains('/'))
+}
+
+fn file_stem(path: &str) -> Option<&str> {
+    path.strip_prefix("drills/").filter(|name| !MANIFESTS.contains(name))?.strip_suffix(".toml")
 }
 
 /// Whether a file defines a drill. It does not parse the text, which may have errors.
@@ -27,14 +30,27 @@ pub(crate) fn compile_drills(files: &Files, problems: &mut Problems) -> Vec<Patt
     let validate_check = |check: &str| judge::validate_check(check).err().map(|it| it.to_string());
     let mut all: Vec<Pattern> = Vec::new();
 
-    for (file, text) in files.iter().filter(|(file, _)| is_drill_file(file)) {
+    // Earlier versions read only the files that are named like an id. A course that loaded then must still
+    // load, so the other files, such as a file manager's copies, come last and get only warnings.
+    let is_lenient = |file: &str| !file_stem(file).is_some_and(is_id);
+    let mut drill_files = Vec::from_iter(files.iter().filter(|(file, _)| is_drill_file(file)));
+    drill_files.sort_by_key(|(file, _)| is_lenient(file));
+
+    for (file, text) in drill_files {
+        let mut report = |line, text: &str| {
+            if is_lenient(file) {
+                problems.warn(file, line, &format!("{text}; left out"));
+            } else {
+                problems.add(file, line, text);
+            }
+        };
         let patterns = parse_file(text, &validate_check).unwrap_or_else(|error| {
-            problems.add(file, error.line, &error.text);
+            report(error.line, &error.text);
             Vec::new()
         });
         for pattern in patterns {
             if all.iter().any(|known| known.id == pattern.id) {
-                problems.add(file, 0, &format!("another file has a drill {} too", pattern.id));
+                report(0, &format!("another file has a drill {} too", pattern.id));
             } else {
                 all.push(pattern);
             }

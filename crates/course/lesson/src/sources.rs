@@ -100,13 +100,17 @@ impl Sources {
         }
     }
 
-    /// Reads only the drills.
+    /// Reads only the drills. `warn` gets the faults of the files that are left out.
     ///
     /// # Errors
     /// All problems of their files.
-    pub fn compile_drills(&self) -> Result<Vec<drills::Pattern>, Vec<Problem>> {
+    pub fn compile_drills(
+        &self,
+        warn: impl FnMut(Problem),
+    ) -> Result<Vec<drills::Pattern>, Vec<Problem>> {
         let mut problems = crate::validate::Problems::default();
         let patterns = crate::drill_files::compile_drills(&self.files, &mut problems);
+        problems.take_warnings().into_iter().for_each(warn);
         let problems = problems.into_sorted();
         if problems.is_empty() { Ok(patterns) } else { Err(problems) }
     }

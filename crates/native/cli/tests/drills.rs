@@ -97,6 +97,25 @@ fn mutations_find_a_goal_that_is_too_lax_or_judges_spelling() {
 }
 
 #[test]
+fn a_drill_file_can_have_any_name_and_none_is_left_out_silently() {
+    let dir = course_with("drill-file-names", OWN_DRILL);
+    let names = ["01-leases", "week_2", "Week2", "Woche 3.1", "第四周"];
+    for (number, name) in names.iter().enumerate() {
+        let drill = OWN_DRILL.replace("\"count\"", &format!("\"own-{number}\""));
+        dir.write(&format!("drills/{name}.toml"), drill);
+    }
+    dir.write("drills/own copy.toml", OWN_DRILL);
+    dir.write("drills/Draft.toml", "[[drill]]\nid =");
+    dir.write("drills/ideas.toml", "todo = 'leases'");
+
+    let (code, listed, errors) = run(etcd_lab(&["drills", "try", "--lessons"]).arg(&dir.0));
+    assert_eq!((code, listed.matches("own-").count()), (0, names.len()), "{listed}{errors}");
+    for finding in ["own copy.toml: warning: another file", "Draft.toml:2: warning", "ideas.toml"] {
+        assert!(errors.contains(finding), "{finding}: {errors}");
+    }
+}
+
+#[test]
 fn a_teachers_exam_can_consist_of_drills() {
     let dir = course_with("drill-exam", OWN_DRILL);
     std::fs::create_dir_all(dir.0.join("exams/quiz")).expect("a new directory");

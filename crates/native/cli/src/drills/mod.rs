@@ -12,7 +12,7 @@ use drills::Pattern;
 use etcdctl::outline::Api;
 
 use crate::args;
-use crate::lessons::{describe_problem, describe_unread};
+use crate::lessons::{describe_problem, describe_unread, describe_warning};
 use crate::output::{errln, outln};
 
 const CHECK_EXAMPLES: &str = "\
@@ -109,7 +109,7 @@ fn load_patterns(dir: Option<&str>) -> Result<Vec<Pattern>> {
         errln!("{line}");
     }
 
-    match sources.compile_drills() {
+    match sources.compile_drills(|it| errln!("{}", describe_warning(dir, &sources, &it))) {
         Ok(patterns) if patterns.is_empty() => Err(anyhow!("{dir} has no drills")),
         Ok(patterns) => Ok(patterns),
         Err(problems) => {

@@ -15,7 +15,7 @@ const WRAPPERS: [&str; 7] = ["env", "exec", "nohup", "sudo", "timeout", "watch",
 /// that, and the program's name.
 fn find_located_programs(text: &str) -> impl Iterator<Item = Captures<'_>> {
     let located = regex!(concat!(
-        r#"((?:(?:docker|podman)(?:[ -]compose)? exec(?: (?:-e |--env[ =])(?:"[^"]*"|'[^']*'|\S)+| -\S+)* \S+ +)?"#,
+        r#"((?:(?:docker|podman)(?:[ -]compose)? exec(?: (?:-[dit]*[euw] |--(?:env|env-file|user|workdir|index|detach-keys)[ =])(?:"[^"]*"|'[^']*'|\S)+| -\S+)* \S+ +)?"#,
         r"(?:[\w.~$/{}-]*/|\.\\)?(etcd(?:ctl|utl)?|(?:ba)?sh -c)(?:\.exe)?)(?:[\s;)`]|$)",
     ));
     located.captures_iter(text).filter(|found| {
@@ -61,7 +61,7 @@ pub(crate) fn use_installed_programs(
     for found in find_located_programs(text).filter(|found| !existing.contains(&found[1])) {
         // The shell takes an assignment only if its name is outside the quotes.
         let variable = regex!(
-            r#" (?:-e |--env[ =])(?:(")(\w+=)([^"]*")|(')(\w+=)([^']*')|()(\w+=)((?:"[^"]*"|'[^']*'|\S)*))"#
+            r#" (?:-[dit]*e |--env[ =])(?:(")(\w+=)([^"]*")|(')(\w+=)([^']*')|()(\w+=)((?:"[^"]*"|'[^']*'|\S)*))"#
         );
         let assignments = variable.captures_iter(&found[1]).map(|it| {
             let (_, [quote, name, value]) = it.extract();

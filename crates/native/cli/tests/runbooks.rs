@@ -121,6 +121,8 @@ fn the_running_cluster_and_installed_programs_stand_in_for_missing_ones() {
         "$ docker exec -e \"ETCDCTL_API=3\" node etcdctl put a 1\nOK",
         "$ docker exec --env 'A=b c' -e B=\"d e\" node /bin/sh -c 'etcdctl put a \"$A $B\"'\nOK",
         "$ docker exec node sh -c \"/usr/local/bin/etcdctl get a\"\na\nb c d e",
+        "docker exec -u root db1 etcdctl put user root",
+        "$ docker exec -itu 0:0 --workdir /tmp -ie ETCDCTL_API=3 db1 etcdctl get user\nuser\nroot",
         "$ echo 'echo own' > etcdctl; chmod +x etcdctl\n$ ./etcdctl get a\nown",
     ];
     assert_passes("runbook-stand-in", &[], &blocks);

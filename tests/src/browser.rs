@@ -207,8 +207,8 @@ impl LabPage {
         lab.hide_service_workers()
     }
 
-    /// One would copy the build into each test's fresh storage, and answer the requests that tests count
-    /// or make fail.
+    /// A service worker would copy the build into each test's fresh storage, and answer the requests that
+    /// tests count or make fail.
     fn hide_service_workers(self) -> LabPage {
         if is_chromium() {
             let source = "delete Navigator.prototype.serviceWorker";

@@ -1,7 +1,7 @@
 //! A tab with no stored data, in a browser that the tests of one program share.
 //!
-//! Starting a renderer process and compiling the page's modules is half the cost of a short test, so
-//! most tabs share one process. Their storage is apart because each test's server has its own port. The
+//! Starting a renderer process and compiling the page's modules is a third of a short test's cost, so
+//! most tabs share one process. Their storage is separate because each test's server has its own port. The
 //! others get a new browser context, which has its own cache, service workers and processes. WebDriver
 //! cannot create one, so that takes a DevTools connection.
 

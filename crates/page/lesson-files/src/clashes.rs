@@ -1,8 +1,8 @@
 //! Decides between a built-in item and an author's that have the same id.
 //!
 //! Links, saved progress and results refer to an item by its id, so an author may not take one of the
-//! reserved ids. That list never grows: a later built-in id may already be in use in somebody's course,
-//! which must still load. The built-in item then gives way.
+//! reserved ids. That list never grows: a later built-in id may already be in use in an author's course,
+//! which must still load. The author's item then replaces the built-in one.
 
 use draw::library::Category;
 use lesson::{Course, Problem};

@@ -410,3 +410,34 @@ fn a_correction_keeps_the_rest_of_the_line() {
     // Dropping the flag would store a key that never expires.
     assert_eq!(run(&mut session, "etcdctl set a b --ttl 5").corrections, [""; 0]);
 }
+
+#[test]
+fn a_correction_keeps_the_users_value() {
+    let mut session = session("3.4", 3, false);
+    let mut random = primitives::SplitMix64(1);
+    let parts =
+        ["a", "b ", ", ", "it's", "\"", "$5", "\u{a0}", " \u{2013}x", "--prefx ", " put ", "é"];
+    for round in 0..60 {
+        let part = |_| parts[random.below(parts.len() as u64) as usize];
+        let value = format!("v{}", String::from_iter((0..4).map(part)));
+        let typed = frame::command_line::quote_text(&value);
+        let line = match round % 6 {
+            0 => format!("etcdctl --endpoints 127.0.0.1:2379, 127.0.0.1:22379 put k {typed}"),
+            1 => format!("etcdctl put k {typed} \u{2013}prev-kv --oops"),
+            2 => format!("etcdctl\u{a0}put k {typed}"),
+            3 => format!("etcdctl put k {typed} --prev-kvs"),
+            4 => format!("etcdctl set k {typed}"),
+            // The shell would wait for the partner of a straight quote.
+            _ if value.contains(['\'', '"']) => continue,
+            _ => format!("etcdctl put k \u{201c}{value}\u{201d}"),
+        };
+
+        let corrections = run(&mut session, &line).corrections;
+        let [corrected] = &corrections[..] else { panic!("{line} offers {corrections:?}") };
+        run(&mut session, corrected.trim_end_matches("--oops"));
+        let stored = run(&mut session, "etcdctl get k --print-value-only").output;
+        assert_eq!(stored, format!("{value}\n"), "{line} offers {corrected}");
+    }
+    let corrections = run(&mut session, "etcdctl put note ‘it’s fine’").corrections;
+    assert_eq!(corrections, ["etcdctl put note 'it’s fine'"]);
+}

@@ -3,6 +3,7 @@
 //! Goals and drills are here, and not in `course/`, because `cluster::Console` names them and the
 //! stable API names that trait.
 
+pub mod command_line;
 mod completion;
 mod drill;
 mod history;

@@ -15,6 +15,15 @@ pub struct LineReport {
     /// The number and the pid of each job that the line has put into the background. bash's
     /// `[1] 123` is for people, so it is not part of the output that programs and sessions get.
     pub started_jobs: Vec<(u32, u32)>,
+    /// The prompt at which the next line begins, if that was typed ahead.
+    pub next_prompt: Option<ShellPrompt>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct ShellPrompt {
+    pub machine: String,
+    pub user: String,
+    pub cwd: String,
 }
 
 /// What `less` or `more` has printed to the terminal. They never wait, so the page does the paging.

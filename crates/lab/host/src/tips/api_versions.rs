@@ -2,11 +2,12 @@
 //! releases have.
 
 use etcdctl::outline::{self, Api};
+use host_query::command_line::{Change, join, quote};
 use host_query::{OtherCluster, Tip};
 use posix::{Cause, Outcome};
 use proto::Profile;
 
-use super::finished_line::{EtcdctlCall, FinishedLine, join_words};
+use super::finished_line::{EtcdctlCall, FinishedLine};
 use super::spelling::closest_name;
 use super::{Rule, fill, say};
 
@@ -128,7 +129,7 @@ fn hyphenated_command_tip(case: &FinishedLine<'_>) -> Option<Tip> {
     let place = outline::completion_context(case.profile, Api::V3, &words)?;
     (words.len() == 2 && place.path.len() == 2).then(|| {
         fill("This command is two words: etcdctl {0}", &[&place.path.join(" ")])
-            .offer(case.with_replaced(name, &place.path.join(" ")))
+            .offer(case.with_words(&[name], &place.path))
     })
 }
 
@@ -154,9 +155,11 @@ fn v3_command_tip(case: &FinishedLine<'_>) -> Option<Tip> {
         [("ca-file", "cacert"), ("cert-file", "cert"), ("key-file", "key"), ("username", "user")];
     let to_v3 = |text: String| {
         let given = renamed.iter().filter(|it| call.has_flag(it.0));
-        given.fold(text, |text, (old, new)| text.replace(&format!("--{old}"), &format!("--{new}")))
+        given.fold(text, |text, (old, new)| {
+            Change::value(&format!("--{old}"), &format!("--{new}")).apply(&text).unwrap_or(text)
+        })
     };
-    let words = to_v3(join_words(&call.words));
+    let words = to_v3(join(&call.words));
     Some(
         fill(
             "{0} needs API v3, but etcdctl is using v2. Type ETCDCTL_API=3 etcdctl {1}, or export \
@@ -239,6 +242,7 @@ fn unknown_flag<'a>(case: &FinishedLine<'a>, api: Api) -> Option<&'a str> {
 /// `etcdctl get /` under API 2.
 fn v2_directory_tip(case: &FinishedLine<'_>) -> Option<Tip> {
     let Cause::V2Directory(key) = case.cause()? else { return None };
+    let key = quote(key);
     let call = case.etcdctl_call()?;
     let new = ["prefix", "keys-only", "from-key"].iter().any(|flag| call.has_flag(flag));
     Some(if new {

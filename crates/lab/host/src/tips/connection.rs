@@ -2,9 +2,10 @@
 
 use etcdctl::outline::Api;
 use host_query::Tip;
+use host_query::command_line::join;
 use posix::Cause;
 
-use super::finished_line::{EtcdctlCall, FinishedLine, join_words};
+use super::finished_line::{EtcdctlCall, FinishedLine};
 use super::{Rule, fill, say};
 
 pub(super) const RULES: &[Rule] = &[
@@ -174,9 +175,9 @@ fn with_endpoints(
     // etcdctl refuses a flag whose variable is also set.
     let is_assigned = case.line.contains(&format!("{VARIABLE}="));
     let command = if is_assigned || case.names.exported_variable(VARIABLE).is_some() {
-        format!("{VARIABLE}={list} etcdctl {}", join_words(&words))
+        format!("{VARIABLE}={list} etcdctl {}", join(&words))
     } else {
-        format!("etcdctl --endpoints={list} {}", join_words(&words))
+        format!("etcdctl --endpoints={list} {}", join(&words))
     };
     let line = case.with_command(&command);
     let api =

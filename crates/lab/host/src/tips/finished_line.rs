@@ -2,10 +2,10 @@
 
 use bash::scan::{self, SimpleCommand};
 use etcdctl::outline::{self, Api, CompletionContext};
+use host_query::command_line::{Change, join, quote};
 use posix::{Cause, Kernel, Outcome, Report};
 use proto::Profile;
 
-use super::quote_word;
 use crate::shell_snapshot::{ShellSnapshot, lab_members};
 
 const ETCD_MANIFEST: &[u8] = b"/etc/kubernetes/manifests/etcd.yaml";
@@ -121,28 +121,25 @@ impl<'a> FinishedLine<'a> {
         }
     }
 
-    /// The line with `new` in place of `old`, which must occur once as whole words.
+    /// The line with `new` in place of a word or of a flag's name, which must occur once.
     pub(super) fn with_replaced(&self, old: &str, new: &str) -> Option<String> {
-        let is_boundary = |c: char| c.is_whitespace() || "=;|&()".contains(c);
-        let mut places = self.line.match_indices(old).map(|(at, _)| at).filter(|at| {
-            self.line[..*at].chars().next_back().is_none_or(is_boundary)
-                && self.line[at + old.len()..].chars().next().is_none_or(is_boundary)
-        });
-        let at = places.next().filter(|_| places.next().is_none())?;
-        Some([&self.line[..at], new, &self.line[at + old.len()..]].concat())
+        Change::value(old, new).apply(self.line)
+    }
+
+    /// The line with other words in place of these consecutive ones, which must occur once.
+    pub(super) fn with_words(&self, old: &[impl AsRef<str>], new: &[&str]) -> Option<String> {
+        Change::words(old, &join(new)).apply(self.line)
     }
 
     /// The line with `text` in place of the reporting program's name and arguments.
     pub(super) fn with_command(&self, text: &str) -> Option<String> {
         let args = &self.report?.args;
-        let double_quoted = Vec::from_iter(args.iter().map(|word| quote_text(word))).join(" ");
-        let typed = [join_words(args), double_quoted];
-        typed.iter().find_map(|typed| self.with_replaced(typed, text)).or_else(|| {
+        Change::words(args, text).apply(self.line).or_else(|| {
             let [command] = &self.commands[..] else { return None };
             let is_whole = command.words.iter().map(Option::as_ref).eq(args.iter().map(Some))
                 && !self.line.contains(['<', '>', '&']);
             let assign = |(name, value): &(String, Option<String>)| {
-                Some(format!("{name}={} ", quote_word(value.as_ref()?)))
+                Some(format!("{name}={} ", quote(value.as_ref()?)))
             };
             let assigns: Option<String> = command.assigns.iter().map(assign).collect();
             Some(assigns.filter(|_| is_whole)? + text)
@@ -151,7 +148,7 @@ impl<'a> FinishedLine<'a> {
 
     /// The line with other arguments for etcdctl.
     pub(super) fn with_arguments(&self, words: &[impl AsRef<str>]) -> Option<String> {
-        self.with_command(&format!("{} {}", self.command_name()?, join_words(words)))
+        self.with_command(&format!("{} {}", quote(self.command_name()?), join(words)))
     }
 
     /// The line with `ETCDCTL_API` set for etcdctl.
@@ -159,24 +156,8 @@ impl<'a> FinishedLine<'a> {
         let name = self.command_name()?;
         let new = format!("ETCDCTL_API={version}");
         let old = format!("ETCDCTL_API={}", self.report?.api.as_deref().unwrap_or_default());
-        self.with_replaced(&old, &new)
-            .or_else(|| self.with_replaced(name, &format!("{new} {name}")))
+        self.with_replaced(&old, &new).or_else(|| self.with_words(&[name], &[&new, name]))
     }
-}
-
-/// A word as it can be typed, in double quotes if those are enough.
-pub(super) fn quote_text(word: &str) -> String {
-    let quoted = quote_word(word);
-    if quoted == word || word.contains(['"', '$', '`', '\\', '!']) {
-        quoted
-    } else {
-        format!("\"{word}\"")
-    }
-}
-
-/// Words as they can be typed.
-pub(super) fn join_words(words: &[impl AsRef<str>]) -> String {
-    Vec::from_iter(words.iter().map(|word| quote_word(word.as_ref()))).join(" ")
 }
 
 impl EtcdctlCall {

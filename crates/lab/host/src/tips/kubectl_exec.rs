@@ -4,10 +4,11 @@
 use bash::scan;
 use etcdctl::outline::{self, Api};
 use host_query::Tip;
+use host_query::command_line::join;
 use posix::{Cause, Outcome, Report};
 use proto::Profile;
 
-use super::finished_line::{EtcdctlCall, FinishedLine, join_words};
+use super::finished_line::{EtcdctlCall, FinishedLine};
 use super::usage::long_flag;
 use super::{Rule, apply_rules, fill, manual, say};
 
@@ -55,8 +56,8 @@ impl PodCommand {
         let has_shell = rest.first().is_some_and(|it| it.ends_with("sh"));
         let script = match rest {
             [_, flag, script] if has_shell && flag == "-c" => script.clone(),
-            [env, rest @ ..] if env == "env" => join_words(rest),
-            _ => join_words(rest),
+            [env, rest @ ..] if env == "env" => join(rest),
+            _ => join(rest),
         };
         let commands = scan::simple_commands(&script, &|_| None);
         let command = commands.first().filter(|it| {
@@ -90,13 +91,13 @@ impl PodCommand {
         if inner[0] == "etcdctl" {
             correct_etcdctl(case.profile, &mut inner)?;
         }
-        let inner = join_words(&inner);
+        let inner = join(&inner);
         // Only a shell can set the variable, and etcdctl 3.3 needs it.
         let inner = match case.profile {
-            Profile::V3_3 => format!("sh -c {}", join_words(&[format!("ETCDCTL_API=3 {inner}")])),
+            Profile::V3_3 => format!("sh -c {}", join(&[format!("ETCDCTL_API=3 {inner}")])),
             _ => inner,
         };
-        Some(format!("{} -- {inner}", join_words(&outer)))
+        Some(format!("{} -- {inner}", join(&outer)))
     }
 }
 
@@ -145,8 +146,7 @@ fn etcd_pod_tip(case: &FinishedLine<'_>) -> Option<Tip> {
     // A missing `--` stops kubectl before it looks for the pod.
     let is_pod_wrong = matches!(report.outcome, Outcome::PodNotFound(_))
         || !command.has_dashes && case.etcd_pod.is_some();
-    let corrected =
-        command.corrected(case, is_pod_wrong).filter(|it| *it != join_words(&report.args));
+    let corrected = command.corrected(case, is_pod_wrong).filter(|it| *it != join(&report.args));
     let line = corrected.and_then(|it| case.with_command(&it)).or_else(|| {
         let pod = case
             .etcd_pod

@@ -23,7 +23,7 @@ mod spelling;
 mod ssh;
 mod usage;
 
-use host_query::Tip;
+use host_query::{Tip, command_line};
 use posix::Report;
 use primitives::Sentence;
 pub(crate) use primitives::texts;
@@ -161,16 +161,6 @@ fn fill(template: &'static str, values: &[&dyn std::fmt::Display]) -> Tip {
     primitives::fill(template, values).into()
 }
 
-/// A word as it can be typed.
-fn quote_word(word: &str) -> String {
-    let is_plain = |c: char| c.is_alphanumeric() || "-_=/.,:@%+".contains(c);
-    if !word.is_empty() && word.chars().all(is_plain) {
-        word.into()
-    } else {
-        format!("'{}'", word.replace('\'', r"'\''"))
-    }
-}
-
 /// Tries the rules on each failure, then on the other reports, and last on the line alone.
 fn find_tip<'a>(mut case: FinishedLine<'a>, reports: &'a [Report]) -> Option<Tip> {
     // A line that hides an error and succeeds has expected it.
@@ -188,7 +178,7 @@ fn find_tip<'a>(mut case: FinishedLine<'a>, reports: &'a [Report]) -> Option<Tip
 /// the cause of a failed connection itself, where a tip can only guess.
 pub(crate) fn command_tip(kernel: &dyn posix::Kernel, report: &Report) -> Option<Sentence> {
     let names = ShellSnapshot::default();
-    let line = finished_line::join_words(&report.args);
+    let line = command_line::join(&report.args);
     let code = i32::from(report.outcome.is_failure());
     let mut case = FinishedLine::new(&line, code, report.profile?, &names).on_machine(kernel, true);
     case.report = Some(report);

@@ -94,7 +94,11 @@ fn missing_machine_tip(case: &FinishedLine<'_>) -> Option<Tip> {
             (machines("three-machines", None), case.line.into())
         }
         _ => {
-            let line = case.line.replace(name, SYSTEMD_MACHINE);
+            let names_it = |word: &&String| word.split(['@', ':', '/']).any(|it| it == name);
+            let word = case.report?.args.iter().skip(1).find(names_it);
+            let line =
+                word.and_then(|it| case.with_replaced(it, &it.replacen(name, SYSTEMD_MACHINE, 1)));
+            let Some(line) = line else { return Some(tip) };
             (machines(SYSTEMD_SCENE, None), line)
         }
     };
@@ -109,8 +113,9 @@ fn newer_tool_tip(case: &FinishedLine<'_>) -> Option<Tip> {
                        etcdctl snapshot restore.",
         );
         // A snapshot is a file of this cluster, so staying is the better choice.
-        let api = if case.profile == Profile::V3_3 { "ETCDCTL_API=3 " } else { "" };
-        let here = case.with_replaced("etcdutl snapshot", &format!("{api}etcdctl snapshot"));
+        let api: &[&str] = if case.profile == Profile::V3_3 { &["ETCDCTL_API=3"] } else { &[] };
+        let here =
+            case.with_words(&["etcdutl", "snapshot"], &[api, &["etcdctl", "snapshot"]].concat());
         // 3.5 is the last release with `etcdutl backup`.
         let release = if case.line.contains("etcdutl backup") { "3.5" } else { "3.7" };
         tip.offer(here).offer_in(OtherCluster::Release(release.into()), case.line)

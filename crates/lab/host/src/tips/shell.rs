@@ -3,6 +3,7 @@
 
 use etcdctl::outline::{self, Api};
 use host_query::Tip;
+use host_query::command_line::{Change, quote, quote_text, unquoted_chars};
 use posix::Outcome;
 
 use super::finished_line::FinishedLine;
@@ -87,24 +88,75 @@ fn typographic_quotes_tip(case: &FinishedLine<'_>) -> Option<Tip> {
         ["\"“", "'“", "\"„", "'„", "'«", "\"«", "\"‘"].iter().any(|pair| case.line.contains(pair));
     (found && !inside).then(|| {
         say("The shell treats curly quotes as ordinary characters. Use straight quotes: ' or \".")
-            .offer(case.line.replace(['‘', '’'], "'").replace(CURLY_QUOTES, "\""))
+            .offer(straighten_quotes(case))
     })
+}
+
+/// The line with the shell's quotes in place of each pair of curly ones. `None` if one has no partner.
+fn straighten_quotes(case: &FinishedLine<'_>) -> Option<String> {
+    let is_single = |c: char| "‘’".contains(c);
+    let mut line = String::new();
+    let mut rest = case.line;
+    loop {
+        // Inside a word, it is an apostrophe.
+        let is_opening = |(at, c): &(usize, char)| {
+            let is_inside = rest[..*at].ends_with(char::is_alphanumeric)
+                && rest[at + c.len_utf8()..].starts_with(char::is_alphanumeric);
+            CURLY_QUOTES.contains(c) && !(is_single(*c) && is_inside)
+        };
+        let Some((start, open)) = unquoted_chars(rest).into_iter().find(is_opening) else {
+            return Some(line + rest);
+        };
+
+        let inner = &rest[start + open.len_utf8()..];
+        let (end, close) = inner.char_indices().find(|(at, c)| {
+            let next = inner[at + c.len_utf8()..].chars().next();
+            CURLY_QUOTES.contains(c)
+                && is_single(*c) == is_single(open)
+                && next.is_none_or(|next| next.is_whitespace() || ";|&),".contains(next))
+        })?;
+        line += &rest[..start];
+        line += &requote(case, &inner[..end], is_single(open));
+        rest = &inner[end + close.len_utf8()..];
+    }
+}
+
+/// Quotes the text between two curly quotes. Only variables that exist, and commands, are expanded.
+fn requote(case: &FinishedLine<'_>, text: &str, is_single: bool) -> String {
+    let expands = |after: &str| {
+        let mut names =
+            after.trim_start_matches('{').split(|c: char| !c.is_alphanumeric() && c != '_');
+        after.starts_with('(') || names.next().and_then(|it| case.names.variable(it)).is_some()
+    };
+    let is_json = text.starts_with(['{', '[']);
+    let text = if is_json { text.replace(['“', '”'], "\"") } else { text.into() };
+
+    let is_simple = !text.contains(['"', '`', '\\', '!']) && text.split('$').skip(1).all(expands);
+    match is_single {
+        true if !text.contains('\'') => format!("'{text}'"),
+        true => quote_text(&text),
+        false if is_simple => format!("\"{text}\""),
+        false => quote(&text),
+    }
 }
 
 /// Typographic dashes before flags.
 fn typographic_dash_tip(case: &FinishedLine<'_>) -> Option<Tip> {
-    let dashed = |word: &&String| {
-        word.starts_with(['–', '—', '−']) && word.chars().any(|c| c.is_ascii_alphabetic())
+    let is_dashed = |word: &&String| {
+        word.starts_with(['–', '—', '−'])
+            && word.contains(|c: char| c.is_ascii_alphabetic())
+            && !word.split('=').next().unwrap_or_default().contains(' ')
     };
-    let mut words = case.commands.iter().flat_map(|simple| simple.words.iter().flatten());
-    let word = words.find(dashed)?;
+    let words = case.commands.iter().flat_map(|simple| simple.words.iter().flatten());
+    let dashed = Vec::from_iter(words.filter(is_dashed));
+    let word = dashed.first()?;
     let name = word.trim_start_matches(['–', '—', '−', '-']);
-    let straighten = |word: &str| match word.strip_prefix(['–', '—', '−']) {
-        Some(rest) if rest.len() == 1 => format!("-{rest}"),
-        Some(rest) if !rest.is_empty() => format!("--{}", rest.trim_start_matches(['–', '-'])),
-        _ => word.into(),
-    };
-    let straight = Vec::from_iter(case.line.split(' ').map(straighten)).join(" ");
+    let straight = dashed.iter().try_fold(case.line.to_string(), |line, word| {
+        let flag = word.split('=').next()?;
+        let name = flag.trim_start_matches(['–', '—', '−', '-']);
+        let dashes = if name.len() == 1 { "-" } else { "--" };
+        Change::value(flag, &format!("{dashes}{name}")).candidates(&line).into_iter().next()
+    });
     let tip = fill(
         "{0} starts with a typographic dash, but flags need plain hyphens. Type --{1}",
         &[&word, &name],
@@ -116,10 +168,14 @@ fn typographic_dash_tip(case: &FinishedLine<'_>) -> Option<Tip> {
 
 /// A non-breaking space.
 fn non_breaking_space_tip(case: &FinishedLine<'_>) -> Option<Tip> {
-    (case.code != 0 && case.line.contains('\u{a0}')).then(|| {
+    let mut line = case.line.to_string();
+    for (at, c) in unquoted_chars(case.line).into_iter().rev().filter(|it| it.1 == '\u{a0}') {
+        line.replace_range(at..at + c.len_utf8(), " ");
+    }
+    (case.code != 0 && line != case.line).then(|| {
         say("This line contains a non-breaking space, which does not separate arguments. Replace \
              it with an ordinary space.")
-        .offer(case.line.replace('\u{a0}', " "))
+        .offer(line)
     })
 }
 
@@ -277,7 +333,7 @@ fn curl_redirect_tip(case: &FinishedLine<'_>) -> Option<Tip> {
     (is_download && !follows && case.code == 0).then(|| {
         say("GitHub redirects this download, so the saved file is empty. Add -L to make curl \
              follow the redirect.")
-        .offer(case.with_replaced("curl", "curl -L"))
+        .offer(case.with_words(&["curl"], &["curl", "-L"]))
     })
 }
 

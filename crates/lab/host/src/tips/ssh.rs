@@ -2,10 +2,11 @@
 //! and members, and this one turns the corrections into `ssh` commands.
 
 use host_query::Tip;
+use host_query::command_line::{join, quote_remote};
 use posix::{Kernel, Outcome, Report};
 
-use super::finished_line::{FinishedLine, join_words, quote_text};
-use super::{Rule, find_tip, quote_word};
+use super::finished_line::FinishedLine;
+use super::{Rule, find_tip};
 use crate::shell_snapshot::ShellSnapshot;
 
 pub(super) const RULES: &[Rule] = &[remote_tip];
@@ -29,14 +30,13 @@ pub(crate) fn remote_command_tip(
 fn remote_tip(case: &FinishedLine<'_>) -> Option<Tip> {
     let Outcome::Remote { tip, word_count, .. } = case.outcome()? else { return None };
     let args = &case.report?.args;
-    let ssh = join_words(&args[..args.len() - word_count]);
+    let ssh = join(&args[..args.len() - word_count]);
     let mut tip = tip.clone();
     tip.offers.retain_mut(|offer| {
         if offer.cluster.is_some() {
             return true;
         }
-        let is_plain = offer.line.split(' ').all(|word| quote_word(word) == word);
-        let command = if is_plain { offer.line.clone() } else { quote_text(&offer.line) };
+        let command = quote_remote(&offer.line);
         case.with_command(&format!("{ssh} {command}")).map(|line| offer.line = line).is_some()
     });
     Some(tip)

@@ -2,12 +2,13 @@
 
 use etcdctl::outline::{self, Api};
 use host_query::Tip;
+use host_query::command_line::{Change, quote, quote_text};
 use posix::{ByteString, Cause, Outcome, path};
 
 use super::api_versions::offer_v2;
 use super::finished_line::{EtcdctlCall, FinishedLine};
 use super::spelling::closest_name;
-use super::{Rule, fill, quote_word, say};
+use super::{Rule, fill, say};
 
 pub(super) const RULES: &[Rule] = &[
     negative_value_tip,
@@ -46,7 +47,7 @@ fn negative_value_tip(case: &FinishedLine<'_>) -> Option<Tip> {
     (command == "put" && value == word).then(|| {
         fill(
             "etcdctl takes {1} for a flag. Two dashes end the flags: etcdctl put {0} -- {1}",
-            &[&quote_word(key), &quote_word(word)],
+            &[&quote(key), &quote(word)],
         )
         .offer(case.with_arguments(&["put", key, "--", word]))
     })
@@ -101,18 +102,21 @@ fn misspelt_flag_tip(case: &FinishedLine<'_>) -> Option<Tip> {
 
 /// `--endpoints a:1, b:2`
 fn space_in_list_tip(case: &FinishedLine<'_>) -> Option<Tip> {
-    let call = case.etcdctl_call().filter(|call| {
-        call.words.windows(2).any(|pair| {
-            let listed = pair[0].ends_with(',') && pair[0].contains(':');
-            let next = pair[1].contains(':')
-                && pair[1].ends_with(|c: char| c.is_ascii_digit() || c == ',');
-            listed && next
-        })
-    })?;
-    (case.code != 0 && call.api.is_some()).then(|| {
+    let call = case.etcdctl_call().filter(|call| case.code != 0 && call.api.is_some())?;
+    let continues = |listed: &String, next: &String| {
+        let is_address =
+            next.contains(':') && next.ends_with(|c: char| c.is_ascii_digit() || c == ',');
+        listed.ends_with(',') && listed.contains(':') && is_address
+    };
+    let list = call.words.chunk_by(continues).find(|words| words.len() > 1)?;
+
+    // A list that is written with variables has other words in the line.
+    let joined = Vec::from_iter(call.words.chunk_by(continues).map(<[String]>::concat));
+    let line = case.with_words(list, &[&list.concat()]).or_else(|| case.with_arguments(&joined));
+    Some(
         say("A space after a comma ends the list of endpoints. Remove it: --endpoints=A,B,C")
-            .offer(case.line.replace(", ", ","))
-    })
+            .offer(line),
+    )
 }
 
 /// `put greeting hello world`, which stores `hello` and prints OK.
@@ -128,7 +132,7 @@ fn unquoted_value_tip(case: &FinishedLine<'_>) -> Option<Tip> {
     let words = call.arguments();
     let [key, value @ ..] = &words[..] else { return None };
     let example = if plain {
-        format!("put {key} \"{}\"", value.join(" "))
+        format!("put {} {}", quote_text(key), quote_text(&value.join(" ")))
     } else {
         "put KEY \"SEVERAL WORDS\"".into()
     };
@@ -167,7 +171,7 @@ fn missing_key_tip(case: &FinishedLine<'_>) -> Option<Tip> {
              --prefix",
             &[&name],
         )
-        .offer(case.with_replaced("get", "get \"\"").filter(|_| name == "get")),
+        .offer(Change::words(&["get"], "get \"\"").apply(case.line).filter(|_| name == "get")),
         false if call.arguments().len() > 2 => fill(
             "{0} takes one key, or the start and end of a range. Put a key that contains spaces in \
              quotes.",
@@ -197,7 +201,7 @@ fn missing_prefix_tip(case: &FinishedLine<'_>) -> Option<Tip> {
         fill(
             "There is no key named exactly {0}. To read all keys with that prefix, type: etcdctl \
              get {1} --prefix",
-            &[&key, &quote_word(prefix)],
+            &[&key, &quote(prefix)],
         )
         .offer(case.with_arguments(&words))
     })
@@ -308,7 +312,7 @@ fn bad_value_tip(case: &FinishedLine<'_>) -> Option<Tip> {
         ),
         Cause::UnreadableFile(file) => fill(
             "There is no file {0} on this machine. Check the name with ls {1}",
-            &[file, &ByteString::from(path::parent(file.as_bytes()))],
+            &[file, &quote(&ByteString::from(path::parent(file.as_bytes())).text())],
         ),
         _ => return None,
     })

@@ -1,5 +1,7 @@
 //! Explains the faults that a client finds in its own files and settings, before it asks any server.
 
+use host_query::command_line::Change as LineChange;
+
 use super::files::{file_name, parent};
 use super::paths::{explain_missing, explain_refusal, find_missing, is_listed};
 use super::repair::quote;
@@ -114,7 +116,7 @@ fn explain_lost_variables(client: Program<'_>) -> Option<Finding> {
         &[&client.name, &code(&client.run.user), &lost.join(", ")],
     );
     let fix = match &*client.run.user {
-        "root" => client.correct("sudo ", "sudo -E "),
+        "root" => client.correct(LineChange::words(&["sudo"], "sudo -E")),
         _ => client.run_as_root(),
     };
     Some(Finding::new("sudo", LinkState::Misconfigured, text).with_fix(fix))
@@ -246,7 +248,7 @@ fn explain_kubeconfig(client: Program<'_>) -> Option<Finding> {
             client.set("kubeconfig", ADMIN_CONF)
         }
         true => {
-            if let Some(fix) = client.correct(&format!("sudo -u {} ", client.run.user), "") {
+            if let Some(fix) = client.remove_sudo() {
                 finding.notes.push(fill("It ran as the user `{0}`", &[&code(&client.run.user)]));
                 return Some(fix);
             }
@@ -316,7 +318,7 @@ fn explain_snapshot(client: Program<'_>) -> Option<Finding> {
 
     let check = |it: &str| fill("`{0}` shows whether a file is a whole snapshot", &[&it]);
     let mut finding = Finding::new(&path, LinkState::Misconfigured, text)
-        .with_check(format!("{} snapshot status {path}", client.name), check);
+        .with_check(format!("{} snapshot status {}", client.name, quote(&path)), check);
     let dir = client.host_path(
         Some(client.value("data-dir")).filter(|it| !it.is_empty()).unwrap_or("default.etcd"),
     );

@@ -33,7 +33,7 @@ impl<'m> Config<'m> {
     fn finding(&self, text: crate::Sentence) -> Finding {
         let machine = self.server.machine;
         let mut finding = Finding::new(&self.path, LinkState::Misconfigured, text);
-        finding = finding.with_check(format!("cat {}", self.path), |it| {
+        finding = finding.with_check(format!("cat {}", super::repair::quote(&self.path)), |it| {
             fill("`{0}` shows the providers and their keys", &[&it])
         });
         self.providers().for_each(|it| finding.show(machine, &self.path, it.0, LineNote::Related));

@@ -76,9 +76,9 @@ impl<'m> Route<'m, '_> {
         let ClientFlags { urls: name, .. } = *self.flags;
         let client = self.client;
         match client.name {
-            "curl" => client
-                .correct(self.text, right)
-                .or_else(|| client.correct(&format!("{}:{}", self.url.host, self.url.port), right)),
+            "curl" => client.correct_part(self.text, right).or_else(|| {
+                client.correct_part(&format!("{}:{}", self.url.host, self.url.port), right)
+            }),
             "kubectl" if !client.run.args.iter().any(|it| it.contains(self.text)) => {
                 let script = format!("s|server: {}|server: {right}|", self.text);
                 Some(Fix::on(

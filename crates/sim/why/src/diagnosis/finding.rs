@@ -1,5 +1,6 @@
 //! A broken link, with the inputs that broke it, the lines that show it, and its repair.
 
+use host_query::command_line::{self, quote};
 use primitives::Micros;
 use timeline::facts::{HostId, TypedLine};
 
@@ -42,7 +43,7 @@ pub(crate) struct Cause {
 pub(crate) struct Fix {
     pub(super) commands: Vec<(Option<HostId>, String)>,
     /// A typed line, a part of it, and the text to put in its place.
-    pub(super) corrections: Vec<(TypedLine, String, String)>,
+    pub(super) corrections: Vec<(TypedLine, command_line::Change)>,
     /// They follow the commands of all fixes.
     pub(super) restarts: Vec<(HostId, Restart)>,
     pub(super) destroys: Vec<Sentence>,
@@ -230,7 +231,7 @@ impl Finding {
 
     /// The command that shows a file on a real machine.
     pub(super) fn with_listing(self, path: &str) -> Finding {
-        self.with_check(format!("ls -ld {path}"), |it| {
+        self.with_check(format!("ls -ld {}", quote(path)), |it| {
             fill("`{0}` shows whether it exists, and its owner", &[&it])
         })
     }

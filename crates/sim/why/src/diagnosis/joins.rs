@@ -59,7 +59,7 @@ pub(super) fn rejoin(server: Program<'_>, member: MemberIndex) -> Option<Fix> {
         || dir.data.is_some()
         || server.is_running();
     let path = server.manifest_path();
-    let park = |from: &str, to: &str| Fix::on(machine, format!("mv {from} {to}"));
+    let park = |from: &str, to: &str| Fix::on(machine, format!("mv {} {}", quote(from), quote(to)));
     match server.starter {
         Starter::Unit(unit) => {
             fix = fix.and(Fix::on(machine, format!("systemctl stop {}", unit.name)))

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use host_query::command_line::Change as LineChange;
 use timeline::facts::TypedLine;
 
 use super::files::{absolute, file_name, is_within, numbered_lines, parent};
@@ -120,22 +121,28 @@ pub(super) fn explain_missing(
     }
     let use_instead = |other: &str| match setting {
         Some(name) => program.set(name, other),
-        None => program.correct(
+        None => program.correct(LineChange::value(
             program.run.args.iter().find(|it| absolute(&program.run.cwd, it) == path)?,
-            &quote(other),
-        ),
+            other,
+        )),
     };
     let earlier = setting.and_then(|name| Some(program.last_working()?.value(name)));
     let earlier =
         earlier.filter(|it| !it.is_empty() && machine.file(&program.host_path(it)).is_some());
-    let (fix, other) = find_missing(machine, &host_path, &mut finding, earlier.is_none());
+    // kubeadm gives etcd's certificates the same names as those of Kubernetes.
+    let is_for_etcd =
+        program.name.starts_with(ETCD) || setting.is_some_and(|it| it.starts_with(ETCD));
+    let is_unlikely = |other: &str| is_for_etcd && !other.contains("/etcd/");
+    let (fix, other) =
+        find_likeliest(machine, &host_path, &mut finding, earlier.is_none(), &is_unlikely);
     // A relative path was probably meant for another directory.
     let operand = program.run.args.iter().find(|it| absolute(&program.run.cwd, it) == path);
     let given =
         setting.map(|it| program.value(it)).or(operand.map(String::as_str)).unwrap_or_default();
     let is_relative = !given.is_empty() && !given.starts_with('/');
-    let mut files = machine.inspection().files.iter().map(|it| &*it.0);
-    let other = files.find(|it| is_relative && it.ends_with(&format!("/{given}"))).or(other);
+    let files = machine.inspection().files.iter().map(|it| &*it.0);
+    let namesakes = files.filter(|it| is_relative && it.ends_with(&format!("/{given}")));
+    let other = namesakes.min_by_key(|it| is_unlikely(it)).or(other);
     if given.starts_with('~') {
         finding
             .notes
@@ -169,6 +176,17 @@ pub(super) fn find_missing<'m>(
     finding: &mut Finding,
     looks_elsewhere: bool,
 ) -> (Option<Fix>, Option<&'m str>) {
+    find_likeliest(machine, path, finding, looks_elsewhere, &|_| false)
+}
+
+/// Like [`find_missing`]. Of several files with the same name, the unlikely ones come last.
+fn find_likeliest<'m>(
+    machine: Machine<'m>,
+    path: &str,
+    finding: &mut Finding,
+    looks_elsewhere: bool,
+    is_unlikely: &dyn Fn(&str) -> bool,
+) -> (Option<Fix>, Option<&'m str>) {
     if let Some(change) = machine.removal(path) {
         finding.blame(change.time_us, &change.author, machine.describe_removal(change));
         let moved =
@@ -201,7 +219,7 @@ pub(super) fn find_missing<'m>(
         finding.notes.push(fill("A container has its own files. Save it below a mounted directory, such as `/var/lib/etcd`", &[]));
         return (None, None);
     }
-    find_elsewhere(machine, path, finding)
+    find_elsewhere(machine, path, finding, is_unlikely)
 }
 
 /// Blames an earlier command that was meant to create a file of this name, and has failed.
@@ -230,6 +248,7 @@ fn find_elsewhere<'m>(
     machine: Machine<'m>,
     path: &str,
     finding: &mut Finding,
+    is_unlikely: &dyn Fn(&str) -> bool,
 ) -> (Option<Fix>, Option<&'m str>) {
     let name = file_name(path);
     let files = || machine.inspection().files.iter().map(|it| &*it.0);
@@ -254,7 +273,7 @@ fn find_elsewhere<'m>(
         .filter(|it| {
             file_name(it) == name && (!parent(it).ends_with("bin") || parent(path).ends_with("bin"))
         })
-        .min_by_key(|it| strsim::levenshtein(it, path));
+        .min_by_key(|it| (is_unlikely(it), strsim::levenshtein(it, path)));
     let remote = machine.all.iter().filter(|it| it.index != machine.index).find_map(|other| {
         let found =
             other.inspection().files.iter().filter(|it| file_name(&it.0) == name && !it.1.is_dir);

@@ -2,6 +2,7 @@
 
 use std::sync::LazyLock;
 
+use host_query::command_line::Change as LineChange;
 use primitives::Micros;
 use timeline::facts::{MemberIndex, TypedLine};
 
@@ -525,14 +526,15 @@ impl<'m> Program<'m> {
                 quote(value)
             )));
         }
-        let (from, to) = match find_setting(&line.command.replace("\\\n", " "), name) {
-            Some((_, written, old)) if !old.is_empty() => {
-                (written.into(), written.replace(old, &quote(value)))
+
+        let set = |name| self.correct(LineChange::Setting { name, value: value.into() });
+        set(format!("--{name}")).or_else(|| set(self.variable_name(name))).or_else(|| {
+            if is_given || variable.is_some() {
+                self.correct(LineChange::value(old, value))
+            } else {
+                self.surround(String::new(), format!(" --{name} {}", quote(value)))
             }
-            _ if is_given || variable.is_some() => (old.into(), quote(value)),
-            _ => (format!("{} ", self.name), format!("{} --{name} {} ", self.name, quote(value))),
-        };
-        self.correct(&from, &to)
+        })
     }
 
     /// The line that started it, unless that started several servers, which one correction cannot suit.
@@ -541,17 +543,30 @@ impl<'m> Program<'m> {
         self.run.author.line().filter(|_| self.machine.all.runs().filter(is_sibling).count() < 2)
     }
 
-    /// Replaces a part of the line that started it.
-    pub(crate) fn correct(self, from: &str, to: &str) -> Option<Fix> {
-        let line = self.own_line().filter(|it| it.command.contains(from))?;
-        Some(Fix { corrections: vec![(line.clone(), from.into(), to.into())], ..Fix::default() })
+    /// Changes the line that started it.
+    pub(crate) fn correct(self, change: LineChange) -> Option<Fix> {
+        let line = self.own_line().filter(|it| !change.candidates(&it.command).is_empty())?;
+        Some(Fix { corrections: vec![(line.clone(), change)], ..Fix::default() })
+    }
+
+    /// Replaces a part of an argument, or of a flag's name.
+    pub(super) fn correct_part(self, old: &str, new: &str) -> Option<Fix> {
+        let mut parts = self.run.args.iter().flat_map(|it| it.splitn(2, '='));
+        let part = parts.find(|it| it.contains(old))?;
+        self.correct(LineChange::value(part, &part.replacen(old, new, 1)))
+    }
+
+    fn surround(self, before: String, after: String) -> Option<Fix> {
+        self.correct(LineChange::Around { program: self.name.into(), before, after })
+    }
+
+    /// Removes the `sudo -u` that made it run as another user.
+    pub(super) fn remove_sudo(self) -> Option<Fix> {
+        self.correct(LineChange::words(&["sudo", "-u", &self.run.user], ""))
     }
 
     /// Corrects the line that started it, so that it has root's permissions.
     pub(crate) fn run_as_root(self) -> Option<Fix> {
-        let name = format!("{} ", self.name);
-        let as_other = self.correct(&format!("sudo -u {} ", self.run.user), "");
-
         // Without `sudo`, it would get the shell's variables, and etcdctl refuses those whose flag it has.
         let is_parent = |it: &Program<'_>| it.name == "sudo" && it.run.author == self.run.author;
         let mut variables = self.machine.runs().filter(is_parent).flat_map(|it| &it.run.env);
@@ -560,7 +575,7 @@ impl<'m> Program<'m> {
         if variables.any(|it| it.0.strip_prefix("ETCDCTL_").is_some_and(has_flag)) {
             return None;
         }
-        let fix = as_other.or_else(|| self.correct(&name, &format!("sudo -E {name}")))?;
+        let fix = self.remove_sudo().or_else(|| self.surround("sudo -E ".into(), String::new()))?;
         Some(fix.destroying(fill("It runs the command as root", &[])))
     }
 

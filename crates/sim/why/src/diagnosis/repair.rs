@@ -1,5 +1,7 @@
 //! Turns the fixes of all findings into the commands of one repair, and writes commands for them.
 
+pub(super) use host_query::command_line::quote;
+use host_query::command_line::quote_remote;
 use timeline::facts::{HostId, TypedLine};
 
 use super::finding::Restart;
@@ -53,7 +55,9 @@ pub(crate) fn assemble(
 
 fn corrected(fix: &Fix, line: &TypedLine) -> String {
     let own = fix.corrections.iter().filter(|it| it.0 == *line);
-    own.fold(line.command.clone(), |text, (_, old, new)| text.replacen(old, new, 1))
+    own.fold(line.command.clone(), |text, (_, change)| {
+        change.candidates(&text).into_iter().next().unwrap_or(text)
+    })
 }
 
 /// The restarts of a repair, with their machines, and the waits until they have taken effect.
@@ -127,34 +131,14 @@ impl<'m> Console<'m> {
     fn line(&self, machine: Option<HostId>, command: String) -> String {
         match machine {
             Some(at) if at != self.machine.index => {
-                format!("ssh {} {}", self.machine.all.get(at).name(), quote_for_ssh(&command))
+                format!("ssh {} {}", self.machine.all.get(at).name(), quote_remote(&command))
             }
             Some(_) if self.needs_sudo && command.contains(" | ") => {
-                format!("sudo sh -c {}", quote_for_ssh(&command))
+                format!("sudo sh -c {}", quote_remote(&command))
             }
             Some(_) if self.needs_sudo => format!("sudo {command}"),
             _ => command,
         }
-    }
-}
-
-/// A word for the shell.
-pub(super) fn quote(word: &str) -> String {
-    let is_plain = |c: char| c.is_ascii_alphanumeric() || "/._-=:,@+".contains(c);
-    if !word.is_empty() && word.chars().all(is_plain) {
-        word.into()
-    } else {
-        format!("'{}'", word.replace('\'', r"'\''"))
-    }
-}
-
-fn quote_for_ssh(command: &str) -> String {
-    match command {
-        _ if command.split(' ').all(|word| quote(word) == word) => command.into(),
-        _ if command.contains('\'') && !command.contains(['"', '$', '\\', '`', '!']) => {
-            format!("\"{command}\"")
-        }
-        _ => quote(command),
     }
 }
 

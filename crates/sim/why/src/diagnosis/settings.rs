@@ -351,7 +351,7 @@ fn explain_flags(server: Program<'_>) -> Finding {
             .spot(unknown)
             .map(|it| Fix::on(machine, replace_in_line(&it.path, it.line.0, &old, &new)));
         finding.fix = edit
-            .or_else(|| server.correct(&old, &new))
+            .or_else(|| server.correct_part(&old, &new))
             .map(|it| it.and(server.restart_after_edit()));
     } else if unknown.is_some()
         && let Some(good) = server.last_working().filter(|it| it.run.args == server.run.args)

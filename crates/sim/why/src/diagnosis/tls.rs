@@ -331,7 +331,7 @@ impl<'m> End<'m> {
         }
         let check =
             |it: &str| fill("`{0}` shows a certificate's issuer, dates, names and uses", &[&it]);
-        finding.with_check(format!("openssl x509 -in {path} -noout -text"), check)
+        finding.with_check(format!("openssl x509 -in {} -noout -text", quote(path)), check)
     }
 }
 

@@ -188,6 +188,10 @@ impl Host {
                 }
             }
             HostInput::Suspend => console.suspend(),
+            HostInput::Withdraw { exec } => {
+                keyboard.discard_block(exec);
+                console.lines.borrow_mut().retain(|(waiting, _)| *waiting != exec);
+            }
             HostInput::EndOfInput => {
                 if self.consoles.is_terminal {
                     keyboard.push_eof();

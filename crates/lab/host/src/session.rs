@@ -4,7 +4,7 @@
 //! programs that it starts ([`machine::Keyboard`]). Otherwise each entry is read whole, like a
 //! script.
 
-use host_query::{LineReport, PagedText};
+use host_query::{LineReport, PagedText, ShellPrompt};
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, VecDeque};
 use std::future::Future;
@@ -93,6 +93,11 @@ impl Console {
     pub(crate) fn is_busy(&self) -> bool {
         let waits = !self.lines.borrow().is_empty() || !self.machine.keyboard().is_empty();
         self.busy.get() || waits
+    }
+
+    fn prompt(&self) -> ShellPrompt {
+        let machine = self.machine.kernel().name().into();
+        ShellPrompt { machine, user: self.user.clone(), cwd: self.cwd.borrow().clone() }
     }
 
     /// The entries that have not ended.
@@ -225,16 +230,19 @@ pub(crate) async fn run_terminal_loop(mut shell: Shell, console: Rc<Console>) {
             Ok(list) => console.run_interruptible(run_command_list(&mut shell, &list, &io)).await,
             Err(status) => Some(Ok(status)),
         };
-        // Discard the rest of a pasted block after `exit` or Ctrl-C.
-        if matches!(run, None | Some(Err(Flow::Exit(_)))) {
+        let leaves = matches!(run, Some(Err(Flow::Exit(_))));
+        if leaves && console.connection.is_some() {
+            machine.return_unread();
+        }
+        // Otherwise, the rest of a pasted block is discarded after `exit`, as it is after Ctrl-C.
+        if leaves || run.is_none() {
             machine.keyboard().discard_block(exec);
         }
         // The next shell starts on the terminal again, even if `exec` redirected this one.
-        if matches!(run, Some(Err(Flow::Exit(_)))) {
+        if leaves {
             io = Io::terminal(shell.kernel());
         }
         machine.keyboard().set_foreground(0);
-        let leaves = matches!(run, Some(Err(Flow::Exit(_))));
         let code = console.finish_command(&mut shell, run);
         if let Some(visit) = console.connection.as_ref().filter(|_| leaves) {
             // A remote login returns to the originating console, which reports the end of the line.
@@ -246,12 +254,20 @@ pub(crate) async fn run_terminal_loop(mut shell: Shell, console: Rc<Console>) {
         let paged = console.paged.take();
         let expansion = console.expansion.take();
         let started_jobs = shell.background_jobs().filter(|(_, pid)| *pid >= first_pid).collect();
-        let report =
-            LineReport { hidden_failure, has_exited: leaves, paged, expansion, started_jobs };
+        let lines_left = machine.keyboard().lines_left(exec);
+        let is_awaited = lines_left.is_none() && !machine.keyboard().is_empty();
+        let report = LineReport {
+            hidden_failure,
+            has_exited: leaves,
+            paged,
+            expansion,
+            started_jobs,
+            next_prompt: is_awaited.then(|| console.prompt()),
+        };
         if report != LineReport::default() {
             machine.push_output(HostOutput::LineReport { exec, report });
         }
-        if let Some(lines_left) = machine.keyboard().lines_left(exec) {
+        if let Some(lines_left) = lines_left {
             machine.push_output(HostOutput::PartDone { exec, code, lines_left: lines_left as u32 });
         } else {
             let hint = console.listeners.tips.take_pending();

@@ -1,6 +1,6 @@
 //! A session with all members in the caller's process, for native tests and `etcd-lab`.
 
-use crate::session::KEPT_OUTPUT_BYTES;
+use crate::console_output::KEPT_OUTPUT_BYTES;
 use std::sync::Arc;
 
 use cluster::{Batch, HostReply, Turn, run_member};

@@ -8,7 +8,7 @@ use frame::{Action, Role};
 use xxhash_rust::xxh3::xxh3_64;
 
 use crate::compat::manual_command;
-use crate::consoles::ConsoleId;
+use crate::consoles::{ConsoleId, Handover};
 use crate::direct_client::DirectCommand;
 use crate::session::CLIENT;
 use crate::{Lab, LabError, LabErrorKind, Micros};
@@ -134,6 +134,7 @@ impl Lab {
                 if let Some(step) = &mut self.step {
                     step.record_line(exec, line);
                 }
+                self.consoles.record_text(exec, line.clone());
                 self.send_to_console(began, HostInput::Exec { exec, line: line.clone() });
                 return Ok(Applied::Started(exec));
             }
@@ -171,7 +172,26 @@ impl Lab {
 
     /// Sends input to the current console of the user who started at `began`.
     fn send_to_console(&mut self, began: ConsoleId, input: HostInput) {
-        let (machine, console) = self.consoles.current_console(began);
+        self.send_at(self.consoles.current_console(began), input);
+    }
+
+    /// Takes waiting entries away from the console that the user has left.
+    pub(crate) fn withdraw(&mut self, handover: &Handover) {
+        for entry in &handover.entries {
+            self.send_at(handover.from, HostInput::Withdraw { exec: entry.exec });
+        }
+    }
+
+    /// Moves waiting entries to the console that the user is at now.
+    pub(crate) fn hand_over(&mut self, handover: Handover) {
+        self.withdraw(&handover);
+        for entry in handover.entries {
+            let input = HostInput::Exec { exec: entry.exec, line: entry.text };
+            self.send_to_console(handover.began, input);
+        }
+    }
+
+    fn send_at(&mut self, (machine, console): ConsoleId, input: HostInput) {
         let input = match console {
             0 => input,
             console => HostInput::At { console, input: Box::new(input) },
@@ -209,9 +229,7 @@ impl Lab {
     /// Whether the terminal waits for a command in a login of `ssh`, `su` or `sudo -i`.
     pub(crate) fn is_at_login_prompt(&self, host: &str) -> bool {
         self.console_named(host).is_ok_and(|began| {
-            let mut running = self.entered_us.keys();
-            self.consoles.current_console(began) != began
-                && !running.any(|exec| self.consoles.origin(*exec) == Some(began))
+            self.consoles.current_console(began) != began && !self.consoles.is_busy(began)
         })
     }
 

@@ -30,6 +30,7 @@ mod clients;
 mod compat;
 #[cfg(feature = "host")]
 mod conform;
+mod console_output;
 mod consoles;
 mod direct_client;
 #[cfg(feature = "host")]

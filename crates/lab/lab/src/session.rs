@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 
 use cluster::LabErrorKind::{InvalidMachine, InvalidMemberCount, UnknownHost, UnknownRelease};
 use cluster::{
-    ActorId, Console, HostAnswer, HostInput, HostOptions, HostOutput, HostQuery, HostReply,
-    LabError, MemberAnswer, Prompt, Window, World, WorldEvent, WorldOptions, run_host,
+    Console, HostAnswer, HostInput, HostOptions, HostOutput, HostQuery, HostReply, LabError,
+    MemberAnswer, Prompt, Window, World, WorldEvent, WorldOptions, run_host,
 };
 use frame::{
     Action, CommandEnd, Frame, HostView, KeyReply, MEMBERS_MAX, ProcessAction, SessionOptions,
@@ -88,12 +88,6 @@ pub enum LabEvent {
     },
 }
 
-/// The most output that is kept for a line's [`LabEvent::Done`], or in events that nobody takes. It
-/// is as much as one command may print.
-pub(crate) const KEPT_OUTPUT_BYTES: usize = 128 << 20;
-
-const LINE_REPORTS_MAX: usize = 64;
-
 /// Console output exactly as a program wrote it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RawOutput {
@@ -112,17 +106,17 @@ pub struct Lab {
     /// The output of each running line.
     pub(crate) outputs: BTreeMap<u64, Vec<u8>>,
     /// The latest reports that have not been taken, by exec ID.
-    line_reports: BTreeMap<u64, LineReport>,
+    pub(crate) line_reports: BTreeMap<u64, LineReport>,
     /// The newest first. [`LabEvent::Hint`] is part of the stable API, and has only their English.
-    tips: Vec<(u64, frame::Tip)>,
+    pub(crate) tips: Vec<(u64, frame::Tip)>,
     /// When those were entered.
     pub(crate) entered_us: BTreeMap<u64, Micros>,
     /// When a line ended last.
-    ended_us: Micros,
+    pub(crate) ended_us: Micros,
     pub(crate) inputs: InputLog,
-    events: Vec<LabEvent>,
+    pub(crate) events: Vec<LabEvent>,
     /// Console output that has not been taken yet; `None` until [`Lab::keep_raw_output`].
-    raw_output: Option<Vec<RawOutput>>,
+    pub(crate) raw_output: Option<Vec<RawOutput>>,
     first_leader_us: Option<Micros>,
     /// The current step of a drill or lesson.
     pub(crate) step: Option<crate::step::StepState>,
@@ -387,108 +381,6 @@ impl Lab {
         }
     }
 
-    fn handle_host_output(&mut self, output: HostOutput) {
-        let event = match output {
-            HostOutput::Print { exec, stderr, text } => {
-                let exec = self.consoles.output_owner(exec);
-                if let Some(output) = self.outputs.get_mut(&exec) {
-                    let room = KEPT_OUTPUT_BYTES.saturating_sub(output.len());
-                    output.extend_from_slice(&text[..text.len().min(room)]);
-                }
-                if let Some(step) = self.step.as_mut().filter(|_| !stderr) {
-                    step.record_stdout(exec, &text);
-                }
-                if let Some(raw) = &mut self.raw_output {
-                    raw.push(RawOutput { stderr, bytes: text.clone() });
-                }
-                LabEvent::Output { exec, stderr, text: decode_lossy(&text) }
-            }
-            HostOutput::Done { exec, code } => {
-                let exec = self.consoles.finish_line(exec);
-                self.finish_line(exec, code)
-            }
-            HostOutput::Follow { exec, machine, console } => {
-                let at = self.machines.iter().position(|it| it.name == machine);
-                let to = (at.unwrap_or_default() as u16, console);
-                if !self.consoles.record_login(exec, to) {
-                    return;
-                }
-                // There is a prompt again, and the next line may be entered.
-                let event = self.finish_line(exec, 0);
-                self.outputs.insert(exec, Vec::new());
-                event
-            }
-            HostOutput::Left { exec } => return self.consoles.record_logout(exec),
-            HostOutput::Unfinished { exec } => {
-                if let Some(step) = &mut self.step {
-                    step.mark_incomplete(exec);
-                }
-                LabEvent::Unfinished { exec }
-            }
-            HostOutput::Taken { exec, by } => {
-                self.outputs.remove(&exec);
-                self.entered_us.remove(&exec);
-                LabEvent::Taken { exec, by }
-            }
-            HostOutput::Edit { exec, edit, path, text } => {
-                LabEvent::Edit { exec, edit, path, text: decode_lossy(&text) }
-            }
-            HostOutput::Editor { exec, edit, event } => LabEvent::Editor { exec, edit, event },
-            HostOutput::Download { exec, name, content } => {
-                LabEvent::Download { exec, name, content }
-            }
-            HostOutput::Hint { exec, tip } => {
-                let text = tip.text.to_string();
-                self.tips.truncate(LINE_REPORTS_MAX);
-                self.tips.insert(0, (exec, tip));
-                LabEvent::Hint { exec, text }
-            }
-            HostOutput::LineReport { exec, report } => {
-                if self.line_reports.len() == LINE_REPORTS_MAX {
-                    self.line_reports.pop_first();
-                }
-                self.line_reports.insert(self.consoles.output_owner(exec), report);
-                return;
-            }
-            HostOutput::PartDone { exec, code, lines_left } => {
-                let exec = self.consoles.output_owner(exec);
-                if let (Some(step), Some(output)) = (&mut self.step, self.outputs.get(&exec)) {
-                    step.record_result(exec, code, output, lines_left as usize);
-                }
-                return;
-            }
-            HostOutput::Profile { profile } => LabEvent::Profile { profile },
-            // The world handles all other outputs.
-            _ => return,
-        };
-        self.events.push(event);
-    }
-
-    fn finish_line(&mut self, exec: u64, code: i32) -> LabEvent {
-        let output = self.outputs.remove(&exec).unwrap_or_default();
-        if let Some(step) = &mut self.step {
-            step.record_result(exec, code, &output, 0);
-        }
-        let output = decode_lossy(&output);
-        self.inputs.record_result(exec, code, &output, self.world.now());
-        LabEvent::Done { exec, code, output, after: self.state_after_line(exec) }
-    }
-
-    /// The cluster's state at the end of a line.
-    fn state_after_line(&mut self, exec: u64) -> CommandEnd {
-        let time_us = self.world.now();
-        // A line that was entered early began when the one before it ended.
-        let began_us = self.entered_us.remove(&exec).unwrap_or(0).max(self.ended_us);
-        self.ended_us = time_us;
-        let leader = self.world.leader().map(|actor| self.world.name(ActorId::Member(actor)));
-        CommandEnd {
-            time_us,
-            took_us: time_us.saturating_sub(began_us),
-            leader: leader.unwrap_or_default().to_string(),
-            last_call: self.world.last_call_of_line(exec),
-        }
-    }
-
     /// Keeps only the first `kept_bytes` of each running line's output for its [`LabEvent::Done`].
     pub fn trim_outputs(&mut self, kept_bytes: usize) {
         self.outputs.values_mut().for_each(|output| output.truncate(kept_bytes));
@@ -569,7 +461,7 @@ impl Lab {
         self.prompt_of(began)
     }
 
-    fn prompt_of(&self, began: ConsoleId) -> (String, Prompt) {
+    pub(crate) fn prompt_of(&self, began: ConsoleId) -> (String, Prompt) {
         let (machine, console) = self.consoles.current_console(began);
         let machine = &self.machines[usize::from(machine)];
         (machine.name.clone(), machine.console.prompt(console))
@@ -642,11 +534,6 @@ impl Lab {
             last_call: self.world.last_call(machine),
         }
     }
-}
-
-/// Decodes console output, replacing invalid UTF-8.
-pub(crate) fn decode_lossy(bytes: &[u8]) -> String {
-    String::from_utf8_lossy(bytes).into_owned()
 }
 
 /// Parent of the built-in members' data directories, `$LAB` on their host.

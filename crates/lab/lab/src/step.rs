@@ -9,7 +9,7 @@ use frame::{
     RESULT_BYTES_MAX, RESULTS_BYTES_MAX, RESULTS_MAX, RemoteTerm, Step, StepEvaluation, Value,
 };
 
-use crate::session::decode_lossy;
+use crate::console_output::decode_lossy;
 use crate::{InProcess, Lab};
 
 pub(crate) struct StepState {

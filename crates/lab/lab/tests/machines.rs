@@ -259,3 +259,59 @@ fn a_follower_catches_up_with_a_leader_whose_addition_it_missed() {
     assert_eq!(run("client", read), "green\n");
     assert_eq!(session.lab().world().leader(), session.lab().world().member_named("m3").ok());
 }
+
+/// Enters all entries at once. Returns the output and the status of each, in the order of their ends.
+fn type_ahead(entries: &[String]) -> Vec<(u64, i32, String)> {
+    let mut session = session(2);
+    for entry in entries {
+        session.lab_mut().exec("client", entry).expect("the host");
+    }
+    session.run_until(session.lab().now() + 60_000_000);
+    let result = |event| match event {
+        LabEvent::Done { exec, code, output, .. } => Some((exec, code, output)),
+        _ => None,
+    };
+    session.take_events().into_iter().filter_map(result).collect()
+}
+
+#[test]
+fn lines_that_are_typed_ahead_or_pasted_run_in_order_where_the_user_is_by_then() {
+    for seed in 1..=40 {
+        let mut random = primitives::SplitMix64(seed);
+        let mut logins = vec!["client".to_string()];
+        let mut entries: Vec<String> = Vec::new();
+        let mut expected = Vec::new();
+        for number in 0..12 {
+            let line = match random.below(5) {
+                0 => {
+                    logins.push(format!("controller-{}", random.below(2)));
+                    format!("ssh {}", logins[logins.len() - 1])
+                }
+                1 if logins.len() > 1 => logins.pop().map(|_| "exit".into()).unwrap(),
+                2 => "sleep 1".into(),
+                _ => {
+                    expected.push(format!("{number} at {}", logins[logins.len() - 1]));
+                    format!("echo {number} at $(hostname)")
+                }
+            };
+            match entries.last_mut().filter(|_| random.below(2) == 0) {
+                Some(pasted) => pasted.extend(["\n", &line]),
+                None => entries.push(line),
+            }
+        }
+
+        let results = type_ahead(&entries);
+        let ended = Vec::from_iter(results.iter().map(|it| it.0));
+        assert_eq!(ended, Vec::from_iter(1..=entries.len() as u64), "{entries:?}");
+        let printed = results.iter().flat_map(|it| it.2.lines()).filter(|it| it.contains(" at "));
+        assert_eq!(Vec::from_iter(printed), expected, "{entries:?}");
+    }
+}
+
+#[test]
+fn lines_that_wait_on_a_machine_do_not_run_elsewhere_when_its_connection_is_lost() {
+    let entries = ["ssh controller-0", "reboot; sleep 30", "hostname"].map(String::from);
+    let results = type_ahead(&entries);
+    assert!(results.contains(&(3, 130, String::new())), "{results:?}");
+    assert!(results.iter().any(|it| (it.0, it.1) == (2, 255)), "{results:?}");
+}

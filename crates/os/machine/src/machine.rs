@@ -266,6 +266,7 @@ impl Machine {
             | HostInput::Upload { .. }
             | HostInput::Interrupt
             | HostInput::Suspend
+            | HostInput::Withdraw { .. }
             | HostInput::EndOfInput
             | HostInput::Facts { .. }
             | HostInput::Inspect

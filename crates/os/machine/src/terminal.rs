@@ -178,6 +178,7 @@ impl Terminal for Machine {
     fn attach_console(&self, machine: &str, console: u16) {
         let exec = self.console_state.exec.get();
         let machine = machine.to_string();
+        self.return_unread();
         self.push_output(HostOutput::Follow { exec, machine, console });
     }
 }
@@ -190,6 +191,18 @@ impl Machine {
     /// From here on this exec's command runs in the foreground.
     pub fn set_foreground_exec(&self, exec: u64) {
         self.console_state.exec.set(exec);
+    }
+
+    /// Gives up the rest of a partly read entry, so that the user's next console can read it.
+    pub fn return_unread(&self) {
+        let mut queue = self.keyboard().queue.borrow_mut();
+        if let Some(KeyboardInput::Block(entry)) = queue.front()
+            && (entry.exec == self.console_state.exec.get() || entry.taken_by.is_some())
+        {
+            let text = entry.lines.iter().flat_map(|line| [line, "\n"]).collect();
+            self.push_output(HostOutput::Unread { exec: entry.exec, text });
+            queue.pop_front();
+        }
     }
 
     /// Discards unread input and completes every entry except that of the running command.

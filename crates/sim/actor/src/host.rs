@@ -273,6 +273,8 @@ pub enum HostInput {
     Suspend,
     /// Like [`HostQuery::Inspect`], for a `lab why` on any machine. It is answered with an observation.
     Inspect,
+    /// Removes the waiting entry of `exec`, because the user has moved to another console.
+    Withdraw { exec: u64 },
 }
 
 /// An output of a host.
@@ -354,4 +356,6 @@ pub enum HostOutput {
     PartDone { exec: u64, code: i32, lines_left: u32 },
     /// Precedes the outputs that it is about. It is only an observation.
     Observed(Box<host_query::Observation>),
+    /// Precedes `Follow` or `Left` with the rest of a partly read entry, which this console gives up.
+    Unread { exec: u64, text: String },
 }

@@ -351,6 +351,7 @@ impl Checkers {
             HostInput::Exec { .. }
             | HostInput::Interrupt
             | HostInput::Suspend
+            | HostInput::Withdraw { .. }
             | HostInput::MemberEnded { .. }
             | HostInput::MemberSaid { .. }
             | HostInput::MemberPaused { .. }

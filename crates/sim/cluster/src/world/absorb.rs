@@ -392,6 +392,7 @@ impl World {
             | HostOutput::PartDone { .. }
             | HostOutput::Follow { .. }
             | HostOutput::Left { .. }
+            | HostOutput::Unread { .. }
             | HostOutput::Profile { .. } => self.push_notice(WorldEvent::Console(output)),
         }
     }

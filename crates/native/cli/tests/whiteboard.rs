@@ -127,7 +127,7 @@ fn check_history(logs: &Logs) -> Option<bool> {
         let has_role = has_term || logs.0.iter().any(|log| log.is_leader);
         let is_leader = if has_role { drawn.is_leader } else { real.is_leader };
         let commit = real.commit.max(drawn.commit);
-        let expected = Log { entries: drawn.entries.clone(), term, commit, is_leader };
+        let expected = Log { entries: drawn.entries.clone(), term, commit, is_leader, label: None };
         assert_eq!(*real, expected, "{logs}, but the history ends with {reached}");
     }
     Some(true)

@@ -1,6 +1,6 @@
 //! The texts of the whiteboard: its examples, its answers, and the questions that are made from it.
 
-use frame::board::whiteboard::{Answers, Goal, Kind, Logs, Possibility, Question, name};
+use frame::board::whiteboard::{Answers, Goal, Kind, Logs, Possibility, Question};
 use frame::board::{Puzzle, PuzzleText};
 
 use crate::{Language, texts};
@@ -29,11 +29,11 @@ pub struct Answer {
     pub text: String,
 }
 
-fn names(members: impl IntoIterator<Item = usize>) -> String {
-    Vec::from_iter(members.into_iter().map(name)).join(", ")
+fn names(logs: &Logs, members: impl IntoIterator<Item = usize>) -> String {
+    Vec::from_iter(members.into_iter().map(|it| logs.label(it))).join(", ")
 }
 
-pub fn ask(kind: Kind, language: &Language) -> String {
+pub fn ask(logs: &Logs, kind: Kind, language: &Language) -> String {
     match kind {
         Kind::Violation => language.say("Do these logs violate an invariant of Raft?").into(),
         Kind::Winners => language.say("Who can win the next election?").into(),
@@ -42,10 +42,10 @@ pub fn ask(kind: Kind, language: &Language) -> String {
         Kind::Show(None) => language.say("Can this happen?").into(),
         Kind::Puzzle(goal) | Kind::Play(Some(goal)) | Kind::Show(Some(goal)) => match goal {
             Goal::Elect { member } => {
-                language.fill("Can {0} win the next election?", &[&name(member)])
+                language.fill("Can {0} win the next election?", &[&logs.label(member)])
             }
             Goal::Lose { member, index } => {
-                language.fill("Can entry {1} of {0} be lost?", &[&name(member), &index])
+                language.fill("Can entry {1} of {0} be lost?", &[&logs.label(member), &index])
             }
         },
     }
@@ -59,7 +59,7 @@ pub fn answer(answers: &Answers, kind: Kind, language: &Language) -> Answer {
         }
         Kind::Winners => language.fill(
             "{0}. A winner's log must be at least as up to date as {1} of the {2} logs, counting its own.",
-            &[&names(answers.can_win.iter().copied()), &answers.logs.quorum(), &answers.logs.0.len()],
+            &[&names(&answers.logs, answers.can_win.iter().copied()), &answers.logs.quorum(), &answers.logs.0.len()],
         ),
         Kind::Safe => describe_safe(answers, language),
         Kind::Puzzle(goal) | Kind::Play(Some(goal)) | Kind::Show(Some(goal)) => match goal {
@@ -67,7 +67,7 @@ pub fn answer(answers: &Answers, kind: Kind, language: &Language) -> Answer {
             Goal::Lose { member, index } => describe_loss(answers, member, index, language),
         },
     };
-    Answer { question: ask(kind, language), text }
+    Answer { question: ask(&answers.logs, kind, language), text }
 }
 
 pub fn describe_possibility(
@@ -98,7 +98,10 @@ fn describe_safe(answers: &Answers, language: &Language) -> String {
         }
         _ => "Those up to entry {0} of {1}. Every member that can become the leader has them.",
     });
-    language.fill(text, &[&answers.safe_through, &names(answers.can_win.first().copied())])
+    language.fill(
+        text,
+        &[&answers.safe_through, &names(&answers.logs, answers.can_win.first().copied())],
+    )
 }
 
 fn describe_election(logs: &Logs, member: usize, language: &Language) -> String {
@@ -109,7 +112,7 @@ fn describe_election(logs: &Logs, member: usize, language: &Language) -> String 
         "No. It needs {1} votes, but only {0} would vote for it."
     });
     let mut sentences =
-        vec![language.fill(text, &[&names(voters.iter().copied()), &logs.quorum()])];
+        vec![language.fill(text, &[&names(logs, voters.iter().copied()), &logs.quorum()])];
     let (longer, later): (Vec<usize>, Vec<usize>) = (0..logs.0.len())
         .filter(|it| !voters.contains(it))
         .partition(|it| logs.0[*it].entries.last() == logs.0[member].entries.last());
@@ -117,7 +120,8 @@ fn describe_election(logs: &Logs, member: usize, language: &Language) -> String 
         (later, texts("{0} would refuse, because of a last entry with a later term.")),
         (longer, texts("{0} would refuse, because of a longer log that ends in the same term.")),
     ] {
-        sentences.extend((!members.is_empty()).then(|| language.fill(text, &[&names(members)])));
+        sentences
+            .extend((!members.is_empty()).then(|| language.fill(text, &[&names(logs, members)])));
     }
     if (0..logs.0.len()).any(|it| logs.term(it) > logs.term(member)) {
         sentences.push(
@@ -144,7 +148,8 @@ fn describe_loss(answers: &Answers, member: usize, index: usize, language: &Lang
     } else {
         "Yes. {0} lacks it, and can win with the votes of {1}."
     });
-    language.fill(text, &[&name(winner), &names(voters.iter().copied())])
+    language
+        .fill(text, &[&answers.logs.label(winner), &names(&answers.logs, voters.iter().copied())])
 }
 
 /// The entry after the safe ones that most members have, as the member and the index.
@@ -168,7 +173,9 @@ pub fn chance(logs: &Logs, member: usize, language: &Language) -> String {
 pub fn options(answers: &Answers, kind: Kind, language: &Language) -> (Vec<String>, Vec<usize>) {
     let logs = &answers.logs.0;
     match kind {
-        Kind::Winners => ((0..logs.len()).map(name).collect(), answers.can_win.clone()),
+        Kind::Winners => {
+            ((0..logs.len()).map(|it| answers.logs.label(it)).collect(), answers.can_win.clone())
+        }
         Kind::Safe => {
             let longest = logs.iter().map(|log| log.entries.len()).max().unwrap_or(0);
             let option = |index| match index {

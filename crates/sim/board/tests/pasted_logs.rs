@@ -31,6 +31,10 @@ fn printed_forms_are_read() {
         "\t1\t2\t3\nS1\t1\t1\t2\nS2\t1\t1\t\nS3\t1\t\t",
         "| Server | 1 | 2 | 3 |\n|---|---|---|---|\n| **S1** | 1 | 1 | 2 |\n| S2 | 1 | 1 | |\n| S3 | 1 | | |",
         "Server | Log\n:-|:-\nS1 | 1 1 2\nS2 | 1 1\nS3 | 1",
+        "Position: 1 2 3\nS1: 1 1 2\nS2: 1 1\nS3: 1",
+        "Server 1 2 3\n1 1 1 2\n2 1 1\n3 1",
+        "alpha\t1\t1\t2\nbeta\t1\t1\ngamma\t1",
+        "┌────┬───────┐\n│ Node │ Log │\n├────┼───────┤\n│ S1 │ 1 1 2 │\n│ S2 │ 1 1 │\n│ S3 │ 1 │\n└────┴───────┘",
     ] {
         assert_eq!(read(text), "1 1 2 / 1 1 / 1", "{text}");
     }
@@ -57,6 +61,10 @@ fn ambiguous_forms_are_refused() {
         ("m1: 1 / m3: 1", "Log 2 is labelled m3"),
         ("index 5 6 7\nS1 1 1 2", "must start at 1"),
         ("| | Term | 1 |\n|--|--|--|\n| S1 | 2 | 1 |", "can only list the indexes"),
+        ("Server\t5\t6\nS1\t1\t1", "must start at 1"),
+        ("Stelle: 1 2 3\nS1: 1 1 2\nS2: 1", "may be a log or the indexes"),
+        ("1\t1\t1\t2\n2\t1\t1\n3\t1", "may number the servers"),
+        ("  1 2 3\n1 1 1 2\n2 1 1\n3 1", "may number the servers"),
         ("Term: 1 1 2", "'Term'"),
         ("1:1 2:1 / 1:1", "'1:1'"),
         ("1 1; 1\n1", "several logs"),
@@ -86,7 +94,7 @@ fn any_logs_in_any_mixture_of_styles_are_read_back() {
                 entries: Vec::from_iter((0..random.below(6)).map(|_| 1 + random.below(12))),
                 term: (random.below(3) == 0).then(|| random.below(20)),
                 is_leader: random.below(4) == 0,
-                commit: 0,
+                ..Log::default()
             };
             let entries = Vec::from_iter(log.entries.iter().map(u64::to_string)).join(space);
             let entries = if entries.is_empty() { "-".into() } else { entries };
@@ -113,7 +121,62 @@ fn any_text_is_refused_or_read_as_it_is_shown() {
             (0..length).map(|_| parts[random.below(parts.len() as u64) as usize]),
         );
         if let Ok(logs) = Logs::parse(&text) {
-            assert_eq!(Logs::parse(&logs.to_string()), Ok(logs), "{text:?}");
+            assert_eq!(Logs::parse(&logs.to_string()).as_ref(), Ok(&logs), "{text:?}");
+            let labelled = Logs::parse_with_labels(&text).expect("it is the same text");
+            assert_eq!(Logs::parse(&labelled.to_labelled_text()), Ok(logs), "{text:?}");
         }
     }
+}
+
+#[test]
+fn a_table_with_any_corner_labels_and_borders_is_read_as_it_is_meant() {
+    let mut random = SplitMix64(1);
+    for _ in 0..3_000 {
+        let mut pick =
+            |choices: &[&'static str]| choices[random.below(choices.len() as u64) as usize];
+        let corner =
+            pick(&["", "Server", "Node", "Index", "Log index", "Position", "Member:", "ID"]);
+        let label = pick(&["S#", "#", "Server #", "n#:"]);
+        let [edge, between, rule] = [
+            ["", "\t", ""],
+            ["", ",", ""],
+            ["", ";", ""],
+            ["| ", " | ", "|---|---|\n"],
+            ["│ ", " │ ", "├───┼───┤\n"],
+            ["║", "║", "╠═══╬═══╣\n"],
+        ][random.below(6) as usize];
+
+        let row = |first: String, cells: &[u64]| {
+            let cells = [first].into_iter().chain(cells.iter().map(u64::to_string));
+            format!("{edge}{}{edge}\n", Vec::from_iter(cells).join(between))
+        };
+        let mut text = row(corner.into(), &[1, 2, 3, 4]) + rule;
+        let mut logs = Logs::default();
+        for number in 1..=2 + random.below(5) {
+            let entries = Vec::from_iter((0..=random.below(4)).map(|_| 1 + random.below(4)));
+            text += &row(label.replace('#', &number.to_string()), &entries);
+            logs.0.push(Log { entries, ..Log::default() });
+        }
+
+        // Without cells, `Server 1` in the header and in a row cannot be told apart.
+        let is_ambiguous = between == "," && (corner, label) == ("Server", "Server #");
+        let read = Logs::parse(&text);
+        assert!(read == Ok(logs) || is_ambiguous && read.is_err(), "{text}{read:?}");
+    }
+}
+
+#[test]
+fn servers_keep_their_own_names_as_labels() {
+    for (text, labelled) in [
+        ("S2: 1 / S1: 1 2", "S1: 1 2 / S2: 1"),
+        ("Server 1\t1\nServer 2\t1", "Server 1: 1 / Server 2: 1"),
+        ("Leader 1\n(a) 1\n(b) 1", "m1: 1 leader / (a): 1 / (b): 1"),
+        ("m1: 1 / m2: 1", "1 / 1"),
+        ("1: 1 / 2: 1", "1 / 1"),
+    ] {
+        assert_eq!(Logs::parse_with_labels(text).expect(text).to_labelled_text(), labelled);
+    }
+    let logs = Logs::parse_with_labels("S1: 2 1 / S2: 1").expect("logs");
+    let reason = board::whiteboard::violations(&logs)[0].reason.to_string();
+    assert!(reason.contains("S1") && !reason.contains("m1"), "{reason}");
 }

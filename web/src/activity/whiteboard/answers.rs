@@ -113,7 +113,7 @@ fn render_possibility(props: &Props, answers: &Answers) -> Html {
     };
     html! {
         <div data-testid="whiteboard-possibility">
-            <h3>{ ask(Kind::Show(None), &language) }</h3>
+            <h3>{ ask(&answers.logs, Kind::Show(None), &language) }</h3>
             <p>{ text }</p>
             { button }
         </div>
@@ -174,7 +174,7 @@ fn render_questions(props: &Props, answers: &Answers, chosen: &UseStateHandle<us
                     data-question={at.to_string()}
                     onchange={move |_| chosen.set(at)}
                 />
-                <span>{ ask(*kind, &current_language()) }<small>{ how }</small></span>
+                <span>{ ask(&answers.logs, *kind, &current_language()) }<small>{ how }</small></span>
             </label>
         }
     };

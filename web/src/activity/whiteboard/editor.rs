@@ -14,7 +14,7 @@ use crate::widgets::player::{Button, Command, Player, Position};
 use draw::whiteboard::EXAMPLES;
 use frame::MEMBERS_MAX;
 use frame::board::Sentence;
-use frame::board::whiteboard::{Answers, Kind, Log, Logs, Question, TERM_MAX, name};
+use frame::board::whiteboard::{Answers, Kind, Log, Logs, Question, TERM_MAX};
 use std::rc::Rc;
 use web_sys::HtmlTextAreaElement;
 use yew::prelude::*;
@@ -54,7 +54,7 @@ impl Drawing {
         };
         drawing.edit(Edit::Type(if text.is_empty() { EXAMPLES[0].1 } else { text }.into()));
         if drawing.error.is_none() {
-            drawing.text = drawing.logs.to_string();
+            drawing.text = drawing.logs.to_labelled_text();
         }
         drawing
     }
@@ -66,7 +66,7 @@ impl Drawing {
         let logs = &mut self.logs;
         match (edit, self.selected) {
             (Edit::Type(text), _) => {
-                self.error = Logs::parse(&text).map(|parsed| *logs = parsed).err();
+                self.error = Logs::parse_with_labels(&text).map(|parsed| *logs = parsed).err();
                 self.selected.take_if(|(member, index)| {
                     logs.0.get(*member).is_none_or(|log| log.entries.len() < *index)
                 });
@@ -91,7 +91,7 @@ impl Drawing {
                 self.selected = Some((member, index));
             }
             (Edit::AddMember, _) if logs.0.len() < MEMBERS_MAX as usize => {
-                logs.0.push(Log::default())
+                logs.0.push(Log { label: next_label(logs), ..Log::default() })
             }
             (Edit::Term(by), Some((member, 0))) => {
                 logs.0[member].term = Some(add(logs.term(member), by, 0))
@@ -117,8 +117,16 @@ impl Drawing {
             }
             _ => return,
         }
-        (self.text, self.error) = (logs.to_string(), None);
+        self.text = logs.to_labelled_text();
+        self.error = Logs::parse_with_labels(&self.text).map(|parsed| *logs = parsed).err();
     }
+}
+
+/// `S4` for a member after `S3`.
+fn next_label(logs: &Logs) -> Option<String> {
+    let last = logs.0.last()?.label.as_ref()?;
+    let stem = last.trim_end_matches(|c: char| c.is_ascii_digit());
+    Some(format!("{stem}{}", last[stem.len()..].parse::<u8>().ok()?.checked_add(1)?))
 }
 
 impl Reducible for Drawing {
@@ -156,7 +164,8 @@ pub(super) fn Whiteboard(Props { controller }: &Props) -> Html {
     };
     let answers = use_memo(drawing.logs.clone(), Answers::new);
     let possibility = use_memo(drawing.logs.clone(), |_| answers.possibility());
-    let encoded = format!("{:#}", drawing.logs);
+    let reading = drawing.logs.to_labelled_text();
+    let encoded = reading.replace(" / ", "/").replace(' ', ",");
     use_effect_with(drawing.error.is_none().then(|| encoded.clone()), {
         let controller = controller.clone();
         move |encoded| {
@@ -195,7 +204,6 @@ pub(super) fn Whiteboard(Props { controller }: &Props) -> Html {
     });
     let id = Question { kind: Kind::Play(None), logs: drawing.logs.clone() }.to_id();
     let error = drawing.error.as_ref().map(|it| current_language().translate(it));
-    let reading = drawing.logs.to_string();
     let link = link_to(controller, &format!("logs={encoded}"));
     let set_side = Callback::from(move |new| {
         if side != Side::Questions && new != Side::Questions {
@@ -365,9 +373,9 @@ fn render_tools(drawing: &Drawing, edit: &Callback<Edit>) -> Html {
         let log = &logs.0[member];
         let is_member = index == 0;
         let (title, term, remove) = if is_member {
-            (name(member), logs.term(member), say("Remove the member"))
+            (logs.label(member), logs.term(member), say("Remove the member"))
         } else {
-            (fill("{0}, entry {1}", &[&name(member), &index]), log.entries[index - 1], say("Delete from here"))
+            (fill("{0}, entry {1}", &[&logs.label(member), &index]), log.entries[index - 1], say("Delete from here"))
         };
         html! {
             <>
@@ -407,7 +415,7 @@ mod tests {
             let member = below(drawing.logs.0.len());
             let index = below(drawing.logs.0[member].entries.len() + 2).min(30);
             let by = below(2) as i64 * 2 - 1;
-            let text = ["1 x", "1 _", EXAMPLES[below(EXAMPLES.len())].1][below(3)];
+            let text = ["1 x", "1 _", "S1: 1 / S2: 2", EXAMPLES[below(EXAMPLES.len())].1][below(4)];
             let edits = [
                 Edit::Select((member, index)),
                 Edit::Term(by),
@@ -419,7 +427,7 @@ mod tests {
             ];
             drawing.edit(edits[below(edits.len())].clone());
             assert_eq!(
-                Logs::parse(&drawing.text),
+                Logs::parse_with_labels(&drawing.text),
                 drawing.error.clone().map_or(Ok(drawing.logs.clone()), Err)
             );
         }

@@ -37,10 +37,12 @@ impl Grid<'_> {
             html! { <span key={index} {class} /> }
         };
         let index = |index: usize| html! { <span key={index}>{ index }</span> };
+        let has_long_label = logs.iter().flat_map(|log| &log.label).any(|it| it.len() > 3);
+        let class = classes!("logs", has_long_label.then_some("has-long-label"));
         let row = |(member, log)| self.render_row(member, log, columns);
         html! {
             <div class="logs-pane" tabindex="0" role="group" aria-label={say("Raft log")}>
-                <div class="logs" data-testid="logs" data-members={logs.len().to_string()}>
+                <div {class} data-testid="logs" data-members={logs.len().to_string()}>
                     <div class="logs-row logs-indexes" aria-hidden="true">
                         <span class="logs-name">{ say("index") }</span>
                         { for (1..=columns).map(index) }
@@ -91,7 +93,7 @@ impl Grid<'_> {
 
     fn render_row(&self, member: usize, log: &Log, columns: usize) -> Html {
         let logs = self.logs;
-        let own = name(member);
+        let own = logs.label(member);
         let cell = |index: usize| {
             let place = (member, index);
             let content = match log.entries.get(index - 1) {
@@ -147,7 +149,7 @@ impl Grid<'_> {
             }
         });
         html! {
-            <div key={member} class="logs-row" data-member={own.clone()}>
+            <div key={member} class="logs-row" data-member={name(member)}>
                 <span class="logs-name" translate="no">
                     { self.render_place(
                         (member, 0),

@@ -88,7 +88,7 @@ impl Answers {
         });
         let lost = |member: usize| {
             let index = logs.0[member].commit;
-            Some(lost_commit(member, index, answers.threat(member, index)?.owner))
+            Some(lost_commit(&answers.logs, member, index, answers.threat(member, index)?.owner))
         };
         let lost: Vec<Violation> = members.filter_map(lost).collect();
         if !lost.is_empty() {

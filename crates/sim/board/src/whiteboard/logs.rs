@@ -24,6 +24,9 @@ pub struct Log {
     pub term: Option<u64>,
     pub commit: usize,
     pub is_leader: bool,
+    /// The member's name in the user's drawing, such as `S1`. Real members never have it.
+    #[serde(skip)]
+    pub label: Option<String>,
 }
 
 /// The term and the index of a log's last entry. A greater one is more up to date.
@@ -50,8 +53,25 @@ impl Logs {
             term: Some(member.term),
             commit: member.commit as usize,
             is_leader: member.is_up && member.role == Role::Leader,
+            label: None,
         };
         Logs(board.members.iter().map(log).collect())
+    }
+
+    /// The name under which a member is shown.
+    pub fn label(&self, member: usize) -> String {
+        self.0[member].label.clone().unwrap_or_else(|| name(member))
+    }
+
+    /// The text form with the labels, unless they would change how it is read.
+    #[cold]
+    pub fn to_labelled_text(&self) -> String {
+        let plain = self.to_string();
+        let rows =
+            plain.split(" / ").enumerate().map(|(at, log)| format!("{}: {log}", self.label(at)));
+        let text = Vec::from_iter(rows).join(" / ");
+        let has_labels = self.0.iter().any(|log| log.label.is_some());
+        if has_labels && Logs::parse_with_labels(&text).as_ref() == Ok(self) { text } else { plain }
     }
 
     pub fn quorum(&self) -> usize {

@@ -10,6 +10,24 @@ use crate::sentences::fill;
 
 /// A label can be one of these and a second word, as in `Server 1`.
 const NOUNS: [&str; 5] = ["server", "node", "member", "peer", "replica"];
+/// Besides the nouns, these can head a table's column of labels.
+const CORNERS: [&str; 7] =
+    ["servers", "nodes", "members", "name", "id", "log", "\u{670d}\u{52a1}\u{5668}"];
+/// These begin a row of indexes.
+const INDEX_CAPTIONS: [&str; 10] = [
+    "index",
+    "indexes",
+    "indices",
+    "idx",
+    "position",
+    "pos",
+    "slot",
+    "entry",
+    "entries",
+    "\u{7d22}\u{5f15}",
+];
+/// A longer label is not shown.
+const LABEL_CHARS_MAX: usize = 16;
 
 #[derive(Clone, Copy, Default)]
 struct Word<'t> {
@@ -52,10 +70,20 @@ impl Logs {
     ///
     /// # Errors
     /// The first mistake, with its place.
-    #[cold]
     pub fn parse(text: &str) -> Result<Logs, Sentence> {
+        let mut logs = Logs::parse_with_labels(text)?;
+        logs.0.iter_mut().for_each(|log| log.label = None);
+        Ok(logs)
+    }
+
+    /// Like [`Logs::parse`], but keeps the servers' own names.
+    ///
+    /// # Errors
+    /// The first mistake, with its place.
+    #[cold]
+    pub fn parse_with_labels(text: &str) -> Result<Logs, Sentence> {
         let text = String::from_iter(text.chars().filter_map(to_ascii));
-        let lines = remove_header(split_lines(&text))?;
+        let (header, lines) = remove_header(split_lines(&text))?;
         if text.trim_ascii().is_empty() || lines.is_empty() {
             return Err(fill("Type the terms of each log, such as 1 1 2 / 1 1 / 1.", &[]));
         }
@@ -64,11 +92,12 @@ impl Logs {
         if lines.len() > MEMBERS_MAX as usize + 1 {
             return Err(too_many());
         }
-        let mut rows = split_labels(lines.iter().map(|line| split_words(line)).collect());
-        let is_index_row = |row: &Row<'_>| {
-            row.label.is_empty() && counts_from_one(&mut row.words.iter().map(|it| it.text))
-        };
-        if rows.len() > 1 && is_index_row(&rows[0]) && rows[1..].iter().all(Row::has_heading) {
+
+        let lines = Vec::from_iter(lines.iter().map(|line| split_words(line)));
+        let is_table = text.trim_ascii().contains('\n') && !text.contains('/');
+        let has_numbers = is_table && has_numbered_servers(&lines, header)?;
+        let mut rows = split_labels(lines, has_numbers);
+        if header == Header::None && starts_with_indexes(&rows)? {
             rows.remove(0);
         }
         if rows.len() > MEMBERS_MAX as usize {
@@ -81,7 +110,12 @@ impl Logs {
         let has_t_entries = words.all(|it| it.split_number().0.eq_ignore_ascii_case("t"));
         let first_cells = rows.iter().filter_map(|row| Some(row.words.first()?.cell));
         let indent = first_cells.min().unwrap_or(0);
-        let read = |(member, row): (usize, &Row<'_>)| row.read(member, indent, has_t_entries);
+        let labels = Vec::from_iter(rows.iter().map(Row::shown_label));
+        let read = |(member, row): (usize, &Row<'_>)| {
+            let label =
+                labels[member].clone().filter(|_| !labels[..member].contains(&labels[member]));
+            Ok(Log { label, ..row.read(member, indent, has_t_entries)? })
+        };
         rows.iter().enumerate().map(read).collect::<Result<_, _>>().map(Logs)
     }
 }
@@ -93,6 +127,9 @@ fn to_ascii(c: char) -> Option<char> {
         '\u{a0}' | '\u{2000}'..='\u{200a}' | '\u{202f}' | '\u{3000}' => ' ',
         '\r' | '\u{2028}' | '\u{2029}' => '\n',
         '\u{2010}'..='\u{2015}' | '\u{2205}' | '\u{2212}' => '-',
+        '\u{2502}' | '\u{2503}' | '\u{2506}' | '\u{2551}' => '|',
+        '\u{2500}' | '\u{2501}' | '\u{254c}' | '\u{2550}' => '-',
+        '\u{250c}'..='\u{2570}' => '+',
         '\u{3001}' => ',',
         '\u{3010}' => '[',
         '\u{3011}' => ']',
@@ -133,30 +170,118 @@ fn split_lines(text: &str) -> Vec<&str> {
     logs
 }
 
+/// What a table's first line says about its first column.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Header {
+    None,
+    /// It only lists the indexes.
+    Indexes,
+    /// A caption or an empty cell stands above the first column.
+    Corner,
+}
+
 /// Removes a table's rules, and a first line that is marked as its header.
-fn remove_header(mut lines: Vec<&str>) -> Result<Vec<&str>, Sentence> {
+fn remove_header(mut lines: Vec<&str>) -> Result<(Header, Vec<&str>), Sentence> {
     let is_rule = |line: &str| {
         line.bytes().all(|byte| b"|+-=: ".contains(&byte))
-            && ["--", "==", "|-|", ":-", "-:"].iter().any(|it| line.contains(it))
+            && ["--", "==", "|-|", ":-", "-:", "+-"].iter().any(|it| line.contains(it))
     };
     let is_underlined = lines.get(1).is_some_and(|line| is_rule(line) && line.contains('|'));
     lines.retain(|line| !is_rule(line));
-    let first = lines.first().map_or(String::new(), |line| line.to_ascii_lowercase());
-    let names_indexes = first.contains("index") && !first.contains("commit");
-    if !is_underlined && !names_indexes {
-        return Ok(lines);
-    }
+    let Some((first, rest)) = lines.split_first() else { return Ok((Header::None, lines)) };
+    let first = first.to_ascii_lowercase();
+    let words = split_words(&first);
+    let others = Vec::from_iter(rest.iter().map(|line| split_words(line)));
 
     // A column such as `Term` holds no entries.
-    let words = split_words(&first);
     let is_caption = |word: &&Word<'_>| {
         let is_corner = word.cell == 0 && word.split_number().1.is_none();
-        is_corner || ["index", "log", "entry", "entries"].contains(&word.text)
+        is_corner || word.text == "log" || INDEX_CAPTIONS.contains(&word.text)
     };
-    if !counts_from_one(&mut words.iter().filter(|it| !is_caption(it)).map(|it| it.text)) {
+    let indexes = Vec::from_iter(words.iter().filter(|it| !is_caption(it)));
+    let are_indexes = counts_from_one(&mut indexes.iter().map(|it| it.text));
+
+    // A word that begins another row too is part of a label.
+    let begins_row = |word: &Word<'_>| {
+        others.iter().flat_map(|it| it.first()).any(|it| it.text.eq_ignore_ascii_case(word.text))
+    };
+    let caption = words.first().filter(|word| !others.is_empty() && !begins_row(word));
+    let names_indexes = first.contains("index") && !first.contains("commit")
+        || caption.is_some_and(|it| INDEX_CAPTIONS.contains(&it.text));
+    let is_corner = |it: &&Word<'_>| NOUNS.contains(&it.text) || CORNERS.contains(&it.text);
+    let names_servers = caption.filter(is_corner).is_some_and(|caption| {
+        let is_row = are_indexes && indexes.iter().all(|it| it.mark.is_none() && it.cell == 0);
+        words.get(1).is_some_and(|next| next.cell > 0 || caption.mark.is_some() || is_row)
+    });
+    let is_indented = first.starts_with(',') || indexes.first().is_some_and(|it| it.cell > 0);
+    let first_column = others.iter().map(|it| it.first().filter(|it| it.cell == 0));
+    let tops_numbers = is_indented
+        && are_indexes
+        && indexes.len() == words.len()
+        && others.len() > 1
+        && counts_from_one(&mut first_column.map(|it| it.map_or("", |it| it.text)));
+
+    if !(is_underlined || names_indexes || names_servers || tops_numbers) {
+        return Ok((Header::None, lines));
+    }
+    if !are_indexes {
         return Err(fill("The header can only list the indexes, and they must start at 1.", &[]));
     }
-    Ok(lines.into_iter().skip(1).collect())
+    let header = if is_indented || names_servers { Header::Corner } else { Header::Indexes };
+    Ok((header, rest.to_vec()))
+}
+
+/// Whether a table's first column has the servers' numbers, and not their first entries.
+fn has_numbered_servers(lines: &[Vec<Word<'_>>], header: Header) -> Result<bool, Sentence> {
+    let number = |words: &Vec<Word<'_>>, at: usize| {
+        let word = words.get(at).filter(|it| it.mark.is_none() && (at > 0 || it.cell == 0))?;
+        word.text.parse::<u64>().ok()
+    };
+    let numbers = Vec::from_iter(lines.iter().map(|words| number(words, 0)));
+    if header == Header::Corner {
+        let is_new = |(at, it): (usize, &Option<u64>)| it.is_some() && !numbers[..at].contains(it);
+        return Ok(numbers.iter().enumerate().all(is_new));
+    }
+
+    // The first line may be a row of indexes without a caption.
+    let skipped = usize::from(header == Header::None && numbers.get(1) == Some(&Some(1)));
+    let rows = lines.get(skipped..).unwrap_or_default();
+    let counts = rows.iter().zip(1..).all(|(words, wanted)| number(words, 0) == Some(wanted));
+    let decreases =
+        |words: &Vec<Word<'_>>| number(words, 1).is_some_and(|it| Some(it) < number(words, 0));
+    let has_cells = rows.len() > 2 && rows.iter().flatten().any(|it| it.cell > 0);
+    if counts && (has_cells || rows.iter().any(decreases)) {
+        return Err(fill(
+            "The first column may number the servers. Write S1, S2 and so on there, or separate the logs with slashes.",
+            &[],
+        ));
+    }
+    Ok(false)
+}
+
+/// Whether the first row lists the indexes, although nothing marks it as a header.
+fn starts_with_indexes(rows: &[Row<'_>]) -> Result<bool, Sentence> {
+    let Some((first, rest @ [_, ..])) = rows.split_first() else { return Ok(false) };
+    if !counts_from_one(&mut first.words.iter().map(|it| it.text)) {
+        return Ok(false);
+    }
+    if first.label.is_empty() {
+        return Ok(rest.iter().all(Row::has_heading));
+    }
+
+    // It has a label of another kind, and the others need no further member to be complete.
+    let is_letter =
+        |row: &Row<'_>| matches!(row.label[..], [it] if it.text.trim_end_matches('.').len() == 1);
+    let are_numbered = rest.iter().zip(1..).all(|(row, wanted)| row.number() == Some(wanted));
+    let is_odd = first.number().is_none()
+        && (are_numbered || rest.iter().all(is_letter) && !is_letter(first));
+    if is_odd && first.words.len() > 1 {
+        return Err(fill(
+            "The row '{0}' may be a log or the indexes. Label it like the others, or call it index.",
+            &[&first.label[0].quote()],
+        ));
+    }
+    Ok(false)
 }
 
 fn counts_from_one(words: &mut dyn Iterator<Item = &str>) -> bool {
@@ -195,7 +320,7 @@ fn split_words(line: &str) -> Vec<Word<'_>> {
     words
 }
 
-fn split_labels(lines: Vec<Vec<Word<'_>>>) -> Vec<Row<'_>> {
+fn split_labels(lines: Vec<Vec<Word<'_>>>, has_numbers: bool) -> Vec<Row<'_>> {
     // Rows that begin with `c1`, `c2` and so on are labelled. Anywhere else, `c2` is a commit index.
     let is_numbered = |(words, number): (&Vec<Word<'_>>, u64)| {
         let first = words.first().map(Word::meaning);
@@ -204,7 +329,7 @@ fn split_labels(lines: Vec<Vec<Word<'_>>>) -> Vec<Row<'_>> {
     let has_c_labels = lines.len() > 1 && lines.iter().zip(1..).all(is_numbered);
     let mut rows = Vec::new();
     for mut words in lines {
-        let length = if has_c_labels { 1 } else { label_length(&words) };
+        let length = if has_c_labels || has_numbers { 1 } else { label_length(&words) };
         rows.push(Row { label: words.drain(..length).collect(), words });
     }
     rows
@@ -216,14 +341,21 @@ fn label_length(words: &[Word<'_>]) -> usize {
     let is_name = |word: &Word<'_>| matches!(word.meaning(), Meaning::Unknown | Meaning::Entry(_));
     let (letters, number) = first.split_number();
     let is_noun = NOUNS.iter().any(|noun| first.text.eq_ignore_ascii_case(noun));
+    let fills_cell = words.get(1).is_some_and(|it| it.cell > first.cell);
     let has_second = words.get(1).is_some_and(|it| is_name(it) && (is_noun || it.mark.is_some()));
     match first.meaning() {
-        Meaning::Unknown | Meaning::Filler if first.mark.is_none() && has_second => 2,
+        Meaning::Unknown | Meaning::Filler if first.mark.is_none() && has_second && !fills_cell => {
+            2
+        }
         Meaning::Unknown | Meaning::Entry(_) | Meaning::Key(_, Some(_)) if first.mark.is_some() => {
             1
         }
         Meaning::Unknown if first.text.starts_with(|c: char| c.is_ascii_alphabetic()) => {
-            usize::from(number.is_some() || letters.trim_end_matches('.').len() == 1)
+            usize::from(
+                number.is_some()
+                    || fills_cell && !is_noun
+                    || letters.trim_end_matches('.').len() == 1,
+            )
         }
         _ => 0,
     }
@@ -235,9 +367,8 @@ fn order_by_label(rows: &mut [Row<'_>]) -> Result<(), Sentence> {
     if let Some(at) = rows.iter().position(|row| has_labels && !row.has_heading()) {
         return Err(fill("Log {0} has no label, but another one has.", &[&(at + 1)]));
     }
-    let number = |row: &Row<'_>| row.label.last()?.split_number().1;
-    if (1..=rows.len() as u64).all(|wanted| rows.iter().any(|row| number(row) == Some(wanted))) {
-        primitives::sort_by(rows, |one, other| number(one).cmp(&number(other)));
+    if (1..=rows.len() as u64).all(|wanted| rows.iter().any(|row| row.number() == Some(wanted))) {
+        primitives::sort_by(rows, |one, other| one.number().cmp(&other.number()));
     }
     for (member, row) in rows.iter().enumerate() {
         if let [label] = row.label[..]
@@ -288,6 +419,25 @@ impl Word<'_> {
 }
 
 impl Row<'_> {
+    /// The number in its label.
+    fn number(&self) -> Option<u64> {
+        self.label.last()?.split_number().1
+    }
+
+    /// Its label, if that is a name of its own. In a sentence, a bare `1` or `a` would not be one.
+    fn shown_label(&self) -> Option<String> {
+        let words = Vec::from_iter(self.label.iter().map(|it| it.text.trim_end_matches('.')));
+        let text = words.join(" ");
+        let is_name = text.chars().all(|c| c.is_alphanumeric() || " -_.".contains(c))
+            && text.chars().count() <= LABEL_CHARS_MAX
+            && !matches!(self.label.first()?.split_number(), ("" | "m", Some(_)));
+        match text.as_bytes() {
+            [b'a'..=b'z'] => Some(format!("({text})")),
+            [] => None,
+            _ => is_name.then_some(text),
+        }
+    }
+
     /// Whether it starts with a label, or with a role in its place.
     fn has_heading(&self) -> bool {
         let first = self.words.first().map(Word::meaning);

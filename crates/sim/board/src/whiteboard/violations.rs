@@ -1,7 +1,7 @@
 //! The invariants that drawn logs can violate.
 
 use super::history::entries_before;
-use super::logs::{HOLE, Logs, common_length, name, tip};
+use super::logs::{HOLE, Logs, common_length, tip};
 use crate::Sentence;
 use crate::sentences::{fill, texts};
 
@@ -82,7 +82,7 @@ fn violation(
 #[cold]
 fn check_log(logs: &Logs, member: usize) -> Option<Violation> {
     let log = &logs.0[member];
-    let name = name(member);
+    let name = logs.label(member);
     let mut before = 0;
     for (index, &term) in (1..).zip(&log.entries) {
         if term == HOLE {
@@ -120,7 +120,7 @@ fn check_log(logs: &Logs, member: usize) -> Option<Violation> {
 #[cold]
 fn check_pair(logs: &Logs, one: usize, other: usize) -> Option<Violation> {
     let [first, second] = [one, other].map(|member| &logs.0[member].entries);
-    let [first_name, second_name] = [one, other].map(name);
+    let [first_name, second_name] = [one, other].map(|it| logs.label(it));
     let common = common_length(first, second);
     if let Some(at) = (common..first.len()).find(|at| second.get(*at) == Some(&first[*at])) {
         let reason = fill(
@@ -159,7 +159,7 @@ fn check_pair(logs: &Logs, one: usize, other: usize) -> Option<Violation> {
         if let Some(at) = (common..entries.len()).find(|at| entries[*at] == term) {
             let reason = fill(
                 "{0} leads term {2}, but lacks entry {3} of that term, which {1} can only have got from it.",
-                &[&name(leader), &name(peer), &term, &(at + 1)],
+                &[&logs.label(leader), &logs.label(peer), &term, &(at + 1)],
             );
             return violation(Invariant::LeaderAppendOnly, &[(leader, 0), (peer, at + 1)], reason);
         }
@@ -232,7 +232,7 @@ fn check_past_election(logs: &Logs, term: u64) -> Option<Violation> {
 
     primitives::sort_by(&mut holders, Ord::cmp);
     let mut places = Vec::from_iter(holders.iter().map(|it| (*it, older(*it).len())));
-    let entry = |(member, index): &(usize, usize)| format!("{}[{index}]", name(*member));
+    let entry = |(member, index): &(usize, usize)| format!("{}[{index}]", logs.label(*member));
     let entries = Vec::from_iter(places.iter().map(entry)).join(", ");
     let reason = match (holders.len(), absent) {
         (0, _) => too_few_votes(logs, term, votes),
@@ -263,7 +263,7 @@ fn check_past_commit(logs: &Logs, member: usize) -> Option<Violation> {
     let (term, witness) = (first..=logs.highest_term()).find_map(lacks_it)?;
     let reason = fill(
         "{0} is in term {1} and has committed entry {2}, but the leader of term {3} lacked it.",
-        &[&name(member), &logs.term(member), &index, &term],
+        &[&logs.label(member), &logs.term(member), &index, &term],
     );
     violation(Invariant::LeaderCompleteness, &[(member, index), (witness, 0)], reason)
 }
@@ -273,18 +273,20 @@ fn check_commit(logs: &Logs, member: usize) -> Option<Violation> {
     let index = logs.0[member].commit;
     let holders = logs.holders(member, index);
     if holders.len() < logs.quorum() {
-        let reason =
-            fill("{0} has committed entry {1}, but no quorum has it.", &[&name(member), &index]);
+        let reason = fill(
+            "{0} has committed entry {1}, but no quorum has it.",
+            &[&logs.label(member), &index],
+        );
         return violation(Invariant::LeaderCompleteness, &[(member, index)], reason);
     }
     let winner = (0..logs.0.len()).find(|it| !holders.contains(it) && logs.can_win(*it))?;
-    Some(lost_commit(member, index, winner))
+    Some(lost_commit(logs, member, index, winner))
 }
 
-pub(super) fn lost_commit(member: usize, index: usize, winner: usize) -> Violation {
+pub(super) fn lost_commit(logs: &Logs, member: usize, index: usize, winner: usize) -> Violation {
     let reason = fill(
         "{0} has committed entry {1}, but {2} can become the leader without it.",
-        &[&name(member), &index, &name(winner)],
+        &[&logs.label(member), &index, &logs.label(winner)],
     );
     Violation {
         invariant: Invariant::LeaderCompleteness,

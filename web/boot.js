@@ -39,6 +39,7 @@ const boot = (globalThis.etcdlabBoot = {
   loadUploads: (text) => loadScript('./uploads.js').then((uploads) => uploads.load(text)),
   // Set by `course.js`: the fragment of a link that carries the page's course, if it fits into one.
   courseFragment: undefined,
+  draftLink: undefined,
   // The result of fetchWords, set before the first render.
   words: '',
   // The first failure, kept until the page can show it.
@@ -312,6 +313,14 @@ function acceptLessons(event) {
   previewLessons(entries);
 }
 
+// Older versions kept built-in work in the storage of the link that was open.
+async function adoptLinkWork() {
+  const links = Object.keys(localStorage).flatMap((key) => key.match(/^etcd-lab\.course link:\S* /) ?? []);
+  if (links.every((prefix) => localStorage.getItem(`${prefix}etcd-lab.adopted`))) return;
+  const [{ adoptFromLinks }, previews] = await Promise.all([importFile('./link-storage.js'), fetchFile(BUILD.languages[0].previews)]);
+  adoptFromLinks(await previews.json());
+}
+
 async function startPage() {
   const words = speakFirst();
   showPreview(words).catch(() => {});
@@ -319,6 +328,8 @@ async function startPage() {
   const [ui, embedded] = await Promise.all([loadScript('./ui.js'), isEmbedded && loadScript('./embedded.js'), words, translator]);
   const course = !boot.attached && new URLSearchParams(location.search).get('course');
   if (course) await (await loadScript('./course.js')).enter(course);
+  // If the storage is blocked or full, the next visit tries again.
+  else if (!isEmbedded) await adoptLinkWork().catch(() => {});
   await ui.default({ module_or_path: (await boot.loadModule('ui')).module });
   loadStyle('./later.css');
   if (embedded) return embedded.serveParent();

@@ -96,3 +96,12 @@ export function renderProblems({ problems }, testid = 'course-problems') {
 }
 
 export const styled = loadStyle('./course.css');
+
+/**
+ * The address that makes a draft of the course, if that looks like a demonstration. The editor decides.
+ * @param {import('./course-types').Report} report
+ */
+export function draftLink({ items, steps, fragment }) {
+  const isRecorded = steps.every(({ id, solution }, at) => id === `s${at + 1}` && solution.startsWith('lab run '));
+  return items.length === 1 && steps.length && isRecorded && fragment ? `${location.pathname}?draft&view=simple#${fragment}` : undefined;
+}

@@ -1,6 +1,6 @@
 // @ts-check
 // The dialog in which a teacher checks a lesson folder or zip file, opens it, and makes a link to it.
-import { LIMITS, compile, create, describeLimits, failure, parseAddress, renderError, renderProblems, say, styled } from './course-check.js';
+import { LIMITS, compile, create, describeLimits, draftLink, failure, parseAddress, renderError, renderProblems, say, styled } from './course-check.js';
 import { provePuzzles, runSolutions } from './course-solutions.js';
 import { LINK, PREVIEW, saveCopy } from './course-storage.js';
 
@@ -96,7 +96,9 @@ async function checkFiles(entries) {
     return create('li', {}, create('a', { href, testid: 'course-open' }, title), ' ', create('code', { className: 'muted' }, `${kind}=${id}`));
   });
   const hint = create('p', {}, say('Open a lesson to try it:'));
-  return [...verdict, renderSolving(report.steps), hint, create('ul', { className: 'course-items' }, ...rows), ...renderCarryingLink(report)];
+  const href = draftLink(report);
+  const edit = create('p', { hidden: !href }, create('a', { href: href ?? '', testid: 'course-edit' }, say('Edit this demonstration')));
+  return [...verdict, renderSolving(report.steps), hint, create('ul', { className: 'course-items' }, ...rows), edit, ...renderCarryingLink(report)];
 }
 
 /** @param {string} link */

@@ -43,8 +43,9 @@ export function loadCopy(course) {
  * Replaces `localStorage` and `sessionStorage` by views of the course's own keys, so that no code of
  * this page can reach the others. Returns a function that deletes those keys and ends all writing.
  * @param {string} course A URL, `PREVIEW`, `TRIAL`, or `LINK` with the header of its fragment. None has a space.
+ * @param {(own: Storage, lab: Storage) => Storage} [share] Adds a part of the lab's `localStorage` to the view.
  */
-export function confineStorage(course) {
+export function confineStorage(course, share) {
   const prefix = `${COURSES}${course} `;
   const fullKey = (/** @type {string} */ key) => (key === SHARED_KEY ? key : prefix + key);
   let isReadOnly = course === TRIAL;
@@ -74,7 +75,9 @@ export function confineStorage(course) {
       // Storage is blocked, so there is nothing to confine.
       return [];
     }
-    return [Object.defineProperty(window, name, { value: confine(window[name]) })[name]];
+    const own = confine(window[name]);
+    Object.defineProperty(window, name, { value: (name === 'localStorage' && share?.(own, window[name])) || own });
+    return [own];
   });
   return () => {
     isReadOnly = true;

@@ -79,6 +79,7 @@ export interface Boot {
   explain(error: Error): string;
   loadModule(name: string): Promise<{ module: WebAssembly.Module }>;
   courseFragment?: string;
+  draftLink?: string;
   previewLessons(): Promise<void>;
   fetchLessons(file?: string): Promise<Uint8Array>;
   fetchDrills(): Promise<Uint8Array>;

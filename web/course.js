@@ -3,9 +3,10 @@
 // `?course=link` adds the lessons in the URL's fragment to them.
 //
 // They are untrusted. They are fetched only after the visitor agrees, their origin stays visible,
-// they are compiled here from text, and the page sees only the course's own storage.
-import { boot, compile, create, failure, parseAddress, renderError, renderProblems, say, styled } from './course-check.js';
+// they are compiled here from text, and their work stays in the course's own storage.
+import { boot, compile, create, draftLink, failure, parseAddress, renderError, renderProblems, say, styled } from './course-check.js';
 import { LINK, PREVIEW, TRIAL, confineStorage, loadCopy, saveCopy } from './course-storage.js';
+import { itemName, shareBuiltIn } from './link-storage.js';
 import { store as storeUpload } from './uploads.js';
 
 /** @typedef {import('./course-types').Report} Report */
@@ -73,7 +74,17 @@ async function loadLink() {
   const [index, practice, library, drills] = await Promise.all([boot.fetchLessons(), boot.fetchPractice(), boot.fetchLibrary(), boot.fetchDrills()]);
   const indexes = new Map(Object.entries({ index, practice, library, drills }).map(([name, bytes]) => [`lessons/${name}.bin`, bytes]));
   // The page's links repeat this very fragment, because its header names the course's storage.
-  return { report: { ...(await compile({ fragment, indexes })), fragment }, origin: say('This link adds lessons that are not part of etcd-lab.') };
+  const report = { ...(await compile({ fragment, indexes })), fragment };
+
+  // The report lists no drills. The built-in ones' file has each id after its length.
+  const names = report.items.map(({ kind, id }) => itemName(kind, id));
+  const builtInDrills = new TextDecoder('latin1').decode(drills);
+  const isLinked = (/** @type {string} */ name) => {
+    const drill = name.match(/^drill\.(.*)/)?.[1];
+    return drill ? !builtInDrills.includes(String.fromCharCode(drill.length) + drill) : names.includes(name);
+  };
+  const share = (/** @type {Storage} */ own, /** @type {Storage} */ lab) => shareBuiltIn(own, lab, isLinked);
+  return { report, share, origin: say('This link adds lessons that are not part of etcd-lab.') };
 }
 
 /**
@@ -139,11 +150,11 @@ export async function enter(address) {
   };
   try {
     const url = [PREVIEW, TRIAL, LINK].includes(address) ? null : parseAddress(address);
-    const { report, origin } = await (address === LINK ? loadLink() : load(url));
+    const { report, origin, share } = { share: undefined, ...(await (address === LINK ? loadLink() : load(url))) };
     if (!report.items.length) return fail(report.problems.length ? renderProblems(report) : renderError(failure('NoLessons')));
     // A fragment begins with the length and the checksum of its lessons.
     const course = address === LINK ? `${LINK}:${report.fragment?.slice(2, 14)}` : (url?.href ?? address);
-    const clearStorage = confineStorage(course);
+    const clearStorage = confineStorage(course, share);
     const forget = async () => {
       if (!confirm(say('Delete this course and your progress in it from this browser?'))) return;
       clearStorage();
@@ -156,6 +167,7 @@ export async function enter(address) {
     // Nobody watches a trial, so it declines every download.
     if (course === TRIAL) window.confirm = () => false;
     supplyLessons(report, address === LINK);
+    boot.draftLink = draftLink(report);
     keepLinksInCourse(address, report);
     gate.replaceWith(renderBar(origin, report, action));
     document.body.classList.add('has-course');

@@ -108,6 +108,34 @@ fn a_session_becomes_a_link_that_plays_the_same_however_long_the_teacher_talks()
     learner.wait_until("the built-in lesson", || learner.count("[data-lesson=v1]") == 1);
     learner.reload();
     find(&learner, "assignment-bar");
+    built_in_work_goes_to_the_labs_storage_and_the_links_does_not(&learner, &link);
+    the_link_becomes_a_draft_again(&learner, &link);
     learner.goto(&link[..link.len() - 20]);
     assert!(learner.text(&find(&learner, "course-error")).contains("cut off"));
+}
+
+/// The lesson v1 is open in the link's page.
+fn built_in_work_goes_to_the_labs_storage_and_the_links_does_not(lab: &LabPage, link: &str) {
+    lab.exec_api("etcdctl put name Alice");
+    lab.wait_until("the passed step", || lab.count("[data-passed=true]") == 1);
+    lab.open(link);
+    lab.exec_api("etcdctl put colour red");
+    lab.wait_until("the link's step", || lab.count("[data-step=s1][data-passed=true]") == 1);
+
+    // Older versions stored everything for the link.
+    lab.goto("manual/");
+    lab.eval(
+        "localStorage['etcd-lab.course link:old etcd-lab.lessons'] =
+             'etcd-lab progress 1\\nstep v2 old alone\\nstep demo-1 s1 alone\\n'",
+    );
+    lab.open("?seed=1&view=simple");
+    let steps =
+        lab.eval("return localStorage['etcd-lab.lessons'].match(/^step \\S+ \\S+/gm).sort()");
+    assert_eq!(steps, serde_json::json!(["step v1 put", "step v2 old"]));
+}
+
+fn the_link_becomes_a_draft_again(lab: &LabPage, link: &str) {
+    lab.open(&format!("?draft&view=simple{}", &link[link.find('#').expect("a fragment")..]));
+    lab.wait_until("both steps", || lab.count("[data-testid=demonstration-step]") == 2);
+    assert_eq!(read_link(lab, "demonstration-link"), link);
 }

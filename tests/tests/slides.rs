@@ -76,6 +76,9 @@ fn a_demonstration_prints_each_step_with_its_outcome() {
     lab.resize(1366, 768);
     lab.open("?lesson=c3&step=two");
     wait_for(&lab, "[data-testid=lesson-skip]:enabled");
+    assert_eq!(lab.exec_api("echo mine > note").0, 0);
+    let progress = || lab.eval("return localStorage['etcd-lab.lessons']");
+    let before = progress();
     dispatch_click(&lab, "[data-testid=lesson-slides]");
     wait_for(&lab, "[data-testid=slide]");
     wait_for(&lab, "[data-testid=slides-print]:enabled");
@@ -93,7 +96,8 @@ fn a_demonstration_prints_each_step_with_its_outcome() {
         json!([["One of three fails", false, true], ["One of two fails", true, false]])
     );
     assert_eq!(lab.eval("return document.querySelector('main').offsetHeight"), 0);
-    wait_for(&lab, "[data-presenting=false] [data-step=three][data-passed=false]");
+    wait_for(&lab, "[data-presenting=false] [data-step=two][data-passed=false]");
+    assert_eq!((lab.exec_api("cat note").1.as_str(), progress()), ("mine\n", before));
     lab.assert_clean();
 }
 

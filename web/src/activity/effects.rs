@@ -12,6 +12,7 @@ use super::lesson::run::{
     update_url,
 };
 use super::lesson::update::LessonEvent;
+use super::state::terminal::TerminalEvent;
 use super::switch::current_activity;
 use super::update::{ActivityEvent, Effect, Environment, update};
 use super::{drill, exam, puzzle, story};
@@ -59,6 +60,7 @@ fn perform(controller: &Rc<Controller>, effect: Effect) {
         Effect::Send(message) => controller.connection.send(&message),
         Effect::Input(input) => drop(controller.perform_input(input)),
         Effect::EnterPlayerLine(line) => {
+            controller.dispatch(TerminalEvent::SwitchConsole(HOST.into()));
             controller.perform_input(Input::Line { host: HOST.into(), line });
             let call = controller.connection.last_call.get();
             handle_event(controller, LessonEvent::PlayerLineEntered(call).into());

@@ -18,7 +18,7 @@ pub(crate) mod why_button;
 
 use frame::MemberView;
 
-/// The host whose console the page shows.
+/// The first machine, whatever its own name is.
 pub(crate) const HOST: &str = "client";
 
 /// The TLS flags for kubeadm's certificate paths on an etcd machine.

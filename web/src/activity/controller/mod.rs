@@ -304,14 +304,6 @@ impl Controller {
         }
     }
 
-    /// Runs a console line for the user.
-    pub(crate) fn exec(self: &Rc<Self>, host: &str, line: String) -> Deferred {
-        let deferred = submit_input(self, Input::Line { host: host.into(), line: line.clone() });
-        submit_input(self, Input::ResumeAfterSeek);
-        notify(self, LessonEvent::LineEntered(line));
-        deferred
-    }
-
     /// Performs a click's action and echoes its command in the console.
     pub(crate) fn submit_action(self: &Rc<Self>, action: Action) -> Deferred {
         notify(self, LessonEvent::ActionChosen(action.clone()));
@@ -404,10 +396,10 @@ impl Controller {
         };
         match machine {
             Some(machine) => {
-                self.exec(HOST, format!("ssh {machine} systemctl start --no-block etcd"))
+                self.run_line(HOST, format!("ssh {machine} systemctl start --no-block etcd"))
             }
-            None => self.submit_action(action),
-        };
+            None => drop(self.submit_action(action)),
+        }
     }
 
     /// Sends Ctrl-C. As in a terminal, any text that was typed but not entered is shown.
@@ -516,7 +508,7 @@ impl Controller {
             _ => None,
         };
         if let FromLab::LogOut { host } = &message {
-            self.exec(host, "exit".into());
+            self.run_line(host, "exit".into());
         }
         if let FromLab::Download { name, content } = &message
             && crate::activity::library::course::allows_download(self, name)

@@ -5,7 +5,8 @@ use super::idle::record_activity;
 use super::input_queue::{Input, submit_input};
 use super::seek::{can_seek, seek, seek_time, visit};
 use crate::activity::drill::update::DrillEvent;
-use crate::activity::effects::send;
+use crate::activity::effects::{notify, send};
+use crate::activity::lesson::update::LessonEvent;
 use crate::activity::state::Event;
 use crate::activity::state::layout::Pane;
 use crate::activity::state::page::PageEvent;
@@ -35,13 +36,22 @@ impl Controller {
         TerminalHandle::new(&(Rc::clone(self) as _))
     }
 
-    /// Runs a line that a person has typed or clicked.
+    /// Runs a line that a person has typed, or has chosen in a tip. Only such a line opens the pager.
     pub(super) fn enter(self: &Rc<Self>, host: &str, line: String) {
         self.dispatch(TerminalEvent::Typed(line.clone()));
+        self.run_line(host, line);
+    }
+
+    /// Shows a console and runs a line there. The keyboard, tips and every button come through here.
+    pub(crate) fn run_line(self: &Rc<Self>, host: &str, line: String) {
+        self.dispatch(TerminalEvent::SwitchConsole(host.into()));
+        let host = self.active_host();
         // A script plays in the first terminal.
-        let is_first = self.state().session.frame.hosts.first().is_none_or(|it| it.name == host);
+        let is_first = self.state().session.frame.hosts.first().is_none_or(|it| *it.name == *host);
         if !(is_first && self.follow_script(&line)) {
-            self.exec(host, line);
+            submit_input(self, Input::Line { host: host.to_string(), line: line.clone() });
+            submit_input(self, Input::ResumeAfterSeek);
+            notify(self, LessonEvent::LineEntered(line));
         }
     }
 
@@ -76,10 +86,7 @@ impl SessionOwner for Controller {
             Request::Deliver { arrives_us } => {
                 super::interventions::run_to_reaction(&self, arrives_us)
             }
-            Request::Run { host, line } => {
-                self.dispatch(TerminalEvent::SwitchConsole(host.clone()));
-                self.exec(&host, line);
-            }
+            Request::Run { host, line } => self.run_line(&host, line),
             Request::Insert(text) => self.dispatch(TerminalEvent::Insert(text)),
             Request::OpenTerminal(host) => {
                 self.dispatch(TerminalEvent::SwitchConsole(host));

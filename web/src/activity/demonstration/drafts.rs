@@ -7,8 +7,9 @@ use session_format::demonstration::{Draft, Step, Words};
 
 /// Followed by the time at which the draft was begun, in milliseconds.
 pub(super) const KEY_PREFIX: &str = "etcd-lab.demonstration.";
-/// In `sessionStorage`: the key of the draft that the editor has open.
-pub(super) const OPEN_KEY: &str = "etcd-lab.demonstration-open";
+/// In `sessionStorage`: the key of the draft that the editor has open, or the fragment of a link
+/// that is to become one.
+pub(crate) const OPEN_KEY: &str = "etcd-lab.demonstration-open";
 
 /// The keys and the drafts, newest first. One that this version cannot read stays as it is.
 pub(crate) fn load_all(stores: &Stores) -> Vec<(String, Draft)> {

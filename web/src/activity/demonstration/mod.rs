@@ -45,10 +45,15 @@ fn close_editor(controller: &Rc<Controller>) {
     controller.dispatch(Event::Show(Pane::Cluster));
 }
 
-/// Opens the editor again after a reload.
+/// Opens the editor again after a reload, or for the link in an address with `draft`.
 pub(crate) fn restore_editor(controller: &Rc<Controller>) {
-    let is_reload = web_sys::window().is_some_and(|it| super::share::save::is_reload(&it));
-    if is_reload && Stores::of_browser().read_own(drafts::OPEN_KEY).is_some() {
+    let Some(window) = web_sys::window() else { return };
+    let is_asked = window.location().search().is_ok_and(|it| it.starts_with("?draft&"));
+    if let Some(fragment) = window.location().hash().ok().filter(|_| is_asked) {
+        open_editor(controller, Some(fragment.trim_start_matches('#')));
+    } else if super::share::save::is_reload(&window)
+        && Stores::of_browser().read_own(drafts::OPEN_KEY).is_some()
+    {
         controller.dispatch(PageEvent::EditDemonstration(true));
     }
 }
@@ -75,7 +80,8 @@ pub(crate) fn render_offer(controller: &ControllerHandle) -> Html {
 /// The stored drafts, for the Teach page.
 pub(crate) fn render_drafts(controller: &ControllerHandle) -> Html {
     let all = drafts::load_all(&Stores::of_browser());
-    let is_empty = all.is_empty();
+    let link = super::share::links::draft_link();
+    let is_empty = all.is_empty() && link.is_none();
     let button = |(key, draft): (String, _)| {
         let onclick = click_callback(controller, move |it| open_editor(it, Some(&key)));
         html! { <button data-testid="demonstration-open" {onclick}>{ drafts::title(&draft) }</button> }
@@ -83,7 +89,10 @@ pub(crate) fn render_drafts(controller: &ControllerHandle) -> Html {
     html! {
         <div class="verbs demonstration-list" hidden={is_empty}>
             <b>{ say("Your demonstrations") }</b>
-            { for all.into_iter().map(button) }
+            <>{ for all.into_iter().map(button) }</>
+            <a hidden={link.is_none()} href={link.clone()} data-testid="demonstration-edit">
+                { say("Edit this demonstration") }
+            </a>
         </div>
     }
 }

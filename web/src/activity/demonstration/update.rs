@@ -1,11 +1,12 @@
 //! The rules of the editor: which draft it shows, how that follows the session, and the edits. Pure.
 
-use super::drafts::{KEY_PREFIX, OPEN_KEY, load_all};
+use super::drafts::{KEY_PREFIX, OPEN_KEY, load_all, words};
 use super::outcome;
 use crate::activity::state::State;
 use crate::browser::language::fill;
 use crate::browser::storage::Stores;
 use session_format::demonstration::{Draft, Question, Step, View};
+use session_format::lesson_link;
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Editor {
@@ -20,6 +21,8 @@ pub(crate) struct Editor {
     pub(crate) undo: Option<Vec<Step>>,
     /// The storage is full or blocked, so only this tab has the draft.
     pub(crate) is_unsaved: bool,
+    /// The editor was opened for a link that holds no demonstration.
+    pub(crate) is_link_refused: bool,
 }
 
 #[derive(Clone, Debug)]
@@ -30,6 +33,8 @@ pub(crate) enum EditorEvent {
     Open(String),
     /// Opens the draft of the present session, or begins one.
     OpenPresent,
+    /// Opens the draft of the demonstration in a link's fragment.
+    OpenLink(String),
     DeleteDraft,
     Title(String),
     Select(usize),
@@ -65,17 +70,29 @@ impl Editor {
     /// The draft that this tab had open, or else that of the present session.
     pub(crate) fn open(around: &Surroundings<'_>) -> Editor {
         let mut editor = Editor::default();
-        let key = around.stores.read_own(OPEN_KEY);
-        editor.update(key.map_or(EditorEvent::OpenPresent, EditorEvent::Open), around);
+        let event = match around.stores.read_own(OPEN_KEY) {
+            Some(key) if key.starts_with(KEY_PREFIX) => EditorEvent::Open(key),
+            Some(fragment) => EditorEvent::OpenLink(fragment),
+            None => EditorEvent::OpenPresent,
+        };
+        editor.update(event, around);
         editor
     }
 
     pub(crate) fn update(&mut self, event: EditorEvent, around: &Surroundings<'_>) {
+        // Every change is stored at once, so a stored draft that differs has another tab's changes.
+        let stored = around.stores.read(&self.key).filter(|text| *text != self.draft.to_text());
+        if let Some(draft) = stored.and_then(|text| Draft::parse(&text)) {
+            self.selected.take_if(|at| *at >= draft.steps.len());
+            (self.draft, self.undo) = (draft, None);
+        }
+
         let before = self.draft.clone();
         match event {
             EditorEvent::Follow => self.follow(around.state),
             EditorEvent::Open(key) => self.load(around, |it, _| *it == key),
             EditorEvent::OpenPresent => self.load(around, |_, it| follows(it, around.state)),
+            EditorEvent::OpenLink(fragment) => self.load_link(&fragment, around),
             EditorEvent::DeleteDraft => {
                 around.stores.remove(&self.key);
                 // The deleted commands must not come back as a new draft.
@@ -122,6 +139,25 @@ impl Editor {
         self.follow(around.state);
         // The last step's details would push a longer list out of sight.
         self.selected.take_if(|at| *at > 1);
+    }
+
+    fn load_link(&mut self, fragment: &str, around: &Surroundings<'_>) {
+        let files = lesson_link::decode(fragment).unwrap_or_default();
+        let Some(linked) = Draft::from_files(&files) else {
+            self.load(around, |_, it| follows(it, around.state));
+            self.is_link_refused = true;
+            return;
+        };
+
+        // The draft from which the link was made may still be here. Only it has the notes that an
+        // assignment leaves out.
+        let own = linked.to_files(&words());
+        let is_same =
+            |it: &Draft| [it, &it.without_notes()].iter().any(|it| it.to_files(&words()) == own);
+        if !load_all(around.stores).iter().any(|(_, it)| is_same(it)) {
+            around.stores.write(&format!("{KEY_PREFIX}{}", around.now_ms), &linked.to_text());
+        }
+        self.load(around, |_, it| is_same(it));
     }
 
     /// Adds the session's new commands.

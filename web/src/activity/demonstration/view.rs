@@ -5,6 +5,7 @@ use super::update::{Editor, EditorEvent, Surroundings, can_record};
 use super::{close_editor, drafts};
 use crate::activity::controller::Controller;
 use crate::activity::controller::handle::{ControllerHandle, click_callback};
+use crate::activity::lesson::StorageRetention;
 use crate::activity::share::links::{lesson_url, render_length_warning};
 use crate::activity::share::view::LinkField;
 use crate::activity::state::State;
@@ -18,6 +19,7 @@ use crate::widgets::ByIdentity;
 use crate::widgets::icons::{Icon, render_icon_button};
 use crate::widgets::reveal::use_reveal;
 use frame::session::SessionInput;
+use gloo::events::EventListener;
 use session_format::demonstration::{Draft, Problem};
 use session_format::{archive, lesson_link};
 use std::cell::RefCell;
@@ -38,6 +40,7 @@ struct SessionFacts {
     sight: Sight,
     is_ready: bool,
     can_record: bool,
+    retention: StorageRetention,
 }
 
 pub(crate) fn render(controller: ControllerHandle, state: &State) -> Html {
@@ -49,6 +52,7 @@ pub(crate) fn render(controller: ControllerHandle, state: &State) -> Html {
             && !state.session.is_opening
             && state.session.seeking.is_none(),
         can_record: can_record(state),
+        retention: state.activities.learning.retention,
     };
     html! { <EditorPane key={state.page.demonstration_editor.unwrap_or(0)} {controller} {session} /> }
 }
@@ -78,6 +82,16 @@ fn EditorPane(props: &Props) -> Html {
     use_effect_with(session.clone(), {
         let send = send.clone();
         move |_| send.emit(EditorEvent::Follow)
+    });
+
+    // Another tab has changed the storage.
+    use_effect_with((), {
+        let send = send.clone();
+        move |()| {
+            let follow = move |_: &Event| send.emit(EditorEvent::Follow);
+            let listener = web_sys::window().map(|it| EventListener::new(&it, "storage", follow));
+            move || drop(listener)
+        }
     });
 
     let editor = cell.borrow().clone();
@@ -168,6 +182,12 @@ fn render_notices(editor: &Editor, session: &SessionFacts, send: &Callback<Edito
                      will fail.",
                     &[&uploads],
                 ) }
+            </p>
+            <p class="callout warn" hidden={!editor.is_link_refused} data-testid="demonstration-refused">
+                { say("That link holds no demonstration, or its files were edited by hand. It cannot become a draft.") }
+            </p>
+            <p class="callout warn" hidden={session.retention != StorageRetention::SevenDays}>
+                { say("This browser deletes drafts after seven days without a visit. Keep the link or the saved lesson.") }
             </p>
             <p class="callout warn" hidden={!editor.is_unsaved}>
                 { say("The browser's storage is full or blocked, so only this tab has the draft.") }

@@ -300,7 +300,7 @@ impl Progress {
 
 /// `None` if the text lacks the header of the format.
 pub(super) fn lines_after_header(text: &str) -> Option<std::str::Lines<'_>> {
-    let mut lines = text.lines();
+    let mut lines = text.trim_start().lines();
     (lines.next()?.trim() == FILE_HEADER).then_some(lines)
 }
 

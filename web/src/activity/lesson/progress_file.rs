@@ -42,10 +42,11 @@ struct ProgressFile {
 }
 
 fn parse(text: &str) -> Option<ProgressFile> {
-    let lines = lines_after_header(text).filter(|_| text.len() <= FILE_BYTES_MAX)?;
+    let lines = lines_after_header(text)?;
+    let blank_lines = text[..text.len() - text.trim_start().len()].matches('\n').count();
     let mut file = ProgressFile::default();
     let mut exam_texts = BTreeMap::new();
-    for (number, line) in (2..).zip(lines) {
+    for (number, line) in (2 + blank_lines..).zip(lines) {
         let read = match line.split_once(' ') {
             Some(("drill", rest)) => file.drills.read_line(rest),
             Some(("exam", rest)) => rest.split_once(' ').map(|(exam, rest)| {
@@ -72,6 +73,11 @@ fn parse(text: &str) -> Option<ProgressFile> {
 
 /// Adds a file's progress to the learner's, and reports the lines that it leaves out.
 pub(super) fn import(update: &mut Update<'_>, text: &str) {
+    if text.len() > FILE_BYTES_MAX {
+        let error = fill("A progress file can have at most {0} MB.", &[&(FILE_BYTES_MAX >> 20)]);
+        update.learning_mut().load_error = Some(error);
+        return;
+    }
     let Some(file) = parse(text) else {
         update.learning_mut().load_error =
             Some(fill("This is not an etcd-lab progress file.", &[]));

@@ -5,7 +5,7 @@
 //! learner's earlier commands may be why the step cannot be solved. They branch off at the latest
 //! step that began in such a clean state, and play the remaining solutions from there.
 
-use super::play::{restore_speed, show_step, speed_up};
+use super::play::{begin_step, restore_speed, show_step, speed_up};
 use super::sequence::Watching;
 use super::update::{record_help, record_outcome};
 use super::{Phase, Player, Run, StepOutcome, timed};
@@ -208,18 +208,42 @@ pub(super) fn start_solution_demo(update: &mut Update<'_>) {
     if update.learning().demo_run.is_some() || !request_help(update) {
         return;
     }
-    let state = &update.state;
-    let branch = state.session.branches.current;
-    let back =
-        SeekTarget { branch, moment: state.session.moment(), plays: !state.session.is_paused() };
-    let target = update.learning().run.step_index;
-    let Some(copy) = branch_for_step(update, target, true) else { return };
-    if update.learning().run.phase != Phase::Passed {
+    let is_passed = update.learning().run.phase == Phase::Passed;
+    let step = update.learning().run.step_index;
+    let Some(copy) = branch_aside(update, step) else { return };
+    if !is_passed {
         record_help(update);
     }
-    let learning = update.learning_mut();
-    (learning.demo_run, learning.return_target) = (Some(copy), Some(back));
+    update.learning_mut().demo_run = Some(copy);
     update.state.reduce(Event::Show(Pane::Lesson));
+}
+
+/// Plays the first step's solution as "Show me" would, but as nobody's work: nothing is recorded.
+pub(super) fn start_preview(update: &mut Update<'_>) {
+    let run = &update.learning().run;
+    let is_settled =
+        run.phase != Phase::Preparing && run.step_index >= run.target && !run.is_playing();
+    if update.learning().demo_run.is_some() {
+        end_solution_demo(update);
+    } else if is_settled && update.learning().assigned_item().is_none() {
+        update.learning_mut().demo_run = branch_aside(update, 0);
+    }
+}
+
+pub(super) fn preview_next_step(update: &mut Update<'_>) {
+    if let Some(at) = update.learning().demo_run.as_ref().map(|run| run.step_index) {
+        begin_step(update, at + 1);
+    }
+}
+
+/// Starts a temporary branch for a step's solution, and notes the learner's moment.
+fn branch_aside(update: &mut Update<'_>, step: usize) -> Option<Run> {
+    let session = &update.state.session;
+    let branch = session.branches.current;
+    let back = SeekTarget { branch, moment: session.moment(), plays: !session.is_paused() };
+    let run = branch_for_step(update, step, true)?;
+    update.learning_mut().return_target = Some(back);
+    Some(run)
 }
 
 /// Ends "Show me" and returns to the learner's branch.

@@ -480,7 +480,7 @@ pub(crate) fn follow_script(controller: &Rc<Controller>, line: &str) -> bool {
 
 /// Enters the lines of a block, as pasted.
 pub(crate) fn run_lesson_lines(controller: &Rc<Controller>, lines: &[String]) {
-    controller.exec(HOST, lines.join("\n"));
+    controller.run_line(HOST, lines.join("\n"));
     // A small screen shows only one pane, and the output is in the terminal.
     controller.dispatch(Event::Show(Pane::Console));
 }

@@ -46,6 +46,9 @@ pub(crate) enum LessonEvent {
     /// Starts and ends "Show me".
     ShowSolution,
     EndSolution,
+    /// Plays the lesson for its slides, until `EndSolution`. It does nothing while the session is busy.
+    Preview,
+    PreviewNextStep,
     ResetStep,
     ResetLesson,
     /// Shows the earlier step with this index for reading. Any other returns to the open step.
@@ -115,6 +118,8 @@ pub(crate) fn update(update: &mut Update<'_>, event: LessonEvent) {
         LessonEvent::PreviousSlide => rewind::go_to_previous_slide(update),
         LessonEvent::ShowSolution => rewind::start_solution_demo(update),
         LessonEvent::EndSolution => rewind::end_solution_demo(update),
+        LessonEvent::Preview => rewind::start_preview(update),
+        LessonEvent::PreviewNextStep => rewind::preview_next_step(update),
         LessonEvent::ResetStep => {
             update.push(Effect::ResetExamTask);
             rewind::restart_step(update);

@@ -13,8 +13,17 @@ pub(crate) const PREVIEW_COURSE: &str = "&course=preview";
 
 /// The fragment that carries the page's course, if that fits into one. `course.js` supplies it.
 pub(crate) fn course_fragment() -> Option<String> {
+    boot_text("courseFragment")
+}
+
+/// The address that makes a draft of the page's course, if that is a demonstration.
+pub(crate) fn draft_link() -> Option<String> {
+    boot_text("draftLink")
+}
+
+fn boot_text(name: &str) -> Option<String> {
     let boot = Reflect::get(&js_sys::global(), &"etcdlabBoot".into()).ok()?;
-    Reflect::get(&boot, &"courseFragment".into()).ok()?.as_string()
+    Reflect::get(&boot, &name.into()).ok()?.as_string()
 }
 
 /// Adds the page's lessons to one of its own URLs, if they came in a link.

@@ -1,7 +1,8 @@
 //! **Print slides**: plays the open lesson from its start, and prints one page for each step.
 //!
-//! The lesson plays in the page's own session, as it does for a class, so this works wherever the
-//! lesson came from. The dialog and the pages are in `inside.wasm`.
+//! The lesson plays in the page's own session, so this works wherever the lesson came from. It
+//! uses the temporary branch of "Show me", which leaves the learner's progress and cluster as they were.
+//! The dialog and the pages are in `inside.wasm`.
 
 mod view;
 
@@ -22,7 +23,6 @@ const OUTPUT_LINES_MAX: usize = 8;
 pub(crate) enum Need {
     /// The step is being set up, or its solution is running.
     Time,
-    Solution,
     /// The solution has ended, and the cluster has yet to meet the goals.
     Goals,
     Nothing,
@@ -35,8 +35,7 @@ pub(crate) fn step_need(state: &State, at: usize) -> Need {
     match &run.phase {
         Phase::Failed(reason) => Need::Failed(reason.clone()),
         Phase::Preparing => Need::Time,
-        _ if !is_ready || run.is_playing() => Need::Time,
-        _ if !run.has_played() => Need::Solution,
+        _ if !is_ready || run.is_playing() || !run.has_played() => Need::Time,
         Phase::Open => Need::Goals,
         Phase::Passed => Need::Nothing,
     }

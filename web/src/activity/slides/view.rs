@@ -8,7 +8,7 @@ use crate::activity::lesson::view::prose::{render_blocks, render_inlines};
 use crate::activity::lesson::view::{format_step_position, print_page};
 use crate::activity::state::Event;
 use crate::activity::state::layout::Pane;
-use crate::activity::state::page::PageEvent;
+use crate::activity::state::page::{PageEvent, PageState};
 use crate::browser::fetch::{call_boot, fetch};
 use crate::browser::language::{fill, say};
 use crate::session::replay::ReplayEvent;
@@ -37,27 +37,46 @@ struct Slide {
 /// Plays the lesson, until it ends or the dialog closes.
 struct Recorder {
     controller: ControllerHandle,
-    was_presenting: bool,
+    /// As the learner had it.
+    page: PageState,
     is_stopped: Cell<bool>,
 }
 
 impl Recorder {
     /// Presenting enlarges the pictures' text, and starts no walkthroughs.
     fn start(controller: ControllerHandle) -> Recorder {
-        let was_presenting = controller.state().page.is_presenting;
+        let page = controller.state().page.clone();
         call_boot("usePaperColours", &true.into(), drop);
         controller.dispatch(PageEvent::Present(true));
-        send(&controller, LessonEvent::ResetLesson);
-        Recorder { controller, was_presenting, is_stopped: Cell::new(false) }
+        Recorder { controller, page, is_stopped: Cell::new(false) }
     }
 
-    /// Leaves the lesson at its start, ready to be presented.
+    /// Returns to the learner's step and cluster.
     fn stop(&self) {
+        let Recorder { controller, page, .. } = self;
         if !self.is_stopped.replace(true) {
             call_boot("usePaperColours", &false.into(), drop);
-            self.controller.dispatch(Event::Maximise(None));
-            self.controller.dispatch(PageEvent::Present(self.was_presenting));
-            send(&self.controller, LessonEvent::ResetLesson);
+            send(controller, LessonEvent::EndSolution);
+            controller.dispatch(Event::Maximise(None));
+            controller.dispatch(PageEvent::Present(page.is_presenting));
+            controller.dispatch(PageEvent::View(page.chosen_view));
+            controller.dispatch(Event::Tab(page.tab));
+            controller.dispatch(Event::Show(page.pane));
+        }
+    }
+
+    /// Starts the first step, as soon as the learner's own set-up, solution or seek has ended.
+    async fn begin(&self) -> Result<(), String> {
+        let is_aside = || self.controller.state().activities.learning.is_showing_solution();
+        loop {
+            if let Need::Failed(reason) = step_need(&self.controller.state(), 0) {
+                return Err(reason);
+            }
+            send(&self.controller, LessonEvent::Preview);
+            if is_aside() {
+                return Ok(());
+            }
+            self.wait(POLL).await?;
         }
     }
 
@@ -70,16 +89,19 @@ impl Recorder {
     async fn record_step(&self, at: usize) -> Result<Slide, String> {
         let controller = &self.controller;
         let mut last_block = None;
+        if at == 0 {
+            self.begin().await?;
+        } else {
+            last_block = controller.state().terminal.console.blocks.last().map(|it| it.id);
+            send(controller, LessonEvent::PreviewNextStep);
+        }
+
         let mut goal_polls = 0;
         loop {
             self.wait(POLL).await?;
             let need = step_need(&controller.state(), at);
             match need {
                 Need::Time => {}
-                Need::Solution => {
-                    last_block = controller.state().terminal.console.blocks.last().map(|it| it.id);
-                    send(controller, LessonEvent::PlaySolution);
-                }
                 Need::Goals if goal_polls < GOAL_POLLS_MAX => goal_polls += 1,
                 Need::Goals => return Err(fill("Its solution does not meet its goals.", &[])),
                 Need::Failed(reason) => return Err(reason),
@@ -141,9 +163,6 @@ fn Slides(Props { controller }: &Props) -> Html {
                         }
                     }
                     slides.set(recorded.clone());
-                    if at + 1 < count {
-                        send(&running.controller, LessonEvent::NextStep);
-                    }
                 }
                 running.stop();
             });

@@ -52,8 +52,18 @@ fn format_cwd(view: Option<&HostView>) -> String {
 }
 
 impl State {
+    /// The name of the tab that shows a console. An unknown machine means the first one, as `client`
+    /// does for the conductor. Every name from outside this module passes through here.
+    fn console_name(&self, host: &str) -> Rc<str> {
+        let (machine, number) = host.split_at(host.find(':').unwrap_or(host.len()));
+        let hosts = &self.session.frame.hosts;
+        let first = hosts.first().filter(|_| hosts.iter().all(|view| view.name != machine));
+        first.map_or(host.into(), |first| format!("{}{number}", first.name).into())
+    }
+
     /// Makes another console the active one. Unless a pane shows it, it takes the active pane.
     pub(crate) fn switch_console(&mut self, host: &str) {
+        let host = &*self.console_name(host);
         if *self.terminal.consoles.host == *host {
             return;
         }
@@ -134,14 +144,26 @@ impl State {
         self.session.frame.hosts.iter().any(|view| view.name == host && view.reading)
     }
 
-    /// Falls back to the first machine if the active console's machine does not exist.
-    pub(crate) fn ensure_valid_console(&mut self) {
-        let own = self.terminal.consoles.host.split(':').next().unwrap_or_default();
-        if let Some(first) = self.session.frame.hosts.first()
-            && self.session.frame.hosts.iter().all(|view| view.name != own)
+    /// Gives the consoles their machine's name, which is not known before the first frame.
+    pub(crate) fn rename_consoles(&mut self) {
+        let active = self.console_name(&self.terminal.consoles.host);
+        let has_name = |host: &Rc<str>| *host == self.console_name(host);
+        if active == self.terminal.consoles.host
+            && self.terminal.consoles.others.keys().all(has_name)
         {
-            self.terminal.consoles.host = first.name.as_str().into();
+            return;
         }
+
+        let Consoles { others, panes, .. } = std::mem::take(&mut self.terminal.consoles);
+        let panes = panes.map(|panes| panes.map(|host| self.console_name(&host)));
+        self.terminal.consoles.panes = panes.filter(|[one, other]| one != other);
+        for (host, console) in others.into_iter().filter(|it| !it.1.blocks.is_empty()) {
+            match self.console_name(&host) {
+                host if host == active => self.terminal.console = console,
+                host => drop(self.terminal.consoles.others.insert(host, console)),
+            }
+        }
+        self.terminal.consoles.host = active;
     }
 
     /// The consoles of all machines.
@@ -167,14 +189,8 @@ impl State {
         found.map_or(&self.terminal.consoles.host, |(host, _)| host).clone()
     }
 
-    /// The console of `host`. An unknown machine means the first one, since scripts start before
-    /// the machine names are known.
     pub(crate) fn console_for_host(&mut self, host: &str) -> &mut Console {
-        let machine = host.split(':').next().unwrap_or_default();
-        let hosts = &self.session.frame.hosts;
-        let first = hosts.first().filter(|_| hosts.iter().all(|view| view.name != machine));
-        let first = first.map(|view| view.name.clone());
-        let host = first.as_deref().unwrap_or(host);
+        let host = &*self.console_name(host);
         if *self.terminal.consoles.host == *host {
             Rc::make_mut(&mut self.terminal.console)
         } else {
@@ -223,13 +239,9 @@ impl State {
 
     /// `client:~$ `, as a shell prints it.
     pub(crate) fn shell_prompt(&self, host: &str) -> String {
-        let hosts = &self.session.frame.hosts;
-        let own = host.split(':').next().unwrap_or(host);
-        // As in `console_for_host`.
-        let first = hosts.first().filter(|_| hosts.iter().all(|view| view.name != own));
-        let view = hosts.iter().find(|view| view.name == host).or(first);
-        let own = first.map_or(own, |first| &first.name);
-        format_prompt(view, own)
+        let host = &*self.console_name(host);
+        let view = self.session.frame.hosts.iter().find(|view| view.name == host);
+        format_prompt(view, host.split(':').next().unwrap_or(host))
     }
 
     /// Empties all terminals.
@@ -412,6 +424,38 @@ mod tests {
         state.reduce(Event::FromLab(FromLab::Frame(Box::new(frame))));
         assert_eq!(&*state.terminal.consoles.host, "controller-0");
         assert_eq!(state.console_names().len(), 1);
+    }
+
+    #[test]
+    fn a_line_for_the_first_machine_is_in_its_tab_whatever_name_it_was_sent_to() {
+        let mut state = State::new(crate::session::params::parse(""));
+        let send_to = |state: &mut State, call, host: &str| {
+            state.reduce(TerminalEvent::SwitchConsole(host.into()));
+            state.reduce(TerminalEvent::LineSent { call, host: host.into(), line: "ls".into() });
+        };
+        let frame = || {
+            let hosts = vec![HostView { name: "controlplane".into(), ..HostView::default() }];
+            Event::FromLab(FromLab::Frame(Box::new(Frame { hosts, ..Frame::default() })))
+        };
+
+        for (call, host) in (1..).zip([HOST, "controlplane", HOST, "controlplane"]) {
+            send_to(&mut state, call, host);
+            state.reduce(frame());
+            assert_eq!(state.terminal.console.blocks.len() as u64, call, "{host}");
+            assert_eq!(state.console_names(), ["controlplane".into()]);
+        }
+    }
+
+    #[test]
+    fn a_line_that_was_typed_ahead_gets_the_prompt_at_which_it_runs() {
+        let mut state = state();
+        send(&mut state, 1, "ssh node");
+        send(&mut state, 2, "hostname");
+        let [machine, user, cwd] = ["node", "root", "/root"].map(String::from);
+        let next_prompt = Some(frame::ShellPrompt { machine, user, cwd });
+        let report = frame::LineReport { next_prompt, ..Default::default() };
+        state.reduce(Event::FromLab(FromLab::LineReport { call: 1, report }));
+        assert_eq!(state.terminal.console.blocks[1].prompt, "node:~$ ");
     }
 
     #[test]

@@ -155,7 +155,7 @@ impl State {
         }
         self.session.diagram.replays.receive_frame(&self.session.frame, &frame);
         self.session.frame = Rc::new(frame);
-        self.ensure_valid_console();
+        self.rename_consoles();
         self.session.started = true;
         if step {
             self.session.diagram.show(&self.session.frame);

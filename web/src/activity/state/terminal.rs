@@ -1,13 +1,13 @@
 //! The state of a session's terminals, and the events that the user's input causes in them.
 
-use super::consoles::Consoles;
+use super::consoles::{Consoles, terminal_prompt};
 use super::layout::Pane;
 use super::page::Dialog;
 use super::{Event, State};
 use crate::terminal::console::Console;
 use crate::terminal::editor::{OpenFile, OpenFiles};
 use crate::widgets::ByIdentity;
-use frame::{Completion, LineReport, PagedText};
+use frame::{Completion, HostView, LineReport, PagedText, ShellPrompt};
 use std::rc::Rc;
 
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -155,6 +155,11 @@ impl State {
     /// Only a person's line pages or closes its console, so no script finds the terminal changed.
     pub(super) fn receive_line_report(&mut self, call: u64, report: LineReport) {
         let host = self.host_for_call(call);
+        if let Some(ShellPrompt { machine, user, cwd }) = report.next_prompt {
+            let prompt =
+                terminal_prompt(&HostView { at: machine, user, cwd, ..HostView::default() });
+            self.console_for_call(call).set_next_prompt(call, prompt);
+        }
         if let Some(block) = self.console_for_call(call).block_mut(call).filter(|it| it.is_typed) {
             block.started_jobs = report.started_jobs;
         }

@@ -1,10 +1,10 @@
 //! The editor of demonstrations, and presenting the timed lesson that it makes.
 
 use super::page::{AfterStep, Page};
-use crate::activity::demonstration::drafts::load_all;
+use crate::activity::demonstration::drafts::{OPEN_KEY, load_all, words};
 use crate::activity::demonstration::update::{Editor, EditorEvent, StepEdit, Surroundings};
-use crate::activity::lesson::Phase;
 use crate::activity::lesson::update::LessonEvent::*;
+use crate::activity::lesson::{Phase, Progress};
 use crate::activity::slides::{Need, step_need};
 use crate::activity::state::Event;
 use crate::activity::state::page::PageEvent;
@@ -286,10 +286,57 @@ fn a_title_names_the_action_if_the_headline_stays_the_same() {
 }
 
 #[test]
-fn the_slide_of_a_timed_step_needs_its_solution_once() {
+fn the_slides_of_a_timed_lesson_are_played_without_a_trace_in_the_progress() {
     let mut page = present(0);
-    assert_eq!(step_need(&page.state, 0), Need::Solution);
-    page.send(PlaySolution);
-    talk(&mut page, 3);
-    assert_eq!(step_need(&page.state, 0), Need::Nothing);
+    let before = Progress::load(&page.stores);
+    for (at, event) in [Preview, PreviewNextStep].into_iter().enumerate() {
+        assert_eq!(step_need(&page.state, at), Need::Time);
+        page.send(event);
+        talk(&mut page, 3);
+        assert_eq!(step_need(&page.state, at), Need::Nothing);
+    }
+
+    page.send(EndSolution);
+    talk(&mut page, 1);
+    let run = page.state.activities.learning.active_run();
+    assert_eq!((run.step_index, &run.phase), (0, &Phase::Open));
+    assert_eq!((Progress::load(&page.stores), page.state.session.branches.all.len()), (before, 1));
+}
+
+#[test]
+fn two_tabs_keep_each_others_changes_of_a_draft() {
+    let mut page = Page::new();
+    page.wait();
+    run(&mut page, "put a");
+    let mut first = Editor::open(&around(&page));
+    let mut second = first.clone();
+
+    edit(&mut second, &page, [EditorEvent::Step(0, StepEdit::Notes("From the second".into()))]);
+    run(&mut page, "put b");
+    edit(&mut first, &page, [EditorEvent::Follow]);
+    edit(&mut second, &page, [EditorEvent::Title("Week 1".into())]);
+
+    let [(_, draft)] = &load_all(&page.stores)[..] else { panic!("not one draft") };
+    assert_eq!((&*draft.title, &*draft.steps[0].notes), ("Week 1", "From the second"));
+    assert_eq!(draft.steps.len(), 2);
+}
+
+#[test]
+fn a_link_becomes_a_draft_again_but_only_once() {
+    let mut teacher = Page::new();
+    teacher.wait();
+    run(&mut teacher, "put a");
+    let mut editor = Editor::open(&around(&teacher));
+    edit(&mut editor, &teacher, [EditorEvent::Step(0, StepEdit::Notes("Ask first".into()))]);
+    let files = editor.draft.to_files(&words()).expect("a complete draft");
+    let link = session_format::lesson_link::encode(&files).expect("a small lesson");
+
+    let mut page = Page::new();
+    for fragment in [link.as_str(), &link, "l=cut"] {
+        page.wait();
+        page.stores.write_own(OPEN_KEY, fragment);
+        assert_eq!(Editor::open(&around(&page)).is_link_refused, fragment != link);
+        let [(_, draft)] = &load_all(&page.stores)[..] else { panic!("not one draft") };
+        assert_eq!(draft.to_files(&words()).as_ref(), Ok(&files));
+    }
 }

@@ -1,9 +1,9 @@
 //! What a presenter's key and Print slides do with a lesson.
 
 use super::page::{Page, STEPS};
-use crate::activity::lesson::Phase;
 use crate::activity::lesson::update::LessonEvent::*;
 use crate::activity::lesson::view::format_step_position;
+use crate::activity::lesson::{Phase, Progress};
 use crate::activity::slides::{Need, step_need};
 use crate::activity::state::page::PageEvent;
 use frame::Lesson;
@@ -16,18 +16,26 @@ fn presented() -> Page {
 }
 
 #[test]
-fn a_slide_waits_for_the_whole_solution_even_if_its_step_is_passed() {
+fn slides_wait_for_each_whole_solution_and_leave_the_learners_work_as_it_was() {
     let mut page = presented();
     page.enter("put a");
+    page.wait();
+    let work = |page: &Page| {
+        let run = &page.learning().run;
+        (Progress::load(&page.stores), run.step_index, run.phase.clone(), run.attempts.clone())
+    };
+    let before = work(&page);
+
     for at in 0..STEPS.len() {
-        assert_eq!(step_need(&page.state, at + 1), Need::Time);
-        assert_eq!(step_need(&page.state, at), Need::Solution);
-        page.send(PlaySolution);
+        page.send(if at == 0 { Preview } else { PreviewNextStep });
         assert_eq!(step_need(&page.state, at), Need::Time);
         page.wait();
         assert_eq!(step_need(&page.state, at), Need::Nothing);
-        page.send(NextStep);
+        assert_eq!(step_need(&page.state, at + 1), Need::Time);
     }
+    page.send(EndSolution);
+    page.wait();
+    assert_eq!((work(&page), page.state.session.branches.all.len()), (before, 1));
 }
 
 #[test]

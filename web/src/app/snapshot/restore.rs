@@ -136,7 +136,7 @@ fn report_restore_failure(controller: &Rc<Controller>, name: &str, output: &str)
     } else {
         // The restore commands write their errors to this file.
         if output.is_empty() {
-            controller.exec(HOST, "tail -n 1 restore.log".into());
+            controller.run_line(HOST, "tail -n 1 restore.log".into());
         }
         fill("{0} could not be started as a cluster. The terminal shows the error.", &[&name])
     };

@@ -270,6 +270,15 @@ impl Console {
         }
     }
 
+    /// Corrects the prompt of the line that was typed ahead, while this call's command ran.
+    pub(crate) fn set_next_prompt(&mut self, call: u64, prompt: String) {
+        let Some(at) = self.block_index(call) else { return };
+        let is_waiting = |block: &&mut Rc<Block>| block.exit_code.is_none() && !block.is_echo;
+        if let Some(next) = self.blocks[at + 1..].iter_mut().find(is_waiting) {
+            Rc::make_mut(next).prompt = prompt;
+        }
+    }
+
     /// A scene's script gets none, because the user did not write it.
     pub(crate) fn add_tip(&mut self, call: u64, mut tip: Tip) {
         if let Some(block) = self.block_mut(call).filter(|b| b.tips.len() < TIPS_MAX && !b.is_echo)

@@ -75,6 +75,11 @@ impl Props {
 pub(crate) fn Pane(props: &Props) -> Html {
     let screen = use_node_ref();
     let end = use_mut_ref(|| AutoScroll::new(GrowthDirection::Down));
+    // The position belongs to the console that the pane has shown before.
+    use_effect_with(props.host.clone(), {
+        let end = end.clone();
+        move |_| end.borrow_mut().follow()
+    });
     // A page of help, or the tip below an error, must not push its command out of sight.
     let newest = props.console.blocks.last();
     let has_tip = |it: &crate::terminal::console::Block| {

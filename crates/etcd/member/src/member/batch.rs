@@ -46,7 +46,7 @@ pub(super) fn forces_commit(config: &MemberConfig, request: &InternalRaftRequest
         || (changes_auth && config.profile >= Profile::V3_6)
 }
 
-/// etcd's read buffer cannot hold a deletion, so since 3.5.12 it commits each one at once.
+/// etcd's read buffer cannot hold a deletion, so since 3.4.30 and 3.5.12 it commits each one at once.
 pub(super) fn commits_deletions(config: &MemberConfig) -> bool {
-    config.profile >= Profile::V3_5 && config.is_since(0, 12)
+    config.is_since(30, 12)
 }

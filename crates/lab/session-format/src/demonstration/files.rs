@@ -6,7 +6,7 @@ use super::{Command, Draft, Question, Step};
 use crate::lesson_link::File;
 
 /// How long the cluster runs on after the last command.
-const ENDING_MS: u64 = 10_000;
+pub(super) const ENDING_MS: u64 = 10_000;
 /// A goal recognises a command by this much of its first line.
 const PATTERN_CHARS_MAX: usize = 80;
 
@@ -180,7 +180,7 @@ impl Draft {
 }
 
 impl Command {
-    fn check(&self) -> String {
+    pub(super) fn check(&self) -> String {
         let mut pattern = String::new();
         for character in self.first_line().chars().take(PATTERN_CHARS_MAX) {
             pattern.extend("\\/.+*?()|[]{}^$".contains(character).then_some('\\'));

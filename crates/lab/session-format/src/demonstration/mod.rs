@@ -5,6 +5,7 @@
 //! ids and elections come out as they did when it was recorded.
 
 mod files;
+mod from_files;
 mod record;
 mod stored;
 #[cfg(test)]

@@ -239,6 +239,9 @@ proptest! {
 
         let files = draft.to_files(&words()).expect("complete");
         prop_assert_eq!(lesson_link::decode(&lesson_link::encode(&files).expect("small")), Ok(files.clone()));
+        let again = Draft::from_files(&files).map(|it| it.to_files(&words()));
+        prop_assert_eq!(again, Some(Ok(files.clone())));
+
         let lesson = compile(&files);
         let step = &lesson.steps[0];
         let question = step.prediction.as_ref().expect("a question");
@@ -294,4 +297,16 @@ fn a_link_of_version_1_is_read_whole_or_not_at_all() {
         assert_eq!(lesson_link::decode(&altered), Err(DecodeProblem::Altered), "{at}");
     }
     assert_eq!(lesson_link::encode(&[("a".into(), vec![0; lesson_link::BYTES_MAX])]), None);
+}
+
+#[test]
+fn the_files_of_version_1_become_a_draft_again_unless_they_hold_more_than_a_draft_can() {
+    let stored = Draft::parse(DRAFT_1).expect("a draft");
+    let mut files = stored.to_files(&words()).expect("complete");
+    let draft = Draft::from_files(&files).expect("its own files");
+    assert_eq!((draft.id(), commands(&draft)), (stored.id(), commands(&stored)));
+    assert!(Draft::from_files(&lesson_link::decode(LINK_1.trim()).expect("a link")).is_some());
+
+    files[1].1.extend(b"\n### hint\n\nWritten by hand.\n");
+    assert_eq!(Draft::from_files(&files), None);
 }

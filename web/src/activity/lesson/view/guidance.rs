@@ -76,7 +76,7 @@ pub(crate) fn AnswerField(props: &Props) -> Html {
                 controller.state().session.frame.hosts.first().is_some_and(|host| host.busy);
             is_refused.set(is_busy);
             if !is_busy {
-                controller.exec(HOST, line);
+                controller.run_line(HOST, line);
             }
         }
     };

@@ -21,6 +21,7 @@ jobs:
           - properties explore why
           - sweeps systems
           - page
+          - walk
           - install
           - releases clients
           - upstream

@@ -28,6 +28,8 @@ const SCRIPT_TIMEOUT: Duration = Duration::from_secs(120);
 /// How long a hidden or covered element may take to appear.
 const REVEAL_MAX: Duration = Duration::from_secs(6);
 
+const HIDE_SERVICE_WORKERS: &str = "delete Navigator.prototype.serviceWorker";
+
 static BROWSER_MUTEX: Mutex<()> = Mutex::new(());
 
 thread_local! {
@@ -211,8 +213,7 @@ impl LabPage {
     /// tests count or make fail.
     fn hide_service_workers(self) -> LabPage {
         if is_chromium() {
-            let source = "delete Navigator.prototype.serviceWorker";
-            self.call_cdp("Page.addScriptToEvaluateOnNewDocument", json!({"source": source}));
+            self.run_in_every_document(HIDE_SERVICE_WORKERS);
         } else {
             let size = json!({"width": 1366, "height": 853});
             or_fail(self.webdriver().post("/window/rect", size), "resize the window");
@@ -241,6 +242,26 @@ impl LabPage {
 
     fn webdriver(&self) -> &Session {
         &self.tab.browser.webdriver
+    }
+
+    /// Runs a script before those of each document that the current tab loads from now on.
+    pub fn run_in_every_document(&self, source: &str) {
+        self.call_cdp("Page.addScriptToEvaluateOnNewDocument", json!({"source": source}));
+    }
+
+    /// Opens a blank tab with the same storage, and directs all further commands to it.
+    pub fn open_tab(&self) {
+        self.tab.open_window();
+        self.run_in_every_document(HIDE_SERVICE_WORKERS);
+    }
+
+    /// The handle of the tab that gets the commands.
+    pub fn current_tab(&self) -> Value {
+        or_fail(self.webdriver().get("/window"), "name the tab")
+    }
+
+    pub fn switch_to_tab(&self, handle: &Value) {
+        or_fail(self.webdriver().post("/window", json!({"handle": handle})), "switch tabs");
     }
 
     /// Lets the page download files, into this directory.

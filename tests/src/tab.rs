@@ -116,6 +116,15 @@ impl Tab {
         Tab { browser, context: Some(context) }
     }
 
+    /// Opens another window with the same storage, and makes it the current one.
+    pub(crate) fn open_window(&self) {
+        let web = &self.browser.webdriver;
+        let context_id = self.context_id().expect("a browser context");
+        DevTools::connect(web)
+            .and_then(|mut it| it.open_window(context_id, web))
+            .expect("a window");
+    }
+
     pub(crate) fn context_id(&self) -> Option<&Value> {
         self.context.as_ref().map(|context| &context.id)
     }

@@ -59,6 +59,7 @@ mod teaching;
 mod timeline;
 mod tips;
 mod touching;
+mod walk;
 mod whiteboard;
 mod words;
 mod workers;

@@ -40,7 +40,7 @@ const PROPERTY_CASES: &str = "5000";
 type PartFn = fn(&Workspace) -> Result<()>;
 
 /// Every part's name, description and function.
-const PARTS: [(&str, &str, PartFn); 23] = [
+const PARTS: [(&str, &str, PartFn); 24] = [
     (
         "simulation",
         "fixed and fresh seeds under all checkers, also on machines and with Kubernetes",
@@ -88,6 +88,7 @@ const PARTS: [(&str, &str, PartFn); 23] = [
         "all browser tests on the release build, with every lesson and recording",
         run_browser_tests,
     ),
+    ("walk", "200 random walks of 60 actions through the release page", run_walks),
     ("firefox", "the smoke tests in Firefox", run_firefox_tests),
     ("webkit", "the smoke tests in WebKitGTK", run_webkit_tests),
     ("releases", "requests and files compared with real etcd 3.6 and 3.7", compare_etcd_releases),
@@ -320,20 +321,30 @@ fn crates_with_proptest(root: &Path) -> Result<Vec<Crate>> {
 
 /// Runs all browser tests on the release build, without sampling.
 fn run_browser_tests(workspace: &Workspace) -> Result<()> {
-    browser::ensure_installed()?;
-    let page = workspace.scratch_path("release");
-    build(workspace, BuildMode::Release, &page)?;
-    let mut env = vec![(DIST_VARIABLE, page.into_os_string()), (SAMPLE_STEP_VARIABLE, "1".into())];
-    let axe = axe::find_or_fetch(&workspace.scratch_path("axe"))?;
-    let mut command = test_command(workspace, "browser")?;
-    match axe {
+    let mut command = release_page_tests(workspace)?;
+    match axe::find_or_fetch(&workspace.scratch_path("axe"))? {
         Some(script) => {
-            env.push((axe::VARIABLE, script.into_os_string()));
-            command.args(["--include-ignored", "--skip=installed::"]);
+            command.env(axe::VARIABLE, script).args(["--include-ignored", "--skip=installed::"]);
         }
         None => println!("   skipped: the tests that need axe-core"),
     }
-    run(command.envs(env))
+    run(command.args(["--skip", WALK_TESTS]))
+}
+
+/// `soak walk` takes them, and `soak page` leaves them out.
+const WALK_TESTS: &str = "walk::random_walks";
+
+fn run_walks(workspace: &Workspace) -> Result<()> {
+    run(release_page_tests(workspace)?.arg(WALK_TESTS))
+}
+
+fn release_page_tests(workspace: &Workspace) -> Result<Command> {
+    browser::ensure_installed()?;
+    let page = workspace.scratch_path("release");
+    build(workspace, BuildMode::Release, &page)?;
+    let mut command = test_command(workspace, "browser")?;
+    command.env(DIST_VARIABLE, page).env(SAMPLE_STEP_VARIABLE, "1");
+    Ok(command)
 }
 
 /// The browser tests that also run in Firefox and WebKitGTK. The others need Chromium's DevTools protocol, or add

@@ -1,0 +1,175 @@
+//! What must hold after each action of a walk.
+
+use std::collections::BTreeSet;
+
+use super::action::Action;
+use super::walker::{Block, Sight};
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum FaultKind {
+    /// An entered line has not appeared or not ended.
+    Unfinished,
+    /// A line is missing, repeated or out of order, or has run in another shell.
+    Line,
+    PromptOutOfSight,
+    StoredWork,
+    Error,
+    Stuck,
+}
+
+#[derive(Debug)]
+pub(super) struct Fault {
+    pub(super) kind: FaultKind,
+    pub(super) text: String,
+}
+
+fn ensure(holds: bool, kind: FaultKind, text: impl FnOnce() -> String) -> Result<(), Fault> {
+    if holds { Ok(()) } else { Err(Fault { kind, text: text() }) }
+}
+
+/// `entries` are those that the action has entered.
+pub(super) fn check(
+    before: &Sight,
+    action: &Action,
+    entries: &[String],
+    after: &Sight,
+    is_scrolled: bool,
+) -> Result<(), Fault> {
+    ensure(after.failure.is_empty(), FaultKind::Error, || after.failure.clone())?;
+    check_new_lines(entries, after)?;
+    check_earlier_lines(before, action, after)?;
+    let is_in_sight = !after.has_prompt || after.is_prompt_in_sight || is_scrolled;
+    ensure(is_in_sight, FaultKind::PromptOutOfSight, || format!("in {}", after.console))?;
+    check_stored_work(before, action, after)
+}
+
+pub(super) fn check_log(log: &[String]) -> Result<(), Fault> {
+    let error = log.iter().find(|line| line.starts_with("SEVERE"));
+    ensure(error.is_none(), FaultKind::Error, || format!("{error:?}"))
+}
+
+/// The walk's own words in a text, such as `line3.1x` or `text7x`.
+fn marks<'t>(text: &'t str, prefix: &'t str) -> impl Iterator<Item = &'t str> {
+    text.match_indices(prefix).filter_map(move |(at, _)| {
+        let length = text[at + prefix.len()..].find(|c: char| !c.is_ascii_digit() && c != '.')?;
+        let mark = text.get(at..=at + prefix.len() + length)?;
+        (length > 0 && mark.ends_with('x')).then_some(mark)
+    })
+}
+
+fn line_marks(blocks: &[Block]) -> Vec<&str> {
+    blocks.iter().flat_map(|block| marks(&block.lines, "line")).collect()
+}
+
+/// The entries are in the terminal, once and in order. Each line has run on the machine that the
+/// logins before it lead to, and its prompt says so.
+fn check_new_lines(entries: &[String], after: &Sight) -> Result<(), Fault> {
+    let Some(first) = entries.first() else { return Ok(()) };
+    let start = after.blocks.iter().position(|block| block.lines == *first);
+    let blocks = &after.blocks[start.unwrap_or(after.blocks.len())..];
+    let blocks = &blocks[..blocks.len().min(entries.len())];
+    let describe = || format!("{entries:?} became {blocks:#?}");
+    let have_ended = blocks.len() == entries.len() && blocks.iter().all(|block| block.has_ended);
+    ensure(have_ended, FaultKind::Unfinished, describe)?;
+    ensure(blocks.iter().map(|block| &block.lines).eq(entries), FaultKind::Line, describe)?;
+
+    let mut logins: Vec<&str> = Vec::new();
+    for block in blocks {
+        // A machine that is down or cut off refuses the login, and the lines after it stay here.
+        if block.output.contains("ssh: ") {
+            break;
+        }
+        let has_prompt = |machine: &&str| {
+            block.prompt.rsplit('@').next().is_some_and(|it| it.starts_with(&format!("{machine}:")))
+        };
+        ensure(logins.last().is_none_or(has_prompt), FaultKind::Line, describe)?;
+
+        for line in block.lines.lines() {
+            if let Some((_, machine)) = line.split_once("ssh ") {
+                logins.push(machine);
+            } else if line == "exit" {
+                logins.pop();
+            } else if let Some(mark) = marks(line, "line").next() {
+                let printed = block
+                    .output
+                    .split_once(&format!("{mark} at "))
+                    .and_then(|it| it.1.lines().next());
+                logins.extend(printed.filter(|_| logins.is_empty()));
+                ensure(
+                    printed.is_some() && printed == logins.last().copied(),
+                    FaultKind::Line,
+                    describe,
+                )?;
+            }
+        }
+    }
+    Ok(())
+}
+
+/// A terminal keeps its lines, unless the user has cleared it or has gone to another moment.
+fn check_earlier_lines(before: &Sight, action: &Action, after: &Sight) -> Result<(), Fault> {
+    let [old, new] = [before, after].map(|it| line_marks(&it.blocks));
+    let describe = || format!("the terminal had {old:?}, and has {new:?}");
+    ensure(BTreeSet::from_iter(&new).len() == new.len(), FaultKind::Line, describe)?;
+
+    let is_same_terminal = (&before.session, &before.console) == (&after.session, &after.console);
+    let is_later = after.time_ms >= before.time_ms || *action == Action::Reload;
+    let keeps_lines = is_same_terminal && is_later && !action.uses(&["clear", "restart", "start-"]);
+    let kept = new.iter().filter(|mark| old.contains(mark));
+    ensure(!keeps_lines || kept.eq(&old), FaultKind::Line, describe)
+}
+
+/// The values under the keys with this prefix, as one text.
+fn stored(sight: &Sight, prefix: &str) -> String {
+    let entries = sight.stored.iter().filter(|(key, _)| key.starts_with(prefix));
+    entries.flat_map(|(_, value)| [value, "\n"]).collect()
+}
+
+/// The records of the progress that are of one kind, each cut after this many words.
+fn progress(sight: &Sight, kind: &str, words: usize) -> BTreeSet<String> {
+    let text = stored(sight, "etcd-lab.lessons");
+    let lines = text.lines().filter(|line| line.split(' ').next() == Some(kind));
+    lines.map(|line| Vec::from_iter(line.split(' ').take(words)).join(" ")).collect()
+}
+
+fn check_stored_work(before: &Sight, action: &Action, after: &Sight) -> Result<(), Fault> {
+    let keeps = |what: &str, read: &dyn Fn(&Sight) -> BTreeSet<String>| {
+        let lost = &read(before) - &read(after);
+        ensure(lost.is_empty(), FaultKind::StoredWork, || format!("lost from {what}: {lost:?}"))
+    };
+    let marks_in = |prefix: &'static str, mark: &'static str| {
+        move |it: &Sight| marks(&stored(it, prefix), mark).map(String::from).collect()
+    };
+
+    keeps("the steps", &|it| progress(it, "step", 3))?;
+    keeps("the quizzes", &|it| progress(it, "quiz", 2))?;
+    keeps("the drills", &|it| stored(it, "etcd-lab.drills").lines().map(String::from).collect())?;
+    if !action.uses(&["delete", "discard", "remove", "undo", "question", "again", "exam-start"]) {
+        keeps("the drafts", &marks_in("etcd-lab.demonstration.", "text"))?;
+        keeps("the exams", &|it| {
+            it.stored.keys().filter(|key| key.starts_with("etcd-lab.exam.")).cloned().collect()
+        })?;
+    }
+    // Only the ninth playground pushes out another.
+    let playgrounds = |it: &Sight| {
+        let sessions = it.stored.iter().filter(|(key, _)| key.starts_with("etcd-lab.session."));
+        let is_playground = |text: &&String| {
+            ["\tseed=", "\tscene="]
+                .iter()
+                .any(|it| text.lines().next().is_some_and(|line| line.contains(it)))
+        };
+        Vec::from_iter(sessions.map(|(_, text)| text).filter(is_playground).cloned())
+    };
+    if playgrounds(before).len() < 8 {
+        keeps("the playgrounds", &|it| {
+            marks(&playgrounds(it).concat(), "line").map(String::from).collect()
+        })?;
+    }
+
+    // Printing plays a lesson, but not as the learner.
+    let work = |it: &Sight| ["step", "bet", "help"].map(|kind| progress(it, kind, usize::MAX));
+    let is_printing = before.is_printing || after.is_printing;
+    ensure(!is_printing || work(before) == work(after), FaultKind::StoredWork, || {
+        format!("printing has changed {:?} to {:?}", work(before), work(after))
+    })
+}

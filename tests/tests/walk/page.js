@@ -1,0 +1,103 @@
+// @ts-check
+// The walk's eyes. It runs before the page's own scripts, and answers the browser's dialogs with yes.
+//
+// A control is named by its test id, or else by its text, and by its position among those of that name.
+(() => {
+  Object.assign(window, { confirm: () => true, print: () => {}, open: () => null });
+
+  /** @type {(css: string) => HTMLElement[]} */
+  const all = (css) => [.../** @type {NodeListOf<HTMLElement>} */ (document.querySelectorAll(css))];
+  /** @type {(id: string) => HTMLElement | undefined} */
+  const byId = (id) => all(`[data-testid=${id}]`)[0];
+
+  /**
+   * The point at which a pointer reaches an element.
+   * @type {(element: Element | undefined) => { x: number, y: number } | null}
+   */
+  function pointOf(element) {
+    const box = element?.getClientRects()[0];
+    if (!box?.width || !box.height) return null;
+    const point = { x: box.left + box.width / 2, y: box.top + Math.min(box.height / 2, 12) };
+    const top = document.elementFromPoint(point.x, point.y);
+    return element?.contains(top) ? point : null;
+  }
+
+  /** @type {(css: string) => [string, HTMLElement][]} */
+  function named(css) {
+    /** @type {Record<string, number>} */
+    const counts = {};
+    return all(css).filter(pointOf).map((element) => {
+      const name = element.dataset.testid ?? (element.ariaLabel ?? element.textContent ?? '').trim().slice(0, 30).replaceAll('#', '');
+      counts[name] = (counts[name] ?? -1) + 1;
+      return [`${name}#${counts[name]}`, element];
+    });
+  }
+
+  // The walk stays in the lab, and chooses no files.
+  const CONTROLS = 'button:enabled, summary, a[href^="?"], input[type=checkbox]:enabled, input[type=radio], [data-testid=member]';
+  const FIELDS = ':is(textarea, input[type=text], input:not([type])):not([readonly], :disabled, .console *)';
+  const LISTS = 'select:enabled';
+
+  /** The terminal's input, if a user can get at it, perhaps by scrolling. */
+  function findPrompt() {
+    const screen = byId('terminal-screen');
+    const box = screen?.getBoundingClientRect();
+    const top = box && box.height > 20 && document.elementFromPoint(box.left + box.width / 2, box.bottom - 12);
+    return top && screen?.contains(top) && byId('console-input')?.checkVisibility() ? byId('console-input') : undefined;
+  }
+
+  function look() {
+    const prompt = findPrompt();
+    const [line, screen] = [prompt, byId('terminal-screen')].map((it) => it?.getBoundingClientRect());
+    const state = Reflect.get(window, 'etcdlab').state();
+    const controls = named(CONTROLS);
+    const text = (/** @type {Element} */ block, /** @type {string} */ css) => [...block.querySelectorAll(css)].map((it) => it.textContent).join('\n');
+    return {
+      controls: controls.map(([name]) => name).sort(),
+      primary: controls.filter(([, element]) => element.matches('.primary')).map(([name]) => name),
+      fields: named(FIELDS).map(([name]) => name),
+      lists: named(LISTS).map(([name]) => name),
+      machines: all('[data-testid=console-host]').map((it) => it.dataset.host).filter((it) => !it?.includes(':')),
+      hasPrompt: !!prompt,
+      isPromptInSight: !!line && !!screen && line.bottom > screen.top && line.top + 8 < screen.bottom,
+      isSettingUp: !!byId('setup')?.checkVisibility(),
+      isPrinting: !!byId('slides-status'),
+      console: all('.terminal-pane[data-active=true]')[0]?.dataset.host ?? '',
+      session: `${location.search.replace(/&(step|view|language)=[^&]*/g, '')} ${state.branch} ${state.branches.length}`,
+      timeMs: state.time_ms,
+      isPaused: state.held,
+      blocks: all('[data-testid=console-log] li.block:not(.echo)').map((it) => [text(it, '.command > .prompt').split('\n')[0], text(it, '.typed'), text(it, 'pre'), it.dataset.code]),
+      failure: text(document.body, '#failure:not([hidden]), [data-testid=fatal]:not([hidden])') + state.violations.join('\n'),
+      stored: Object.fromEntries(Array.from({ length: localStorage.length }, (_, at) => localStorage.key(at) ?? '').map((key) => [key, localStorage.getItem(key)])),
+    };
+  }
+
+  /** @type {(css: string, name: string) => HTMLElement | undefined} */
+  const find = (css, name) => named(css).find(([it]) => it === name)?.[1];
+
+  Object.assign(window, {
+    walk: {
+      look,
+      pointOfControl: (/** @type {string} */ name) => pointOf(find(CONTROLS, name)),
+      pointOfTerminal: () => findPrompt() && pointOf(byId('terminal-screen')),
+      focusPrompt() {
+        const prompt = findPrompt();
+        if (prompt instanceof HTMLTextAreaElement) (prompt.focus(), prompt.select());
+        return !!prompt;
+      },
+      focusField(/** @type {string} */ name) {
+        const field = /** @type {HTMLInputElement | undefined} */ (find(FIELDS, name));
+        field?.focus();
+        field?.setSelectionRange(field.value.length, field.value.length);
+        return !!field;
+      },
+      choose(/** @type {string} */ name, /** @type {number} */ index) {
+        const list = /** @type {HTMLSelectElement | undefined} */ (find(LISTS, name));
+        const options = [...(list?.options ?? [])].filter((it) => !it.disabled);
+        if (!list || !options.length) return;
+        list.value = options[index % options.length].value;
+        list.dispatchEvent(new Event('change', { bubbles: true }));
+      },
+    },
+  });
+})();

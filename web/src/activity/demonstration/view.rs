@@ -187,7 +187,8 @@ fn render_notices(editor: &Editor, session: &SessionFacts, send: &Callback<Edito
                 { say("That link holds no demonstration, or its files were edited by hand. It cannot become a draft.") }
             </p>
             <p class="callout warn" hidden={session.retention != StorageRetention::SevenDays}>
-                { say("This browser deletes drafts after seven days without a visit. Keep the link or the saved lesson.") }
+                { say("This browser deletes drafts after seven days without a visit. Keep the link or the \
+                    saved lesson.") }
             </p>
             <p class="callout warn" hidden={!editor.is_unsaved}>
                 { say("The browser's storage is full or blocked, so only this tab has the draft.") }

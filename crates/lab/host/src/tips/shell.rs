@@ -82,7 +82,13 @@ fn typographic_quotes_tip(case: &FinishedLine<'_>) -> Option<Tip> {
     let mut words = case.commands.iter().flat_map(|simple| simple.words.iter().flatten());
     let assigned = case.commands.iter().flat_map(|simple| &simple.assigns);
     let mut values = assigned.filter_map(|(_, value)| value.as_ref());
-    let found = words.any(is_curly) || values.any(is_curly);
+    // A word with an expansion has no known value.
+    let opens_word =
+        |(at, c): &(usize, char)| CURLY_QUOTES.contains(c) && case.line[..*at].ends_with(' ');
+    let is_expanded = case.commands.iter().flat_map(|simple| &simple.words).any(Option::is_none)
+        && !case.line.contains("<<")
+        && unquoted_chars(case.line).iter().any(opens_word);
+    let found = words.any(is_curly) || values.any(is_curly) || is_expanded;
     // Inside straight quotes they are intentional.
     let inside =
         ["\"“", "'“", "\"„", "'„", "'«", "\"«", "\"‘"].iter().any(|pair| case.line.contains(pair));

@@ -90,11 +90,15 @@ impl Change {
         for words in &commands {
             let ssh = words.iter().position(|word| word.value == "ssh");
             let (own, remote) = words.split_at(ssh.map_or(words.len(), |at| at + 1));
-            edits.extend((0..own.len()).filter_map(|at| self.edit_at(line, &words[at..])));
-
-            for pair in own.windows(2).filter(|pair| pair[0].value == "-c") {
-                let inner = self.edits(&pair[1].value, depth_left).into_iter();
-                edits.extend(inner.map(|it| pair[1].splice(it.range, &it.text, quote)));
+            for (at, word) in own.iter().enumerate() {
+                let is_script = at > 0 && own[at - 1].value == "-c";
+                let inner =
+                    if is_script { self.edits(&word.value, depth_left) } else { Vec::new() };
+                // As one word, a script that ends in `=value` would match a second time.
+                if inner.is_empty() {
+                    edits.extend(self.edit_at(line, &words[at..]));
+                }
+                edits.extend(inner.into_iter().map(|it| word.splice(it.range, &it.text, quote)));
             }
             if let Some(script) = remote.iter().cloned().reduce(Word::join) {
                 let inner = self.edits(&script.value, depth_left).into_iter();

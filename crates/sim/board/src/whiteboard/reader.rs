@@ -201,9 +201,11 @@ fn remove_header(mut lines: Vec<&str>) -> Result<(Header, Vec<&str>), Sentence> 
     let indexes = Vec::from_iter(words.iter().filter(|it| !is_caption(it)));
     let are_indexes = counts_from_one(&mut indexes.iter().map(|it| it.text));
 
-    // A word that begins another row too is part of a label.
+    // A word that begins another row in the same way is part of a label.
+    let fills_cell = |words: &[Word<'_>]| words.get(1).is_some_and(|it| it.cell > 0);
     let begins_row = |word: &Word<'_>| {
-        others.iter().flat_map(|it| it.first()).any(|it| it.text.eq_ignore_ascii_case(word.text))
+        let alike = others.iter().filter(|row| fills_cell(row) || !fills_cell(&words));
+        alike.flat_map(|it| it.first()).any(|it| it.text.eq_ignore_ascii_case(word.text))
     };
     let caption = words.first().filter(|word| !others.is_empty() && !begins_row(word));
     let names_indexes = first.contains("index") && !first.contains("commit")
@@ -211,7 +213,7 @@ fn remove_header(mut lines: Vec<&str>) -> Result<(Header, Vec<&str>), Sentence> 
     let is_corner = |it: &&Word<'_>| NOUNS.contains(&it.text) || CORNERS.contains(&it.text);
     let names_servers = caption.filter(is_corner).is_some_and(|caption| {
         let is_row = are_indexes && indexes.iter().all(|it| it.mark.is_none() && it.cell == 0);
-        words.get(1).is_some_and(|next| next.cell > 0 || caption.mark.is_some() || is_row)
+        fills_cell(&words) || words.len() > 1 && (caption.mark.is_some() || is_row)
     });
     let is_indented = first.starts_with(',') || indexes.first().is_some_and(|it| it.cell > 0);
     let first_column = others.iter().map(|it| it.first().filter(|it| it.cell == 0));
@@ -244,7 +246,10 @@ fn has_numbered_servers(lines: &[Vec<Word<'_>>], header: Header) -> Result<bool,
     }
 
     // The first line may be a row of indexes without a caption.
-    let skipped = usize::from(header == Header::None && numbers.get(1) == Some(&Some(1)));
+    let may_be_indexes = header == Header::None
+        && numbers.get(1) == Some(&Some(1))
+        && counts_from_one(&mut lines[0].iter().map(|it| it.text));
+    let skipped = usize::from(may_be_indexes);
     let rows = lines.get(skipped..).unwrap_or_default();
     let counts = rows.iter().zip(1..).all(|(words, wanted)| number(words, 0) == Some(wanted));
     let decreases =

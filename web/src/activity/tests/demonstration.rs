@@ -271,6 +271,7 @@ fn a_headline_as_a_title_does_not_answer_the_steps_question() {
     run(&mut page, "lab kill m1");
     let mut editor = Editor::open(&around(&page));
     editor.draft.steps[0].title = "No quorum".into();
+    page.stores.write(&editor.key, &editor.draft.to_text());
     edit(&mut editor, &page, [EditorEvent::Select(0)]);
     assert_eq!(titles(&editor), ["No quorum"]);
     edit(&mut editor, &page, [EditorEvent::Step(0, StepEdit::HasQuestion(true))]);

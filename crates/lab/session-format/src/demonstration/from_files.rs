@@ -24,6 +24,12 @@ impl Draft {
             read_texts(&mut rest, step, &mut words)?;
         }
 
+        // Only the id tells the default title from one that the teacher has typed.
+        let untitled = Draft { title: String::new(), ..draft.clone() };
+        if files.iter().any(|(path, _)| path.starts_with(&untitled.id())) {
+            words.title = std::mem::take(&mut draft.title);
+        }
+
         let written = draft.to_files(&words).ok()?;
         let contents = written.iter().map(|(_, bytes)| &bytes[..]);
         contents.eq([manifest.as_bytes(), markdown.as_bytes()]).then_some(draft)

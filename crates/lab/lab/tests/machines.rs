@@ -310,8 +310,8 @@ fn lines_that_are_typed_ahead_or_pasted_run_in_order_where_the_user_is_by_then()
 
 #[test]
 fn lines_that_wait_on_a_machine_do_not_run_elsewhere_when_its_connection_is_lost() {
-    let entries = ["ssh controller-0", "reboot; sleep 30", "hostname"].map(String::from);
-    let results = type_ahead(&entries);
+    let entries = ["ssh controller-0", "lab lose controller-0; sleep 30", "hostname"];
+    let results = type_ahead(&entries.map(String::from));
     assert!(results.contains(&(3, 130, String::new())), "{results:?}");
     assert!(results.iter().any(|it| (it.0, it.1) == (2, 255)), "{results:?}");
 }

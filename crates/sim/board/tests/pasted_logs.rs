@@ -158,10 +158,7 @@ fn a_table_with_any_corner_labels_and_borders_is_read_as_it_is_meant() {
             logs.0.push(Log { entries, ..Log::default() });
         }
 
-        // Without cells, `Server 1` in the header and in a row cannot be told apart.
-        let is_ambiguous = between == "," && (corner, label) == ("Server", "Server #");
-        let read = Logs::parse(&text);
-        assert!(read == Ok(logs) || is_ambiguous && read.is_err(), "{text}{read:?}");
+        assert_eq!(Logs::parse(&text), Ok(logs), "{text}");
     }
 }
 

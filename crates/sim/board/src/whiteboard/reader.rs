@@ -38,7 +38,8 @@ struct Word<'t> {
     cell: usize,
     /// The number of bars, semicolons and closing brackets before it.
     group: usize,
-    follows_two_commas: bool,
+    /// The number of commas between it and the word before.
+    commas: usize,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -202,7 +203,7 @@ fn remove_header(mut lines: Vec<&str>) -> Result<(Header, Vec<&str>), Sentence> 
     let are_indexes = counts_from_one(&mut indexes.iter().map(|it| it.text));
 
     // A word that begins another row in the same way is part of a label.
-    let fills_cell = |words: &[Word<'_>]| words.get(1).is_some_and(|it| it.cell > 0);
+    let fills_cell = |words: &[Word<'_>]| words.get(1).is_some_and(|it| it.cell + it.commas > 0);
     let begins_row = |word: &Word<'_>| {
         let alike = others.iter().filter(|row| fills_cell(row) || !fills_cell(&words));
         alike.flat_map(|it| it.first()).any(|it| it.text.eq_ignore_ascii_case(word.text))
@@ -215,7 +216,8 @@ fn remove_header(mut lines: Vec<&str>) -> Result<(Header, Vec<&str>), Sentence> 
         let is_row = are_indexes && indexes.iter().all(|it| it.mark.is_none() && it.cell == 0);
         fills_cell(&words) || words.len() > 1 && (caption.mark.is_some() || is_row)
     });
-    let is_indented = first.starts_with(',') || indexes.first().is_some_and(|it| it.cell > 0);
+    let has_comma_cell = first.split_once(',').is_some_and(|it| !it.0.contains('1'));
+    let is_indented = has_comma_cell || indexes.first().is_some_and(|it| it.cell > 0);
     let first_column = others.iter().map(|it| it.first().filter(|it| it.cell == 0));
     let tops_numbers = is_indented
         && are_indexes
@@ -311,7 +313,7 @@ fn split_words(line: &str) -> Vec<Word<'_>> {
             continue;
         }
         if start < at {
-            words.push(Word { text: &line[start..at], follows_two_commas: commas > 1, ..next });
+            words.push(Word { text: &line[start..at], commas, ..next });
             commas = 0;
         }
         start = at + 1;
@@ -459,7 +461,7 @@ impl Row<'_> {
         let mut next_cell = self.label.last().map_or(indent, |label| label.cell + 1);
         let mut words = (1..).zip(&self.words).filter(|it| it.1.meaning() != Meaning::Filler);
         while let Some((number, word)) = words.next() {
-            gaps += word.cell.saturating_sub(next_cell) + usize::from(word.follows_two_commas);
+            gaps += word.cell.saturating_sub(next_cell) + usize::from(word.commas > 1);
             next_cell = word.cell + 1;
             let meaning = match word.meaning() {
                 Meaning::Key(_, Some(term @ 1..)) if has_t_entries => Meaning::Entry(term),

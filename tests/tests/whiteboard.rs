@@ -79,7 +79,7 @@ fn pasted_logs_get_a_history_and_only_certain_answers_are_marked() {
     let lab = LabPage::start();
     lab.resize(1366, 768);
     lab.open("?logs=S1:+1;+S2:+1,2;+S3:+1,3");
-    wait_for_text(&lab, "1 / 1 2 / 1 3");
+    wait_for_text(&lab, "S1: 1 / S2: 1 2 / S3: 1 3");
     wait_for(&lab, "[data-can-happen=yes]");
     lab.click(&testid("whiteboard-show-history"));
     let question = Question::from_id("logs-show_1_1-2_1-3").expect("a question");

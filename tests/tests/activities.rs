@@ -325,7 +325,7 @@ fn perform(lab: &LabPage, at: usize, tab: &mut Tab, step: Step) -> Value {
     )
 }
 
-/// `web/src/activity/wandering.rs` runs these seeds and many more without a browser.
+/// `web/src/app/tests/wandering.rs` runs these seeds and many more without a browser.
 #[test]
 fn a_wandering_candidate_keeps_every_solved_task() {
     let solves = |seed: &u64| {

@@ -1,7 +1,13 @@
-//! The parts of the lab's messages that drills and lessons react to.
+//! The events that the activities' rules react to.
 
+use super::drill::update::DrillEvent;
+use super::learner::assignment::AssignmentEvent;
+use super::lesson::update::LessonEvent;
+use super::puzzle::update::PuzzleEvent;
+use super::story::update::StoryEvent;
 use frame::session::{Event, SessionInput};
 use frame::{FromLab, StepEvaluation};
+use why::Question;
 
 /// The virtual time between goal checks while no command finishes.
 pub(crate) const EVALUATION_INTERVAL_US: u64 = 1_000_000;
@@ -48,3 +54,38 @@ impl SessionEvent {
         }
     }
 }
+
+pub(crate) enum ActivityEvent {
+    /// A message of the shown session, which the reducer has already handled.
+    Session(SessionEvent),
+    Lesson(LessonEvent),
+    Drill(DrillEvent),
+    Story(StoryEvent),
+    Puzzle(PuzzleEvent),
+    Assignment(AssignmentEvent),
+    /// The text of a progress file.
+    Import(String),
+    Why(Question),
+    /// The learner has opened another kind of explanation.
+    Help,
+}
+
+macro_rules! activity_event_from {
+    ($($variant:ident($event:ty)),*) => {$(
+        impl From<$event> for ActivityEvent {
+            fn from(event: $event) -> ActivityEvent {
+                ActivityEvent::$variant(event)
+            }
+        }
+    )*};
+}
+
+activity_event_from!(
+    Session(SessionEvent),
+    Lesson(LessonEvent),
+    Drill(DrillEvent),
+    Story(StoryEvent),
+    Puzzle(PuzzleEvent),
+    Assignment(AssignmentEvent),
+    Why(Question)
+);

@@ -1,41 +1,24 @@
-//! The rules of all activities, as `update(state, event) -> effects`. Pure.
+//! The form of every activity's rules: `update(state, event) -> effects`. Pure.
 //!
-//! A rule changes the state and asks for effects, which [`crate::activity::effects`] carries out in order.
+//! A rule changes the state and asks for effects, which the controller carries out in order.
 //! Storage is not an effect: a write must first read what another tab has stored, without a gap
 //! between the two. It is behind [`Stores`], which tests keep in memory.
 
-use super::classroom::update::AssignmentEvent;
-use super::controller::input_queue::Input;
-use super::drill::update::DrillEvent;
-use super::event::SessionEvent;
+use super::Activity;
+use super::learner::Learner;
 use super::lesson::update::LessonEvent;
-use super::lesson::{LearningState, Run};
-use super::puzzle::update::PuzzleEvent;
-use super::state::State;
-use super::state::page::PageEvent;
-use super::story::update::StoryEvent;
-use super::{Activity, drill, lesson, puzzle, story};
+use super::workbench::page::PageEvent;
+use super::workbench::{Event, Workbench};
 use crate::browser::language::fill;
 use crate::browser::storage::Stores;
 use crate::session::branches::SeekTarget;
+use crate::session::diagram::OpenQuestion;
+use crate::session::replay::ReplayEvent;
 use frame::session::{Moment, SessionInput};
-use frame::{Action, GoalView, HighlightTarget, ToLab};
+use frame::{Action, GoalView, HighlightTarget, LessonIndex, ToLab};
 use std::cell::Cell;
 use std::rc::Rc;
 use why::Question;
-
-pub(crate) enum ActivityEvent {
-    /// A message of the shown session, which the reducer has already handled.
-    Session(SessionEvent),
-    Lesson(LessonEvent),
-    Drill(DrillEvent),
-    Story(StoryEvent),
-    Puzzle(PuzzleEvent),
-    Assignment(AssignmentEvent),
-    Why(Question),
-    /// The learner has opened another kind of explanation.
-    Help,
-}
 
 pub(crate) enum Effect {
     Send(ToLab),
@@ -96,48 +79,72 @@ pub(crate) struct Environment<'e> {
     pub(crate) last_call: &'e Cell<u64>,
     /// The user has entered commands that wait for a set-up.
     pub(crate) has_queued_input: bool,
-    /// The window has room for the stage.
-    pub(crate) shows_stage: bool,
+    /// The Raft diagram is in sight.
+    pub(crate) shows_diagram: bool,
+    /// The learner's progress, and the site's lessons and scenes once they have loaded.
+    pub(crate) learner: Rc<Learner>,
+    pub(crate) index: Option<Rc<LessonIndex>>,
     pub(crate) now_ms: u64,
     /// Days since 1970 in the local time zone.
     pub(crate) today: u32,
 }
 
-/// One call of [`update`].
-pub(crate) struct Update<'u> {
-    pub(crate) state: &'u mut State,
+/// One call of an activity's rules. `A` is the activity's own state.
+pub(crate) struct Update<'u, A> {
+    pub(crate) state: &'u mut Workbench,
+    pub(crate) own: &'u mut A,
     pub(crate) env: &'u Environment<'u>,
-    effects: Vec<Effect>,
+    pub(crate) effects: &'u mut Vec<Effect>,
+}
+/// An input from the user or the page API.
+#[derive(Clone, Debug)]
+pub(crate) enum Input {
+    Line {
+        host: String,
+        line: String,
+    },
+    Action(Action),
+    /// See [`crate::session::handle::Request::Intervene`].
+    Intervention(String),
+    /// A file for the terminal's working directory.
+    Upload {
+        host: String,
+        name: String,
+        content: bytes::Bytes,
+    },
+    Interrupt {
+        host: String,
+    },
+    Suspend {
+        host: String,
+    },
+    EndOfFile {
+        host: String,
+    },
+    /// Goes to a time of that branch, or of the current one.
+    Seek {
+        branch: Option<usize>,
+        time_us: u64,
+    },
+    StepBack {
+        step_kind: frame::StepTarget,
+        is_by_user: bool,
+    },
+    /// Resumes time if a seek has paused it.
+    ResumeAfterSeek,
 }
 
-pub(crate) fn update(
-    state: &mut State,
-    env: &Environment<'_>,
-    event: ActivityEvent,
-) -> Vec<Effect> {
-    let mut update = Update { state, env, effects: Vec::new() };
-    match event {
-        ActivityEvent::Session(event) => {
-            drill::update::on_session_event(&mut update, &event);
-            lesson::play::on_session_event(&mut update, &event);
-        }
-        ActivityEvent::Lesson(event) => lesson::update::update(&mut update, event),
-        ActivityEvent::Drill(event) => drill::update::update(&mut update, event),
-        ActivityEvent::Story(event) => story::update::update(&mut update, event),
-        ActivityEvent::Puzzle(event) => puzzle::update::update(&mut update, event),
-        ActivityEvent::Assignment(event) => {
-            crate::activity::classroom::update::update(&mut update, event)
-        }
-        ActivityEvent::Why(question) => crate::activity::explanation::ask(&mut update, question),
-        ActivityEvent::Help => {
-            crate::activity::explanation::count_as_help(&mut update);
-            lesson::sequence::join_following(&mut update);
-        }
+impl<A> Update<'_, A> {
+    /// Opens an explanation in place of the diagram.
+    pub(crate) fn open_explanation(&mut self, question: Question) {
+        let call = self.next_call();
+        self.state.reduce(Event::Replay(ReplayEvent::Stop));
+        self.state.session.diagram.walkthrough = None;
+        self.state.session.diagram.question =
+            Some(OpenQuestion { question: question.into(), call, facts: None });
+        self.send(ToLab::Timeline { call, question: frame::encode(&timeline::Query::Diagnosis) });
     }
-    update.effects
-}
 
-impl Update<'_> {
     pub(crate) fn push(&mut self, effect: Effect) {
         self.effects.push(effect);
     }
@@ -186,41 +193,4 @@ impl Update<'_> {
             &[],
         )));
     }
-
-    pub(crate) fn learning(&self) -> &LearningState {
-        &self.state.activities.learning
-    }
-
-    pub(crate) fn learning_mut(&mut self) -> &mut LearningState {
-        Rc::make_mut(&mut self.state.activities.learning)
-    }
-
-    /// The lesson's run that is on the page.
-    pub(crate) fn run(&self) -> &Run {
-        self.learning().active_run()
-    }
-
-    pub(crate) fn run_mut(&mut self) -> &mut Run {
-        self.learning_mut().active_run_mut()
-    }
 }
-
-macro_rules! activity_event_from {
-    ($($variant:ident($event:ty)),*) => {$(
-        impl From<$event> for ActivityEvent {
-            fn from(event: $event) -> ActivityEvent {
-                ActivityEvent::$variant(event)
-            }
-        }
-    )*};
-}
-
-activity_event_from!(
-    Session(SessionEvent),
-    Lesson(LessonEvent),
-    Drill(DrillEvent),
-    Story(StoryEvent),
-    Puzzle(PuzzleEvent),
-    Assignment(AssignmentEvent),
-    Why(Question)
-);

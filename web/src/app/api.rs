@@ -1,12 +1,14 @@
 //! `window.etcdlab`: the page API, as `docs/page-api.md` documents it.
 
 use super::benchmark::Load;
-use crate::activity::controller::Controller;
-use crate::activity::controller::input_queue::{Input, submit_input};
-use crate::activity::effects::notify;
+use super::controller::Controller;
+use super::controller::effects::notify;
+use super::controller::input_queue::submit_input;
+use super::share::{link_to_moment, link_to_start, open_session};
+use super::state::State;
 use crate::activity::lesson::update::LessonEvent;
-use crate::activity::share::{link_to_moment, link_to_start, open_session};
-use crate::activity::state::{Event, State};
+use crate::activity::update::Input;
+use crate::activity::workbench::Event;
 use crate::browser::dom::{get_property, set_property};
 use crate::browser::language::current_language;
 use crate::browser::promise::{Deferred, rejected_promise};
@@ -187,7 +189,7 @@ fn perform_action(controller: &Rc<Controller>, action: &JsValue) -> Result<Defer
         Some("load") => {
             let text =
                 get_string(action, "text").ok_or("load needs text: a link or a session file")?;
-            Ok(open_session(controller, crate::activity::share::Source::Api(text), None))
+            Ok(open_session(controller, crate::app::share::Source::Api(text), None))
         }
         Some("step") if get_property(action, "back").is_truthy() => {
             let step_kind = parse_step_kind(get_string(action, "what").as_deref())?;

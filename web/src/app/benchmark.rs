@@ -1,8 +1,8 @@
 //! Benchmarks throughput in this tab, using a scratch session in a separate worker.
 
 use super::api;
-use crate::activity::controller::Controller;
-use crate::activity::state::{BenchmarkState, Event};
+use super::controller::Controller;
+use crate::activity::workbench::{BenchmarkState, Event};
 use crate::browser::language::fill;
 use crate::browser::promise::Deferred;
 use crate::session::conductor;

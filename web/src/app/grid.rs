@@ -3,8 +3,8 @@
 //! The result is a CSS grid template. No style sheet moves or hides these panes, apart from printing
 //! and the embedded views that consist of a single pane.
 
-use crate::activity::state::layout::{Layout, Pane};
-use crate::activity::state::settings::PaneSizes;
+use crate::activity::workbench::layout::{Layout, Pane};
+use crate::activity::workbench::settings::PaneSizes;
 use crate::views::Height;
 use crate::widgets::size::Screen;
 use Slot::{Guide, Stage, Steps, Terminal};

@@ -2,19 +2,20 @@
 //! every command starts with a letter. Letters are shortcuts only while the diagram has the focus.
 //! Tooltips and the help dialog list each shortcut.
 
+use super::controller::Controller;
+use super::controller::drill::open_drill_panel;
+use super::controller::effects::notify;
+use super::controller::lesson::sync_lesson_with_url;
+use super::controller::requests::focus_console;
+use super::controller::timeline::{cycle_branch, step_back, toggle_comparison};
+use super::library::toggle_lesson_list;
+use super::presenting::{advance_presentation, rewind_presentation, set_presenting};
+use super::state::State;
 use super::view::cheat_sheet::open_cheat_sheet;
-use crate::activity::controller::Controller;
-use crate::activity::controller::requests::focus_console;
-use crate::activity::controller::timeline::{cycle_branch, step_back, toggle_comparison};
-use crate::activity::drill::run::open_drill_panel;
-use crate::activity::effects::notify;
-use crate::activity::lesson::run::sync_lesson_with_url;
 use crate::activity::lesson::update::LessonEvent;
-use crate::activity::library::toggle_lesson_list;
-use crate::activity::presenting::{advance_presentation, rewind_presentation, set_presenting};
-use crate::activity::state::layout::Pane;
-use crate::activity::state::page::{Dialog, PageEvent};
-use crate::activity::state::{Event, State};
+use crate::activity::workbench::Event;
+use crate::activity::workbench::layout::Pane;
+use crate::activity::workbench::page::{Dialog, PageEvent};
 use crate::browser::dom::{element_by_testid, focus_diagram, has_modal_dialog};
 use crate::terminal::key_names::key_name;
 use crate::views::Tab;

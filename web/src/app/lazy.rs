@@ -6,28 +6,27 @@
 //! feature there is one module, with the same loading sequence.
 
 use super::comparison::render_comparison;
+use super::controller::handle::ControllerHandle;
+use super::controller::second_module::{LazyFunctions, Loader, load_second_module};
+use super::presenting::bar::render_present_bar;
+use super::share::view::Share;
 use super::snapshot::view::SnapshotExplorer;
+use super::state::State;
 use super::timeline::seek_progress::render_seek_progress;
 use super::timeline::{BranchControls, Props as TimelineProps, Timeline};
+use super::view::activities::{render_drill_panel, render_lesson_pane, render_story_page};
 use super::view::attached::Blackholes;
 use super::view::cheat_sheet::CheatSheet;
 use super::view::help::Help;
 use super::view::scene_intro::SceneIntro;
+use super::view::setup_notice::render_terminal_notice;
 use super::view::start_dialog::StartDialog;
 use super::view::title::DocumentTitle;
 use super::view::what_is_real::WhatIsRealDialog;
-use crate::activity::controller::handle::ControllerHandle;
-use crate::activity::controller::second_module::{LazyFunctions, Loader, load_second_module};
 use crate::activity::drill::linearizability::LinearizabilityDialog;
-use crate::activity::drill::view::DrillPanel;
 use crate::activity::lesson::view::handout::Handout;
 use crate::activity::lesson::view::step_bar::StepBar;
-use crate::activity::lesson::view::{LessonPane, Props as LessonProps};
-use crate::activity::presenting::bar::render_present_bar;
-use crate::activity::setup_progress::render_terminal_notice;
-use crate::activity::share::view::Share;
-use crate::activity::state::State;
-use crate::activity::state::page::Dialog;
+use crate::activity::workbench::page::Dialog;
 use crate::session::handle::SessionOwner;
 use crate::terminal::editor::view::Editor;
 use crate::terminal::view::pager::PagerView;
@@ -117,7 +116,7 @@ fn render_component(part: LazyComponent, controller: &ControllerHandle, state: &
             }
         }
         LazyComponent::Comparison => render_comparison(controller, state),
-        LazyComponent::Demonstration => crate::activity::demonstration::render_editor(controller, state),
+        LazyComponent::Demonstration => crate::app::demonstration::render_editor(controller, state),
         LazyComponent::Timeline => {
             html! { <Timeline ..TimelineProps::from_state(controller, state) /> }
         }
@@ -141,17 +140,8 @@ fn render_component(part: LazyComponent, controller: &ControllerHandle, state: &
                 />
             }
         }
-        LazyComponent::DrillPanel => {
-            html! {
-                <DrillPanel
-                    {controller}
-                    drill={state.activities.drill.clone()}
-                    setup={state.setup_progress()}
-                    in_library={state.page.library.open}
-                />
-            }
-        }
-        LazyComponent::Explanation => {
+        LazyComponent::DrillPanel => render_drill_panel(&controller, state),
+LazyComponent::Explanation => {
             crate::views::explanation::render_explanation(controller.session(), &state.session)
         }
         LazyComponent::Handout => {
@@ -163,8 +153,8 @@ fn render_component(part: LazyComponent, controller: &ControllerHandle, state: &
                 .clone()
                 .filter(|it| !crate::session::params::is_scenario(&it.id));
             let lesson = lesson.filter(|_| state.activities.learning.allows_help());
-            crate::activity::slides::render_slides(controller.clone(), state)
-                .unwrap_or_else(|| html! { <Handout {controller} {lesson} /> })
+            crate::app::slides::render_slides(controller.clone(), state)
+                .unwrap_or_else(|| html! { <Handout page={controller.activity()} {lesson} /> })
         }
         LazyComponent::Help => {
             html! { <Help {controller} open={state.page.dialog == Dialog::Help} /> }
@@ -199,10 +189,8 @@ fn render_component(part: LazyComponent, controller: &ControllerHandle, state: &
                 />
             }
         }
-        LazyComponent::LessonPane => {
-            html! { <LessonPane ..LessonProps::from_state(controller, state) /> }
-        }
-        LazyComponent::Machines => {
+        LazyComponent::LessonPane => render_lesson_pane(&controller, state),
+LazyComponent::Machines => {
             html! {
                 <Machines
                     frame={state.session.diagram.stable_frame.clone()}
@@ -213,19 +201,19 @@ fn render_component(part: LazyComponent, controller: &ControllerHandle, state: &
         LazyComponent::Linearizability => {
             html! {
                 <LinearizabilityDialog
-                    {controller}
+                    page={controller.activity()}
                     open={state.page.dialog == Dialog::Linearizability}
                 />
             }
         }
         LazyComponent::ManualMode => {
-            crate::activity::manual::view::render_manual_mode(controller, state)
+            crate::app::manual::view::render_manual_mode(controller, state)
         }
-        LazyComponent::Story => crate::activity::story::view::render_story(controller, state),
-        LazyComponent::StepBar => {
+        LazyComponent::Story => render_story_page(&controller, state),
+LazyComponent::StepBar => {
             html! {
                 <StepBar
-                    {controller}
+                    page={controller.activity()}
                     learning={state.activities.learning.clone()}
                     onward={state.onward()}
                     hidden={state.activities.drill.open}
@@ -242,7 +230,7 @@ fn render_component(part: LazyComponent, controller: &ControllerHandle, state: &
                 html! { <PagerView {key} terminal={controller.terminal()} paged={paged.clone()} {is_scrollback} /> }
             })
             .collect(),
-        LazyComponent::RegistryOffer => super::view::registry_offer::render_registry_offer(&controller),
+        LazyComponent::RegistryOffer => crate::app::view::registry_offer::render_registry_offer(&controller),
         LazyComponent::PresentBar => render_present_bar(&controller, state),
         LazyComponent::Tab(tab) => tab.render(ViewContext {
             is_guided: state.activities.learning.is_guiding(),
@@ -252,7 +240,7 @@ fn render_component(part: LazyComponent, controller: &ControllerHandle, state: &
             offers_explanations: state.offers_explanations(),
         }),
         LazyComponent::Teaching => {
-            crate::activity::classroom::view::render_teaching(controller, state)
+            crate::app::classroom::view::render_teaching(controller, state)
         }
         LazyComponent::SeekProgress => render_seek_progress(&controller, state),
         LazyComponent::Share => {
@@ -271,7 +259,7 @@ fn render_component(part: LazyComponent, controller: &ControllerHandle, state: &
         LazyComponent::Title => {
             html! {
                 <DocumentTitle
-                    puzzle={crate::activity::puzzle::shown_puzzle(&controller)}
+                    puzzle={crate::app::controller::puzzle::shown_puzzle(&controller)}
                     {controller}
                     learning={state.activities.learning.clone()}
                     drill={state.activities.drill.clone()}
@@ -282,7 +270,7 @@ fn render_component(part: LazyComponent, controller: &ControllerHandle, state: &
         }
         LazyComponent::NextLesson => {
             html! {
-                <crate::activity::library::view::NextLesson
+                <crate::app::library::view::NextLesson
                     {controller}
                     library={state.page.library.clone()}
                     learning={state.activities.learning.clone()}

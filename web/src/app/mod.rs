@@ -3,18 +3,28 @@
 
 pub(crate) mod api;
 pub(crate) mod benchmark;
+pub(crate) mod classroom;
 pub(crate) mod comparison;
+pub(crate) mod controller;
+pub(crate) mod demonstration;
 pub(crate) mod grid;
 pub(crate) mod keyboard;
 pub(crate) mod lazy;
+pub(crate) mod library;
+pub(crate) mod manual;
 pub(crate) mod menus;
+pub(crate) mod presenting;
+pub(crate) mod share;
+pub(crate) mod slides;
 pub(crate) mod snapshot;
+pub(crate) mod state;
+pub(crate) mod teacher_tools;
 pub(crate) mod timeline;
 pub(crate) mod view;
 
-use crate::activity::drill::run::start_drill_from_url;
-use crate::activity::lesson::run::open_lesson_from_url;
-use crate::activity::state::page::PageEvent;
+use crate::activity::workbench::page::PageEvent;
+use controller::drill::start_drill_from_url;
+use controller::lesson::open_lesson_from_url;
 use gloo::events::EventListener;
 use std::rc::Rc;
 use wasm_bindgen::prelude::*;
@@ -28,15 +38,15 @@ fn start() {
         .for_each(crate::browser::language::install_translations);
     let attached = crate::session::conductor::attached_options();
     let is_attached = attached.is_some();
-    let search = attached.unwrap_or_else(|| crate::activity::share::url_query(&window));
+    let search = attached.unwrap_or_else(|| crate::app::share::url_query(&window));
     let params =
         crate::session::params::Params { is_attached, ..crate::session::params::parse(&search) };
     let story = params.story;
     let remembered = (
-        crate::activity::state::settings::Settings::load(),
-        crate::activity::state::settings::load_history(),
+        crate::activity::workbench::settings::Settings::load(),
+        crate::activity::workbench::settings::load_history(),
     );
-    let controller = crate::activity::controller::Controller::new(
+    let controller = crate::app::controller::Controller::new(
         params.with_profile(remembered.0.profile),
         lazy::LOADER,
     );
@@ -46,26 +56,29 @@ fn start() {
         controller.dispatch(PageEvent::OfferSimple);
     }
     if is_attached {
-        controller.dispatch(crate::activity::state::Event::Tab(Some(crate::views::Tab::Requests)));
+        controller
+            .dispatch(crate::activity::workbench::Event::Tab(Some(crate::views::Tab::Requests)));
     }
     crate::app::api::install(&controller);
     crate::app::menus::install();
     crate::browser::files::refuse_stray_drops(&window);
     crate::app::keyboard::install(&controller);
     crate::app::keyboard::follow_browser_history(&controller);
-    crate::activity::controller::idle::install(&controller);
-    crate::activity::controller::replay::install(&controller);
-    crate::activity::share::install(&controller);
+    crate::app::controller::idle::install(&controller);
+    crate::app::controller::replay::install(&controller);
+    crate::app::share::install(&controller);
     watch_reduced_motion(&window, &controller);
     controller.connect();
     start_drill_from_url(&controller);
     open_lesson_from_url(&controller);
-    crate::activity::puzzle::open_puzzle_from_url(&controller);
-    story.into_iter().for_each(|scene| crate::activity::story::open_story(&controller, scene));
+    crate::app::controller::puzzle::open_puzzle_from_url(&controller);
+    story
+        .into_iter()
+        .for_each(|scene| crate::app::controller::story::open_story(&controller, scene));
     let root = window.document().and_then(|d| d.get_element_by_id("app"));
     if let Some(root) = root {
         let props = crate::app::view::AppProps {
-            controller: crate::activity::controller::handle::ControllerHandle::new(&controller),
+            controller: crate::app::controller::handle::ControllerHandle::new(&controller),
         };
         yew::Renderer::<crate::app::view::App>::with_root_and_props(root, props).render();
     }
@@ -80,7 +93,7 @@ fn is_simple_by_default(window: &web_sys::Window) -> bool {
 /// Tracks the `prefers-reduced-motion` setting.
 fn watch_reduced_motion(
     window: &web_sys::Window,
-    controller: &Rc<crate::activity::controller::Controller>,
+    controller: &Rc<crate::app::controller::Controller>,
 ) {
     let media_query = window.match_media("(prefers-reduced-motion: reduce)").ok().flatten();
     let Some(media_query) = media_query else { return };
@@ -92,3 +105,6 @@ fn watch_reduced_motion(
     })
     .forget();
 }
+
+#[cfg(test)]
+mod tests;

@@ -1,5 +1,6 @@
 //! Finding and focusing elements, and the properties of JavaScript objects.
 
+use gloo::timers::callback::Timeout;
 use js_sys::{Object, Reflect};
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{HtmlElement, MouseEvent};
@@ -65,4 +66,37 @@ pub(crate) fn element_by_selector(selector: &str) -> Option<HtmlElement> {
 pub(crate) fn is_mac() -> bool {
     let platform = web_sys::window().and_then(|it| it.navigator().platform().ok());
     platform.is_some_and(|name| name.starts_with("Mac"))
+}
+
+/// How long to wait for a change to be rendered, in wall time.
+const RENDER_DELAY_MS: u32 = 50;
+
+/// If a click removed the focused element, focuses the element matching `css` instead.
+pub(crate) fn restore_lost_focus(css: String) {
+    Timeout::new(RENDER_DELAY_MS, move || {
+        let Some(document) = web_sys::window().and_then(|window| window.document()) else { return };
+        let active = document.active_element();
+        let is_lost =
+            active.is_none_or(|active| !active.closest(HOLDS_FOCUS).is_ok_and(|at| at.is_some()));
+        let found = document.query_selector(&css).ok().flatten().filter(|_| is_lost);
+        if let Some(found) = found.and_then(|found| found.dyn_into::<web_sys::HtmlElement>().ok()) {
+            let _ = found.focus();
+        }
+    })
+    .forget();
+}
+
+/// Elements that may keep the focus. A disabled button may not.
+const HOLDS_FOCUS: &str =
+    "input, textarea, select, button:enabled, .picture, .lesson-body [tabindex]";
+
+/// Puts the focus on the step's title, so that its text is read from there and keys work.
+pub(crate) fn focus_title() {
+    Timeout::new(RENDER_DELAY_MS, || {
+        if let Some(title) = element_by_testid("lesson-title") {
+            // On a small screen it may not be shown.
+            let _ = title.focus();
+        }
+    })
+    .forget();
 }

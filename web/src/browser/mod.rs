@@ -11,3 +11,17 @@ pub(crate) mod stored;
 pub(crate) fn now_ms() -> u64 {
     js_sys::Date::now() as u64
 }
+
+/// Days since 1970 in the local time zone.
+pub(crate) fn today() -> u32 {
+    let now = js_sys::Date::new_0();
+    let local_ms = now.get_time() - now.get_timezone_offset() * 60_000.0;
+    (local_ms / 86_400_000.0) as u32
+}
+
+/// Keeps drill seeds short enough to read aloud.
+const SEED_RANGE: f64 = 1_000_000.0;
+
+pub(crate) fn random_seed() -> u64 {
+    (js_sys::Math::random() * SEED_RANGE) as u64 + 1
+}

@@ -46,19 +46,18 @@ impl SessionState {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::activity::state::Event;
-    use crate::activity::state::State;
+    use crate::activity::workbench::{Event, Workbench};
     use crate::session::params;
     use frame::{Frame, FromLab};
 
-    fn receive_frame(state: &mut State, held: bool) {
+    fn receive_frame(state: &mut Workbench, held: bool) {
         let frame = Box::new(Frame { held, ..(*state.session.frame).clone() });
         state.reduce(Event::FromLab(FromLab::Frame(frame)));
     }
 
     #[test]
     fn a_request_outranks_the_frames_until_it_is_answered() {
-        let mut state = State::new(params::parse(""));
+        let mut state = Workbench::new(params::parse(""));
         let answer = |call| Event::FromLab(FromLab::Acted { call, result: Ok(String::new()) });
         state.session.timeline.requested_pace.record(1, &Action::Hold);
         assert!(state.session.is_paused());

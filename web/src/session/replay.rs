@@ -410,8 +410,9 @@ impl SessionState {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::activity::state::terminal::TerminalEvent;
-    use crate::activity::state::{Event, State};
+    use crate::activity::workbench::Event;
+    use crate::activity::workbench::terminal::TerminalEvent;
+    use crate::app::state::State;
     use frame::{CallView, FromLab};
     use timeline::facts::{Answer, Call, Facts, Member, MemberIndex, Request, Run};
 
@@ -489,7 +490,7 @@ mod tests {
     fn playing_replay() -> ReplayState {
         let mut state = state_after_call();
         finish_command(&mut state);
-        state.session.diagram.replays
+        state.workbench.session.diagram.replays
     }
 
     #[test]

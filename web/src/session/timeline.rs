@@ -178,8 +178,7 @@ impl SessionState {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::activity::state::Event;
-    use crate::activity::state::State;
+    use crate::activity::workbench::{Event, Workbench};
     use frame::LogLine;
 
     fn frame(time_us: Micros, log: &[(u64, LogKind)]) -> Frame {
@@ -204,7 +203,7 @@ mod tests {
     #[test]
     fn an_input_replaces_what_a_comparison_saw_after_the_end_of_its_branch() {
         use frame::session::{Event::Recorded, RecordedInput as Input, SessionInput};
-        let mut state = State::new(crate::session::params::parse(""));
+        let mut state = Workbench::new(crate::session::params::parse(""));
         let later = Moment { time_us: 9_000, inputs: 0 };
         state.session.reduce_timeline(TimelineEvent::OtherOverview(0, later, Some(vec![1])));
         let input = Input { time_us: 2_000, what: SessionInput::Act(frame::Action::Heal) };
@@ -216,7 +215,7 @@ mod tests {
 
     #[test]
     fn an_earlier_overview_does_not_replace_a_later_one() {
-        let mut state = State::new(crate::session::params::parse(""));
+        let mut state = Workbench::new(crate::session::params::parse(""));
         for (time_us, byte, kept) in [(5_000, 1, 1), (2_000, 2, 1), (9_000, 3, 3)] {
             state.reduce(Event::FromLab(FromLab::Frame(Box::new(frame(time_us, &[])))));
             state.session.reduce_timeline(TimelineEvent::Overview(vec![byte]));

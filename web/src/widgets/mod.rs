@@ -8,6 +8,7 @@ pub(crate) mod cells;
 pub(crate) mod figure;
 pub(crate) mod goals;
 pub(crate) mod icons;
+pub(crate) mod link_field;
 pub(crate) mod menu;
 pub(crate) mod modal;
 pub(crate) mod on_demand;

@@ -1,11 +1,9 @@
 //! The dialog of the drill "Is this history linearizable?". It needs no cluster.
 
-use super::run::random_seed;
-use crate::activity::controller::handle::ControllerHandle;
-use crate::activity::effects::send;
-use crate::activity::lesson::StepOutcome;
-use crate::activity::puzzle::update::PuzzleEvent;
+use crate::activity::handle::{ActivityHandle, PageRequest};
+use crate::activity::workbench::page::{Dialog, PageEvent};
 use crate::browser::language::{current_language, fill, say};
+use crate::browser::random_seed;
 use crate::widgets::modal::Modal;
 use draw::linearizability_drill::{
     CLIENTS, Operation, TICKS, client_name, explain_violation, find_mistake, find_moments,
@@ -115,22 +113,22 @@ impl Reducible for Round {
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    pub(crate) controller: ControllerHandle,
+    pub(crate) page: ActivityHandle,
     pub(crate) open: bool,
 }
 
 #[component]
 pub(crate) fn LinearizabilityDialog(props: &Props) -> Html {
-    let Props { controller, open } = props;
+    let Props { page, open } = props;
     html! {
         <Modal
             class="histories-dialog"
-            on_close={controller.close_dialog_callback()}
+            on_close={page.callback(PageEvent::Open(Dialog::None))}
             open={*open}
             title={say("Is this history linearizable?")}
         >
             <div>
-                { open.then(|| html! { <Drill controller={controller.clone()} open=true /> }) }
+                { open.then(|| html! { <Drill page={page.clone()} open=true /> }) }
             </div>
         </Modal>
     }
@@ -138,18 +136,15 @@ pub(crate) fn LinearizabilityDialog(props: &Props) -> Html {
 
 #[component]
 fn Drill(props: &Props) -> Html {
-    let controller = props.controller.clone();
+    let page = props.page.clone();
     let round = use_reducer(|| {
-        let params = Rc::clone(&controller.state().session.params);
+        let params = Rc::clone(&page.session_state().params);
         let is_linked = params.drill.as_deref() == Some(crate::activity::drill::LINEARIZABILITY);
         Round::new(if is_linked { params.options.seed } else { random_seed() }, Score::default())
     });
     use_effect_with(round.score.is_enough(), move |is_done| {
         if *is_done {
-            send(
-                &controller,
-                PuzzleEvent::Solved(crate::activity::drill::LINEARIZABILITY, StepOutcome::Unaided),
-            );
+            page.send(PageRequest::RecordSolved(super::LINEARIZABILITY));
         }
     });
     let on_click = |step: fn() -> Step| {

@@ -3,7 +3,6 @@
 pub(crate) mod linearizability;
 mod practice;
 pub(crate) mod results;
-pub(crate) mod run;
 pub(crate) mod set;
 pub(crate) mod update;
 pub(crate) mod view;
@@ -17,8 +16,6 @@ use std::rc::Rc;
 
 /// The id of the drill in [`linearizability`].
 pub(crate) const LINEARIZABILITY: &str = "linearizable";
-
-pub(crate) use run::{HOOKS, random_seed};
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct DrillState {
@@ -44,7 +41,7 @@ pub(crate) struct DrillState {
     /// The moment to replay to once the drill of a recorded session is known.
     pub(crate) resume_target: Option<crate::session::branches::SeekTarget>,
     /// The panel was opened from a lesson, to which leaving it returns.
-    returns_to_lesson: bool,
+    pub(crate) returns_to_lesson: bool,
     /// The outcome has been recorded.
     is_recorded: bool,
     /// A command has failed.
@@ -65,12 +62,12 @@ pub(crate) struct DrillState {
     /// All drills, once they have been downloaded.
     pub(crate) patterns: Option<ByIdentity<Vec<Pattern>>>,
     /// The request that waits for that download: a drill's id, if it names one, and the seed.
-    waiting_request: Option<(Option<String>, u64)>,
+    pub(crate) waiting_request: Option<(Option<String>, u64)>,
     /// The id and title of each drill to repeat.
     pub(crate) to_repeat: Vec<(String, String)>,
     /// Ids of the pending calls for the set-up and a goal check. 0 means none.
-    setup_call: u64,
-    evaluation_call: u64,
+    pub(crate) setup_call: u64,
+    pub(crate) evaluation_call: u64,
     /// The virtual time of the last goal check.
     evaluated_us: u64,
 }
@@ -112,7 +109,7 @@ pub(crate) enum Phase {
 
 impl DrillState {
     /// The state for a drill whose session is starting. A recorded drill has no pattern at first.
-    pub(super) fn with_new_drill(&self, drill: Drill) -> DrillState {
+    pub(crate) fn with_new_drill(&self, drill: Drill) -> DrillState {
         DrillState {
             open: true,
             phase: Phase::Preparing,
@@ -126,7 +123,7 @@ impl DrillState {
     }
 
     /// The same, with the drill's pattern.
-    pub(super) fn with_drill_and_pattern(&self, drill: Drill) -> DrillState {
+    pub(crate) fn with_drill_and_pattern(&self, drill: Drill) -> DrillState {
         let pattern = self.find_pattern(&drill.id);
         DrillState {
             is_lookup: pattern.is_some_and(Pattern::is_lookup),
@@ -136,7 +133,7 @@ impl DrillState {
     }
 
     /// The state after leaving the drill.
-    pub(super) fn without_drill(&self) -> DrillState {
+    pub(crate) fn without_drill(&self) -> DrillState {
         DrillState {
             results: self.results.clone(),
             release: self.release.clone(),
@@ -151,7 +148,7 @@ impl DrillState {
     }
 
     /// The release in which a drill runs.
-    pub(super) fn release_for(&self, id: &str) -> &str {
+    pub(crate) fn release_for(&self, id: &str) -> &str {
         self.find_pattern(id).map_or(&self.release, |it| it.choose_release(&self.release))
     }
 

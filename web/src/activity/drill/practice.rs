@@ -4,17 +4,13 @@
 
 use super::DrillState;
 use super::results::Outcome;
-use super::run::{leave_drill, random_seed, show_practice_page, start_drill};
 use super::set::DrillSet;
 use super::update::DrillEvent;
 use super::view::{render_all_drills_button, render_counts};
-use crate::activity::controller::Controller;
-use crate::activity::controller::handle::{ControllerHandle, click_callback, render_button};
-use crate::activity::effects::{send, today};
-use crate::activity::exam::run::open_exam;
-use crate::activity::lesson::run::restore_lost_focus;
-use crate::activity::library::open_library;
+use crate::activity::handle::{ActivityHandle, PageRequest};
+use crate::browser::dom::restore_lost_focus;
 use crate::browser::language::{fill, say, translate};
+use crate::browser::{random_seed, today};
 use crate::widgets::icons::{Icon, render_icon_button};
 use draw::library::Category;
 use draw::{plural, texts};
@@ -34,22 +30,25 @@ const REPEATS_MAX: usize = 12;
 
 #[derive(Properties, PartialEq)]
 pub(super) struct Props {
-    pub(super) controller: ControllerHandle,
+    pub(super) page: ActivityHandle,
     pub(super) drill: Rc<DrillState>,
+    /// The ids of the lessons that the learner has begun.
+    pub(super) lessons: Vec<String>,
 }
 
 /// Everything that the page is drawn from.
 struct Practice<'p> {
-    controller: &'p ControllerHandle,
-    state: &'p DrillState,
+    page: &'p ActivityHandle,
+    state: &'p Rc<DrillState>,
     patterns: &'p [Pattern],
     knowledge: Knowledge<'p>,
+    lessons: &'p [String],
     /// It is fixed while the page is shown, so that the button names the length of the set it starts.
     seed: u64,
 }
 
 #[component]
-pub(super) fn PracticePage(Props { controller, drill: state }: &Props) -> Html {
+pub(super) fn PracticePage(Props { page, drill: state, lessons }: &Props) -> Html {
     let seed = *use_state(random_seed);
     let summary = state.set.as_ref().filter(|set| set.is_finished());
     use_effect_with((summary.is_some(), state.patterns.is_some()), |_| {
@@ -58,7 +57,7 @@ pub(super) fn PracticePage(Props { controller, drill: state }: &Props) -> Html {
 
     let patterns = state.patterns.as_deref().map_or(&[][..], Vec::as_slice);
     let knowledge = Knowledge::new(patterns, &state.results.attempts(), today());
-    let practice = Practice { controller, state, patterns, knowledge, seed };
+    let practice = Practice { page, state, patterns, knowledge, lessons, seed };
     html! {
         <div class="practice" data-testid="practice">
             { match summary {
@@ -75,35 +74,32 @@ pub(super) fn PracticePage(Props { controller, drill: state }: &Props) -> Html {
     }
 }
 
-fn choose_set<'p>(
-    controller: &Controller,
-    knowledge: &Knowledge<'p>,
-    focus: Focus<'_>,
-    seed: u64,
-) -> Vec<&'p Pattern> {
-    let lessons = controller.state().activities.learning.progress.started_lessons();
-    knowledge.choose_set(focus, &lessons, seed)
-}
-
-fn begin_set(controller: &Rc<Controller>, focus: Focus<'_>, seed: u64) {
-    let state = Rc::clone(&controller.state().activities.drill);
-    let Some(patterns) = &state.patterns else { return };
-    let knowledge = Knowledge::new(patterns, &state.results.attempts(), today());
-    let ids = choose_set(controller, &knowledge, focus, seed).into_iter().map(|it| it.id.clone());
-    send(controller, DrillEvent::BeginSet(DrillSet::new(ids.collect(), seed, false)));
-}
-
 impl Practice<'_> {
-    fn set_callback(&self, focus: Focus<'static>) -> Callback<MouseEvent> {
+    /// `focus` is given the name of a command, which it may use.
+    fn set_callback(
+        &self,
+        name: &str,
+        focus: impl Fn(&str) -> Focus<'_> + 'static,
+    ) -> Callback<MouseEvent> {
+        let page = self.page.clone();
+        let state = Rc::clone(self.state);
+        let lessons = self.lessons.to_vec();
+        let name = name.to_owned();
         let seed = self.seed;
-        click_callback(self.controller, move |controller| begin_set(controller, focus, seed))
+        Callback::from(move |_| {
+            let Some(patterns) = &state.patterns else { return };
+            let knowledge = Knowledge::new(patterns, &state.results.attempts(), today());
+            let set = knowledge.choose_set(focus(&name), &lessons, seed);
+            let ids = set.into_iter().map(|it| it.id.clone()).collect();
+            page.send(DrillEvent::BeginSet(DrillSet::new(ids, seed, false)));
+        })
     }
 
     fn render_start_button(&self) -> Html {
-        let set = choose_set(self.controller, &self.knowledge, Focus::All, self.seed);
+        let set = self.knowledge.choose_set(Focus::All, self.lessons, self.seed);
         let minutes: u32 = set.iter().map(|it| u32::from(it.minutes)).sum();
         html! {
-            <button class="primary" data-testid="drill-next" onclick={self.set_callback(Focus::All)}>
+            <button class="primary" data-testid="drill-next" onclick={self.set_callback("", |_| Focus::All)}>
                 { fill("Practise five, about {0} minutes", &[&minutes]) }
             </button>
         }
@@ -153,13 +149,13 @@ impl Practice<'_> {
                         <button
                             data-testid="practice-translate"
                             hidden={!has_translations}
-                            onclick={self.set_callback(Focus::Translation)}
+                            onclick={self.set_callback("", |_| Focus::Translation)}
                         >
                             { say("Translate v2 \u{2194} v3") }
                         </button>
                         <button
                             data-testid="practice-exam"
-                            onclick={click_callback(self.controller, |it| open_exam(it, EXAM.into(), None))}
+                            onclick={self.page.callback(PageRequest::OpenExam(EXAM.into(), None))}
                         >
                             { say("Timed exam") }
                         </button>
@@ -185,7 +181,7 @@ impl Practice<'_> {
                     class="quiet"
                     title={fill("Practise five drills of API v{0}", &[&version])}
                     data-testid={format!("practice-v{version}")}
-                    onclick={self.set_callback(Focus::Api { is_v2 })}
+                    onclick={self.set_callback("", move |_| Focus::Api { is_v2 })}
                 >
                     { fill("API v{0}", &[&version]) }
                 </button>
@@ -225,12 +221,9 @@ impl Practice<'_> {
     fn render_command(&self, command: Command<'_>, label: &str, strength: Strength) -> Html {
         let (_, token, sign, description) =
             STRENGTHS.into_iter().find(|it| it.0 == strength).unwrap_or(STRENGTHS[3]);
-        let name = command.name.to_string();
         let is_v2 = command.is_v2;
-        let seed = self.seed;
-        let onclick = click_callback(self.controller, move |controller| {
-            begin_set(controller, Focus::Command(Command { is_v2, name: &name }), seed);
-        });
+        let onclick =
+            self.set_callback(command.name, move |name| Focus::Command(Command { is_v2, name }));
         html! {
             <button
                 title={format!("{}: {}", command.name, say(description))}
@@ -247,17 +240,16 @@ impl Practice<'_> {
 
     /// The legend, the links to other kinds of practice, and the drills to repeat.
     fn render_footer(&self) -> Html {
-        let controller = self.controller;
+        let page = self.page;
         let legend = STRENGTHS[..3].iter().map(|(_, _, sign, description)| {
             html! { <li><span aria-hidden="true">{ *sign }{ " " }</span>{ say(description) }</li> }
         });
         let link = |text, testid, category| {
-            let onclick = click_callback(controller, move |it| open_library(it, category, None));
+            let onclick = page.callback(PageRequest::OpenLibrary(category));
             html! { <button class="link-like" data-testid={testid} {onclick}>{ text }</button> }
         };
         let repeat = |(id, title): &(String, String)| {
-            let again = id.clone();
-            let onclick = click_callback(controller, move |it| start_drill(it, again.clone()));
+            let onclick = page.callback(PageRequest::OpenDrill(id.clone()));
             html! {
                 <li key={id.clone()}>
                     <button class="link-like" {onclick}>{ translate(title) }</button>
@@ -285,12 +277,12 @@ impl Practice<'_> {
                     </div>
                     <div class="practice-counts">
                         { render_counts(self.state, false) }
-                        { render_all_drills_button(controller, true) }
+                        { render_all_drills_button(page, true) }
                         { render_icon_button(
                             Icon::Close,
                             say("Close"),
                             "drill-leave",
-                            click_callback(controller, leave_drill),
+                            page.callback(PageRequest::LeaveDrill),
                         ) }
                     </div>
                 </div>
@@ -327,7 +319,12 @@ impl Practice<'_> {
                 </p>
                 <ol>{ for set.drills.iter().filter_map(row) }</ol>
                 <div class="practice-buttons">
-                    { render_button(self.controller, say("All commands"), "", "drill-practice", show_practice_page) }
+                    { self.page.render_button(
+                        say("All commands"),
+                        "",
+                        "drill-practice",
+                        PageRequest::OpenPracticePage,
+                    ) }
                     { self.render_start_button() }
                 </div>
             </div>

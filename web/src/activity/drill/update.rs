@@ -4,10 +4,9 @@
 use super::results::{Outcome, RESULTS_KEY, Results};
 use super::set::{DrillSet, SET_KEY};
 use super::{DrillState, Phase};
-use crate::activity::controller::input_queue::Input;
 use crate::activity::event::{EVALUATION_INTERVAL_US, SessionEvent};
-use crate::activity::state::terminal::TerminalEvent;
-use crate::activity::update::{Effect, Update};
+use crate::activity::update::{Effect, Input, Update};
+use crate::activity::workbench::terminal::TerminalEvent;
 use crate::browser::language::fill;
 use crate::session::HOST;
 use crate::widgets::ByIdentity;
@@ -50,17 +49,19 @@ pub(crate) enum DrillEvent {
     Fail(String),
 }
 
-impl Update<'_> {
+pub(crate) type DrillUpdate<'u> = Update<'u, Rc<DrillState>>;
+
+impl DrillUpdate<'_> {
     fn drill(&self) -> &DrillState {
-        &self.state.activities.drill
+        self.own
     }
 
     pub(crate) fn drill_mut(&mut self) -> &mut DrillState {
-        Rc::make_mut(&mut self.state.activities.drill)
+        Rc::make_mut(self.own)
     }
 }
 
-pub(crate) fn update(update: &mut Update<'_>, event: DrillEvent) {
+pub(crate) fn update(update: &mut DrillUpdate<'_>, event: DrillEvent) {
     match event {
         DrillEvent::Hint => save_help(update, |drill| {
             let has_nudge = drill.pattern.as_ref().is_some_and(|it| !it.nudge.is_empty());
@@ -112,8 +113,8 @@ pub(crate) fn update(update: &mut Update<'_>, event: DrillEvent) {
     }
 }
 
-pub(crate) fn on_session_event(update: &mut Update<'_>, event: &SessionEvent) {
-    let drill = Rc::clone(&update.state.activities.drill);
+pub(crate) fn on_session_event(update: &mut DrillUpdate<'_>, event: &SessionEvent) {
+    let drill = Rc::clone(update.own);
     let is_open = drill.phase == Phase::Open;
     match event {
         SessionEvent::Ready if drill.resume_target.is_some() => {
@@ -175,7 +176,7 @@ pub(crate) fn on_session_event(update: &mut Update<'_>, event: &SessionEvent) {
 }
 
 /// Opening a view can answer a look-up, unless the pattern shows one anyway.
-pub(crate) fn count_look(update: &mut Update<'_>) {
+pub(crate) fn count_look(update: &mut DrillUpdate<'_>) {
     let drill = update.drill();
     if !drill.open || drill.pattern.as_ref().is_none_or(|it| it.view != View::None) {
         return;
@@ -189,12 +190,12 @@ pub(crate) fn count_look(update: &mut Update<'_>) {
     }
 }
 
-fn save_set(update: &mut Update<'_>, set: DrillSet) {
+fn save_set(update: &mut DrillUpdate<'_>, set: DrillSet) {
     update.env.stores.write_own(SET_KEY, &set.to_text());
     update.drill_mut().set = Some(set);
 }
 
-fn restore_set(update: &mut Update<'_>, drill: Option<(String, u64)>) {
+fn restore_set(update: &mut DrillUpdate<'_>, drill: Option<(String, u64)>) {
     let stored = update.env.stores.read_own(SET_KEY).and_then(|text| DrillSet::parse(&text));
     let set = stored.filter(|set| set.upcoming(0) == drill).or_else(|| {
         let (id, seed) = drill?;
@@ -208,7 +209,7 @@ fn restore_set(update: &mut Update<'_>, drill: Option<(String, u64)>) {
     }
 }
 
-fn go_on(update: &mut Update<'_>) {
+fn go_on(update: &mut DrillUpdate<'_>) {
     let Some(mut set) = update.drill().set.clone() else {
         return update.push(Effect::StartNextDrill);
     };
@@ -220,7 +221,10 @@ fn go_on(update: &mut Update<'_>) {
     save_set(update, set);
 }
 
-fn receive_patterns(update: &mut Update<'_>, patterns: Result<ByIdentity<Vec<Pattern>>, String>) {
+fn receive_patterns(
+    update: &mut DrillUpdate<'_>,
+    patterns: Result<ByIdentity<Vec<Pattern>>, String>,
+) {
     let waiting = update.drill_mut().waiting_request.take();
     match patterns {
         Ok(patterns) => {
@@ -240,16 +244,16 @@ fn preferences(drill: &DrillState) -> DrillPreferences {
     DrillPreferences { results: drill.results.for_choice(), ..DrillPreferences::default() }
 }
 
-fn list_repeats(update: &mut Update<'_>) {
+fn list_repeats(update: &mut DrillUpdate<'_>) {
     let drill = update.drill_mut();
     let Some(patterns) = &drill.patterns else { return };
     let reply = handle_request(patterns, &DrillQuery::Repeat { wish: preferences(drill) });
     drill.to_repeat = reply.unwrap_or_default().repeat;
 }
 
-fn request(update: &mut Update<'_>, id: Option<String>, seed: u64) {
+fn request(update: &mut DrillUpdate<'_>, id: Option<String>, seed: u64) {
     let profile = update.state.session.params.options.profile.clone();
-    let lessons = update.learning().progress.started_lessons();
+    let lessons = update.env.learner.progress.started_lessons();
     let drill = update.drill_mut();
     let Some(patterns) = drill.patterns.clone() else {
         drill.waiting_request = Some((id, seed));
@@ -277,7 +281,7 @@ fn request(update: &mut Update<'_>, id: Option<String>, seed: u64) {
     );
 }
 
-fn start(update: &mut Update<'_>, drill: Result<Drill, String>) {
+fn start(update: &mut DrillUpdate<'_>, drill: Result<Drill, String>) {
     let state = update.drill_mut();
     let target = state.resume_target.take();
     match (drill, target) {
@@ -290,7 +294,7 @@ fn start(update: &mut Update<'_>, drill: Result<Drill, String>) {
     target.into_iter().for_each(|target| update.push(Effect::Seek(target)));
 }
 
-fn reset(update: &mut Update<'_>) {
+fn reset(update: &mut DrillUpdate<'_>) {
     let Some(drill) = update.drill().drill.as_deref().cloned() else { return };
     let branches = &update.state.session.branches;
     let begins = |input: &RecordedInput| matches!(input.what, SessionInput::StepBegins { .. });
@@ -306,7 +310,7 @@ fn reset(update: &mut Update<'_>) {
 }
 
 /// Checks the goals at the moment that a seek has reached.
-fn sync_after_seek(update: &mut Update<'_>) {
+fn sync_after_seek(update: &mut DrillUpdate<'_>) {
     if update.drill().drill.is_none() {
         return;
     }
@@ -327,7 +331,7 @@ fn sync_after_seek(update: &mut Update<'_>) {
 }
 
 /// The drill's cluster is ready, so that of the set's next drill can be prepared.
-fn open_task(update: &mut Update<'_>) {
+fn open_task(update: &mut DrillUpdate<'_>) {
     restore_help(update);
     let drill = update.drill();
     let Some(set) = drill.set.as_ref().filter(|_| drill.phase == Phase::Preparing) else { return };
@@ -338,13 +342,13 @@ fn open_task(update: &mut Update<'_>) {
     next.into_iter().for_each(|next| update.push(Effect::PrepareDrill(Box::new(next))));
 }
 
-fn confirm_mistake(update: &mut Update<'_>) {
+fn confirm_mistake(update: &mut DrillUpdate<'_>) {
     if update.drill().is_mistake_pending {
         save_help(update, |drill| (drill.has_mistake, drill.is_mistake_pending) = (true, false));
     }
 }
 
-fn request_evaluation(update: &mut Update<'_>) {
+fn request_evaluation(update: &mut DrillUpdate<'_>) {
     // The user may have rewound into the set-up.
     if update.state.session.branches.current_step().is_some() {
         let call = update.next_call();
@@ -353,7 +357,7 @@ fn request_evaluation(update: &mut Update<'_>) {
     }
 }
 
-fn apply_evaluation(update: &mut Update<'_>, evaluation: &StepEvaluation) {
+fn apply_evaluation(update: &mut DrillUpdate<'_>, evaluation: &StepEvaluation) {
     if update.drill().phase == Phase::Preparing {
         open_task(update);
         update.drill_mut().phase = Phase::Open;
@@ -382,7 +386,7 @@ fn apply_evaluation(update: &mut Update<'_>, evaluation: &StepEvaluation) {
 }
 
 /// Records the outcome of the first attempt. A retry does not replace it.
-fn record_outcome(update: &mut Update<'_>, outcome: Outcome) {
+fn record_outcome(update: &mut DrillUpdate<'_>, outcome: Outcome) {
     let Some(drill) = update.drill().drill.clone().filter(|_| !update.drill().is_recorded) else {
         return;
     };
@@ -415,7 +419,7 @@ fn help_flags(drill: &mut DrillState) -> [&mut bool; 6] {
 }
 
 /// Makes a change that neither a reload nor Reset takes back.
-fn save_help(update: &mut Update<'_>, change: impl FnOnce(&mut DrillState)) {
+fn save_help(update: &mut DrillUpdate<'_>, change: impl FnOnce(&mut DrillState)) {
     let drill = update.drill_mut();
     change(drill);
     let flags = help_flags(drill).map(|flag| if *flag { '1' } else { '0' });
@@ -423,7 +427,7 @@ fn save_help(update: &mut Update<'_>, change: impl FnOnce(&mut DrillState)) {
     update.env.stores.write_own(HELP_KEY, &text);
 }
 
-fn restore_help(update: &mut Update<'_>) {
+fn restore_help(update: &mut DrillUpdate<'_>) {
     let stored = update.env.stores.read_own(HELP_KEY).unwrap_or_default();
     let drill = update.drill_mut();
     let flags = stored.strip_prefix(&help_name(drill)).unwrap_or_default();

@@ -3,20 +3,16 @@
 
 use super::practice::PracticePage;
 use super::results::Outcome;
-use super::run::{leave_drill, show_practice_page};
 use super::set::DrillSet;
 use super::update::DrillEvent;
 use super::{DrillState, Phase};
-use crate::activity::controller::handle::{
-    ControllerHandle, click_callback, render_send_button, send_callback,
-};
-use crate::activity::controller::input_queue::SetupProgress;
-use crate::activity::effects::today;
-use crate::activity::lesson::view::guidance::AnswerField;
-use crate::activity::library::open_library;
-use crate::activity::setup_progress::render_progress_bar;
+use crate::activity::guide::answer::AnswerField;
+use crate::activity::guide::setup::{SetupProgress, render_progress_bar};
+use crate::activity::handle::{ActivityHandle, PageRequest};
+use crate::activity::learner::Learner;
 use crate::browser::dom::keep_focus;
 use crate::browser::language::{current_code, fill, say, translate};
+use crate::browser::today;
 use crate::widgets::goals;
 use crate::widgets::icons::{Icon, render_icon_button};
 use crate::widgets::reveal::use_reveal;
@@ -30,16 +26,18 @@ use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    pub(crate) controller: ControllerHandle,
+    pub(crate) page: ActivityHandle,
     pub(crate) drill: Rc<DrillState>,
     pub(crate) setup: Option<SetupProgress>,
     /// The library is open, and takes the place of the practice page.
     pub(crate) in_library: bool,
+    /// The learner, whose lessons decide which drills come first.
+    pub(crate) learner: Rc<Learner>,
 }
 
 #[component]
 pub(crate) fn DrillPanel(props: &Props) -> Html {
-    let Props { controller, drill: drill_state, .. } = props;
+    let Props { page, drill: drill_state, .. } = props;
     let newest = match drill_state.as_ref() {
         DrillState { phase: Phase::Passed, .. } => Some(".after,.usual-way"),
         DrillState { shows_solution: true, .. } => Some(".model-solution"),
@@ -58,7 +56,11 @@ pub(crate) fn DrillPanel(props: &Props) -> Html {
                 data-testid="drill"
                 hidden={props.in_library}
             >
-                <PracticePage controller={controller.clone()} drill={drill_state.clone()} />
+                <PracticePage
+                    page={page.clone()}
+                    drill={drill_state.clone()}
+                    lessons={props.learner.progress.started_lessons()}
+                />
             </section>
         };
     }
@@ -66,8 +68,7 @@ pub(crate) fn DrillPanel(props: &Props) -> Html {
     let is_running = matches!(drill_state.phase, Phase::Open | Phase::Passed);
     let running =
         drill_state.drill.as_ref().zip(drill_state.pattern.as_ref()).filter(|_| is_running);
-    let next =
-        |text| render_send_button(controller, text, "primary wide", "drill-next", DrillEvent::Next);
+    let next = |text| page.render_button(text, "primary wide", "drill-next", DrillEvent::Next);
     let (content, actions) = match (running, &drill_state.phase) {
         _ if !drill_state.open => Default::default(),
         (Some((drill, pattern)), Phase::Passed) => {
@@ -77,7 +78,7 @@ pub(crate) fn DrillPanel(props: &Props) -> Html {
                     Some(_) => "Show the summary",
                     None => "Next drill",
                 });
-            let actions = html! { <>{ next(text) }{ render_reset_button(controller) }</> };
+            let actions = html! { <>{ next(text) }{ render_reset_button(page) }</> };
             (render_task(props, drill, pattern), actions)
         }
         (Some((drill, pattern)), _) => {
@@ -89,7 +90,7 @@ pub(crate) fn DrillPanel(props: &Props) -> Html {
         ),
         _ => (
             render_progress_bar(props.setup),
-            drill_state.drill.iter().map(|_| render_reset_button(controller)).collect(),
+            drill_state.drill.iter().map(|_| render_reset_button(page)).collect(),
         ),
     };
 
@@ -121,7 +122,7 @@ pub(crate) fn DrillPanel(props: &Props) -> Html {
 
 /// The way back, the progress of the set or else the learner's score, and the button that leaves.
 fn render_header(props: &Props) -> Html {
-    let Props { controller, drill: drill_state, .. } = props;
+    let Props { page, drill: drill_state, .. } = props;
     let set = drill_state.set.as_ref();
     let leave = say(if drill_state.drill.is_some() { "Leave the drill" } else { "Close" });
     html! {
@@ -131,21 +132,21 @@ fn render_header(props: &Props) -> Html {
                     class="quiet back"
                     hidden={set.is_none()}
                     data-testid="drill-practice"
-                    onclick={click_callback(controller, show_practice_page)}
+                    onclick={page.callback(PageRequest::OpenPracticePage)}
                 >
                     { say("Practice") }
                 </button>
-                { render_all_drills_button(controller, set.is_some()) }
+                { render_all_drills_button(page, set.is_some()) }
                 { render_counts(drill_state, set.is_some()) }
                 { for set.map(render_set_progress) }
-                { render_icon_button(Icon::Close, leave, "drill-leave", click_callback(controller, leave_drill)) }
+                { render_icon_button(Icon::Close, leave, "drill-leave", page.callback(PageRequest::LeaveDrill)) }
             </div>
         </div>
     }
 }
 
-pub(super) fn render_all_drills_button(controller: &ControllerHandle, hidden: bool) -> Html {
-    let onclick = click_callback(controller, |it| open_library(it, Category::Drills, None));
+pub(super) fn render_all_drills_button(page: &ActivityHandle, hidden: bool) -> Html {
+    let onclick = page.callback(PageRequest::OpenLibrary(Category::Drills));
     html! {
         <button class="quiet back" {hidden} data-testid="drill-all" {onclick}>
             { say("All drills") }
@@ -252,7 +253,7 @@ fn render_task(props: &Props, drill: &Drill, pattern: &Pattern) -> Html {
             <div class="goals" hidden={!drill_state.hides_answer()}>
                 if drill_state.hides_answer() {
                     <AnswerField
-                        controller={props.controller.clone()}
+                        page={props.page.clone()}
                         name="answer"
                         shows_name=false
                         disabled=false
@@ -295,27 +296,26 @@ fn render_usual_way(drill: &Drill, pattern: &Pattern, values: &Values) -> Html {
 }
 
 fn render_task_actions(props: &Props) -> Html {
-    let Props { controller, drill: drill_state, .. } = props;
+    let Props { page, drill: drill_state, .. } = props;
     html! {
         <>
             <button
                 key="hint"
                 data-testid="drill-hint"
                 disabled={drill_state.shows_hint}
-                onclick={send_callback(controller, DrillEvent::Hint)}
+                onclick={page.callback(DrillEvent::Hint)}
             >
                 { say(if drill_state.shows_nudge { "Another hint" } else { "Hint" }) }
             </button>
             <button
                 key="solution"
                 data-testid="drill-solution"
-                onclick={send_callback(controller, DrillEvent::Solution)}
+                onclick={page.callback(DrillEvent::Solution)}
             >
                 { say("Solution") }
             </button>
-            { render_reset_button(controller) }
-            { render_send_button(
-                controller,
+            { render_reset_button(page) }
+            { page.render_button(
                 say(if drill_state.shows_solution { "Next" } else { "Skip" }),
                 "",
                 "drill-skip",
@@ -325,6 +325,6 @@ fn render_task_actions(props: &Props) -> Html {
     }
 }
 
-fn render_reset_button(controller: &ControllerHandle) -> Html {
-    render_send_button(controller, say("Reset"), "", "drill-reset", DrillEvent::Reset)
+fn render_reset_button(page: &ActivityHandle) -> Html {
+    page.render_button(say("Reset"), "", "drill-reset", DrillEvent::Reset)
 }

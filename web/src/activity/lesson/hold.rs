@@ -4,24 +4,24 @@
 //! any input from the page API, whose callers do not expect to press Play. Pure.
 
 use super::Phase;
-use crate::activity::update::Update;
+use super::update::LessonUpdate;
 use frame::{Action, CTRL_C, CTRL_D, LessonStep, ToLab};
 
 /// The virtual time that a command gets during a hold. It is fixed, so that a slow browser loses no
 /// more of an election timeout than a fast one.
 const COMMAND_MS: u64 = 60;
 
-fn is_holding(update: &Update<'_>) -> bool {
+fn is_holding(update: &LessonUpdate<'_>) -> bool {
     update.learning().open && update.run().is_holding
 }
 
-pub(super) fn set(update: &mut Update<'_>, is_holding: bool) {
+pub(super) fn set(update: &mut LessonUpdate<'_>, is_holding: bool) {
     update.run_mut().is_holding = is_holding;
     update.act(if is_holding { Action::Hold } else { Action::Play });
 }
 
 /// After a reload, a step that was still holding time goes on doing so.
-pub(super) fn restore(update: &mut Update<'_>) {
+pub(super) fn restore(update: &mut LessonUpdate<'_>) {
     let holds_time = update.learning().current_step().is_some_and(|step| step.holds_time);
     if holds_time && update.run().phase == Phase::Open && update.state.session.is_paused() {
         set(update, true);
@@ -29,14 +29,14 @@ pub(super) fn restore(update: &mut Update<'_>) {
 }
 
 /// Lets time run again, if the step holds it.
-pub(super) fn release(update: &mut Update<'_>) {
+pub(super) fn release(update: &mut LessonUpdate<'_>) {
     if is_holding(update) {
         set(update, false);
     }
 }
 
 /// Called after the learner has entered a line. A fault or a typo does not end the hold.
-pub(super) fn run_line(update: &mut Update<'_>, line: &str) {
+pub(super) fn run_line(update: &mut LessonUpdate<'_>, line: &str) {
     if !is_holding(update) || wants_time(line) {
         return release(update);
     }
@@ -47,7 +47,7 @@ pub(super) fn run_line(update: &mut Update<'_>, line: &str) {
 }
 
 /// Ends the hold if a line has used up its time, or has called etcd.
-pub(super) fn on_action_finished(update: &mut Update<'_>, call: u64) {
+pub(super) fn on_action_finished(update: &mut LessonUpdate<'_>, call: u64) {
     let console = &update.state.terminal.console;
     let end = console.blocks.last().and_then(|block| block.after.as_ref());
     let has_called = end.is_some_and(|end| end.last_call.is_some());
@@ -57,7 +57,7 @@ pub(super) fn on_action_finished(update: &mut Update<'_>, call: u64) {
 }
 
 /// Called before a click's action. One about time takes over from the hold.
-pub(super) fn end_for(update: &mut Update<'_>, action: &Action) {
+pub(super) fn end_for(update: &mut LessonUpdate<'_>, action: &Action) {
     if action.is_about_time() && !matches!(action, Action::Speed { .. }) && is_holding(update) {
         update.run_mut().is_holding = false;
     }

@@ -3,34 +3,35 @@
 //! A [`Run`] is one pass through a lesson: a session, a step and that step's status. "Show me"
 //! plays a separate run on a temporary branch, while the learner's run is suspended.
 
+pub(crate) mod assigned;
 mod comparison;
+pub(crate) mod exam;
 mod hold;
+pub(crate) mod incident;
 pub(crate) mod play;
 mod player;
-mod progress;
-pub(crate) mod progress_file;
-mod rewind;
-pub(crate) mod run;
+pub(crate) mod rewind;
 pub(crate) mod scenario;
 pub(crate) mod sequence;
 pub(crate) mod timed;
 pub(crate) mod update;
 pub(crate) mod view;
 
-use super::controller::input_queue::SetupProgress;
-use super::exam::ExamState;
+use super::guide::setup::SetupProgress;
+use super::learner::Learner;
+use super::learner::progress::StepOutcome;
 use crate::browser::language::fill;
 use crate::session::branches::{Branch, SeekTarget};
 use crate::session::params::is_scenario;
 use crate::widgets::ByIdentity;
 use comparison::{Standing, compare};
+use draw::library::Category;
+use exam::ExamState;
 use frame::{
     CardText, GoalView, HighlightTarget, Lesson, LessonCard, LessonIndex, LessonStep, Value,
 };
 pub(crate) use player::{ConsoleStatus, Player};
 use practice::{Condition, Experiment, Guidance};
-pub(crate) use progress::{Progress, StepOutcome};
-pub(crate) use run::{HOOKS, library_category};
 use scenario::Practice;
 use sequence::Watching;
 use std::rc::Rc;
@@ -63,11 +64,9 @@ pub(crate) struct LearningState {
     pub(crate) has_returned: bool,
     /// The chosen quiz answers, by question.
     pub(crate) answers: Vec<Option<u8>>,
-    pub(crate) progress: Progress,
-    pub(crate) retention: StorageRetention,
+    pub(crate) learner: Rc<Learner>,
     pub(crate) practice: Practice,
     pub(crate) exam: ExamState,
-    pub(crate) classroom: crate::activity::classroom::ClassroomState,
 }
 
 #[derive(Debug)]
@@ -75,16 +74,6 @@ pub(crate) struct LessonGuidance {
     id: String,
     language: String,
     steps: Vec<Guidance>,
-}
-
-/// How long the browser keeps this page's stored data.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) enum StorageRetention {
-    #[default]
-    Permanent,
-    /// Safari deletes script-written storage after seven days of use without a visit.
-    SevenDays,
-    Unavailable,
 }
 
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -100,7 +89,7 @@ pub(crate) enum IndexState {
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Run {
     /// Number of the session.
-    session: u64,
+    pub(crate) session: u64,
     /// The index of the step. The quiz and debrief follow the last one.
     pub(crate) step_index: usize,
     pub(crate) phase: Phase,
@@ -150,7 +139,7 @@ pub(crate) struct Run {
     /// A seek back from "show me" is under way.
     is_returning: bool,
     /// The session is being replayed from a recording.
-    is_recorded: bool,
+    pub(crate) is_recorded: bool,
     player: Player,
     /// The simulation is sped up while steps are played invisibly.
     is_fast: bool,
@@ -206,7 +195,7 @@ impl LearningState {
     pub(crate) fn run_to_read(&self) -> Option<Run> {
         let step_index = self.reading?;
         let step = self.lesson.as_ref()?.steps.get(step_index)?;
-        let attempt = self.progress.attempt(&self.attempt_key(), &step.id);
+        let attempt = self.learner.progress.attempt(&self.attempt_key(), &step.id);
         Some(Run {
             step_index,
             phase: Phase::Passed,
@@ -241,7 +230,7 @@ impl LearningState {
     /// The name under which the attempts at the open lesson's steps are stored.
     pub(crate) fn attempt_key(&self) -> String {
         let id = self.lesson.as_ref().map_or("", |lesson| &lesson.id);
-        self.classroom.attempt_key(id, self.assigned_item().is_some())
+        self.learner.classroom.attempt_key(id, self.assigned_item().is_some())
     }
 
     /// Moves the active run to a step.
@@ -255,7 +244,7 @@ impl LearningState {
     /// Brings back the learner's hints and bet, which neither a reload nor Reset step takes away.
     fn restore_attempt(&mut self) {
         let Some(step) = self.current_step().filter(|_| self.demo_run.is_none()) else { return };
-        let attempt = self.progress.attempt(&self.attempt_key(), &step.id);
+        let attempt = self.learner.progress.attempt(&self.attempt_key(), &step.id);
         let allows_help = self.allows_help();
         let run = &mut self.run;
         if allows_help {
@@ -428,11 +417,22 @@ impl LearningState {
         if self.is_quiz_answered() { !self.run.is_replayed } else { self.assigned_item().is_none() }
     }
 
+    pub(crate) fn edit_learner(&mut self) -> &mut Learner {
+        Rc::make_mut(&mut self.learner)
+    }
+
+    pub(crate) fn loaded_index(&self) -> Option<&Rc<LessonIndex>> {
+        if let IndexState::Loaded(index) = &self.index { Some(index) } else { None }
+    }
+
+    /// The index, which is empty if its download has failed.
+    pub(crate) fn known_index(&self) -> Option<Rc<LessonIndex>> {
+        let has_failed = matches!(self.index, IndexState::Failed(_));
+        self.loaded_index().cloned().or_else(|| has_failed.then(Rc::default))
+    }
+
     pub(crate) fn cards(&self) -> &[LessonCard] {
-        match &self.index {
-            IndexState::Loaded(index) => &index.lessons,
-            _ => &[],
-        }
+        self.loaded_index().map_or(&[], |index| &index.lessons)
     }
 
     /// The parts of the page that the step highlights, as tokens for the style sheet.
@@ -511,7 +511,7 @@ impl LearningState {
         if self.lesson.as_ref().is_some_and(|lesson| target == lesson.steps.len()) {
             let key = self.attempt_key();
             self.answers =
-                (0..self.answers.len()).map(|at| self.progress.answer(&key, at)).collect();
+                (0..self.answers.len()).map(|at| self.learner.progress.answer(&key, at)).collect();
         }
     }
 
@@ -519,7 +519,7 @@ impl LearningState {
         (self.open, self.reading) = (false, None);
         (self.lesson, self.demo_run, self.loading_id, self.load_error) = (None, None, None, None);
         (self.run, self.return_target, self.spare_branch) = Default::default();
-        self.progress.last_position = None;
+        self.edit_learner().progress.last_position = None;
     }
 }
 
@@ -605,14 +605,14 @@ pub(crate) fn progress_id(id: &str) -> &str {
     id.rsplit_once('.').map_or(id, |(id, _)| id)
 }
 
-fn highlighted_prefix(parts: &[HighlightTarget]) -> Option<&str> {
+pub(crate) fn highlighted_prefix(parts: &[HighlightTarget]) -> Option<&str> {
     parts.iter().find_map(|part| match part {
         HighlightTarget::Keys(prefix) => Some(prefix.as_str()),
         _ => None,
     })
 }
 
-fn missing_step_notice(id: &str) -> String {
+pub(crate) fn missing_step_notice(id: &str) -> String {
     fill(
         "This lesson no longer has the step \u{2018}{0}\u{2019}, so it starts at its first step.",
         &[&id],
@@ -625,6 +625,15 @@ pub(crate) fn localised_card_text<'c>(
     language: &str,
 ) -> Option<&'c CardText> {
     practice::text_in_language(&card.texts, language)
+}
+
+/// The part of the library that lists a lesson or a scenario.
+pub(crate) fn library_category(id: Option<&str>) -> Category {
+    match id.and_then(|id| id.split_once('.')) {
+        Some(("incident", _)) => Category::Incidents,
+        Some(_) => Category::Exams,
+        None => Category::Lessons,
+    }
 }
 
 #[cfg(test)]

@@ -7,21 +7,21 @@
 //! earlier changes.
 
 use super::hold::solution_lines;
-use super::progress::Attempt;
 use super::rewind::{
     END_STEP_ID, restart_at, restart_step, step_index, sync_after_seek, sync_step_with_log,
 };
 use super::sequence::Watching;
-use super::update::{LessonEvent, record_outcome, save_answers, save_attempt, save_progress};
+use super::update::{LessonEvent, LessonUpdate, record_outcome, save_answers, save_attempt};
 use super::{ConsoleStatus, Phase, Player, hold, missing_step_notice, sequence, timed};
-use crate::activity::classroom::update::start_assignment_clock;
-use crate::activity::controller::input_queue::Input;
 use crate::activity::event::{EVALUATION_INTERVAL_US, SessionEvent};
-use crate::activity::state::Event;
-use crate::activity::state::layout::Pane;
-use crate::activity::state::page::PageEvent;
-use crate::activity::state::terminal::TerminalEvent;
-use crate::activity::update::{Effect, Update};
+use crate::activity::learner::assignment::start_assignment_clock;
+use crate::activity::learner::progress::Attempt;
+use crate::activity::learner::save_progress;
+use crate::activity::update::{Effect, Input};
+use crate::activity::workbench::Event;
+use crate::activity::workbench::layout::Pane;
+use crate::activity::workbench::page::PageEvent;
+use crate::activity::workbench::terminal::TerminalEvent;
 use crate::browser::language::fill;
 use crate::session::HOST;
 use draw::library::Category;
@@ -41,8 +41,8 @@ const PATIENCE_US: u64 = 3_000_000;
 /// Lets the cluster settle after the first election, before any lines are played.
 const SETTLE_COMMAND: &str = "sleep 1";
 
-pub(crate) fn on_session_event(update: &mut Update<'_>, event: &SessionEvent) {
-    let learning = Rc::clone(&update.state.activities.learning);
+pub(crate) fn on_session_event(update: &mut LessonUpdate<'_>, event: &SessionEvent) {
+    let learning = Rc::clone(update.own);
     let run = learning.active_run();
     let is_shown = learning.lesson.is_some() && run.session == update.env.session;
     // Replies from before a seek describe another moment.
@@ -110,7 +110,7 @@ pub(crate) fn on_session_event(update: &mut Update<'_>, event: &SessionEvent) {
 }
 
 /// Continues a recorded lesson. One that was saved during its set-up goes on with that.
-fn resume_recorded(update: &mut Update<'_>) {
+fn resume_recorded(update: &mut LessonUpdate<'_>) {
     update.learning_mut().run.is_recorded = false;
     let target = update.learning().run.target;
     let recorded = update.state.session.branches.current_step().map(|(id, _)| id.to_string());
@@ -132,20 +132,20 @@ fn resume_recorded(update: &mut Update<'_>) {
 }
 
 /// Speeds up time while steps are played invisibly.
-pub(super) fn speed_up(update: &mut Update<'_>) {
+pub(super) fn speed_up(update: &mut LessonUpdate<'_>) {
     update.act(Action::Speed { value: Speed::Ppm(FAST_FORWARD_PPM) });
     update.run_mut().is_fast = true;
 }
 
 /// Ends [`speed_up`]. Otherwise the speed that the learner chose stays.
-pub(super) fn restore_speed(update: &mut Update<'_>) {
+pub(super) fn restore_speed(update: &mut LessonUpdate<'_>) {
     if std::mem::take(&mut update.run_mut().is_fast) {
         update.act(Action::Speed { value: Speed::default() });
     }
 }
 
 /// Once the session is ready, plays the setup and the steps before the learner's.
-pub(super) fn play_setup(update: &mut Update<'_>) {
+pub(super) fn play_setup(update: &mut LessonUpdate<'_>) {
     let Some(lesson) = update.learning().lesson.clone() else { return };
     // The set-up of a timed lesson is its session's opening, and the time until its first command.
     if timed::is_timed(&lesson) {
@@ -162,7 +162,7 @@ pub(super) fn play_setup(update: &mut Update<'_>) {
 }
 
 /// Enters the next line if it is due, and moves on once all lines have finished.
-pub(super) fn advance_player(update: &mut Update<'_>) {
+pub(super) fn advance_player(update: &mut LessonUpdate<'_>) {
     if update.run().is_playing_script() {
         match timed::advance(update) {
             true if update.run().phase == Phase::Preparing => begin_step(update, 0),
@@ -200,7 +200,7 @@ pub(super) fn advance_player(update: &mut Update<'_>) {
     }
 }
 
-pub(super) fn enter_player_line(update: &mut Update<'_>, line: String, is_quiet: bool) {
+pub(super) fn enter_player_line(update: &mut LessonUpdate<'_>, line: String, is_quiet: bool) {
     update.push(Effect::CloseEditor);
     hold::release(update);
     update.resume_time();
@@ -218,12 +218,12 @@ pub(super) fn enter_player_line(update: &mut Update<'_>, line: String, is_quiet:
     mark_line_entered(update, call);
 }
 
-pub(super) fn mark_line_entered(update: &mut Update<'_>, call: u64) {
+pub(super) fn mark_line_entered(update: &mut LessonUpdate<'_>, call: u64) {
     let status = console_status(update);
     update.run_mut().player.mark_entered(call, status);
 }
 
-fn console_status(update: &Update<'_>) -> ConsoleStatus {
+fn console_status(update: &LessonUpdate<'_>) -> ConsoleStatus {
     let frame = &update.state.session.frame;
     let host = frame.hosts.first();
     ConsoleStatus {
@@ -234,14 +234,14 @@ fn console_status(update: &Update<'_>) -> ConsoleStatus {
 }
 
 /// Begins a step, or shows the lesson's end.
-pub(super) fn begin_step(update: &mut Update<'_>, at: usize) {
+pub(super) fn begin_step(update: &mut LessonUpdate<'_>, at: usize) {
     let step = update.learning().lesson.as_ref().and_then(|lesson| lesson.steps.get(at));
     let id = step.map_or(END_STEP_ID, |step| &step.id).to_string();
     show_step(update, at, Some(id));
 }
 
 /// Shows a step. With an id it begins now; without one, the session is already at its beginning.
-pub(super) fn show_step(update: &mut Update<'_>, at: usize, id: Option<String>) {
+pub(super) fn show_step(update: &mut LessonUpdate<'_>, at: usize, id: Option<String>) {
     // Clear the previous step's key filter.
     update.state.reduce(Event::KeyPrefix(None));
     update.state.reduce(Event::StepChanged);
@@ -274,7 +274,7 @@ pub(super) fn show_step(update: &mut Update<'_>, at: usize, id: Option<String>) 
 }
 
 /// Stops the lesson with an error, until the learner resets the step.
-pub(super) fn fail(update: &mut Update<'_>, text: String) {
+pub(super) fn fail(update: &mut LessonUpdate<'_>, text: String) {
     if update.learning().is_loading() {
         return update.push(Effect::AbandonLessonLoad(text));
     }
@@ -287,7 +287,7 @@ pub(super) fn fail(update: &mut Update<'_>, text: String) {
 }
 
 /// Continues after the lesson's session was suspended, during which it missed all messages.
-pub(super) fn resume(update: &mut Update<'_>) {
+pub(super) fn resume(update: &mut LessonUpdate<'_>) {
     let run = update.run();
     if update.learning().lesson.is_none() || run.session != update.env.session {
         return;
@@ -299,7 +299,7 @@ pub(super) fn resume(update: &mut Update<'_>) {
     update.run_mut().evaluation_call = 0;
 }
 
-fn request_evaluation(update: &mut Update<'_>) {
+fn request_evaluation(update: &mut LessonUpdate<'_>) {
     // The user may have rewound into the set-up, or the lesson is over.
     if update.state.session.branches.current_step().is_some()
         && update.learning().current_step().is_some()
@@ -310,7 +310,7 @@ fn request_evaluation(update: &mut Update<'_>) {
     }
 }
 
-fn apply_evaluation(update: &mut Update<'_>, evaluation: &StepEvaluation) {
+fn apply_evaluation(update: &mut LessonUpdate<'_>, evaluation: &StepEvaluation) {
     let now_us = update.state.session.frame.time_us;
     // An exam grades the final state, so its tasks are never passed while they are open.
     let is_exam = update.learning().category() == Category::Exams;
@@ -342,7 +342,7 @@ fn apply_evaluation(update: &mut Update<'_>, evaluation: &StepEvaluation) {
 }
 
 /// Called once a step is set up. Hands over to the learner or plays the solution.
-fn on_step_ready(update: &mut Update<'_>) {
+fn on_step_ready(update: &mut LessonUpdate<'_>) {
     let Some(step) = update.learning().current_step().cloned() else { return };
     let is_earlier = update.run().step_index < update.run().target;
     let shows_solution = update.run().shows_solution;
@@ -373,7 +373,11 @@ fn on_step_ready(update: &mut Update<'_>) {
     }
 }
 
-pub(super) fn play_solution(update: &mut Update<'_>, step: &frame::LessonStep, is_quiet: bool) {
+pub(super) fn play_solution(
+    update: &mut LessonUpdate<'_>,
+    step: &frame::LessonStep,
+    is_quiet: bool,
+) {
     if timed::is_open(update) {
         return timed::play(update, timed::ALL_COMMANDS, is_quiet);
     }
@@ -389,7 +393,7 @@ fn opening_highlights(step: &frame::LessonStep) -> Vec<HighlightTarget> {
     step.highlights.iter().filter(is_shown).cloned().collect()
 }
 
-fn on_step_passed(update: &mut Update<'_>) {
+fn on_step_passed(update: &mut LessonUpdate<'_>) {
     let run = update.run().clone();
     if run.step_index < run.target {
         return begin_step(update, run.step_index + 1);

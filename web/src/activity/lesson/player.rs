@@ -12,7 +12,7 @@ pub(crate) struct Player {
     /// Do not show the lines in the console.
     pub(crate) is_quiet: bool,
     /// In a timed lesson, this takes the place of the lines.
-    pub(super) script: Option<super::timed::Script>,
+    pub(super) script: Option<crate::activity::lesson::timed::Script>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq)]

@@ -7,13 +7,14 @@
 
 use super::play::{begin_step, restore_speed, show_step, speed_up};
 use super::sequence::Watching;
-use super::update::{record_help, record_outcome};
-use super::{Phase, Player, Run, StepOutcome, timed};
-use crate::activity::classroom::update::request_help;
-use crate::activity::state::Event;
-use crate::activity::state::layout::Pane;
-use crate::activity::state::terminal::TerminalEvent;
-use crate::activity::update::{Effect, Update};
+use super::update::{LessonUpdate, record_help, record_outcome};
+use super::{Phase, Player, Run, timed};
+use crate::activity::learner::assignment::request_help;
+use crate::activity::learner::progress::StepOutcome;
+use crate::activity::update::Effect;
+use crate::activity::workbench::Event;
+use crate::activity::workbench::layout::Pane;
+use crate::activity::workbench::terminal::TerminalEvent;
 use crate::session::branches::{Branch, BranchEvent, SeekTarget};
 use frame::session::{Moment, RecordedInput, SessionInput};
 use frame::{CTRL_C, CTRL_D, Lesson, Micros, ToLab};
@@ -26,7 +27,7 @@ pub(super) const END_STEP_ID: &str = "end";
 const PAUSE_US_MAX: Micros = 5_000_000;
 
 /// The index of a step. The end of the lesson follows the last one.
-pub(super) fn step_index(lesson: &Lesson, id: &str) -> Option<usize> {
+pub(crate) fn step_index(lesson: &Lesson, id: &str) -> Option<usize> {
     let found = lesson.steps.iter().position(|step| step.id == id);
     found.or((id == END_STEP_ID).then_some(lesson.steps.len()))
 }
@@ -91,9 +92,9 @@ fn find_clean_start(
 
 /// The branch that is closest to a clean start of `target`, ending at a clean start of the step
 /// whose index is returned.
-fn find_clean_branch(update: &Update<'_>, target: usize) -> Option<(usize, Branch)> {
+fn find_clean_branch(update: &LessonUpdate<'_>, target: usize) -> Option<(usize, Branch)> {
     let state = &update.state;
-    let learning = &state.activities.learning;
+    let learning = update.learning();
     let branches = &state.session.branches;
     let is_usable = learning.run.session == update.env.session && state.session.fatal.is_none();
     let lesson =
@@ -113,7 +114,11 @@ fn find_clean_branch(update: &Update<'_>, target: usize) -> Option<(usize, Branc
 }
 
 /// Starts a branch for a step. Returns its run, or `None` if the session has no clean start.
-fn branch_for_step(update: &mut Update<'_>, target: usize, shows_solution: bool) -> Option<Run> {
+fn branch_for_step(
+    update: &mut LessonUpdate<'_>,
+    target: usize,
+    shows_solution: bool,
+) -> Option<Run> {
     let (step_index, branch) = find_clean_branch(update, target)?;
     let moment = branch.log.end();
     update.state.reduce(Event::Branches(BranchEvent::Add(branch)));
@@ -126,13 +131,13 @@ fn branch_for_step(update: &mut Update<'_>, target: usize, shows_solution: bool)
     })
 }
 
-pub(super) fn restart_step(update: &mut Update<'_>) {
+pub(super) fn restart_step(update: &mut LessonUpdate<'_>) {
     let run = &update.learning().run;
     // During set-up, `step_index` is still one of the earlier steps.
     restart_at(update, run.step_index.max(run.target));
 }
 
-pub(super) fn restart_at(update: &mut Update<'_>, target: usize) {
+pub(super) fn restart_at(update: &mut LessonUpdate<'_>, target: usize) {
     discard_solution_demo(update);
     update.learning_mut().reading = None;
     match branch_for_step(update, target, false) {
@@ -143,7 +148,7 @@ pub(super) fn restart_at(update: &mut Update<'_>, target: usize) {
 
 /// Takes the text and the cluster back together: from a step's outcome to its beginning, and from there
 /// to the outcome of the step before. On a new branch, the lesson can go on from either.
-pub(super) fn go_to_previous_slide(update: &mut Update<'_>) {
+pub(super) fn go_to_previous_slide(update: &mut LessonUpdate<'_>) {
     let learning = update.learning();
     let run = &learning.run;
     let is_ready = run.phase != Phase::Preparing
@@ -183,7 +188,7 @@ pub(super) fn go_to_previous_slide(update: &mut Update<'_>) {
 }
 
 /// Hides the summary again, or else the quiz's last answer. Returns false if there is neither.
-fn hide_conclusion(update: &mut Update<'_>) -> bool {
+fn hide_conclusion(update: &mut LessonUpdate<'_>) -> bool {
     let learning = update.learning_mut();
     if !learning.is_at_end() || learning.answers.is_empty() {
         return false;
@@ -194,7 +199,7 @@ fn hide_conclusion(update: &mut Update<'_>) -> bool {
 }
 
 /// Shows a passed step as the presenter left it: in its view, and with its answer revealed.
-fn restore_outcome(update: &mut Update<'_>) {
+fn restore_outcome(update: &mut LessonUpdate<'_>) {
     let run = update.run_mut();
     (run.is_replayed, run.is_played) = (true, true);
     run.evidence.get_or_insert_default();
@@ -204,7 +209,7 @@ fn restore_outcome(update: &mut Update<'_>) {
 }
 
 /// "Show me": plays the step's solution on a temporary branch.
-pub(super) fn start_solution_demo(update: &mut Update<'_>) {
+pub(super) fn start_solution_demo(update: &mut LessonUpdate<'_>) {
     if update.learning().demo_run.is_some() || !request_help(update) {
         return;
     }
@@ -219,7 +224,7 @@ pub(super) fn start_solution_demo(update: &mut Update<'_>) {
 }
 
 /// Plays the first step's solution as "Show me" would, but as nobody's work: nothing is recorded.
-pub(super) fn start_preview(update: &mut Update<'_>) {
+pub(super) fn start_preview(update: &mut LessonUpdate<'_>) {
     let run = &update.learning().run;
     let is_settled =
         run.phase != Phase::Preparing && run.step_index >= run.target && !run.is_playing();
@@ -230,14 +235,14 @@ pub(super) fn start_preview(update: &mut Update<'_>) {
     }
 }
 
-pub(super) fn preview_next_step(update: &mut Update<'_>) {
+pub(super) fn preview_next_step(update: &mut LessonUpdate<'_>) {
     if let Some(at) = update.learning().demo_run.as_ref().map(|run| run.step_index) {
         begin_step(update, at + 1);
     }
 }
 
 /// Starts a temporary branch for a step's solution, and notes the learner's moment.
-fn branch_aside(update: &mut Update<'_>, step: usize) -> Option<Run> {
+fn branch_aside(update: &mut LessonUpdate<'_>, step: usize) -> Option<Run> {
     let session = &update.state.session;
     let branch = session.branches.current;
     let back = SeekTarget { branch, moment: session.moment(), plays: !session.is_paused() };
@@ -247,7 +252,7 @@ fn branch_aside(update: &mut Update<'_>, step: usize) -> Option<Run> {
 }
 
 /// Ends "Show me" and returns to the learner's branch.
-pub(super) fn end_solution_demo(update: &mut Update<'_>) {
+pub(super) fn end_solution_demo(update: &mut LessonUpdate<'_>) {
     let learning = update.learning();
     let back = learning.return_target.filter(|_| learning.run.session == update.env.session);
     discard_solution_demo(update);
@@ -258,7 +263,7 @@ pub(super) fn end_solution_demo(update: &mut Update<'_>) {
 }
 
 /// After "Show me" has passed the step, continues the lesson on its branch, as Skip would.
-pub(super) fn adopt_solution_demo(update: &mut Update<'_>) {
+pub(super) fn adopt_solution_demo(update: &mut LessonUpdate<'_>) {
     let learning = update.learning();
     let has_passed = |run: &Run| run.phase == Phase::Passed && run.step_index >= run.target;
     if let Some(demo) = learning.demo_run.clone().filter(|run| learning.open && has_passed(run)) {
@@ -269,14 +274,14 @@ pub(super) fn adopt_solution_demo(update: &mut Update<'_>) {
 }
 
 /// Ends "Show me" where it is, because another branch or session follows.
-fn discard_solution_demo(update: &mut Update<'_>) {
+fn discard_solution_demo(update: &mut LessonUpdate<'_>) {
     restore_speed(update);
     let learning = update.learning_mut();
     (learning.demo_run, learning.return_target) = (None, None);
 }
 
 /// Continues the lesson at the moment that a seek has reached.
-pub(super) fn sync_after_seek(update: &mut Update<'_>) {
+pub(super) fn sync_after_seek(update: &mut LessonUpdate<'_>) {
     let run = update.run().clone();
     if run.is_rewinding {
         // The class has seen the output of a demonstration's earlier steps, and may still need it.
@@ -316,7 +321,7 @@ fn commands_of_step(inputs: &[RecordedInput]) -> Vec<String> {
 }
 
 /// Shows the step that the applied inputs are in.
-pub(super) fn sync_step_with_log(update: &mut Update<'_>) {
+pub(super) fn sync_step_with_log(update: &mut LessonUpdate<'_>) {
     let Some(lesson) = update.learning().lesson.clone() else { return };
     let recorded = update.state.session.branches.current_step();
     let recorded = recorded.and_then(|(id, passed)| Some((step_index(&lesson, id)?, passed)));

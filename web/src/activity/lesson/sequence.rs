@@ -7,12 +7,11 @@
 //! in the session's state, and the view only reports the steps' titles and draws the current one. On
 //! a phone the verdict is a step of its own.
 
-use super::update::LessonEvent;
-use super::{Phase, Run, timed};
-use crate::activity::explanation;
-use crate::activity::state::layout::Pane;
-use crate::activity::state::{Event, State};
-use crate::activity::update::{Effect, Update};
+use super::update::{LessonEvent, LessonUpdate};
+use super::{LearningState, Phase, Run, timed};
+use crate::activity::update::Effect;
+use crate::activity::workbench::layout::Pane;
+use crate::activity::workbench::{Event, Workbench};
 use crate::session::diagram::{Walkthrough, WalkthroughEvent};
 use crate::session::replay::{ReplayEvent, leader};
 use crate::views::Tab;
@@ -65,23 +64,22 @@ pub(crate) enum Watching {
     Over,
 }
 
-impl State {
-    pub(crate) fn onward(&self) -> Onward {
-        let learning = &self.activities.learning;
-        let run = learning.active_run();
-        let walkthrough = self.session.diagram.walkthrough.as_ref();
-        let is_due = run.watching == Watching::Due && !self.page.is_presenting;
+impl LearningState {
+    pub(crate) fn onward(&self, state: &Workbench) -> Onward {
+        let run = self.active_run();
+        let walkthrough = state.session.diagram.walkthrough.as_ref();
+        let is_due = run.watching == Watching::Due && !state.page.is_presenting;
         let is_asking =
-            self.session.is_explaining() && walkthrough.is_none() && !self.page.is_presenting;
-        let has_offer = learning.pending_experiment(run).is_some_and(|it| !it.offer.is_empty());
-        let has_bet = run.predicted.or(learning.run.predicted).is_some();
+            state.session.is_explaining() && walkthrough.is_none() && !state.page.is_presenting;
+        let has_offer = self.pending_experiment(run).is_some_and(|it| !it.offer.is_empty());
+        let has_bet = run.predicted.or(self.run.predicted).is_some();
 
         match run.phase {
-            _ if learning.reading.is_some() => Onward::Return,
-            Phase::Passed if learning.open && run.step_index >= run.target => match () {
+            _ if self.reading.is_some() => Onward::Return,
+            Phase::Passed if self.open && run.step_index >= run.target => match () {
                 () if walkthrough.is_some_and(|it| !it.shows_outcome()) => Onward::Advance,
                 () if is_asking => Onward::Close,
-                () if is_due && learning.follows(run) => Onward::Follow,
+                () if is_due && self.follows(run) => Onward::Follow,
                 () if is_due => Onward::Watch,
                 () if !run.is_explained => Onward::Reveal,
                 () if has_offer && has_bet && !run.is_playing() => Onward::Experiment,
@@ -93,7 +91,7 @@ impl State {
 }
 
 /// Called when the step is passed, and again if its experiment runs only later.
-pub(super) fn on_result(update: &mut Update<'_>) {
+pub(super) fn on_result(update: &mut LessonUpdate<'_>) {
     let learning = update.learning();
     let run = learning.active_run();
     let check = LessonEvent::CheckOutcome(run.session, run.step_index);
@@ -109,7 +107,7 @@ pub(super) fn on_result(update: &mut Update<'_>) {
         run.watching = if is_due { Watching::Due } else { Watching::Over };
         (run.is_explained, run.is_aiming) = (false, false);
     }
-    if update.state.onward() == Onward::Watch {
+    if update.onward() == Onward::Watch {
         update.state.reduce(Event::Replay(ReplayEvent::Stop));
     }
 
@@ -118,20 +116,19 @@ pub(super) fn on_result(update: &mut Update<'_>) {
 }
 
 /// Opens an explanation that is due, or else shows the verdict once the diagram has caught up.
-pub(super) fn check_outcome(update: &mut Update<'_>, session: u64, at: usize) {
+pub(super) fn check_outcome(update: &mut LessonUpdate<'_>, session: u64, at: usize) {
     let is_checked = |run: &Run| (run.session, run.step_index) == (session, at);
     let state = &update.state;
     if update.env.session == session && is_checked(update.run()) {
         // On a small screen it would cover the output before the learner has seen it.
-        let opens = state.onward() == Onward::Watch && !state.has_small_screen();
+        let opens = update.onward() == Onward::Watch && !state.has_small_screen();
         let diagram = &state.session.diagram;
         let is_behind = !Rc::ptr_eq(&state.session.diagram_frame(), &diagram.shown_frame)
-            && update.env.shows_stage
-            && state.shows_diagram()
+            && update.env.shows_diagram
             && !(state.page.is_presenting && diagram.replays.is_paused());
 
         // The button must not turn into Next step just before a click.
-        if state.onward() == Onward::Reveal && update.run().is_aiming {
+        if update.onward() == Onward::Reveal && update.run().is_aiming {
             return;
         }
 
@@ -158,11 +155,11 @@ pub(super) fn check_outcome(update: &mut Update<'_>, session: u64, at: usize) {
     }
 }
 
-pub(super) fn begin_walkthrough(update: &mut Update<'_>) {
+pub(super) fn begin_walkthrough(update: &mut LessonUpdate<'_>) {
     let question = update.learning().question(update.run());
     let is_inside = question.is_none();
     match question {
-        Some(question) => explanation::open(update, question),
+        Some(question) => update.open_explanation(question),
         None => {
             update.state.reduce(Event::CloseExplanation);
             update.state.reduce(Event::Tab(Some(Tab::Inside)));
@@ -182,13 +179,13 @@ pub(super) fn begin_walkthrough(update: &mut Update<'_>) {
 }
 
 /// The Inside view's own Follow button begins the same walkthrough.
-pub(crate) fn join_following(update: &mut Update<'_>) {
-    if update.learning().open && update.state.onward() == Onward::Follow {
+pub(crate) fn join_following(update: &mut LessonUpdate<'_>) {
+    if update.learning().open && update.onward() == Onward::Follow {
         begin_walkthrough(update);
     }
 }
 
-pub(super) fn advance(update: &mut Update<'_>) {
+pub(super) fn advance(update: &mut LessonUpdate<'_>) {
     let diagram = &mut update.state.session.diagram;
     let position = diagram.walkthrough.as_ref().map(Walkthrough::position).unwrap_or_default();
     if let Some(at) = position.after(Command::Next) {
@@ -196,17 +193,17 @@ pub(super) fn advance(update: &mut Update<'_>) {
     }
 }
 
-pub(super) fn reveal(update: &mut Update<'_>) {
+pub(super) fn reveal(update: &mut LessonUpdate<'_>) {
     update.state.reduce(Event::Replay(ReplayEvent::Stop));
     update.run_mut().is_explained = true;
     keep_focus_on_button(update);
 }
 
-pub(super) fn run_experiment(update: &mut Update<'_>) {
+pub(super) fn run_experiment(update: &mut LessonUpdate<'_>) {
     let offer = update.learning().pending_experiment(update.run()).map(|it| it.offer.clone());
     update.push(Effect::RunLines(offer.unwrap_or_default()));
 }
 
-fn keep_focus_on_button(update: &mut Update<'_>) {
+fn keep_focus_on_button(update: &mut LessonUpdate<'_>) {
     update.push(Effect::RestoreFocus(".lesson-actions .primary".into()));
 }

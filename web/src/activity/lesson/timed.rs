@@ -4,8 +4,10 @@
 //! same however long the presenter talks. Typing or clicking the script's next command plays it. Any
 //! other input *leaves the script* and lets time run. Reset step returns to it, on a branch.
 
-use super::{Phase, Player};
-use crate::activity::update::{Effect, Update};
+use super::update::LessonUpdate;
+use super::{LearningState, Phase, Player};
+use crate::activity::update::Effect;
+use crate::activity::workbench::Workbench;
 use crate::session::HOST;
 use frame::session::{RecordedInput, SessionInput};
 use frame::{Action, Lesson, LessonStep, Micros, Question, ToLab};
@@ -117,59 +119,55 @@ pub(super) fn position(
     entered.map(|input| (input.time_us, input.what.command())).eq(planned).then_some(played)
 }
 
-impl crate::activity::state::State {
+impl LearningState {
     /// Whether the open lesson is timed, and its step can no longer go as it was recorded.
-    pub(crate) fn has_left_script(&self) -> bool {
-        let learning = &self.activities.learning;
-        let run = learning.active_run();
+    pub(crate) fn has_left_script(&self, state: &Workbench) -> bool {
+        let run = self.active_run();
         let is_waiting = matches!(run.phase, Phase::Open | Phase::Passed)
             && !run.is_playing()
-            && self.session.seeking.is_none()
-            && learning.current_step().is_some();
+            && state.session.seeking.is_none()
+            && self.current_step().is_some();
         let at = run.step_index + usize::from(run.phase == Phase::Passed);
-        is_waiting && self.is_on_script(at) == Some(false)
+        is_waiting && self.is_on_script(state, at) == Some(false)
     }
 
     /// `None` unless a timed lesson is open.
-    fn is_on_script(&self, at: usize) -> Option<bool> {
-        let lesson = self.activities.learning.shown_lesson().filter(|it| is_timed(it))?;
-        let inputs = self.session.branches.applied_inputs();
-        Some(position(lesson, inputs, self.session.frame.time_us, at).is_some())
+    fn is_on_script(&self, state: &Workbench, at: usize) -> Option<bool> {
+        let lesson = self.shown_lesson().filter(|it| is_timed(it))?;
+        let inputs = state.session.branches.applied_inputs();
+        Some(position(lesson, inputs, state.session.frame.time_us, at).is_some())
     }
 
     /// The open step's cues, from the last that was entered. `None` outside the script.
-    fn remaining_cues(&self) -> Option<Vec<Cue>> {
-        let learning = &self.activities.learning;
-        let inputs = self.session.branches.applied_inputs();
-        let at = learning.active_run().step_index;
-        let played = position(learning.shown_lesson()?, inputs, self.session.frame.time_us, at)?;
-        Some(cues(learning.current_step()?).split_off(played))
+    fn remaining_cues(&self, state: &Workbench) -> Option<Vec<Cue>> {
+        let inputs = state.session.branches.applied_inputs();
+        let at = self.active_run().step_index;
+        let played = position(self.shown_lesson()?, inputs, state.session.frame.time_us, at)?;
+        Some(cues(self.current_step()?).split_off(played))
     }
 
     /// The script's commands that the user has requested during the set-up.
     pub(crate) fn waiting_script_lines(&self) -> Vec<String> {
-        let learning = &self.activities.learning;
-        let run = learning.active_run();
-        let step = learning.shown_lesson().and_then(|it| it.steps.get(run.target));
+        let run = self.active_run();
+        let step = self.shown_lesson().and_then(|it| it.steps.get(run.target));
         let mut lines = step.map(shown_solution).unwrap_or_default();
         lines.truncate(run.commands_when_ready);
         lines
     }
 
     /// Whether a line that the user types or clicks is the script's next command.
-    pub(crate) fn is_next_in_script(&self, line: &str) -> bool {
-        let learning = &self.activities.learning;
-        let Some(lesson) = learning.shown_lesson().filter(|it| is_timed(it)) else { return false };
-        let run = learning.active_run();
-        let shown = learning.run_to_render();
+    pub(crate) fn is_next_in_script(&self, state: &Workbench, line: &str) -> bool {
+        let Some(lesson) = self.shown_lesson().filter(|it| is_timed(it)) else { return false };
+        let run = self.active_run();
+        let shown = self.run_to_render();
         let (cues, requested) = match (shown.phase, &run.player.script) {
             _ if run.is_recorded || run.shows_solution => return false,
             (Phase::Preparing, _) => {
                 (lesson.steps.get(shown.step_index).map(cues), run.commands_when_ready)
             }
-            _ if self.session.seeking.is_some() => return false,
+            _ if state.session.seeking.is_some() => return false,
             (Phase::Open, Some(script)) => (Some(script.cues.clone().into()), script.requested),
-            (Phase::Open, None) => (self.remaining_cues(), 0),
+            (Phase::Open, None) => (self.remaining_cues(state), 0),
             _ => return false,
         };
         // The recording adds the `&` to a command that overlaps the next.
@@ -181,26 +179,26 @@ impl crate::activity::state::State {
     }
 }
 
-pub(super) fn is_open(update: &Update<'_>) -> bool {
+pub(super) fn is_open(update: &LessonUpdate<'_>) -> bool {
     update.learning().shown_lesson().is_some_and(|lesson| is_timed(lesson))
 }
 
 /// Whether the open step is on its script, and has a command left.
-pub(super) fn awaits_command(update: &Update<'_>) -> bool {
-    update.state.is_on_script(update.run().step_index) == Some(true)
+pub(super) fn awaits_command(update: &LessonUpdate<'_>) -> bool {
+    update.own.is_on_script(update.state, update.run().step_index) == Some(true)
 }
 
 /// The messages that take a session to the first line of a step, at full speed.
-pub(super) fn approach(lesson: &Lesson, at: usize, call: u64) -> [ToLab; 2] {
+pub(crate) fn approach(lesson: &Lesson, at: usize, call: u64) -> [ToLab; 2] {
     let time_us = start_us(lesson, at);
     let action = Action::Run { until_ms: time_us.unwrap_or(0) / 1000 };
     [ToLab::StopAt { time_us }, ToLab::Act { call, action }]
 }
 
 /// Sets the time going for a step that begins, unless it has to wait for its first line.
-pub(super) fn prepare_step(update: &mut Update<'_>, at: usize) {
+pub(super) fn prepare_step(update: &mut LessonUpdate<'_>, at: usize) {
     let Some(lesson) = update.learning().lesson.clone() else { return };
-    match update.state.is_on_script(at) {
+    match update.own.is_on_script(update.state, at) {
         Some(true) => {
             approach(&lesson, at, update.next_call()).into_iter().for_each(|it| update.send(it))
         }
@@ -210,23 +208,23 @@ pub(super) fn prepare_step(update: &mut Update<'_>, at: usize) {
 }
 
 /// Called before an input of the user's takes effect.
-pub(super) fn leave(update: &mut Update<'_>) {
+pub(super) fn leave(update: &mut LessonUpdate<'_>) {
     if is_open(update) && !update.run().is_playing() {
         update.learning_mut().has_returned = false;
         // From then on, a pause is the user's own.
-        if !update.state.has_left_script() {
+        if !update.has_left_script() {
             let_time_run(update);
         }
     }
 }
 
-fn let_time_run(update: &mut Update<'_>) {
+fn let_time_run(update: &mut LessonUpdate<'_>) {
     update.send(ToLab::StopAt { time_us: None });
     update.act(Action::Play);
 }
 
 /// Plays this many more of the step's commands, as soon as the step is ready.
-pub(super) fn request(update: &mut Update<'_>, count: usize) {
+pub(super) fn request(update: &mut LessonUpdate<'_>, count: usize) {
     update.learning_mut().has_returned = false;
     let is_preparing = update.learning().run_to_render().phase == Phase::Preparing;
     let run = update.run_mut();
@@ -240,19 +238,22 @@ pub(super) fn request(update: &mut Update<'_>, count: usize) {
 }
 
 /// Runs to the time of the open step's next command, and plays this many.
-pub(super) fn play(update: &mut Update<'_>, requested: usize, is_quiet: bool) {
-    let cues = update.state.remaining_cues().or_else(|| update.learning().current_step().map(cues));
+pub(super) fn play(update: &mut LessonUpdate<'_>, requested: usize, is_quiet: bool) {
+    let cues = update
+        .own
+        .remaining_cues(update.state)
+        .or_else(|| update.learning().current_step().map(cues));
     let cues = VecDeque::from(cues.unwrap_or_default());
     let Some(until_us) = cues.front().map(|it| it.until_us) else { return };
     update.run_mut().player = Player::new(&[], is_quiet);
     update.run_mut().player.script = Some(Script { cues, requested, busy_us: None });
     update.send(ToLab::StopAt { time_us: Some(until_us) });
     update.act(Action::Run { until_ms: until_us / 1000 });
-    super::play::advance_player(update);
+    crate::activity::lesson::play::advance_player(update);
 }
 
 /// Enters the next lines if their time has come. Returns true once the requested ones are over.
-pub(super) fn advance(update: &mut Update<'_>) -> bool {
+pub(super) fn advance(update: &mut LessonUpdate<'_>) -> bool {
     let frame = std::rc::Rc::clone(&update.state.session.frame);
     let run = update.run_mut();
     let is_quiet = run.player.is_quiet;

@@ -1,17 +1,18 @@
 //! What the learner can do in a lesson, and the progress that it leaves. Pure.
 
+use super::assigned::{record_assigned_answers, record_assigned_prediction};
 use super::play::begin_step;
-use super::progress::{Attempt, PROGRESS_KEY};
 use super::rewind::{adopt_solution_demo, restart_at};
-use super::sequence::{self, Onward, Watching};
-use super::{Phase, Progress, Run, StepOutcome, hold, play, progress_id, rewind, timed};
-use crate::activity::classroom::update::{
-    record_assigned_answers, record_assigned_prediction, record_assigned_step, request_help,
-};
-use crate::activity::state::Event;
-use crate::activity::state::layout::Pane;
+use super::sequence::{Onward, Watching};
+use super::{LearningState, Phase, Run, hold, play, progress_id, rewind, sequence, timed};
+use crate::activity::learner::assignment::{record_assigned_step, request_help};
+use crate::activity::learner::progress::{Attempt, StepOutcome};
+use crate::activity::learner::save_progress;
 use crate::activity::update::{Effect, Update};
+use crate::activity::workbench::Event;
+use crate::activity::workbench::layout::Pane;
 use frame::{Action, Speed};
+use std::rc::Rc;
 
 #[derive(Clone, Debug)]
 pub(crate) enum LessonEvent {
@@ -55,8 +56,6 @@ pub(crate) enum LessonEvent {
     Read(usize),
     ChoosePath(String),
 
-    /// The text of a progress file.
-    Import(String),
     /// The learner has left the lesson or closed the welcome strip.
     SavePlace,
     /// A line or a click's command has gone to the conductor.
@@ -80,12 +79,41 @@ pub(crate) enum LessonEvent {
     CheckOutcome(u64, usize),
 }
 
-pub(crate) fn update(update: &mut Update<'_>, event: LessonEvent) {
+pub(crate) type LessonUpdate<'u> = Update<'u, Rc<LearningState>>;
+
+impl LessonUpdate<'_> {
+    pub(crate) fn learning(&self) -> &LearningState {
+        self.own
+    }
+
+    pub(crate) fn learning_mut(&mut self) -> &mut LearningState {
+        Rc::make_mut(self.own)
+    }
+
+    /// The lesson's run that is on the page.
+    pub(crate) fn run(&self) -> &Run {
+        self.learning().active_run()
+    }
+
+    pub(crate) fn run_mut(&mut self) -> &mut Run {
+        self.learning_mut().active_run_mut()
+    }
+
+    pub(super) fn onward(&self) -> Onward {
+        self.own.onward(self.state)
+    }
+
+    pub(super) fn has_left_script(&self) -> bool {
+        self.own.has_left_script(self.state)
+    }
+}
+
+pub(crate) fn update(update: &mut LessonUpdate<'_>, event: LessonEvent) {
     match event {
         LessonEvent::Hint => show_hint(update),
         LessonEvent::Bet(option) => place_bet(update, option),
         LessonEvent::Answer(question, option) => answer_quiz(update, question, option),
-        LessonEvent::Continue => match update.state.onward() {
+        LessonEvent::Continue => match update.onward() {
             Onward::Task => {}
             Onward::Return => read(update, usize::MAX),
             Onward::Experiment => sequence::run_experiment(update),
@@ -95,14 +123,14 @@ pub(crate) fn update(update: &mut Update<'_>, event: LessonEvent) {
             Onward::Reveal => sequence::reveal(update),
             Onward::NextStep => go_to_next_step(update),
         },
-        LessonEvent::Explain if update.state.onward() == Onward::Reveal => sequence::reveal(update),
+        LessonEvent::Explain if update.onward() == Onward::Reveal => sequence::reveal(update),
         LessonEvent::Explain => {}
-        LessonEvent::Aim => update.run_mut().is_aiming = update.state.onward() == Onward::Reveal,
+        LessonEvent::Aim => update.run_mut().is_aiming = update.onward() == Onward::Reveal,
         LessonEvent::NextStep => go_to_next_step(update),
         LessonEvent::Skip => skip_step(update),
         // If returning has not helped, the lesson's times cannot be kept at all.
         LessonEvent::PlaySolution
-            if update.state.has_left_script() && !update.learning().has_returned =>
+            if update.has_left_script() && !update.learning().has_returned =>
         {
             return_to_script(update)
         }
@@ -134,7 +162,6 @@ pub(crate) fn update(update: &mut Update<'_>, event: LessonEvent) {
         LessonEvent::Read(step) => read(update, step),
         LessonEvent::ChoosePath(id) => save_progress(update, |progress| progress.path = Some(id)),
 
-        LessonEvent::Import(text) => crate::activity::lesson::progress_file::import(update, &text),
         LessonEvent::SavePlace => save_progress(update, |_| {}),
         LessonEvent::Attempt(command) => record_attempt(update, command),
         LessonEvent::LineEntered(line) => {
@@ -166,7 +193,7 @@ pub(crate) fn update(update: &mut Update<'_>, event: LessonEvent) {
     }
 }
 
-fn show_hint(update: &mut Update<'_>) {
+fn show_hint(update: &mut LessonUpdate<'_>) {
     let count = update.learning().current_step().map_or(0, |step| step.hints.len());
     if update.run().hints < count && request_help(update) {
         let run = update.run_mut();
@@ -176,7 +203,7 @@ fn show_hint(update: &mut Update<'_>) {
     }
 }
 
-fn place_bet(update: &mut Update<'_>, option: u8) {
+fn place_bet(update: &mut LessonUpdate<'_>, option: u8) {
     if update.run().can_bet() {
         update.run_mut().predicted = Some(option);
         save_attempt(update, |attempt| (attempt.bet, attempt.is_marked) = (Some(option), false));
@@ -185,19 +212,19 @@ fn place_bet(update: &mut Update<'_>, option: u8) {
 }
 
 /// Records that the learner sees the solution of the open step.
-pub(super) fn record_help(update: &mut Update<'_>) {
+pub(super) fn record_help(update: &mut LessonUpdate<'_>) {
     update.learning_mut().run.is_helped = true;
     save_attempt(update, |attempt| attempt.is_helped = true);
 }
 
-fn play_solution(update: &mut Update<'_>) {
+fn play_solution(update: &mut LessonUpdate<'_>) {
     let Some(step) = update.learning().current_step().cloned() else { return };
     update.learning_mut().has_returned = false;
     play::play_solution(update, &step, false);
 }
 
 /// The commands of a timed step are played as they were recorded. That is the task, so it is no help.
-fn run_block(update: &mut Update<'_>, lines: Vec<String>) {
+fn run_block(update: &mut LessonUpdate<'_>, lines: Vec<String>) {
     let learning = update.learning();
     let Run { step_index, phase, .. } = learning.run_to_render();
     let is_due = match phase {
@@ -213,7 +240,7 @@ fn run_block(update: &mut Update<'_>, lines: Vec<String>) {
         return update.push(Effect::RunLines(lines));
     }
 
-    if update.state.has_left_script() {
+    if update.has_left_script() {
         restart_at(update, step_index);
     }
     timed::request(update, timed::ALL_COMMANDS);
@@ -224,7 +251,7 @@ fn run_block(update: &mut Update<'_>, lines: Vec<String>) {
 }
 
 /// Goes to the beginning of the first step that has not been played, as it was recorded.
-fn return_to_script(update: &mut Update<'_>) {
+fn return_to_script(update: &mut LessonUpdate<'_>) {
     let run = update.run();
     let at = run.step_index + usize::from(run.is_played);
     update.learning_mut().has_returned = true;
@@ -232,12 +259,12 @@ fn return_to_script(update: &mut Update<'_>) {
 }
 
 /// Plays the solution in the learner's session, which then moves to the next step.
-fn skip_step(update: &mut Update<'_>) {
+fn skip_step(update: &mut LessonUpdate<'_>) {
     let is_open = update.run().phase == Phase::Open && !update.run().is_skipped;
     if is_open && update.learning().current_step().is_some() && request_help(update) {
         update.push(Effect::PushHistory);
         record_outcome(update, StepOutcome::Skipped);
-        if update.state.has_left_script() {
+        if update.has_left_script() {
             return restart_at(update, update.run().step_index + 1);
         }
         let run = &mut update.learning_mut().run;
@@ -246,7 +273,7 @@ fn skip_step(update: &mut Update<'_>) {
     }
 }
 
-fn go_to_next_step(update: &mut Update<'_>) {
+fn go_to_next_step(update: &mut LessonUpdate<'_>) {
     adopt_solution_demo(update);
     let learning = update.learning();
     let run = &learning.run;
@@ -262,7 +289,7 @@ fn go_to_next_step(update: &mut Update<'_>) {
         }
         // The next step's commands name the members and pods of the recording.
         let has_next = update.learning().lesson.as_ref().is_some_and(|it| next < it.steps.len());
-        if (has_next || update.state.page.is_presenting) && update.state.has_left_script() {
+        if (has_next || update.state.page.is_presenting) && update.has_left_script() {
             update.learning_mut().has_returned = true;
             restart_at(update, next);
         } else {
@@ -275,7 +302,7 @@ fn go_to_next_step(update: &mut Update<'_>) {
     }
 }
 
-fn read(update: &mut Update<'_>, step: usize) {
+fn read(update: &mut LessonUpdate<'_>, step: usize) {
     let learning = update.learning_mut();
     let is_earlier =
         step < learning.run.step_index && learning.run.step_index >= learning.run.target;
@@ -284,10 +311,7 @@ fn read(update: &mut Update<'_>, step: usize) {
     update.push(Effect::FocusTitle);
 }
 
-fn record_attempt(update: &mut Update<'_>, command: String) {
-    if crate::activity::explanation::asks_why(&command) {
-        crate::activity::explanation::count_as_help(update);
-    }
+fn record_attempt(update: &mut LessonUpdate<'_>, command: String) {
     if update.run().session == update.env.session && update.run().phase == Phase::Open {
         let now_us = update.state.session.frame.time_us;
         let run = update.run_mut();
@@ -309,7 +333,7 @@ fn record_attempt(update: &mut Update<'_>, command: String) {
     }
 }
 
-fn answer_quiz(update: &mut Update<'_>, question: usize, option: u8) {
+fn answer_quiz(update: &mut LessonUpdate<'_>, question: usize, option: u8) {
     if let Some(answer) = update.learning_mut().answers.get_mut(question) {
         answer.get_or_insert(option);
     }
@@ -327,7 +351,7 @@ fn answer_quiz(update: &mut Update<'_>, question: usize, option: u8) {
 }
 
 /// A revealed answer earns no score.
-fn conclude(update: &mut Update<'_>) {
+fn conclude(update: &mut LessonUpdate<'_>) {
     let learning = update.learning_mut();
     if !learning.is_at_end() || !learning.can_conclude() {
         return;
@@ -340,14 +364,14 @@ fn conclude(update: &mut Update<'_>) {
 }
 
 /// Stores the answers to the quiz, in place of those of an earlier pass.
-pub(super) fn save_answers(update: &mut Update<'_>) {
+pub(super) fn save_answers(update: &mut LessonUpdate<'_>) {
     let key = update.learning().attempt_key();
     let answers = update.learning().answers.clone();
     save_progress(update, |progress| progress.set_answers(&key, &answers));
 }
 
 /// Records how the open step was done. Its help is then no longer needed.
-pub(super) fn record_outcome(update: &mut Update<'_>, outcome: StepOutcome) {
+pub(super) fn record_outcome(update: &mut LessonUpdate<'_>, outcome: StepOutcome) {
     let learning = update.learning();
     let Some((lesson, step)) = learning.lesson.clone().zip(learning.current_step()) else { return };
     let step = step.id.clone();
@@ -361,24 +385,8 @@ pub(super) fn record_outcome(update: &mut Update<'_>, outcome: StepOutcome) {
 }
 
 /// Changes what is stored of the learner's work on the open step.
-pub(super) fn save_attempt(update: &mut Update<'_>, change: impl FnOnce(&mut Attempt)) {
+pub(super) fn save_attempt(update: &mut LessonUpdate<'_>, change: impl FnOnce(&mut Attempt)) {
     let Some(step) = update.learning().current_step().map(|it| it.id.clone()) else { return };
     let key = update.learning().attempt_key();
     save_progress(update, |progress| progress.change_attempt(&key, &step, change));
-}
-
-/// Changes the progress, and stores it with the learner's place.
-pub(crate) fn save_progress(update: &mut Update<'_>, change: impl FnOnce(&mut Progress)) {
-    let stored = Progress::load(&update.env.stores);
-    let learning = update.learning_mut();
-    let place = learning.lesson_and_step();
-    let progress = &mut learning.progress;
-    // Another tab may have stored progress meanwhile.
-    stored.into_iter().for_each(|stored| progress.catch_up(stored));
-    change(progress);
-    if let Some(place) = place {
-        progress.move_to(place);
-    }
-    let text = progress.to_text();
-    update.store(PROGRESS_KEY, &text);
 }

@@ -1,16 +1,17 @@
 //! A puzzle's hints, and how a win counts. Pure.
 
 use crate::activity::ActivityKind;
-use crate::activity::classroom::update::{
+use crate::activity::learner::assignment::{
     record_assigned_choice, record_assigned_outcome, record_assigned_step, request_help,
     start_assignment_clock,
 };
-use crate::activity::lesson::update::save_progress;
-use crate::activity::lesson::{LearningState, StepOutcome};
+use crate::activity::learner::progress::StepOutcome;
+use crate::activity::learner::{Coursework, Learner, save_progress};
 use crate::activity::update::{Effect, Update};
 use crate::widgets::ByIdentity;
-use classroom::{Answer, Asked, Outcome, is_question_id};
+use classroom::{Answer, Asked, Item, Outcome, is_question_id};
 use frame::board::{Puzzle, PuzzleText, Verdict};
+use std::rc::Rc;
 
 /// The id of a puzzle's only step, in the progress and in a class's results.
 pub(crate) const STEP: &str = "solve";
@@ -45,7 +46,46 @@ pub(crate) fn progress_name(id: &str) -> String {
     format!("puzzle.{id}")
 }
 
-impl LearningState {
+/// The puzzles' own state, the learner, and the id of the shown puzzle.
+pub(crate) struct Solver<'s> {
+    pub(crate) puzzle: &'s mut PuzzleState,
+    pub(crate) learner: &'s mut Rc<Learner>,
+    pub(crate) id: &'s str,
+}
+
+impl Coursework for Solver<'_> {
+    fn learner(&self) -> &Learner {
+        self.learner
+    }
+
+    fn learner_mut(&mut self) -> &mut Learner {
+        Rc::make_mut(self.learner)
+    }
+
+    fn assigned_step(&self) -> Option<(usize, String)> {
+        Some((self.learner.assigned_puzzle(self.id)?, STEP.into()))
+    }
+
+    fn may_help(&self) -> bool {
+        self.learner.allows_puzzle_help(self.id)
+    }
+
+    fn place(&self) -> Option<(String, String)> {
+        None
+    }
+}
+
+impl Learner {
+    pub(crate) fn allows_puzzle_help(&self, id: &str) -> bool {
+        !self.classroom.unaided.contains(&Item::Puzzle(id.into()).name())
+    }
+
+    /// The index of a puzzle among the assigned items.
+    pub(crate) fn assigned_puzzle(&self, id: &str) -> Option<usize> {
+        let items = &self.classroom.active.as_ref()?.assignment.items;
+        items.iter().position(|item| matches!(item, Item::Puzzle(puzzle) if puzzle == id))
+    }
+
     /// Each learner of an assignment has their own hints and moves.
     pub(crate) fn puzzle_key(&self, id: &str) -> String {
         self.classroom.attempt_key(&progress_name(id), self.assigned_puzzle(id).is_some())
@@ -63,12 +103,12 @@ impl LearningState {
     }
 }
 
-pub(crate) fn update(update: &mut Update<'_>, event: PuzzleEvent) {
+pub(crate) fn update(update: &mut Update<'_, Solver<'_>>, event: PuzzleEvent) {
     match event {
         PuzzleEvent::Hint(puzzle) => {
-            let has_more = update.learning().puzzle_hints(&puzzle.id) < puzzle.text.hints.len();
+            let has_more = update.own.learner().puzzle_hints(&puzzle.id) < puzzle.text.hints.len();
             if has_more && request_help(update) {
-                let key = update.learning().puzzle_key(&puzzle.id);
+                let key = update.own.learner().puzzle_key(&puzzle.id);
                 save_progress(update, |it| it.change_attempt(&key, STEP, |it| it.hints += 1));
             }
         }
@@ -89,7 +129,7 @@ pub(crate) fn update(update: &mut Update<'_>, event: PuzzleEvent) {
     }
 }
 
-fn on_moved(update: &mut Update<'_>, puzzle: &Puzzle) {
+fn on_moved(update: &mut Update<'_, Solver<'_>>, puzzle: &Puzzle) {
     let state = &update.state;
     // A link may come from another version of the puzzle, or from no puzzle at all.
     let is_genuine = update.env.owner == ActivityKind::Puzzle.with_id(&puzzle.id)
@@ -98,8 +138,8 @@ fn on_moved(update: &mut Update<'_>, puzzle: &Puzzle) {
     let Some(verdict) = verdict.filter(|_| is_genuine) else { return };
     let is_won = matches!(verdict, Verdict::Won(_));
     let session = update.env.session;
-    let before = update.state.activities.puzzle.seen.replace((session, is_won));
-    let moves_key = update.learning().moves_key(&puzzle.id);
+    let before = update.own.puzzle.seen.replace((session, is_won));
+    let moves_key = update.own.learner().moves_key(&puzzle.id);
     match (before.filter(|(of, _)| *of == session).map(|(_, was_won)| was_won), is_won) {
         (None, false) => start_assignment_clock(update),
         // The user has opened a finished solution.
@@ -117,20 +157,20 @@ fn on_moved(update: &mut Update<'_>, puzzle: &Puzzle) {
     }
 }
 
-fn record_help(update: &mut Update<'_>, id: &str) {
-    let key = update.learning().puzzle_key(id);
+fn record_help(update: &mut Update<'_, Solver<'_>>, id: &str) {
+    let key = update.own.learner().puzzle_key(id);
     save_progress(update, |it| it.change_attempt(&key, STEP, |it| it.is_helped = true));
 }
 
-fn record_failure(update: &mut Update<'_>, outcome: Outcome) {
+fn record_failure(update: &mut Update<'_, Solver<'_>>, outcome: Outcome) {
     record_help(update, &update.env.owner.id.clone());
     record_assigned_outcome(update, outcome);
 }
 
-fn record_win(update: &mut Update<'_>, id: &str) {
-    let learning = update.learning();
-    let is_helped = learning.progress.attempt(&learning.puzzle_key(id), STEP).is_helped
-        || learning.puzzle_hints(id) >= PuzzleText::default().hints.len();
+fn record_win(update: &mut Update<'_, Solver<'_>>, id: &str) {
+    let learner = update.own.learner();
+    let is_helped = learner.progress.attempt(&learner.puzzle_key(id), STEP).is_helped
+        || learner.puzzle_hints(id) >= PuzzleText::default().hints.len();
     let outcome = if is_helped { StepOutcome::Helped } else { StepOutcome::Unaided };
     save_progress(update, |it| it.record_step(&progress_name(id), STEP, outcome));
     record_assigned_step(update, outcome);

@@ -1,18 +1,12 @@
 //! A puzzle's page: its text beside the board, its hints, and the replay with the rule on.
 
-use super::run::{begin_puzzle, fetch_puzzle, restart_puzzle};
 use super::update::PuzzleEvent;
-use crate::activity::controller::handle::{
-    ControllerHandle, click_callback, render_button, send_callback,
-};
-use crate::activity::effects::send;
-use crate::activity::library::open_library;
-use crate::activity::manual::run::{board_callback, undo};
-use crate::activity::state::page::{Dialog, PageEvent};
-use crate::activity::whiteboard::play::ImpossibleClaim;
+use super::whiteboard::play::ImpossibleClaim;
+use crate::activity::handle::{ActivityHandle, PageRequest};
+use crate::activity::workbench::page::{Dialog, PageEvent};
 use crate::browser::language::{current_code, current_language, fill, say};
 use crate::session::state::Position;
-use crate::views::board::{BoardPanes, render_properties};
+use crate::views::board::{BoardEvent, BoardPanes, render_properties};
 use crate::widgets::player::{Autoplay, Button, Command, Player, use_player};
 use crate::widgets::{ByIdentity, player};
 use draw::board::{lost_entry, move_count};
@@ -20,6 +14,7 @@ use draw::library::Category;
 use frame::board::whiteboard::{Kind, Question};
 use frame::board::{Board, BoardMember, Move, Payoff, Puzzle, Verdict};
 use gloo::timers::callback::Timeout;
+use practice::Catalogue;
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -28,50 +23,27 @@ const REPLAY_STEP_MS: u32 = 700;
 /// The time from a win until its lost entry is overwritten.
 const AFTERMATH_DELAY_MS: u32 = 1500;
 
-/// The shown puzzle in the page's language, once it has loaded.
-#[hook]
-pub(crate) fn use_puzzle(
-    controller: &ControllerHandle,
-    id: Option<String>,
-) -> Option<ByIdentity<Puzzle>> {
-    let loaded = use_state(|| None::<ByIdentity<Puzzle>>);
-    let newest_request = use_mut_ref(|| 0u32);
-    use_effect_with((controller.clone(), id.clone()), {
-        let loaded = loaded.setter();
-        move |(controller, id)| {
-            let request = *newest_request.borrow() + 1;
-            newest_request.replace(request);
-            let Some(id) = id.clone() else { return };
-            let handle = Rc::clone(controller);
-            fetch_puzzle(controller, id, move |puzzle| match puzzle {
-                _ if *newest_request.borrow() != request => {}
-                Ok(puzzle) => loaded.set(Some(ByIdentity(Rc::new(puzzle)))),
-                Err(text) => handle.show_notice(text),
-            });
-        }
-    });
-    (*loaded).clone().filter(|puzzle| Some(&puzzle.id) == id.as_ref())
-}
-
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    pub(crate) controller: ControllerHandle,
+    pub(crate) page: ActivityHandle,
     pub(crate) puzzle: ByIdentity<Puzzle>,
     pub(crate) position: ByIdentity<Position>,
     pub(crate) allows_help: bool,
     /// How many hints are shown.
     pub(crate) hints: usize,
     pub(crate) is_hidden: bool,
+    pub(crate) catalogue: Option<ByIdentity<Catalogue>>,
+    pub(crate) is_assigned: bool,
+    pub(crate) reduced_motion: bool,
 }
 
 #[component]
 pub(crate) fn PuzzlePage(props: &Props) -> Html {
-    let Props { controller, puzzle, position, hints, .. } = props;
+    let Props { page, puzzle, position, hints, .. } = props;
     // The step of the replay with the rule on.
     let step = use_state_eq(|| None);
     // A link may come from another version of the puzzle, or from no puzzle at all.
-    let is_genuine =
-        controller.state().session.branches.log().inputs.starts_with(&puzzle.start().inputs);
+    let is_genuine = page.session_state().branches.log().inputs.starts_with(&puzzle.start().inputs);
     let verdict = position.verdict.as_ref().filter(|_| is_genuine);
     let payoff = match verdict {
         Some(Verdict::Won(payoff)) => payoff.as_deref(),
@@ -79,9 +51,9 @@ pub(crate) fn PuzzlePage(props: &Props) -> Html {
     };
     let is_won = matches!(verdict, Some(Verdict::Won(_)));
     use_effect_with(position.clone(), {
-        let controller = controller.clone();
+        let page = page.clone();
         let puzzle = puzzle.clone();
-        move |_| send(&controller, PuzzleEvent::Moved(puzzle))
+        move |_| page.send(PuzzleEvent::Moved(puzzle))
     });
     use_effect_with((is_won, step.setter()), |(_, step)| step.set(None));
     // The replay waits where the rule intervenes.
@@ -135,13 +107,13 @@ pub(crate) fn PuzzlePage(props: &Props) -> Html {
                     { " " }
                     { if board.offers.is_empty() { fill("No move is left.", &[]) } else { puzzle.text.lost.clone() } }
                 </p>
-                { render_button(controller, say("Undo"), "", "puzzle-undo", undo) }
+                { page.render_button(say("Undo"), "", "puzzle-undo", PageRequest::Board(BoardEvent::Undo)) }
             </div>
         },
         _ => match &*question {
             Some(Question { kind: Kind::Puzzle(goal), logs }) => html! {
                 <ImpossibleClaim
-                    controller={controller.clone()}
+                    page={page.clone()}
                     logs={logs.clone()}
                     goal={*goal}
                     explanation={puzzle.text.explanation.clone()}
@@ -150,11 +122,9 @@ pub(crate) fn PuzzlePage(props: &Props) -> Html {
             _ => Html::default(),
         },
     };
-    let show_hint = send_callback(controller, PuzzleEvent::Hint(puzzle.clone()));
-    let restart = {
-        let puzzle = puzzle.clone();
-        click_callback(controller, move |controller| restart_puzzle(controller, &puzzle))
-    };
+    let show_hint = page.callback(PuzzleEvent::Hint(puzzle.clone()));
+    let restart = page.callback(PageRequest::RestartPuzzle(puzzle.clone()));
+    let sender = page.clone();
     let hints_left = puzzle.text.hints.len().saturating_sub(*hints);
     let hint = |(at, text): (usize, &String)| html! { <li key={at}>{ text }</li> };
     let state = match verdict {
@@ -165,7 +135,7 @@ pub(crate) fn PuzzlePage(props: &Props) -> Html {
     };
     html! {
         <BoardPanes
-            on_event={board_callback(controller)}
+            on_event={move |event| sender.send(PageRequest::Board(event))}
             board={ByIdentity(Rc::new(board.clone()))}
             is_locked={is_won}
             is_replay={replayed.is_some()}
@@ -179,9 +149,9 @@ pub(crate) fn PuzzlePage(props: &Props) -> Html {
                 data-puzzle={puzzle.id.clone()}
                 data-verdict={state}
             >
-                <p class="hint">{ describe_place(controller, &puzzle.id) }</p>
+                <p class="hint">{ describe_place(props) }</p>
                 <h2>{ &puzzle.text.title }</h2>
-                { crate::browser::language::render_fallback_note(&text_language(controller, &puzzle.id)) }
+                { crate::browser::language::render_fallback_note(&text_language(props)) }
                 { render_rules(puzzle, replayed.is_some()) }
                 <p hidden={is_won}>{ &puzzle.text.situation }</p>
                 <p hidden={replayed.is_some()}>
@@ -211,9 +181,12 @@ pub(crate) fn PuzzlePage(props: &Props) -> Html {
                 </button>
                 <button data-testid="puzzle-restart" onclick={restart}>{ say("Restart") }</button>
                 {
-                    render_button(controller, say("All puzzles"), "", "puzzle-list", |it| {
-                        open_library(it, Category::Puzzles, None)
-                    })
+                    page.render_button(
+                    say("All puzzles"),
+                    "",
+                    "puzzle-list",
+                    PageRequest::OpenLibrary(Category::Puzzles),
+                )
                 }
             </div>
         </BoardPanes>
@@ -252,15 +225,14 @@ fn offer_solution_key(board: &mut Board, puzzle: &Puzzle) {
 }
 
 /// The puzzle's number, the number of puzzles, and the one that follows it.
-fn find_place(controller: &ControllerHandle, id: &str) -> Option<(usize, usize, Option<String>)> {
-    let state = controller.state();
-    let puzzles = Vec::from_iter(state.activities.learning.practice.catalogue()?.current_puzzles());
-    let at = puzzles.iter().position(|card| card.id == id)?;
+fn find_place(props: &Props) -> Option<(usize, usize, Option<String>)> {
+    let puzzles = Vec::from_iter(props.catalogue.as_deref()?.current_puzzles());
+    let at = puzzles.iter().position(|card| card.id == props.puzzle.id)?;
     Some((at + 1, puzzles.len(), puzzles.get(at + 1).map(|card| card.id.clone())))
 }
 
-fn describe_place(controller: &ControllerHandle, id: &str) -> String {
-    let Some((number, count, _)) = find_place(controller, id) else { return fill("Puzzle", &[]) };
+fn describe_place(props: &Props) -> String {
+    let Some((number, count, _)) = find_place(props) else { return fill("Puzzle", &[]) };
     fill("Break Raft \u{b7} Puzzle {0} of {1}", &[&number, &count])
 }
 
@@ -284,11 +256,7 @@ fn render_win(props: &Props, replay: Option<&Player>, loss: Option<String>) -> H
     let next = match replay {
         None => render_explanation(props),
         Some(replay) => {
-            let start = if props.controller.state().page.reduced_motion {
-                Command::Next
-            } else {
-                Command::PlayOrPause
-            };
+            let start = if props.reduced_motion { Command::Next } else { Command::PlayOrPause };
             let button = Button {
                 label: say("Replay with the rule on"),
                 testid: "puzzle-replay".into(),
@@ -354,21 +322,20 @@ fn describe_intervention(board: &Board) -> String {
 }
 
 fn render_explanation(props: &Props) -> Html {
-    let Props { controller, puzzle, .. } = props;
-    let place = find_place(controller, &puzzle.id);
+    let Props { page, puzzle, .. } = props;
+    let place = find_place(props);
     let is_listed = place.is_some();
     let next = place.and_then(|(.., next)| next).map(|id| {
-        let onclick = click_callback(controller, move |it| begin_puzzle(it, id.clone()));
+        let onclick = page.callback(PageRequest::OpenPuzzle(id));
         html! {
             <button class="primary" data-focus="" data-testid="puzzle-next" {onclick}>
                 { say("Next puzzle") }
             </button>
         }
     });
-    let back = controller.state().activities.learning.assigned_puzzle(&puzzle.id).map(|_| {
-        render_button(controller, say("Back to the assignment"), "primary", "puzzle-next", |it| {
-            it.dispatch(PageEvent::Open(Dialog::Assignment))
-        })
+    let back = props.is_assigned.then(|| {
+        let open = PageEvent::Open(Dialog::Assignment);
+        page.render_button(say("Back to the assignment"), "primary", "puzzle-next", open)
     });
     let next = back.or(next).unwrap_or_else(|| {
         html! {
@@ -396,9 +363,9 @@ fn render_explanation(props: &Props) -> Html {
 }
 
 /// A question of the whiteboard has no card, and is in the page's language.
-fn text_language(controller: &ControllerHandle, id: &str) -> String {
+fn text_language(props: &Props) -> String {
     let language = crate::browser::language::current_code();
-    let state = controller.state();
-    let card = state.activities.learning.practice.catalogue().and_then(|it| it.puzzle(id));
+
+    let card = props.catalogue.as_deref().and_then(|it| it.puzzle(&props.puzzle.id));
     card.and_then(|card| card.text(&language)).map_or(language, |text| text.language.clone())
 }

@@ -1,19 +1,15 @@
 //! The story: which scene is shown, and how far its experiment is.
 //!
 //! Crate `draw` has the scenes. Each is a span of a scripted session, so moving between them is a
-//! seek, and only [`run`] and [`view`] are in the second wasm module.
+//! seek.
 
-pub(crate) mod run;
 mod squares;
 pub(crate) mod update;
 pub(crate) mod view;
 
-use super::Hooks;
-use super::controller::Controller;
-use super::controller::second_module::with_second_module;
-use super::sessions::Presence;
-use super::state::Event;
-use draw::story::Place;
+use super::workbench::Workbench;
+use draw::story::{Place, Scene};
+use frame::{Micros, PairView};
 use std::rc::Rc;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -25,7 +21,7 @@ pub(crate) struct Story {
     /// The summary after the last scene is open.
     pub(crate) shows_ending: bool,
     /// The last session that was opened for the story, and a scene of its run.
-    opened: Option<(u64, Place)>,
+    pub(crate) opened: Option<(u64, Place)>,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -36,35 +32,31 @@ pub(crate) enum Phase {
     After,
 }
 
-pub(crate) static HOOKS: Hooks = Hooks {
-    add_to_link: |state, _, params| params.story = state.activities.story.map(|it| it.place),
-    // Its link starts it again.
-    can_suspend: |_| false,
-    on_transition: |controller, presence| {
-        let has_begun = controller.state().activities.story.is_some_and(|it| it.opened.is_some());
-        if presence != Presence::Shown && has_begun {
-            controller.dispatch(Event::Story(None));
-        }
-    },
-};
-
-/// Opens the story from another part of the page, to which the browser's Back button then returns.
-pub(crate) fn begin_story(controller: &Rc<Controller>) {
-    begin_story_number(controller, 0);
-}
-
-/// The same for any of [`draw::story::STORIES`].
-pub(crate) fn begin_story_number(controller: &Rc<Controller>, story: usize) {
-    crate::activity::lesson::run::push_history_entry();
-    open_story(controller, Place { story, scene: 0 });
-}
-
-/// Shows the story at the beginning of a scene.
-pub(crate) fn open_story(controller: &Rc<Controller>, place: Place) {
-    if controller.refuse_if_attached() {
-        return;
+impl Story {
+    pub(crate) fn scene(self) -> &'static Scene {
+        self.place.scene()
     }
-    let opened = controller.state().activities.story.and_then(|story| story.opened);
-    controller.dispatch(Event::Story(Some(Story { place, opened, ..Story::default() })));
-    with_second_module(controller, |controller, code| (code.show_story_moment)(controller));
+
+    /// Whether the shown session is the run of this scene.
+    pub(crate) fn has_session(self, shown_session: u64) -> bool {
+        self.opened.is_some_and(|(session, place)| {
+            session == shown_session && place.scene().run == self.scene().run
+        })
+    }
+
+    /// Whether time runs in this phase.
+    pub(crate) fn is_moving(self, state: &Workbench) -> bool {
+        let repeats = self.scene().repeats() && !state.page.reduced_motion;
+        self.phase == Phase::Running || (self.phase == Phase::After && repeats)
+    }
+
+    /// The keys at the scene's beginning, once they have been read.
+    pub(crate) fn start_keys(self, state: &Workbench) -> Option<Rc<Vec<PairView>>> {
+        state.session.reports.story_start.clone().filter(|it| it.0 == self.place).map(|it| it.1)
+    }
+
+    /// The time at which the phase begins.
+    pub(crate) fn time_us(self) -> Micros {
+        1000 * if self.phase == Phase::After { self.scene().end_ms } else { self.scene().start_ms }
+    }
 }

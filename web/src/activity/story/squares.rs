@@ -1,7 +1,7 @@
 //! The picture of a story about `/registry`: the squares, with all that the scene has changed.
 
 use super::Story;
-use crate::activity::controller::handle::ControllerHandle;
+use crate::activity::handle::ActivityHandle;
 use crate::browser::language::{current_language, fill, say};
 use crate::views::registry::view::SquareLayer;
 use crate::widgets::ByIdentity;
@@ -19,7 +19,7 @@ const MAGNIFIED_FROM_PX: f64 = 1_320.0;
 #[derive(Properties, PartialEq)]
 pub(super) struct Props {
     /// Only used to re-render when the language changes.
-    pub(super) controller: ControllerHandle,
+    pub(super) page: ActivityHandle,
     pub(super) story: Story,
     /// The keys at the scene's beginning and now. `None` while the session is on its way to the scene.
     pub(super) keys: Option<[Rc<Vec<PairView>>; 2]>,

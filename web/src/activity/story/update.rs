@@ -1,10 +1,9 @@
 //! How the reader moves through the story. Pure.
 
 use super::{Phase, Story};
-use crate::activity::lesson::IndexState;
-use crate::activity::state::State;
 use crate::activity::update::{Effect, Update};
 use draw::story::{KUBERNETES_SCENE, Place, STORIES};
+use frame::LessonIndex;
 
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum StoryEvent {
@@ -20,8 +19,8 @@ pub(crate) enum StoryEvent {
     Ended,
 }
 
-pub(crate) fn update(update: &mut Update<'_>, event: StoryEvent) {
-    let Some(story) = update.state.activities.story else { return };
+pub(crate) fn update(update: &mut Update<'_, Option<Story>>, event: StoryEvent) {
+    let Some(story) = *update.own else { return };
     let running = if update.state.page.reduced_motion { Phase::After } else { Phase::Running };
     let at =
         |scene, phase| Story { place: Place { scene, ..story.place }, phase, bet: None, ..story };
@@ -34,7 +33,8 @@ pub(crate) fn update(update: &mut Update<'_>, event: StoryEvent) {
             Story { phase: Phase::After, ..story }
         }
         (StoryEvent::Forward, Phase::After)
-            if story.place.scene + 1 < scene_count(update.state, story.place.story) =>
+            if story.place.scene + 1
+                < scene_count(update.env.index.as_deref(), story.place.story) =>
         {
             at(story.place.scene + 1, Phase::Before)
         }
@@ -47,19 +47,17 @@ pub(crate) fn update(update: &mut Update<'_>, event: StoryEvent) {
         }
         _ => return,
     };
-    update.state.activities.story = Some(next);
+    *update.own = Some(next);
     update.push(Effect::ShowStory);
 }
 
-pub(super) fn kubernetes_setup(state: &State) -> Option<&frame::Scene> {
-    let IndexState::Loaded(index) = &state.activities.learning.index else { return None };
+pub(crate) fn kubernetes_setup(index: &LessonIndex) -> Option<&frame::Scene> {
     index.scenes.iter().find(|scene| scene.name == KUBERNETES_SCENE)
 }
 
-/// A site with only its own lessons cannot set Kubernetes up, and lacks those scenes.
-pub(super) fn scene_count(state: &State, story: usize) -> usize {
-    let is_known =
-        matches!(state.activities.learning.index, IndexState::Loaded(_) | IndexState::Failed(_));
-    let has_kubernetes = !is_known || kubernetes_setup(state).is_some();
+/// A site with only its own lessons cannot set Kubernetes up, and lacks those scenes. `index` is `None`
+/// until its download has ended.
+pub(crate) fn scene_count(index: Option<&LessonIndex>, story: usize) -> usize {
+    let has_kubernetes = index.is_none_or(|it| kubernetes_setup(it).is_some());
     STORIES[story].scenes.iter().filter(|it| has_kubernetes || !it.run.needs_kubernetes()).count()
 }

@@ -1,16 +1,12 @@
 //! The story's page: one diagram, two sentences, and Back and Next.
 
-use super::run::{ask_keys, show_story_moment, skip_story, take_over};
 use super::squares::StorySquares;
 use super::update::{StoryEvent, scene_count};
-use super::{Phase, Story, open_story};
-use crate::activity::controller::handle::{ControllerHandle, render_button, send_callback};
-use crate::activity::effects::send;
-use crate::activity::language_select::render_language_select;
-use crate::activity::state::State;
+use super::{Phase, Story};
+use crate::activity::handle::{ActivityHandle, PageRequest};
+use crate::activity::workbench::Workbench;
 use crate::browser::dom::element_by_testid;
 use crate::browser::language::{current_language, fill, say};
-use crate::session::query::Encoded;
 use crate::widgets::figure::{render_figure, use_drawing};
 use crate::widgets::icons::render_logo;
 use crate::widgets::player::{Button, Command, Player, Position};
@@ -18,7 +14,7 @@ use crate::widgets::save_picture::render_picture_menu;
 use crate::widgets::size::use_size;
 use crate::widgets::text::PRODUCT_NAME;
 use draw::story::{Place, Request, STORIES, Subject};
-use frame::{Frame, PairView};
+use frame::{Frame, LessonIndex, PairView};
 use std::rc::Rc;
 use why::Facts;
 use yew::prelude::*;
@@ -33,8 +29,9 @@ const AHEAD_US_MAX: u64 = 200_000;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    controller: ControllerHandle,
+    page: ActivityHandle,
     story: Story,
+    language_select: Html,
     scene_count: usize,
     /// `None` while the session is on its way to the scene.
     moment: Option<Moment>,
@@ -53,11 +50,17 @@ struct Moment {
     subject: Subject,
 }
 
-pub(crate) fn render_story(controller: ControllerHandle, state: &State) -> Html {
-    let Some(story) = state.activities.story else { return html! { <span hidden=true /> } };
+pub(crate) fn render_story(
+    page: ActivityHandle,
+    state: &Workbench,
+    story: Story,
+    index: Option<&LessonIndex>,
+    language_select: Html,
+) -> Html {
     let scene = story.scene();
     let time_us = state.session.frame.time_us;
-    let has_arrived = story.has_session(&controller) && state.session.seeking.is_none();
+    let has_arrived =
+        story.has_session(page.connection().session_number()) && state.session.seeking.is_none();
     let is_inside = (scene.start_ms * 1000..=scene.end_ms * 1000).contains(&time_us);
     let facts: Facts = frame::decode(&state.session.reports.story_facts).unwrap_or_default();
     // After a seek backwards, the last answer is about the future.
@@ -84,9 +87,10 @@ pub(crate) fn render_story(controller: ControllerHandle, state: &State) -> Html 
         subject: scene.run.subject,
     };
     let props = Props {
-        controller,
+        page,
         story,
-        scene_count: scene_count(state, story.place.story),
+        language_select,
+        scene_count: scene_count(index, story.place.story),
         moment: (has_arrived && is_inside).then_some(moment),
         is_moving: story.is_moving(state),
         has_overrun: has_arrived && story.is_moving(state) && time_us >= scene.end_ms * 1000,
@@ -96,7 +100,7 @@ pub(crate) fn render_story(controller: ControllerHandle, state: &State) -> Html 
 
 #[component]
 fn StoryPage(props: &Props) -> Html {
-    let Props { controller, story, .. } = props;
+    let Props { page, story, .. } = props;
     use_story_effects(props);
     // A bet disables its buttons, and the focus would be lost with them.
     use_effect_with((story.place.scene, story.bet), |_| {
@@ -130,8 +134,8 @@ fn StoryPage(props: &Props) -> Html {
                 { render_progress(props) }
                 <div>
                     { render_picture_menu("scene") }
-                    { render_language_select(controller, "story-language") }
-                    { render_button(controller, say("Skip to the playground"), "", "story-skip", skip_story) }
+                    { props.language_select.clone() }
+                    { page.render_button(say("Skip to the playground"), "", "story-skip", PageRequest::SkipStory) }
                 </div>
             </div>
             <div class="story-main" role="main">
@@ -139,7 +143,7 @@ fn StoryPage(props: &Props) -> Html {
                     { render_ending(story.place.story) }
                 } else if story.scene().run.subject == Subject::Squares {
                     <StorySquares
-                        controller={controller.clone()}
+                        page={page.clone()}
                         story={*story}
                         {is_set_up}
                         keys={props.moment.as_ref().map(|it| [&it.start_keys, &it.keys].map(Rc::clone))}
@@ -147,7 +151,7 @@ fn StoryPage(props: &Props) -> Html {
                     />
                 } else {
                     <Diagram
-                        controller={controller.clone()}
+                        page={page.clone()}
                         moment={props.moment.clone()}
                         {is_set_up}
                         shows_messages={props.is_moving && story.scene().speed_ppm <= MESSAGES_PPM_MAX}
@@ -161,15 +165,12 @@ fn StoryPage(props: &Props) -> Html {
 }
 
 /// Each phase of a scene is a step, and the lessons come after the last.
-fn render_player(Props { controller, story, scene_count, .. }: &Props, is_set_up: bool) -> Html {
+fn render_player(Props { page, story, scene_count, .. }: &Props, is_set_up: bool) -> Html {
     const PHASES: usize = 3;
     let step = Some(PHASES * story.place.scene + story.phase as usize);
-    let handle = controller.clone();
+    let handle = page.clone();
     let on_command = Callback::from(move |command| {
-        send(
-            &handle,
-            if command == Command::Back { StoryEvent::Back } else { StoryEvent::Forward },
-        );
+        handle.send(if command == Command::Back { StoryEvent::Back } else { StoryEvent::Forward });
     });
     let player =
         Player::new("story", Position { step, count: PHASES * scene_count + 1 }, on_command);
@@ -195,18 +196,17 @@ fn render_player(Props { controller, story, scene_count, .. }: &Props, is_set_up
         skip = Button { label: say("Skip"), is_primary: false, command: None, ..next }.render();
         next = Button {
             testid: "story-summary".into(),
-            onclick: send_callback(controller, StoryEvent::ShowEnding),
+            onclick: page.callback(StoryEvent::ShowEnding),
             ..player.button(Command::Next)
         };
     }
     let buttons = [
         Button { can_be_disabled: true, ..player.button(Command::Back) }.render(),
-        render_button(
-            controller,
+        page.render_button(
             say("Take over from here"),
             "link-like",
             "story-take-over",
-            take_over,
+            PageRequest::TakeOverStory,
         ),
         skip,
         next.render(),
@@ -217,11 +217,11 @@ fn render_player(Props { controller, story, scene_count, .. }: &Props, is_set_up
 /// Ends or repeats an experiment at its last moment, and queries the keys or the facts.
 #[hook]
 fn use_story_effects(props: &Props) {
-    let controller = &props.controller;
+    let page = &props.page;
     let overrun_phase = props.has_overrun.then_some(props.story.phase);
-    use_effect_with((overrun_phase, controller.clone()), |(phase, controller)| match phase {
-        Some(Phase::Running) => send(controller, StoryEvent::Ended),
-        Some(_) => show_story_moment(controller),
+    use_effect_with((overrun_phase, page.clone()), |(phase, page)| match phase {
+        Some(Phase::Running) => page.send(StoryEvent::Ended),
+        Some(_) => page.send(PageRequest::ShowStory),
         None => {}
     });
     let subject = props.story.scene().run.subject;
@@ -231,37 +231,22 @@ fn use_story_effects(props: &Props) {
         Some(_) => it.members.first().map_or(0, |it| it.revision.unsigned_abs()),
         None => it.events,
     });
-    use_effect_with(
-        (progress, props.story.place, controller.clone()),
-        move |(progress, _, controller)| {
-            if progress.is_some() {
-                query_subject(controller, subject);
-            }
-        },
-    );
-}
-
-fn query_subject(controller: &ControllerHandle, subject: Subject) {
-    if draw::story::key_query(subject).is_some() {
-        ask_keys(controller, subject, |controller, keys| {
-            controller.change_state(|state| state.session.reports.story_keys = keys);
-        });
-    } else {
-        controller.ask(Encoded(timeline::Query::Facts { since_us: 0 }), |controller, facts| {
-            controller.change_state(|state| state.session.reports.story_facts = Rc::new(facts));
-        });
-    }
+    use_effect_with((progress, props.story.place, page.clone()), move |(progress, _, page)| {
+        if progress.is_some() {
+            page.send(PageRequest::QueryStory(subject));
+        }
+    });
 }
 
 /// One link for each scene.
 fn render_progress(props: &Props) -> Html {
     let link = |scene: usize| {
-        let controller = props.controller.clone();
+        let page = props.page.clone();
         let place = Place { scene, ..props.story.place };
         let onclick = Callback::from(move |event: MouseEvent| {
             if !event.ctrl_key() && !event.meta_key() {
                 event.prevent_default();
-                open_story(&controller, place);
+                page.send(PageRequest::OpenStory(place));
             }
         });
         let label = fill("Scene {0} of {1}", &[&(scene + 1), &props.scene_count]);
@@ -297,7 +282,7 @@ fn render_ending(story: usize) -> Html {
     }
 }
 
-fn render_words(Props { controller, story, moment, .. }: &Props, is_set_up: bool) -> Html {
+fn render_words(Props { page, story, moment, .. }: &Props, is_set_up: bool) -> Html {
     let scene = story.scene();
     let is_over = story.phase == Phase::After;
     let option = |(index, text): (usize, &&'static str)| {
@@ -315,7 +300,7 @@ fn render_words(Props { controller, story, moment, .. }: &Props, is_set_up: bool
                 {class}
                 disabled={story.phase != Phase::Before || !is_set_up}
                 data-testid="story-option"
-                onclick={send_callback(controller, StoryEvent::Bet(index))}
+                onclick={page.callback(StoryEvent::Bet(index))}
             >
                 <span aria-hidden="true">{ sign }</span>
                 <span class="unseen">{ verdict }{ " " }</span>
@@ -371,7 +356,7 @@ fn render_words(Props { controller, story, moment, .. }: &Props, is_set_up: bool
 
 #[derive(Properties, PartialEq)]
 struct DiagramProps {
-    controller: ControllerHandle,
+    page: ActivityHandle,
     moment: Option<Moment>,
     is_set_up: bool,
     shows_messages: bool,
@@ -389,10 +374,7 @@ fn Diagram(props: &DiagramProps) -> Html {
     let language = current_language();
     let last = last.borrow();
     let mut frame = last.as_ref().map(|it| Frame::clone(&it.frame)).unwrap_or_default();
-    draw::members::name_added_members(
-        &mut frame,
-        &props.controller.state().session.diagram.membership,
-    );
+    draw::members::name_added_members(&mut frame, &props.page.session_state().diagram.membership);
     let pairs = last.iter().filter(|it| it.keys.len() <= KEYS_MAX).flat_map(|it| it.keys.iter());
     let keys = Vec::from_iter(pairs.map(|it| draw::byte_text::display_key(&it.key)));
     let moment = last.as_ref().map(|it| draw::story::Moment {

@@ -1,8 +1,8 @@
 //! The second conductor of a comparison. It runs the other branch and follows the session's clock.
 
-use crate::activity::controller::Controller;
-use crate::activity::controller::timeline::OVERVIEW;
-use crate::activity::state::Event;
+use crate::activity::workbench::Event;
+use crate::app::controller::Controller;
+use crate::app::controller::timeline::OVERVIEW;
 use crate::session::conductor;
 use crate::session::conductor::{Conductor, NO_DOWNLOAD};
 use crate::session::query::Query;

@@ -4,8 +4,9 @@ mod follower;
 mod keys;
 mod side;
 
-use crate::activity::controller::handle::ControllerHandle;
-use crate::activity::state::{Event, State};
+use super::controller::handle::ControllerHandle;
+use super::state::State;
+use crate::activity::workbench::Event;
 use crate::session::branches::{Branches, branch_label};
 use crate::session::handle::SessionOwner;
 use crate::session::timeline::{Comparison, TimelineEvent};

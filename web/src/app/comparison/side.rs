@@ -1,8 +1,8 @@
 //! One side of a comparison: a branch's title, its headline, and one view of it.
 
 use super::keys;
-use crate::activity::controller::handle::{ControllerHandle, click_callback};
-use crate::activity::controller::timeline::switch_branch;
+use crate::app::controller::handle::{ControllerHandle, click_callback};
+use crate::app::controller::timeline::switch_branch;
 use crate::browser::language::{current_language, fill, say};
 use crate::session::branches::branch_label;
 use crate::session::query::Query;

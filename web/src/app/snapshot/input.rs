@@ -1,8 +1,8 @@
 //! The snapshot explorer's file input. Unlike the explorer, it is in the document from the first
 //! screen on.
 
-use crate::activity::controller::handle::ControllerHandle;
-use crate::activity::state::page::{Dialog, PageEvent};
+use crate::activity::workbench::page::{Dialog, PageEvent};
+use crate::app::controller::handle::ControllerHandle;
 use std::cell::RefCell;
 use web_sys::{File, HtmlInputElement};
 use yew::prelude::*;

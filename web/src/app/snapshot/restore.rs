@@ -1,10 +1,11 @@
 //! Starts a new cluster from an etcd snapshot, with commands that the user can read and repeat.
 
-use crate::activity::controller::Controller;
-use crate::activity::controller::input_queue::{Input, submit_input};
-use crate::activity::controller::new_cluster::confirm_and_replace_cluster;
-use crate::activity::state::Event;
-use crate::activity::state::page::PageEvent;
+use crate::activity::update::Input;
+use crate::activity::workbench::Event;
+use crate::activity::workbench::page::PageEvent;
+use crate::app::controller::Controller;
+use crate::app::controller::input_queue::submit_input;
+use crate::app::controller::new_cluster::confirm_and_replace_cluster;
 use crate::browser::language::fill;
 use crate::browser::promise::Deferred;
 use crate::session::HOST;

@@ -3,12 +3,13 @@
 pub(crate) mod seek_progress;
 pub(crate) mod time_controls;
 
-use crate::activity::controller::Controller;
-use crate::activity::controller::handle::{ControllerHandle, click_callback};
-use crate::activity::controller::timeline::{
+use super::controller::Controller;
+use super::controller::handle::{ControllerHandle, click_callback};
+use super::controller::timeline::{
     go_to_moment, go_to_time, seek_destination, switch_branch, toggle_comparison,
 };
-use crate::activity::state::{Event, State};
+use super::state::State;
+use crate::activity::workbench::Event;
 use crate::browser::language::{current_language, fill, say};
 use crate::session::branches::{Branches, branch_label};
 use crate::session::timeline::TimelineEvent;

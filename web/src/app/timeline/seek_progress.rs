@@ -1,9 +1,10 @@
 //! The progress of a long replay, with a button that stops it at the moment that it has reached.
 
-use crate::activity::controller::Controller;
-use crate::activity::controller::handle::{ControllerHandle, click_callback};
-use crate::activity::controller::seek::cancel_seek;
-use crate::activity::state::{Event, State};
+use crate::activity::workbench::Event;
+use crate::app::controller::Controller;
+use crate::app::controller::handle::{ControllerHandle, click_callback};
+use crate::app::controller::seek::cancel_seek;
+use crate::app::state::State;
 use crate::browser::language::{fill, say};
 use crate::session::branches::{BranchEvent, PendingSeek, SeekTarget};
 use frame::Micros;

@@ -1,11 +1,11 @@
 //! Action buttons for the selected member or, without a selection, for the whole cluster.
 
-use crate::activity::controller::Controller;
-use crate::activity::controller::handle::{ControllerHandle, click_callback};
-use crate::activity::controller::replay::repeat_replay;
-use crate::activity::controller::second_module::with_second_module;
-use crate::activity::state::Event;
-use crate::activity::state::page::PageEvent;
+use crate::activity::workbench::Event;
+use crate::activity::workbench::page::PageEvent;
+use crate::app::controller::Controller;
+use crate::app::controller::handle::{ControllerHandle, click_callback};
+use crate::app::controller::replay::repeat_replay;
+use crate::app::controller::second_module::with_second_module;
 use crate::browser::language::{fill, say};
 use crate::session::why_button::render_why_button;
 use crate::views::Tab;

@@ -1,8 +1,8 @@
 //! The banner: notices, such as invalid URL parameters, the error that ended the session, and the
 //! offer to reload after an upgrade of the site.
 
-use crate::activity::controller::handle::ControllerHandle;
-use crate::activity::state::page::PageEvent;
+use crate::activity::workbench::page::PageEvent;
+use crate::app::controller::handle::ControllerHandle;
 use crate::browser::fetch::fetch;
 use crate::browser::language::{fill, say};
 use draw::texts;
@@ -54,7 +54,7 @@ pub(crate) fn Banner(props: &Props) -> Html {
         html! {
             <p key="fatal" class="notice fatal" data-testid="fatal">
                 <span>{ fill(ENDED, &[text]) }</span>
-                <a href={crate::activity::share::link_to_start(&props.controller)}>{ say("Restart the session") }</a>
+                <a href={crate::app::share::link_to_start(&props.controller)}>{ say("Restart the session") }</a>
             </p>
         }
     });

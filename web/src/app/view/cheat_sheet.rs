@@ -1,9 +1,9 @@
 //! The cheat sheet dialog: search by task, and click a command to insert it at the prompt.
 
-use crate::activity::controller::Controller;
-use crate::activity::controller::handle::ControllerHandle;
-use crate::activity::state::page::{Dialog, PageEvent};
-use crate::activity::state::terminal::TerminalEvent;
+use crate::activity::workbench::page::{Dialog, PageEvent};
+use crate::activity::workbench::terminal::TerminalEvent;
+use crate::app::controller::Controller;
+use crate::app::controller::handle::ControllerHandle;
 use crate::browser::language::{current_language, fill, say};
 use crate::terminal::cheat_sheet::{Cell, CheatSheetState, Row, TOOLS, command_line, parse};
 use crate::widgets::modal::Modal;

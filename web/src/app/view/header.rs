@@ -2,11 +2,11 @@
 
 use super::nav::{Section, render_nav, render_other_links};
 use super::release_offer::render_release_offer;
-use crate::activity::controller::handle::{ControllerHandle, click_callback};
-use crate::activity::controller::new_cluster::switch_profile;
-use crate::activity::share::open_share;
-use crate::activity::share::resume::{render_resume_chip, render_way_back};
-use crate::activity::state::page::{Dialog, PageEvent};
+use crate::activity::workbench::page::{Dialog, PageEvent};
+use crate::app::controller::handle::{ControllerHandle, click_callback};
+use crate::app::controller::new_cluster::switch_profile;
+use crate::app::share::open_share;
+use crate::app::share::resume::{render_resume_chip, render_way_back};
 use crate::browser::language::{fill, say};
 use crate::browser::stored::Summary;
 use crate::widgets::icons::render_logo;

@@ -1,7 +1,7 @@
 //! The help dialog: commands to try, keyboard shortcuts and the diagram's legend.
 
 use super::offline::Offline;
-use crate::activity::controller::handle::ControllerHandle;
+use crate::app::controller::handle::ControllerHandle;
 use crate::app::keyboard::{DIAGRAM_KEYS, LINE_KEYS, SHORTCUTS, TIMELINE_KEYS};
 use crate::browser::language::{current_language, say};
 use crate::widgets::modal::Modal;

@@ -3,11 +3,11 @@
 use super::action_bar::ActionBar;
 use super::splitter::{Splitter, SplitterId};
 use super::tabs::Tabs;
-use crate::activity::controller::handle::ControllerHandle;
 use crate::activity::drill::DrillStage;
-use crate::activity::state::State;
-use crate::activity::state::layout::Pane;
+use crate::activity::workbench::layout::Pane;
+use crate::app::controller::handle::ControllerHandle;
 use crate::app::lazy::{LazyComponent, render_lazy};
+use crate::app::state::State;
 use crate::app::timeline::time_controls::{TimeControls, render_timeline_row};
 use crate::browser::language::say;
 use crate::views::diagram::headline::{Headline, render_note};

@@ -1,17 +1,20 @@
 //! The root component. Each render reads one snapshot of the state.
 
 pub(crate) mod action_bar;
+pub(crate) mod activities;
 pub(crate) mod attached;
 pub(crate) mod banner;
 pub(crate) mod cheat_sheet;
 pub(crate) mod header;
 pub(crate) mod help;
+pub(crate) mod language_select;
 pub(crate) mod main_pane;
 pub(crate) mod nav;
 pub(crate) mod offline;
 pub(crate) mod registry_offer;
 pub(crate) mod release_offer;
 pub(crate) mod scene_intro;
+pub(crate) mod setup_notice;
 pub(crate) mod splitter;
 pub(crate) mod start_dialog;
 pub(crate) mod tabs;
@@ -19,18 +22,18 @@ pub(crate) mod terminal;
 pub(crate) mod title;
 pub(crate) mod what_is_real;
 
+use super::controller::handle::{ControllerHandle, click_callback};
+use super::controller::reports::use_reports;
+use super::controller::requests::focus_console;
 use super::grid::{Grid, Needs, Slot, StageContent, arrange};
 use super::lazy::{LazyComponent, render_lazy, use_second_module};
-use crate::activity::controller::handle::{ControllerHandle, click_callback};
-use crate::activity::controller::reports::use_reports;
-use crate::activity::controller::requests::focus_console;
+use super::library::welcome::Welcome;
+use super::share::save::{has_way_back, resume_offer};
+use super::state::State;
 use crate::activity::drill::DrillStage;
 use crate::activity::lesson::Phase;
-use crate::activity::library::welcome::Welcome;
-use crate::activity::share::save::{has_way_back, resume_offer};
-use crate::activity::state::State;
-use crate::activity::state::layout::{Layout, Pane};
-use crate::activity::state::page::PageEvent;
+use crate::activity::workbench::layout::{Layout, Pane};
+use crate::activity::workbench::page::PageEvent;
 use crate::browser::language::say;
 use crate::terminal::view::ConsolePane;
 use crate::views::{Height, Tab, View};
@@ -177,7 +180,7 @@ pub(crate) fn App(props: &AppProps) -> Html {
     use_reports(controller, &state);
     use_effect_with(state.page.is_simple, {
         let controller = controller.clone();
-        move |_| crate::activity::state::settings::remember_view(&controller)
+        move |_| crate::app::controller::requests::remember_view(&controller)
     });
 
     let needs = layout_needs(&state, has_words(&state));
@@ -196,7 +199,7 @@ pub(crate) fn App(props: &AppProps) -> Html {
         .params
         .scene
         .as_ref()
-        .and_then(|scene| crate::activity::library::view::cards::scene_text(scene));
+        .and_then(|scene| crate::app::library::view::cards::scene_text(scene));
     let edge = match layout {
         Layout::Diagram => SplitterId::MainPane,
         Layout::Terminal => SplitterId::Strip(needs.height),
@@ -261,7 +264,7 @@ pub(crate) fn App(props: &AppProps) -> Html {
                 controller={controller.clone()}
                 is_shown={state.shows_welcome()}
                 is_simple={state.page.is_simple}
-                has_progress={!state.activities.learning.progress.is_empty()}
+                has_progress={!state.activities.learning.learner.progress.is_empty()}
                 next_lesson={render_lazy(controller, &state, LazyComponent::NextLesson)}
             />
             { render_lazy(controller, &state, LazyComponent::Attached) }

@@ -1,19 +1,19 @@
 //! The main navigation in the header.
 
 use super::cheat_sheet::open_cheat_sheet;
+use super::language_select::render_language_select;
 use crate::activity::ActivityKind;
-use crate::activity::controller::Controller;
-use crate::activity::controller::handle::{ControllerHandle, click_callback};
-use crate::activity::drill::run::open_drill_panel;
-use crate::activity::language_select::render_language_select;
-use crate::activity::lesson::run::{push_history_entry, update_url};
-use crate::activity::library::{close_library, open_library, toggle_lesson_list};
-use crate::activity::puzzle::shown_puzzle;
-use crate::activity::sessions::Presence;
-use crate::activity::state::State;
-use crate::activity::state::page::{Dialog, PageEvent};
-use crate::activity::story::{begin_story, begin_story_number};
-use crate::activity::switch::{presence_of, show_activity};
+use crate::activity::workbench::page::{Dialog, PageEvent};
+use crate::app::controller::Controller;
+use crate::app::controller::drill::open_drill_panel;
+use crate::app::controller::handle::{ControllerHandle, click_callback};
+use crate::app::controller::lesson::{push_history_entry, update_url};
+use crate::app::controller::puzzle::shown_puzzle;
+use crate::app::controller::sessions::Presence;
+use crate::app::controller::story::{begin_story, begin_story_number};
+use crate::app::controller::switch::{presence_of, show_activity};
+use crate::app::library::{close_library, open_library, toggle_lesson_list};
+use crate::app::state::State;
 use crate::browser::language::say;
 use draw::library::{Category, TEACHER_AUDIENCE};
 use std::rc::Rc;

@@ -1,7 +1,7 @@
 //! The `/registry` tab of a cluster without Kubernetes.
 
-use crate::activity::controller::handle::{ControllerHandle, click_callback};
-use crate::activity::controller::other_cluster::open_other_cluster;
+use crate::app::controller::handle::{ControllerHandle, click_callback};
+use crate::app::controller::other_cluster::open_other_cluster;
 use crate::browser::language::say;
 use crate::terminal::view::tip::prefetch_kubernetes;
 use frame::OtherCluster;

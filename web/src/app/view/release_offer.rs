@@ -1,8 +1,8 @@
 //! A chip beside the release selector that offers the newest etcd release, if neither the URL nor
 //! the user chose one.
 
-use crate::activity::controller::handle::{ControllerHandle, click_callback};
-use crate::activity::controller::new_cluster::{keep_profile, switch_profile};
+use crate::app::controller::handle::{ControllerHandle, click_callback};
+use crate::app::controller::new_cluster::{keep_profile, switch_profile};
 use crate::browser::language::fill;
 use crate::widgets::icons::{Icon, render_icon_button};
 use frame::RECOMMENDED_PROFILE;

@@ -1,8 +1,8 @@
 //! A scene's description, shown at the top of the page until the user closes it.
 
-use crate::activity::controller::handle::{ControllerHandle, click_callback};
-use crate::activity::controller::new_cluster::restart_cluster;
-use crate::activity::library::view::cards::{render_scene_summary, scene_text};
+use crate::app::controller::handle::{ControllerHandle, click_callback};
+use crate::app::controller::new_cluster::restart_cluster;
+use crate::app::library::view::cards::{render_scene_summary, scene_text};
 use crate::browser::language::say;
 use frame::Scene;
 use std::rc::Rc;

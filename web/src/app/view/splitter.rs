@@ -1,9 +1,10 @@
 //! A splitter between two panes, moved by dragging or with the arrow keys. A double click resets
 //! it. The sizes are saved in the browser.
 
-use crate::activity::controller::handle::ControllerHandle;
-use crate::activity::state::page::PageEvent;
-use crate::activity::state::settings::{PaneSizes, Settings, change_settings};
+use crate::activity::workbench::page::PageEvent;
+use crate::activity::workbench::settings::{PaneSizes, Settings};
+use crate::app::controller::handle::ControllerHandle;
+use crate::app::controller::requests::change_settings;
 use crate::browser::language::say;
 use crate::views::Height;
 use draw::texts;

@@ -1,10 +1,10 @@
 //! The cluster menu: this cluster's seed and checks, and starting a new cluster or a scene.
 
 use super::header::format_check_summary;
-use crate::activity::controller::handle::{ControllerHandle, click_callback};
-use crate::activity::controller::new_cluster::{start_from_query, start_scene};
 use crate::activity::lesson::{IndexState, LearningState};
-use crate::activity::library::view::cards::scene_text;
+use crate::app::controller::handle::{ControllerHandle, click_callback};
+use crate::app::controller::new_cluster::{start_from_query, start_scene};
+use crate::app::library::view::cards::scene_text;
 use crate::browser::language::{fill, say};
 use crate::widgets::modal::Modal;
 use crate::widgets::text::render_facts_list;

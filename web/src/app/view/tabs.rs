@@ -1,13 +1,14 @@
 //! The tab bar of the main pane, and the bottom navigation on small screens.
 
-use crate::activity::controller::handle::{ControllerHandle, click_callback};
 use crate::activity::drill::update::DrillEvent;
-use crate::activity::effects::notify;
 use crate::activity::lesson::Phase;
-use crate::activity::presenting::set_presenting;
-use crate::activity::state::layout::{Layout, Pane};
-use crate::activity::state::page::PageEvent;
-use crate::activity::state::{Event, State};
+use crate::activity::workbench::Event;
+use crate::activity::workbench::layout::{Layout, Pane};
+use crate::activity::workbench::page::PageEvent;
+use crate::app::controller::effects::notify;
+use crate::app::controller::handle::{ControllerHandle, click_callback};
+use crate::app::presenting::set_presenting;
+use crate::app::state::State;
 use crate::browser::language::say;
 use crate::views::{Tab, View};
 use crate::widgets::icons::{Icon, render_icon, render_icon_button, render_maximise_button};

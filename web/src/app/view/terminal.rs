@@ -1,11 +1,10 @@
 //! Gives the terminal its data.
 
-use crate::activity::Activities;
-use crate::activity::controller::handle::ControllerHandle;
-use crate::activity::state::State;
-use crate::activity::state::layout::Pane;
-use crate::activity::state::suggestions::suggestions;
+use crate::activity::workbench::layout::Pane;
+use crate::app::controller::handle::ControllerHandle;
 use crate::app::lazy::{LazyComponent, render_lazy};
+use crate::app::state::suggestions::suggestions;
+use crate::app::state::{Activities, State};
 use crate::browser::dom::is_touch_screen;
 use crate::terminal::view::words::Words;
 use crate::terminal::view::{Props, pane};

@@ -1,9 +1,9 @@
 //! Keeps the document's title on the open lesson, drill or scene, for tabs, history and bookmarks.
 
-use crate::activity::controller::handle::ControllerHandle;
 use crate::activity::drill::DrillState;
 use crate::activity::lesson::LearningState;
-use crate::activity::library::view::cards::scene_text;
+use crate::app::controller::handle::ControllerHandle;
+use crate::app::library::view::cards::scene_text;
 use crate::browser::language::{current_code, fill};
 use crate::session::params::Params;
 use std::rc::Rc;
@@ -24,7 +24,7 @@ pub(crate) struct Props {
 pub(crate) fn DocumentTitle(props: &Props) -> Html {
     let lesson = props.learning.shown_lesson();
     let puzzle = props.puzzle.as_ref().and_then(|id| {
-        if let Some(puzzle) = crate::activity::whiteboard::find_puzzle(id) {
+        if let Some(puzzle) = crate::activity::puzzle::whiteboard::find_puzzle(id) {
             return Some(puzzle.text.title);
         }
         let card = props.learning.practice.catalogue()?.puzzle(id)?;

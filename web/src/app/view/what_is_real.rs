@@ -1,10 +1,10 @@
 //! The dialog that lists which parts are real and which simulated, and compares speed with real
 //! etcd.
 
-use crate::activity::controller::handle::ControllerHandle;
-use crate::activity::state::BenchmarkState;
+use crate::activity::workbench::BenchmarkState;
 use crate::app::api::ops_per_second;
 use crate::app::benchmark::Load;
+use crate::app::controller::handle::ControllerHandle;
 use crate::browser::language::{fill, say};
 use crate::widgets::modal::Modal;
 use crate::widgets::text::group_digits;

@@ -17,6 +17,7 @@ const ROOMY_MAX: (usize, usize) = (5, 6);
 /// The number of colours for terms in the style sheet.
 pub(crate) const TERM_COLOURS: u64 = 8;
 
+#[derive(Clone)]
 pub(crate) enum BoardEvent {
     Play(Move),
     Undo,

@@ -82,6 +82,9 @@ pub fn findings(source: &Source) -> Vec<String> {
 const PAGE_LAYERS: [&[&str]; 6] =
     [&["browser"], &["widgets"], &["session"], &["terminal", "views"], &["activity"], &["app"]];
 
+/// The directories of `web/src/activity/` that are activities. Its other modules are shared.
+const ACTIVITIES: [&str; 4] = ["drill", "lesson", "puzzle", "story"];
+
 fn page_findings(Source { path, text }: &Source) -> Vec<String> {
     if !path.starts_with("web/src/") || path == "web/src/lib.rs" {
         return Vec::new();
@@ -93,7 +96,12 @@ fn page_findings(Source { path, text }: &Source) -> Vec<String> {
     };
 
     let own_view = module.get(2).filter(|_| module[1] == "views");
-    let problem = |name: &str| match Vec::from_iter(name.split("::"))[..] {
+    // The files beside those directories list each activity's events.
+let own_activity = module.get(2).filter(|it| path.starts_with(&format!("web/src/activity/{it}/")));
+let problem = |name: &str| match Vec::from_iter(name.split("::"))[..] {
+["crate", "activity", other, ..] if own_activity.is_some_and(|own| own != other) => {
+ACTIVITIES.contains(&other).then_some("an activity is named only by itself and by the app")
+}
         ["crate", "views", view, ..] if own_view.is_some_and(|own| own != view) => {
             // The types of the table of views are for all of them.
             view.starts_with(char::is_lowercase).then_some("views do not import each other")
@@ -196,7 +204,11 @@ mod tests {
         for (file, text, count) in [
             ("app/a.rs", "use crate::{activity::State, views::keys::Row};", 0),
             ("activity/a.rs", "fn f() { crate::app::start() }", 1),
-            ("views/mod.rs", "use crate::views::keys;", 0),
+            ("activity/drill/a.rs", "use crate::activity::{drill::A, workbench::B};", 0),
+("activity/drill/mod.rs", "use super::lesson::A;", 1),
+("activity/workbench/a.rs", "use crate::activity::story::A;", 1),
+("activity/event.rs", "use super::story::A;", 0),
+("views/mod.rs", "use crate::views::keys;", 0),
             ("views/keys/a.rs", "use crate::{session::A, views::{keys::B, ViewContext}};", 0),
             ("views/keys/mod.rs", "use super::history::A;", 1),
             ("views/keys/a.rs", "use crate::{activity::State, terminal::A};", 2),

@@ -1,13 +1,12 @@
 //! The buttons below a step: its help while it is open, and afterwards the one that leads on.
 
 use super::{Props, render_reset_button};
-use crate::activity::controller::handle::{ControllerHandle, render_button, send_callback};
+use crate::activity::handle::{ActivityHandle, PageRequest};
 use crate::activity::lesson::sequence::Onward;
 use crate::activity::lesson::update::LessonEvent;
 use crate::activity::lesson::{Phase, Run, timed};
-use crate::activity::presenting::set_presenting;
-use crate::activity::state::Event;
-use crate::activity::state::layout::Pane;
+use crate::activity::workbench::Event;
+use crate::activity::workbench::layout::Pane;
 use crate::browser::language::{fill, say};
 use crate::session::diagram::{Walkthrough, WalkthroughEvent};
 use crate::session::handle::Request;
@@ -24,7 +23,7 @@ pub(super) fn render_step_actions(
     step: &LessonStep,
     run: &Run,
 ) -> Html {
-    let Props { controller, onward, .. } = props;
+    let Props { page, onward, .. } = props;
     if *onward == Onward::Task {
         let is_typed = step.solution.iter().any(|line| !line.starts_with("lab answer "));
         return html! {
@@ -34,7 +33,7 @@ pub(super) fn render_step_actions(
                     <button
                         class="primary to-terminal"
                         data-testid="lesson-terminal"
-                        onclick={controller.event_callback::<MouseEvent>(Event::Show(Pane::Console))}
+                        onclick={page.callback(Event::Show(Pane::Console))}
                     >
                         { say("Open the terminal") }
                     </button>
@@ -45,13 +44,13 @@ pub(super) fn render_step_actions(
 
     let buttons = match &props.walkthrough {
         Some(walkthrough) => render_player(props, walkthrough, onward_label(*onward, lesson, run)),
-        None => render_onward(controller, "lesson", *onward, lesson, run),
+        None => render_onward(page, "lesson", *onward, lesson, run),
     };
     html! {
         <>
             { buttons }
-            { render_skip(controller, "lesson", *onward) }
-            { render_reset_button(controller, say("Reset step")) }
+            { render_skip(page, "lesson", *onward) }
+            { render_reset_button(page, say("Reset step")) }
         </>
     }
 }
@@ -73,7 +72,7 @@ fn onward_label(onward: Onward, lesson: &Lesson, run: &Run) -> AttrValue {
 /// The primary button. Each effect has its own element, so that a click that has begun on one does
 /// not end on another. `place` is the prefix of its test id.
 pub(super) fn render_onward(
-    controller: &ControllerHandle,
+    page: &ActivityHandle,
     place: &str,
     onward: Onward,
     lesson: &Lesson,
@@ -93,7 +92,7 @@ pub(super) fn render_onward(
             class="primary wide lesson-onward"
             title={(onward == Onward::NextStep).then(|| say("From the terminal: Esc, then n"))}
             data-testid={format!("{place}-{name}")}
-            onclick={send_callback(controller, event)}
+            onclick={page.callback(event)}
         >
             { onward_label(onward, lesson, run) }
         </button>
@@ -102,7 +101,7 @@ pub(super) fn render_onward(
 
 /// Programs expect `lesson-next` to go on at once, so until the primary button does, this has its id.
 /// It has its key too, so that an element that a program has found stays valid.
-pub(super) fn render_skip(controller: &ControllerHandle, place: &str, onward: Onward) -> Html {
+pub(super) fn render_skip(page: &ActivityHandle, place: &str, onward: Onward) -> Html {
     if matches!(onward, Onward::NextStep | Onward::Return) {
         return html! { <span key="skip" hidden=true /> };
     }
@@ -112,7 +111,7 @@ pub(super) fn render_skip(controller: &ControllerHandle, place: &str, onward: On
             class="quiet"
             title={say("From the terminal: Esc, then n")}
             data-testid={format!("{place}-next")}
-            onclick={send_callback(controller, LessonEvent::NextStep)}
+            onclick={page.callback(LessonEvent::NextStep)}
         >
             { say("Skip") }
         </button>
@@ -120,7 +119,7 @@ pub(super) fn render_skip(controller: &ControllerHandle, place: &str, onward: On
 }
 
 fn player(props: &Props, walkthrough: &Walkthrough, name: &'static str) -> Player {
-    let session = props.controller.session();
+    let session = props.page.session();
     let position = walkthrough.position();
     let on_command = Callback::from(move |command| {
         session.request(Request::Walkthrough(WalkthroughEvent::Show(position.after(command))));
@@ -135,7 +134,7 @@ fn render_player(props: &Props, walkthrough: &Walkthrough, label: AttrValue) -> 
     let back = Button { icon: Some(Icon::Back), ..player.button(Command::Back) };
     let mut next = Button {
         label,
-        onclick: send_callback(&props.controller, LessonEvent::Continue),
+        onclick: props.page.callback(LessonEvent::Continue),
         is_available: walkthrough.titles.is_some(),
         ..player.button(Command::Next)
     };
@@ -159,7 +158,7 @@ pub(super) fn render_steps(props: &Props) -> Html {
     let is_shown = props.onward == Onward::Advance;
     let last = walkthrough.and_then(|it| it.position().count.checked_sub(1));
     let to_outcome =
-        props.controller.session().callback(Request::Walkthrough(WalkthroughEvent::Show(last)));
+        props.page.session().callback(Request::Walkthrough(WalkthroughEvent::Show(last)));
     html! {
         <div class="walkthrough" hidden={!is_shown}>
             <h3>{ say("What happened") }</h3>
@@ -180,7 +179,7 @@ pub(super) fn render_why_button(props: &Props, run: &Run) -> Html {
         <button
             class="show-why"
             data-testid="lesson-why"
-            onclick={ask_callback(&props.controller.session(), question)}
+            onclick={ask_callback(&props.page.session(), question)}
         >
             { say("Show why, step by step") }
         </button>
@@ -200,13 +199,13 @@ fn render_help(props: &Props, step: &LessonStep, run: &Run) -> Html {
                 {title}
                 {disabled}
                 data-testid={testid}
-                onclick={send_callback(&props.controller, event)}
+                onclick={props.page.callback(event)}
             >
                 { text }
             </button>
         }
     };
-    let reset = render_reset_button(&props.controller, say("Reset step"));
+    let reset = render_reset_button(&props.page, say("Reset step"));
     if !props.learning.allows_help() {
         return [reset].into_iter().collect();
     }
@@ -222,9 +221,7 @@ fn render_help(props: &Props, step: &LessonStep, run: &Run) -> Html {
             LessonEvent::Hint,
         )
     } else if props.learning.assigned_item().is_none() {
-        render_button(&props.controller, say("Present"), "primary", "lesson-present", |it| {
-            set_presenting(it, true)
-        })
+        props.page.render_button(say("Present"), "primary", "lesson-present", PageRequest::Present)
     } else {
         html! { <span key="no-hints" hidden=true /> }
     };

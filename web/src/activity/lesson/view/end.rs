@@ -3,13 +3,11 @@
 use super::Props;
 use super::prose::render_blocks;
 use super::question::QuestionView;
-use crate::activity::controller::Controller;
-use crate::activity::controller::handle::{click_callback, render_button};
-use crate::activity::effects::send;
-use crate::activity::lesson::run::{begin_lesson, exit_to_library};
+use crate::activity::handle::PageRequest;
+use crate::activity::learner::progress::StepOutcome;
 use crate::activity::lesson::update::LessonEvent;
-use crate::activity::lesson::{StepOutcome, localised_card_text, timed};
-use crate::activity::state::page::{Dialog, PageEvent};
+use crate::activity::lesson::{localised_card_text, timed};
+use crate::activity::workbench::page::{Dialog, PageEvent};
 use crate::browser::language;
 use crate::browser::language::{fill, say};
 use frame::{Block, Inline, Lesson, Question};
@@ -24,7 +22,7 @@ pub(crate) fn render_content(props: &Props, lesson: &Lesson) -> Html {
     let open = learning.answers.iter().take_while(|it| it.is_some()).count();
     let is_hidden = |at| props.is_presenting && (is_summary || at > open || at + 1 < open);
     let question = |(at, question): (usize, &Question)| {
-        let controller = props.controller.clone();
+        let page = props.page.clone();
         let question_view = QuestionView {
             question,
             title: fill("Question {0} of {1}", &[&(at + 1), &lesson.quiz.len()]).into(),
@@ -34,14 +32,12 @@ pub(crate) fn render_content(props: &Props, lesson: &Lesson) -> Html {
             is_withheld: false,
             is_locked: learning.answers.get(at).copied().flatten().is_some(),
             verdict: Html::default(),
-            choose: Callback::from(move |option| {
-                send(&controller, LessonEvent::Answer(at, option))
-            }),
+            choose: Callback::from(move |option| page.send(LessonEvent::Answer(at, option))),
             testid: "quiz",
         };
         html! {
             <div key={at} class="predict" hidden={is_hidden(at)}>
-                { question_view.render(&props.controller, lang) }
+                { question_view.render(&props.page, lang) }
             </div>
         }
     };
@@ -78,7 +74,7 @@ pub(crate) fn render_content(props: &Props, lesson: &Lesson) -> Html {
                     </p>
                 </div>
                 <div class="debrief" data-testid="lesson-debrief">
-                    { render_blocks(&props.controller, lang, debrief) }
+                    { render_blocks(&props.page, lang, debrief) }
                 </div>
             </section>
         </>
@@ -92,33 +88,26 @@ pub(crate) fn render_actions(props: &Props, lesson: &Lesson) -> Html {
     let is_due = learning.is_quiz_answered();
     let class = if is_due { "primary wide" } else { "quiet skip-quiz" };
     if learning.assigned_item().is_some() {
-        let show = |controller: &std::rc::Rc<Controller>| {
-            controller.dispatch(PageEvent::Open(Dialog::Assignment))
-        };
-        return render_button(
-            &props.controller,
+        let show = PageEvent::Open(Dialog::Assignment);
+        return props.page.render_button(
             say("Back to the assignment"),
             class,
             "lesson-following",
             show,
         );
     }
-    let following = props.library.course(learning).and_then(|it| it.after(it.card(&lesson.id)?));
-    let Some(card) = following.filter(|_| !timed::is_timed(lesson)) else {
-        return render_button(
-            &props.controller,
+    let Some(card) = props.following.as_ref().filter(|_| !timed::is_timed(lesson)) else {
+        return props.page.render_button(
             say("All lessons"),
             class,
             "lesson-following",
-            exit_to_library,
+            PageRequest::LeaveLesson,
         );
     };
     let title = localised_card_text(card, &language::current_code())
         .map(|text| text.title.clone())
         .unwrap_or_default();
-    let id = card.id.clone();
-    let onclick =
-        click_callback(&props.controller, move |controller| begin_lesson(controller, id.clone()));
+    let onclick = props.page.callback(PageRequest::OpenLesson(card.id.clone()));
     html! {
         <button key="lesson-following" {class} data-testid="lesson-following" {onclick}>
             if is_due {

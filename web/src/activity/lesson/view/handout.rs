@@ -1,7 +1,7 @@
 //! The print version of a lesson: all steps with space for notes, then the solutions.
 
 use super::prose::{render_blocks, render_inlines};
-use crate::activity::controller::handle::ControllerHandle;
+use crate::activity::handle::ActivityHandle;
 use crate::activity::lesson::comparison::by_hand;
 use crate::activity::lesson::timed::{option_order, shown_solution};
 use crate::browser::language::say;
@@ -11,26 +11,26 @@ use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    pub(crate) controller: ControllerHandle,
+    pub(crate) page: ActivityHandle,
     pub(crate) lesson: Option<Rc<Lesson>>,
 }
 
 #[component]
 pub(crate) fn Handout(props: &Props) -> Html {
     let body = match &props.lesson {
-        Some(lesson) => render_sheet(&props.controller, lesson),
+        Some(lesson) => render_sheet(&props.page, lesson),
         None => html! { <div key="none" /> },
     };
     html! { <div class="handout" aria-hidden="true">{ body }</div> }
 }
 
-fn render_sheet(controller: &ControllerHandle, lesson: &Lesson) -> Html {
+fn render_sheet(page: &ActivityHandle, lesson: &Lesson) -> Html {
     let lang = &AttrValue::from(lesson.language.clone());
     let step = |(at, step): (usize, &LessonStep)| {
         html! {
             <section key={at}>
                 <h2 {lang}>{ format!("{}. {}", at + 1, step.title) }</h2>
-                { render_blocks(controller, lang, &step.text) }
+                { render_blocks(page, lang, &step.text) }
                 <ul>
                     { for step.goals.iter().enumerate().map(|(at, goal)| html! {
                         <li key={at}>{ "\u{2610} " }{ render_inlines(lang, goal) }</li>
@@ -38,7 +38,7 @@ fn render_sheet(controller: &ControllerHandle, lesson: &Lesson) -> Html {
                 </ul>
                 {
                     for step.prediction.iter().map(|question| {
-                        render_question(controller, lang, lesson, &step.id, 0, question)
+                        render_question(page, lang, lesson, &step.id, 0, question)
                     })
                 }
             </section>
@@ -61,7 +61,7 @@ fn render_sheet(controller: &ControllerHandle, lesson: &Lesson) -> Html {
                 <h2>{ say("Questions") }</h2>
                 {
                     for lesson.quiz.iter().enumerate().map(|(at, question)| {
-                        render_question(controller, lang, lesson, "quiz", at, question)
+                        render_question(page, lang, lesson, "quiz", at, question)
                     })
                 }
             </section>
@@ -74,7 +74,7 @@ fn render_sheet(controller: &ControllerHandle, lesson: &Lesson) -> Html {
 }
 
 fn render_question(
-    controller: &ControllerHandle,
+    page: &ActivityHandle,
     lang: &AttrValue,
     lesson: &Lesson,
     place: &str,
@@ -85,7 +85,7 @@ fn render_question(
         option_order(question, lesson, place, at).into_iter().map(|at| &question.options[at]);
     html! {
         <div key={at}>
-            { render_blocks(controller, lang, &question.text) }
+            { render_blocks(page, lang, &question.text) }
             <ul>
                 { for options.enumerate().map(|(at, option)| html! {
                     <li key={at}>{ "\u{25cb} " }{ render_inlines(lang, option) }</li>

@@ -10,33 +10,26 @@ pub(crate) mod question;
 mod recap;
 pub(crate) mod step_bar;
 
-use super::run::exit_to_library;
 use super::sequence::Onward;
 use super::update::LessonEvent;
-use super::{LearningState, Phase, Run, StepOutcome};
-use crate::activity::controller::handle::{
-    ControllerHandle, click_callback, render_button, render_send_button, send_callback,
-};
-use crate::activity::controller::input_queue::SetupProgress;
-use crate::activity::drill::DrillState;
-use crate::activity::effects::send;
-use crate::activity::incident;
-use crate::activity::library::view::LibraryPage;
-use crate::activity::library::{Library, with_library};
-use crate::activity::setup_progress::render_progress_bar;
-use crate::activity::state::State;
-use crate::activity::state::layout::Pane;
-use crate::activity::state::page::{Dialog, PageEvent};
+use super::{LearningState, Phase, Run, incident};
+use crate::activity::guide::answer::AnswerField;
+use crate::activity::guide::setup::{SetupProgress, render_progress_bar};
+use crate::activity::handle::{ActivityHandle, PageRequest};
+use crate::activity::learner::progress::StepOutcome;
+use crate::activity::workbench::layout::Pane;
+use crate::activity::workbench::page::{Dialog, PageEvent};
 use crate::browser::language::{fill, say};
 use crate::session::branches::Branches;
 use crate::session::diagram::Walkthrough;
+use crate::session::handle::Request;
 use crate::widgets::reveal::use_reveal;
 use crate::widgets::text::render_command_line;
 use crate::widgets::{ByIdentity, goals};
 use actions::{render_step_actions, render_steps, render_why_button};
 use draw::library::Category;
-use frame::{Action, GoalView, Lesson, LessonStep};
-use guidance::{AnswerField, render_conditions};
+use frame::{Action, GoalView, Lesson, LessonCard, LessonStep};
+use guidance::render_conditions;
 use prose::{render_blocks, render_command, render_inlines};
 use question::QuestionView;
 use recap::{recalled_lesson, render_recap};
@@ -48,50 +41,35 @@ const ATTEMPTS_UNTIL_ADVICE: usize = 4;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    pub(crate) controller: ControllerHandle,
+    pub(crate) page: ActivityHandle,
     pub(crate) learning: Rc<LearningState>,
-    pub(crate) library: Rc<Library>,
-    drill: Rc<DrillState>,
+    /// The library, while it takes the pane's place.
+    pub(crate) library: Option<Html>,
+    /// A drill has the guide's place.
+    pub(crate) is_covered: bool,
+    /// The id of the lesson or task that owns the shown session.
+    pub(crate) owner: String,
+    /// The lesson to offer at the end, once the library has loaded.
+    pub(crate) following: Option<LessonCard>,
+    /// The button that starts today's review, for a learner who returns.
+    pub(crate) review: Option<Html>,
     pub(crate) setup: Option<SetupProgress>,
     /// The session's inputs and its encoded overview, once an incident's debrief needs them.
     pub(crate) history: Option<(ByIdentity<Branches>, ByIdentity<Vec<u8>>)>,
     pub(crate) shows_exam_result: bool,
     /// A command cannot finish because time is paused.
-    is_blocked: bool,
-    is_presenting: bool,
-    has_left_script: bool,
-    is_small: bool,
-    pane: Pane,
-    onward: Onward,
-    walkthrough: Option<Walkthrough>,
-}
-
-impl Props {
-    pub(crate) fn from_state(controller: ControllerHandle, state: &State) -> Props {
-        Props {
-            controller,
-            learning: Rc::clone(&state.activities.learning),
-            library: Rc::clone(&state.page.library),
-            drill: Rc::clone(&state.activities.drill),
-            setup: state.setup_progress(),
-            history: incident::debrief_history(state),
-            shows_exam_result: state.page.dialog == Dialog::ExamResult,
-            is_blocked: state.session.frame.held
-                && !state.activities.learning.active_run().is_playing_script()
-                && state.session.frame.hosts.iter().any(|host| host.busy),
-            is_presenting: state.page.is_presenting,
-            has_left_script: state.has_left_script(),
-            is_small: state.has_small_screen(),
-            pane: state.page.pane,
-            onward: state.onward(),
-            walkthrough: state.session.diagram.walkthrough.clone(),
-        }
-    }
+    pub(crate) is_blocked: bool,
+    pub(crate) is_presenting: bool,
+    pub(crate) has_left_script: bool,
+    pub(crate) is_small: bool,
+    pub(crate) pane: Pane,
+    pub(crate) onward: Onward,
+    pub(crate) walkthrough: Option<Walkthrough>,
 }
 
 #[component]
 pub(crate) fn LessonPane(props: &Props) -> Html {
-    let Props { controller, learning, library, drill, .. } = props;
+    let Props { page, learning, library, .. } = props;
     let run = learning.run_to_read().unwrap_or_else(|| learning.run_to_render());
     let lesson = learning.lesson.as_ref().filter(|_| !learning.is_loading());
     // The last page needs the paths, to choose the next lesson, and the recap needs the drills.
@@ -99,33 +77,25 @@ pub(crate) fn LessonPane(props: &Props) -> Html {
         run.step_index + 1 >= lesson.steps.len() || recalled_lesson(props, &run).is_some()
     });
     use_effect_with(needs_library, {
-        let controller = controller.clone();
+        let page = page.clone();
         move |needs_library| {
             if *needs_library {
-                with_library(&controller, |_| {});
+                page.send(PageRequest::LoadLibrary);
             }
         }
     });
     let watched = props.walkthrough.as_ref().map_or(0, |it| it.at + 1);
     let trigger = [run.hints, run.attempts.len() + watched, props.pane as usize];
     let scroller = use_reveal(newest_part_selector(props, &run), trigger);
-    let is_hidden = !library.open && (!learning.open || drill.open);
+    let is_hidden = library.is_none() && (!learning.open || props.is_covered);
     let body = match lesson {
-        _ if library.open => {
-            html! {
-                <LibraryPage
-                    key="library"
-                    controller={controller.clone()}
-                    {library}
-                    {learning}
-                    {drill}
-                />
-            }
-        }
+        _ if library.is_some() => library.clone().unwrap_or_default(),
         _ if is_hidden => html! { <div key="closed" /> },
         Some(lesson) => match learning.category() {
             Category::Incidents => incident::render_incident(props, lesson, &run, &scroller),
-            Category::Exams => crate::activity::exam::view::render_exam(props, lesson, &run),
+            Category::Exams => {
+                crate::activity::lesson::exam::view::render_exam(props, lesson, &run)
+            }
             _ => render_lesson(props, lesson, &run, &scroller),
         },
         None => {
@@ -134,7 +104,7 @@ pub(crate) fn LessonPane(props: &Props) -> Html {
             }
         }
     };
-    let (class, label) = if library.open {
+    let (class, label) = if library.is_some() {
         ("library-pane", say("Library"))
     } else {
         ("pane lesson", say("Lesson"))
@@ -201,8 +171,7 @@ fn render_lesson(props: &Props, lesson: &Lesson, run: &Run, scroller: &NodeRef) 
         Some(step) if props.learning.reading.is_some() => {
             let place = format_step_position(lesson, props.learning.run.step_index);
             let text = fill("Continue: {0}", &[&place]).into();
-            let back = render_send_button(
-                &props.controller,
+            let back = props.page.render_button(
                 text,
                 "primary wide",
                 "lesson-return",
@@ -215,8 +184,7 @@ fn render_lesson(props: &Props, lesson: &Lesson, run: &Run, scroller: &NodeRef) 
         }
         None => {
             let is_unready = matches!(run.phase, Phase::Preparing | Phase::Failed(_));
-            let reset =
-                is_unready.then(|| render_reset_button(&props.controller, say("Reset step")));
+            let reset = is_unready.then(|| render_reset_button(&props.page, say("Reset step")));
             let actions = [crate::activity::lesson::view::end::render_actions(props, lesson)]
                 .into_iter()
                 .chain(reset);
@@ -232,7 +200,7 @@ fn render_lesson(props: &Props, lesson: &Lesson, run: &Run, scroller: &NodeRef) 
             data-lesson={lesson.id.clone()}
             data-step={id.to_string()}
             data-passed={(run.phase == Phase::Passed).to_string()}
-            onmousemove={aim.then(|| send_callback(&props.controller, LessonEvent::Aim))}
+            onmousemove={aim.then(|| props.page.callback(LessonEvent::Aim))}
         >
             { render_header(props, lesson, run) }
             { render_status(props, run) }
@@ -269,8 +237,7 @@ pub(crate) fn render_status(props: &Props, run: &Run) -> Html {
             { render_progress_bar(props.setup) }
             <p class="callout on-copy" role="status" hidden={props.learning.demo_run.is_none()}>
                 <span>{ say("The lesson goes on in a copy, without your changes.") }</span>
-                { render_send_button(
-                    &props.controller,
+                { props.page.render_button(
                     say("Back to my cluster"),
                     "",
                     "lesson-back",
@@ -284,8 +251,7 @@ pub(crate) fn render_status(props: &Props, run: &Run) -> Html {
                 data-testid="lesson-off-script"
             >
                 <span>{ say("You have left the script.") }</span>
-                { render_send_button(
-                    &props.controller,
+                { props.page.render_button(
                     say("Return to it"),
                     "",
                     "lesson-script",
@@ -308,13 +274,13 @@ pub(crate) fn render_status(props: &Props, run: &Run) -> Html {
 }
 
 /// The button that leaves the lesson for the library.
-pub(crate) fn render_back_button(controller: &ControllerHandle, lang: &str, name: &str) -> Html {
+pub(crate) fn render_back_button(page: &ActivityHandle, lang: &str, name: &str) -> Html {
     html! {
         <button
             class="quiet back"
             title={say("Leave the lesson and show the library")}
             data-testid="lesson-leave"
-            onclick={click_callback(controller, exit_to_library)}
+            onclick={page.callback(PageRequest::LeaveLesson)}
         >
             <span class="lesson-name" lang={lang.to_string()}>{ name }</span>
         </button>
@@ -323,7 +289,7 @@ pub(crate) fn render_back_button(controller: &ControllerHandle, lang: &str, name
 
 /// The breadcrumb, the menu and one mark for each step.
 fn render_header(props: &Props, lesson: &Lesson, run: &Run) -> Html {
-    let controller = &props.controller;
+    let page = &props.page;
     let reached = props.learning.run_to_render().step_index;
     let mark = |(at, step): (usize, &LessonStep)| {
         let name = fill("Step {0}: {1}", &[&(at + 1), &step.title]);
@@ -348,7 +314,7 @@ fn render_header(props: &Props, lesson: &Lesson, run: &Run) -> Html {
                     <button
                         aria-label={label}
                         data-testid="lesson-mark"
-                        onclick={send_callback(controller, LessonEvent::Read(at))}
+                        onclick={page.callback(LessonEvent::Read(at))}
                     />
                 } else {
                     <span class="unseen">{ label }</span>
@@ -359,36 +325,29 @@ fn render_header(props: &Props, lesson: &Lesson, run: &Run) -> Html {
     html! {
         <div class="lesson-head">
             <div class="breadcrumb">
-                { render_back_button(controller, &lesson.language, &lesson.title) }
+                { render_back_button(page, &lesson.language, &lesson.title) }
                 <span class="place" data-testid="lesson-place">
                     { format_step_position(lesson, run.step_index) }
                 </span>
                 <details class="menu more">
                     <summary class="quiet" title={say("More")} aria-label={say("More")} />
                     <div class="menu-items">
-                        { render_send_button(
-                            controller,
+                        { page.render_button(
                             say("Restart lesson"),
                             "",
                             "lesson-reset",
                             LessonEvent::ResetLesson,
                         ) }
-                        {
-                            for props.learning.allows_help().then(|| {
-                                render_button(
-                                    controller,
-                                    say("Print handout"),
-                                    "",
-                                    "lesson-print",
-                                    |_| print_page(),
-                                )
-                            })
+                        if props.learning.allows_help() {
+                            <button data-testid="lesson-print" onclick={|_| print_page()}>
+                                { say("Print handout") }
+                            </button>
                         }
                         <button
                             hidden={props.learning.assigned_item().is_some()}
                             title={say("Plays the lesson from its start, and prints one page for each step")}
                             data-testid="lesson-slides"
-                            onclick={controller.event_callback::<MouseEvent>(PageEvent::Open(Dialog::Slides))}
+                            onclick={page.callback(PageEvent::Open(Dialog::Slides))}
                         >
                             { say("Print slides") }
                         </button>
@@ -414,7 +373,7 @@ fn hides_goals(step: &LessonStep, run: &Run) -> bool {
 }
 
 fn render_step(props: &Props, lesson: &Lesson, step: &LessonStep, run: &Run) -> Html {
-    let controller = &props.controller;
+    let page = &props.page;
     let lang = &AttrValue::from(lesson.language.clone());
     let is_passed = run.phase == Phase::Passed;
     let is_open = run.phase == Phase::Open && !run.is_skipped;
@@ -422,20 +381,20 @@ fn render_step(props: &Props, lesson: &Lesson, step: &LessonStep, run: &Run) -> 
     let hides_goals = hides_goals(step, run);
     let is_revealed = props.learning.is_marked(run, props.is_presenting);
     let prediction = step.prediction.as_ref().map(|question| {
-        let chooser = controller.clone();
+        let chooser = page.clone();
         let question_view = QuestionView {
             question,
             title: say("Predict"),
-            order: super::timed::option_order(question, lesson, &step.id, 0),
+            order: crate::activity::lesson::timed::option_order(question, lesson, &step.id, 0),
             chosen: run.predicted,
             is_revealed,
             is_withheld: props.onward.withholds_verdict(),
             is_locked: !run.can_bet(),
             verdict: render_verdict(run, question.correct_option),
-            choose: Callback::from(move |option| send(&chooser, LessonEvent::Bet(option))),
+            choose: Callback::from(move |option| chooser.send(LessonEvent::Bet(option))),
             testid: "predict",
         };
-        question_view.render(controller, lang)
+        question_view.render(page, lang)
     });
     let awaits_experiment = is_open && run.predicted.is_some() && run.attempts.is_empty();
     let allows_help = props.learning.allows_help();
@@ -450,7 +409,7 @@ fn render_step(props: &Props, lesson: &Lesson, step: &LessonStep, run: &Run) -> 
             <h2 tabindex="-1" {lang} data-testid="lesson-title">{ &step.title }</h2>
             { crate::browser::language::render_fallback_note(lang) }
             <div class="task" data-testid="lesson-text">
-                { render_blocks(controller, lang, &step.text) }
+                { render_blocks(page, lang, &step.text) }
             </div>
             <div
                 class="predict bet"
@@ -474,7 +433,7 @@ fn render_step(props: &Props, lesson: &Lesson, step: &LessonStep, run: &Run) -> 
             if !pins_goals(props, run) {
                 { render_goals(props, lang, step, run, hides_goals) }
             }
-            { render_conditions(controller, lang, &props.learning.visible_conditions(run)) }
+            { render_conditions(page, lang, &props.learning.visible_conditions(run)) }
             { render_steps(props) }
             <p class="hint" role="status" hidden={!run.is_skipped}>
                 { say("Running the solution\u{2026}") }
@@ -491,7 +450,7 @@ fn render_step(props: &Props, lesson: &Lesson, step: &LessonStep, run: &Run) -> 
                             partition members now. It runs again when you send it a request.")
                     }
                 </span>
-                <button onclick={controller.action_callback(Action::Play)}>{ say("Play") }</button>
+                <button onclick={page.callback(Request::Act(Action::Play))}>{ say("Play") }</button>
             </p>
             <p
                 class="callout warn"
@@ -499,7 +458,7 @@ fn render_step(props: &Props, lesson: &Lesson, step: &LessonStep, run: &Run) -> 
                 hidden={!(is_open && props.is_blocked && !run.is_holding)}
             >
                 <span>{ say("Time is paused, so your command cannot finish.") }</span>
-                <button onclick={controller.action_callback(Action::Play)}>
+                <button onclick={page.callback(Request::Act(Action::Play))}>
                     { say("Resume") }
                 </button>
             </p>
@@ -509,11 +468,11 @@ fn render_step(props: &Props, lesson: &Lesson, step: &LessonStep, run: &Run) -> 
                         start of the step, and Skip moves on.")
                 }
             </p>
-            { render_hints(controller, lang, step, run) }
+            { render_hints(page, lang, step, run) }
             { render_explanation(props, lang, step, run) }
             <details class="notes" hidden={notes.is_empty()}>
                 <summary>{ say("Notes for the teacher") }</summary>
-                { render_blocks(controller, lang, notes) }
+                { render_blocks(page, lang, notes) }
             </details>
         </>
     }
@@ -539,10 +498,9 @@ fn render_pending_experiment(props: &Props, run: &Run) -> Html {
             data-testid="predict-pending"
         >
             <p>{ text }</p>
-            { for offer.map(|lines| render_command(&props.controller, 0, lines)) }
+            { for offer.map(|lines| render_command(&props.page, 0, lines)) }
             if offers_copy {
-                { render_send_button(
-                    &props.controller,
+                { props.page.render_button(
                     say("Show me on a copy of the cluster"),
                     "",
                     "predict-show",
@@ -604,7 +562,7 @@ pub(crate) fn render_goals(
         let fields = names.map(|name| {
             html! {
                 <AnswerField
-                    controller={props.controller.clone()}
+                    page={props.page.clone()}
                     name={name.clone()}
                     {shows_name}
                     {disabled}
@@ -619,7 +577,7 @@ pub(crate) fn render_goals(
 
 /// The hints that the learner has asked for.
 pub(crate) fn render_hints(
-    controller: &ControllerHandle,
+    page: &ActivityHandle,
     lang: &AttrValue,
     step: &LessonStep,
     run: &Run,
@@ -628,7 +586,7 @@ pub(crate) fn render_hints(
         html! {
             <div key={at}>
                 <h3>{ fill("Hint {0}", &[&(at + 1)]) }</h3>
-                { render_blocks(controller, lang, hint) }
+                { render_blocks(page, lang, hint) }
             </div>
         }
     };
@@ -653,12 +611,12 @@ fn render_explanation(props: &Props, lang: &AttrValue, step: &LessonStep, run: &
     let unquoted = |line: &String| line.replace(['"', '\''], "");
     let was_entered =
         |line: &String| run.attempts.iter().any(|it| unquoted(it).contains(&unquoted(line)));
-    let solution = super::timed::shown_solution(step);
+    let solution = crate::activity::lesson::timed::shown_solution(step);
     let differs = is_passed && !run.attempts.is_empty() && !solution.iter().all(was_entered);
     html! {
         <div {class} hidden={!is_passed} data-testid="lesson-after">
             <h3>{ say("\u{2713} Step complete") }</h3>
-            { render_blocks(&props.controller, lang, &step.after) }
+            { render_blocks(&props.page, lang, &step.after) }
             if is_shown && props.learning.reading.is_none() && props.walkthrough.is_none() {
                 { render_why_button(props, run) }
             }
@@ -666,7 +624,7 @@ fn render_explanation(props: &Props, lang: &AttrValue, step: &LessonStep, run: &
                 <summary>{ say("Model solution") }</summary>
                 <pre translate="no">
                     {
-                        for super::comparison::by_hand(&solution)
+                        for crate::activity::lesson::comparison::by_hand(&solution)
                             .iter()
                             .filter(|_| differs)
                             .map(|line| html! { <div>{ render_command_line(line) }</div> })
@@ -678,13 +636,13 @@ fn render_explanation(props: &Props, lang: &AttrValue, step: &LessonStep, run: &
 }
 
 /// Never disabled, because it is the way out of every state.
-pub(crate) fn render_reset_button(controller: &ControllerHandle, label: AttrValue) -> Html {
+pub(crate) fn render_reset_button(page: &ActivityHandle, label: AttrValue) -> Html {
     html! {
         <button
             key="lesson-reset-step"
             title={say("Start this step again on a fresh cluster")}
             data-testid="lesson-reset-step"
-            onclick={send_callback(controller, LessonEvent::ResetStep)}
+            onclick={page.callback(LessonEvent::ResetStep)}
         >
             { label }
         </button>

@@ -1,30 +1,24 @@
 //! Renders lesson text: paragraphs, lists, tables, images, and commands that can be copied or run.
 
-use crate::activity::controller::handle::ControllerHandle;
-use crate::activity::effects::send;
+use crate::activity::handle::ActivityHandle;
 use crate::activity::lesson::update::LessonEvent;
-use crate::activity::state::terminal::TerminalEvent;
+use crate::activity::workbench::terminal::TerminalEvent;
 use crate::browser::files::copy_or_select;
 use crate::browser::language::say;
 use crate::widgets::text::render_command_line as whole_words;
 use frame::{Alignment, Block, Inline};
-use std::rc::Rc;
 use yew::prelude::*;
 
 /// In a task, a longer block of commands scrolls, so that the prediction stays in sight.
 const LONG_COMMAND_BYTES: usize = 240;
 
 /// Blocks one below the other, in the language `lang`.
-pub(crate) fn render_blocks(
-    controller: &ControllerHandle,
-    lang: &AttrValue,
-    blocks: &[Block],
-) -> Html {
-    let blocks = blocks.iter().enumerate().map(|(at, b)| render_block(controller, lang, at, b));
+pub(crate) fn render_blocks(page: &ActivityHandle, lang: &AttrValue, blocks: &[Block]) -> Html {
+    let blocks = blocks.iter().enumerate().map(|(at, b)| render_block(page, lang, at, b));
     html! { <div class="prose">{ for blocks }</div> }
 }
 
-fn render_block(controller: &ControllerHandle, lang: &AttrValue, at: usize, block: &Block) -> Html {
+fn render_block(page: &ActivityHandle, lang: &AttrValue, at: usize, block: &Block) -> Html {
     match block {
         Block::Paragraph(words) => html! { <p key={at}>{ render_inlines(lang, words) }</p> },
         Block::List { is_ordered, items } => {
@@ -37,23 +31,22 @@ fn render_block(controller: &ControllerHandle, lang: &AttrValue, at: usize, bloc
                 html! { <ul key={at} class="dots">{ for items }</ul> }
             }
         }
-        Block::Command(lines) => render_command(controller, at, lines),
+        Block::Command(lines) => render_command(page, at, lines),
         Block::Verbatim(text) => html! { <pre key={at} tabindex="0" translate="no">{ text }</pre> },
         // It may directly follow the step's title, which has level 2.
         Block::Heading(words) => {
             html! { <h4 key={at} aria-level="3">{ render_inlines(lang, words) }</h4> }
         }
         Block::NestedList { start, items } => {
-            let items = items
-                .iter()
-                .map(|item| html! { <li>{ render_blocks(controller, lang, item) }</li> });
+            let items =
+                items.iter().map(|item| html! { <li>{ render_blocks(page, lang, item) }</li> });
             match start {
                 Some(start) => html! { <ol key={at} start={start.to_string()}>{ for items }</ol> },
                 None => html! { <ul key={at} class="dots">{ for items }</ul> },
             }
         }
         Block::Quote(inner) => {
-            html! { <blockquote key={at}>{ render_blocks(controller, lang, inner) }</blockquote> }
+            html! { <blockquote key={at}>{ render_blocks(page, lang, inner) }</blockquote> }
         }
         Block::Table { alignments, rows } => render_table(lang, at, alignments, rows),
         Block::Rule => html! { <hr key={at} /> },
@@ -88,24 +81,22 @@ fn render_table(
 }
 
 /// A box with lines that can be run or copied.
-pub(super) fn render_command(controller: &ControllerHandle, at: usize, lines: &[String]) -> Html {
+pub(super) fn render_command(page: &ActivityHandle, at: usize, lines: &[String]) -> Html {
     let text = lines.join("\n");
     let run = {
-        let controller = Rc::clone(controller);
+        let page = page.clone();
         let lines = lines.to_vec();
-        Callback::from(move |_: MouseEvent| send(&controller, LessonEvent::RunBlock(lines.clone())))
+        Callback::from(move |_: MouseEvent| page.send(LessonEvent::RunBlock(lines.clone())))
     };
     let copy = {
         let text = text.clone();
-        let controller = controller.clone();
+        let page = page.clone();
         Callback::from(move |event: MouseEvent| {
             let button = event.target_unchecked_into::<web_sys::Element>();
             let shown =
                 button.closest(".code-box").ok().flatten().and_then(|it| it.first_element_child());
-            let controller = controller.clone();
-            copy_or_select(&text, shown, &event, move |it| {
-                controller.dispatch(TerminalEvent::Announce(it))
-            });
+            let page = page.clone();
+            copy_or_select(&text, shown, &event, move |it| page.send(TerminalEvent::Announce(it)));
         })
     };
     html! {

@@ -1,7 +1,7 @@
 //! A multiple-choice question: a step's prediction, or one question of the quiz.
 
 use super::prose::{render_blocks, render_inlines};
-use crate::activity::controller::handle::ControllerHandle;
+use crate::activity::handle::ActivityHandle;
 use crate::browser::language::say;
 use frame::Question;
 use yew::prelude::*;
@@ -28,12 +28,12 @@ pub(crate) struct QuestionView<'a> {
 
 impl QuestionView<'_> {
     /// Renders the question and, once it is revealed, the correct option and the reason.
-    pub(crate) fn render(&self, controller: &ControllerHandle, lang: &AttrValue) -> Html {
+    pub(crate) fn render(&self, page: &ActivityHandle, lang: &AttrValue) -> Html {
         let QuestionView { question, title, is_revealed, testid, .. } = self;
         html! {
             <>
                 <h3>{ title }</h3>
-                { render_blocks(controller, lang, &question.text) }
+                { render_blocks(page, lang, &question.text) }
                 <ul class="options" aria-label={title}>
                     { for self.order.iter().map(|at| self.render_option(*at, lang)) }
                 </ul>
@@ -47,7 +47,7 @@ impl QuestionView<'_> {
                     { self.verdict.clone() }
                     {
                         if *is_revealed {
-                            render_blocks(controller, lang, &question.explanation)
+                            render_blocks(page, lang, &question.explanation)
                         } else {
                             Html::default()
                         }

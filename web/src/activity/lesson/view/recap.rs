@@ -2,10 +2,9 @@
 
 use super::Props;
 use super::prose::render_blocks;
-use crate::activity::effects::today;
 use crate::activity::lesson::{Phase, Run, localised_card_text};
-use crate::activity::library::view::home::render_review_button;
 use crate::browser::language::{current_code, say};
+use crate::browser::today;
 use crate::widgets::text::render_code_spans;
 use frame::Lesson;
 use yew::prelude::*;
@@ -15,7 +14,7 @@ pub(super) fn recalled_lesson<'p>(props: &'p Props, run: &Run) -> Option<&'p str
     let learning = &props.learning;
     let is_untouched = run.phase != Phase::Passed && run.attempts.is_empty();
     let is_wanted = is_untouched && !props.is_presenting && learning.assigned_item().is_none();
-    learning.progress.lesson_before(today()).filter(|_| is_wanted)
+    learning.learner.progress.lesson_before(today()).filter(|_| is_wanted)
 }
 
 pub(super) fn render_recap(props: &Props, lesson: &Lesson, run: &Run) -> Html {
@@ -25,7 +24,7 @@ pub(super) fn render_recap(props: &Props, lesson: &Lesson, run: &Run) -> Html {
             Some(step) => {
                 let lang = AttrValue::from(lesson.language.clone());
                 let first = step.after.get(..1).unwrap_or_default();
-                Some((step.title.clone(), render_blocks(&props.controller, &lang, first), lang))
+                Some((step.title.clone(), render_blocks(&props.page, &lang, first), lang))
             }
             None => {
                 let card = props.learning.cards().iter().find(|card| card.id == id)?;
@@ -39,13 +38,11 @@ pub(super) fn render_recap(props: &Props, lesson: &Lesson, run: &Run) -> Html {
         return html! { <div hidden=true /> };
     };
 
-    let course = props.library.course(&props.learning);
-    let review = course.and_then(|course| course.review(&props.drill.results, today()).ok());
     html! {
         <div class="recap" data-testid="lesson-recap">
             <h3>{ say("Welcome back. Last time:") }</h3>
             <div {lang}><b>{ title }</b>{ text }</div>
-            { for review.map(|items| render_review_button(&props.controller, &items, "lesson-review")) }
+            { props.review.clone() }
         </div>
     }
 }

@@ -2,12 +2,12 @@
 
 use super::actions::{render_onward, render_skip};
 use super::format_step_position;
-use crate::activity::controller::handle::{ControllerHandle, render_send_button, send_callback};
+use crate::activity::handle::ActivityHandle;
 use crate::activity::lesson::sequence::Onward;
 use crate::activity::lesson::update::LessonEvent;
 use crate::activity::lesson::{LearningState, Phase};
-use crate::activity::state::Event;
-use crate::activity::state::layout::Pane;
+use crate::activity::workbench::Event;
+use crate::activity::workbench::layout::Pane;
 use crate::browser::dom::keep_focus;
 use crate::browser::language::{fill, say};
 use draw::library::Category;
@@ -16,7 +16,7 @@ use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    pub(crate) controller: ControllerHandle,
+    pub(crate) page: ActivityHandle,
     pub(crate) learning: Rc<LearningState>,
     pub(crate) onward: Onward,
     /// A drill has taken the lesson's place.
@@ -25,7 +25,7 @@ pub(crate) struct Props {
 
 #[component]
 pub(crate) fn StepBar(props: &Props) -> Html {
-    let Props { controller, learning, onward, .. } = props;
+    let Props { page, learning, onward, .. } = props;
     let run = learning.run_to_render();
     let lesson = learning.lesson.as_ref().filter(|_| learning.open && !props.hidden);
     let Some((lesson, step)) =
@@ -39,7 +39,7 @@ pub(crate) fn StepBar(props: &Props) -> Html {
                 <button
                     class="link-like"
                     data-testid="onward-read"
-                    onclick={controller.event_callback::<MouseEvent>(Event::Show(Pane::Lesson))}
+                    onclick={page.callback(Event::Show(Pane::Lesson))}
                 >
                     { say(if run.phase == Phase::Passed { "Read the debrief" } else { "Show the whole task" }) }
                 </button>
@@ -54,21 +54,21 @@ pub(crate) fn StepBar(props: &Props) -> Html {
                 class="link-like"
                 title={say("Show the whole lesson pane")}
                 data-testid="onward-read"
-                onclick={controller.event_callback::<MouseEvent>(Event::Show(Pane::Lesson))}
+                onclick={page.callback(Event::Show(Pane::Lesson))}
             >
                 { format_step_position(lesson, run.step_index) }
             </button>
             if *onward != Onward::Task {
-                { render_onward(controller, "onward", *onward, lesson, &run) }
-                { render_skip(controller, "onward", *onward) }
+                { render_onward(page, "onward", *onward, lesson, &run) }
+                { render_skip(page, "onward", *onward) }
             } else if learning.demo_run.is_none() && run.phase != Phase::Open {
-                { render_send_button(controller, say("Reset step"), "", "onward-reset", LessonEvent::ResetStep) }
+                { page.render_button(say("Reset step"), "", "onward-reset", LessonEvent::ResetStep) }
             } else {
                 <button
                     key="hint"
                     hidden={!learning.allows_help()}
                     disabled={hints == 0 || run.phase != Phase::Open}
-                    onclick={send_callback(controller, LessonEvent::Hint)}
+                    onclick={page.callback(LessonEvent::Hint)}
                 >
                     { fill("Hint ({0})", &[&hints]) }
                 </button>

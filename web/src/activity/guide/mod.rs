@@ -1,0 +1,4 @@
+//! The parts that the guides of several activities share.
+
+pub(crate) mod answer;
+pub(crate) mod setup;

@@ -1,0 +1,241 @@
+//! The learner's side of an assignment: whose work is recorded, and what counts as help. Pure.
+//!
+//! The assignment stays active across pages and tabs until the learner leaves it, so its code is
+//! kept in the browser's storage and not in the URL.
+
+use super::progress::StepOutcome;
+use super::{Coursework, exam_store};
+use crate::activity::update::{Effect, Update};
+use crate::browser::storage::Stores;
+use crate::widgets::ByIdentity;
+use classroom::{Answer, Assignment, Item, Outcome, Work};
+use practice::{Attempt, Exam, Reference};
+use std::rc::Rc;
+
+pub(crate) const ACTIVE_KEY: &str = "etcd-lab.assignment";
+
+/// The id of an incident's only step in a result.
+pub(crate) const INCIDENT_STEP: &str = "resolve";
+
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(crate) struct ClassroomState {
+    pub(crate) active: Option<ByIdentity<ActiveAssignment>>,
+    /// The [`Item::name`] of each item that must be done without help.
+    pub(crate) unaided: Rc<[String]>,
+    pub(crate) presenter_window: Option<ByIdentity<web_sys::Window>>,
+}
+
+impl ClassroomState {
+    /// The name under which hints and bets are stored. Each learner of an assignment has their own.
+    pub(crate) fn attempt_key(&self, name: &str, is_assigned: bool) -> String {
+        match self.active.as_ref().filter(|_| is_assigned) {
+            Some(active) => format!("{name}@{}", active.learner),
+            None => name.into(),
+        }
+    }
+}
+
+/// The assignment that the learner is working on.
+#[derive(Clone, Debug)]
+pub(crate) struct ActiveAssignment {
+    pub(crate) assignment: Assignment,
+    /// Each learner on this computer has their own work. They are numbered from 0.
+    pub(crate) learner: usize,
+    pub(crate) work: Work,
+    /// The stored attempt at its exam.
+    attempt: Option<Attempt>,
+}
+
+impl ActiveAssignment {
+    pub(crate) fn load(
+        stores: &Stores,
+        assignment: &Assignment,
+        learner: usize,
+    ) -> ActiveAssignment {
+        let mut active = ActiveAssignment {
+            assignment: assignment.clone(),
+            learner,
+            work: Work::new(assignment.limit_minutes),
+            attempt: None,
+        };
+        if let Some(work) = stores.read(&active.key()).and_then(|text| Work::parse(&text)) {
+            active.work = work;
+        }
+        active.attempt = exam_store::read(stores, &active.exam_key());
+        active
+    }
+
+    /// The work of every learner who has begun the assignment on this computer.
+    pub(crate) fn load_all(stores: &Stores, assignment: &Assignment) -> Vec<ActiveAssignment> {
+        let all = (0..).map(|learner| ActiveAssignment::load(stores, assignment, learner));
+        all.take_while(|it| stores.read(&it.key()).is_some()).collect()
+    }
+
+    /// The work of this tab's learner, or else the latest. A result that was handed in is not shown
+    /// in another tab or after leaving, because somebody else may be at the computer now.
+    pub(crate) fn load_current(
+        stores: &Stores,
+        assignment: &Assignment,
+        was_left: bool,
+    ) -> ActiveAssignment {
+        let key = learner_key(assignment);
+        if let Some(learner) = stores.tab.read(&key).and_then(|text| text.parse().ok()) {
+            return ActiveAssignment::load(stores, assignment, learner);
+        }
+        // Older versions did not record which tab the learner used.
+        let is_other_tab = was_left || stores.shared.read(&key).is_some();
+        let mut all = ActiveAssignment::load_all(stores, assignment);
+        let count = all.len();
+        let latest = all.pop().filter(|it| !(is_other_tab && it.has_result()));
+        latest.unwrap_or_else(|| ActiveAssignment::load(stores, assignment, count))
+    }
+
+    pub(crate) fn has_result(&self) -> bool {
+        self.work.ended_ms.is_some() && !self.work.name.trim().is_empty()
+    }
+
+    /// Whether somebody else has begun the assignment on this computer.
+    pub(crate) fn has_other_learners(&self) -> bool {
+        self.learner > 0
+            || ActiveAssignment::load_all(&Stores::of_browser(), &self.assignment).len() > 1
+    }
+
+    /// The number of the latest other learner with this name.
+    pub(crate) fn find_learner(&self, stores: &Stores, name: &str) -> Option<usize> {
+        let is_theirs = |it: &ActiveAssignment| {
+            it.learner != self.learner && it.work.name.trim().eq_ignore_ascii_case(name.trim())
+        };
+        ActiveAssignment::load_all(stores, &self.assignment)
+            .into_iter()
+            .rfind(is_theirs)
+            .map(|it| it.learner)
+    }
+
+    pub(crate) fn key(&self) -> String {
+        let key = format!("{ACTIVE_KEY}.{}", self.assignment.to_code());
+        if self.learner == 0 { key } else { format!("{key}.{}", self.learner) }
+    }
+
+    pub(crate) fn exam_key(&self) -> String {
+        format!("{}.exam", self.key())
+    }
+
+    /// Returns whether the work outlives the tab.
+    pub(crate) fn store(&self, stores: &Stores) -> bool {
+        stores.shared.write(&learner_key(&self.assignment), "");
+        stores.write(&self.key(), &self.work.to_text())
+    }
+
+    /// The index of the item that a lesson id names. Another seed is not the assigned item.
+    pub(crate) fn item_index(&self, lesson: &str) -> Option<usize> {
+        let item = match Reference::parse(lesson) {
+            None => Item::Lesson(lesson.into()),
+            Some(Reference::Incident { id, seed }) if seed == self.assignment.seed => {
+                Item::Incident(id)
+            }
+            Some(Reference::Exam { id, seed, .. }) if seed == self.assignment.seed => {
+                Item::Exam(id)
+            }
+            Some(_) => return None,
+        };
+        self.assignment.items.iter().position(|it| *it == item)
+    }
+
+    pub(crate) fn assigns_exam(&self, exam: &str, seed: u64) -> bool {
+        self.assignment.exam() == Some(exam) && self.assignment.seed == seed
+    }
+
+    pub(crate) fn attempt(&self, exam: &Exam) -> Attempt {
+        self.attempt.clone().unwrap_or_default().with_tasks_of(exam)
+    }
+}
+
+/// In `sessionStorage`, the number of the tab's learner. In `localStorage`, a sign that tabs have it.
+pub(crate) fn learner_key(assignment: &Assignment) -> String {
+    format!("{ACTIVE_KEY}.{}.learner", assignment.to_code())
+}
+
+#[derive(Clone, Debug)]
+pub(crate) enum AssignmentEvent {
+    /// Joins the assignment of a link, or else continues the one that was active.
+    Restore(Option<Assignment>),
+    /// Ends the assignment's rules. The work stays stored, and its link continues it.
+    Leave,
+    /// Restarts the assignment for another learner. The current work stays stored.
+    StartAsNewLearner,
+    /// Continues the work of the learner with this number.
+    ContinueAs(usize),
+    Name(String),
+    HandIn,
+    Reopen,
+    /// The clock of the assigned exam: its limit in seconds, its start and its end.
+    ExamClock(u32, Option<u64>, Option<u64>),
+}
+
+pub(crate) fn set_active(
+    update: &mut Update<'_, impl Coursework>,
+    active: Option<ActiveAssignment>,
+) {
+    if let Some(active) = &active {
+        update.env.stores.tab.write(&learner_key(&active.assignment), &active.learner.to_string());
+    }
+    let unaided = active.iter().filter(|it| !it.assignment.allows_hints);
+    let classroom = &mut update.own.learner_mut().classroom;
+    classroom.unaided = unaided.flat_map(|it| &it.assignment.items).map(Item::name).collect();
+    classroom.active = active.map(|active| ByIdentity(Rc::new(active)));
+}
+
+pub(crate) fn change_work(
+    update: &mut Update<'_, impl Coursework>,
+    change: impl FnOnce(&mut Work),
+) {
+    let Some(active) = &update.own.learner().classroom.active else { return };
+    // Another tab may have changed the work.
+    let mut active = ActiveAssignment::load(&update.env.stores, &active.assignment, active.learner);
+    change(&mut active.work);
+    if !active.store(&update.env.stores) {
+        update.push(Effect::WarnAboutWorkInTab);
+    }
+    set_active(update, Some(active));
+}
+
+/// Records that an assigned step is ready. The first starts the clock; an exam has its own Start button.
+pub(crate) fn start_assignment_clock(update: &mut Update<'_, impl Coursework>) {
+    record_work(update, |work, item, step, now_ms| work.record_opening(item, step, now_ms));
+}
+
+pub(crate) fn record_assigned_step(update: &mut Update<'_, impl Coursework>, done: StepOutcome) {
+    let outcome = match done {
+        StepOutcome::Skipped => Outcome::Skipped,
+        StepOutcome::Helped => Outcome::Helped,
+        StepOutcome::Unaided => Outcome::Alone,
+    };
+    record_assigned_outcome(update, outcome);
+}
+
+pub(crate) fn record_assigned_outcome(update: &mut Update<'_, impl Coursework>, outcome: Outcome) {
+    record_work(update, |work, item, step, now_ms| work.record_step(item, step, outcome, now_ms));
+}
+
+pub(crate) fn record_assigned_choice(update: &mut Update<'_, impl Coursework>, answer: Answer) {
+    record_work(update, |work, item, _, now_ms| work.record_choice(item, answer, now_ms));
+}
+
+/// Records that the learner asks for a hint or the solution. Returns false if that is not allowed.
+pub(crate) fn request_help(update: &mut Update<'_, impl Coursework>) -> bool {
+    let is_allowed = update.own.may_help();
+    if is_allowed {
+        record_work(update, |work, item, step, now_ms| work.record_help(item, step, now_ms));
+    }
+    is_allowed
+}
+
+/// Calls `change` with the open item and step and the time, if they are assigned and not an exam's.
+pub(crate) fn record_work(
+    update: &mut Update<'_, impl Coursework>,
+    change: impl FnOnce(&mut Work, usize, &str, u64),
+) {
+    let Some((at, step)) = update.own.assigned_step() else { return };
+    let now_ms = update.env.now_ms;
+    change_work(update, |work| change(work, at, &step, now_ms));
+}

@@ -1,0 +1,160 @@
+//! The lesson pane during an incident: the alert, the application's health and the conditions for
+//! resolving it. The debrief replaces them at the end.
+
+mod debrief;
+
+use super::update::LessonEvent;
+use super::view::guidance::render_conditions;
+use super::view::prose::render_blocks;
+use super::view::{
+    Props, render_back_button, render_goals, render_hints, render_reset_button, render_status,
+};
+use super::{Phase, Run};
+use crate::activity::handle::PageRequest;
+use crate::browser::language::{fill, say};
+use draw::wording::format_minutes;
+use frame::{Lesson, LessonStep};
+use practice::Reference;
+use practice::debrief::Impact;
+use yew::prelude::*;
+
+/// Giving up moves past the incident's only step.
+pub(crate) fn is_over(run: &Run) -> bool {
+    run.phase == Phase::Passed || (run.step_index > 0 && run.phase == Phase::Open)
+}
+
+pub(crate) fn render_incident(
+    props: &Props,
+    lesson: &Lesson,
+    run: &Run,
+    scroller: &NodeRef,
+) -> Html {
+    let (Some(Reference::Incident { id, seed }), Some(step)) =
+        (Reference::parse(&lesson.id), lesson.steps.first())
+    else {
+        return Html::default();
+    };
+    let page = &props.page;
+    let is_over = is_over(run);
+    let incident = props.learning.practice.catalogue().and_then(|it| it.incident(&id));
+    let (content, actions) = match incident.filter(|_| is_over) {
+        Some(incident) => {
+            let again = page.callback(PageRequest::OpenIncident(id.clone()));
+            let actions = html! {
+                <>
+                    { page.render_button(
+                        say("More incidents"),
+                        "primary wide",
+                        "incident-more",
+                        PageRequest::LeaveLesson,
+                    ) }
+                    <button key="again" data-testid="incident-again" onclick={again}>
+                        { say("Repeat with new details") }
+                    </button>
+                </>
+            };
+            (debrief::render_debrief(props, lesson, incident, run), actions)
+        }
+        None => (render_alert(props, lesson, step, run), render_actions(props, step, run)),
+    };
+    html! {
+        <div
+            key="incident"
+            class="lesson-body incident"
+            data-testid="incident"
+            data-incident={id}
+            data-lesson={lesson.id.clone()}
+            data-step={step.id.clone()}
+            data-passed={is_over.to_string()}
+        >
+            <div class="lesson-head">
+                <div class="breadcrumb">
+                    { render_back_button(page, &crate::browser::language::current_code(), &say("Incidents")) }
+                    <span class="place">{ fill("Seed {0}", &[&seed]) }</span>
+                </div>
+            </div>
+            { render_status(props, run) }
+            <div class="lesson-page">
+                <div
+                    class="lesson-step"
+                    key={format!("{}/{is_over}", lesson.id)}
+                    ref={scroller}
+                    tabindex="0"
+                >
+                    { content }
+                </div>
+            </div>
+            <div class="lesson-actions" data-end={is_over.to_string()}>{ actions }</div>
+        </div>
+    }
+}
+
+fn render_alert(props: &Props, lesson: &Lesson, step: &LessonStep, run: &Run) -> Html {
+    let page = &props.page;
+    let lang = &AttrValue::from(lesson.language.clone());
+    let impact = Impact::from_observed(&run.observed);
+    let (class, health) = match impact.stable_s {
+        0 => ("chip bad", fill("Writes are failing", &[])),
+        stable_s => {
+            ("chip good", fill("Writes have succeeded for {0}", &[&format_minutes(stable_s)]))
+        }
+    };
+    html! {
+        <>
+            <div class="pager">
+                <p>
+                    <span class="chip bad">{ say("Paged") }</span>
+                    <code translate="no" data-testid="incident-alert">{ &step.title }</code>
+                </p>
+                <h2 tabindex="-1" {lang} data-testid="lesson-title">{ &lesson.title }</h2>
+                { crate::browser::language::render_fallback_note(lang) }
+            </div>
+            <p class="traffic" hidden={run.phase != Phase::Open} data-testid="incident-traffic">
+                <span {class}>{ health }</span>
+                <span class="hint">
+                    { fill("Downtime {0}", &[&format_minutes(impact.downtime_s)]) }
+                </span>
+            </p>
+            <div class="task" data-testid="lesson-text">
+                { render_blocks(page, lang, &step.text) }
+            </div>
+            { render_goals(props, lang, step, run, false) }
+            { render_conditions(&props.page, lang, &props.learning.visible_conditions(run)) }
+            <p class="hint" role="status" hidden={!run.is_skipped}>
+                { say("Running the solution\u{2026}") }
+            </p>
+            { render_hints(page, lang, step, run) }
+        </>
+    }
+}
+
+fn render_actions(props: &Props, step: &LessonStep, run: &Run) -> Html {
+    let page = &props.page;
+    if !props.learning.allows_help() {
+        return render_reset_button(page, say("Start again"));
+    }
+    let hints = step.hints.len().saturating_sub(run.hints);
+    let is_busy = run.phase != Phase::Open || run.is_skipped;
+    html! {
+        <>
+            <button
+                key="hint"
+                disabled={hints == 0 || is_busy}
+                data-testid="lesson-hint"
+                onclick={page.callback(LessonEvent::Hint)}
+            >
+                { fill("Hint ({0})", &[&hints]) }
+            </button>
+            { render_reset_button(page, say("Start again")) }
+            <button
+                key="skip"
+                title={say("Run the solution and read the debrief")}
+                disabled={is_busy}
+                data-testid="lesson-skip"
+                onclick={page.callback(LessonEvent::Skip)}
+            >
+                { say("Give up") }
+            </button>
+        </>
+    }
+}

@@ -1,0 +1,176 @@
+//! The state that belongs to the page and not to one session: settings, panes, dialogs and notices.
+
+use super::Event;
+use super::layout::Pane;
+use super::library::Library;
+use super::settings::Settings;
+use crate::terminal::cheat_sheet::CheatSheetState;
+use crate::terminal::line_editor::History;
+use crate::views::{Tab, View};
+use std::rc::Rc;
+
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(crate) struct PageState {
+    pub(crate) reduced_motion: bool,
+    /// The page is idle: there has been no user input for a while.
+    pub(crate) is_idle: bool,
+    pub(crate) history: Rc<History>,
+    pub(crate) settings: Settings,
+    /// The last text inserted into the input line from elsewhere, with a sequence number.
+    pub(crate) insert: Option<Rc<(u64, String)>>,
+    pub(crate) cheat_sheet: Rc<CheatSheetState>,
+    /// The pane that a small screen shows.
+    pub(crate) pane: Pane,
+    /// The open detail tab.
+    pub(crate) tab: Option<Tab>,
+    /// See [`super::Workbench::view`].
+    pub(crate) chosen_view: View,
+    /// The choice of how `/registry` is shown. Without one, the simple view has squares.
+    pub(crate) chose_squares: Option<bool>,
+    pub(crate) keepalives: bool,
+    pub(crate) hides_heartbeats: bool,
+    /// Presenter mode is on.
+    pub(crate) is_presenting: bool,
+    /// The simple view is on: rarely used controls are in menus.
+    pub(crate) is_simple: bool,
+    /// The user has switched it off, so no lesson switches it on again.
+    pub(crate) has_left_simple: bool,
+    /// The URL is bare. Any other says which view it means.
+    pub(crate) takes_saved_view: bool,
+    /// The user has been told that the storage is full or blocked.
+    pub(crate) has_storage_warning: bool,
+    pub(crate) dialog: Dialog,
+    /// The id of the whiteboard's question that the teacher has last chosen to assign.
+    pub(crate) question: Option<String>,
+    /// The id of the demonstration that the teacher has last chosen to assign.
+    pub(crate) assigned_draft: Option<String>,
+    /// The editor of demonstrations is open. Each request for it has a new number.
+    pub(crate) demonstration_editor: Option<u32>,
+    /// Dismissible warnings for the banner.
+    pub(crate) notices: Rc<Vec<String>>,
+    pub(crate) library: Rc<Library>,
+    /// The second wasm module has loaded.
+    pub(crate) has_second_module: bool,
+    /// The size of the window, in pixels.
+    pub(crate) window: (i32, i32),
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Dialog {
+    #[default]
+    None,
+    WhatIsReal,
+
+    Help,
+    CheatSheet,
+    Snapshot,
+    Start,
+    Share,
+    Slides,
+    ExamResult,
+    Assign,
+    Assignment,
+    Results,
+    Linearizability,
+}
+
+/// A change of [`PageState`].
+#[derive(Clone, Debug)]
+pub(crate) enum PageEvent {
+    /// The settings and history saved by earlier visits.
+    SettingsLoaded(Settings, History),
+    Settings(Settings),
+    CheatSheet(CheatSheetState),
+    Library(Library),
+    View(View),
+    /// Shows `/registry` as squares, or else as the tree and the treemap.
+    Squares(bool),
+    Keepalives(bool),
+    Heartbeats(bool),
+    Present(bool),
+    /// Enters the simple view, unless the user has left it.
+    OfferSimple,
+    Simple(bool),
+    Open(Dialog),
+    AssignQuestion(String),
+    AssignDraft(String),
+    EditDemonstration(bool),
+    Dismiss(usize),
+    Notice(String),
+    /// A notice about full or blocked storage. Only the first is shown.
+    StorageFull(String),
+    ReducedMotion(bool),
+    Idle(bool),
+    WindowResized((i32, i32)),
+    /// The second wasm module has loaded.
+    SecondModuleLoaded,
+}
+
+impl From<PageEvent> for Event {
+    fn from(event: PageEvent) -> Event {
+        Event::Page(event)
+    }
+}
+
+impl PageState {
+    pub(crate) fn new(params: &crate::session::params::Params) -> PageState {
+        PageState {
+            notices: Rc::new(params.warnings.clone()),
+            is_simple: params.is_simple,
+            is_presenting: params.is_presented,
+            has_left_simple: params.is_full,
+            takes_saved_view: params.is_bare,
+            window: (1366, 768),
+
+            ..PageState::default()
+        }
+    }
+
+    pub(crate) fn reduce(&mut self, event: PageEvent) {
+        match event {
+            PageEvent::SettingsLoaded(settings, history) => {
+                if let Some(is_simple) = settings.is_simple.filter(|_| self.takes_saved_view) {
+                    self.reduce(PageEvent::Simple(is_simple));
+                }
+                self.settings = settings;
+                self.history = Rc::new(history);
+            }
+            PageEvent::Settings(settings) => self.settings = settings,
+            PageEvent::CheatSheet(cheats) => self.cheat_sheet = Rc::new(cheats),
+            PageEvent::Library(library) => self.library = Rc::new(library),
+            PageEvent::View(view) => self.chosen_view = view,
+            PageEvent::Squares(on) => self.chose_squares = Some(on),
+            PageEvent::Keepalives(on) => self.keepalives = on,
+            PageEvent::Heartbeats(on) => self.hides_heartbeats = !on,
+            PageEvent::Present(on) => self.is_presenting = on,
+            PageEvent::OfferSimple => self.is_simple |= !self.has_left_simple,
+            PageEvent::Simple(on) => (self.is_simple, self.has_left_simple) = (on, !on),
+            PageEvent::Open(dialog) => self.dialog = dialog,
+            PageEvent::AssignQuestion(id) => {
+                self.question = Some(id);
+                self.dialog = Dialog::Assign;
+            }
+            PageEvent::AssignDraft(id) => {
+                (self.assigned_draft, self.dialog) = (Some(id), Dialog::Assign)
+            }
+            PageEvent::EditDemonstration(on) => {
+                let next = self.demonstration_editor.map_or(0, |number| number + 1);
+                self.demonstration_editor = on.then_some(next);
+            }
+            PageEvent::Dismiss(index) if index < self.notices.len() => {
+                Rc::make_mut(&mut self.notices).remove(index);
+            }
+            PageEvent::Dismiss(_) => {}
+            PageEvent::Notice(text) => Rc::make_mut(&mut self.notices).push(text),
+            PageEvent::StorageFull(text) => {
+                if !std::mem::replace(&mut self.has_storage_warning, true) {
+                    self.reduce(PageEvent::Notice(text));
+                }
+            }
+            PageEvent::ReducedMotion(on) => self.reduced_motion = on,
+            PageEvent::WindowResized(size) => self.window = size,
+            PageEvent::Idle(on) => self.is_idle = on,
+            PageEvent::SecondModuleLoaded => self.has_second_module = true,
+        }
+    }
+}

@@ -1,0 +1,672 @@
+//! The page's handle on the session: state, worker, pending calls and animation frames.
+//!
+//! It lives outside the component tree. A message updates the state immediately, so the page API
+//! sees it at once. Components see it at the next animation frame, which is also when the next
+//! frame is requested from the worker.
+
+mod activities;
+pub(crate) mod drill;
+pub(crate) mod effects;
+pub(crate) mod exam;
+pub(crate) mod handle;
+pub(crate) mod idle;
+pub(crate) mod input_queue;
+mod interventions;
+pub(crate) mod lesson;
+pub(crate) mod manual;
+pub(crate) mod new_cluster;
+pub(crate) mod other_cluster;
+mod prepared;
+pub(crate) mod puzzle;
+pub(crate) mod replay;
+pub(crate) mod reports;
+pub(crate) mod requests;
+pub(crate) mod scenario;
+pub(crate) mod second_module;
+pub(crate) mod seek;
+pub(crate) mod sessions;
+pub(crate) mod settlement;
+pub(crate) mod story;
+pub(crate) mod switch;
+pub(crate) mod throttle;
+pub(crate) mod timeline;
+
+use super::share::save::offer_last_session;
+use super::share::{LogChange, ShareState, handle_log_change, open_session, session_to_open};
+use super::state::State;
+use crate::activity::event::SessionEvent;
+use crate::activity::lesson::update::LessonEvent;
+use crate::activity::update::Input;
+use crate::activity::workbench::page::PageEvent;
+use crate::activity::workbench::terminal::TerminalEvent;
+use crate::activity::workbench::{BenchmarkState, Event, settings};
+use crate::browser::language::fill;
+use crate::browser::promise::Deferred;
+use crate::session::conductor::Conductor;
+use crate::session::connection::{Connection, Session};
+use crate::session::params::Params;
+use crate::session::query::Query;
+use crate::session::replay::ReplayEvent;
+use crate::session::{HOST, conductor, params};
+use effects::notify;
+use frame::{Action, FromLab, ProcessAction, ToLab, session};
+use gloo::render::{AnimationFrame, request_animation_frame};
+use gloo::timers::callback::Timeout;
+use idle::{enter_idle_if_due, record_activity};
+use input_queue::{InputQueue, poll_setup, submit_input};
+use lesson::fetch_lesson_index;
+use new_cluster::{
+    avoid_first_split_vote, prepare_startup_script, reload_with_profile, show_scene_highlights,
+    start_named_scene,
+};
+use replay::advance_replay;
+use requests::upload_now;
+use second_module::Loader;
+use seek::{on_seek_finished, recover_from_trap, seek_time};
+use settlement::Settlement;
+use std::cell::{Cell, Ref, RefCell};
+use std::rc::Rc;
+use switch::{Switcher, activity_params, fail_suspended, handle_suspended_message};
+use throttle::RenderThrottle;
+use timeline::{begin_step_back, refresh_overview, resume_after_seek};
+use wasm_bindgen::prelude::Closure;
+use wasm_bindgen::{JsCast, JsValue};
+use yew::platform::spawn_local;
+
+/// The number of the session that the page began with.
+const FIRST_SESSION: u64 = 1;
+
+/// The delay before a changed history is saved.
+const SAVE_DELAY_MS: u32 = 1000;
+
+pub(crate) struct Controller {
+    state: RefCell<State>,
+    pub(crate) connection: Connection,
+    pub(crate) switcher: Switcher,
+    last_session: Cell<u64>,
+    pub(super) load_second_module: Loader,
+    pub(crate) lazy_functions: Cell<Option<crate::app::controller::second_module::LazyFunctions>>,
+    /// Pending calls.
+    pending_calls: RefCell<Vec<PendingCall>>,
+
+    pub(crate) prepared: RefCell<Option<prepared::PreparedSession>>,
+    /// Input that waits for the end of a set-up.
+    pub(crate) queue: InputQueue,
+    pub(crate) seeker: crate::app::controller::seek::Seeker,
+    pub(crate) stepper: crate::app::controller::timeline::Stepper,
+    /// Redraws the page.
+    redraw_listener: RefCell<Option<Rc<dyn Fn()>>>,
+    /// Receives all messages on behalf of the page API.
+    message_listener: RefCell<Option<MessageListener>>,
+    next_draw: RefCell<Option<AnimationFrame>>,
+    throttle: RenderThrottle,
+    /// A save of the history is scheduled.
+    is_save_scheduled: Cell<bool>,
+    /// Of the members at the last query for their names.
+    pub(crate) membership_hash: Cell<u64>,
+    pub(crate) replay_timer: crate::app::controller::replay::ReplayTimer,
+
+    pub(crate) idle_clock: crate::app::controller::idle::IdleClock,
+    pub(crate) sharing: ShareState,
+    pub(crate) ready: Deferred,
+}
+
+/// A message listener.
+pub(crate) type MessageListener = Rc<dyn Fn(&FromLab)>;
+
+/// A pending call and its promise.
+struct PendingCall {
+    call: u64,
+    /// The number of the session that it was sent to.
+    session: u64,
+    deferred: Deferred,
+}
+
+impl Controller {
+    pub(crate) fn new(params: Params, load_second_module: Loader) -> Rc<Controller> {
+        Rc::new(Controller {
+            state: RefCell::new(State::new(params)),
+            connection: Connection::default(),
+            switcher: Switcher::default(),
+            last_session: Cell::new(0),
+            load_second_module,
+            lazy_functions: Cell::new(None),
+            pending_calls: RefCell::default(),
+
+            prepared: RefCell::default(),
+            queue: InputQueue::default(),
+            seeker: Default::default(),
+            stepper: Default::default(),
+            redraw_listener: RefCell::default(),
+            message_listener: RefCell::default(),
+            next_draw: RefCell::default(),
+            throttle: RenderThrottle::default(),
+            is_save_scheduled: Cell::new(false),
+            membership_hash: Cell::default(),
+            replay_timer: Default::default(),
+
+            idle_clock: Default::default(),
+            sharing: ShareState::default(),
+            ready: Deferred::new(),
+        })
+    }
+
+    /// Takes over the conductor from `boot.js` and starts the session.
+    pub(crate) fn connect(self: &Rc<Self>) {
+        let controller = Rc::clone(self);
+        let callback = Closure::<dyn Fn(String)>::new(move |text: String| {
+            controller.fail_session(FIRST_SESSION, text)
+        });
+        conductor::on_failure(callback.as_ref().unchecked_ref());
+        // It must live as long as the page.
+        callback.forget();
+        if let Some(text) = conductor::early_failure() {
+            return self.fail_session(0, text);
+        }
+        let worker = match conductor::boot_worker() {
+            Ok(worker) => worker,
+            Err(text) => return self.fail_session(0, text),
+        };
+        if self.state().session.params.is_attached {
+            self.start_session(worker);
+            return;
+        }
+        // The tab's stored session is from before the story, and is offered after it.
+        match session_to_open().filter(|_| self.state().session.params.story.is_none()) {
+            Some(source) => drop(open_session(self, source, Some(worker))),
+            None => self.start_from_url(worker),
+        }
+    }
+
+    /// Starts a new session with the URL's options or scene.
+    pub(crate) fn start_from_url(self: &Rc<Self>, worker: web_sys::Worker) {
+        offer_last_session(self);
+        let scene = self.state().session.params.scene.clone();
+        match scene {
+            Some(scene) => start_named_scene(self, scene.name.clone(), worker),
+            None => drop(self.start_session(worker)),
+        }
+    }
+
+    /// Takes over a worker and starts a session with the state's parameters.
+    pub(crate) fn start_session(self: &Rc<Self>, worker: web_sys::Worker) -> u64 {
+        let number = self.attach_worker(worker);
+        self.start_cluster();
+        number
+    }
+
+    /// Makes a worker the page's conductor, and returns the new session's number.
+    pub(crate) fn attach_worker(self: &Rc<Self>, worker: web_sys::Worker) -> u64 {
+        let number = self.last_session.get() + 1;
+        self.last_session.set(number);
+        let controller = Rc::clone(self);
+        let conductor = Conductor::new(worker, move |message| match message {
+            Ok(message) => controller.handle_message(number, message),
+            Err(text) => controller.fail_session(number, text),
+        });
+        *self.connection.session.borrow_mut() =
+            Some(Session { number, conductor, is_frame_pending: false });
+        self.schedule_redraw();
+        number
+    }
+
+    /// Sends the conductor its first message for a new cluster.
+    pub(crate) fn start_cluster(self: &Rc<Self>) {
+        let (options, workers) = {
+            let state = self.state.borrow();
+            (state.session.params.options.clone(), state.session.params.workers)
+        };
+        let opening = prepare_startup_script(self);
+        self.connection.send(&ToLab::Start { options, workers, opening });
+        self.request_frame();
+    }
+
+    /// Detaches and returns the active session.
+    pub(crate) fn take_session(&self) -> Option<Session> {
+        self.connection.session.borrow_mut().take()
+    }
+
+    pub(crate) fn set_session(&self, session: Session) {
+        *self.connection.session.borrow_mut() = Some(session);
+    }
+
+    pub(crate) fn replace_state(&self, state: State) -> State {
+        self.state.replace(state)
+    }
+
+    /// Requests a frame and redraws after switching sessions.
+    pub(crate) fn redraw_after_switch(self: &Rc<Self>) {
+        self.request_frame();
+        self.schedule_redraw();
+    }
+
+    pub(crate) fn state(&self) -> Ref<'_, State> {
+        self.state.borrow()
+    }
+
+    /// Queries the shown session. `then` runs only while that session is shown, so it may change the
+    /// state.
+    pub(crate) fn ask<Q: Query>(
+        self: &Rc<Self>,
+        query: Q,
+        then: impl FnOnce(&Rc<Controller>, Q::Report) + 'static,
+    ) {
+        let controller = Rc::clone(self);
+        self.connection.ask(query, move |report| then(&controller, report));
+    }
+
+    /// Changes the state and redraws with the next animation frame.
+    pub(crate) fn dispatch(self: &Rc<Self>, event: impl Into<Event>) {
+        self.apply_event(event.into());
+    }
+
+    /// Lets the activities' rules change the state.
+    pub(crate) fn change_state<R>(self: &Rc<Self>, change: impl FnOnce(&mut State) -> R) -> R {
+        self.schedule_redraw();
+        change(&mut self.state.borrow_mut())
+    }
+
+    fn apply_event(self: &Rc<Self>, event: Event) {
+        // Do not save a history that was just loaded: another tab may have written since.
+        let is_stored = matches!(event, Event::Page(PageEvent::SettingsLoaded(..)));
+        let before = Rc::clone(&self.state.borrow().page.history);
+        self.state.borrow_mut().reduce(event);
+        if !is_stored && !Rc::ptr_eq(&before, &self.state.borrow().page.history) {
+            self.schedule_history_save();
+        }
+        self.schedule_redraw();
+    }
+
+    /// Stores the history, at most once in a second.
+    fn schedule_history_save(self: &Rc<Self>) {
+        if !self.is_save_scheduled.replace(true) {
+            let controller = Rc::clone(self);
+            Timeout::new(SAVE_DELAY_MS, move || {
+                controller.is_save_scheduled.set(false);
+                settings::save_history(&controller.state.borrow().page.history);
+            })
+            .forget();
+        }
+    }
+
+    /// Sets the callback that redraws the page.
+    pub(crate) fn set_redraw_listener(&self, listener: Rc<dyn Fn()>) {
+        *self.redraw_listener.borrow_mut() = Some(listener);
+    }
+
+    /// Sets an extra listener for the session's messages.
+    pub(crate) fn set_message_listener(&self, listener: MessageListener) {
+        *self.message_listener.borrow_mut() = Some(listener);
+    }
+
+    /// Whether the cluster runs in `etcd-lab up`. If so, a notice says that the user's request is not
+    /// available.
+    pub(crate) fn refuse_if_attached(self: &Rc<Self>) -> bool {
+        let is_attached = self.state().session.params.is_attached;
+        if is_attached {
+            self.show_notice(fill(conductor::NOT_WHEN_ATTACHED, &[]));
+        }
+        is_attached
+    }
+
+    /// Shows a notice in the banner, unless it is there already.
+    pub(crate) fn show_notice(self: &Rc<Self>, text: String) {
+        if !self.state().page.notices.contains(&text) {
+            self.dispatch(PageEvent::Notice(text));
+        }
+    }
+
+    /// Performs a click's action and echoes its command in the console.
+    pub(crate) fn submit_action(self: &Rc<Self>, action: Action) -> Deferred {
+        notify(self, LessonEvent::ActionChosen(action.clone()));
+        let resumes = !action.is_about_time();
+        let deferred = submit_input(self, Input::Action(action));
+        if resumes {
+            submit_input(self, Input::ResumeAfterSeek);
+        }
+        deferred
+    }
+
+    /// Performs an input at once, even during a set-up.
+    pub(crate) fn perform_input(self: &Rc<Self>, input: Input) -> Deferred {
+        match input {
+            Input::Line { host, line } => return self.exec_now(&host, line),
+            Input::Intervention(line) => return interventions::play(self, line),
+            Input::Action(action) => return self.perform_action(action),
+            Input::Seek { branch, time_us } => return seek_time(self, branch, time_us),
+            Input::Upload { host, name, content } => return upload_now(self, host, name, content),
+            Input::StepBack { step_kind, is_by_user } => {
+                return begin_step_back(self, step_kind, is_by_user);
+            }
+            Input::ResumeAfterSeek => resume_after_seek(self),
+            Input::Interrupt { host } => self.connection.send(&ToLab::Interrupt { host }),
+            Input::Suspend { host } => self.connection.send(&ToLab::Input {
+                call: 0,
+                input: frame::session::SessionInput::suspend(host),
+            }),
+            Input::EndOfFile { host } => self.connection.send(&ToLab::EndOfInput { host }),
+        }
+        Deferred::new()
+    }
+
+    fn exec_now(self: &Rc<Self>, host: &str, line: String) -> Deferred {
+        if !self.state().offers_explanations() && crate::app::state::explanation::asks_why(&line) {
+            let text = fill("The lab does not explain this task while you work on it.", &[]);
+            let refused = Deferred::new();
+            refused.reject(&text);
+            self.show_notice(text);
+            return refused;
+        }
+        record_activity(self);
+        self.dispatch(Event::Replay(ReplayEvent::UserActed));
+        let (call, deferred) = self.register_call();
+        self.dispatch(TerminalEvent::LineSent { call, host: host.into(), line: line.clone() });
+        notify(self, LessonEvent::Attempt(line.clone()));
+        self.connection.send(&ToLab::Exec { call, host: host.into(), line });
+        deferred
+    }
+
+    fn perform_action(self: &Rc<Self>, action: Action) -> Deferred {
+        record_activity(self);
+        self.dispatch(Event::Replay(match action {
+            Action::Hold => ReplayEvent::Pause,
+            Action::Play => ReplayEvent::Resume,
+            _ if action.is_about_time() => ReplayEvent::Stop,
+            _ => ReplayEvent::UserActed,
+        }));
+        let (call, deferred) = self.register_call();
+        self.dispatch(TerminalEvent::ActionSent { call, line: action.as_command() });
+        notify(self, LessonEvent::Attempt(action.as_command()));
+        self.send_action(call, action);
+        deferred
+    }
+
+    /// Performs an action without echoing it in the console.
+    pub(crate) fn act_without_echo(self: &Rc<Self>, action: Action) {
+        self.send_action(self.connection.next_call_id(), action);
+    }
+
+    fn send_action(&self, call: u64, action: Action) {
+        self.state.borrow_mut().session.timeline.requested_pace.record(call, &action);
+        self.connection.send(&ToLab::Act { call, action });
+    }
+
+    /// Like `submit_action`, but a member that runs as a service on a machine is started with
+    /// `systemctl`.
+    pub(crate) fn submit_button_action(self: &Rc<Self>, action: Action) {
+        if self.follow_script(&action.as_command()) {
+            return;
+        }
+        avoid_first_split_vote(self, &action);
+        let machine = match &action {
+            Action::Member { kind: ProcessAction::Start, member } => {
+                let members = &self.state().session.frame.members;
+                let found = members.iter().find(|it| it.name == *member);
+                found.map(|it| it.machine.clone()).filter(|machine| !machine.is_empty())
+            }
+            _ => None,
+        };
+        match machine {
+            Some(machine) => {
+                self.run_line(HOST, format!("ssh {machine} systemctl start --no-block etcd"))
+            }
+            None => drop(self.submit_action(action)),
+        }
+    }
+
+    /// Sends Ctrl-C. As in a terminal, any text that was typed but not entered is shown.
+    pub(crate) fn interrupt(self: &Rc<Self>, host: &str, typed: Option<String>) {
+        let is_by_user = typed.is_some();
+        if let Some(typed) = typed {
+            self.dispatch(TerminalEvent::Interrupted { typed });
+        }
+        submit_input(self, Input::Interrupt { host: host.into() });
+        if is_by_user {
+            submit_input(self, Input::ResumeAfterSeek);
+        }
+    }
+
+    /// Ctrl-Z in the active terminal. At the prompt it does nothing.
+    pub(crate) fn suspend(self: &Rc<Self>, host: &str) {
+        if self.state().terminal.console.can_suspend() {
+            self.dispatch(TerminalEvent::Suspended);
+            submit_input(self, Input::Suspend { host: host.into() });
+            submit_input(self, Input::ResumeAfterSeek);
+        }
+    }
+
+    /// Ctrl-D on an empty line.
+    pub(crate) fn send_eof(self: &Rc<Self>, host: &str) {
+        submit_input(self, Input::EndOfFile { host: host.into() });
+    }
+
+    /// Reports that the editor was closed. Without a text, nothing is saved.
+    pub(crate) fn finish_edit(self: &Rc<Self>, host: &str, edit: u64, text: Option<String>) {
+        self.dispatch(TerminalEvent::EditorClosed(host.into(), edit));
+        self.connection.send(&ToLab::Edited { host: host.into(), edit, text });
+    }
+
+    pub(crate) fn trace_hash(&self) -> Deferred {
+        let (call, deferred) = self.register_call();
+        self.connection.send(&ToLab::TraceHash { call });
+        deferred
+    }
+
+    pub(crate) fn request_worker_reports(&self) -> Deferred {
+        let (call, deferred) = self.register_call();
+        self.connection.send(&ToLab::Workers { call });
+        deferred
+    }
+
+    pub(crate) fn request_checkpoints(&self) -> Deferred {
+        let (call, deferred) = self.register_call();
+        self.connection.send(&ToLab::Checkpoints { call });
+        deferred
+    }
+
+    /// The URL that starts the same session.
+    pub(crate) fn session_url(&self) -> String {
+        let location = web_sys::window().map(|w| w.location());
+        let origin = location.as_ref().and_then(|l| l.origin().ok()).unwrap_or_default();
+        let path = location.and_then(|l| l.pathname().ok()).unwrap_or_default();
+        format!("{origin}{path}{}", params::to_query_string(&activity_params(self)))
+    }
+
+    /// Allocates a call whose answer settles a promise.
+    pub(crate) fn register_call(&self) -> (u64, Deferred) {
+        let call = self.connection.next_call_id();
+        let deferred = Deferred::new();
+        match &self.state.borrow().session.fatal {
+            Some(text) => deferred.reject(text),
+            None => {
+                let session = self.connection.session_number();
+                let deferred = deferred.clone();
+                self.pending_calls.borrow_mut().push(PendingCall { call, session, deferred });
+            }
+        }
+        (call, deferred)
+    }
+
+    fn handle_message(self: &Rc<Self>, number: u64, message: FromLab) {
+        let other = self.connection.queries.receive(message);
+        // Replies that arrived while the session was suspended come before its newer messages.
+        self.connection.handle_replies();
+        let Some(message) = other else { return poll_setup(self) };
+        if number != self.connection.session_number() {
+            let answer = Settlement::from_message(&message);
+            handle_suspended_message(self, number, message);
+            return self.apply_settlement(answer, Vec::new());
+        }
+        if let FromLab::Frame(_) = message
+            && let Some(session) = self.connection.session.borrow_mut().as_mut()
+        {
+            session.is_frame_pending = false;
+        }
+        if self.state.borrow_mut().skips_visit(&message) {
+            return;
+        }
+        let answer = Settlement::from_message(&message);
+        // Every line of a multi-line entry resolves with the result of the whole entry.
+        let calls = match &message {
+            FromLab::Done { call, .. } => self.state.borrow().terminal.console.sibling_calls(*call),
+            _ => Vec::new(),
+        };
+        let fatal = matches!(message, FromLab::Fatal(_));
+        let event = SessionEvent::from_message(&message);
+        let log_change = LogChange::from_message(&message);
+        let is_ready = matches!(event, SessionEvent::Ready);
+        let profile = match &message {
+            FromLab::Profile { profile } => Some(profile.clone()),
+            _ => None,
+        };
+        if let FromLab::LogOut { host } = &message {
+            self.run_line(host, "exit".into());
+        }
+        if let FromLab::Download { name, content } = &message
+            && crate::app::library::course::allows_download(self, name)
+        {
+            crate::browser::files::download(name, content);
+        }
+
+        let listener = self.message_listener.borrow().clone();
+        if let Some(listener) = listener {
+            listener(&message);
+        }
+        let (arriving, trap) = match &message {
+            FromLab::Session(session::Event::Arrived(_)) => {
+                (self.state().session.seeking.clone(), None)
+            }
+            FromLab::Session(session::Event::Trapped { text }) => (None, Some(text.clone())),
+            _ => (None, None),
+        };
+        self.dispatch(Event::FromLab(message));
+        arriving.iter().for_each(|seeking| on_seek_finished(self, seeking));
+        trap.iter().for_each(|text| recover_from_trap(self, text.as_deref()));
+        handle_log_change(self, log_change);
+        self.apply_settlement(answer, calls);
+        if fatal {
+            let text = self.state.borrow().session.fatal.clone().unwrap_or_default();
+            self.ready.reject(&text);
+            self.reject_session_calls(number, &text);
+        }
+        if is_ready {
+            show_scene_highlights(self);
+            // The welcome strip needs it, but it must not delay the first election.
+            fetch_lesson_index(self);
+        }
+        notify(self, event);
+        refresh_overview(self);
+        poll_setup(self);
+        if let Some(profile) = profile {
+            reload_with_profile(self, &profile);
+        }
+    }
+
+    fn apply_settlement(&self, answer: Settlement, calls: Vec<u64>) {
+        match answer {
+            Settlement::Ready if self.state().activities.drill.resume_target.is_some() => {}
+            Settlement::Ready => self.ready.resolve(&JsValue::UNDEFINED),
+            Settlement::Settle { call, value } => {
+                for call in calls.into_iter().chain([call]) {
+                    self.settle_call(call, &value);
+                }
+            }
+            Settlement::None => {}
+        }
+    }
+
+    fn settle_call(&self, call: u64, value: &Result<JsValue, String>) {
+        let place = self.pending_calls.borrow().iter().position(|waiting| waiting.call == call);
+        let waiting = place.map(|place| self.pending_calls.borrow_mut().remove(place));
+        match (waiting, value) {
+            (Some(waiting), Ok(value)) => waiting.deferred.resolve(value),
+            (Some(waiting), Err(text)) => waiting.deferred.reject(text),
+            (None, _) => {}
+        }
+    }
+
+    /// Handles a fatal error in session `number`.
+    fn fail_session(self: &Rc<Self>, number: u64, text: String) {
+        if number <= FIRST_SESSION {
+            self.ready.reject(&text);
+        }
+        if number == self.connection.session_number() || number == 0 {
+            self.dispatch(Event::Fatal(text.clone()));
+        } else {
+            fail_suspended(self, number, text.clone());
+        }
+        self.reject_session_calls(number, &text);
+    }
+
+    /// Rejects all pending calls of that session.
+    pub(crate) fn reject_session_calls(&self, number: u64, text: &str) {
+        self.connection.queries.forget_session(number);
+        self.reject_calls_where(|waiting| waiting.session == number, text);
+    }
+
+    /// Rejects the active session's pending calls that are older than `call`.
+    pub(crate) fn reject_calls_before(&self, call: u64, text: &str) {
+        self.reject_calls_where(
+            |waiting| waiting.session == self.connection.session_number() && waiting.call < call,
+            text,
+        );
+    }
+
+    fn reject_calls_where(&self, is_refused: impl Fn(&PendingCall) -> bool, text: &str) {
+        let open = std::mem::take(&mut *self.pending_calls.borrow_mut());
+        let (refused, kept): (Vec<PendingCall>, Vec<PendingCall>) =
+            open.into_iter().partition(is_refused);
+        *self.pending_calls.borrow_mut() = kept;
+        for waiting in refused {
+            waiting.deferred.reject(text);
+        }
+    }
+
+    fn schedule_redraw(self: &Rc<Self>) {
+        if self.next_draw.borrow().is_some() {
+            return;
+        }
+        let controller = Rc::clone(self);
+        let next = request_animation_frame(move |now_ms| {
+            // Release the handle first, since drawing may request the next animation frame.
+            let done = controller.next_draw.borrow_mut().take();
+            if !controller.throttle.should_render(now_ms) {
+                controller.schedule_redraw();
+                return drop(done);
+            }
+            let start_ms = js_sys::Date::now();
+            // The worker builds the next frame while this one is drawn. The diagram is frozen
+            // during a benchmark, since drawing would use the CPU that is being measured.
+            if controller.state.borrow().benchmark != BenchmarkState::Running {
+                controller.request_frame();
+            }
+            let listener = controller.redraw_listener.borrow().clone();
+            if let Some(listener) = listener {
+                listener();
+            }
+            // Yew renders in a task that was queued before this one.
+            let drawn = Rc::clone(&controller);
+            spawn_local(async move {
+                drawn.throttle.record_render_time(js_sys::Date::now() - start_ms)
+            });
+            controller.connection.handle_replies();
+
+            crate::app::controller::reports::query_membership_if_due(&controller);
+            advance_replay(&controller);
+            enter_idle_if_due(&controller);
+            drop(done);
+        });
+        *self.next_draw.borrow_mut() = Some(next);
+    }
+
+    fn request_frame(&self) {
+        let should_request = match self.connection.session.borrow_mut().as_mut() {
+            Some(session) => !std::mem::replace(&mut session.is_frame_pending, true),
+            None => false,
+        };
+        if should_request {
+            self.connection
+                .send(&ToLab::WantFrame { at_rest: self.state.borrow().should_skip_animation() });
+        }
+    }
+}

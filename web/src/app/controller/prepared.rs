@@ -1,0 +1,115 @@
+//! Sets up the cluster of a set's next drill out of sight, so that it is ready when the learner is.
+//!
+//! The prepared session has no owner until it is shown. It is paused after its set-up, so that no
+//! lease expires while it waits.
+
+use super::Controller;
+use crate::activity::workbench::Event;
+use crate::app::state::State;
+use crate::session::HOST;
+use crate::session::conductor::{Conductor, spawn};
+use crate::session::connection::Session;
+use crate::session::params::Params;
+use frame::session::SessionInput;
+use frame::{Action, FromLab, Speed, ToLab};
+use std::rc::Rc;
+
+pub(crate) struct PreparedSession {
+    pub(crate) session: Session,
+    pub(crate) state: State,
+    setup: String,
+    /// The call of the set-up, or 0 before it has begun.
+    pub(crate) setup_call: u64,
+    pub(crate) is_set_up: bool,
+}
+
+impl PreparedSession {
+    fn send(&self, message: &ToLab) {
+        // A dead worker is reported through its error event.
+        let _ = self.session.conductor.send(message);
+    }
+
+    /// Time advances only while frames are requested.
+    fn request_frame(&mut self) {
+        self.session.is_frame_pending = !self.is_set_up;
+        if !self.is_set_up {
+            self.send(&ToLab::WantFrame { at_rest: true });
+        }
+    }
+
+    fn receive(&mut self, controller: &Controller, message: FromLab) {
+        let next_call = || controller.connection.next_call_id();
+        match &message {
+            FromLab::Frame(_) => self.request_frame(),
+            FromLab::Ready => {
+                let action = Action::Speed { value: Speed::Max };
+                self.send(&ToLab::Act { call: next_call(), action });
+                self.setup_call = next_call();
+                let input =
+                    SessionInput::HiddenExec { host: HOST.into(), line: self.setup.clone() };
+                self.send(&ToLab::Input { call: self.setup_call, input });
+            }
+            FromLab::Done { call, .. } if *call == self.setup_call => {
+                self.is_set_up = true;
+                for action in [Action::Speed { value: Speed::default() }, Action::Hold] {
+                    self.send(&ToLab::Act { call: next_call(), action });
+                }
+            }
+            _ => {}
+        }
+        self.state.reduce(Event::FromLab(message));
+    }
+}
+
+impl Controller {
+    /// Starts a cluster and runs the hidden line `setup` on it, unless that is under way already.
+    pub(crate) fn prepare_session(self: &Rc<Self>, params: Params, setup: String) {
+        if let Some(prepared) = self.take_prepared(&params, &setup) {
+            return *self.prepared.borrow_mut() = Some(prepared);
+        }
+        // If there is no worker now, the drill reports that when it starts.
+        let Ok(worker) = spawn("conductor") else { return };
+        let number = self.last_session.get() + 1;
+        self.last_session.set(number);
+
+        let controller = Rc::clone(self);
+        let conductor = Conductor::new(worker, move |message| {
+            let mut slot = controller.prepared.borrow_mut();
+            if let Some(prepared) = slot.as_mut().filter(|it| it.session.number == number) {
+                return match message {
+                    Ok(message) => prepared.receive(&controller, message),
+                    Err(text) => prepared.state.reduce(Event::Fatal(text)),
+                };
+            }
+            drop(slot);
+            match message {
+                Ok(message) => controller.handle_message(number, message),
+                Err(text) => controller.fail_session(number, text),
+            }
+        });
+
+        let start = ToLab::Start {
+            options: params.options.clone(),
+            workers: params.workers,
+            opening: None,
+        };
+        let mut prepared = PreparedSession {
+            session: Session { number, conductor, is_frame_pending: false },
+            state: State::new(params),
+            setup,
+            setup_call: 0,
+            is_set_up: false,
+        };
+        prepared.send(&start);
+        prepared.request_frame();
+        *self.prepared.borrow_mut() = Some(prepared);
+    }
+
+    /// The prepared session, if it has these options and this set-up. Any other is ended.
+    pub(crate) fn take_prepared(&self, params: &Params, setup: &str) -> Option<PreparedSession> {
+        self.prepared.take().filter(|it| {
+            let session = &it.state.session;
+            session.params.options == params.options && it.setup == setup && session.fatal.is_none()
+        })
+    }
+}

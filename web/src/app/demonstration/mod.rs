@@ -1,0 +1,117 @@
+//! **Make a demonstration**: the editor that turns the playground's session into a lesson.
+//!
+//! `session_format::demonstration` has the draft and its formats. [`update`] has the editor's rules,
+//! and [`drafts`] their storage. The editor's code is in `inside.wasm`.
+
+pub(crate) mod drafts;
+mod outcome;
+mod step;
+pub(crate) mod update;
+pub(super) mod view;
+
+use super::controller::Controller;
+use super::controller::handle::{ControllerHandle, click_callback};
+use super::controller::switch::show_activity;
+use super::state::State;
+use super::teacher_tools::{Download, TeacherTools};
+use crate::activity::ActivityKind;
+use crate::activity::workbench::Event;
+use crate::activity::workbench::layout::Pane;
+use crate::activity::workbench::page::{Dialog, PageEvent};
+use crate::browser::language::say;
+use crate::browser::storage::Stores;
+use std::rc::Rc;
+use yew::prelude::*;
+
+/// Opens the editor with the draft that has this key, or else with the playground's session.
+fn open_editor(controller: &Rc<Controller>, key: Option<&str>) {
+    if controller.refuse_if_attached() {
+        return;
+    }
+    match key {
+        Some(key) => Stores::of_browser().write_own(drafts::OPEN_KEY, key),
+        None => Stores::of_browser().remove_own(drafts::OPEN_KEY),
+    }
+    controller.dispatch(PageEvent::Open(Dialog::None));
+    show_activity(controller, ActivityKind::Playground);
+    controller.dispatch(PageEvent::EditDemonstration(true));
+    controller.dispatch(Event::Maximise(None));
+    controller.dispatch(Event::Show(Pane::Lesson));
+    crate::app::controller::lesson::update_url(controller);
+}
+
+fn close_editor(controller: &Rc<Controller>) {
+    Stores::of_browser().remove_own(drafts::OPEN_KEY);
+    controller.dispatch(PageEvent::EditDemonstration(false));
+    controller.dispatch(Event::Show(Pane::Cluster));
+}
+
+/// Opens the editor again after a reload, or for the link in an address with `draft`.
+pub(crate) fn restore_editor(controller: &Rc<Controller>) {
+    let Some(window) = web_sys::window() else { return };
+    let is_asked = window.location().search().is_ok_and(|it| it.starts_with("?draft&"));
+    if let Some(fragment) = window.location().hash().ok().filter(|_| is_asked) {
+        open_editor(controller, Some(fragment.trim_start_matches('#')));
+    } else if crate::app::share::save::is_reload(&window)
+        && Stores::of_browser().read_own(drafts::OPEN_KEY).is_some()
+    {
+        controller.dispatch(PageEvent::EditDemonstration(true));
+    }
+}
+
+/// The heading, the description and the button, for the Teach page and the Share dialog.
+pub(crate) fn render_offer(controller: &ControllerHandle) -> Html {
+    html! {
+        <>
+            <h3>{ say("Make a demonstration") }</h3>
+            <p class="hint">
+                { say("Your commands and clicks in the playground become steps to present, share or assign.") }
+            </p>
+            <button
+                data-testid="demonstration-make"
+                aria-label={say("Make a demonstration")}
+                onclick={click_callback(controller, |it| open_editor(it, None))}
+            >
+                { say("Make") }
+            </button>
+        </>
+    }
+}
+
+/// The stored drafts, for the Teach page.
+pub(crate) fn render_drafts(controller: &ControllerHandle) -> Html {
+    let all = drafts::load_all(&Stores::of_browser());
+    let link = crate::app::share::links::draft_link();
+    let is_empty = all.is_empty() && link.is_none();
+    let button = |(key, draft): (String, _)| {
+        let onclick = click_callback(controller, move |it| open_editor(it, Some(&key)));
+        html! { <button data-testid="demonstration-open" {onclick}>{ drafts::title(&draft) }</button> }
+    };
+    html! {
+        <div class="verbs demonstration-list" hidden={is_empty}>
+            <b>{ say("Your demonstrations") }</b>
+            <>{ for all.into_iter().map(button) }</>
+            <a hidden={link.is_none()} href={link.clone()} data-testid="demonstration-edit">
+                { say("Edit this demonstration") }
+            </a>
+        </div>
+    }
+}
+
+pub(crate) fn render_editor(controller: ControllerHandle, state: &State) -> Html {
+    if !state.shows_demonstration_editor() {
+        return html! { <span hidden=true /> };
+    }
+    html! {
+        <section
+            class="pane lesson demonstration"
+            aria-label={say("Demonstration")}
+            data-testid="demonstration"
+        >
+            { match TeacherTools::get() {
+                Some(tools) => (tools.render_editor)(controller, state),
+                None => html! { <Download {controller} /> },
+            } }
+        </section>
+    }
+}

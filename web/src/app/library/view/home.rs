@@ -1,0 +1,283 @@
+//! The learner's home, above the library in the simple view: the next lesson, the path, and three
+//! other things to do.
+
+use super::{Listing, focus_by_testid};
+use crate::activity::drill::results::Outcome;
+use crate::activity::drill::set::DrillSet;
+use crate::activity::drill::update::DrillEvent;
+use crate::activity::lesson::localised_card_text;
+use crate::app::controller::drill::start_drill_series;
+use crate::app::controller::effects::send;
+use crate::app::controller::handle::{ControllerHandle, click_callback, render_button};
+use crate::app::controller::lesson::choose_lesson;
+use crate::app::controller::puzzle::begin_puzzle;
+use crate::app::controller::story::begin_story;
+use crate::app::library::continue_learning;
+use crate::app::library::review::{Item, Reason};
+use crate::browser::dom::element_by_testid;
+use crate::browser::language::{current_language, fill, say};
+use crate::browser::{random_seed, today};
+use crate::widgets::figure::render_figure;
+use crate::widgets::text::render_code_spans;
+use draw::library::Path;
+use draw::plural;
+use frame::{Frame, LessonCard};
+use yew::prelude::*;
+
+/// How many lessons of the path are shown, and how many of them precede the next one.
+const STOPS_MAX: usize = 7;
+const STOPS_BEFORE: usize = 2;
+/// The lesson after which elections and logs are known well enough for the puzzles.
+const PUZZLE_PREREQUISITE: &str = "r1";
+
+impl Listing<'_> {
+    pub(super) fn render_home(&self) -> Html {
+        let next = self.course().next();
+        html! {
+            <div class="home" data-testid="home">
+                <section class="home-next">
+                    <div>{ self.render_next(next) }</div>
+                    { self.render_cluster() }
+                </section>
+                { for self.course().path().map(|path| self.render_stops(path, next)) }
+                <div class="home-cards">
+                    { self.render_review() }
+                    { self.render_suggestion() }
+                    { render_card(
+                        say("Look something up"),
+                        say("All lessons, drills, incidents and exams. You can paste an error message.").into(),
+                        render_button(self.controller, say("Open the library"), "", "home-library", |_| {
+                            scroll_to_catalogue();
+                            focus_by_testid("library-search");
+                        }),
+                    ) }
+                </div>
+            </div>
+        }
+    }
+
+    fn title(&self, card: &LessonCard) -> Html {
+        let text = localised_card_text(card, &self.language).cloned().unwrap_or_default();
+        html! { <span lang={text.language}>{ text.title }</span> }
+    }
+
+    fn render_next(&self, next: Option<&LessonCard>) -> Html {
+        let Some(card) = next else {
+            return html! { <h3>{ say("You have finished every lesson") }</h3> };
+        };
+        let progress = &self.learning.learner.progress;
+        let place = progress.last_position.as_ref().filter(|(id, _)| *id == card.id);
+        let step = place.and_then(|(_, step)| card.steps.iter().position(|id| id == step));
+        let open =
+            || card.steps.iter().position(|id| progress.step_outcome(&card.id, id).is_none());
+        let step = step.or_else(open).unwrap_or(0);
+        let is_begun = step > 0 || place.is_some();
+        let path = self.course().path().map_or(&[][..], |path| &path.lessons);
+        let number = path.iter().position(|id| *id == card.id).map(|at| at + 1);
+        let steps = card.steps.len().max(1);
+        let above = match (is_begun, number) {
+            (true, Some(number)) => fill(
+                "Where you left off: lesson {0} of {1}, step {2} of {3}",
+                &[&number, &path.len(), &(step + 1), &steps],
+            ),
+            (true, None) => fill("Where you left off: step {0} of {1}", &[&(step + 1), &steps]),
+            (false, Some(number)) => fill("Up next: lesson {0} of {1}", &[&number, &path.len()]),
+            (false, None) => fill("Up next", &[]),
+        };
+        let minutes = (usize::from(card.minutes) * (steps - step)).div_ceil(steps) as u64;
+        let time = if is_begun && minutes > 1 {
+            fill("About {0} minutes left", &[&minutes])
+        } else {
+            fill("{0} min", &[&minutes])
+        };
+        let text = localised_card_text(card, &self.language).cloned().unwrap_or_default();
+        let verb = say(if progress.is_empty() && !is_begun { "Begin" } else { "Continue" });
+        html! {
+            <>
+                <p class="muted" data-testid="home-place">{ above }</p>
+                <h3 data-testid="home-lesson" data-lesson={card.id.clone()}>
+                    { self.title(card) }
+                </h3>
+                <p class="home-summary" lang={text.language}>
+                    { render_code_spans(&text.summary) }
+                </p>
+                <p class="home-go">
+                    { render_button(self.controller, verb, "primary", "home-continue", continue_learning) }
+                    <span class="muted">{ time }</span>
+                </p>
+            </>
+        }
+    }
+
+    /// The cluster that runs behind the library, if it is a small one.
+    fn render_cluster(&self) -> Html {
+        let frame = &self.controller.state().session.diagram.stable_frame;
+        let is_small = frame.members.len() <= 5 && frame.hosts.len() == 1;
+        let view = draw::View {
+            width: 260.0,
+            height: 220.0,
+            is_plain: true,
+            language: current_language(),
+            ..Default::default()
+        };
+        let still = Frame { flights: Vec::new(), ..Frame::clone(frame) };
+        html! {
+            <div class="figure story-picture" aria-hidden="true" hidden={!is_small}>
+                { render_figure(&draw::draw(&still, &view), String::new(), None) }
+            </div>
+        }
+    }
+
+    fn render_stops(&self, path: &Path, next: Option<&LessonCard>) -> Html {
+        let progress = &self.learning.learner.progress;
+        let cards = self.course().lessons_of(path);
+        let done = cards.iter().filter(|card| progress.is_finished(card)).count();
+        let is_next = |card: &LessonCard| next.is_some_and(|next| next.id == card.id);
+        let first = cards.iter().position(|card| is_next(card)).unwrap_or(0);
+        let first = first.saturating_sub(STOPS_BEFORE).min(cards.len().saturating_sub(STOPS_MAX));
+        let more = cards.len().saturating_sub(first + STOPS_MAX);
+        let stop = |(at, card): (usize, &&LessonCard)| {
+            let is_done = progress.is_finished(card);
+            let id = card.id.clone();
+            let path = path.id.clone();
+            let onclick = click_callback(self.controller, move |controller| {
+                choose_lesson(controller, id.clone(), Some(path.clone()))
+            });
+            html! {
+                <li
+                    key={at}
+                    class={is_done.then_some("done")}
+                    aria-current={is_next(card).then_some("step")}
+                >
+                    <button {onclick} data-testid={format!("home-stop-{}", card.id)}>
+                        <b aria-hidden="true">
+                            { if is_done { "\u{2713}".into() } else { (at + 1).to_string() } }
+                        </b>
+                        { self.title(card) }
+                        <span class="unseen" hidden={!is_done}>{ say("\u{2713} Done") }</span>
+                    </button>
+                </li>
+            }
+        };
+        html! {
+            <section class="home-path">
+                <div>
+                    <h3>{ say("Your path:") }{ " " }{ self.render_translated(&path.titles) }</h3>
+                    <span class="muted">{ fill("{0} of {1} done", &[&done, &cards.len()]) }</span>
+                    { render_button(
+                        self.controller,
+                        say("Change path"),
+                        "link-like",
+                        "home-paths",
+                        |_| scroll_to_catalogue(),
+                    ) }
+                </div>
+                <ol>
+                    { for cards.iter().enumerate().skip(first).take(STOPS_MAX).map(stop) }
+                    <li key="more" hidden={more == 0}>
+                        <button onclick={|_| scroll_to_catalogue()}>
+                            <b aria-hidden="true">{ "\u{2026}" }</b>
+                            { fill("{0} more", &[&more]) }
+                        </button>
+                    </li>
+                </ol>
+            </section>
+        }
+    }
+
+    fn render_review(&self) -> Html {
+        let items = match self.course().review(&self.drill.results, today()) {
+            Ok(items) => items,
+            Err(next_day) => {
+                let text = match next_day.map(|day| day - today()) {
+                    None => fill(
+                        "Commands from your lessons come back here, at growing intervals.",
+                        &[],
+                    ),
+                    Some(1) => fill("Nothing is due today. Your next review is tomorrow.", &[]),
+                    Some(days) => {
+                        fill("Nothing is due today. Your next review is in {0} days.", &[&days])
+                    }
+                };
+                let button = render_button(
+                    self.controller,
+                    say("Practise now"),
+                    "",
+                    "home-practise",
+                    |it| start_drill_series(it, None),
+                );
+                return render_card(say("Review"), text.into(), button);
+            }
+        };
+        let drill = &crate::browser::language::translate(&items[0].drill.title);
+        let text = match items[0].reason {
+            Reason::Lesson(card) => {
+                let text = localised_card_text(card, &self.language).cloned().unwrap_or_default();
+                fill("Do you remember the commands from \u{201c}{0}\u{201d}?", &[&text.title])
+            }
+            Reason::Drill(Outcome::Clean) => {
+                fill("It is time to repeat \u{201c}{0}\u{201d}, with new values.", &[drill])
+            }
+            Reason::Drill(Outcome::Mistaken) => {
+                fill("A command failed in \u{201c}{0}\u{201d}. Try it with new values.", &[drill])
+            }
+            Reason::Drill(Outcome::Hinted) => {
+                fill("You needed a hint for \u{201c}{0}\u{201d}. Try it with new values.", &[drill])
+            }
+            Reason::Drill(Outcome::Failed) => fill(
+                "You have not solved \u{201c}{0}\u{201d} yet. Try it with new values.",
+                &[drill],
+            ),
+        };
+        let title = plural(items.len() as u64, "Review {0} command", "Review {0} commands");
+        render_card(
+            fill(title, &[&items.len()]).into(),
+            text.into(),
+            render_review_button(self.controller, &items, "home-review"),
+        )
+    }
+
+    /// The next puzzle for a learner who knows elections, and the story for any other.
+    fn render_suggestion(&self) -> Html {
+        let card = self.course().card(PUZZLE_PREREQUISITE);
+        let is_ready = card.is_some_and(|card| self.learning.learner.progress.is_finished(card));
+        let mut puzzles =
+            self.learning.practice.catalogue().into_iter().flat_map(|it| it.current_puzzles());
+        let Some(puzzle) = puzzles.find(|it| is_ready && !self.is_puzzle_solved(&it.id)) else {
+            return render_card(
+                say("How etcd works"),
+                say("A story in five minutes: one server, a cluster, and what happens when it fails.").into(),
+                render_button(self.controller, say("Watch"), "", "home-story", begin_story),
+            );
+        };
+        let text = puzzle.text(&self.language).cloned().unwrap_or_default();
+        let id = puzzle.id.clone();
+        let onclick = click_callback(self.controller, move |it| begin_puzzle(it, id.clone()));
+        render_card(
+            say("A puzzle you are ready for"),
+            html! { <span lang={text.language}>{ text.title }{ ": " }{ text.summary }</span> },
+            html! { <button data-testid="home-puzzle" {onclick}>{ say("Solve it") }</button> },
+        )
+    }
+}
+
+pub(crate) fn render_review_button(
+    controller: &ControllerHandle,
+    items: &[Item<'_>],
+    testid: &'static str,
+) -> Html {
+    let minutes: u32 = items.iter().map(|item| u32::from(item.drill.minutes)).sum();
+    let ids = Vec::from_iter(items.iter().map(|it| it.drill.id.clone()));
+    let onclick = click_callback(controller, move |controller| {
+        send(controller, DrillEvent::BeginSet(DrillSet::new(ids.clone(), random_seed(), true)));
+    });
+    html! { <button data-testid={testid} {onclick}>{ fill("Review, {0} min", &[&minutes]) }</button> }
+}
+
+fn render_card(title: AttrValue, text: Html, button: Html) -> Html {
+    html! { <section><h3>{ title }</h3><p class="muted">{ text }</p>{ button }</section> }
+}
+
+fn scroll_to_catalogue() {
+    element_by_testid("library-head").iter().for_each(|head| head.scroll_into_view());
+}

@@ -1,0 +1,159 @@
+//! The library's drills by topic, its scenes by group, and its search results.
+
+use super::{CATEGORIES, Listing, category_title, render_row};
+use crate::app::controller::drill::start_drill_series;
+use crate::app::controller::handle::{click_callback, render_button};
+use crate::browser::language::{fill, say, translate};
+use draw::library::{Category, DrillCard, SearchHit};
+use draw::{plural, texts};
+use frame::Scene;
+use yew::prelude::*;
+
+/// The title and subtitle of each group of scenes, indexed by [`scene_group`].
+const SCENE_GROUPS: [(&str, &str); 3] = texts([
+    ("Raft", "Elections, partitions and logs"),
+    ("Machines", "Linux hosts with systemd and ssh"),
+    ("Kubernetes", "Control planes and their etcd"),
+]);
+
+fn scene_group(scene: &Scene) -> usize {
+    match &scene.options {
+        options if options.kubernetes => 2,
+        options => usize::from(!options.machines.is_empty()),
+    }
+}
+
+impl Listing<'_> {
+    pub(super) fn render_drills(&self) -> Html {
+        let topic = |drills: &[DrillCard]| {
+            let passed = drills.iter().filter(|it| self.drill.results.has_passed(&it.id)).count();
+            let count = drills.len() as u64;
+            let counts = match passed {
+                0 => fill(plural(count, "{0} drill", "{0} drills"), &[&count]),
+                _ => fill("{0} of {1} passed", &[&passed, &count]),
+            };
+            let name = drills.first().map(|drill| drill.topic.clone()).unwrap_or_default();
+            let cards = drills.iter().map(|drill| self.render_drill_card(drill, None));
+            let subtitle = html! { <>{ counts }<br />{ self.render_topic_button(&name) }</> };
+            render_row(
+                "of-drills",
+                html! { <span>{ translate(&name) }</span> },
+                subtitle,
+                cards.collect(),
+            )
+        };
+        let drills = &self.contents.drills;
+        html! {
+            <div key="drills">
+                <div class="library-intro">
+                    <p>
+                        { fill(
+                            "{0} short tasks with new values each time. Each runs on its own \
+                             cluster, and any correct solution passes.",
+                            &[&drills.len()],
+                        ) }
+                    </p>
+                    { render_button(
+                        self.controller,
+                        say("Start a mixed set"),
+                        "primary",
+                        "library-mixed-drills",
+                        |controller| start_drill_series(controller, None),
+                    ) }
+                </div>
+                <div>{ for drills.chunk_by(|a, b| a.topic == b.topic).map(topic) }</div>
+            </div>
+        }
+    }
+
+    fn render_topic_button(&self, name: &str) -> Html {
+        let topic = name.to_string();
+        let testid = format!("library-topic-{}", name.replace(' ', "-"));
+        let onclick = click_callback(self.controller, move |controller| {
+            start_drill_series(controller, Some(topic.clone()))
+        });
+        html! {
+            <button class="link-like" data-testid={testid} {onclick}>
+                { say("Practise this topic") }
+            </button>
+        }
+    }
+
+    pub(super) fn render_scenes(&self) -> Html {
+        let group = |(at, (title, subtitle)): (usize, (&'static str, &'static str))| {
+            let scenes = self.index.scenes.iter().filter(|scene| scene_group(scene) == at);
+            let cards: Vec<Html> = scenes.map(|scene| self.render_scene_card(scene)).collect();
+            let has_any = !cards.is_empty();
+            let cards = cards.into_iter().collect();
+            has_any.then(|| render_row("of-scenes", say(title).into(), say(subtitle).into(), cards))
+        };
+        html! {
+            <div key="scenes">
+                <p class="library-intro">
+                    {
+                        say("A scene is a prepared cluster to explore, without tasks. Starting one \
+                            replaces your current cluster.")
+                    }
+                </p>
+                <div>{ for SCENE_GROUPS.into_iter().enumerate().filter_map(group) }</div>
+            </div>
+        }
+    }
+
+    pub(super) fn render_search_results(&self, query: &str) -> Html {
+        let hits = self.contents.search(query, &self.language);
+        let results =
+            |count: usize| fill(plural(count as u64, "{0} result", "{0} results"), &[&count]);
+        let group = |(category, _): (Category, &str)| {
+            let hits = hits.iter().filter(|hit| hit.category == category);
+            let cards: Vec<Html> = hits.filter_map(|hit| self.render_search_hit(hit)).collect();
+            let count = cards.len();
+            let cards = cards.into_iter().collect();
+            (count > 0).then(|| {
+                render_row(
+                    "of-results",
+                    category_title(category).into(),
+                    results(count).into(),
+                    cards,
+                )
+            })
+        };
+        let (class, status) = match hits.len() {
+            0 => {
+                ("library-intro", fill("No lesson, drill or scene matches. Try fewer words.", &[]))
+            }
+            count => ("unseen", results(count)),
+        };
+        html! {
+            <div key="results">
+                <p {class} role="status">{ status }</p>
+                <div>{ for CATEGORIES.into_iter().filter_map(group) }</div>
+            </div>
+        }
+    }
+
+    fn render_search_hit(&self, hit: &SearchHit<'_>) -> Option<Html> {
+        Some(match hit.category {
+            Category::Lessons => {
+                let card = self.index.lessons.iter().find(|card| card.id == hit.id)?;
+                self.render_lesson_card(card, false, hit.phrase)
+            }
+            Category::Drills => {
+                let card = self.contents.drills.iter().find(|card| card.id == hit.id)?;
+                self.render_drill_card(card, hit.phrase)
+            }
+            Category::Incidents => {
+                self.render_incident_card(self.learning.practice.catalogue()?.incident(hit.id)?)
+            }
+            Category::Exams => {
+                self.render_exam_card(self.learning.practice.catalogue()?.exam(hit.id)?)
+            }
+            Category::Puzzles => {
+                self.render_puzzle_card(self.learning.practice.catalogue()?.puzzle(hit.id)?)
+            }
+            Category::Scenes => {
+                self.render_scene_card(self.index.scenes.iter().find(|it| it.name == hit.id)?)
+            }
+        })
+    }
+}

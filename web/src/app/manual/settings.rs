@@ -1,0 +1,88 @@
+//! The playground's pane beside the board: the rules, the slow disks and the way out.
+
+use crate::activity::puzzle::whiteboard::play::{render_back_button, render_plan};
+use crate::app::controller::handle::{ControllerHandle, render_button};
+use crate::app::controller::manual::{send_command, set_manual_mode};
+use crate::app::library::open_library;
+use crate::browser::language::say;
+use crate::views::board::render_properties;
+use draw::library::Category;
+use frame::board::whiteboard::Logs;
+use frame::board::{Board, BoardMember, Command, Puzzle, Rule};
+use yew::prelude::*;
+
+/// `drawn` is the puzzle and the logs, if the session began at the whiteboard.
+pub(super) fn render_settings(
+    controller: &ControllerHandle,
+    board: &Board,
+    drawn: Option<(&Puzzle, &Logs)>,
+) -> Html {
+    let checkbox = |id: &str, text: AttrValue, checked: bool, command: Command| {
+        let controller = controller.clone();
+        let onchange = Callback::from(move |_| send_command(&controller, command.clone()));
+        html! {
+            <label key={id}>
+                <input type="checkbox" {checked} data-setting={id.to_owned()} {onchange} />
+                <span>{ text }</span>
+            </label>
+        }
+    };
+    let rule = |rule: &Rule| {
+        let is_on = !board.rules_off.contains(rule);
+        let command = Command::Rule { rule: *rule, is_on: !is_on };
+        checkbox(rule.name(), say(rule.statement()), is_on, command)
+    };
+    let disk = |member: &BoardMember| {
+        let held = board.members.iter().filter(|it| it.holds_writes != (it.name == member.name));
+        let command = Command::HoldWrites { members: held.map(|it| it.name.clone()).collect() };
+        checkbox(&member.name, member.name.clone().into(), member.holds_writes, command)
+    };
+    let off = |rule: &Rule| html! { <p>{ say(rule.statement()) }</p> };
+    let (title, leave) = match drawn {
+        Some((puzzle, logs)) => (
+            render_plan(&controller.activity(), puzzle, board),
+            render_back_button(&controller.activity(), logs),
+        ),
+        None => (
+            html! { <h2>{ say("Manual mode") }</h2> },
+            render_button(controller, say("Leave manual mode"), "", "manual-off", |it| {
+                set_manual_mode(it, false)
+            }),
+        ),
+    };
+    html! {
+        <>
+            <div class="board-text" tabindex="0">
+                { title }
+                <p>{ say("You control every message, timer, disk write and crash.") }</p>
+                <div
+                    class="board-rule off"
+                    hidden={board.rules_off.is_empty()}
+                    data-testid="board-rules-off"
+                >
+                    <b>{ say("Rule switched off") }</b>
+                    { for board.rules_off.iter().map(off) }
+                </div>
+                { render_properties(board, &[]) }
+                <fieldset class="board-disks">
+                    <legend>{ say("Disk writes wait for your move on:") }</legend>
+                    { for board.members.iter().map(disk) }
+                </fieldset>
+                <details>
+                    <summary data-testid="board-rules">
+                        { say("Rules: untick one to switch it off") }
+                    </summary>
+                    <div class="board-rules">{ for Rule::ALL.iter().map(rule) }</div>
+                </details>
+            </div>
+            <div class="board-text-foot verbs">
+                { leave }
+                {
+                    render_button(controller, say("Puzzles"), "", "puzzle-list", |it| {
+                        open_library(it, Category::Puzzles, None)
+                    })
+                }
+            </div>
+        </>
+    }
+}

@@ -1,0 +1,293 @@
+//! Keeps and shares sessions: links to a moment, session files, and the copy that a reload restores.
+//!
+//! Crate `session-format` has the formats. This module converts the page's state to them, [`save`]
+//! writes to the browser's storage, and [`open`] reads. [`open`] and the compressor are in the second
+//! wasm module, behind `LazyFunctions`. Writing is not, because a command can end before that has
+//! loaded.
+
+mod embed;
+pub(crate) mod links;
+pub(crate) mod open;
+pub(crate) mod resume;
+pub(crate) mod save;
+pub(crate) mod view;
+
+use super::controller::Controller;
+use super::controller::lesson::update_url;
+use super::controller::second_module::load_second_module;
+use super::state::State;
+use crate::activity::workbench::Event;
+use crate::activity::workbench::page::PageEvent;
+use crate::browser::language::fill;
+use crate::browser::promise::Deferred;
+use crate::session::branches::SeekTarget;
+use frame::{FromLab, session};
+use save::{save_session, save_session_soon};
+use session_format::{Branch, Session, link};
+use std::cell::{Cell, RefCell};
+use std::rc::Rc;
+use web_sys::Worker;
+use yew::platform::spawn_local;
+
+/// The origin of a session that is about to be opened.
+pub(crate) enum Source {
+    /// The link in the address bar.
+    Url(String),
+    /// The text of a file that the user chose.
+    File(String),
+    /// The text of `act({kind: "load"})`. It is opened completely or not at all.
+    Api(String),
+    /// An exam task's recorded session, and the task's lesson id.
+    Task {
+        recording: String,
+        lesson: String,
+    },
+    Stored(save::StoredSession),
+}
+
+#[derive(Default)]
+pub(crate) struct ShareState {
+    pub(crate) saver: save::Saver,
+    /// The number of the last session whose divergence was reported.
+    reported_divergence: Cell<u64>,
+    /// The notices about the last link or file, which opening another one removes.
+    notices: RefCell<Vec<String>>,
+}
+
+/// The part of a conductor's message that concerns the stored session.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum LogChange {
+    None,
+    Input,
+    /// A command has ended, or a seek has arrived.
+    Results,
+}
+
+impl LogChange {
+    pub(crate) fn from_message(message: &FromLab) -> LogChange {
+        use session::Event::{Arrived, Finished, Recorded};
+        match message {
+            FromLab::Session(Recorded { .. }) => LogChange::Input,
+            FromLab::Session(Finished { .. } | Arrived(_)) => LogChange::Results,
+            _ => LogChange::None,
+        }
+    }
+}
+
+/// The URL's query string, plus any parameters that were appended after a link's fragment.
+pub(crate) fn url_query(window: &web_sys::Window) -> String {
+    let hash = linked_fragment(window).unwrap_or_default();
+    let appended = hash.find('&').map_or("", |at| &hash[at..]);
+    window.location().search().unwrap_or_default() + appended
+}
+
+/// The parameters that name a scene, lesson, drill or scenario, without the sender's own settings.
+fn content_params(query: &str) -> String {
+    // A scenario's seed selects its variant, and is not the session's seed.
+    let is_scenario = query.starts_with("incident=") || query.starts_with("exam=");
+    let is_kept = |pair: &&str| {
+        let names = [
+            "scene=",
+            "lesson=",
+            "step=",
+            "drill=",
+            "incident=",
+            "exam=",
+            "task=",
+            "puzzle=",
+            "logs=",
+        ];
+        names.iter().any(|name| pair.starts_with(name))
+            || (is_scenario && pair.starts_with("seed="))
+    };
+    query.split('&').filter(is_kept).collect::<Vec<_>>().join("&")
+}
+
+pub(crate) fn linked_fragment(window: &web_sys::Window) -> Option<String> {
+    window.location().hash().ok().filter(|hash| link::is_session_fragment(hash))
+}
+
+/// Saves the session before the page goes away, and follows links that differ only in the fragment.
+pub(crate) fn install(controller: &Rc<Controller>) {
+    let Some(window) = web_sys::window() else { return };
+    for name in ["pagehide", "visibilitychange"] {
+        let controller = Rc::clone(controller);
+        gloo::events::EventListener::new(&window, name, move |_| save_session(&controller))
+            .forget();
+    }
+    let controller = Rc::clone(controller);
+    let target = window.clone();
+    gloo::events::EventListener::new(&target, "hashchange", move |_| {
+        if let Some(fragment) = linked_fragment(&window) {
+            open_session(&controller, Source::Url(fragment), None);
+        }
+    })
+    .forget();
+}
+
+/// The settings that a link carries. It neither starts playing nor changes the reader's layout.
+const LINKED_SETTINGS: [&str; 2] = ["tab", "view"];
+
+impl State {
+    /// The open tab and view, where a new session may have others.
+    fn linked_view(&self) -> Vec<(String, String)> {
+        let has_tab = self.page.tab.is_some() || self.activities.learning.open;
+        let has_views = !self.available_views().is_empty();
+        let mut settings = self.view_settings();
+        settings.retain(|(name, _)| (name == "tab" && has_tab) || (name == "view" && has_views));
+        settings
+    }
+
+    /// The moment that the page shows, or the one that it is on its way to.
+    fn current_target(&self) -> SeekTarget {
+        let shown = SeekTarget {
+            branch: self.session.branches.current,
+            moment: self.session.moment(),
+            plays: !self.session.is_paused(),
+        };
+        self.session.seeking.as_ref().map_or(shown, |seeking| seeking.target)
+    }
+}
+
+/// The session that the page should start with, if it is not a new one.
+pub(crate) fn session_to_open() -> Option<Source> {
+    let window = web_sys::window()?;
+    let stored = save::load_tab_session(&window).map(Source::Stored);
+    stored.or_else(|| linked_fragment(&window).map(Source::Url))
+}
+
+/// Replaces the page's session. `worker` is the unused conductor at start-up. The promise resolves
+/// when the replay has arrived.
+pub(crate) fn open_session(
+    controller: &Rc<Controller>,
+    source: Source,
+    worker: Option<Worker>,
+) -> Deferred {
+    if controller.refuse_if_attached() {
+        return Deferred::rejected(crate::session::conductor::NOT_WHEN_ATTACHED);
+    }
+    if worker.is_some() {
+        controller.dispatch(Event::Opening(true));
+    }
+    // A first session that is still loading its scene would replace this one.
+    let is_early = worker.is_none() && controller.connection.session_number() == 0;
+    if let Some(code) = controller.lazy_functions.get().filter(|_| !is_early) {
+        return (code.open)(controller, source, worker);
+    }
+    let controller = Rc::clone(controller);
+    let deferred = Deferred::new();
+    let result = deferred.clone();
+    spawn_local(async move {
+        let code = load_second_module(&controller).await;
+        while is_early
+            && controller.connection.session_number() == 0
+            && controller.state().session.fatal.is_none()
+        {
+            yew::platform::time::sleep(std::time::Duration::from_millis(20)).await;
+        }
+        result.resolve(&(code.open)(&controller, source, worker).promise);
+    });
+    deferred
+}
+
+/// The query string of the plain link, without its `?`.
+fn query_string(controller: &Controller) -> String {
+    controller.session_url().split_once('?').map_or("", |(_, query)| query).into()
+}
+
+/// The current branch up to the moment shown.
+pub(crate) fn session_until_now(controller: &Controller) -> Session {
+    let state = controller.state();
+    let SeekTarget { branch, moment, .. } = state.current_target();
+    Session::from_log(
+        content_params(&query_string(controller)),
+        state.session.branches.all[branch].log.until(moment),
+    )
+}
+
+/// All branches, opening at the moment shown.
+pub(crate) fn whole_session(controller: &Controller) -> Session {
+    let state = controller.state();
+    let branch = |index: usize| Branch {
+        log: state.session.branch_log(index),
+        origin: state.session.branches.all[index].origin,
+    };
+    let target = state.current_target();
+    Session {
+        url_query: content_params(&query_string(controller)),
+        branches: (0..state.session.branches.all.len()).map(branch).collect(),
+        current: target.branch,
+        moment: target.moment,
+        view: Vec::new(),
+    }
+}
+
+/// The URL that replays the session up to the moment shown.
+pub(crate) fn link_to_moment(controller: &Controller) -> String {
+    let compress = controller.lazy_functions.get().map(|code| code.encode_link);
+    let encode = compress.unwrap_or(link::encode_uncompressed);
+    let session =
+        Session { view: controller.state().linked_view(), ..session_until_now(controller) };
+    let url = format!("{}#{}", controller.session_url(), encode(&session));
+    links::with_lessons(controller, url)
+}
+
+/// The URL that starts the same cluster, scene or lesson step.
+pub(crate) fn link_to_start(controller: &Controller) -> String {
+    links::with_lessons(controller, controller.session_url())
+}
+
+/// Opens the Share dialog.
+pub(crate) fn open_share(controller: &Rc<Controller>) {
+    controller.dispatch(PageEvent::Open(crate::activity::workbench::page::Dialog::Share));
+}
+
+/// Called after the reducer has handled a message.
+pub(crate) fn handle_log_change(controller: &Rc<Controller>, change: LogChange) {
+    if change == LogChange::None {
+        return;
+    }
+    let has_link = || web_sys::window().and_then(|window| linked_fragment(&window)).is_some();
+    if change == LogChange::Input && has_link() {
+        // The address no longer describes this session.
+        update_url(controller);
+    }
+    save_session_soon(controller);
+    report_divergence(controller);
+}
+
+fn report_divergence(controller: &Rc<Controller>) {
+    let Some(index) = controller.state().session.branches.diverged_at else { return };
+    if controller.sharing.reported_divergence.replace(controller.connection.session_number())
+        == controller.connection.session_number()
+    {
+        return;
+    }
+    let Some(input) = controller.state().session.branches.log().inputs.get(index as usize).cloned()
+    else {
+        return;
+    };
+    let command = input.what.command().unwrap_or_default();
+    let command = draw::wording::ellipsise(command.trim_start_matches(frame::Scene::PREAMBLE), 60);
+    show_load_notice(
+        controller,
+        fill(
+            "The command \u{2018}{0}\u{2019} at {1} now answers differently than when it was \
+             recorded. The session comes from another version of the lab, or lacks an uploaded \
+             file.",
+            &[&command, &draw::wording::format_time(input.time_us)],
+        ),
+    );
+}
+
+fn show_load_notice(controller: &Rc<Controller>, text: String) {
+    controller.sharing.notices.borrow_mut().push(text.clone());
+    controller.dispatch(PageEvent::Notice(text));
+}
+
+fn dismiss_load_notices(controller: &Rc<Controller>) {
+    for text in controller.sharing.notices.take() {
+        let index = controller.state().page.notices.iter().position(|notice| *notice == text);
+        index.into_iter().for_each(|index| controller.dispatch(PageEvent::Dismiss(index)));
+    }
+}

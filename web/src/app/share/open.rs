@@ -1,0 +1,284 @@
+//! Opens a link, a session file or a stored session, and explains why one cannot be opened.
+
+use super::save::{PendingRestore, StoredSession, save_session, withdraw_resume_offer};
+use super::{Source, dismiss_load_notices, show_load_notice};
+use crate::activity::ActivityKind;
+use crate::activity::workbench::Event;
+use crate::activity::workbench::layout::{Layout, Pane};
+use crate::activity::workbench::page::PageEvent;
+use crate::activity::workbench::terminal::TerminalEvent;
+use crate::app::controller::Controller;
+use crate::app::controller::drill::start_drill_from_url;
+use crate::app::controller::lesson::{open_lesson_from_url, update_url};
+use crate::app::controller::seek::{Recording, open_recording};
+use crate::browser::fetch::{fetch, when_settled};
+use crate::browser::language::fill;
+use crate::browser::promise::Deferred;
+use crate::session::branches::{Branch, Branches, SeekTarget};
+use crate::session::params;
+use crate::session::params::{LessonLink, Params};
+use crate::views::{Tab, View};
+use draw::texts;
+use js_sys::{Reflect, Uint8Array};
+use session_format::{
+    DecodeOutcome, DecodeProblem, INPUTS_MAX, Limit, MACHINES_MAX, Session, file,
+};
+use std::rc::Rc;
+use wasm_bindgen::{JsCast, JsValue};
+use web_sys::Worker;
+
+pub(crate) fn open(
+    controller: &Rc<Controller>,
+    source: Source,
+    worker: Option<Worker>,
+) -> Deferred {
+    let is_from_url = matches!(source, Source::Url(_));
+    let is_api = matches!(source, Source::Api(_));
+    let (mut decoded, is_file) = match source {
+        Source::Stored(stored) => return open_stored(controller, stored, worker),
+        Source::Task { recording, lesson } => {
+            let mut decoded = session_format::decode(&recording);
+            // Older versions recorded a plain place after a click on Playground.
+            let lesson = Some(LessonLink { lesson, step: None });
+            let query = params::to_query_string(&Params { lesson, ..params::parse("") });
+            decoded.session.iter_mut().for_each(|session| session.url_query.clone_from(&query));
+            (decoded, false)
+        }
+        // A text file may also hold a link.
+        Source::File(text) if !text.contains("#s=") => (file::decode(&text), true),
+        Source::Url(text) | Source::File(text) | Source::Api(text) => {
+            (session_format::decode(&text), file::is_session_file(&text))
+        }
+    };
+    if let Some(problem) = decoded.problem.filter(|_| is_api) {
+        return Deferred::rejected(&explain_problem(problem, is_file));
+    }
+    // Only this browser's own sessions start playing or change the layout.
+    if let Some(session) = &mut decoded.session {
+        session
+            .view
+            .retain(|(name, _)| crate::app::share::LINKED_SETTINGS.contains(&name.as_str()));
+    }
+    open_decoded(controller, decoded, OpenOptions { is_file, is_from_url, replaces: None, worker })
+}
+
+struct OpenOptions {
+    is_file: bool,
+    /// The address bar already shows the session's URL.
+    is_from_url: bool,
+    /// The key of a stored session.
+    replaces: Option<String>,
+    worker: Option<Worker>,
+}
+
+fn open_stored(
+    controller: &Rc<Controller>,
+    StoredSession { key, text }: StoredSession,
+    worker: Option<Worker>,
+) -> Deferred {
+    let controller = Rc::clone(controller);
+    let deferred = Deferred::new();
+    let result = deferred.clone();
+    let text = Rc::<str>::from(text);
+    let stored = Rc::clone(&text);
+    let proceed = move |uploads: Result<JsValue, String>| {
+        let lookup = |key: &str| {
+            let content = Reflect::get(uploads.as_ref().ok()?, &key.into()).ok()?;
+            Some(content.dyn_into::<Uint8Array>().ok()?.to_vec().into())
+        };
+        let replaces = Some(key.clone());
+        let worker = worker.clone();
+        let opening =
+            OpenOptions { is_file: true, is_from_url: worker.is_some(), replaces, worker };
+        result.resolve(
+            &open_decoded(&controller, file::decode_stored(&stored, &lookup), opening).promise,
+        );
+    };
+    if text.contains("\nupload\t") {
+        fetch("loadUploads", Some(&text), proceed)
+    } else {
+        proceed(Ok(JsValue::UNDEFINED))
+    }
+    deferred
+}
+
+fn open_decoded(
+    controller: &Rc<Controller>,
+    decoded: DecodeOutcome,
+    opening: OpenOptions,
+) -> Deferred {
+    let DecodeOutcome { session, problem } = decoded;
+    let OpenOptions { is_file, is_from_url, replaces, worker } = opening;
+    dismiss_load_notices(controller);
+    // An empty remainder is no reason to end the user's session.
+    let session = session.filter(|it| problem.is_none() || it.moment.inputs > 0);
+    if let Some(problem) = problem {
+        let cause = match replaces {
+            Some(_) if problem != DecodeProblem::Newer => {
+                fill("The saved session is damaged.", &[])
+            }
+            _ => explain_problem(problem, is_file),
+        };
+        let outcome = match (&session, &worker) {
+            (Some(session), _) => {
+                let time = draw::wording::format_time(session.moment.time_us);
+                fill("The part that could be read is shown, up to {0}.", &[&time])
+            }
+            (None, Some(_)) => fill("A new cluster was started instead.", &[]),
+            (None, None) => fill("Your session is unchanged.", &[]),
+        };
+        show_load_notice(controller, format!("{cause} {outcome}"));
+    }
+    let Some(session) = session else {
+        if let Some(worker) = worker {
+            controller.dispatch(Event::Opening(false));
+            controller.start_from_url(worker);
+            start_drill_from_url(controller);
+            open_lesson_from_url(controller);
+            crate::app::controller::puzzle::open_puzzle_from_url(controller);
+        }
+        return Deferred::rejected(&explain_problem(
+            problem.unwrap_or(DecodeProblem::Unrecognised),
+            is_file,
+        ));
+    };
+    let missing = session.missing_uploads();
+    if !missing.is_empty() {
+        show_load_notice(
+            controller,
+            fill(
+                "This session lacks the contents of its uploaded files ({0}). Commands that read \
+                 them answer differently.",
+                &[&draw::wording::ellipsise(&missing.join(", "), 80)],
+            ),
+        );
+    }
+    let view = session.view.clone();
+    let mut recording = build_recording(session, &controller.state().session.params);
+    if is_from_url && let Some(window) = web_sys::window() {
+        let Params { workers, completion, .. } =
+            params::parse(&crate::app::share::url_query(&window));
+        (recording.params.workers, recording.params.completion) = (workers, completion);
+    }
+    let query = params::to_query_string(&recording.params);
+    save_session(controller);
+    controller.dispatch(Event::Opening(true));
+    if !is_from_url && let Some(history) = web_sys::window().and_then(|it| it.history().ok()) {
+        let _ = history.replace_state_with_url(&JsValue::NULL, "", Some(&query));
+    }
+    let replaced_session = controller.connection.session_number();
+    let key = replaces.filter(|_| problem.is_none());
+    *controller.sharing.saver.restoring.borrow_mut() =
+        Some(PendingRestore { replaced_session, key, view: view.clone() });
+    withdraw_resume_offer(controller);
+    let is_first = worker.is_some();
+    let deferred = open_recording(controller, recording, worker);
+    if !is_first {
+        crate::app::controller::settlement::set_ready(&deferred.promise);
+    }
+    let controller = Rc::clone(controller);
+    when_settled(&deferred.promise, move |result| {
+        // Yet another session may be opening by now.
+        controller
+            .sharing
+            .saver
+            .restoring
+            .borrow_mut()
+            .take_if(|it| it.replaced_session == replaced_session);
+        if result.is_ok() {
+            if !is_from_url {
+                update_url(&controller);
+            }
+            view.iter().for_each(|(name, value)| restore_setting(&controller, name, value));
+        }
+    });
+    deferred
+}
+
+/// `page` has the reader's own settings, such as the language.
+fn build_recording(session: Session, page: &Params) -> Recording {
+    let plays = session.view.iter().any(|(name, value)| name == "plays" && value == "1");
+    let Params { scene, drill, lesson, puzzle, logs, .. } = params::parse(&session.url_query);
+    let options = session.branches[0].log.options.clone();
+    let owner = puzzle.as_ref().map(|id| ActivityKind::Puzzle.with_id(id));
+    let params = Params {
+        options,
+        scene,
+        drill,
+        lesson,
+        puzzle,
+        logs,
+        warnings: Vec::new(),
+        story: None,
+        ..page.clone()
+    };
+    let mut branches = Branches::new(&params.options);
+    let branch = |it: session_format::Branch| Branch { log: Rc::new(it.log), origin: it.origin };
+    branches.all = session.branches.into_iter().map(branch).collect();
+    branches.current = session.current;
+    let target = SeekTarget { branch: session.current, moment: session.moment, plays };
+    Recording { params, branches, target, owner }
+}
+
+fn restore_setting(controller: &Rc<Controller>, name: &str, value: &str) {
+    let event = match name {
+        "speed" => {
+            let words: Vec<String> = value.split(' ').skip(1).map(String::from).collect();
+            if let Ok(action @ frame::Action::Speed { .. }) = frame::parse_lab_words(&words) {
+                controller.act_without_echo(action);
+            }
+            None
+        }
+        "terminal" => Some(TerminalEvent::SwitchConsole(value.into()).into()),
+        "pane" => Pane::ALL.into_iter().find(|it| it.as_str() == value).map(Event::Show),
+        "tab" => Some(Event::Tab(Tab::simulated().find(|it| it.testid() == value))),
+        "layout" => {
+            let mut layouts = [Layout::Diagram, Layout::Terminal].into_iter();
+            layouts.find(|it| it.as_str() == value).map(Event::Layout)
+        }
+        "view" => View::ALL
+            .into_iter()
+            .find(|it| it.testid() == value)
+            .map(|it| PageEvent::View(it).into()),
+        _ => None,
+    };
+    event.into_iter().for_each(|event| controller.dispatch(event));
+}
+
+pub(crate) fn explain_problem(problem: DecodeProblem, is_file: bool) -> String {
+    let text = match (problem, is_file) {
+        (DecodeProblem::Unrecognised, true) => texts("This file is not an etcd-lab session file."),
+        (DecodeProblem::Unrecognised, false) => {
+            texts("This text is neither a link to a moment nor a session file.")
+        }
+        (DecodeProblem::Truncated, true) => {
+            texts("This session file is truncated: its end is missing.")
+        }
+        (DecodeProblem::Truncated, false) => {
+            texts("This link is truncated. Ask for the whole link, or for a session file.")
+        }
+        (DecodeProblem::Altered, true) => {
+            texts("This session file was altered or damaged: it does not match its checksum.")
+        }
+        (DecodeProblem::Altered, false) => texts(
+            "This link was altered or damaged: it does not match its checksum. Ask for it again.",
+        ),
+        (DecodeProblem::Newer, _) => texts(
+            "This session was made by a newer version of etcd-lab. Reload the page to get the latest version.",
+        ),
+        (DecodeProblem::TooLarge(Limit::Bytes), _) => {
+            texts("This session is too large: it holds more data than the lab can open.")
+        }
+        (DecodeProblem::TooLarge(Limit::Inputs), _) => {
+            texts("This session is too large: it has more than {0} inputs.")
+        }
+        (DecodeProblem::TooLarge(Limit::Cluster), _) => {
+            texts("This session is too large: it asks for more than {1} members or {2} machines.")
+        }
+        (DecodeProblem::TooLarge(Limit::Time), _) => {
+            texts("This session is too long: it asks for more than {3} hours of virtual time.")
+        }
+    };
+    let hours = session_format::TIME_MAX_US / 3_600_000_000;
+    fill(text, &[&INPUTS_MAX, &frame::MEMBERS_MAX, &MACHINES_MAX, &hours])
+}

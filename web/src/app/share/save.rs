@@ -1,0 +1,456 @@
+//! Stores the session in the browser, as the text of a session file.
+//!
+//! There are two copies. The one in `sessionStorage` belongs to the tab and is restored by a reload.
+//! The one in `localStorage` can be resumed by a later visit. Its key is unique to this page load, so
+//! two tabs never write to the same key. Large uploads go to IndexedDB (`web/uploads.js`).
+
+use super::{open_session, query_string, whole_session};
+use crate::activity::ActivityKind;
+use crate::activity::workbench::page::PageEvent;
+use crate::app::controller::Controller;
+use crate::app::controller::switch::{current_activity, show_activity};
+use crate::app::state::State;
+use crate::browser::fetch::call_boot;
+use crate::browser::language::fill;
+use crate::browser::promise::Deferred;
+use crate::browser::storage::Stores;
+use crate::browser::stored;
+use crate::browser::stored::{KEY_PREFIX, Summary};
+use frame::Micros;
+use frame::session::{SessionInput, SessionLog};
+use gloo::timers::callback::Timeout;
+use js_sys::{Date, Function, Reflect, Uint8Array};
+use session_format::file::UploadPolicy;
+use session_format::{Session, file};
+use std::cell::{Cell, RefCell};
+use std::rc::Rc;
+use wasm_bindgen::JsValue;
+use web_sys::Window;
+
+/// In `sessionStorage`: the session's key and the page's URL, and the session's text.
+const TAB_KEY: &str = "etcd-lab.tab";
+const TAB_TEXT: &str = "etcd-lab.tab-session";
+/// In `sessionStorage`: the scene, the key and the text of the playground to go back to.
+const TAB_WAY_BACK: &str = "etcd-lab.way-back";
+
+/// The virtual time that is kept after the last command of a running session, and of a paused one.
+const IDLE_TAIL_US: Micros = 5 * 60_000_000;
+const PAUSED_TAIL_US: Micros = 60 * 60_000_000;
+
+/// A long session's saves take at most this fraction of the wall time.
+const SAVE_COST_FACTOR: f64 = 20.0;
+
+/// A stored session and its key in `localStorage`.
+#[derive(Clone)]
+pub(crate) struct StoredSession {
+    pub(super) key: String,
+    pub(super) text: String,
+}
+
+/// The session that was left for a cluster that a tip or a view offered.
+#[derive(Clone)]
+pub(crate) enum WayBack {
+    /// The page has its own copy, in case the storage is blocked. `scene` may be empty.
+    Playground { stored: StoredSession, scene: String },
+    /// Its session is suspended.
+    Activity(ActivityKind),
+}
+
+/// A recorded session whose replay has not arrived yet.
+#[derive(Clone)]
+pub(super) struct PendingRestore {
+    /// The number of the session that it replaces on the page. Its own is higher.
+    pub(super) replaced_session: u64,
+    /// The key that it was read from, which is deleted once this page has its own copy.
+    pub(super) key: Option<String>,
+    /// The settings to apply on arrival.
+    pub(super) view: Vec<(String, String)>,
+}
+
+pub(crate) struct Saver {
+    page_id: u64,
+    /// The session that the header offers to resume.
+    offer: RefCell<Option<Summary>>,
+    way_back: RefCell<Option<WayBack>>,
+    pub(super) restoring: RefCell<Option<PendingRestore>>,
+    /// The number and the query string of the session that was saved last.
+    last_saved: RefCell<Option<(u64, String)>>,
+    stored_uploads: RefCell<Vec<String>>,
+    next_save_ms: Cell<f64>,
+    is_scheduled: Cell<bool>,
+
+    has_warned_of_work: Cell<bool>,
+}
+
+impl Default for Saver {
+    fn default() -> Saver {
+        Saver {
+            page_id: (js_sys::Math::random() * 9e15) as u64,
+            offer: RefCell::default(),
+            way_back: RefCell::new(load_way_back()),
+            restoring: RefCell::default(),
+            last_saved: RefCell::default(),
+            stored_uploads: RefCell::default(),
+            next_save_ms: Cell::new(0.0),
+            is_scheduled: Cell::new(false),
+
+            has_warned_of_work: Cell::new(false),
+        }
+    }
+}
+
+fn load_resumable(key: &str) -> Option<StoredSession> {
+    Some(StoredSession { key: key.into(), text: stored::read(&*Stores::of_browser().shared, key)? })
+}
+
+fn summaries() -> Vec<Summary> {
+    stored::summaries(&*Stores::of_browser().shared)
+}
+
+/// How this page was reached, as `PerformanceNavigationTiming` names it.
+fn navigation_type(window: &Window) -> Option<String> {
+    let performance = window.performance()?;
+    let entries: Function = Reflect::get(&performance, &"getEntriesByType".into()).ok()?.into();
+    let entries: js_sys::Array = entries.call1(&performance, &"navigation".into()).ok()?.into();
+    Reflect::get(&entries.get(0), &"type".into()).ok()?.as_string()
+}
+
+pub(crate) fn is_reload(window: &Window) -> bool {
+    navigation_type(window).is_some_and(|kind| kind == "reload")
+}
+
+/// The tab's session, if this page load is a reload or a return through the history.
+pub(super) fn load_tab_session(window: &Window) -> Option<StoredSession> {
+    let kind = navigation_type(window)?;
+    let storage = Stores::of_browser().tab;
+    let tab = storage.read(TAB_KEY)?;
+    let (key, url) = tab.split_once('\n')?;
+    // A duplicated tab also counts as `back_forward`.
+    if kind != "reload" && (kind != "back_forward" || window.location().href().ok()? != url) {
+        return None;
+    }
+    let text = storage.read(TAB_TEXT);
+    text.map(|text| StoredSession { key: key.into(), text }).or_else(|| load_resumable(key))
+}
+
+/// Writes the tab's copy. If that fails, a reload falls back to the resumable one.
+fn write_tab_session(key: &str, text: &str) -> bool {
+    let storage = Stores::of_browser().tab;
+    let url = web_sys::window().and_then(|it| it.location().href().ok()).unwrap_or_default();
+    storage.remove(TAB_TEXT);
+    let has_key = storage.write(TAB_KEY, &format!("{key}\n{url}"));
+    storage.write(TAB_TEXT, text);
+    has_key
+}
+
+/// Whether the input came from the user, and not from a scene, a lesson or a drill.
+fn is_user_input(input: &SessionInput) -> bool {
+    matches!(input, SessionInput::Exec { .. } | SessionInput::Act(_) | SessionInput::Upload { .. })
+}
+
+/// Ends a session that opens at its end at most `tail_us` after its last command, so that a tab that
+/// idled for days does not replay days.
+fn cut_idle_tail(session: &mut Session, tail_us: Micros) {
+    let log: &mut SessionLog = &mut session.branches[session.current].log;
+    if session.moment == log.end() {
+        let ends = log.results.values().map(|result| result.ended_us);
+        let active_us = ends.chain(log.inputs.last().map(|input| input.time_us)).max();
+        log.end_us = log.end_us.min(active_us.unwrap_or(0) + tail_us);
+        session.moment = log.end();
+    }
+}
+
+impl State {
+    fn is_used(&self) -> bool {
+        let mut inputs = self.session.branches.all.iter().flat_map(|branch| &branch.log.inputs);
+        inputs.any(|input| is_user_input(&input.what))
+    }
+
+    fn summary_line(&self, query: &str) -> String {
+        let work =
+            || self.session.branches.log().inputs.iter().filter(|input| is_user_input(&input.what));
+        let last = work().rev().find_map(|input| input.what.command()).unwrap_or_default();
+        let last = draw::wording::ellipsise(last.lines().next().unwrap_or_default(), 80);
+        format!("{}\t{}\t{query}\t{last}", Date::now() as u64, work().count())
+    }
+
+    /// The settings that [`crate::app::share::open`] restores.
+    pub(super) fn view_settings(&self) -> Vec<(String, String)> {
+        let settings = [
+            ("plays", if self.current_target().plays { "1" } else { "0" }),
+            ("speed", &frame::Action::Speed { value: self.session.speed() }.as_command()),
+            ("terminal", &self.terminal.consoles.host),
+            ("pane", self.page.pane.as_str()),
+            ("tab", self.page.tab.map_or("", |tab| tab.testid())),
+            ("layout", self.chosen_layout.map_or("", |layout| layout.as_str())),
+            ("view", self.page.chosen_view.testid()),
+        ];
+        settings.iter().map(|(name, value)| ((*name).into(), (*value).into())).collect()
+    }
+}
+
+fn storage_key(controller: &Controller) -> String {
+    format!(
+        "{KEY_PREFIX}{:x}-{}",
+        controller.sharing.saver.page_id,
+        controller.connection.session_number()
+    )
+}
+
+/// Saves now, or a little later if saving has become expensive.
+pub(super) fn save_session_soon(controller: &Rc<Controller>) {
+    let saver = &controller.sharing.saver;
+    let wait_ms = saver.next_save_ms.get() - Date::now();
+    if wait_ms <= 0.0 {
+        save_session(controller);
+    } else if !saver.is_scheduled.replace(true) {
+        let controller = Rc::clone(controller);
+        Timeout::new(wait_ms.min(2_000.0) as u32, move || {
+            controller.sharing.saver.is_scheduled.set(false);
+            save_session(&controller);
+        })
+        .forget();
+    }
+}
+
+/// Stores the active session synchronously.
+pub(crate) fn save_session(controller: &Rc<Controller>) {
+    let state = controller.state().clone();
+    if state.session.is_opening
+        || state.activities.learning.is_showing_solution()
+        || state.activities.story.is_some()
+        || state.session.params.is_attached
+    {
+        return;
+    }
+    let is_replaying = state.session.seeking.is_some() || pending_restore(controller).is_some();
+    let is_settled = state.session.ready && state.setup_progress().is_none();
+    if is_replaying || (is_settled && (state.is_used() || state.session.is_paused())) {
+        *controller.sharing.saver.last_saved.borrow_mut() =
+            Some((controller.connection.session_number(), query_string(controller)));
+        write_session(controller, &state, &query_string(controller));
+    } else {
+        // The address alone starts the same session.
+        [TAB_KEY, TAB_TEXT].iter().for_each(|key| Stores::of_browser().tab.remove(key));
+    }
+}
+
+/// Stores a session that is about to be suspended or to end. The page's state may already name the
+/// lesson or drill that takes its place, so it keeps the address of its last save.
+pub(crate) fn save_outgoing_session(controller: &Rc<Controller>) {
+    let last_saved = controller.sharing.saver.last_saved.borrow().clone();
+    if let Some((_, query)) =
+        last_saved.filter(|(number, _)| *number == controller.connection.session_number())
+    {
+        let state = controller.state().clone();
+        write_session(controller, &state, &query);
+    }
+}
+
+fn pending_restore(controller: &Controller) -> Option<PendingRestore> {
+    controller
+        .sharing
+        .saver
+        .restoring
+        .borrow()
+        .clone()
+        .filter(|it| it.replaced_session < controller.connection.session_number())
+}
+
+fn write_session(controller: &Rc<Controller>, state: &State, query: &str) -> StoredSession {
+    let start_ms = Date::now();
+    let restoring = pending_restore(controller);
+    let is_replaying = state.session.seeking.is_some() || restoring.is_some();
+    let (view, replaces) =
+        restoring.map_or_else(|| (state.view_settings(), None), |it| (it.view, it.key));
+    let mut session = Session {
+        url_query: crate::app::share::content_params(query),
+        view,
+        ..whole_session(controller)
+    };
+    if !is_replaying {
+        let tail_us = if state.session.is_paused() { PAUSED_TAIL_US } else { IDLE_TAIL_US };
+        cut_idle_tail(&mut session, tail_us);
+    }
+    let file::EncodedFile { text, referenced } = file::encode(&session, UploadPolicy::Reference);
+    let key = storage_key(controller);
+    let is_in_tab = write_tab_session(&key, &text);
+    // An exam's attempt holds the sessions of its tasks.
+    if state.is_used() && !query.starts_with("exam=") {
+        let value = format!("{}\n{text}", state.summary_line(query));
+        let shared = Stores::of_browser().shared;
+        if !stored::write(&*shared, &key, &value, replaces.as_deref()) || !is_in_tab {
+            warn_about_storage(controller);
+        }
+    }
+    for (key, content) in referenced {
+        store_upload(controller, key, &content);
+    }
+    let cost_ms = Date::now() - start_ms;
+    controller.sharing.saver.next_save_ms.set(start_ms + cost_ms * SAVE_COST_FACTOR);
+    StoredSession { key, text }
+}
+
+fn store_upload(controller: &Rc<Controller>, key: String, content: &[u8]) {
+    let stored = &controller.sharing.saver.stored_uploads;
+    if stored.borrow().contains(&key) {
+        return;
+    }
+    let arguments = js_sys::Array::of2(&JsValue::from(&key), &Uint8Array::from(content));
+    stored.borrow_mut().push(key);
+    let controller = Rc::clone(controller);
+    call_boot("storeUpload", &arguments, move |result| {
+        if result.is_err() {
+            warn_about_storage(&controller);
+        }
+    });
+}
+
+/// Reports, once, that graded work could only be stored in this tab.
+pub(crate) fn warn_about_work_in_tab(controller: &Rc<Controller>) {
+    if !controller.sharing.saver.has_warned_of_work.replace(true) {
+        controller.show_notice(fill(
+            "The browser's storage is full or blocked, so only this tab has your latest work. Keep \
+             it open until you have your result.",
+            &[],
+        ));
+    }
+}
+
+fn warn_about_storage(controller: &Rc<Controller>) {
+    controller.dispatch(PageEvent::StorageFull(fill(
+        "This session could not be saved, because the browser's storage is full or blocked. To \
+         keep it, download a session file under Share.",
+        &[],
+    )));
+}
+
+/// The resumable sessions other than the active one, newest first.
+pub(crate) fn earlier_sessions(controller: &Controller) -> Vec<Summary> {
+    let own = storage_key(controller);
+    summaries().into_iter().filter(|summary| summary.key != own).collect()
+}
+
+/// Offers the newest stored session. Called when the page starts with a new one.
+pub(crate) fn offer_last_session(controller: &Controller) {
+    *controller.sharing.saver.offer.borrow_mut() = summaries().into_iter().next();
+}
+
+/// Stores the active session, and returns the way back to it.
+pub(crate) fn way_back_here(controller: &Rc<Controller>) -> WayBack {
+    let state = controller.state().clone();
+    let scene = state.session.params.scene.iter().map(|scene| scene.name.as_str()).collect();
+    match current_activity(controller).kind {
+        ActivityKind::Playground => WayBack::Playground {
+            stored: write_session(controller, &state, &query_string(controller)),
+            scene,
+        },
+        kind => WayBack::Activity(kind),
+    }
+}
+
+fn load_way_back() -> Option<WayBack> {
+    web_sys::window().filter(is_reload)?;
+    let stored = Stores::of_browser().tab.read(TAB_WAY_BACK)?;
+    let mut parts = stored.splitn(3, '\n').map(String::from);
+    let scene = parts.next()?;
+    Some(WayBack::Playground {
+        stored: StoredSession { key: parts.next()?, text: parts.next()? },
+        scene,
+    })
+}
+
+/// Whether the way back leads to a playground with this scene.
+pub(crate) fn leads_back_to(controller: &Controller, name: &str) -> bool {
+    let way_back = controller.sharing.saver.way_back.borrow();
+    has_way_back(controller)
+        && matches!(&*way_back, Some(WayBack::Playground { scene, .. }) if scene == name)
+}
+
+pub(crate) fn offer_way_back(controller: &Rc<Controller>, way_back: Option<WayBack>) {
+    let storage = Stores::of_browser().tab;
+    storage.remove(TAB_WAY_BACK);
+    if let Some(WayBack::Playground { stored: StoredSession { key, text }, scene }) = &way_back {
+        storage.write(TAB_WAY_BACK, &format!("{scene}\n{key}\n{text}"));
+    }
+    controller.sharing.saver.way_back.replace(way_back);
+    withdraw_resume_offer(controller);
+}
+
+pub(crate) fn has_way_back(controller: &Controller) -> bool {
+    controller.sharing.saver.way_back.borrow().is_some()
+        && current_activity(controller).kind == ActivityKind::Playground
+}
+
+/// From one playground to another, the way back then leads here. Settles on arrival.
+pub(crate) fn go_back(controller: &Rc<Controller>) -> Option<Deferred> {
+    match controller.sharing.saver.way_back.take()? {
+        WayBack::Playground { stored, .. } => {
+            offer_way_back(controller, Some(way_back_here(controller)));
+            Some(open_session(controller, crate::app::share::Source::Stored(stored), None))
+        }
+        WayBack::Activity(kind) => {
+            show_activity(controller, kind);
+            None
+        }
+    }
+}
+
+/// Offers the newest stored playground. Called when a new one replaces another session.
+pub(crate) fn offer_last_playground(controller: &Controller) {
+    *controller.sharing.saver.offer.borrow_mut() =
+        summaries().into_iter().find(Summary::is_playground);
+}
+
+pub(crate) fn withdraw_resume_offer(controller: &Rc<Controller>) {
+    controller.sharing.saver.offer.take();
+    controller.redraw_after_switch();
+}
+
+/// The session to offer. The offer ends when the user starts working.
+pub(crate) fn resume_offer(controller: &Controller, state: &State) -> Option<Summary> {
+    let is_busy =
+        state.session.is_opening || state.activities.learning.open || state.activities.drill.open;
+    controller.sharing.saver.offer.borrow().clone().filter(|_| !is_busy && !state.is_used())
+}
+
+pub(crate) fn resume_stored_session(controller: &Rc<Controller>, key: &str) {
+    withdraw_resume_offer(controller);
+    controller.dispatch(PageEvent::Open(crate::activity::workbench::page::Dialog::None));
+    match load_resumable(key) {
+        Some(stored) => {
+            drop(open_session(controller, crate::app::share::Source::Stored(stored), None))
+        }
+        None => controller.dispatch(PageEvent::Notice(fill(
+            "That session is no longer stored. It may have been resumed in another tab.",
+            &[],
+        ))),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use frame::session::{LineResult, Moment, RecordedInput};
+
+    #[test]
+    fn days_of_idling_are_cut_but_a_moment_in_the_past_is_kept() {
+        let hour_us = 3_600_000_000;
+        let days_us = 300_000_000_000;
+        let log = SessionLog {
+            inputs: vec![RecordedInput {
+                time_us: 5,
+                what: SessionInput::Act(frame::Action::Heal),
+            }],
+            results: [(0, LineResult { ended_us: hour_us, ..LineResult::default() })].into(),
+            end_us: days_us,
+            ..SessionLog::default()
+        };
+        let mut idle = Session::from_log(String::new(), log);
+        let mut rewound = Session { moment: Moment { time_us: 9, inputs: 1 }, ..idle.clone() };
+        cut_idle_tail(&mut idle, IDLE_TAIL_US);
+        assert_eq!(idle.moment, Moment { time_us: hour_us + IDLE_TAIL_US, inputs: 1 });
+        cut_idle_tail(&mut rewound, IDLE_TAIL_US);
+        assert_eq!((rewound.moment.time_us, rewound.branches[0].log.end_us), (9, days_us));
+    }
+}

@@ -1,0 +1,299 @@
+//! The Share dialog: links, the session file, the script export and the stored sessions.
+
+use super::open::explain_problem;
+use super::save::{earlier_sessions, resume_stored_session};
+use super::{Source, link_to_moment, open_session, session_until_now, whole_session};
+use crate::activity::lesson::IndexState;
+use crate::activity::workbench::page::{Dialog, PageEvent};
+use crate::app::controller::Controller;
+use crate::app::controller::handle::{ControllerHandle, click_callback};
+use crate::app::controller::lesson::with_lesson_index;
+use crate::app::library::view::cards::scene_text;
+use crate::browser::fetch::read_text_file;
+use crate::browser::files::download;
+use crate::browser::language;
+use crate::browser::language::{fill, say};
+use crate::browser::stored::Summary;
+use crate::widgets::link_field::LinkField;
+use crate::widgets::modal::Modal;
+use crate::widgets::text::group_digits;
+use draw::plural;
+use frame::Scene;
+use frame::session::SessionInput;
+use session_format::file::UploadPolicy;
+use session_format::link::SAFE_LENGTH;
+use session_format::{DecodeProblem, Limit, file, script};
+use std::rc::Rc;
+use wasm_bindgen::JsValue;
+use web_sys::HtmlInputElement;
+use yew::prelude::*;
+
+#[derive(Properties, PartialEq)]
+pub(crate) struct Props {
+    pub(crate) controller: ControllerHandle,
+    pub(crate) open: bool,
+}
+
+#[component]
+pub(crate) fn Share(props: &Props) -> Html {
+    let Props { controller, open } = props;
+    html! {
+        <Modal
+            class="share-dialog"
+            on_close={controller.close_dialog_callback()}
+            open={*open}
+            title={say("Share")}
+        >
+            <div class="share" data-testid="share">
+                if *open { <Sections controller={controller.clone()} open=true /> }
+            </div>
+        </Modal>
+    }
+}
+
+/// The session as it was when the dialog opened. Time may run on behind it.
+struct ShareSnapshot {
+    link: String,
+    time_us: frame::Micros,
+    /// The names of the uploaded files in the link, and whether any branch has one.
+    linked_uploads: String,
+    has_uploads: bool,
+    earlier: Vec<Summary>,
+}
+
+impl ShareSnapshot {
+    fn capture(controller: &Controller) -> ShareSnapshot {
+        let past = session_until_now(controller).log_until_moment();
+        let name = |session_input: &SessionInput| match session_input {
+            SessionInput::Upload { name, .. } => Some(name.clone()),
+            _ => None,
+        };
+        let names: Vec<String> = past.inputs.iter().filter_map(|it| name(&it.what)).collect();
+        let branches = Rc::clone(&controller.state().session.branches);
+        let mut inputs = branches.all.iter().flat_map(|branch| &branch.log.inputs);
+        ShareSnapshot {
+            link: link_to_moment(controller),
+            time_us: past.end_us,
+            linked_uploads: draw::wording::ellipsise(&names.join(", "), 80),
+            has_uploads: inputs.any(|input| name(&input.what).is_some()),
+            earlier: earlier_sessions(controller),
+        }
+    }
+}
+
+#[component]
+fn Sections(props: &Props) -> Html {
+    let controller = &props.controller;
+    let snapshot = use_memo((), |()| ShareSnapshot::capture(controller));
+    // The titles of scenes are in the lesson index, which is downloaded only if one is needed.
+    let index = use_state(|| None);
+    use_effect_with(snapshot.earlier.iter().any(|it| it.query.contains("scene=")), {
+        let controller = controller.clone();
+        let index = index.clone();
+        move |&has_scene| {
+            if has_scene {
+                with_lesson_index(&controller, move |loaded| index.set(loaded.ok()));
+            }
+        }
+    });
+    let scenes = index.as_ref().map_or(&[][..], |index| &index.scenes);
+    let includes_uploads = use_node_ref();
+    let length = snapshot.link.len();
+    let time = draw::wording::format_time(snapshot.time_us).replace(' ', "\u{a0}");
+    let is_long = length > SAFE_LENGTH;
+    let download_file = {
+        let checkbox = includes_uploads.clone();
+        click_callback(controller, move |controller| {
+            let includes = checkbox.cast::<HtmlInputElement>().is_some_and(|it| it.checked());
+            let uploads = if includes { UploadPolicy::Include } else { UploadPolicy::Omit };
+            download(
+                "etcd-lab-session.txt",
+                file::encode(&whole_session(controller), uploads).text.as_bytes(),
+            );
+        })
+    };
+    let open_file = {
+        let controller = Rc::clone(controller);
+        Callback::from(move |event: Event| open_file(&controller, &event))
+    };
+    let warnings = [
+        is_long.then(|| {
+            let text = "Chat and mail programs may cut a link of more than {0} characters. Send \
+                the session file instead.";
+            fill(draw::texts(text), &[&group_digits(SAFE_LENGTH as u64)])
+        }),
+        (snapshot.time_us > session_format::TIME_MAX_US)
+            .then(|| explain_problem(DecodeProblem::TooLarge(Limit::Time), false)),
+        (!snapshot.linked_uploads.is_empty()).then(|| {
+            fill(
+                "The link does not include the files that you uploaded ({0}).",
+                &[&snapshot.linked_uploads],
+            )
+        }),
+    ];
+    html! {
+        <>
+            <section>
+                <div class="title-row">
+                    <h3>{ say("Link to this moment") }</h3>
+                    <span
+                        class={classes!("chip", is_long.then_some("warn"))}
+                        data-testid="share-length"
+                    >
+                        { fill("{0} characters", &[&group_digits(length as u64)]) }
+                    </span>
+                </div>
+                <p class="hint">
+                    { fill(
+                        "Replays your commands and opens paused at {0}. The link contains \
+                         everything that you typed, including passwords.",
+                        &[&time],
+                    ) }
+                </p>
+                <LinkField
+                    label={say("Link to this moment")}
+                    link={snapshot.link.clone()}
+                    testid="share-link"
+                    is_primary={!is_long}
+                />
+                <div data-testid="share-warnings">
+                    {
+                        for warnings.into_iter().flatten().map(|text| {
+                            html! { <p key={text.clone()} class="share-warning">{ text }</p> }
+                        })
+                    }
+                </div>
+            </section>
+            <section>
+                <h3>{ say("Link to the start") }</h3>
+                <p class="hint">
+                    { say("Starts the same cluster, scene or lesson step without your commands.") }
+                </p>
+                <LinkField
+                    label={say("Link to the start")}
+                    link={crate::app::share::link_to_start(controller)}
+                    has_warning=false
+                    testid="share-plain"
+                    is_primary=false
+                />
+            </section>
+            <section class="demonstration-offer">
+                { crate::app::demonstration::render_offer(controller) }
+            </section>
+            { crate::app::share::embed::render_sections(controller, &snapshot.link) }
+            <section>
+                <h3>{ say("Files") }</h3>
+                <p class="hint">
+                    { say("A session file holds all branches. A script runs this branch's commands in etcd-lab sh.") }
+                </p>
+                <label class="share-uploads" hidden={!snapshot.has_uploads}>
+                    <input ref={includes_uploads} type="checkbox" data-testid="share-uploads" />
+                    { say("Include uploaded files in the session file. They may contain secrets.") }
+                </label>
+                <div class="verbs">
+                    <button
+                        class={classes!(is_long.then_some("primary"))}
+                        data-testid="session-save"
+                        onclick={download_file}
+                    >
+                        { say("Download session file") }
+                    </button>
+                    <label class="file">
+                        { say("Open session file") }
+                        <input type="file" data-testid="session-load" onchange={open_file} />
+                    </label>
+                    <button
+                        data-testid="script-save"
+                        onclick={click_callback(controller, export_script)}
+                    >
+                        { say("Export as script") }
+                    </button>
+                </div>
+            </section>
+            <section hidden={snapshot.earlier.is_empty()}>
+                <h3>{ say("Other sessions in this browser") }</h3>
+                <ul class="share-sessions" data-testid="stored-sessions">
+                    { for snapshot.earlier.iter().map(|summary| render_earlier_session(controller, summary, scenes)) }
+                </ul>
+            </section>
+        </>
+    }
+}
+
+/// What a session with this URL query was about.
+fn session_subject(query: &str, scenes: &[Scene]) -> String {
+    let params = crate::session::params::parse(query);
+    match (&params.lesson, &params.drill, &params.scene) {
+        (Some(link), ..) => fill("Lesson {0}", &[&link.lesson]),
+        (_, Some(drill), _) => fill("Drill {0}", &[drill]),
+        (.., Some(link)) => {
+            let text = scenes.iter().find(|it| it.name == link.name).and_then(scene_text);
+            text.map_or_else(|| fill("Scene {0}", &[&link.name]), |it| it.title.clone())
+        }
+        _ => format!("etcd {}", params.options.profile),
+    }
+}
+
+fn render_earlier_session(
+    controller: &ControllerHandle,
+    summary: &Summary,
+    scenes: &[Scene],
+) -> Html {
+    let subject = session_subject(&summary.query, scenes);
+    let commands = plural(summary.commands, "{0} command", "{0} commands");
+    let format = js_sys::Object::new();
+    for (name, style) in [("dateStyle", "medium"), ("timeStyle", "short")] {
+        let _ = js_sys::Reflect::set(&format, &name.into(), &style.into());
+    }
+    let saved = js_sys::Date::new(&JsValue::from(summary.saved_ms as f64));
+    let saved = String::from(saved.to_locale_string(&language::current_code(), &format));
+    let key = summary.key.clone();
+    html! {
+        <li key={summary.key.clone()}>
+            <span>
+                <b>{ subject }</b>
+                <span class="hint">
+                    { format!(
+                        " \u{b7} {} \u{b7} {}",
+                        fill(commands, &[&summary.commands]),
+                        saved.replace(' ', "\u{a0}")
+                    ) }
+                </span>
+            </span>
+            <code translate="no">{ &summary.last_command }</code>
+            <button
+                data-testid="stored-resume"
+                onclick={click_callback(controller, move |controller| resume_stored_session(controller, &key))}
+            >
+                { say("Resume") }
+            </button>
+        </li>
+    }
+}
+
+fn export_script(controller: &Rc<Controller>) {
+    let log = session_until_now(controller).log_until_moment();
+    let scenes = match &controller.state().activities.learning.index {
+        IndexState::Loaded(index) => index.scenes.clone(),
+        _ => Vec::new(),
+    };
+    download(script::FILE_NAME, script::export(&log, &scenes).as_bytes());
+}
+
+fn open_file(controller: &Rc<Controller>, event: &Event) {
+    let Some(input) = event.target_dyn_into::<HtmlInputElement>() else { return };
+    let Some(chosen) = input.files().and_then(|files| files.get(0)) else { return };
+    controller.dispatch(PageEvent::Open(Dialog::None));
+    if chosen.size() > file::BYTES_MAX as f64 {
+        return controller.dispatch(PageEvent::Notice(explain_problem(
+            DecodeProblem::TooLarge(Limit::Bytes),
+            true,
+        )));
+    }
+    let controller = Rc::clone(controller);
+    read_text_file(&chosen, move |text| match text {
+        Ok(text) => drop(open_session(&controller, Source::File(text), None)),
+        Err(text) => controller
+            .dispatch(PageEvent::Notice(fill("The file could not be read: {0}", &[&text]))),
+    });
+}

@@ -1,0 +1,418 @@
+//! The page's whole state: the workbench and every activity, and what follows from both. Pure.
+
+mod dividers;
+pub(crate) mod explanation;
+pub(crate) mod layout;
+pub(crate) mod progress_file;
+pub(crate) mod rules;
+pub(crate) mod suggestions;
+
+use crate::activity::drill::{DrillStage, DrillState, Phase};
+use crate::activity::lesson::LearningState;
+use crate::activity::lesson::sequence::Onward;
+use crate::activity::puzzle::update::PuzzleState;
+use crate::activity::story::Story;
+use crate::activity::workbench::page::PageState;
+use crate::activity::workbench::{Event, Workbench};
+use crate::session::params::Params;
+use crate::session::replay::ReplayEvent;
+use frame::{FromLab, RECOMMENDED_PROFILE};
+use std::rc::Rc;
+
+/// Cloning is cheap, because the parts are shared.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct State {
+    pub(crate) workbench: Workbench,
+    pub(crate) activities: Activities,
+}
+
+impl std::ops::Deref for State {
+    type Target = Workbench;
+
+    fn deref(&self) -> &Workbench {
+        &self.workbench
+    }
+}
+
+impl std::ops::DerefMut for State {
+    fn deref_mut(&mut self) -> &mut Workbench {
+        &mut self.workbench
+    }
+}
+
+/// The state of each activity. It belongs to the page, and outlives a switch of sessions.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(crate) struct Activities {
+    pub(crate) learning: Rc<LearningState>,
+    pub(crate) drill: Rc<DrillState>,
+    pub(crate) story: Option<Story>,
+    pub(crate) puzzle: PuzzleState,
+    /// The id of a puzzle that is being fetched.
+    pub(crate) loading_puzzle: Option<String>,
+}
+
+impl State {
+    pub(crate) fn new(params: Params) -> State {
+        State { workbench: Workbench::new(params), activities: Activities::default() }
+    }
+
+    /// The workbench's reducer, with the events that depend on the activity.
+    pub(crate) fn reduce(&mut self, event: impl Into<Event>) {
+        self.apply(event.into());
+    }
+
+    fn apply(&mut self, event: Event) {
+        // A tip could answer a look-up.
+        let hides_tips = self.activities.drill.hides_answer();
+        match event {
+            Event::FromLab(FromLab::Hint { .. }) if hides_tips => {}
+            Event::FromLab(FromLab::Session(frame::session::Event::Arrived(mut arrival))) => {
+                arrival.transcript.retain(|it| !(hides_tips && matches!(it, FromLab::Hint { .. })));
+                let arrived = FromLab::Session(frame::session::Event::Arrived(arrival));
+                self.workbench.reduce(Event::FromLab(arrived));
+            }
+            Event::Replay(event @ ReplayEvent::Built(_)) => self.begin_replay(event),
+            event => self.workbench.reduce(event),
+        }
+    }
+
+    fn begin_replay(&mut self, built: ReplayEvent) {
+        let Activities { learning, drill, .. } = &self.activities;
+        // These have their own next step, and a replay out of sight has no buttons.
+        let is_unattended = learning.open || drill.open || !self.shows_diagram();
+        // The next key shows the replay of a timed step, which would then come twice.
+        let comes_later = self.page.is_presenting && learning.active_run().is_playing_script();
+        let is_hidden = comes_later
+            || self.session.diagram.question.is_some()
+            || self.onward() == Onward::Watch
+            || self.drill_stage() != DrillStage::Whole;
+
+        if is_unattended {
+            self.workbench.reduce(Event::Replay(ReplayEvent::Unattended));
+        }
+        self.workbench.reduce(Event::Replay(built));
+        if is_hidden {
+            self.workbench.reduce(Event::Replay(ReplayEvent::Stop));
+        } else if self.page.is_presenting && self.session.diagram.replays.is_paused() {
+            // A presenter may talk for a long time before the first Next.
+            self.workbench.reduce(Event::Replay(ReplayEvent::Pause));
+        }
+    }
+
+    pub(crate) fn onward(&self) -> Onward {
+        self.activities.learning.onward(self)
+    }
+
+    pub(crate) fn has_left_script(&self) -> bool {
+        self.activities.learning.has_left_script(self)
+    }
+
+    /// This session's state, with the page's parts taken from `other`.
+    pub(crate) fn with_page_state(self, other: &State) -> State {
+        let library = Rc::new(other.page.library.to_closed());
+        let page = PageState { library, ..other.page.clone() };
+        State {
+            workbench: Workbench { page, ..self.workbench },
+            activities: other.activities.clone(),
+        }
+    }
+
+    /// Whether to offer the newest release: none was chosen here or in the URL, and no lesson or
+    /// drill is open.
+    pub(crate) fn should_offer_release(&self) -> bool {
+        let is_busy = self.activities.drill.open || self.activities.learning.open;
+        let is_newest = self.session.params.options.profile == RECOMMENDED_PROFILE;
+        let is_open = self.session.params.is_bare && self.page.settings.profile.is_none();
+        is_open && !is_busy && !is_newest && !self.page.is_simple
+    }
+
+    /// Whether the page greets the visitor. The simple view does so only on arrival.
+    pub(crate) fn shows_welcome(&self) -> bool {
+        let Activities { learning, drill, .. } = &self.activities;
+        let is_busy = learning.open
+            || drill.open
+            || self.session.is_manual()
+            || self.shows_demonstration_editor()
+            || self.session.params.scene.is_some();
+        let is_wanted = self.session.params.is_front_page
+            || !self.page.is_simple
+            || !learning.learner.progress.is_empty();
+        is_wanted
+            && !is_busy
+            && !self.session.params.is_attached
+            && !learning.learner.progress.is_welcome_dismissed
+    }
+
+    /// Whether to load the second module: start-up is over, or the user opened something that needs
+    /// it.
+    pub(crate) fn needs_second_module(&self) -> bool {
+        let has_opened =
+            self.has_open_dialog() || self.activities.drill.open || self.activities.learning.open;
+        self.session.ready
+            || has_opened
+            || self.page.library.open
+            || self.session.params.assignment.is_some()
+            || self.page.tab.is_some()
+            || self.session.params.options.kubernetes
+            || self.session.params.is_attached
+    }
+
+    /// Whether a drill of a set is passed, and no command wants an empty line.
+    pub(crate) fn awaits_next_drill(&self) -> bool {
+        let drill = &self.activities.drill;
+        let is_reading = self.session.frame.hosts.iter().any(|host| host.reading);
+        drill.is_in_set()
+            && drill.phase == Phase::Passed
+            && !is_reading
+            && !self.terminal.console.is_continuing()
+    }
+
+    /// Whether the library or the practice page covers the panes.
+    pub(crate) fn covers_panes(&self) -> bool {
+        self.page.library.open || self.activities.drill.shows_practice_page()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::activity::workbench::page::{Dialog, PageEvent};
+    use crate::activity::workbench::settings::Settings;
+    use crate::activity::workbench::terminal::TerminalEvent;
+    use crate::session::HOST;
+    use crate::terminal::line_editor::History;
+    use crate::views::Tab;
+    use frame::Frame;
+    use frame::{CommandEnd, MemberView, Role, Status};
+
+    fn state() -> State {
+        State::new(crate::session::params::parse("?members=3"))
+    }
+
+    fn frame(leader: &str, held: bool) -> FromLab {
+        let members = ["m1", "m2", "m3"].map(|name| MemberView {
+            name: name.into(),
+            status: Status::Running,
+            role: if name == leader { Role::Leader } else { Role::Follower },
+            term: 2,
+            ..MemberView::default()
+        });
+        FromLab::Frame(Box::new(Frame { members: members.into(), held, ..Frame::default() }))
+    }
+
+    #[test]
+    fn a_command_shows_its_output_and_its_status() {
+        let mut state = state();
+        let sent =
+            TerminalEvent::LineSent { call: 7, host: HOST.into(), line: "etcdctl get".into() };
+        state.reduce(sent);
+        let output = FromLab::Output { call: 7, stderr: true, text: "Error: ...\n".into() };
+        state.reduce(Event::FromLab(output));
+        state.reduce(Event::FromLab(FromLab::Done {
+            call: 7,
+            code: 128,
+            output: String::new(),
+            after: CommandEnd::default(),
+        }));
+        let block = &state.terminal.console.blocks[0];
+        assert_eq!(block.prompt, "client:~$ ");
+        assert_eq!((block.output.text().as_str(), block.exit_code), ("Error: ...\n", Some(128)));
+        assert_eq!(state.terminal.announcement, "Error: ...\n exit 128");
+    }
+
+    fn send(state: &mut State, call: u64, line: &str) {
+        state.reduce(TerminalEvent::LineSent { call, host: HOST.into(), line: line.into() });
+    }
+
+    fn done_event(call: u64) -> Event {
+        let after = CommandEnd { took_us: 14_000, leader: "m1".into(), ..CommandEnd::default() };
+        Event::FromLab(FromLab::Done { call, code: 0, output: String::new(), after })
+    }
+
+    #[test]
+    fn an_unfinished_line_changes_the_prompt_until_the_next() {
+        let mut state = state();
+        send(&mut state, 1, "echo 'one");
+        assert_eq!(state.line_prompt(HOST), "");
+        state.reduce(Event::FromLab(FromLab::Unfinished { call: 1 }));
+        assert_eq!(state.line_prompt(HOST), "> ");
+        send(&mut state, 2, "two'");
+        assert_eq!(state.line_prompt(HOST), "");
+        state.reduce(done_event(2));
+        assert_eq!(state.line_prompt(HOST), "client:~$ ");
+        let block = &state.terminal.console.blocks[0];
+        assert_eq!(block.after.as_ref().map(|a| a.leader.as_str()), Some("m1"));
+        assert_eq!(
+            (state.page.history.nth_newest(2), state.page.history.nth_newest(1)),
+            (None, Some("echo 'one\ntwo'"))
+        );
+    }
+
+    #[test]
+    fn the_history_holds_whole_commands_with_their_expansions() {
+        let mut state = state();
+        for (call, line) in (1..).zip(["cat !$ - <<E", "", "x", "E"]) {
+            send(&mut state, call, line);
+        }
+        for call in 2..=4 {
+            state.reduce(Event::FromLab(FromLab::Unfinished { call: 1 }));
+            state.reduce(Event::FromLab(FromLab::Taken { call, by: 1 }));
+        }
+        let expansion = Some(("cat !$ - <<E".into(), "cat a - <<E".into()));
+        let report = frame::LineReport { expansion, ..Default::default() };
+        state.reduce(Event::FromLab(FromLab::LineReport { call: 1, report }));
+        state.reduce(done_event(1));
+
+        assert_eq!(state.page.history.nth_newest(1), Some("cat a - <<E\n\nx\nE"));
+        assert_eq!(state.page.history.len(), 1);
+    }
+
+    #[test]
+    fn input_read_by_a_command_stays_out_of_the_history() {
+        let mut state = state();
+        send(&mut state, 1, "etcdctl user add root");
+        send(&mut state, 2, "secret");
+        send(&mut state, 3, "echo next");
+        state.reduce(Event::FromLab(FromLab::Taken { call: 2, by: 1 }));
+        state.reduce(done_event(1));
+        state.reduce(done_event(3));
+        let history = [state.page.history.nth_newest(2), state.page.history.nth_newest(1)];
+        assert_eq!(history, [Some("etcdctl user add root"), Some("echo next")]);
+        assert_eq!(state.page.history.len(), 2);
+    }
+
+    #[test]
+    fn the_second_module_loads_when_ready_or_on_demand() {
+        for (event, wanted) in [
+            (Event::FromLab(FromLab::Ready), true),
+            (PageEvent::Open(Dialog::Help).into(), true),
+            (Event::Tab(Some(Tab::Log)), true),
+            (Event::Select(Some("m1".into())), false),
+        ] {
+            let mut state = state();
+            assert!(!state.needs_second_module());
+            state.reduce(event.clone());
+            assert_eq!(state.needs_second_module(), wanted, "{event:?}");
+        }
+    }
+
+    #[test]
+    fn the_newest_release_is_offered_when_an_older_one_runs() {
+        for (profile, offered) in [("3.4", true), (RECOMMENDED_PROFILE, false)] {
+            let mut params = crate::session::params::parse("");
+            params.options.profile = profile.into();
+            // Offered from the start, so that the layout does not shift once the cluster runs.
+            assert_eq!(State::new(params).should_offer_release(), offered, "{profile}");
+        }
+    }
+
+    #[test]
+    fn tips_are_announced_only_when_enabled() {
+        for (shows_tips, is_announced) in [(true, true), (false, false)] {
+            let mut state = state();
+            state.reduce(PageEvent::Settings(Settings { shows_tips, ..Settings::default() }));
+            send(&mut state, 1, "etcdctl gte a");
+            let text = "Did you mean get?".to_string();
+            state.reduce(Event::FromLab(FromLab::Hint {
+                call: 1,
+                tip: frame::Sentence::from(text).into(),
+            }));
+            state.reduce(done_event(1));
+            assert_eq!(
+                state.terminal.announcement.contains("Tip: Did you mean"),
+                is_announced,
+                "{}",
+                state.terminal.announcement
+            );
+            assert_eq!(
+                state.terminal.console.blocks[0].tips[0].text.to_string(),
+                "Did you mean get?"
+            );
+        }
+    }
+
+    #[test]
+    fn the_url_disables_completion_regardless_of_settings() {
+        for (search, remembered, on) in
+            [("", true, true), ("", false, false), ("?completion=0", true, false)]
+        {
+            let mut state = State::new(crate::session::params::parse(search));
+            let settings = Settings { completion: remembered, ..Settings::default() };
+            state.reduce(PageEvent::SettingsLoaded(settings, History::default()));
+            assert_eq!(state.is_completion_enabled(), on, "{search} {remembered}");
+        }
+    }
+
+    #[test]
+    fn a_rejected_action_prints_its_error() {
+        let mut state = state();
+        state.reduce(TerminalEvent::ActionSent { call: 1, line: "lab wipe m1".into() });
+        let refused = FromLab::Acted { call: 1, result: Err("m1 is running".into()) };
+        state.reduce(Event::FromLab(refused));
+        let block = &state.terminal.console.blocks[0];
+        assert_eq!(
+            (block.output.text().as_str(), block.exit_code),
+            ("lab: m1 is running\n", Some(1))
+        );
+    }
+
+    #[test]
+    fn a_new_leader_is_announced_once() {
+        let mut state = state();
+        state.reduce(Event::FromLab(frame("m1", false)));
+        assert_eq!(state.session.diagram.announcement, "The cluster is running.");
+        state.reduce(Event::FromLab(frame("m2", false)));
+        assert!(
+            state.session.diagram.announcement.contains("m2 is the leader (term 2)"),
+            "{}",
+            state.session.diagram.announcement
+        );
+        let announcement = std::mem::take(&mut state.session.diagram.announcement);
+        state.reduce(Event::FromLab(frame("m2", false)));
+        assert_eq!(state.session.diagram.announcement, "", "{announcement}");
+    }
+
+    #[test]
+    fn reduced_motion_updates_in_steps_and_on_every_announcement() {
+        let mut state = state();
+        state.reduce(PageEvent::ReducedMotion(true));
+        let at = |time_us: u64, leader: &str| match frame(leader, false) {
+            FromLab::Frame(frame) => {
+                let frame = Frame { time_us, rate_us: 1_000_000, ..*frame };
+                Event::FromLab(FromLab::Frame(Box::new(frame)))
+            }
+            other => panic!("no frame: {other:?}"),
+        };
+        for (time_us, leader, shown_us) in [
+            (1_000_000, "m1", 1_000_000),
+            (1_100_000, "m1", 1_000_000),
+            (1_200_000, "m2", 1_200_000),
+            (1_600_000, "m2", 1_200_000),
+            (1_700_000, "m2", 1_700_000),
+        ] {
+            state.reduce(at(time_us, leader));
+            assert_eq!(state.session.frame.time_us, time_us);
+            assert_eq!(state.session.diagram.shown_frame.time_us, shown_us, "at {time_us}");
+        }
+        let speed = frame::Speed::Max;
+        let fast = Frame {
+            time_us: 9_000_000,
+            rate_us: u64::MAX,
+            speed,
+            ..(*state.session.frame).clone()
+        };
+        state.reduce(Event::FromLab(FromLab::Frame(Box::new(fast))));
+        assert_eq!(state.session.diagram.shown_frame.time_us, 9_000_000);
+    }
+
+    #[test]
+    fn the_selection_is_cleared_when_its_member_is_removed() {
+        let mut state = state();
+        state.reduce(Event::FromLab(frame("m1", false)));
+        state.reduce(Event::Select(Some("m3".into())));
+        state.reduce(Event::FromLab(frame("m1", false)));
+        assert_eq!(state.session.diagram.selected.as_deref(), Some("m3"));
+        state.reduce(Event::FromLab(FromLab::Frame(Box::default())));
+        assert_eq!(state.session.diagram.selected, None);
+    }
+}

@@ -1,0 +1,179 @@
+//! Drills: help, results and sets.
+
+use super::page::Page;
+use crate::activity::drill::results::{Outcome, Results};
+use crate::activity::drill::set::DrillSet;
+use crate::activity::drill::update::DrillEvent::{
+    BeginSet, EmptyLine, Hint, Look, Next, PatternsLoaded, Reset, RestoreSet, Skip, Solution,
+};
+use crate::activity::drill::{DrillStage, Phase};
+use crate::activity::update::Effect;
+use crate::activity::workbench::Event;
+use crate::activity::workbench::terminal::TerminalEvent;
+use crate::session::HOST;
+use frame::FromLab;
+use std::rc::Rc;
+
+fn outcomes(page: &Page) -> Vec<Outcome> {
+    Results::load(&page.stores).of("x").map(|(_, outcome)| outcome).collect()
+}
+
+/// The stored outcomes once the drill has been solved after `before`.
+fn outcomes_after(before: fn(&mut Page)) -> Vec<Outcome> {
+    let mut page = Page::new();
+    page.open_drill("x", 1);
+    assert_eq!(page.state.activities.drill.phase, Phase::Open);
+    before(&mut page);
+    page.enter("put x");
+    assert_eq!(page.state.activities.drill.phase, Phase::Passed);
+    outcomes(&page)
+}
+
+#[test]
+fn a_drill_is_recorded_once_with_the_help_that_it_needed() {
+    assert_eq!(outcomes_after(|page| page.enter("ls")), [Outcome::Clean]);
+    assert_eq!(outcomes_after(|page| page.enter("bad flag")), [Outcome::Mistaken]);
+    assert_eq!(outcomes_after(|page| page.send(Hint)), [Outcome::Hinted]);
+    assert_eq!(outcomes_after(|page| page.send(Solution)), [Outcome::Failed]);
+    assert_eq!(outcomes_after(|page| page.send(Skip)), [Outcome::Failed]);
+}
+
+#[test]
+fn neither_a_reload_nor_reset_takes_a_hint_back_or_records_a_drill_again() {
+    let mut page = Page::new();
+    page.open_drill("x", 1);
+    page.enter("ls");
+    page.send(Hint);
+    page.reload();
+    assert_eq!(page.terminal(), ["ls"]);
+    page.send(Reset);
+    assert!(page.terminal().is_empty() && page.state.activities.drill.shows_hint);
+    page.enter("put x");
+    page.send(Reset);
+    page.enter("put x");
+    assert_eq!(outcomes(&page), [Outcome::Hinted]);
+    page.open_drill("x", 2);
+    page.enter("put x");
+    assert_eq!(outcomes(&page), [Outcome::Hinted, Outcome::Clean]);
+}
+
+/// The outcome of the look-up after `before` and the line `answer`.
+fn lookup_outcome(before: fn(&mut Page), answer: &str) -> Vec<Outcome> {
+    let mut page = Page::new();
+    page.open_drill("ask", 1);
+    before(&mut page);
+    page.enter(answer);
+    Results::load(&page.stores).of("ask").map(|(_, outcome)| outcome).collect()
+}
+
+#[test]
+fn a_failed_line_that_passes_is_no_mistake_but_a_wrong_answer_is() {
+    assert_eq!(lookup_outcome(|_| {}, "bad; put ask"), [Outcome::Clean]);
+    assert_eq!(lookup_outcome(|page| page.enter("bad"), "bad; put ask"), [Outcome::Mistaken]);
+    assert_eq!(
+        lookup_outcome(|page| page.enter("lab answer answer 0"), "put ask"),
+        [Outcome::Mistaken]
+    );
+}
+
+#[test]
+fn a_view_counts_as_help_only_in_a_lookup() {
+    assert_eq!(lookup_outcome(|page| page.send(Look), "put ask"), [Outcome::Hinted]);
+    assert_eq!(outcomes_after(|page| page.send(Look)), [Outcome::Clean]);
+}
+
+#[test]
+fn the_nudge_precedes_the_hint_and_counts_as_help() {
+    let mut page = Page::new();
+    page.open_drill("ask", 1);
+    let shown = |page: &Page| {
+        let drill = &page.state.activities.drill;
+        (drill.shows_nudge, drill.shows_hint)
+    };
+    page.send(Hint);
+    page.reload();
+    assert_eq!(shown(&page), (true, false));
+    page.send(Hint);
+    assert_eq!(shown(&page), (true, true));
+    assert_eq!(lookup_outcome(|page| page.send(Hint), "put ask"), [Outcome::Hinted]);
+}
+
+#[test]
+fn a_lookup_shows_neither_a_view_nor_tips() {
+    let mut page = Page::new();
+    page.open_drill("x", 1);
+    assert_eq!(page.state.drill_stage(), DrillStage::Whole);
+    page.open_drill("ask", 1);
+    assert_eq!(page.state.drill_stage(), DrillStage::Controls);
+
+    let call = 99;
+    page.state.reduce(TerminalEvent::LineSent { call, host: HOST.into(), line: "ls".into() });
+    page.state.reduce(Event::FromLab(FromLab::Hint {
+        call,
+        tip: frame::Sentence::from("m2 leads").into(),
+    }));
+    assert!(page.state.terminal.console.blocks[0].tips.is_empty());
+}
+
+fn begin_set(ids: &[&str]) -> Page {
+    let mut page = Page::new();
+    page.send(BeginSet(DrillSet::new(ids.iter().map(ToString::to_string).collect(), 7, false)));
+    page
+}
+
+#[test]
+fn a_set_survives_a_reload_and_ends_with_its_outcomes() {
+    let mut page = begin_set(&["x", "ask", "new"]);
+    assert_eq!(page.state.drill_stage(), DrillStage::Nothing);
+    let is_prepared =
+        |it: &Effect| matches!(it, Effect::PrepareDrill(it) if it.id == "ask" && it.seed == 8);
+    assert!(page.effects.iter().any(is_prepared));
+    page.enter("put x");
+    page.send(Next);
+
+    page.send(Hint);
+    page.reload();
+    page.enter("put ask");
+    page.send(Next);
+    page.send(Skip);
+    assert!(matches!(page.effects.last(), Some(Effect::FinishSet)));
+
+    page.state.activities.drill = Rc::default();
+    page.send(RestoreSet(None));
+    let set = page.state.activities.drill.set.clone().expect("the summary");
+    let outcomes = Vec::from_iter(set.drills.iter().filter_map(|it| it.1));
+    assert_eq!(outcomes, [Outcome::Clean, Outcome::Hinted, Outcome::Failed]);
+}
+
+#[test]
+fn an_empty_line_goes_on_only_once_the_pass_could_be_seen() {
+    let mut page = begin_set(&["x", "ask"]);
+    assert!(!page.state.awaits_next_drill());
+    page.enter("put x");
+    assert!(page.state.awaits_next_drill());
+    page.send(EmptyLine);
+    assert_eq!(page.owner.id, "x");
+    page.now_ms += 1_000;
+    page.send(EmptyLine);
+    assert_eq!(page.owner.id, "ask");
+}
+
+#[test]
+fn a_drill_picks_its_release_and_the_next_returns_to_the_learners() {
+    let mut page = Page::new();
+    page.open_drill("new", 1);
+    assert_eq!(page.state.activities.drill.phase, Phase::Open);
+    assert_eq!(page.state.activities.drill.release_for("new"), "3.7");
+    Rc::make_mut(&mut page.state.session.params).options.profile = "3.7".into();
+    page.open_drill("x", 1);
+    assert_eq!(page.state.activities.drill.release_for("x"), "3.4");
+}
+
+#[test]
+fn a_failed_download_is_reported() {
+    let mut page = Page::new();
+    Rc::make_mut(&mut page.state.activities.drill).open = true;
+    page.send(PatternsLoaded(Err("offline".into())));
+    let text = "The drills could not be loaded: offline";
+    assert_eq!(page.state.activities.drill.phase, Phase::Failed(text.into()));
+}

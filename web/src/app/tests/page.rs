@@ -1,0 +1,476 @@
+//! A page without a DOM: the real reducer and rules, with effects carried out on a model of the lab.
+//!
+//! In that model a goal's check is a line that must have run in the step, and so is an experiment.
+
+use crate::activity::drill::results::Results;
+use crate::activity::drill::update::DrillEvent;
+use crate::activity::event::{ActivityEvent, SessionEvent};
+use crate::activity::learner::assignment::AssignmentEvent;
+use crate::activity::learner::progress::Progress;
+use crate::activity::lesson::update::LessonEvent;
+use crate::activity::lesson::{LearningState, Run};
+use crate::activity::puzzle::update::PuzzleEvent;
+use crate::activity::update::{Effect, Environment};
+use crate::activity::workbench::Event;
+use crate::activity::workbench::terminal::TerminalEvent;
+use crate::activity::{Activity, ActivityKind, drill};
+use crate::app::state::State;
+use crate::app::state::rules::update;
+use crate::browser::storage::{MemoryStorage, Stores};
+use crate::session::HOST;
+use crate::session::branches::{BranchEvent, Branches, PendingSeek, SeekTarget};
+use crate::session::state::Position;
+use crate::widgets::ByIdentity;
+use drills::Pattern;
+use frame::board::{Board, Puzzle, Verdict};
+use frame::session::{Moment, RecordedInput, SeekResult, SessionInput};
+use frame::{
+    Drill, Frame, FromLab, Goal, GoalView, Lesson, LessonStep, Question, Step, StepEvaluation,
+    ToLab, Value, session,
+};
+use practice::{Experiment, Guidance};
+use std::cell::Cell;
+use std::collections::VecDeque;
+use std::rc::Rc;
+
+pub(super) const STEPS: [&str; 3] = ["a", "b", "c"];
+pub(super) const PUZZLE: &str = "vote";
+
+fn step(id: &str) -> Step {
+    Step {
+        saves: vec![(Experiment::SAVED_NAME.into(), format!("get {id}"))],
+        goals: vec![Goal { check: format!("put {id}"), ..Goal::default() }],
+    }
+}
+
+/// Step `x` passes after `put x`, and the experiment of its prediction is `get x`.
+fn lesson() -> Lesson {
+    let question = Question { options: vec![Vec::new(); 2], ..Question::default() };
+    let step = |id: &str| LessonStep {
+        id: id.into(),
+        step: step(id),
+        solution: vec![format!("put {id}"), format!("get {id}")],
+        hints: vec![Vec::new(); 3],
+        prediction: Some(question.clone()),
+        ..LessonStep::default()
+    };
+    let steps = STEPS.map(step).into();
+    Lesson { id: "v1".into(), steps, quiz: vec![question; 2], ..Lesson::default() }
+}
+
+/// The same lesson with its lines a second apart, at times that fall between the model's frames.
+fn timed_lesson() -> Lesson {
+    let mut lesson = lesson();
+    for (first, step) in (1..).step_by(2).zip(&mut lesson.steps) {
+        for at in 0..3 {
+            step.solution.insert(at * 2, format!("lab run {}050ms", first + at));
+        }
+    }
+    lesson
+}
+
+/// Each passes after `put ID`. `ask` is a look-up with a nudge, and `new` needs etcd 3.7.
+fn patterns() -> Vec<Pattern> {
+    let pattern = |(id, check, rest): (&str, &str, &str)| {
+        let text = format!(
+            "id = '{id}'\ntitle = 'T'\ntopic = 'watch'\ntask = 'T'\nhint = 'H'\n\
+             solution = 'S'\n{rest}\n[[goal]]\ntext = 'G'\ncheck = '{check}'"
+        );
+        toml::from_str(&text).expect("a valid drill")
+    };
+    let drills = [
+        ("x", "true", ""),
+        ("ask", "given()", "nudge = 'N'"),
+        ("new", "true", "releases = ['3.7']"),
+    ];
+    drills.into_iter().map(pattern).collect()
+}
+
+pub(super) fn puzzle() -> ByIdentity<Puzzle> {
+    let puzzle = Puzzle { id: PUZZLE.into(), ..Puzzle::default() };
+    ByIdentity(Rc::new(puzzle))
+}
+
+/// The walkthrough that each step of the lesson has.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum AfterStep {
+    Nothing,
+    Why,
+    Follow,
+}
+
+pub(super) struct Page {
+    pub(super) after_step: AfterStep,
+    /// The lesson's lines have times, and the model pauses as the conductor does.
+    pub(super) is_timed: bool,
+    is_held: bool,
+    stop_us: Option<u64>,
+    pub(super) state: State,
+    pub(super) stores: Stores,
+    pub(super) owner: Activity,
+    /// Advances with every event.
+    pub(super) now_ms: u64,
+    /// The effects that the model does not carry out.
+    pub(super) effects: Vec<Effect>,
+    session: u64,
+    last_call: Cell<u64>,
+    messages: VecDeque<FromLab>,
+    timers: Vec<LessonEvent>,
+}
+
+impl Page {
+    pub(super) fn new() -> Page {
+        Page::in_browser(Rc::default())
+    }
+
+    /// A new tab of the browser with this `localStorage`.
+    pub(super) fn in_browser(shared: Rc<MemoryStorage>) -> Page {
+        let own = || Rc::new(MemoryStorage::default());
+        Page::load(Stores { shared, tab: own(), memory: own() }, 1_000)
+    }
+
+    fn load(stores: Stores, now_ms: u64) -> Page {
+        let mut page = Page {
+            state: State::new(crate::session::params::parse("")),
+            after_step: AfterStep::Nothing,
+            is_timed: false,
+            is_held: false,
+            stop_us: None,
+            stores,
+            owner: Activity::default(),
+            now_ms,
+            effects: Vec::new(),
+            session: 1,
+            last_call: Cell::new(0),
+            messages: VecDeque::new(),
+            timers: Vec::new(),
+        };
+        page.learning_mut().edit_learner().progress =
+            Progress::load(&page.stores).unwrap_or_default();
+        Rc::make_mut(&mut page.state.activities.drill).results = Results::load(&page.stores);
+        page.send(AssignmentEvent::Restore(None));
+        page
+    }
+
+    /// Loads the page again, and replays its session.
+    pub(super) fn reload(&mut self) {
+        let stores = Stores { memory: Rc::new(MemoryStorage::default()), ..self.stores.clone() };
+        let old = std::mem::replace(self, Page::load(stores, self.now_ms));
+        let log = old.state.session.branches.log().until(old.state.session.moment());
+        let target = SeekTarget { branch: 0, moment: log.end(), plays: true };
+        self.after_step = old.after_step;
+        self.start_session(old.owner.clone());
+        self.state.session.branches = Rc::new(Branches::from_log(log));
+        match old.owner.kind {
+            ActivityKind::Lesson => {
+                self.load_lesson();
+                let session = self.session;
+                self.learning_mut().begin_run(session, old.run().step_index, true);
+                self.seek(target);
+                self.receive(FromLab::Ready);
+            }
+            ActivityKind::Drill => {
+                Rc::make_mut(&mut self.state.session.params).options.seed =
+                    old.state.session.params.options.seed;
+                let drill = Rc::make_mut(&mut self.state.activities.drill);
+                *drill =
+                    drill.with_new_drill(Drill { id: old.owner.id.clone(), ..Drill::default() });
+                drill.resume_target = Some(target);
+                if old.state.activities.drill.is_in_set() {
+                    let seed = old.state.session.params.options.seed;
+                    self.send(DrillEvent::RestoreSet(Some((old.owner.id.clone(), seed))));
+                }
+                self.receive(FromLab::Ready);
+            }
+            ActivityKind::Puzzle => self.open_puzzle(old.is_won()),
+            _ => {}
+        }
+    }
+
+    pub(super) fn learning(&self) -> &LearningState {
+        &self.state.activities.learning
+    }
+
+    fn learning_mut(&mut self) -> &mut LearningState {
+        Rc::make_mut(&mut self.state.activities.learning)
+    }
+
+    /// The run that the lesson pane shows.
+    pub(super) fn run(&self) -> Run {
+        self.learning().run_to_read().unwrap_or_else(|| self.learning().run_to_render())
+    }
+
+    /// The output under the step's prediction, once that is marked.
+    pub(super) fn evidence(&self) -> Option<String> {
+        let run = self.run();
+        let is_marked =
+            self.learning().is_marked(&run, false) && !self.state.onward().withholds_verdict();
+        run.evidence.as_deref().filter(|_| is_marked).map(String::from)
+    }
+
+    pub(super) fn terminal(&self) -> Vec<&str> {
+        self.state.terminal.console.blocks.iter().map(|block| block.line.as_str()).collect()
+    }
+
+    fn start_session(&mut self, owner: Activity) {
+        self.state = State::new((*self.state.session.params).clone()).with_page_state(&self.state);
+        (self.session, self.owner) = (self.session + 1, owner);
+        self.messages.clear();
+        if self.owner.kind != ActivityKind::Lesson && self.learning().lesson.is_some() {
+            self.learning_mut().leave();
+            self.send(LessonEvent::SavePlace);
+        }
+        if self.owner.kind != ActivityKind::Drill {
+            let results = self.state.activities.drill.results.clone();
+            self.state.activities.drill = Rc::default();
+            Rc::make_mut(&mut self.state.activities.drill).results = results;
+        }
+    }
+
+    fn load_lesson(&mut self) {
+        let guidance = |id: &str| Guidance {
+            experiment: Some(Experiment { offer: vec![format!("get {id}")] }),
+            question: (self.after_step == AfterStep::Why).then(|| "leader".into()),
+            follows: self.after_step == AfterStep::Follow,
+            ..Guidance::default()
+        };
+        let steps = STEPS.map(guidance).into();
+        let lesson = if self.is_timed { timed_lesson() } else { lesson() };
+        let learning = self.learning_mut();
+        learning.open = true;
+        learning.add_guidance(&lesson, steps);
+        learning.load(lesson);
+    }
+
+    pub(super) fn open_lesson(&mut self, step: usize) {
+        self.start_lesson(step);
+        self.wait();
+    }
+
+    /// Opens the lesson without waiting for its set-up.
+    pub(super) fn start_lesson(&mut self, step: usize) {
+        self.start_session(ActivityKind::Lesson.with_id("v1"));
+        self.load_lesson();
+        let session = self.session;
+        self.learning_mut().begin_run(session, step, false);
+        self.receive(FromLab::Ready);
+    }
+
+    /// Opens a drill that passes after `put ID`.
+    pub(super) fn open_drill(&mut self, id: &str, seed: u64) {
+        Rc::make_mut(&mut self.state.session.params).options.seed = seed;
+        Rc::make_mut(&mut self.state.activities.drill).phase = drill::Phase::Preparing;
+        self.send(DrillEvent::Request(Some(id.into()), seed));
+    }
+
+    /// Opens the puzzle at its start, or at a finished solution.
+    pub(super) fn open_puzzle(&mut self, is_won: bool) {
+        self.start_session(ActivityKind::Puzzle.with_id(PUZZLE));
+        self.state.session.branches = Rc::new(Branches::from_log(puzzle().start()));
+        self.show_position(is_won);
+    }
+
+    pub(super) fn show_position(&mut self, is_won: bool) {
+        let verdict = Some(if is_won { Verdict::Won(None) } else { Verdict::Open });
+        let position = Position { board: Board::default(), verdict };
+        self.state.session.board.position = Some(ByIdentity(Rc::new(position)));
+        self.send(PuzzleEvent::Moved(puzzle()));
+    }
+
+    pub(super) fn is_won(&self) -> bool {
+        let verdict = self.state.session.board.position.as_ref().and_then(|it| it.verdict.as_ref());
+        matches!(verdict, Some(Verdict::Won(_)))
+    }
+
+    /// Types a line. One that starts with `bad` fails, and `bad; LINE` also runs that line.
+    pub(super) fn enter(&mut self, line: &str) {
+        self.exec(line);
+        self.deliver();
+    }
+
+    /// Sends an event, and lets the lab answer. No time passes.
+    pub(super) fn send(&mut self, event: impl Into<ActivityEvent>) {
+        self.handle(event.into());
+        self.deliver();
+    }
+
+    /// Lets enough time pass for any solution and replay.
+    pub(super) fn wait(&mut self) {
+        for _ in 0..12 {
+            std::mem::take(&mut self.timers).into_iter().for_each(|event| self.send(event));
+            let mut time_us = self.state.session.frame.time_us;
+            if !self.is_held {
+                time_us += 100_000;
+                if let Some(stop_us) = self.stop_us.take_if(|it| *it <= time_us) {
+                    (time_us, self.is_held) = (stop_us, true);
+                }
+            }
+            self.messages.push_back(self.frame_at(time_us));
+            self.deliver();
+        }
+    }
+
+    fn frame_at(&self, time_us: u64) -> FromLab {
+        FromLab::Frame(Box::new(Frame { time_us, held: self.is_held, ..Frame::default() }))
+    }
+
+    fn handle(&mut self, event: ActivityEvent) {
+        self.now_ms += 10;
+        let env = Environment {
+            stores: self.stores.clone(),
+            session: self.session,
+            owner: self.owner.clone(),
+            last_call: &self.last_call,
+            has_queued_input: false,
+            shows_diagram: self.state.shows_diagram(),
+            learner: Rc::clone(&self.learning().learner),
+            index: self.learning().known_index(),
+            now_ms: self.now_ms,
+            today: 100,
+        };
+        for effect in update(&mut self.state, &env, event) {
+            self.perform(effect);
+        }
+    }
+
+    fn receive(&mut self, message: FromLab) {
+        self.messages.push_back(message);
+        self.deliver();
+    }
+
+    fn deliver(&mut self) {
+        while let Some(message) = self.messages.pop_front() {
+            let event = SessionEvent::from_message(&message);
+            self.state.reduce(Event::FromLab(message));
+            self.handle(event.into());
+        }
+    }
+
+    fn perform(&mut self, effect: Effect) {
+        match effect {
+            Effect::Send(message) => self.answer(message),
+            Effect::EnterPlayerLine(line) => {
+                let call = self.exec(&line);
+                self.handle(LessonEvent::PlayerLineEntered(call).into());
+            }
+            Effect::RunLines(lines) => _ = self.exec(&lines.join("\n")),
+            Effect::Seek(target) => self.seek(target),
+            Effect::Fork(branch, moment) => {
+                let fork = self.state.session.branches.fork(branch, moment);
+                self.state.reduce(Event::Branches(BranchEvent::Add(fork)));
+                let branch = self.state.session.branches.all.len() - 1;
+                self.seek(SeekTarget { branch, moment, plays: true });
+            }
+            Effect::After(_, event) => self.timers.push(event),
+            Effect::StartLesson(step) => self.open_lesson(step),
+            Effect::LoadDrills => {
+                self.handle(DrillEvent::PatternsLoaded(Ok(ByIdentity(Rc::new(patterns())))).into())
+            }
+            Effect::OpenDrill(id, seed) => self.open_drill(&id, seed),
+            Effect::StartDrill(drill) => {
+                self.start_session(ActivityKind::Drill.with_id(&drill.id));
+                let state = Rc::make_mut(&mut self.state.activities.drill);
+                *state = state.with_drill_and_pattern(*drill);
+                self.messages.push_back(FromLab::Ready);
+            }
+            Effect::LeaveLesson => self.start_session(Activity::default()),
+            Effect::LeavePuzzle if self.owner.kind == ActivityKind::Puzzle => {
+                self.start_session(Activity::default())
+            }
+            Effect::KeepMoves(key) => self.stores.write_own(&key, "moves"),
+            other => self.effects.push(other),
+        }
+    }
+
+    fn exec(&mut self, line: &str) -> u64 {
+        let call = self.last_call.get() + 1;
+        self.last_call.set(call);
+        self.state.reduce(TerminalEvent::LineSent { call, host: HOST.into(), line: line.into() });
+        self.handle(LessonEvent::Attempt(line.into()).into());
+        self.answer(ToLab::Exec { call, host: HOST.into(), line: line.into() });
+        call
+    }
+
+    /// The conductor.
+    fn answer(&mut self, message: ToLab) {
+        match message {
+            ToLab::Exec { call, host, line } => {
+                self.record(call, SessionInput::Exec { host, line })
+            }
+            ToLab::StopAt { time_us } => self.stop_us = time_us,
+            ToLab::Act { action: frame::Action::Play | frame::Action::Run { .. }, .. } => {
+                self.is_held = false
+            }
+            ToLab::Input { call, input } => self.record(call, input),
+            ToLab::NamedStep { call, id, .. } => {
+                self.record(0, SessionInput::StepBegins { id });
+                self.answer(ToLab::EvaluateStep { call });
+            }
+            ToLab::EvaluateStep { call } => {
+                self.messages.push_back(FromLab::Judged { call, judged: Ok(self.evaluate()) })
+            }
+            _ => {}
+        }
+    }
+
+    fn record(&mut self, call: u64, what: SessionInput) {
+        let line = line_of(&what).map(String::from);
+        let Moment { time_us, inputs: index } = self.state.session.moment();
+        let input = RecordedInput { time_us, what };
+        let recorded = FromLab::Session(session::Event::Recorded { index, input });
+        self.state.reduce(Event::FromLab(recorded));
+        if let Some(line) = line {
+            let code = line.starts_with("bad").into();
+            let after = frame::CommandEnd::default();
+            self.messages.push_back(FromLab::Done { call, code, output: String::new(), after });
+        }
+    }
+
+    /// The lines since the step began, last first.
+    pub(super) fn lines_of_step(&self) -> Vec<&str> {
+        let inputs =
+            self.state.session.branches.applied_inputs().iter().rev().map(|input| &input.what);
+        let inputs = inputs.take_while(|it| !matches!(it, SessionInput::StepBegins { .. }));
+        inputs.filter_map(line_of).collect()
+    }
+
+    fn evaluate(&self) -> StepEvaluation {
+        let step = step(self.state.session.branches.current_step().expect("a step has begun").0);
+        let has_run = |line: &String| {
+            self.lines_of_step()
+                .iter()
+                .any(|it| *it == line || it.strip_prefix("bad; ") == Some(line))
+        };
+        let goal = |goal: &Goal| GoalView { met: has_run(&goal.check), ..GoalView::default() };
+        let save = |(name, line): &(String, String)| {
+            (
+                name.clone(),
+                if has_run(line) { Value::Text(format!("$ {line}")) } else { Value::None },
+            )
+        };
+        let saves = step.saves.iter().map(save).collect();
+        StepEvaluation { goals: step.goals.iter().map(goal).collect(), saves }
+    }
+
+    fn seek(&mut self, target: SeekTarget) {
+        (self.is_held, self.stop_us) = (self.is_timed && !target.plays, None);
+        let inputs = self.state.session.branches.all[target.branch].log.inputs.clone();
+        let seeking = PendingSeek { call: 0, target, inputs_sent: inputs.len(), progress: None };
+        self.state.reduce(Event::Branches(BranchEvent::SeekStarted(seeking)));
+        let replayed = |(index, input): (u32, RecordedInput)| {
+            let terminal = Box::new(frame::HostView { name: HOST.into(), ..Default::default() });
+            FromLab::Session(session::Event::Replayed { index, what: input.what, terminal })
+        };
+        let transcript = (0..target.moment.inputs).zip(inputs).map(replayed).collect();
+        let arrival = SeekResult { moment: target.moment, transcript, ..SeekResult::default() };
+        self.messages.push_back(self.frame_at(target.moment.time_us));
+        self.messages.push_back(FromLab::Session(session::Event::Arrived(Box::new(arrival))));
+    }
+}
+
+fn line_of(input: &SessionInput) -> Option<&str> {
+    match input {
+        SessionInput::Exec { line, .. } | SessionInput::HiddenExec { line, .. } => Some(line),
+        _ => None,
+    }
+}

@@ -1,0 +1,157 @@
+//! The primary button of a lesson, from the bet to the next step.
+
+use super::page::{AfterStep, Page};
+use crate::activity::event::ActivityEvent;
+use crate::activity::learner::progress::StepOutcome;
+use crate::activity::lesson::sequence::Onward;
+use crate::activity::lesson::update::LessonEvent::*;
+use crate::activity::workbench::Event;
+use crate::activity::workbench::layout::Pane;
+use crate::activity::workbench::page::PageEvent;
+use crate::session::diagram::WalkthroughEvent;
+use crate::views::Tab;
+
+const LAPTOP: (i32, i32) = (1366, 768);
+const PHONE: (i32, i32) = (390, 844);
+
+/// The learner has bet, and has passed the first step without its experiment.
+fn passed(after_step: AfterStep, window: (i32, i32)) -> Page {
+    let mut page = Page::new();
+    page.after_step = after_step;
+    page.state.reduce(PageEvent::WindowResized(window));
+    page.open_lesson(0);
+    page.send(Bet(1));
+    page.enter("put a");
+    page.wait();
+    page
+}
+
+/// Presses the button, and lets a view report three steps.
+fn press(page: &mut Page) {
+    page.send(Continue);
+    page.wait();
+    let titles = WalkthroughEvent::Titles(vec![String::new(); 3]);
+    page.state.session.diagram.reduce_walkthrough(titles);
+}
+
+#[test]
+fn one_button_leads_to_the_next_step_and_the_verdict_comes_only_with_the_outcome() {
+    use Onward::{Advance, Experiment, Follow};
+    for (after_step, window, expected) in [
+        (AfterStep::Nothing, LAPTOP, &[Experiment][..]),
+        (AfterStep::Why, LAPTOP, &[Experiment, Advance, Advance]),
+        // On a phone, the last picture and the verdict are two steps.
+        (AfterStep::Why, PHONE, &[Experiment, Onward::Watch, Advance, Advance, Advance]),
+        (AfterStep::Follow, LAPTOP, &[Experiment, Follow, Advance, Advance]),
+    ] {
+        let mut page = passed(after_step, window);
+        for onward in expected {
+            assert_eq!((page.state.onward(), page.evidence()), (*onward, None), "{expected:?}");
+            press(&mut page);
+        }
+        assert_eq!(
+            (page.state.onward(), page.evidence()),
+            (Onward::NextStep, Some("$ get a".into()))
+        );
+
+        press(&mut page);
+        assert_eq!((page.run().step_index, page.state.onward()), (1, Onward::Task));
+        assert_eq!(page.state.session.diagram.walkthrough, None);
+        assert!(window != PHONE || page.state.page.pane == Pane::Lesson);
+    }
+}
+
+#[test]
+fn show_the_result_stays_while_the_pointer_is_on_its_way() {
+    let mut page = Page::new();
+    page.open_lesson(0);
+    page.enter("get a");
+    page.enter("put a");
+    page.send(Aim);
+    page.wait();
+    assert_eq!(page.state.onward(), Onward::Reveal);
+    page.send(Explain);
+    assert_eq!(page.state.onward(), Onward::NextStep);
+}
+
+#[test]
+fn the_next_command_waits_for_the_bet_and_survives_a_reload() {
+    let mut page = Page::new();
+    page.open_lesson(0);
+    assert_eq!(page.learning().next_command(), None);
+    page.send(Bet(1));
+    assert_eq!(page.learning().next_command().as_deref(), Some("put a"));
+    page.enter("del a");
+    for _ in 0..2 {
+        let learning = page.learning();
+        let step = learning.current_step().expect("a step is open");
+        assert_eq!(learning.next_command(), None);
+        assert!(learning.shows_reasons(step, &page.run()));
+        page.reload();
+    }
+}
+
+#[test]
+fn going_back_hides_the_verdict_again() {
+    let mut page = passed(AfterStep::Why, LAPTOP);
+    (0..3).for_each(|_| press(&mut page));
+    assert!(page.evidence().is_some());
+    page.state.session.diagram.reduce_walkthrough(WalkthroughEvent::Show(Some(1)));
+    assert_eq!((page.state.onward(), page.evidence()), (Onward::Advance, None));
+}
+
+#[test]
+fn the_whole_answer_hides_the_verdict_until_the_button_closes_it() {
+    let mut page = passed(AfterStep::Why, LAPTOP);
+    press(&mut page);
+    page.send(why::Question::Leader);
+    let call = page.state.session.diagram.question.as_ref().expect("it was asked").call;
+    page.state.reduce(Event::FromLab(frame::FromLab::Timeline { call, answer: Vec::new() }));
+    assert_eq!((page.state.onward(), page.evidence()), (Onward::Close, None));
+    press(&mut page);
+    assert!(page.evidence().is_some() && !page.state.session.is_explaining());
+}
+
+#[test]
+fn leaving_a_walkthrough_in_any_way_shows_the_verdict() {
+    let ways: [fn(&mut Page); 5] = [
+        |page| page.state.reduce(Event::CloseExplanation),
+        |page| page.state.reduce(Event::Tab(Some(Tab::Keys))),
+        |page| page.state.reduce(Event::Show(Pane::Console)),
+        |page| page.state.reduce(PageEvent::Present(true)),
+        Page::reload,
+    ];
+    for (number, leave) in ways.into_iter().enumerate() {
+        let mut page = passed(AfterStep::Follow, PHONE);
+        (0..2).for_each(|_| press(&mut page));
+        assert_eq!(page.state.onward(), Onward::Advance);
+        leave(&mut page);
+        page.wait();
+        assert_eq!(page.state.onward(), Onward::NextStep, "way {number}");
+        assert!(page.evidence().is_some(), "way {number}");
+    }
+}
+
+#[test]
+fn the_views_own_follow_button_begins_the_walkthrough_and_another_command_drops_it() {
+    let mut page = passed(AfterStep::Follow, LAPTOP);
+    press(&mut page);
+    page.send(ActivityEvent::Help);
+    assert_eq!(page.state.onward(), Onward::Advance);
+
+    let mut page = passed(AfterStep::Follow, LAPTOP);
+    press(&mut page);
+    page.enter("get b");
+    assert_eq!(page.state.onward(), Onward::NextStep);
+}
+
+#[test]
+fn an_experiment_on_a_copy_marks_the_bet_and_costs_the_step_nothing() {
+    let mut page = passed(AfterStep::Nothing, LAPTOP);
+    page.send(ShowSolution);
+    page.wait();
+    assert_eq!((page.run().predicted, page.evidence()), (Some(1), Some("$ get a".into())));
+    press(&mut page);
+    let outcome = page.learning().learner.progress.step_outcome("v1", "a");
+    assert_eq!((page.run().step_index, outcome), (1, Some(StepOutcome::Unaided)));
+}

@@ -1,0 +1,86 @@
+//! Gives each activity's guide its data.
+
+use super::language_select::render_language_select;
+use crate::activity::drill::view::DrillPanel;
+use crate::activity::lesson::incident;
+use crate::activity::lesson::view::{LessonPane, Props as LessonProps};
+use crate::activity::story::view::render_story;
+use crate::activity::workbench::page::Dialog;
+use crate::app::controller::handle::ControllerHandle;
+use crate::app::controller::switch::current_activity;
+use crate::app::library::view::LibraryPage;
+use crate::app::library::view::home::render_review_button;
+use crate::app::state::{Activities, State};
+use crate::browser::today;
+use crate::session::branches::Branches;
+use crate::widgets::ByIdentity;
+use draw::library::Category;
+use std::rc::Rc;
+use yew::prelude::*;
+
+pub(crate) fn render_lesson_pane(controller: &ControllerHandle, state: &State) -> Html {
+    let Activities { learning, drill, .. } = &state.activities;
+    let library = &state.page.library;
+    let course = library.course(learning).filter(|_| learning.open);
+    let ended =
+        learning.shown_lesson().filter(|it| learning.run_to_render().step_index >= it.steps.len());
+    let following =
+        course.zip(ended).and_then(|(course, lesson)| course.after(course.card(&lesson.id)?));
+    let has_returned = learning.learner.progress.lesson_before(today()).is_some();
+    let review =
+        course.filter(|_| has_returned).and_then(|it| it.review(&drill.results, today()).ok());
+
+    let props = LessonProps {
+            page: controller.activity(),
+            learning: Rc::clone(&state.activities.learning),
+            library: library.open.then(|| html! {
+            <LibraryPage key="library" controller={controller.clone()} {library} {learning} {drill} />
+        }),
+        is_covered: drill.open,
+        owner: current_activity(controller).id,
+        following: following.cloned(),
+        review: review.map(|items| render_review_button(controller, &items, "lesson-review")),
+            setup: state.setup_progress(),
+            history: debrief_history(state),
+            shows_exam_result: state.page.dialog == Dialog::ExamResult,
+            is_blocked: state.session.frame.held
+                && !state.activities.learning.active_run().is_playing_script()
+                && state.session.frame.hosts.iter().any(|host| host.busy),
+            is_presenting: state.page.is_presenting,
+            has_left_script: state.has_left_script(),
+            is_small: state.has_small_screen(),
+            pane: state.page.pane,
+            onward: state.onward(),
+            walkthrough: state.session.diagram.walkthrough.clone(),
+        };
+    html! { <LessonPane ..props /> }
+}
+
+/// The data for the debrief's timeline, if it is shown.
+fn debrief_history(state: &State) -> Option<(ByIdentity<Branches>, ByIdentity<Vec<u8>>)> {
+    let learning = &state.activities.learning;
+    (learning.category() == Category::Incidents && incident::is_over(&learning.run)).then(|| {
+        let overview = state.session.timeline.overviews.get(state.session.branches.current);
+        let overview = overview.map(|it| Rc::clone(&it.encoded)).unwrap_or_default();
+        (ByIdentity(Rc::clone(&state.session.branches)), ByIdentity(overview))
+    })
+}
+
+pub(crate) fn render_drill_panel(controller: &ControllerHandle, state: &State) -> Html {
+    html! {
+        <DrillPanel
+            page={controller.activity()}
+            drill={state.activities.drill.clone()}
+            learner={state.activities.learning.learner.clone()}
+            setup={state.setup_progress()}
+            in_library={state.page.library.open}
+        />
+    }
+}
+
+pub(crate) fn render_story_page(controller: &ControllerHandle, state: &State) -> Html {
+    let Some(story) = state.activities.story else { return html! { <span hidden=true /> } };
+    let index = state.activities.learning.known_index();
+    let language_select = render_language_select(controller, "story-language");
+    render_story(controller.activity(), state, story, index.as_deref(), language_select)
+}

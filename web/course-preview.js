@@ -168,7 +168,7 @@ export async function open(dropped) {
     return create('span', {}, input, create('button', { onclick: () => input.click() }, label));
   };
   const title = say('Your own lessons');
-  const close = create('button', { className: 'quiet' }, say('Close'));
+  const close = create('button', { className: 'borderless' }, say('Close'));
   const dialog = create(
     'dialog',
     { className: 'course', ariaLabel: title, testid: 'course-dialog' },

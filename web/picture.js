@@ -18,7 +18,7 @@ const STAGES = [
 ];
 // Controls, and hints about them. A table or a grid of logs has buttons that are a part of the picture.
 const OMITTED = `
-  button:not(.logs *, table *, .registry *, .inside-parts *, .figure), .registry :is(.link-like, .quiet), .player, .menu,
+  button:not(.logs *, table *, .registry *, .inside-parts *, .figure), .registry :is(.link-like, .borderless), .player, .menu,
   select, input, textarea, .unseen, .splitter, .diagram-menu, .has-menu:not(.flight), .sequence-controls,
   .history-controls, .inside-controls, .inside-space > div, [data-following=false] .inside-head p, .journey, .forecasts,
   .member-ghost, .member-preview:not(:has(ol)), .membership-slot:has(.membership) ~ *, .board-offers, .board-picker,

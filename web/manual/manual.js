@@ -195,7 +195,7 @@ function highlight(text, language) {
  * @param {string} text
  */
 function createCopyButton(code, text) {
-  const button = create('button', '', 'copy quiet');
+  const button = create('button', '', 'copy borderless');
   const show = (/** @type {string} */ label, icon = ICONS.copy) => {
     button.title = button.ariaLabel = label;
     button.innerHTML = `<svg class="icon" viewBox="0 0 24 24" aria-hidden="true"><path d="${icon}"/></svg>`;

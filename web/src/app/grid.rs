@@ -6,7 +6,7 @@
 use crate::activity::workbench::layout::{Layout, Pane};
 use crate::activity::workbench::settings::PaneSizes;
 use crate::views::Height;
-use crate::widgets::size::Screen;
+use crate::widgets::size::Viewport;
 use Slot::{Guide, Stage, Steps, Terminal};
 
 const REST: &str = "minmax(0, 1fr)";
@@ -156,20 +156,23 @@ impl Grid {
 }
 
 pub(crate) fn arrange(needs: &Needs) -> Grid {
-    match (Screen::of(needs.window), needs.pane) {
-        (Screen::Large, _) => arrange_large(needs),
+    match (Viewport::of(needs.window), needs.pane) {
+        (Viewport::Large, _) => arrange_large(needs),
         (_, Pane::Lesson) if needs.has_guide => Grid::only(Guide),
-        (screen, Pane::Cluster) if needs.walkthrough.is_some() => match (screen, needs.walkthrough)
-        {
-            (Screen::Low, _) => Grid::only(Guide).with_left(Stage, "60%"),
-            _ if needs.is_verdict_alone && needs.window.1 < TALL_PHONE_PX_MIN => Grid::only(Guide),
-            (_, Some(true)) => Grid::column(&[(Stage, REST), (Guide, "48%")]),
-            _ => Grid::column(&[(Stage, REST), (Guide, "auto")]),
-        },
-        (screen, pane) if pane == Pane::Console || needs.stage == StageContent::Nothing => {
-            arrange_around_terminal(needs, screen)
+        (viewport, Pane::Cluster) if needs.walkthrough.is_some() => {
+            match (viewport, needs.walkthrough) {
+                (Viewport::Low, _) => Grid::only(Guide).with_left(Stage, "60%"),
+                _ if needs.is_verdict_alone && needs.window.1 < TALL_PHONE_PX_MIN => {
+                    Grid::only(Guide)
+                }
+                (_, Some(true)) => Grid::column(&[(Stage, REST), (Guide, "48%")]),
+                _ => Grid::column(&[(Stage, REST), (Guide, "auto")]),
+            }
         }
-        (screen, _) => arrange_around_stage(needs, screen),
+        (viewport, pane) if pane == Pane::Console || needs.stage == StageContent::Nothing => {
+            arrange_around_terminal(needs, viewport)
+        }
+        (viewport, _) => arrange_around_stage(needs, viewport),
     }
 }
 
@@ -224,7 +227,7 @@ fn arrange_large(needs: &Needs) -> Grid {
 }
 
 /// A small screen on which the user has chosen the terminal.
-fn arrange_around_terminal(needs: &Needs, screen: Screen) -> Grid {
+fn arrange_around_terminal(needs: &Needs, viewport: Viewport) -> Grid {
     let is_crowded = needs.has_words && needs.window.1 < WORDS_AND_STAGE_PX_MIN;
     let height = match () {
         () if needs.has_words && needs.is_passed => "minmax(190px, auto)",
@@ -241,10 +244,10 @@ fn arrange_around_terminal(needs: &Needs, screen: Screen) -> Grid {
     let terminal = (Terminal, height);
     let is_exam = needs.stage == StageContent::Nothing;
 
-    match (screen, needs.has_guide) {
+    match (viewport, needs.has_guide) {
         _ if needs.is_editing || needs.stage == StageContent::Comparison => Grid::only(Terminal),
-        (Screen::Low, true) => Grid::only(Terminal).with_left(Guide, "40%"),
-        (_, true) if screen == Screen::Tiny || is_exam => {
+        (Viewport::Low, true) => Grid::only(Terminal).with_left(Guide, "40%"),
+        (_, true) if viewport == Viewport::Tiny || is_exam => {
             Grid::column(&[(Guide, REST), (Terminal, "minmax(170px, 1.25fr)")])
         }
         (_, true) if needs.is_about_commands || (is_crowded && !needs.is_simple) => {
@@ -254,29 +257,29 @@ fn arrange_around_terminal(needs: &Needs, screen: Screen) -> Grid {
             let height = if needs.is_replaying { "180px" } else { "150px" };
             Grid::column(&[(Stage, height), (Guide, REST), terminal])
         }
-        (Screen::Low, false) => Grid::only(Terminal).with_left(Stage, "33%"),
-        (Screen::Tiny, false) => Grid::column(&[(Stage, "110px"), (Terminal, TERMINAL_REST)]),
+        (Viewport::Low, false) => Grid::only(Terminal).with_left(Stage, "33%"),
+        (Viewport::Tiny, false) => Grid::column(&[(Stage, "110px"), (Terminal, TERMINAL_REST)]),
         (_, false) => Grid::column(&[(Stage, "150px"), (Terminal, TERMINAL_REST)]),
     }
 }
 
 /// A small screen on which the user has chosen the stage.
-fn arrange_around_stage(needs: &Needs, screen: Screen) -> Grid {
+fn arrange_around_stage(needs: &Needs, viewport: Viewport) -> Grid {
     let stage = (Stage, "minmax(150px, 2.4fr)");
-    match (needs.stage, screen, needs.has_guide) {
-        (StageContent::Explanation, Screen::Low, _) => Grid::only(Steps).with_left(Stage, "60%"),
+    match (needs.stage, viewport, needs.has_guide) {
+        (StageContent::Explanation, Viewport::Low, _) => Grid::only(Steps).with_left(Stage, "60%"),
         (StageContent::Explanation, ..) => {
             Grid::column(&[(Stage, REST), (Steps, "fit-content(24%)")])
         }
         (StageContent::Data | StageContent::Comparison, ..) => Grid::only(Stage),
-        (_, Screen::Low, true) => {
+        (_, Viewport::Low, true) => {
             Grid::column(&[(Guide, REST), (Terminal, "140px")]).with_left(Stage, REST)
         }
-        (_, Screen::Low, false) => Grid::only(Terminal).with_left(Stage, "minmax(340px, 1fr)"),
-        (_, Screen::Tiny, true) => {
+        (_, Viewport::Low, false) => Grid::only(Terminal).with_left(Stage, "minmax(340px, 1fr)"),
+        (_, Viewport::Tiny, true) => {
             Grid::column(&[(Stage, "130px"), (Guide, REST), (Terminal, "170px")])
         }
-        (_, Screen::Tiny, false) => Grid::column(&[stage, (Terminal, "minmax(120px, 1fr)")]),
+        (_, Viewport::Tiny, false) => Grid::column(&[stage, (Terminal, "minmax(120px, 1fr)")]),
         (_, _, true) => Grid::column(&[stage, (Guide, REST), (Terminal, "140px")]),
         _ if needs.is_front_page && needs.window.0 < 560 => Grid::only(Stage),
         // The terminal has eight lines, as long as that leaves room for the diagram.

@@ -60,7 +60,7 @@ pub(crate) fn render_icon_button(
 ) -> Html {
     html! {
         <button
-            class="quiet square"
+            class="borderless square"
             title={label.clone()}
             aria-label={label}
             data-testid={testid}

@@ -43,7 +43,7 @@ pub(crate) fn Modal(props: &Props) -> Html {
         >
             <div class="title-row">
                 <h2>{ &props.title }</h2>
-                <button class="quiet" onclick={props.on_close.reform(drop)}>
+                <button class="borderless" onclick={props.on_close.reform(drop)}>
                     { say("Close") }
                 </button>
             </div>

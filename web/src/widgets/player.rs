@@ -134,7 +134,7 @@ impl Button {
         let title = icon.is_some().then(|| label.clone());
         html! {
             <button
-                class={if icon.is_some() { "quiet square" } else if self.is_primary { "primary" } else { "" }}
+                class={if icon.is_some() { "borderless square" } else if self.is_primary { "primary" } else { "" }}
                 disabled={self.can_be_disabled && !is_available}
                 aria-disabled={(!is_available).to_string()}
                 aria-label={title.clone()}

@@ -47,7 +47,7 @@ pub(crate) fn render_picture_menu(place: &str) -> Html {
     let testid = format!("{place}-picture");
     html! {
         <details class="menu save-picture">
-            <summary class="quiet" title={say("Save picture")} data-testid={testid.clone()}>
+            <summary class="borderless" title={say("Save picture")} data-testid={testid.clone()}>
                 { render_icon(Icon::Picture) }
                 <span>{ say("Save picture") }</span>
             </summary>

@@ -71,7 +71,7 @@ pub(crate) fn window_size() -> (i32, i32) {
 
 /// The style sheets use the same limits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Screen {
+pub(crate) enum Viewport {
     Large,
     /// A phone or a tablet, held upright.
     Narrow,
@@ -81,13 +81,13 @@ pub(crate) enum Screen {
     Tiny,
 }
 
-impl Screen {
-    pub(crate) fn of(window: (i32, i32)) -> Screen {
+impl Viewport {
+    pub(crate) fn of(window: (i32, i32)) -> Viewport {
         match window {
-            (821.., 600..) => Screen::Large,
-            (_, 600..) => Screen::Narrow,
-            (560.., _) => Screen::Low,
-            _ => Screen::Tiny,
+            (821.., 600..) => Viewport::Large,
+            (_, 600..) => Viewport::Narrow,
+            (560.., _) => Viewport::Low,
+            _ => Viewport::Tiny,
         }
     }
 }

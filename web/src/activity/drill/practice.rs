@@ -178,7 +178,7 @@ impl Practice<'_> {
         html! {
             <th scope="col">
                 <button
-                    class="quiet"
+                    class="borderless"
                     title={fill("Practise five drills of API v{0}", &[&version])}
                     data-testid={format!("practice-v{version}")}
                     onclick={self.set_callback("", move |_| Focus::Api { is_v2 })}

@@ -129,7 +129,7 @@ fn render_header(props: &Props) -> Html {
         <div class="lesson-head">
             <div class="breadcrumb">
                 <button
-                    class="quiet back"
+                    class="borderless back"
                     hidden={set.is_none()}
                     data-testid="drill-practice"
                     onclick={page.callback(PageRequest::OpenPracticePage)}
@@ -148,7 +148,7 @@ fn render_header(props: &Props) -> Html {
 pub(super) fn render_all_drills_button(page: &ActivityHandle, hidden: bool) -> Html {
     let onclick = page.callback(PageRequest::OpenLibrary(Category::Drills));
     html! {
-        <button class="quiet back" {hidden} data-testid="drill-all" {onclick}>
+        <button class="borderless back" {hidden} data-testid="drill-all" {onclick}>
             { say("All drills") }
         </button>
     }

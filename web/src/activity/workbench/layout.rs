@@ -3,7 +3,7 @@
 use super::Workbench;
 use crate::browser::language::say;
 use crate::views::{Tab, View};
-use crate::widgets::size::Screen;
+use crate::widgets::size::Viewport;
 use yew::AttrValue;
 
 /// How the main pane and the terminal share a large screen.
@@ -66,7 +66,7 @@ impl Pane {
 impl Workbench {
     /// Whether the panes take turns.
     pub(crate) fn has_small_screen(&self) -> bool {
-        Screen::of(self.page.window) != Screen::Large
+        Viewport::of(self.page.window) != Viewport::Large
     }
 
     /// Whether the Members tab shows the whole membership, rather than one member.

@@ -163,7 +163,7 @@ pub(super) fn Side(props: &Props) -> Html {
         >
             <div class="tab-bar">
                 <button
-                    class="quiet side-title"
+                    class="borderless side-title"
                     translate="no"
                     title={say("Use the terminal in this branch")}
                     aria-current={props.is_current.then_some("true")}

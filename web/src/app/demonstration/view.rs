@@ -226,7 +226,7 @@ fn render_drafts(
             </select>
             <button
                 key="delete"
-                class="quiet"
+                class="borderless"
                 hidden={editor.draft.steps.is_empty()}
                 data-testid="demonstration-discard"
                 onclick={move |click| _ = delete.emit(click)}

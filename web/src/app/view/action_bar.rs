@@ -182,7 +182,7 @@ fn render_member_actions(member: &MemberView, props: &Props) -> Html {
             </span>
             <button
                 key="all"
-                class="quiet"
+                class="borderless"
                 title={say("Deselect the member (Esc)")}
                 onclick={props.controller.event_callback(Event::Select(None))}
             >

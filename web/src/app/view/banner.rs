@@ -31,7 +31,7 @@ pub(crate) fn Banner(props: &Props) -> Html {
             <p key="update" class="notice update" data-testid="update-notice">
                 <span>{ say("A new version of the lab is available.") }</span>
                 <button data-testid="update-reload" onclick={reload}>{ say("Reload") }</button>
-                <button class="quiet" onclick={move |_| is_outdated.set(false)}>
+                <button class="borderless" onclick={move |_| is_outdated.set(false)}>
                     { say("Dismiss") }
                 </button>
             </p>
@@ -42,7 +42,7 @@ pub(crate) fn Banner(props: &Props) -> Html {
             <p key={format!("{index} {text}")} class="notice">
                 <span>{ text }</span>
                 <button
-                    class="quiet"
+                    class="borderless"
                     onclick={props.controller.event_callback(PageEvent::Dismiss(index))}
                 >
                     { say("Dismiss") }

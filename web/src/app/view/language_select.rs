@@ -33,7 +33,7 @@ pub(crate) fn render_language_select(controller: &ControllerHandle, testid: &'st
     };
     html! {
         <select
-            class="quiet language"
+            class="borderless language"
             aria-label={say("Language")}
             data-testid={testid}
             {onchange}

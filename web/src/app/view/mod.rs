@@ -37,7 +37,7 @@ use crate::activity::workbench::page::PageEvent;
 use crate::browser::language::say;
 use crate::terminal::view::ConsolePane;
 use crate::views::{Height, Tab, View};
-use crate::widgets::size::{Screen, window_size};
+use crate::widgets::size::{Viewport, window_size};
 use banner::Banner;
 use gloo::events::EventListener;
 use header::{Header, render_violations};
@@ -187,7 +187,8 @@ pub(crate) fn App(props: &AppProps) -> Html {
     let Needs { layout, sizes: panes, .. } = needs;
     let grid = arrange(&needs);
     let main = use_grid(&grid, panes.tabs);
-    let is_guide_resizable = grid.shows(Slot::Guide) && Screen::of(needs.window) == Screen::Large;
+    let is_guide_resizable =
+        grid.shows(Slot::Guide) && Viewport::of(needs.window) == Viewport::Large;
 
     // An explanation's picture takes the place of the cluster.
     let is_guided = needs.walkthrough.is_some() && needs.stage == StageContent::Explanation;

@@ -64,7 +64,7 @@ fn render_link(
     let current = is_current.then_some("page");
     html! {
         <button
-            class="quiet"
+            class="borderless"
             {title}
             aria-current={current}
             data-testid={testid}

@@ -40,7 +40,7 @@ pub(crate) fn SceneIntro(props: &Props) -> Html {
             >
                 { say("Restart scene") }
             </button>
-            <button class="quiet" data-testid="scene-close" onclick={done}>{ say("Close") }</button>
+            <button class="borderless" data-testid="scene-close" onclick={done}>{ say("Close") }</button>
         </section>
     }
 }

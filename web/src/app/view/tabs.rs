@@ -122,7 +122,7 @@ pub(crate) fn Tabs(props: &Props) -> Html {
             <div class="pane-buttons">
                 { render_picture_menu("stage") }
                 <button
-                    class="quiet present"
+                    class="borderless present"
                     aria-pressed={presents.to_string()}
                     title={say("Larger text and fewer controls, for a projector")}
                     data-testid="present"

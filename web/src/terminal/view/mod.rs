@@ -188,7 +188,7 @@ fn render_tabs(props: &Props) -> Html {
         html! {
             <button
                 key={host.to_string()}
-                class="quiet"
+                class="borderless"
                 aria-pressed={(*host == props.host).to_string()}
                 data-testid="console-host"
                 data-host={host.to_string()}
@@ -207,7 +207,7 @@ fn render_tabs(props: &Props) -> Html {
             { for props.hosts.iter().map(tab) }
             <button
                 key="more"
-                class="quiet"
+                class="borderless"
                 data-testid="console-more"
                 title={fill("New terminal on {0}", &[&machine])}
                 aria-label={fill("New terminal on {0}", &[&machine])}

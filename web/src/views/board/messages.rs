@@ -15,7 +15,7 @@ impl Table<'_> {
                 <div class="board-head">
                     <h2>{ fill("In flight ({0})", &[&messages.len()]) }</h2>
                     <span>
-                        { deliver_all.map(|offer| self.render_offer(offer, true, "quiet")) }
+                        { deliver_all.map(|offer| self.render_offer(offer, true, "borderless")) }
                     </span>
                 </div>
                 <ol tabindex="0" data-testid="board-messages">

@@ -154,7 +154,7 @@ pub(crate) fn BoardPanes(props: &PanesProps) -> Html {
                     </h2>
                     { render_picture_menu("board") }
                     <button
-                        class="quiet"
+                        class="borderless"
                         data-testid="board-hide"
                         onclick={on_event.reform(|_| BoardEvent::Hide)}
                     >

@@ -126,7 +126,7 @@ fn render_detail(member: &MemberView, props: &Props) -> Html {
                     <span class="machine muted">{ format!("{:x}", member.id) }</span>
                 </h2>
                 <button
-                    class="quiet"
+                    class="borderless"
                     title={say("Back to all members (Esc)")}
                     onclick={props.session.callback(Request::Select(None))}
                 >

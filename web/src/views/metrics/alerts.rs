@@ -23,7 +23,7 @@ pub(super) fn render_alert_toggle(
     let (state, text) = summary(rows, &current_language());
     html! {
         <button
-            class="quiet opens"
+            class="borderless opens"
             aria-expanded={lists_all.to_string()}
             title={say("Show or hide all alerting rules")}
             data-testid="alerts-all"

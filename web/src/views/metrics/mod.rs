@@ -103,7 +103,7 @@ fn render_range_select(range: &UseStateHandle<TimeRange>) -> Html {
     };
     html! {
         <select
-            class="quiet"
+            class="borderless"
             aria-label={say("Time range")}
             data-testid="metrics-range"
             {onchange}

@@ -108,7 +108,7 @@ pub(super) fn render_skip(page: &ActivityHandle, place: &str, onward: Onward) ->
     html! {
         <button
             key="next"
-            class="quiet"
+            class="borderless"
             title={say("From the terminal: Esc, then n")}
             data-testid={format!("{place}-next")}
             onclick={page.callback(LessonEvent::NextStep)}

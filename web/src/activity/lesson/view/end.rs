@@ -86,7 +86,7 @@ pub(crate) fn render_actions(props: &Props, lesson: &Lesson) -> Html {
     let learning = &props.learning;
     // Until then it keeps away from the place of the button that has led here.
     let is_due = learning.is_quiz_answered();
-    let class = if is_due { "primary wide" } else { "quiet skip-quiz" };
+    let class = if is_due { "primary wide" } else { "borderless skip-quiz" };
     if learning.assigned_item().is_some() {
         let show = PageEvent::Open(Dialog::Assignment);
         return props.page.render_button(

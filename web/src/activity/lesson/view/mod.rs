@@ -277,7 +277,7 @@ pub(crate) fn render_status(props: &Props, run: &Run) -> Html {
 pub(crate) fn render_back_button(page: &ActivityHandle, lang: &str, name: &str) -> Html {
     html! {
         <button
-            class="quiet back"
+            class="borderless back"
             title={say("Leave the lesson and show the library")}
             data-testid="lesson-leave"
             onclick={page.callback(PageRequest::LeaveLesson)}
@@ -330,7 +330,7 @@ fn render_header(props: &Props, lesson: &Lesson, run: &Run) -> Html {
                     { format_step_position(lesson, run.step_index) }
                 </span>
                 <details class="menu more">
-                    <summary class="quiet" title={say("More")} aria-label={say("More")} />
+                    <summary class="borderless" title={say("More")} aria-label={say("More")} />
                     <div class="menu-items">
                         { page.render_button(
                             say("Restart lesson"),

@@ -74,7 +74,7 @@ pub(super) fn SidePane(props: &Props) -> Html {
             <div class="board-head">
                 <h2>{ title }</h2>
                 <button
-                    class="quiet"
+                    class="borderless"
                     data-testid="whiteboard-hide"
                     onclick={props.set_side.reform(move |_| next)}
                 >

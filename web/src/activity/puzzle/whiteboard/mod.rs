@@ -82,7 +82,7 @@ fn render_head(page: &ActivityHandle, tools: Html) -> Html {
             <h2>{ say("Whiteboard") }</h2>
             <>{ tools }</>
             { render_picture_menu("whiteboard") }
-            { page.render_button(say("Present"), "quiet", "whiteboard-present", PageRequest::Present) }
+            { page.render_button(say("Present"), "borderless", "whiteboard-present", PageRequest::Present) }
         </div>
     }
 }

@@ -118,7 +118,7 @@ pub(super) fn render_version_details(
                 </dl>
             </div>
             <button
-                class="square quiet"
+                class="square borderless"
                 aria-label={say("Close")}
                 title={say("Close")}
                 data-testid="history-close"

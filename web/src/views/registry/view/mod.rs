@@ -271,7 +271,7 @@ fn render_inspector_pane(
     html! {
         <aside class="registry-aside" aria-label={say("Value inspector")} hidden={is_hidden}>
             <button
-                class="quiet square registry-close"
+                class="borderless square registry-close"
                 hidden={!has_key}
                 title={say("Close")}
                 aria-label={say("Close")}

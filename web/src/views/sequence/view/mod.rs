@@ -107,7 +107,7 @@ pub(crate) fn SequenceTab(props: &Props) -> Html {
                     { zoom_button("\u{2212}", say("Zoom out"), "sequence-zoom-out", -1) }
                     { zoom_button("+", say("Zoom in"), "sequence-zoom-in", 1) }
                 </div>
-                <button class="quiet" data-testid="sequence-export" onclick={export}>
+                <button class="borderless" data-testid="sequence-export" onclick={export}>
                     { render_label(say("Export SVG"), "SVG".into()) }
                 </button>
                 <button

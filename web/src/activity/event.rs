@@ -25,6 +25,8 @@ pub(crate) enum SessionEvent {
     InputRecorded,
     /// A command ended, with its exit status.
     CommandFinished(u64, i32),
+    /// A command has got a tip.
+    Tip,
     /// An action finished.
     ActionFinished(u64),
     /// The input is incomplete and needs another line.
@@ -46,6 +48,7 @@ impl SessionEvent {
             }) => SessionEvent::StepReplayed,
             FromLab::Session(Event::Recorded { .. }) => SessionEvent::InputRecorded,
             FromLab::Done { call, code, .. } => SessionEvent::CommandFinished(*call, *code),
+            FromLab::Hint { .. } => SessionEvent::Tip,
             FromLab::Acted { call, .. } => SessionEvent::ActionFinished(*call),
             FromLab::Unfinished { .. } => SessionEvent::LineUnfinished,
             FromLab::Taken { call, .. } => SessionEvent::LineConsumed(*call),

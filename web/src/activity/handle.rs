@@ -19,6 +19,7 @@ use frame::board::whiteboard::Logs;
 use std::rc::Rc;
 use yew::prelude::*;
 
+#[expect(clippy::large_enum_variant, reason = "a message is handled as soon as it is sent")]
 pub(crate) enum Message {
     Rules(ActivityEvent),
     Workbench(Event),
@@ -34,6 +35,8 @@ pub(crate) enum PageRequest {
     LoadLibrary,
     Present,
     OpenLesson(String),
+    /// Goes on after a lesson's end: to the assignment, the next lesson or the library.
+    OpenNextLesson,
     /// Ends the lesson, and shows the library.
     LeaveLesson,
     /// Opens the incident with this id, with new details.

@@ -11,6 +11,7 @@ pub(crate) mod handle;
 pub(crate) mod learner;
 pub(crate) mod lesson;
 pub(crate) mod puzzle;
+pub(crate) mod screen;
 pub(crate) mod story;
 pub(crate) mod update;
 pub(crate) mod workbench;

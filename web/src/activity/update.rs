@@ -24,6 +24,8 @@ pub(crate) enum Effect {
     Send(ToLab),
     /// Performs an input at once, as if the user had.
     Input(Input),
+    /// Presses the button of an action.
+    Press(Action),
     /// Enters a visible line, and reports its call with [`LessonEvent::PlayerLineEntered`].
     EnterPlayerLine(String),
     /// Enters lines as if the learner had pressed their Run button.

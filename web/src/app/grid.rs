@@ -12,11 +12,8 @@ use Slot::{Guide, Stage, Steps, Terminal};
 const REST: &str = "minmax(0, 1fr)";
 const TERMINAL_REST: &str = "minmax(110px, 1fr)";
 const LANE_PX: usize = 32;
-/// A shorter screen has room for the diagram and the words to tap only in the simple view, which
-/// has no header there.
-const WORDS_AND_STAGE_PX_MIN: i32 = 700;
-/// On a shorter screen, the terminal leaves more to the task.
-const TALL_PHONE_PX_MIN: i32 = 780;
+/// Beside a guide, the terminal keeps its title and eight lines.
+const TERMINAL_OF_GUIDE: &str = "minmax(196px, 1fr)";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Slot {
@@ -79,7 +76,7 @@ pub(crate) struct Needs {
     pub(crate) stage: StageContent,
     pub(crate) height: Height,
     /// The tallest view of any step. A presented guide is sized for it, and so keeps its width.
-    pub(crate) lesson_height: Height,
+    pub(crate) tallest: Height,
     /// The rows of the timeline; 0 while it is a thin bar.
     pub(crate) lanes: usize,
     pub(crate) maximised: Option<Pane>,
@@ -90,19 +87,12 @@ pub(crate) struct Needs {
     pub(crate) is_editing: bool,
     /// The terminal has a row of words to tap.
     pub(crate) has_words: bool,
-    /// The task can be solved without the diagram.
-    pub(crate) is_about_commands: bool,
     /// The presented step is about what the terminal prints.
     pub(crate) is_about_output: bool,
-    /// The guide plays the stage's steps. True once it shows the verdict.
-    pub(crate) walkthrough: Option<bool>,
-    /// The step is passed, so the terminal needs no room for another command.
-    pub(crate) is_passed: bool,
-    /// The walkthrough has reached the step that consists of the verdict.
-    pub(crate) is_verdict_alone: bool,
-    /// A replay's sentence and buttons take room from the diagram.
-    pub(crate) is_replaying: bool,
-    pub(crate) is_simple: bool,
+    /// The guide plays the stage's steps.
+    pub(crate) has_walkthrough: bool,
+    /// The guide has a result, and the button that leads on.
+    pub(crate) has_result: bool,
     /// The simple view's first screen.
     pub(crate) is_front_page: bool,
 }
@@ -159,15 +149,11 @@ pub(crate) fn arrange(needs: &Needs) -> Grid {
     match (Viewport::of(needs.window), needs.pane) {
         (Viewport::Large, _) => arrange_large(needs),
         (_, Pane::Lesson) if needs.has_guide => Grid::only(Guide),
-        (viewport, Pane::Cluster) if needs.walkthrough.is_some() => {
-            match (viewport, needs.walkthrough) {
-                (Viewport::Low, _) => Grid::only(Guide).with_left(Stage, "60%"),
-                _ if needs.is_verdict_alone && needs.window.1 < TALL_PHONE_PX_MIN => {
-                    Grid::only(Guide)
-                }
-                (_, Some(true)) => Grid::column(&[(Stage, REST), (Guide, "48%")]),
-                _ => Grid::column(&[(Stage, REST), (Guide, "auto")]),
-            }
+        (Viewport::Low, Pane::Cluster) if needs.has_walkthrough => {
+            Grid::only(Guide).with_left(Stage, "60%")
+        }
+        (_, Pane::Cluster) if needs.has_walkthrough => {
+            Grid::column(&[(Stage, REST), (Guide, "auto")])
         }
         (viewport, pane) if pane == Pane::Console || needs.stage == StageContent::Nothing => {
             arrange_around_terminal(needs, viewport)
@@ -179,18 +165,17 @@ pub(crate) fn arrange(needs: &Needs) -> Grid {
 fn arrange_large(needs: &Needs) -> Grid {
     let guide_percent = match needs {
         Needs { has_guide: false, .. } => 0,
-        Needs { is_presenting: true, lesson_height: Height::Tallest, .. } => 24,
+        Needs { is_presenting: true, tallest: Height::Tallest, .. } => 24,
         Needs { is_presenting: true, .. } => 33,
         _ => u32::from(needs.sizes.lesson),
     };
     let above_terminal = |height| Grid::column(&[(Stage, REST), (Terminal, height)]);
     let is_tall = needs.height >= Height::Tall;
 
-    let grid = match (needs.stage, needs.layout) {
+    // A walkthrough's picture takes the place of the view.
+    let stage = if needs.has_walkthrough { StageContent::Diagram } else { needs.stage };
+    let grid = match (stage, needs.layout) {
         (StageContent::Nothing, _) => Grid::only(Terminal),
-        (StageContent::Explanation, _) if needs.walkthrough.is_some() => {
-            above_terminal("minmax(110px, 20%)")
-        }
         // With magnified text, the explanation needs the whole screen.
         (StageContent::Explanation, _) if needs.is_presenting => {
             let percent = if needs.has_guide { guide_percent } else { 30 };
@@ -213,10 +198,8 @@ fn arrange_large(needs: &Needs) -> Grid {
         (_, Layout::Terminal) => {
             let percent = needs.height.percent(needs.sizes);
             let height = format!("minmax(150px, calc({percent}% + {}px))", needs.lanes * LANE_PX);
-            Grid {
-                is_resizable: true,
-                ..Grid::column(&[(Stage, &height), (Terminal, TERMINAL_REST)])
-            }
+            let rest = if needs.has_guide { TERMINAL_OF_GUIDE } else { TERMINAL_REST };
+            Grid { is_resizable: true, ..Grid::column(&[(Stage, &height), (Terminal, rest)]) }
         }
         (_, Layout::Diagram) => {
             let width = format!("calc({}% * {} / 100)", 100 - guide_percent, needs.sizes.main_pane);
@@ -228,35 +211,14 @@ fn arrange_large(needs: &Needs) -> Grid {
 
 /// A small screen on which the user has chosen the terminal.
 fn arrange_around_terminal(needs: &Needs, viewport: Viewport) -> Grid {
-    let is_crowded = needs.has_words && needs.window.1 < WORDS_AND_STAGE_PX_MIN;
-    let height = match () {
-        () if needs.has_words && needs.is_passed => "minmax(190px, auto)",
-        () if needs.has_words && needs.window.1 < TALL_PHONE_PX_MIN && !needs.is_about_commands => {
-            if is_crowded && needs.is_simple {
-                "240px"
-            } else {
-                "270px"
-            }
-        }
-        () if needs.has_words => "minmax(330px, 1fr)",
-        () => "minmax(170px, 1fr)",
-    };
-    let terminal = (Terminal, height);
-    let is_exam = needs.stage == StageContent::Nothing;
-
+    let height = if needs.has_words { "minmax(290px, 1fr)" } else { "minmax(190px, 1fr)" };
     match (viewport, needs.has_guide) {
         _ if needs.is_editing || needs.stage == StageContent::Comparison => Grid::only(Terminal),
         (Viewport::Low, true) => Grid::only(Terminal).with_left(Guide, "40%"),
-        (_, true) if viewport == Viewport::Tiny || is_exam => {
+        (Viewport::Tiny, true) => {
             Grid::column(&[(Guide, REST), (Terminal, "minmax(170px, 1.25fr)")])
         }
-        (_, true) if needs.is_about_commands || (is_crowded && !needs.is_simple) => {
-            Grid::column(&[(Guide, REST), terminal])
-        }
-        (_, true) => {
-            let height = if needs.is_replaying { "180px" } else { "150px" };
-            Grid::column(&[(Stage, height), (Guide, REST), terminal])
-        }
+        (_, true) => Grid::column(&[(Guide, "minmax(0, max-content)"), (Terminal, height)]),
         (Viewport::Low, false) => Grid::only(Terminal).with_left(Stage, "33%"),
         (Viewport::Tiny, false) => Grid::column(&[(Stage, "110px"), (Terminal, TERMINAL_REST)]),
         (_, false) => Grid::column(&[(Stage, "150px"), (Terminal, TERMINAL_REST)]),
@@ -265,22 +227,21 @@ fn arrange_around_terminal(needs: &Needs, viewport: Viewport) -> Grid {
 
 /// A small screen on which the user has chosen the stage.
 fn arrange_around_stage(needs: &Needs, viewport: Viewport) -> Grid {
-    let stage = (Stage, "minmax(150px, 2.4fr)");
     match (needs.stage, viewport, needs.has_guide) {
         (StageContent::Explanation, Viewport::Low, _) => Grid::only(Steps).with_left(Stage, "60%"),
         (StageContent::Explanation, ..) => {
             Grid::column(&[(Stage, REST), (Steps, "fit-content(24%)")])
         }
-        (StageContent::Data | StageContent::Comparison, ..) => Grid::only(Stage),
-        (_, Viewport::Low, true) => {
-            Grid::column(&[(Guide, REST), (Terminal, "140px")]).with_left(Stage, REST)
-        }
+        (StageContent::Data, ..) if !(needs.has_guide && needs.has_result) => Grid::only(Stage),
+        (StageContent::Comparison, ..) => Grid::only(Stage),
+        (_, Viewport::Low, true) => Grid::only(Guide).with_left(Stage, "60%"),
         (_, Viewport::Low, false) => Grid::only(Terminal).with_left(Stage, "minmax(340px, 1fr)"),
-        (_, Viewport::Tiny, true) => {
-            Grid::column(&[(Stage, "130px"), (Guide, REST), (Terminal, "170px")])
+        (_, Viewport::Tiny, false) => {
+            Grid::column(&[(Stage, "minmax(150px, 2.4fr)"), (Terminal, "minmax(120px, 1fr)")])
         }
-        (_, Viewport::Tiny, false) => Grid::column(&[stage, (Terminal, "minmax(120px, 1fr)")]),
-        (_, _, true) => Grid::column(&[stage, (Guide, REST), (Terminal, "140px")]),
+        (_, _, true) => {
+            Grid::column(&[(Stage, "minmax(48%, 1fr)"), (Guide, "minmax(0, max-content)")])
+        }
         _ if needs.is_front_page && needs.window.0 < 560 => Grid::only(Stage),
         // The terminal has eight lines, as long as that leaves room for the diagram.
         _ => {
@@ -306,7 +267,7 @@ mod tests {
             is_presenting: rng.below(2) == 0,
             is_editing: rng.below(2) == 0,
             has_words: rng.below(2) == 0,
-            is_about_commands: rng.below(2) == 0,
+
             is_front_page: rng.below(2) == 0,
             ..Needs::default()
         }
@@ -341,7 +302,7 @@ mod tests {
         for _ in 0..500 {
             let needs = Needs {
                 stage: [Explanation, Data][rng.below(2)],
-                walkthrough: Some(rng.below(2) == 0),
+                has_walkthrough: true,
                 has_guide: true,
                 is_presenting: false,
                 ..generate(&mut rng)
@@ -352,26 +313,29 @@ mod tests {
     }
 
     #[test]
-    fn a_short_phone_keeps_the_diagram_and_a_passed_step_shrinks_the_terminal() {
-        let open = Needs {
-            window: (360, 740),
-            pane: Pane::Console,
-            has_guide: true,
-            has_words: true,
-            ..Needs::default()
-        };
-        assert_eq!(arrange(&open).slot_names(), "guide stage terminal");
-        let shortest = Needs { window: (360, 600), is_simple: true, ..open };
-        assert_eq!(arrange(&shortest).slot_names(), "guide stage terminal");
-        let passed = arrange(&Needs { is_passed: true, ..open }).template();
-        assert!(passed.contains("\"terminal\" minmax(190px, auto)"), "{passed}");
+    fn a_phone_shows_the_guide_with_either_the_stage_or_the_terminal() {
+        for window in [(360, 600), (390, 844), (844, 390), (390, 400)] {
+            let needs = Needs { window, has_guide: true, has_words: true, ..Needs::default() };
+            let slots = |pane| arrange(&Needs { pane, ..needs }).slot_names();
+            assert_eq!(Pane::ALL.map(slots), ["guide", "guide stage", "guide terminal"]);
+
+            let data = Needs { pane: Pane::Cluster, stage: Data, ..needs };
+            let slots = |has_result| arrange(&Needs { has_result, ..data }).slot_names();
+            assert_eq!([false, true].map(slots), ["stage", "guide stage"]);
+        }
     }
 
     #[test]
-    fn only_a_short_phone_shows_the_verdict_without_its_picture() {
-        let verdict = Needs { walkthrough: Some(true), is_verdict_alone: true, ..Needs::default() };
-        let slots = |height| arrange(&Needs { window: (390, height), ..verdict }).slot_names();
-        assert_eq!([slots(664), slots(844)], ["guide", "guide stage"]);
+    fn a_walkthrough_moves_no_pane() {
+        let needs = Needs {
+            window: (1366, 768),
+            layout: Layout::Terminal,
+            height: Height::Tall,
+            has_guide: true,
+            ..Needs::default()
+        };
+        let watching = Needs { stage: Explanation, has_walkthrough: true, ..needs };
+        assert_eq!(arrange(&watching).template(), arrange(&needs).template());
     }
 
     #[test]
@@ -382,7 +346,7 @@ mod tests {
                 window: (1280, 720),
                 has_guide: true,
                 is_presenting: true,
-                lesson_height: Height::Tallest,
+                tallest: Height::Tallest,
                 ..generate(&mut rng)
             };
             assert!(arrange(&needs).columns.starts_with("24% "), "{needs:?}");
@@ -399,8 +363,8 @@ mod tests {
         };
         assert_eq!(
             arrange(&needs).template(),
-            "\"guide stage\" minmax(150px, calc(39% + 0px)) \"guide terminal\" minmax(110px, 1fr) \
-             / 27% minmax(0, 1fr)"
+            "\"guide stage\" minmax(150px, calc(39% + 0px)) \"guide terminal\" minmax(196px, 1fr) \
+             / 30% minmax(0, 1fr)"
         );
     }
 }

@@ -4,15 +4,14 @@
 
 use super::controller::Controller;
 use super::controller::drill::open_drill_panel;
-use super::controller::effects::notify;
 use super::controller::lesson::sync_lesson_with_url;
 use super::controller::requests::focus_console;
+use super::controller::second_module::with_second_module;
 use super::controller::timeline::{cycle_branch, step_back, toggle_comparison};
 use super::library::toggle_lesson_list;
 use super::presenting::{advance_presentation, rewind_presentation, set_presenting};
 use super::state::State;
 use super::view::cheat_sheet::open_cheat_sheet;
-use crate::activity::lesson::update::LessonEvent;
 use crate::activity::workbench::Event;
 use crate::activity::workbench::layout::Pane;
 use crate::activity::workbench::page::{Dialog, PageEvent};
@@ -57,7 +56,7 @@ pub(crate) const DIAGRAM_KEYS: [(&str, &str); 15] = texts([
     ("y", "open or close the Keys tab"),
     ("e", "open the cheat sheet"),
     ("l", "open the lessons"),
-    ("n", "go to the lesson's next step"),
+    ("n", "press the primary button of the lesson or drill"),
     ("d", "start a drill"),
 ]);
 
@@ -259,10 +258,7 @@ fn handle_diagram_key(controller: &Rc<Controller>, key: &str) -> bool {
         "e" => open_cheat_sheet(controller),
         "d" => open_drill_panel(controller),
         "l" => toggle_lesson_list(controller),
-        "n" if controller.state().activities.learning.reading.is_some() => {
-            notify(controller, LessonEvent::Continue)
-        }
-        "n" => notify(controller, LessonEvent::NextStep),
+        "n" => with_second_module(controller, |controller, code| (code.press_primary)(controller)),
         "s" | "k" | "p" | "i" => return act_on_selected(controller, key),
         _ => return forward_to_console(controller, key),
     }

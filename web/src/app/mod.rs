@@ -7,6 +7,7 @@ pub(crate) mod classroom;
 pub(crate) mod comparison;
 pub(crate) mod controller;
 pub(crate) mod demonstration;
+pub(crate) mod focus;
 pub(crate) mod grid;
 pub(crate) mod keyboard;
 pub(crate) mod lazy;
@@ -61,6 +62,7 @@ fn start() {
     }
     crate::app::api::install(&controller);
     crate::app::menus::install();
+    crate::app::focus::install();
     crate::browser::files::refuse_stray_drops(&window);
     crate::app::keyboard::install(&controller);
     crate::app::keyboard::follow_browser_history(&controller);

@@ -71,17 +71,20 @@ pub(crate) fn is_mac() -> bool {
 /// How long to wait for a change to be rendered, in wall time.
 const RENDER_DELAY_MS: u32 = 50;
 
-/// If a click removed the focused element, focuses the element matching `css` instead.
-pub(crate) fn restore_lost_focus(css: String) {
+/// If a click has removed or hidden the focused element, focuses a visible one instead. `selectors` is a
+/// list, in the order of preference.
+pub(crate) fn restore_lost_focus(selectors: String) {
     Timeout::new(RENDER_DELAY_MS, move || {
         let Some(document) = web_sys::window().and_then(|window| window.document()) else { return };
-        let active = document.active_element();
-        let is_lost =
-            active.is_none_or(|active| !active.closest(HOLDS_FOCUS).is_ok_and(|at| at.is_some()));
-        let found = document.query_selector(&css).ok().flatten().filter(|_| is_lost);
-        if let Some(found) = found.and_then(|found| found.dyn_into::<web_sys::HtmlElement>().ok()) {
-            let _ = found.focus();
+        let active = document.active_element().filter(is_visible);
+        if active.is_some_and(|active| active.closest(HOLDS_FOCUS).is_ok_and(|at| at.is_some())) {
+            return;
         }
+        let matches = selectors.split(',').filter_map(|it| document.query_selector_all(it).ok());
+        let mut found = matches.flat_map(|all| (0..all.length()).filter_map(move |at| all.get(at)));
+        let found =
+            found.find_map(|it| it.dyn_into::<HtmlElement>().ok().filter(|it| is_visible(it)));
+        let _ = found.map(|it| it.focus());
     })
     .forget();
 }
@@ -99,4 +102,9 @@ pub(crate) fn focus_title() {
         }
     })
     .forget();
+}
+
+/// A transparent element counts as visible, because it can take the focus.
+pub(crate) fn is_visible(element: &web_sys::Element) -> bool {
+    element.get_bounding_client_rect().width() > 0.0
 }

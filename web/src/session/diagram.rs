@@ -4,7 +4,7 @@
 use super::replay::ReplayState;
 use super::stable_frame;
 use crate::widgets::player::Position;
-use frame::{Frame, MemberView};
+use frame::{Frame, MemberView, Micros};
 use std::rc::Rc;
 use why::Question;
 
@@ -92,19 +92,18 @@ pub(crate) struct Walkthrough {
     pub(crate) at: usize,
     /// `None` until the view has its steps.
     pub(crate) titles: Option<Rc<[String]>>,
-    /// A phone has no room for the last picture and the verdict, which is then a step of its own.
-    pub(crate) has_verdict_step: bool,
+    /// When the lesson's step began. An explanation leaves out what happened before.
+    pub(crate) since_us: Micros,
 }
 
 impl Walkthrough {
     pub(crate) fn position(&self) -> Position {
-        let count =
-            self.titles.as_ref().map_or(0, |it| it.len() + usize::from(self.has_verdict_step));
+        let count = self.titles.as_ref().map_or(0, |it| it.len());
         Position { step: Some(self.at), count }
     }
 
     /// Whether the view shows the last step.
-    pub(crate) fn shows_outcome(&self) -> bool {
+    pub(crate) fn is_at_last_step(&self) -> bool {
         self.titles.is_some() && self.at + 1 >= self.position().count
     }
 }

@@ -130,6 +130,24 @@ impl ReplayState {
         self.shown.as_ref().is_some_and(|it| it.is_moving)
     }
 
+    /// Whether a replay is playing, or is about to.
+    pub(crate) fn is_under_way(&self) -> bool {
+        self.is_playing() || self.facts != FactsQuery::None
+    }
+
+    /// Whether the user has asked for the replay that is being built.
+    pub(crate) fn is_requested(&self) -> bool {
+        self.wants_election || self.is_expected
+    }
+
+    /// The sentences of the last replay, and the step that is shown.
+    pub(crate) fn titles(&self) -> Option<(Vec<String>, Option<usize>)> {
+        let replay = self.last.as_ref()?;
+        let titles =
+            (0..replay.step_count()).map(|at| replay.caption(at, &current_language()).text);
+        Some((titles.collect(), self.shown.as_ref().map(|it| it.at)))
+    }
+
     pub(crate) fn can_repeat(&self) -> bool {
         self.last.is_some() || self.has_election
     }

@@ -66,8 +66,8 @@ macro_rules! tabs {
         impl Tab {
             pub(crate) const ALL: &[Tab] = &[$(Tab::$tab),*];
 
-            pub(crate) fn title(self) -> AttrValue {
-                say(match self { $(Tab::$tab => $title),* })
+            fn english_title(self) -> &'static str {
+                match self { $(Tab::$tab => $title),* }
             }
 
             pub(crate) fn testid(self) -> &'static str {
@@ -103,6 +103,15 @@ tabs! {
 }
 
 impl Tab {
+    pub(crate) fn title(self) -> AttrValue {
+        say(self.english_title())
+    }
+
+    /// A lesson without a translation names it in English.
+    pub(crate) fn is_named(self, name: &str) -> bool {
+        name == self.english_title() || name == self.title()
+    }
+
     /// The tabs of a simulated cluster. Only `etcd-lab up` has real clients' requests.
     pub(crate) fn simulated() -> impl Iterator<Item = Tab> {
         Tab::ALL.iter().copied().filter(|tab| *tab != Tab::Requests)
@@ -153,7 +162,15 @@ impl View {
     }
 
     pub(crate) fn title(self) -> AttrValue {
-        say(match self {
+        say(self.english_title())
+    }
+
+    pub(crate) fn is_named(self, name: &str) -> bool {
+        name == self.english_title() || name == self.title()
+    }
+
+    fn english_title(self) -> &'static str {
+        texts(match self {
             View::Kubernetes => "Kubernetes",
             View::Members => "etcd members",
             View::Registry => "/registry",

@@ -152,6 +152,8 @@ pub(crate) struct StepRow {
     pub(crate) why: Option<Spanned<String>>,
     #[serde(default)]
     pub(crate) follow: bool,
+    #[serde(default)]
+    pub(crate) on_request: bool,
     pub(crate) fallback: Option<Spanned<String>>,
     #[serde(default)]
     pub(crate) right: Vec<Spanned<String>>,

@@ -195,6 +195,7 @@ impl TextCompiler<'_> {
             experiment: row.experiment.clone(),
             question: row.question.clone(),
             follows: row.follows,
+            is_on_request: row.is_on_request,
         }
     }
 

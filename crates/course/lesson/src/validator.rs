@@ -34,6 +34,7 @@ pub(crate) struct StepData {
     pub(crate) experiment: Option<Experiment>,
     pub(crate) question: Option<String>,
     pub(crate) follows: bool,
+    pub(crate) is_on_request: bool,
     pub(crate) diagram: Vec<HighlightTarget>,
     pub(crate) holds_time: bool,
 }
@@ -146,6 +147,9 @@ impl ManifestValidator<'_> {
         if row.follow && (row.why.is_some() || !shows_inside) {
             self.add_problem(&row.id, "`follow` needs `inside` in `picture`, and excludes `why`");
         }
+        if row.on_request && !row.follow && row.why.is_none() {
+            self.add_problem(&row.id, "`on_request` needs `why` or `follow`");
+        }
         StepData {
             id: row.id.get_ref().clone(),
             line: line_at(self.source, row.id.span().start),
@@ -161,6 +165,7 @@ impl ManifestValidator<'_> {
             experiment,
             question: row.why.as_ref().map(|words| self.validate_question(words)),
             follows: row.follow,
+            is_on_request: row.on_request,
             diagram,
             holds_time: row.holds_time,
         }

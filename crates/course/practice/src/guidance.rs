@@ -18,6 +18,8 @@ pub struct Guidance {
     pub question: Option<String>,
     /// Once the step is passed, the Inside view follows the learner's request.
     pub follows: bool,
+    /// The verdict only offers that explanation or request, instead of waiting for it.
+    pub is_on_request: bool,
 }
 
 /// What decides a step's prediction. Its expression is saved under [`Experiment::SAVED_NAME`].

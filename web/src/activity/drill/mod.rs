@@ -7,12 +7,16 @@ pub(crate) mod set;
 pub(crate) mod update;
 pub(crate) mod view;
 
+use super::screen::{Controls, Replays, Screen, Stage, Tips};
+use super::workbench::Workbench;
+use super::workbench::layout::Layout;
 use crate::widgets::ByIdentity;
 use drills::{Pattern, View};
 use frame::{Drill, GoalView};
 use results::Results;
 use set::DrillSet;
 use std::rc::Rc;
+use update::DrillEvent;
 
 /// The id of the drill in [`linearizability`].
 pub(crate) const LINEARIZABILITY: &str = "linearizable";
@@ -50,6 +54,8 @@ pub(crate) struct DrillState {
     is_mistake_pending: bool,
     /// The learner has opened a view or an explanation.
     has_looked: bool,
+    /// A tip has offered the solution.
+    was_tipped: bool,
     /// The wall time of the pass.
     passed_ms: u64,
     /// The set that the drill belongs to. A finished one stays for its summary.
@@ -70,29 +76,6 @@ pub(crate) struct DrillState {
     pub(crate) evaluation_call: u64,
     /// The virtual time of the last goal check.
     evaluated_us: u64,
-}
-
-/// How much of the stage a drill shows.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum DrillStage {
-    Whole,
-    /// The tabs and buttons, without a view or a headline. Programs may click them after opening a
-    /// link to the drill.
-    Controls,
-    /// The pattern's view, without controls.
-    View,
-    Nothing,
-}
-
-impl DrillStage {
-    pub(crate) fn as_str(self) -> &'static str {
-        match self {
-            DrillStage::Whole => "whole",
-            DrillStage::Controls => "controls",
-            DrillStage::View => "view",
-            DrillStage::Nothing => "nothing",
-        }
-    }
 }
 
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -152,9 +135,12 @@ impl DrillState {
         self.find_pattern(id).map_or(&self.release, |it| it.choose_release(&self.release))
     }
 
-    /// Whether the learner has had a hint, or a view that may have shown the answer.
+    /// Whether the learner has had a hint, a tip with the solution, or a view that may have shown the answer.
     pub(crate) fn was_helped(&self) -> bool {
-        self.shows_nudge || self.shows_hint || (self.is_lookup && self.has_looked)
+        self.shows_nudge
+            || self.shows_hint
+            || self.was_tipped
+            || (self.is_lookup && self.has_looked)
     }
 
     pub(crate) fn shows_practice_page(&self) -> bool {
@@ -171,15 +157,47 @@ impl DrillState {
         self.open && self.is_lookup && self.phase != Phase::Passed
     }
 
-    pub(crate) fn stage(&self, is_simple: bool) -> DrillStage {
+    /// A drill is calm unless the learner has asked for all controls.
+    pub(crate) fn screen(&self, state: &Workbench) -> Screen {
+        let solution = self.drill.as_ref().map(|it| it.solution.as_str());
+        let v2 = self.drill.as_ref().is_some_and(|it| it.api == 2);
+        let is_calm = !state.page.has_left_simple && !state.page.is_presenting;
+        Screen {
+            has_guide: true,
+            stage: self.stage(state),
+            layout: Layout::Terminal,
+            controls: Controls { is_calm, ..Controls::default() },
+            primary: (self.phase == Phase::Passed).then(|| DrillEvent::Next.into()),
+            // A tip could answer a look-up.
+            tips: if self.hides_answer() {
+                Tips::None
+            } else {
+                Tips::Within { v2, v3: !v2, has_offers: true }
+            },
+            replays: if is_calm || self.stage(state) != Stage::Whole {
+                Replays::Skip
+            } else {
+                Replays::Play
+            },
+            words: solution.map(|it| it.lines().map(String::from).collect()),
+            ..Screen::default()
+        }
+    }
+
+    /// The user's choices outside a set bring all of the stage back.
+    pub(crate) fn stage(&self, state: &Workbench) -> Stage {
+        let has_chosen = self.has_looked
+            || state.page.tab.is_some()
+            || state.page.is_presenting
+            || state.maximised.is_some();
         let view = self.pattern.as_ref().filter(|_| self.open).map(|it| it.view);
         match view {
-            None | Some(View::None) if self.is_in_set() => DrillStage::Nothing,
-            Some(_) if self.is_in_set() => DrillStage::View,
-            Some(View::None) if !self.has_looked && (is_simple || self.is_lookup) => {
-                DrillStage::Controls
+            None | Some(View::None) if self.is_in_set() => Stage::Nothing,
+            Some(_) if self.is_in_set() => Stage::View,
+            Some(View::None) if !has_chosen && (state.page.is_simple || self.is_lookup) => {
+                Stage::Controls
             }
-            _ => DrillStage::Whole,
+            _ => Stage::Whole,
         }
     }
 }

@@ -5,6 +5,7 @@ use super::results::{Outcome, RESULTS_KEY, Results};
 use super::set::{DrillSet, SET_KEY};
 use super::{DrillState, Phase};
 use crate::activity::event::{EVALUATION_INTERVAL_US, SessionEvent};
+use crate::activity::guide::attempt::{is_preparation, was_offered};
 use crate::activity::update::{Effect, Input, Update};
 use crate::activity::workbench::terminal::TerminalEvent;
 use crate::browser::language::fill;
@@ -140,6 +141,21 @@ pub(crate) fn on_session_event(update: &mut DrillUpdate<'_>, event: &SessionEven
             let drill = update.drill_mut();
             (drill.setup_call, drill.evaluation_call) = (0, call);
             update.send(ToLab::NamedStep { call, id, step: Box::new(step) });
+        }
+        SessionEvent::Tip if is_open => {
+            let solution = drill.drill.as_ref().and_then(|it| it.solution.lines().next_back());
+            count_tip(update, solution.unwrap_or_default());
+        }
+        SessionEvent::CommandFinished(call, _)
+            if is_open
+                && update
+                    .state
+                    .terminal
+                    .console
+                    .block(*call)
+                    .is_some_and(|it| is_preparation(&it.line)) =>
+        {
+            request_evaluation(update)
         }
         SessionEvent::CommandFinished(call, status) if is_open => {
             let may_fail = drill.drill.as_ref().is_some_and(|it| it.topic == TROUBLESHOOTING);
@@ -342,6 +358,13 @@ fn open_task(update: &mut DrillUpdate<'_>) {
     next.into_iter().for_each(|next| update.push(Effect::PrepareDrill(Box::new(next))));
 }
 
+/// A tip that offers a line which solves the drill counts as a hint.
+fn count_tip(update: &mut DrillUpdate<'_>, solving_line: &str) {
+    if was_offered(update.state, usize::MAX, &[], solving_line) {
+        save_help(update, |drill| drill.was_tipped = true);
+    }
+}
+
 fn confirm_mistake(update: &mut DrillUpdate<'_>) {
     if update.drill().is_mistake_pending {
         save_help(update, |drill| (drill.has_mistake, drill.is_mistake_pending) = (true, false));
@@ -361,6 +384,11 @@ fn apply_evaluation(update: &mut DrillUpdate<'_>, evaluation: &StepEvaluation) {
     if update.drill().phase == Phase::Preparing {
         open_task(update);
         update.drill_mut().phase = Phase::Open;
+    }
+    let last = update.state.terminal.console.blocks.last().map(|it| it.line.clone());
+    if let Some(line) = last.filter(|_| update.drill().phase == Phase::Open && evaluation.passes())
+    {
+        count_tip(update, &line);
     }
     let now_us = update.state.session.frame.time_us;
     let now_ms = update.env.now_ms;
@@ -407,7 +435,7 @@ fn help_name(state: &DrillState) -> String {
     state.drill.as_ref().map(|it| format!("{} {}\n", it.id, it.seed)).unwrap_or_default()
 }
 
-fn help_flags(drill: &mut DrillState) -> [&mut bool; 6] {
+fn help_flags(drill: &mut DrillState) -> [&mut bool; 7] {
     [
         &mut drill.shows_hint,
         &mut drill.shows_solution,
@@ -415,6 +443,7 @@ fn help_flags(drill: &mut DrillState) -> [&mut bool; 6] {
         &mut drill.is_recorded,
         &mut drill.shows_nudge,
         &mut drill.has_looked,
+        &mut drill.was_tipped,
     ]
 }
 

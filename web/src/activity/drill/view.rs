@@ -127,7 +127,7 @@ fn render_header(props: &Props) -> Html {
     let leave = say(if drill_state.drill.is_some() { "Leave the drill" } else { "Close" });
     html! {
         <div class="lesson-head">
-            <div class="breadcrumb">
+            <div class="breadcrumb bar">
                 <button
                     class="borderless back"
                     hidden={set.is_none()}
@@ -163,7 +163,7 @@ pub(super) fn render_counts(drill_state: &DrillState, hidden: bool) -> Html {
     });
     html! {
         <span
-            class="place"
+            class="place quiet"
             {hidden}
             title={say("Drills passed today, and passed in a row without help")}
             data-testid="drill-counts"
@@ -207,6 +207,7 @@ fn render_task(props: &Props, drill: &Drill, pattern: &Pattern) -> Html {
     let prose = |template: &str| render_sentence(&values.sentence(template));
     let is_passed = drill_state.phase == Phase::Passed;
 
+    let first_unmet = drill_state.goals.iter().position(|it| !it.met && !it.reason.is_empty());
     let goal = |(at, goal): (usize, &GoalView)| {
         let text = pattern
             .goals
@@ -214,7 +215,7 @@ fn render_task(props: &Props, drill: &Drill, pattern: &Pattern) -> Html {
             .map(|it| html! { <span lang={current_code()}>{ prose(&it.text) }</span> });
         // A reason is feedback on an attempt, so there is none before the first.
         let mut goal = goal.clone();
-        if drill_state.tries == 0 {
+        if drill_state.tries == 0 || first_unmet != Some(at) {
             goal.reason.clear();
         }
         let feedback = pattern.goals.get(at).map(|it| &it.feedback).filter(|it| !it.is_empty());
@@ -231,9 +232,11 @@ fn render_task(props: &Props, drill: &Drill, pattern: &Pattern) -> Html {
             </div>
         }
     };
+    let has_hint = drill_state.shows_nudge || drill_state.shows_hint;
     let outcome = say(match (drill_state.shows_solution, drill_state.was_helped()) {
         (true, _) => "You used the solution, so this drill will come back soon.",
         (_, true) if drill_state.shows_nudge || drill_state.shows_hint => "You used the hint.",
+        (_, true) if drill_state.was_tipped => "A tip gave the solution, which counts as a hint.",
         (_, true) => "You opened a view, which counts as a hint.",
         _ => "You solved it without help.",
     });
@@ -261,8 +264,8 @@ fn render_task(props: &Props, drill: &Drill, pattern: &Pattern) -> Html {
                 }
             </div>
             { goals::render_list("drill-goals", is_goal_box_hidden, goals) }
-            <div class="hints" hidden={is_passed || !(drill_state.shows_nudge || drill_state.shows_hint)}>
-                { hint(drill_state.shows_nudge, &pattern.nudge, "drill-nudge") }
+            <div class="hints" hidden={is_passed || drill_state.shows_solution || !has_hint}>
+                { hint(drill_state.shows_nudge && !drill_state.shows_hint, &pattern.nudge, "drill-nudge") }
                 { hint(drill_state.shows_hint, &pattern.hint, "drill-hint-text") }
             </div>
             <div class="model-solution" hidden={is_passed || !drill_state.shows_solution}>

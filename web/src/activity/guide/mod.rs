@@ -1,4 +1,5 @@
 //! The parts that the guides of several activities share.
 
 pub(crate) mod answer;
+pub(crate) mod attempt;
 pub(crate) mod setup;

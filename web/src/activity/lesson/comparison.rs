@@ -3,6 +3,8 @@
 //! Only the goals decide whether a step is passed. The comparison decides which button is the next
 //! action, and whether the reasons for unmet goals would correct a mistake or interrupt progress.
 
+use crate::activity::guide::attempt::is_preparation;
+
 /// Programs whose first argument names what they do.
 const WITH_VERB: [&str; 5] = ["etcdctl", "etcdutl", "kubectl", "systemctl", "kubeadm"];
 /// Their verbs that have verbs of their own.
@@ -87,7 +89,7 @@ impl<'t> Command<'t> {
 fn commands(lines: &[String]) -> impl Iterator<Item = Command<'_>> {
     let texts = lines.iter().flat_map(|line| line.split(['\n', ';'])).map(str::trim);
     let is_aside =
-        |text: &str| ASIDES.iter().any(|it| text.starts_with(it)) || text.ends_with("help");
+        |text: &str| ASIDES.iter().any(|it| text.starts_with(it)) || is_preparation(text);
     texts.filter(move |it| !is_aside(it)).map(Command::new).filter(|it| !it.words.is_empty())
 }
 

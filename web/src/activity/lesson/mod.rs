@@ -12,11 +12,13 @@ pub(crate) mod play;
 mod player;
 pub(crate) mod rewind;
 pub(crate) mod scenario;
+pub(crate) mod screen;
 pub(crate) mod sequence;
 pub(crate) mod timed;
 pub(crate) mod update;
 pub(crate) mod view;
 
+use super::guide::attempt::is_preparation;
 use super::guide::setup::SetupProgress;
 use super::learner::Learner;
 use super::learner::progress::StepOutcome;
@@ -115,11 +117,11 @@ pub(crate) struct Run {
     has_failed: bool,
     /// The solution's next command, while the learner's agree with it.
     next_command: Option<Rc<str>>,
-    /// The step is passed and its replay has ended, so the explanation is shown.
+    /// The step is passed, and the learner has left its replay, if it has one.
     pub(crate) is_explained: bool,
     watching: Watching,
-    /// The pointer is on its way to **Show the result**, which therefore has to stay.
-    is_aiming: bool,
+    /// The learner has unfolded the parts of the earlier phases.
+    pub(crate) is_unfolded: bool,
     /// The solution was shown.
     pub(crate) is_helped: bool,
     /// The step's effects have been replayed in slow motion. At the end, the summary is revealed.
@@ -377,7 +379,7 @@ impl LearningState {
     pub(crate) fn shows_reasons(&self, step: &LessonStep, run: &Run) -> bool {
         match compare(&step.solution, &run.attempts, run.has_failed) {
             // In a dead end, a reason would give advice that can no longer help.
-            _ if run.attempts.is_empty() || self.is_in_dead_end() => false,
+            _ if run.tries() == 0 || self.is_in_dead_end() => false,
             _ if !self.is_guiding() => true,
             Standing::OnTheWay(_) => false,
             Standing::Waiting => run.evaluated_us > run.attempted_us + GOALS_DUE_US,
@@ -433,49 +435,6 @@ impl LearningState {
 
     pub(crate) fn cards(&self) -> &[LessonCard] {
         self.loaded_index().map_or(&[], |index| &index.lessons)
-    }
-
-    /// The parts of the page that the step highlights, as tokens for the style sheet.
-    pub(crate) fn highlight_tokens(&self) -> Option<String> {
-        let run = self.active_run();
-        let step = self.current_step().filter(|_| self.open && run.step_index >= run.target)?;
-        // Only one pane is outlined: first the terminal, then the pane that shows the result.
-        let is_typed = step.solution.iter().any(|line| !line.starts_with("lab "))
-            || step.highlights.contains(&HighlightTarget::Console);
-        let awaits_typing = is_typed && run.phase != Phase::Passed;
-        let word = |spot: &HighlightTarget| match spot {
-            HighlightTarget::Console => String::new(),
-            HighlightTarget::Log
-            | HighlightTarget::Revision
-            | HighlightTarget::Keys(_)
-            | HighlightTarget::History(_)
-                if awaits_typing =>
-            {
-                String::new()
-            }
-            HighlightTarget::Metrics | HighlightTarget::Membership | HighlightTarget::Inside(_) => {
-                String::new()
-            }
-            HighlightTarget::Leader => "leader".into(),
-            HighlightTarget::Member(name) => format!("member-{name}"),
-            HighlightTarget::Link(from, to) => format!("member-{from} member-{to}"),
-            HighlightTarget::Messages
-            | HighlightTarget::Timers
-            | HighlightTarget::Quorum
-            | HighlightTarget::RegistryKeys
-            | HighlightTarget::RegistrySquares
-            | HighlightTarget::Registry => "picture".into(),
-            HighlightTarget::Log => "log".into(),
-            HighlightTarget::Revision | HighlightTarget::Keys(_) | HighlightTarget::History(_) => {
-                "keys".into()
-            }
-            HighlightTarget::Clock => "clock".into(),
-        };
-        let mut words: Vec<String> = step.highlights.iter().map(word).collect();
-        if awaits_typing && run.phase == Phase::Open && run.attempts.is_empty() {
-            words.push("console".into());
-        }
-        Some(words.join(" "))
     }
 
     /// The learner's lesson and step, as a link names them.
@@ -540,6 +499,11 @@ impl Run {
 
     pub(crate) fn is_playing_script(&self) -> bool {
         self.player.script.is_some()
+    }
+
+    /// The number of commands that have tried to do the task.
+    pub(crate) fn tries(&self) -> usize {
+        self.attempts.iter().filter(|it| !is_preparation(it)).count()
     }
 
     /// A bet can be placed until the experiment has run, and changed until the first command.

@@ -11,7 +11,9 @@ use super::rewind::{
     END_STEP_ID, restart_at, restart_step, step_index, sync_after_seek, sync_step_with_log,
 };
 use super::sequence::Watching;
-use super::update::{LessonEvent, LessonUpdate, record_outcome, save_answers, save_attempt};
+use super::update::{
+    LessonEvent, LessonUpdate, count_tip, record_outcome, save_answers, save_attempt,
+};
 use super::{ConsoleStatus, Phase, Player, hold, missing_step_notice, sequence, timed};
 use crate::activity::event::{EVALUATION_INTERVAL_US, SessionEvent};
 use crate::activity::learner::assignment::start_assignment_clock;
@@ -61,6 +63,10 @@ pub(crate) fn on_session_event(update: &mut LessonUpdate<'_>, event: &SessionEve
         _ if run.is_recorded => {}
         SessionEvent::SeekFinished => sync_after_seek(update),
         SessionEvent::InputRecorded => update.push(Effect::RecordExamTask(None)),
+        SessionEvent::Tip if run.phase == Phase::Open => {
+            let last = learning.current_step().and_then(|step| step.solution.last());
+            last.into_iter().for_each(|line| count_tip(update, line));
+        }
         SessionEvent::StepReplayed => sync_step_with_log(update),
         SessionEvent::LineUnfinished if run.is_playing() => {
             update.run_mut().player.mark_unfinished()
@@ -394,6 +400,8 @@ fn opening_highlights(step: &frame::LessonStep) -> Vec<HighlightTarget> {
 }
 
 fn on_step_passed(update: &mut LessonUpdate<'_>) {
+    let last = update.run().attempts.last().cloned();
+    last.into_iter().for_each(|line| count_tip(update, &line));
     let run = update.run().clone();
     if run.step_index < run.target {
         return begin_step(update, run.step_index + 1);

@@ -1,14 +1,14 @@
 //! The way from a passed step to the next: its experiment, its walkthrough and its verdict. Pure.
 //!
-//! One button leads through all of them, and [`Onward`] says what it does now. The verdict waits
-//! until the stage shows the outcome, so that text and picture never disagree.
+//! One button leads through all of them, and [`Onward`] says what it does now. It changes only in
+//! response to the learner. The verdict waits until the stage is back in the present, so that text and
+//! picture never disagree.
 //!
 //! In a walkthrough the button drives the player of an explanation or of Inside. The position is then
-//! in the session's state, and the view only reports the steps' titles and draws the current one. On
-//! a phone the verdict is a step of its own.
+//! in the session's state, and the view only reports the steps' titles and draws the current one.
 
 use super::update::{LessonEvent, LessonUpdate};
-use super::{LearningState, Phase, Run, timed};
+use super::{LearningState, Phase, timed};
 use crate::activity::update::Effect;
 use crate::activity::workbench::layout::Pane;
 use crate::activity::workbench::{Event, Workbench};
@@ -17,13 +17,13 @@ use crate::session::replay::{ReplayEvent, leader};
 use crate::views::Tab;
 use crate::widgets::player::Command;
 use frame::HighlightTarget;
+use frame::session::SessionInput;
 use std::rc::Rc;
 
-/// How often a passed step checks whether the stage shows its outcome.
+/// How often a passed step checks whether what it waits for has happened.
 const POLL_MS: u32 = 100;
 /// How long after a learner's fault its explanation waits for a new leader.
 const ELECTION_US_MAX: u64 = 6_000_000;
-const PHONE_WIDTH_PX_MAX: i32 = 560;
 
 /// The effect of the lesson's primary button.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -38,7 +38,7 @@ pub(crate) enum Onward {
     Watch,
     /// Begins the walkthrough of the learner's request, in the Inside view.
     Follow,
-    /// Shows the walkthrough's next step.
+    /// Shows the walkthrough's next step, or after its last one the verdict.
     Advance,
     /// Closes an explanation that the learner has opened, whose pictures precede the outcome.
     Close,
@@ -50,7 +50,16 @@ pub(crate) enum Onward {
 impl Onward {
     /// Whether the stage has yet to show the outcome.
     pub(crate) fn withholds_verdict(self) -> bool {
-        matches!(self, Onward::Watch | Onward::Follow | Onward::Advance | Onward::Close)
+        !matches!(self, Onward::Task | Onward::Return | Onward::Experiment | Onward::NextStep)
+    }
+
+    /// Each has an event of its own, so that a second click cannot act on the next step.
+    pub(crate) fn event(self) -> LessonEvent {
+        match self {
+            Onward::Task => LessonEvent::Lead,
+            Onward::NextStep => LessonEvent::NextStep,
+            _ => LessonEvent::Continue,
+        }
     }
 }
 
@@ -77,7 +86,7 @@ impl LearningState {
         match run.phase {
             _ if self.reading.is_some() => Onward::Return,
             Phase::Passed if self.open && run.step_index >= run.target => match () {
-                () if walkthrough.is_some_and(|it| !it.shows_outcome()) => Onward::Advance,
+                () if walkthrough.is_some() => Onward::Advance,
                 () if is_asking => Onward::Close,
                 () if is_due && self.follows(run) => Onward::Follow,
                 () if is_due => Onward::Watch,
@@ -94,65 +103,81 @@ impl LearningState {
 pub(super) fn on_result(update: &mut LessonUpdate<'_>) {
     let learning = update.learning();
     let run = learning.active_run();
+    let is_presenting = update.state.page.is_presenting;
+    let has_result = !run.is_skipped && learning.pending_experiment(run).is_none();
+    let is_due = learning.has_walkthrough(run) && run.watching != Watching::Over && !is_presenting;
+    let is_replaying =
+        update.state.session.diagram.replays.is_under_way() && update.env.shows_diagram;
+    let waits = is_presenting || (is_replaying && learning.is_about_replay(run));
+    let highlights = learning.current_step().map_or(&[][..], |step| &step.highlights);
+    let opens_members = has_result && highlights.contains(&HighlightTarget::Membership);
     let check = LessonEvent::CheckOutcome(run.session, run.step_index);
-    if !run.is_skipped && learning.pending_experiment(run).is_none() {
-        let has_walkthrough = learning.question(run).is_some() || learning.follows(run);
-        let is_due =
-            has_walkthrough && run.watching != Watching::Over && !update.state.page.is_presenting;
-        let highlights = learning.current_step().map_or(&[][..], |step| &step.highlights);
-        if highlights.contains(&HighlightTarget::Membership) {
-            update.push(Effect::Highlight(vec![HighlightTarget::Membership]));
-        }
-        let run = update.run_mut();
-        run.watching = if is_due { Watching::Due } else { Watching::Over };
-        (run.is_explained, run.is_aiming) = (false, false);
-    }
-    if update.onward() == Onward::Watch {
-        update.state.reduce(Event::Replay(ReplayEvent::Stop));
-    }
 
-    // The first check is delayed too, because a replay only starts with the frame after its command.
-    update.push(Effect::After(POLL_MS, check));
+    if opens_members {
+        update.push(Effect::Highlight(vec![HighlightTarget::Membership]));
+    }
+    let run = update.run_mut();
+    if has_result {
+        run.watching = if is_due { Watching::Due } else { Watching::Over };
+    }
+    (run.is_explained, run.is_unfolded) = (!waits, false);
+
+    if is_presenting {
+        // A replay only starts with the frame after its command.
+        update.push(Effect::After(POLL_MS, check));
+    } else if update.onward() == Onward::Watch {
+        update.state.reduce(Event::Replay(ReplayEvent::Stop));
+        check_outcome(update, update.env.session, update.run().step_index);
+    }
+    keep_focus(update);
 }
 
-/// Opens an explanation that is due, or else shows the verdict once the diagram has caught up.
+/// Opens an explanation that is due. While presenting, it shows the verdict once the diagram has
+/// caught up.
 pub(super) fn check_outcome(update: &mut LessonUpdate<'_>, session: u64, at: usize) {
-    let is_checked = |run: &Run| (run.session, run.step_index) == (session, at);
-    let state = &update.state;
-    if update.env.session == session && is_checked(update.run()) {
-        // On a small screen it would cover the output before the learner has seen it.
-        let opens = update.onward() == Onward::Watch && !state.has_small_screen();
-        let diagram = &state.session.diagram;
-        let is_behind = !Rc::ptr_eq(&state.session.diagram_frame(), &diagram.shown_frame)
-            && update.env.shows_diagram
-            && !(state.page.is_presenting && diagram.replays.is_paused());
+    let state = &*update.state;
+    let run = update.run();
+    if (update.env.session, run.session, run.step_index) != (session, session, at) {
+        return;
+    }
+    let again = Effect::After(POLL_MS, LessonEvent::CheckOutcome(session, at));
 
-        // The button must not turn into Next step just before a click.
-        if update.onward() == Onward::Reveal && update.run().is_aiming {
-            return;
-        }
-
+    // On a small screen it would cover the output before the learner has seen it.
+    if update.onward() == Onward::Watch && !state.has_small_screen() {
         // The goal of a recorded step is the fault itself, so it is met before the election.
         let frame = &state.session.frame;
         let is_electing = timed::is_open(update)
-            && !update.run().is_played
-            && frame.time_us < update.run().attempted_us + ELECTION_US_MAX
+            && !run.is_played
+            && frame.time_us < run.attempted_us + ELECTION_US_MAX
             && leader(frame).is_none();
-
         // The next line of a solution would close it again.
-        let must_wait = if opens { update.run().is_playing() || is_electing } else { is_behind };
-        if must_wait {
-            return update.push(Effect::After(POLL_MS, LessonEvent::CheckOutcome(session, at)));
-        }
-        if opens {
-            begin_walkthrough(update);
-        }
+        return if run.is_playing() || is_electing {
+            update.push(again)
+        } else {
+            begin_walkthrough(update)
+        };
     }
 
-    let learning = update.learning_mut();
-    for run in learning.demo_run.iter_mut().chain([&mut learning.run]).filter(|it| is_checked(it)) {
-        run.is_explained = run.phase == Phase::Passed;
+    let diagram = &state.session.diagram;
+    let is_behind = !Rc::ptr_eq(&state.session.diagram_frame(), &diagram.shown_frame)
+        && update.env.shows_diagram
+        && !diagram.replays.is_paused();
+    if is_behind && state.page.is_presenting {
+        return update.push(again);
     }
+    update.run_mut().is_explained = run.phase == Phase::Passed;
+}
+
+/// Plays the step's walkthrough or replay once more.
+pub(super) fn watch_again(update: &mut LessonUpdate<'_>) {
+    let learning = update.learning();
+    if learning.question(update.run()).is_some() || learning.follows(update.run()) {
+        return begin_walkthrough(update);
+    }
+    update.run_mut().is_explained = false;
+    update.state.reduce(Event::Replay(ReplayEvent::Repeat));
+    update.state.reduce(Event::Show(Pane::Cluster));
+    keep_focus(update);
 }
 
 pub(super) fn begin_walkthrough(update: &mut LessonUpdate<'_>) {
@@ -170,12 +195,13 @@ pub(super) fn begin_walkthrough(update: &mut LessonUpdate<'_>) {
     }
 
     let run = update.run_mut();
-    (run.watching, run.is_explained) = (Watching::Over, true);
-    let (width, height) = update.state.page.window;
-    let has_verdict_step = !is_inside && width < height && width < PHONE_WIDTH_PX_MAX;
-    let walkthrough = Walkthrough { is_inside, has_verdict_step, ..Walkthrough::default() };
+    (run.watching, run.is_explained, run.is_unfolded) = (Watching::Over, true, false);
+    let mut inputs = update.state.session.branches.applied_inputs().iter();
+    let start = inputs.rfind(|it| matches!(it.what, SessionInput::StepBegins { .. }));
+    let since_us = start.map_or(0, |it| it.time_us);
+    let walkthrough = Walkthrough { is_inside, since_us, ..Walkthrough::default() };
     update.state.session.diagram.walkthrough = Some(walkthrough);
-    keep_focus_on_button(update);
+    keep_focus(update);
 }
 
 /// The Inside view's own Follow button begins the same walkthrough.
@@ -187,23 +213,30 @@ pub(crate) fn join_following(update: &mut LessonUpdate<'_>) {
 
 pub(super) fn advance(update: &mut LessonUpdate<'_>) {
     let diagram = &mut update.state.session.diagram;
-    let position = diagram.walkthrough.as_ref().map(Walkthrough::position).unwrap_or_default();
-    if let Some(at) = position.after(Command::Next) {
-        diagram.reduce_walkthrough(WalkthroughEvent::Show(Some(at)));
-    }
+    let next = diagram.walkthrough.as_ref().and_then(|it| match it.titles {
+        Some(_) => it.position().after(Command::Next),
+        // The view is still loading, and will begin at this step.
+        None => Some(it.at + 1),
+    });
+    diagram.reduce_walkthrough(WalkthroughEvent::Show(next));
 }
 
 pub(super) fn reveal(update: &mut LessonUpdate<'_>) {
     update.state.reduce(Event::Replay(ReplayEvent::Stop));
     update.run_mut().is_explained = true;
-    keep_focus_on_button(update);
+    keep_focus(update);
 }
 
 pub(super) fn run_experiment(update: &mut LessonUpdate<'_>) {
     let offer = update.learning().pending_experiment(update.run()).map(|it| it.offer.clone());
     update.push(Effect::RunLines(offer.unwrap_or_default()));
+    keep_focus(update);
 }
 
-fn keep_focus_on_button(update: &mut LessonUpdate<'_>) {
-    update.push(Effect::RestoreFocus(".lesson-actions .primary".into()));
+/// A new phase removes the controls of the last one, of which one may have had the focus.
+pub(super) fn keep_focus(update: &mut LessonUpdate<'_>) {
+    let is_typing = update.onward() == Onward::Task && !update.state.has_small_screen();
+    let selector =
+        if is_typing { "#console-input" } else { ".lesson-onward, [data-testid=lesson-title]" };
+    update.push(Effect::RestoreFocus(selector.into()));
 }

@@ -3,8 +3,10 @@
 use super::assigned::{record_assigned_answers, record_assigned_prediction};
 use super::play::begin_step;
 use super::rewind::{adopt_solution_demo, restart_at};
+use super::screen::Lead;
 use super::sequence::{Onward, Watching};
 use super::{LearningState, Phase, Run, hold, play, progress_id, rewind, sequence, timed};
+use crate::activity::guide::attempt::was_offered;
 use crate::activity::learner::assignment::{record_assigned_step, request_help};
 use crate::activity::learner::progress::{Attempt, StepOutcome};
 use crate::activity::learner::save_progress;
@@ -21,10 +23,11 @@ pub(crate) enum LessonEvent {
     Bet(u8),
     /// An option is chosen for the quiz question with this index.
     Answer(usize, u8),
-    /// Shows the explanation of a passed step, which may have just opened by itself.
-    Explain,
-    /// The pointer moves in the lesson's pane while the verdict waits for a replay.
-    Aim,
+    /// Shows the parts of the step's earlier phases, or folds them again.
+    Unfold(bool),
+    WatchAgain,
+    /// The primary button while the step is open. It does the step's action, or shows where to do it.
+    Lead,
     /// The primary button. See [`Onward`].
     Continue,
     /// Goes on, even if the explanation has not been shown.
@@ -123,9 +126,16 @@ pub(crate) fn update(update: &mut LessonUpdate<'_>, event: LessonEvent) {
             Onward::Reveal => sequence::reveal(update),
             Onward::NextStep => go_to_next_step(update),
         },
-        LessonEvent::Explain if update.onward() == Onward::Reveal => sequence::reveal(update),
-        LessonEvent::Explain => {}
-        LessonEvent::Aim => update.run_mut().is_aiming = update.onward() == Onward::Reveal,
+        LessonEvent::Unfold(is_unfolded) => update.run_mut().is_unfolded = is_unfolded,
+        LessonEvent::WatchAgain => sequence::watch_again(update),
+        LessonEvent::Lead => match update.learning().lead(update.state) {
+            Some(Lead::Act(action)) => {
+                update.push(Effect::Press(action));
+                update.state.reduce(Event::Show(Pane::Cluster));
+            }
+            Some(Lead::Show(pane)) => update.state.reduce(Event::Show(pane)),
+            None => {}
+        },
         LessonEvent::NextStep => go_to_next_step(update),
         LessonEvent::Skip => skip_step(update),
         // If returning has not helped, the lesson's times cannot be kept at all.
@@ -197,15 +207,19 @@ fn show_hint(update: &mut LessonUpdate<'_>) {
     let count = update.learning().current_step().map_or(0, |step| step.hints.len());
     if update.run().hints < count && request_help(update) {
         let run = update.run_mut();
-        (run.hints, run.is_hint_new) = (run.hints + 1, true);
+        (run.hints, run.is_hint_new, run.is_unfolded) = (run.hints + 1, true, false);
         let hints = run.hints as u8;
         save_attempt(update, |attempt| attempt.hints = hints);
+        // The button is disabled after the last hint.
+        sequence::keep_focus(update);
     }
 }
 
 fn place_bet(update: &mut LessonUpdate<'_>, option: u8) {
     if update.run().can_bet() {
-        update.run_mut().predicted = Some(option);
+        let run = update.run_mut();
+        (run.predicted, run.is_unfolded) = (Some(option), false);
+        sequence::keep_focus(update);
         save_attempt(update, |attempt| (attempt.bet, attempt.is_marked) = (Some(option), false));
         record_assigned_prediction(update, option);
     }
@@ -215,6 +229,19 @@ fn place_bet(update: &mut LessonUpdate<'_>, option: u8) {
 pub(super) fn record_help(update: &mut LessonUpdate<'_>) {
     update.learning_mut().run.is_helped = true;
     save_attempt(update, |attempt| attempt.is_helped = true);
+}
+
+/// A tip that offers a line which solves the step counts as its last hint.
+pub(super) fn count_tip(update: &mut LessonUpdate<'_>, solving_line: &str) {
+    let run = update.run();
+    let is_own = update.learning().demo_run.is_none() && !run.is_playing();
+    let asked = update.learning().current_step().map_or(&[][..], |it| &it.solution);
+    if is_own
+        && was_offered(update.state, run.attempts.len(), asked, solving_line)
+        && request_help(update)
+    {
+        record_help(update);
+    }
 }
 
 fn play_solution(update: &mut LessonUpdate<'_>) {
@@ -316,8 +343,13 @@ fn record_attempt(update: &mut LessonUpdate<'_>, command: String) {
         let now_us = update.state.session.frame.time_us;
         let run = update.run_mut();
         std::rc::Rc::make_mut(&mut run.attempts).push(command);
-        (run.attempted_us, run.has_failed, run.is_hint_new) = (now_us, false, false);
+        (run.attempted_us, run.has_failed) = (now_us, false);
+        (run.is_hint_new, run.is_unfolded) = (false, false);
         update.learning_mut().find_next_command();
+    }
+    // The command has ended the replay that the verdict waited for.
+    if update.onward() == Onward::Reveal && !update.run().is_playing() {
+        update.run_mut().is_explained = true;
     }
     // The walkthrough would now be about this command.
     if update.learning().open

@@ -59,7 +59,6 @@ impl Workbench {
             FromLab::Editor { call, edit, event } => {
                 Rc::make_mut(&mut self.terminal.open_files).receive(call, edit, event);
             }
-            
             FromLab::Hint { call, tip } => self.console_for_call(call).add_tip(call, tip),
             FromLab::LineReport { call, report } => {
                 report.expansion.iter().for_each(|it| self.expand_in_history(call, it));

@@ -134,10 +134,7 @@ impl Workbench {
                 self.session.diagram.selected = name;
             }
             Event::Show(pane) => {
-                let walkthrough = self.session.diagram.walkthrough.as_ref();
-                let is_over =
-                    walkthrough.is_some_and(|it| it.has_verdict_step && it.shows_outcome());
-                if (pane != Pane::Cluster || is_over) && self.has_small_screen() {
+                if pane != Pane::Cluster && self.has_small_screen() {
                     self.session.diagram.reduce_walkthrough(WalkthroughEvent::Show(None));
                 }
                 self.page.pane = pane;

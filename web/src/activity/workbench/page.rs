@@ -33,7 +33,9 @@ pub(crate) struct PageState {
     pub(crate) is_presenting: bool,
     /// The simple view is on: rarely used controls are in menus.
     pub(crate) is_simple: bool,
-    /// The user has switched it off, so no lesson switches it on again.
+    /// A touch screen shows its quiet controls.
+    pub(crate) reveals_controls: bool,
+    /// The user has switched the simple view off, so no lesson switches it on again.
     pub(crate) has_left_simple: bool,
     /// The URL is bare. Any other says which view it means.
     pub(crate) takes_saved_view: bool,
@@ -91,6 +93,7 @@ pub(crate) enum PageEvent {
     /// Enters the simple view, unless the user has left it.
     OfferSimple,
     Simple(bool),
+    RevealControls(bool),
     Open(Dialog),
     AssignQuestion(String),
     AssignDraft(String),
@@ -145,6 +148,7 @@ impl PageState {
             PageEvent::Present(on) => self.is_presenting = on,
             PageEvent::OfferSimple => self.is_simple |= !self.has_left_simple,
             PageEvent::Simple(on) => (self.is_simple, self.has_left_simple) = (on, !on),
+            PageEvent::RevealControls(on) => self.reveals_controls = on,
             PageEvent::Open(dialog) => self.dialog = dialog,
             PageEvent::AssignQuestion(id) => {
                 self.question = Some(id);

@@ -60,7 +60,7 @@ pub(crate) struct PaneSizes {
 
 impl Default for PaneSizes {
     fn default() -> Self {
-        PaneSizes { lesson: 27, main_pane: 56, tabs: 54, strip: 39, tall_strip: 72 }
+        PaneSizes { lesson: 30, main_pane: 56, tabs: 54, strip: 39, tall_strip: 72 }
     }
 }
 

@@ -17,6 +17,12 @@ impl Controller {
     }
 }
 
+/// Does what the screen's primary button does.
+pub(super) fn press_primary(controller: &Rc<Controller>) {
+    let primary = controller.state().screen().primary;
+    primary.into_iter().for_each(|message| controller.activity().send(message));
+}
+
 impl ActivityOwner for Controller {
     fn handle_activity_message(self: Rc<Self>, message: Message) {
         match message {
@@ -34,6 +40,7 @@ fn handle_page_request(controller: &Rc<Controller>, request: PageRequest) {
         PageRequest::LoadLibrary => with_library(controller, |_| {}),
         PageRequest::Present => set_presenting(controller, true),
         PageRequest::OpenLesson(id) => lesson::begin_lesson(controller, id),
+        PageRequest::OpenNextLesson => lesson::open_next_lesson(controller),
         PageRequest::LeaveLesson => lesson::exit_to_library(controller),
         PageRequest::OpenIncident(id) => scenario::start_incident(controller, id),
         PageRequest::OpenExam(id, seed) => {

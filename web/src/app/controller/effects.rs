@@ -63,6 +63,7 @@ fn perform(controller: &Rc<Controller>, effect: Effect) {
     match effect {
         Effect::Send(message) => controller.connection.send(&message),
         Effect::Input(input) => drop(controller.perform_input(input)),
+        Effect::Press(action) => controller.submit_button_action(action),
         Effect::EnterPlayerLine(line) => {
             controller.dispatch(TerminalEvent::SwitchConsole(HOST.into()));
             controller.perform_input(Input::Line { host: HOST.into(), line });

@@ -21,7 +21,7 @@ use crate::activity::lesson::{
     missing_step_notice, timed,
 };
 use crate::activity::workbench::layout::Pane;
-use crate::activity::workbench::page::PageEvent;
+use crate::activity::workbench::page::{Dialog, PageEvent};
 use crate::activity::workbench::{Event, settings};
 use crate::app::library::{open_lessons, open_library};
 use crate::browser::dom::focus_title;
@@ -442,6 +442,17 @@ pub(crate) fn adopt_lesson_session(
         learning.begin_run(controller.connection.session_number(), target, true);
     });
     controller.dispatch(Event::Show(Pane::Lesson));
+}
+
+pub(super) fn open_next_lesson(controller: &Rc<Controller>) {
+    let state = controller.state().clone();
+    match state.following_lesson() {
+        _ if state.activities.learning.assigned_item().is_some() => {
+            controller.dispatch(PageEvent::Open(Dialog::Assignment))
+        }
+        Some(card) => begin_lesson(controller, card.id.clone()),
+        None => exit_to_library(controller),
+    }
 }
 
 /// Ends the lesson and shows the library.

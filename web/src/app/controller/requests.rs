@@ -220,10 +220,11 @@ impl TerminalOwner for Controller {
 pub(crate) fn focus_console(controller: &Rc<Controller>) {
     let is_hidden = {
         let state = controller.state();
-        // On a small screen, a detail tab or a view of Kubernetes' data takes the terminal's space.
+        // On a small screen, a guide, a detail tab or Kubernetes' data takes the terminal's space.
         let is_covered = state.page.library.open
             || state.page.tab.is_some()
-            || state.view().shows_kubernetes_data();
+            || state.view().shows_kubernetes_data()
+            || (state.has_small_screen() && state.screen().has_guide);
         state.page.pane == Pane::Lesson || state.maximised == Some(Pane::Cluster) || is_covered
     };
     if is_hidden {

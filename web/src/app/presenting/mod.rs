@@ -120,7 +120,7 @@ pub(crate) fn advance_presentation(controller: &Rc<Controller>) {
     }
 
     let comes_first = state.activities.learning.is_at_end()
-        || state.is_step_about_output()
+        || state.screen().is_about_output
         || matches!(next, NextAction::Wait | NextAction::PlaySolution | NextAction::Reveal);
     if comes_first || !player::start() {
         perform_next_action(controller);

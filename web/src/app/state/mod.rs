@@ -7,16 +7,19 @@ pub(crate) mod progress_file;
 pub(crate) mod rules;
 pub(crate) mod suggestions;
 
-use crate::activity::drill::{DrillStage, DrillState, Phase};
+use crate::activity::drill::{DrillState, Phase};
 use crate::activity::lesson::LearningState;
 use crate::activity::lesson::sequence::Onward;
+use crate::activity::lesson::timed::is_timed;
 use crate::activity::puzzle::update::PuzzleState;
+use crate::activity::screen::{Replays, Tips};
 use crate::activity::story::Story;
 use crate::activity::workbench::page::PageState;
 use crate::activity::workbench::{Event, Workbench};
 use crate::session::params::Params;
 use crate::session::replay::ReplayEvent;
-use frame::{FromLab, RECOMMENDED_PROFILE};
+use frame::session::Event::Arrived;
+use frame::{FromLab, LessonCard, RECOMMENDED_PROFILE};
 use std::rc::Rc;
 
 /// Cloning is cheap, because the parts are shared.
@@ -62,30 +65,32 @@ impl State {
     }
 
     fn apply(&mut self, event: Event) {
-        // A tip could answer a look-up.
-        let hides_tips = self.activities.drill.hides_answer();
-        match event {
-            Event::FromLab(FromLab::Hint { .. }) if hides_tips => {}
-            Event::FromLab(FromLab::Session(frame::session::Event::Arrived(mut arrival))) => {
-                arrival.transcript.retain(|it| !(hides_tips && matches!(it, FromLab::Hint { .. })));
-                let arrived = FromLab::Session(frame::session::Event::Arrived(arrival));
-                self.workbench.reduce(Event::FromLab(arrived));
+        let filter = |tips: Tips, message| match message {
+            FromLab::Hint { call, tip } => Some(FromLab::Hint { call, tip: tips.filter(tip)? }),
+            message => Some(message),
+        };
+        let event = match event {
+            Event::FromLab(hint @ FromLab::Hint { .. }) => {
+                filter(self.screen().tips, hint).map(Event::FromLab)
             }
-            Event::Replay(event @ ReplayEvent::Built(_)) => self.begin_replay(event),
-            event => self.workbench.reduce(event),
-        }
+            Event::FromLab(FromLab::Session(Arrived(mut arrival))) => {
+                let tips = self.screen().tips;
+                arrival.transcript =
+                    arrival.transcript.into_iter().filter_map(|it| filter(tips, it)).collect();
+                Some(Event::FromLab(FromLab::Session(Arrived(arrival))))
+            }
+            Event::Replay(built @ ReplayEvent::Built(_)) => return self.begin_replay(built),
+            event => Some(event),
+        };
+        event.into_iter().for_each(|event| self.workbench.reduce(event));
     }
 
     fn begin_replay(&mut self, built: ReplayEvent) {
-        let Activities { learning, drill, .. } = &self.activities;
-        // These have their own next step, and a replay out of sight has no buttons.
-        let is_unattended = learning.open || drill.open || !self.shows_diagram();
-        // The next key shows the replay of a timed step, which would then come twice.
-        let comes_later = self.page.is_presenting && learning.active_run().is_playing_script();
-        let is_hidden = comes_later
-            || self.session.diagram.question.is_some()
-            || self.onward() == Onward::Watch
-            || self.drill_stage() != DrillStage::Whole;
+        let replays = self.screen().replays;
+        // A replay out of sight has no buttons.
+        let is_unattended = replays != Replays::Wait || !self.shows_diagram();
+        let is_hidden = self.session.diagram.question.is_some()
+            || (replays == Replays::Skip && !self.session.diagram.replays.is_requested());
 
         if is_unattended {
             self.workbench.reduce(Event::Replay(ReplayEvent::Unattended));
@@ -97,6 +102,16 @@ impl State {
             // A presenter may talk for a long time before the first Next.
             self.workbench.reduce(Event::Replay(ReplayEvent::Pause));
         }
+    }
+
+    /// The lesson to offer at the end of the open one. A demonstration leads to none.
+    pub(crate) fn following_lesson(&self) -> Option<&LessonCard> {
+        let learning = &self.activities.learning;
+        let lesson = learning
+            .shown_lesson()
+            .filter(|it| learning.run_to_render().step_index >= it.steps.len() && !is_timed(it))?;
+        let course = self.page.library.course(learning)?;
+        course.after(course.card(&lesson.id)?)
     }
 
     pub(crate) fn onward(&self) -> Onward {

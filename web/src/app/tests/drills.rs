@@ -1,12 +1,13 @@
 //! Drills: help, results and sets.
 
 use super::page::Page;
+use crate::activity::drill::Phase;
 use crate::activity::drill::results::{Outcome, Results};
 use crate::activity::drill::set::DrillSet;
 use crate::activity::drill::update::DrillEvent::{
     BeginSet, EmptyLine, Hint, Look, Next, PatternsLoaded, Reset, RestoreSet, Skip, Solution,
 };
-use crate::activity::drill::{DrillStage, Phase};
+use crate::activity::screen::Stage;
 use crate::activity::update::Effect;
 use crate::activity::workbench::Event;
 use crate::activity::workbench::terminal::TerminalEvent;
@@ -102,9 +103,9 @@ fn the_nudge_precedes_the_hint_and_counts_as_help() {
 fn a_lookup_shows_neither_a_view_nor_tips() {
     let mut page = Page::new();
     page.open_drill("x", 1);
-    assert_eq!(page.state.drill_stage(), DrillStage::Whole);
+    assert_eq!(page.state.stage(), Stage::Whole);
     page.open_drill("ask", 1);
-    assert_eq!(page.state.drill_stage(), DrillStage::Controls);
+    assert_eq!(page.state.stage(), Stage::Controls);
 
     let call = 99;
     page.state.reduce(TerminalEvent::LineSent { call, host: HOST.into(), line: "ls".into() });
@@ -124,7 +125,7 @@ fn begin_set(ids: &[&str]) -> Page {
 #[test]
 fn a_set_survives_a_reload_and_ends_with_its_outcomes() {
     let mut page = begin_set(&["x", "ask", "new"]);
-    assert_eq!(page.state.drill_stage(), DrillStage::Nothing);
+    assert_eq!(page.state.stage(), Stage::Nothing);
     let is_prepared =
         |it: &Effect| matches!(it, Effect::PrepareDrill(it) if it.id == "ask" && it.seed == 8);
     assert!(page.effects.iter().any(is_prepared));

@@ -59,8 +59,15 @@ fn no_bet_is_taken_after_the_experiment_or_changed_after_the_first_command() {
 }
 
 #[test]
-fn the_first_click_shows_the_explanation_and_the_second_goes_on() {
+fn only_a_step_about_a_replay_takes_a_click_to_show_its_explanation() {
     let mut page = at_step(0);
+    page.enter("put a");
+    assert_eq!(page.state.onward(), Onward::NextStep);
+
+    let mut page = at_step(0);
+    let lesson = Rc::make_mut(&mut page.state.activities.learning).lesson.as_mut();
+    Rc::make_mut(lesson.expect("a lesson")).steps[0].highlights =
+        vec![frame::HighlightTarget::Messages];
     page.enter("put a");
     assert_eq!(page.state.onward(), Onward::Reveal);
     page.send(Continue);

@@ -3,6 +3,7 @@
 use super::page::{AfterStep, Page};
 use crate::activity::event::ActivityEvent;
 use crate::activity::learner::progress::StepOutcome;
+use crate::activity::lesson::screen::StepPhase;
 use crate::activity::lesson::sequence::Onward;
 use crate::activity::lesson::update::LessonEvent::*;
 use crate::activity::workbench::Event;
@@ -28,7 +29,7 @@ fn passed(after_step: AfterStep, window: (i32, i32)) -> Page {
 
 /// Presses the button, and lets a view report three steps.
 fn press(page: &mut Page) {
-    page.send(Continue);
+    page.send(page.state.onward().event());
     page.wait();
     let titles = WalkthroughEvent::Titles(vec![String::new(); 3]);
     page.state.session.diagram.reduce_walkthrough(titles);
@@ -39,10 +40,9 @@ fn one_button_leads_to_the_next_step_and_the_verdict_comes_only_with_the_outcome
     use Onward::{Advance, Experiment, Follow};
     for (after_step, window, expected) in [
         (AfterStep::Nothing, LAPTOP, &[Experiment][..]),
-        (AfterStep::Why, LAPTOP, &[Experiment, Advance, Advance]),
-        // On a phone, the last picture and the verdict are two steps.
+        (AfterStep::Why, LAPTOP, &[Experiment, Advance, Advance, Advance]),
         (AfterStep::Why, PHONE, &[Experiment, Onward::Watch, Advance, Advance, Advance]),
-        (AfterStep::Follow, LAPTOP, &[Experiment, Follow, Advance, Advance]),
+        (AfterStep::Follow, LAPTOP, &[Experiment, Follow, Advance, Advance, Advance]),
     ] {
         let mut page = passed(after_step, window);
         for onward in expected {
@@ -62,16 +62,50 @@ fn one_button_leads_to_the_next_step_and_the_verdict_comes_only_with_the_outcome
 }
 
 #[test]
-fn show_the_result_stays_while_the_pointer_is_on_its_way() {
+fn time_alone_never_changes_the_button_or_the_phase() {
+    for after_step in [AfterStep::Nothing, AfterStep::Why, AfterStep::Follow] {
+        let mut page = Page::new();
+        page.after_step = after_step;
+        page.open_lesson(0);
+        let mut phases = Vec::new();
+        let mut look = |page: &mut Page| {
+            let onward = page.state.onward();
+            page.wait();
+            assert_eq!(page.state.onward(), onward);
+            phases.push(StepPhase::of(&page.run(), onward).as_str());
+        };
+        look(&mut page);
+        page.send(Bet(1));
+        look(&mut page);
+        page.enter("put a");
+        while page.state.onward() != Onward::NextStep {
+            look(&mut page);
+            press(&mut page);
+        }
+        look(&mut page);
+        phases.dedup();
+        assert_eq!(phases, ["read", "do", "watch", "verdict"]);
+    }
+}
+
+#[test]
+fn a_press_before_the_walkthrough_has_loaded_counts() {
+    let mut page = passed(AfterStep::Why, LAPTOP);
+    page.send(Continue);
+    page.send(Continue);
+    page.state.session.diagram.reduce_walkthrough(WalkthroughEvent::Titles(vec![String::new(); 3]));
+    assert_eq!(page.state.session.diagram.walkthrough.as_ref().map(|it| it.at), Some(1));
+}
+
+#[test]
+fn an_editor_or_help_is_no_failed_attempt() {
     let mut page = Page::new();
     page.open_lesson(0);
-    page.enter("get a");
-    page.enter("put a");
-    page.send(Aim);
-    page.wait();
-    assert_eq!(page.state.onward(), Onward::Reveal);
-    page.send(Explain);
-    assert_eq!(page.state.onward(), Onward::NextStep);
+    for (line, is_mistake) in [("nano a", false), ("put --help", false), ("del a", true)] {
+        page.enter(line);
+        let step = page.learning().current_step().expect("a step is open");
+        assert_eq!(page.learning().shows_reasons(step, &page.run()), is_mistake, "{line}");
+    }
 }
 
 #[test]
@@ -92,11 +126,11 @@ fn the_next_command_waits_for_the_bet_and_survives_a_reload() {
 }
 
 #[test]
-fn going_back_hides_the_verdict_again() {
+fn watching_again_hides_the_verdict() {
     let mut page = passed(AfterStep::Why, LAPTOP);
-    (0..3).for_each(|_| press(&mut page));
+    (0..4).for_each(|_| press(&mut page));
     assert!(page.evidence().is_some());
-    page.state.session.diagram.reduce_walkthrough(WalkthroughEvent::Show(Some(1)));
+    page.send(WatchAgain);
     assert_eq!((page.state.onward(), page.evidence()), (Onward::Advance, None));
 }
 

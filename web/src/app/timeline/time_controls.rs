@@ -1,5 +1,6 @@
 //! The time controls: pause, play, step, speed and the timeline.
 
+use crate::activity::screen::quiet_unless;
 use crate::app::controller::handle::{ControllerHandle, click_callback};
 use crate::app::controller::timeline::{go_to_present, seek_destination, step_back};
 use crate::app::keyboard;
@@ -8,7 +9,7 @@ use crate::app::state::State;
 use crate::browser::dom::element_by_testid;
 use crate::browser::language::{fill, say};
 use crate::widgets::icons::{Icon, render_icon};
-use crate::widgets::menu::render_menu;
+use crate::widgets::menu::render_menu_with_class;
 use draw::texts;
 use frame::{Action, Frame, Speed, StepTarget};
 use yew::prelude::*;
@@ -17,6 +18,8 @@ use yew::prelude::*;
 pub(crate) struct Props {
     pub(crate) controller: ControllerHandle,
     pub(crate) is_paused: bool,
+    pub(crate) is_needed: bool,
+    pub(crate) needs_steps: bool,
     pub(crate) speed: Speed,
     pub(crate) branch_controls: Html,
 }
@@ -31,7 +34,8 @@ const STEPS: [(StepTarget, [(&str, char); 2]); 4] = texts([
 
 #[component]
 pub(crate) fn TimeControls(props: &Props) -> Html {
-    let Props { controller, is_paused, speed: chosen, branch_controls } = props;
+    let Props { controller, is_paused, is_needed, needs_steps, speed: chosen, branch_controls } =
+        props;
     let toggle = {
         let controller = controller.clone();
         Callback::from(move |_: MouseEvent| keyboard::toggle_pause(&controller))
@@ -41,6 +45,7 @@ pub(crate) fn TimeControls(props: &Props) -> Html {
             { for STEPS.iter().map(|kind| render_step_buttons(controller, kind)) }
         </div>
     };
+    let step_title = say("Go to the previous or next event, and pause");
     let speeds = SPEEDS
         .into_iter()
         .map(|(name, value)| render_speed_option(controller, *chosen, name, value))
@@ -52,7 +57,7 @@ pub(crate) fn TimeControls(props: &Props) -> Html {
     };
     html! {
         <div
-            class="transport"
+            class={classes!("transport", "bar", quiet_unless(*is_needed))}
             role="group"
             aria-label={say("Time")}
             data-held={is_paused.to_string()}
@@ -61,15 +66,19 @@ pub(crate) fn TimeControls(props: &Props) -> Html {
                 { render_icon(sign) }
                 <span>{ label }</span>
             </button>
-            { render_menu("speed", speed_label(*chosen).into(), say("Speed"), speeds) }
-            { render_menu("step", say("Step"), say("Go to the previous or next event, and pause"), steps) }
+            { render_menu_with_class(Some("quiet"), "speed", speed_label(*chosen).into(), say("Speed"), speeds) }
+            { render_menu_with_class(quiet_unless(*needs_steps), "step", say("Step"), step_title, steps) }
             { branch_controls.clone() }
         </div>
     }
 }
 
 /// The timeline and the clock. In the past, the clock is also the button that returns to the present.
-pub(crate) fn render_timeline_row(controller: &ControllerHandle, state: &State) -> Html {
+pub(crate) fn render_timeline_row(
+    controller: &ControllerHandle,
+    state: &State,
+    is_needed: bool,
+) -> Html {
     let (branch, moment) = seek_destination(controller);
     let end = state.session.branches.all[branch].log.end();
     let is_past = moment < end;
@@ -85,7 +94,7 @@ pub(crate) fn render_timeline_row(controller: &ControllerHandle, state: &State) 
         element_by_testid("timeline-slider").iter().for_each(|slider| drop(slider.focus()));
     });
     html! {
-        <div class="timeline" data-past={is_past.to_string()}>
+        <div class={classes!("timeline", "bar", quiet_unless(is_needed))} data-past={is_past.to_string()}>
             <div class="timeline-track" data-testid="time-tape">
                 { render_lazy(controller, state, LazyComponent::Timeline) }
             </div>

@@ -1,5 +1,6 @@
 //! Action buttons for the selected member or, without a selection, for the whole cluster.
 
+use crate::activity::screen::{Controls, quiet_unless};
 use crate::activity::workbench::Event;
 use crate::activity::workbench::page::PageEvent;
 use crate::app::controller::Controller;
@@ -9,7 +10,7 @@ use crate::app::controller::second_module::with_second_module;
 use crate::browser::language::{fill, say};
 use crate::session::why_button::render_why_button;
 use crate::views::Tab;
-use crate::views::diagram::choices::{is_startable, isolate_action};
+use crate::views::diagram::choices::{is_startable, isolate_action, process_action_texts};
 use crate::widgets::icons::{Icon, render_icon};
 use crate::widgets::menu::render_menu;
 use draw::texts;
@@ -34,19 +35,19 @@ pub(crate) struct Props {
     pub(crate) is_attached: bool,
     /// A lesson is open, so only the button for its next command is primary.
     pub(crate) is_guided: bool,
-    pub(crate) next_command: Option<Rc<str>>,
+    pub(crate) controls: Controls,
 }
 
 impl Props {
-    /// The class of an action's button: `primary` if it is the lesson's next one, or else `usual`.
-    fn class_of(&self, action: &Action, usual: &'static str) -> &'static str {
-        let clusters = draw::clusters(&self.frame);
-        let leader = clusters.first().and_then(draw::Cluster::leader_with_quorum);
-        let leader = leader.map_or("leader", |it| &it.name);
-        match &self.next_command {
-            Some(next) if next.replace("leader", leader) == action.as_command() => "primary",
-            _ if self.is_guided && usual == "primary" => "",
-            _ => usual,
+    /// The classes of an action's button. It is primary if it is the lesson's next one, and otherwise
+    /// `usual`. It is quiet unless the text names it, or its member is selected.
+    fn classes(&self, action: Option<&Action>, usual: &'static str, is_named: bool) -> Classes {
+        match action {
+            Some(_) if action == self.controls.action.as_ref() => classes!("primary"),
+            _ => {
+                let usual = (!self.is_guided || usual != "primary").then_some(usual);
+                classes!(usual, quiet_unless(is_named || self.selected.is_some()))
+            }
         }
     }
 }
@@ -80,7 +81,7 @@ pub(crate) fn ActionBar(props: &Props) -> Html {
                 { render_heal_button(props) }
                 <button
                     key="again"
-                    class="replay-again"
+                    class="replay-again quiet"
                     disabled={!props.has_replay}
                     title={say("Replay the last command or election step by step")}
                     data-testid="again"
@@ -89,7 +90,7 @@ pub(crate) fn ActionBar(props: &Props) -> Html {
                     { render_icon(Icon::Replay) }
                     <span>{ say("Replay") }</span>
                 </button>
-                <div key="more" class="more-actions">{ render_more_menu(props, member) }</div>
+                <div key="more" class="more-actions quiet">{ render_more_menu(props, member) }</div>
             </div>
         </div>
     }
@@ -103,12 +104,20 @@ fn render_cluster_actions(props: &Props) -> Html {
     let is_whole = clusters.first().is_some_and(|cluster| cluster.partition_sides().len() == 1);
     let split =
         leader.filter(|_| is_whole).and_then(|leader| partition_action(&props.frame, &leader.name));
+    // The lesson's next action gets a button, unless it has one.
+    let next =
+        props.controls.action.as_ref().filter(|it| Some(*it) != kill.as_ref()).and_then(|action| {
+            let Action::Member { kind, member } = action else { return None };
+            let member = props.frame.members.iter().find(|it| it.name == *member)?;
+            (*kind != ProcessAction::Start)
+                .then(|| render_member_button(*kind, member, props, Some("next")))
+        });
     let gone = props.frame.members.iter().filter(|member| is_startable(member, &props.frame));
     html! {
         <>
             { render_action_button(props, "danger", "kill-leader", KILL_LEADER, kill) }
             { render_action_button(props, "", "split", PARTITION, split) }
-            { for gone.map(|member| render_member_button(ProcessAction::Start, member, props, None)) }
+            { for gone.map(|member| render_member_button(ProcessAction::Start, member, props, None)).chain(next) }
         </>
     }
 }
@@ -127,7 +136,7 @@ fn render_action_button(
     action: Option<Action>,
 ) -> Html {
     let disabled = action.is_none();
-    let class = action.as_ref().map_or(class, |action| props.class_of(action, class));
+    let class = props.classes(action.as_ref(), class, props.controls.names(text));
     let onclick = action.map(|action| props.controller.action_callback::<MouseEvent>(action));
     html! {
         <button {key} {class} {disabled} title={say(title)} data-testid={key} {onclick}>
@@ -211,17 +220,8 @@ fn render_member_button(
     props: &Props,
     testid: Option<&str>,
 ) -> Html {
-    let (text, title) = texts(match kind {
-        ProcessAction::Stop => ("Stop {0}", "SIGTERM: a leader transfers leadership first (s)"),
-        ProcessAction::Kill => ("Kill {0}", "SIGKILL: unsynced bytes are lost (k)"),
-        ProcessAction::Start => ("Start {0}", "Start it from its data directory (s)"),
-        ProcessAction::Pause => {
-            ("Pause {0}", "SIGSTOP: it freezes, but its connections stay open (p)")
-        }
-        ProcessAction::Resume => ("Resume {0}", "SIGCONT (p)"),
-        ProcessAction::Wipe => ("Wipe {0}", "Delete its data directory"),
-        ProcessAction::Trap => ("Crash {0}", "Make it panic, as a bug in etcd would"),
-    });
+    let (text, title) = process_action_texts(kind);
+    let label = fill(text, &[&member.name]);
     let class = match kind {
         ProcessAction::Kill | ProcessAction::Wipe | ProcessAction::Trap => "danger",
         ProcessAction::Start | ProcessAction::Resume => "primary",
@@ -231,12 +231,12 @@ fn render_member_button(
     html! {
         <button
             key={format!("{}-{}", kind.as_str(), member.name)}
-            class={props.class_of(&action, class)}
+            class={props.classes(Some(&action), class, props.controls.names_text(&label))}
             title={say(title)}
             data-testid={testid.map(|id| format!("{id}-{}", kind.as_str()))}
             onclick={props.controller.action_callback(action.clone())}
         >
-            { fill(text, &[&member.name]) }
+            { label.clone() }
         </button>
     }
 }
@@ -251,7 +251,7 @@ fn render_heal_button(props: &Props) -> Html {
     html! {
         <button
             key="heal"
-            class={props.class_of(&Action::Heal, "")}
+            class={props.classes(Some(&Action::Heal), "", props.controls.names("Heal"))}
             disabled={!any_cut && !props.is_attached}
             {title}
             data-testid="heal-all"

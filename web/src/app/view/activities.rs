@@ -2,8 +2,8 @@
 
 use super::language_select::render_language_select;
 use crate::activity::drill::view::DrillPanel;
-use crate::activity::lesson::incident;
 use crate::activity::lesson::view::{LessonPane, Props as LessonProps};
+use crate::activity::lesson::{Phase, incident};
 use crate::activity::story::view::render_story;
 use crate::activity::workbench::page::Dialog;
 use crate::app::controller::handle::ControllerHandle;
@@ -22,15 +22,12 @@ pub(crate) fn render_lesson_pane(controller: &ControllerHandle, state: &State) -
     let Activities { learning, drill, .. } = &state.activities;
     let library = &state.page.library;
     let course = library.course(learning).filter(|_| learning.open);
-    let ended =
-        learning.shown_lesson().filter(|it| learning.run_to_render().step_index >= it.steps.len());
-    let following =
-        course.zip(ended).and_then(|(course, lesson)| course.after(course.card(&lesson.id)?));
     let has_returned = learning.learner.progress.lesson_before(today()).is_some();
     let review =
         course.filter(|_| has_returned).and_then(|it| it.review(&drill.results, today()).ok());
 
-    let props = LessonProps {
+    let has_passed = learning.open && learning.active_run().phase == Phase::Passed;
+    let props =  LessonProps {
             page: controller.activity(),
             learning: Rc::clone(&state.activities.learning),
             library: library.open.then(|| html! {
@@ -38,7 +35,7 @@ pub(crate) fn render_lesson_pane(controller: &ControllerHandle, state: &State) -
         }),
         is_covered: drill.open,
         owner: current_activity(controller).id,
-        following: following.cloned(),
+        following: state.following_lesson().cloned(),
         review: review.map(|items| render_review_button(controller, &items, "lesson-review")),
             setup: state.setup_progress(),
             history: debrief_history(state),
@@ -51,6 +48,8 @@ pub(crate) fn render_lesson_pane(controller: &ControllerHandle, state: &State) -
             is_small: state.has_small_screen(),
             pane: state.page.pane,
             onward: state.onward(),
+lead: learning.lead(state),
+replay: state.session.diagram.replays.titles().filter(|_| has_passed),
             walkthrough: state.session.diagram.walkthrough.clone(),
         };
     html! { <LessonPane ..props /> }

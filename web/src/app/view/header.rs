@@ -2,6 +2,7 @@
 
 use super::nav::{Section, render_nav, render_other_links};
 use super::release_offer::render_release_offer;
+use super::tabs::render_reveal_button;
 use crate::activity::workbench::page::{Dialog, PageEvent};
 use crate::app::controller::handle::{ControllerHandle, click_callback};
 use crate::app::controller::new_cluster::switch_profile;
@@ -26,6 +27,7 @@ pub(crate) struct Props {
     /// The title of the session's scene, if it has one.
     pub(crate) scene: Option<AttrValue>,
     pub(crate) is_simple: bool,
+    pub(crate) reveals_controls: bool,
     pub(crate) offers_release: bool,
     pub(crate) resumable: Option<Summary>,
     pub(crate) has_way_back: bool,
@@ -52,16 +54,16 @@ pub(crate) fn Header(props: &Props) -> Html {
     };
     let others = render_other_links(controller, props.section, props.is_simple);
     html! {
-        <header>
+        <header class="bar">
             <h1 translate="no">{ render_logo() }{ PRODUCT_NAME }</h1>
             <div class="header-links">
                 { render_nav(controller, props.section) }
                 if props.is_simple {
-                    <div key="menu" class="header-more">
+                    <div key="menu" class="header-more quiet">
                         { render_menu("header-more", say("More"), say("More options"), others) }
                     </div>
                 } else {
-                    <div key="row" class="header-others">{ others }</div>
+                    <div key="row" class="header-others quiet">{ others }</div>
                 }
             </div>
             if props.has_way_back {
@@ -71,7 +73,7 @@ pub(crate) fn Header(props: &Props) -> Html {
             }
             <div class="header-cluster">
                 if props.offers_release { { render_release_offer(controller, &frame.profile) } }
-                <span class="group">
+                <span class="group quiet">
                     { render_release_select(props, &release) }
                     <button
                         class="opens"
@@ -98,6 +100,7 @@ pub(crate) fn Header(props: &Props) -> Html {
                 >
                     { "?" }
                 </button>
+                { render_reveal_button(controller, props.reveals_controls, "controls-reveal") }
             </div>
         </header>
     }

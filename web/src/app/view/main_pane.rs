@@ -3,7 +3,8 @@
 use super::action_bar::ActionBar;
 use super::splitter::{Splitter, SplitterId};
 use super::tabs::Tabs;
-use crate::activity::drill::DrillStage;
+use crate::activity::lesson::timed::is_timed;
+use crate::activity::screen::{Screen, Stage};
 use crate::activity::workbench::layout::Pane;
 use crate::app::controller::handle::ControllerHandle;
 use crate::app::lazy::{LazyComponent, render_lazy};
@@ -16,9 +17,22 @@ use crate::views::diagram::{ClusterDiagram, Draw};
 use crate::views::{Share, Tab, View};
 use yew::prelude::*;
 
-pub(crate) fn render_main_pane(controller: &ControllerHandle, state: &State) -> Html {
+pub(crate) fn render_main_pane(
+    controller: &ControllerHandle,
+    state: &State,
+    screen: &Screen,
+) -> Html {
+    let controls = &screen.controls;
+    // Time that stands still, or that has gone back, needs the controls that change that.
+    let needs_time = controls.needs_time
+        || state.session.is_in_the_past()
+        || (state.session.is_paused()
+            && !state.activities.learning.shown_lesson().is_some_and(|it| is_timed(it)));
     let frame = &state.session.diagram.shown_frame;
     let facts = &state.session.diagram.stable_frame;
+    let is_about_kubernetes = state.view() != View::Members
+        && state.page.has_second_module
+        && !state.session.params.is_attached;
     let share = state.detail_share();
     let started = state.session.started;
 
@@ -31,91 +45,95 @@ pub(crate) fn render_main_pane(controller: &ControllerHandle, state: &State) -> 
         .filter(|_| state.shows_diagram())
         .unwrap_or_default();
     html! {
-        <section
-            class="pane cluster"
-            aria-label={say("Cluster")}
-            data-testid="stage"
-            data-share={share.map(Share::as_str)}
-            data-own-headline={state.has_own_headline().to_string()}
-        >
-            <Tabs
-                controller={controller.clone()}
-                views={state.available_views()}
-                view={state.view()}
-                is_view_covered={share == Some(Share::All) || state.drill_stage() == DrillStage::Controls}
-                registry_offer={state.offers_registry().then(|| state.shows_registry_offer())}
-                tab={state.page.tab}
-                main_tabs={state.main_tabs()}
-                is_simple={state.page.is_simple}
-                layout={state.layout()}
-                is_maximised={state.maximised == Some(Pane::Cluster)}
-                is_presenting={state.page.is_presenting}
-            />
-            <div class="stage-head">
-                if state.view() != View::Members && state.page.has_second_module && !state.session.params.is_attached {
-                    { render_lazy(controller, state, LazyComponent::KubernetesHeadline) }
-                } else {
-                    <Headline
-                        session={controller.session()}
-                        frame={drawn}
-                        {started}
-                        is_setting_up={state.session.is_setting_up_scene()}
-                        alarms={state.session.reports.alarms.clone()}
-                        hides_term={state.shows_values()}
-                        caption={caption.clone()}
-                    />
-                }
-            </div>
-            <div class="stage-body">
-                { render_views(controller, state) }
-                { render_detail_tabs(controller, state) }
-                if share.is_some_and(|it| it != Share::All) {
-                    <Splitter
-                        key="tabs"
-                        controller={controller.clone()}
-                        edge={SplitterId::Tabs}
-                        panes={state.page.settings.panes}
-                    />
-                }
-            </div>
-            <div class="stage-actions">
-                <div class="note-slot">
-                    {
-                        for (state.shows_diagram() && state.session.diagram.selected.is_none())
-                            .then(|| render_note(&controller.session(), &caption, frame))
+            <section
+                class="pane cluster"
+                aria-label={say("Cluster")}
+                data-testid="stage"
+                data-share={share.map(Share::as_str)}
+                data-own-headline={state.has_own_headline().to_string()}
+            >
+                <Tabs
+                    controller={controller.clone()}
+                    views={state.available_views()}
+                    view={state.view()}
+                    is_view_covered={share == Some(Share::All) || state.stage() == Stage::Controls}
+                    registry_offer={state.offers_registry().then(|| state.shows_registry_offer())}
+                    tab={state.page.tab}
+                    main_tabs={state.main_tabs(screen)}
+                    names={controls.names.clone()}
+                    is_simple={state.page.is_simple}
+                    layout={state.layout(screen)}
+                    is_maximised={state.maximised == Some(Pane::Cluster)}
+                    is_presenting={state.page.is_presenting}
+                />
+                <div class="stage-head bar">
+                    if is_about_kubernetes {
+                        { render_lazy(controller, state, LazyComponent::KubernetesHeadline) }
+                    } else {
+                        <Headline
+                            session={controller.session()}
+                            frame={drawn}
+                            {started}
+                            is_setting_up={state.session.is_setting_up_scene()}
+                            alarms={state.session.reports.alarms.clone()}
+                            hides_term={screen.shows_values}
+                            needs_gauge={controls.needs_quorum}
+                            caption={caption.clone()}
+                        />
                     }
                 </div>
-                <ActionBar
-                    controller={controller.clone()}
-                    frame={facts.clone()}
-                    is_attached={state.session.params.is_attached}
-                    selected={state.session.diagram.selected.clone()}
-                    has_replay={state.session.diagram.replays.can_repeat()}
-                    heartbeats={!state.page.hides_heartbeats}
-                    keepalives={state.page.keepalives}
-                    is_simple={state.page.is_simple}
-                    is_guided={state.activities.learning.is_guiding()}
-                    next_command={state.activities.learning.next_command()}
-                />
-            </div>
-            { render_lazy(controller, state, LazyComponent::Comparison) }
-            if state.session.params.is_attached {
-                { render_lazy(controller, state, LazyComponent::Blackholes) }
-            } else {
-                <TimeControls
-                    controller={controller.clone()}
-                    is_paused={frame.held}
-                    speed={frame.speed}
-                    branch_controls={render_lazy(controller, state, LazyComponent::BranchControls)}
-                />
-                { render_timeline_row(controller, state) }
-            }
-        </section>
-    }
+                <div class="stage-body">
+                    { render_views(controller, state, screen) }
+                    { render_detail_tabs(controller, state) }
+                    if share.is_some_and(|it| it != Share::All) {
+                        <Splitter
+                            key="tabs"
+                            controller={controller.clone()}
+                            edge={SplitterId::Tabs}
+                            panes={state.page.settings.panes}
+                        />
+                    }
+                </div>
+                <div class="stage-actions bar">
+                    <div class="note-slot">
+                        {
+                            for (state.shows_diagram() && state.session.diagram.selected.is_none())
+                                .then(|| render_note(&controller.session(), &caption, frame))
+                        }
+                    </div>
+                    <ActionBar
+                        controller={controller.clone()}
+                        frame={facts.clone()}
+                        is_attached={state.session.params.is_attached}
+                        selected={state.session.diagram.selected.clone()}
+                        has_replay={state.session.diagram.replays.can_repeat()}
+                        heartbeats={!state.page.hides_heartbeats}
+                        keepalives={state.page.keepalives}
+                        is_simple={state.page.is_simple}
+                        is_guided={state.activities.learning.is_guiding()}
+                        controls={controls.clone()}
+                    />
+                </div>
+                { render_lazy(controller, state, LazyComponent::Comparison) }
+                if state.session.params.is_attached {
+                    { render_lazy(controller, state, LazyComponent::Blackholes) }
+                } else {
+                    <TimeControls
+                        controller={controller.clone()}
+                        is_paused={frame.held}
+                        is_needed={needs_time}
+    needs_steps={controls.names("Step")}
+                        speed={frame.speed}
+                        branch_controls={render_lazy(controller, state, LazyComponent::BranchControls)}
+                    />
+                    { render_timeline_row(controller, state, needs_time) }
+                }
+            </section>
+        }
 }
 
 /// The views. Hidden ones stay in the document, because programs read their attributes.
-fn render_views(controller: &ControllerHandle, state: &State) -> Html {
+fn render_views(controller: &ControllerHandle, state: &State, screen: &Screen) -> Html {
     let view = state.view();
     // A hidden diagram skips the message animation.
     let is_hidden = !state.shows_diagram();
@@ -149,7 +167,7 @@ fn render_views(controller: &ControllerHandle, state: &State) -> Html {
                     kubernetes={state.session.params.options.kubernetes}
                     draw={Draw(attached.map_or(draw::draw, |code| code.draw_attached))}
                     started={state.session.started}
-                    shows_values={state.shows_values()}
+                    shows_values={screen.shows_values}
                     selected={state.session.diagram.selected.clone()}
                     keepalives={state.page.keepalives}
                     hides_heartbeats={state.page.hides_heartbeats}

@@ -30,8 +30,8 @@ use super::lazy::{LazyComponent, render_lazy, use_second_module};
 use super::library::welcome::Welcome;
 use super::share::save::{has_way_back, resume_offer};
 use super::state::State;
-use crate::activity::drill::DrillStage;
 use crate::activity::lesson::Phase;
+use crate::activity::screen::{Screen, Stage};
 use crate::activity::workbench::layout::{Layout, Pane};
 use crate::activity::workbench::page::PageEvent;
 use crate::browser::language::say;
@@ -69,60 +69,47 @@ fn use_grid(grid: &Grid, diagram_percent: u8) -> NodeRef {
     main
 }
 
-/// `has_words` says whether the terminal has a row of words to tap.
-fn layout_needs(state: &State, has_words: bool) -> Needs {
-    let is_drilling = state.activities.drill.open;
-    let drill_stage = state.drill_stage();
-    let view_height = match state.view() {
-        View::Registry if state.has_squares() => Height::Tallest,
-        view if view.shows_kubernetes_data() => Height::Tall,
-        _ if state.shows_demonstration_editor() => Height::Tall,
-        _ => Height::Strip,
-    };
-    let stage = match () {
-        () if !is_drilling && state.activities.learning.is_exam_running() => StageContent::Nothing,
-        () if state.session.is_explaining() => StageContent::Explanation,
-        () if state.session.timeline.comparison.is_some() => StageContent::Comparison,
-        () if drill_stage == DrillStage::Nothing => StageContent::Nothing,
-        () if drill_stage == DrillStage::Controls => StageContent::Controls,
-        () if state.page.tab.is_some()
+fn layout_needs(state: &State, screen: &Screen) -> Needs {
+    let stage = match screen.stage {
+        Stage::Nothing if !state.session.is_explaining() => StageContent::Nothing,
+        _ if state.session.is_explaining() => StageContent::Explanation,
+        _ if state.session.timeline.comparison.is_some() => StageContent::Comparison,
+        Stage::Controls => StageContent::Controls,
+        _ if state.page.tab.is_some()
             || state.shows_registry_offer()
             || state.view().shows_kubernetes_data() =>
         {
             StageContent::Data
         }
-        () => StageContent::Diagram,
+        _ => StageContent::Diagram,
     };
-    let lanes = state.lane_count();
-    let walkthrough = state.session.diagram.walkthrough.as_ref();
+    let view_height = match state.view() {
+        View::Registry if state.has_squares() => Height::Tallest,
+        view if view.shows_kubernetes_data() => Height::Tall,
+        _ => Height::Strip,
+    };
     // A drill shows only a part of the Members tab.
-    let tab = state.page.tab.filter(|_| drill_stage != DrillStage::View);
-    let height = view_height.max(tab.map(Tab::height).unwrap_or_default());
-
+    let tab = state.page.tab.filter(|_| screen.stage != Stage::View);
+    let view_height = view_height.max(tab.map(Tab::height).unwrap_or_default());
+    let tallest = view_height.max(screen.height);
+    let lanes = state.lane_count();
     Needs {
         window: state.page.window,
-        layout: state.layout(),
+        layout: state.layout(screen),
         sizes: state.page.settings.panes,
         stage,
-        height,
-        lesson_height: height.max(state.lesson_height()),
+        height: if state.page.is_presenting { view_height } else { tallest },
+        tallest,
         lanes: if lanes > 1 || state.session.is_in_the_past() { lanes } else { 0 },
         maximised: state.maximised,
         pane: state.page.pane,
-        has_guide: is_drilling
-            || state.activities.learning.open
-            || state.shows_demonstration_editor(),
+        has_guide: screen.has_guide,
         is_presenting: state.page.is_presenting,
         is_editing: state.edited_file().is_some(),
-        has_words,
-        is_about_commands: is_drilling
-            || (has_words && !state.offers_faults() && state.is_lesson_about_commands()),
-        is_about_output: state.is_step_about_output(),
-        walkthrough: walkthrough.map(|it| it.shows_outcome()),
-        is_passed: !is_drilling && state.activities.learning.active_run().phase == Phase::Passed,
-        is_verdict_alone: walkthrough.is_some_and(|it| it.has_verdict_step && it.shows_outcome()),
-        is_replaying: state.session.diagram.replays.is_playing(),
-        is_simple: state.page.is_simple,
+        has_words: has_words(state, screen),
+        is_about_output: screen.is_about_output,
+        has_result: screen.has_result,
+        has_walkthrough: state.session.diagram.walkthrough.is_some(),
         is_front_page: state.page.is_simple
             && state.session.params.is_front_page
             && state.shows_welcome(),
@@ -130,25 +117,15 @@ fn layout_needs(state: &State, has_words: bool) -> Needs {
 }
 
 /// The part of the page whose primary button is coloured. A screen has only one.
-fn primary_owner(state: &State, needs: &Needs, grid: &Grid) -> &'static str {
-    let learning = &state.activities.learning;
-    let is_guide_due = learning.reading.is_some()
-        || learning.current_step().is_none()
-        || learning.active_run().phase == Phase::Passed;
+fn primary_owner(state: &State, screen: &Screen, needs: &Needs, grid: &Grid) -> &'static str {
+    let is_guided = screen.primary.is_some() && grid.shows(Slot::Guide);
     match () {
         () if grid.shows(Slot::Steps) => "stage",
         () if needs.is_presenting => "presenter",
-        () if state.session.diagram.replays.is_paused()
-            && state.shows_diagram()
-            && grid.shows(Slot::Stage) =>
-        {
-            "replay"
-        }
-        () if grid.shows(Slot::Guide) && (is_guide_due || !grid.shows(Slot::Stage)) => "guide",
-        () if learning.is_guiding() && grid.shows(Slot::Guide) => {
-            let has_button = learning.next_command().is_some_and(|it| it.starts_with("lab "));
-            if has_button && !state.has_small_screen() { "stage" } else { "guide" }
-        }
+        () if is_guided && screen.controls.action.is_some() && !state.has_small_screen() => "stage",
+        () if is_guided || !grid.shows(Slot::Stage) => "guide",
+        () if state.session.diagram.replays.is_paused() && state.shows_diagram() => "replay",
+        () if state.activities.learning.is_guiding() && grid.shows(Slot::Guide) => "guide",
         () if needs.stage == StageContent::Data || state.session.diagram.selected.is_some() => {
             "stage"
         }
@@ -178,12 +155,14 @@ pub(crate) fn App(props: &AppProps) -> Html {
     let state: State = controller.state().clone();
     use_second_module(controller, state.needs_second_module());
     use_reports(controller, &state);
+    use_effect(super::focus::check_soon);
     use_effect_with(state.page.is_simple, {
         let controller = controller.clone();
         move |_| crate::app::controller::requests::remember_view(&controller)
     });
 
-    let needs = layout_needs(&state, has_words(&state));
+    let screen = state.screen();
+    let needs = layout_needs(&state, &screen);
     let Needs { layout, sizes: panes, .. } = needs;
     let grid = arrange(&needs);
     let main = use_grid(&grid, panes.tabs);
@@ -191,10 +170,10 @@ pub(crate) fn App(props: &AppProps) -> Html {
         grid.shows(Slot::Guide) && Viewport::of(needs.window) == Viewport::Large;
 
     // An explanation's picture takes the place of the cluster.
-    let is_guided = needs.walkthrough.is_some() && needs.stage == StageContent::Explanation;
+    let is_guided = needs.has_walkthrough && needs.stage == StageContent::Explanation;
     let has_picture = grid.shows(Slot::Steps) || (is_guided && grid.shows(Slot::Stage));
 
-    let console = console_props(controller, &state, state.page.pane == Pane::Console);
+    let console = console_props(controller, &state, &screen.controls);
     let scene = state
         .session
         .params
@@ -207,7 +186,7 @@ pub(crate) fn App(props: &AppProps) -> Html {
     };
     let learning = &state.activities.learning;
     let guided = match () {
-        () if needs.is_passed => "passed",
+        () if learning.active_run().phase == Phase::Passed => "passed",
         () if learning.awaits_bet() => "bet",
         () => "task",
     };
@@ -215,17 +194,17 @@ pub(crate) fn App(props: &AppProps) -> Html {
         <div
             class="page"
             data-layout={layout.as_str()}
-            data-tall-lesson={(needs.lesson_height >= Height::Tall).to_string()}
+            data-tall-lesson={(needs.tallest >= Height::Tall).to_string()}
             data-tall={(needs.height >= crate::views::Height::Tall).to_string()}
-            data-primary={primary_owner(&state, &needs, &grid)}
+            data-primary={primary_owner(&state, &screen, &needs, &grid)}
             data-maximised={state.maximised.map(Pane::as_str)}
             data-pane={state.page.pane.as_str()}
             data-drilling={state.activities.drill.open.to_string()}
-            data-drill-stage={state.drill_stage().as_str()}
+            data-stage={state.stage().as_str()}
             data-hides-answer={state.activities.drill.hides_answer().to_string()}
             data-comparing={state.session.timeline.comparison.is_some().to_string()}
             data-explaining={state.session.is_explaining().to_string()}
-            data-walkthrough={needs.walkthrough.map(|_| "")}
+            data-walkthrough={needs.has_walkthrough.then_some("")}
             data-explains={state.offers_explanations().to_string()}
             data-lanes={state.lane_count().to_string()}
             data-presenting={state.page.is_presenting.to_string()}
@@ -236,7 +215,9 @@ pub(crate) fn App(props: &AppProps) -> Html {
             data-board={state.shows_board(controller).to_string()}
             data-view={if state.page.is_simple { "simple" } else { "full" }}
             data-welcome={needs.is_front_page.to_string()}
-            data-faults={state.offers_faults().to_string()}
+            data-faults={(!screen.controls.hides_faults).to_string()}
+            data-calm={(screen.controls.is_calm && !state.covers_panes()).then_some("")}
+            data-revealed={state.page.reveals_controls.then_some("")}
             data-replay={state.session.diagram.replays.stage().filter(|_| state.shows_diagram())}
             data-spots={state.activities.learning.highlight_tokens()}
         >
@@ -249,6 +230,7 @@ pub(crate) fn App(props: &AppProps) -> Html {
                 section={Section::new(controller, &state)}
                 scene={scene.map(|text| AttrValue::from(text.title.clone()))}
                 is_simple={state.page.is_simple}
+                reveals_controls={state.page.reveals_controls}
                 offers_release={state.should_offer_release()}
                 has_way_back={has_way_back(controller)}
                 resumable={resume_offer(controller, &state)}
@@ -278,7 +260,7 @@ pub(crate) fn App(props: &AppProps) -> Html {
                 { render_lazy(controller, &state, LazyComponent::LessonPane) }
                 { render_lazy(controller, &state, LazyComponent::DrillPanel) }
                 { render_lazy(controller, &state, LazyComponent::Demonstration) }
-                { render_main_pane(controller, &state) }
+                { render_main_pane(controller, &state, &screen) }
                 { render_lazy(controller, &state, LazyComponent::Explanation) }
                 <section class="pane console" aria-label={say("Terminal")} data-testid="terminal">
                     { render_lazy(controller, &state, LazyComponent::StepBar) }
@@ -306,7 +288,7 @@ pub(crate) fn App(props: &AppProps) -> Html {
             <div
                 class="unseen"
                 aria-live="polite"
-                hidden={state.drill_stage() != DrillStage::Whole}
+                hidden={state.stage() != Stage::Whole}
                 data-testid="picture-news"
             >
                 { &state.session.diagram.announcement }

@@ -130,7 +130,7 @@ pub(crate) fn Splitter(props: &Props) -> Html {
     }));
     html! {
         <div
-            class={edge.class()}
+            class={classes!(edge.class(), "bar", "quiet")}
             role="separator"
             tabindex="0"
             aria-orientation={

@@ -2,6 +2,7 @@
 
 use crate::activity::drill::update::DrillEvent;
 use crate::activity::lesson::Phase;
+use crate::activity::screen::quiet_unless;
 use crate::activity::workbench::Event;
 use crate::activity::workbench::layout::{Layout, Pane};
 use crate::activity::workbench::page::PageEvent;
@@ -29,6 +30,8 @@ pub(crate) struct Props {
     pub(crate) tab: Option<Tab>,
     /// The detail tabs that stand out. The simple view has the others in a menu.
     pub(crate) main_tabs: Vec<Tab>,
+    /// The words of the guide. A calm screen shows only the tabs that they name, and the way back.
+    pub(crate) names: Vec<String>,
     pub(crate) is_simple: bool,
     pub(crate) layout: Layout,
     pub(crate) is_maximised: bool,
@@ -38,6 +41,12 @@ pub(crate) struct Props {
 #[component]
 pub(crate) fn Tabs(props: &Props) -> Html {
     let controller = &props.controller;
+    let names = || props.names.iter();
+    let is_any_named = names().any(|name| {
+        Tab::simulated().any(|it| it.is_named(name))
+            || props.views.iter().any(|it| it.is_named(name))
+    });
+    let is_named_shown = props.tab.is_none() && names().any(|name| props.view.is_named(name));
     // A view's tab also closes the detail tab, so that the view has the whole pane.
     let view = |view: View, text: AttrValue, testid: &'static str, is_shown: bool| {
         let show = click_callback(controller, move |controller| {
@@ -45,7 +54,10 @@ pub(crate) fn Tabs(props: &Props) -> Html {
             controller.dispatch(Event::Tab(None));
             notify(controller, DrillEvent::Look);
         });
-        render_tab(text, testid, is_shown, show)
+        let is_first = props.views.first().is_none_or(|it| *it == view);
+        let is_needed = names().any(|name| view.is_named(name))
+            || (is_any_named && !is_named_shown && (is_first || is_shown));
+        render_tab(text, testid, is_shown, is_needed, show)
     };
     let is_main = |it: &View| props.views.len() < View::ALL.len() || View::MAIN.contains(it);
     let views = |are_main: bool| -> Html {
@@ -71,7 +83,9 @@ pub(crate) fn Tabs(props: &Props) -> Html {
             controller.dispatch(Event::Show(Pane::Cluster));
             notify(controller, DrillEvent::Look);
         });
-        render_tab(it.title(), it.testid(), props.tab == Some(it), show)
+        let is_shown = props.tab == Some(it);
+        let is_needed = names().any(|name| it.is_named(name)) || (is_any_named && is_shown);
+        render_tab(it.title(), it.testid(), is_shown, is_needed, show)
     };
     let mut main_tabs = Vec::from_iter(props.main_tabs.iter().copied().map(detail));
     if let Some(is_shown) = props.registry_offer {
@@ -79,8 +93,10 @@ pub(crate) fn Tabs(props: &Props) -> Html {
             controller.dispatch(Event::OfferRegistry);
             controller.dispatch(Event::Show(Pane::Cluster));
         });
-        main_tabs
-            .insert(1, render_tab(View::Registry.title(), View::Registry.testid(), is_shown, show));
+        main_tabs.insert(
+            1,
+            render_tab(View::Registry.title(), View::Registry.testid(), is_shown, false, show),
+        );
     }
     let (layout_icon, layout_label) = match props.layout {
         Layout::Diagram => (Icon::Rows, say("Put the terminal below the diagram")),
@@ -99,7 +115,7 @@ pub(crate) fn Tabs(props: &Props) -> Html {
         controller.event_callback(Event::Maximise((!props.is_maximised).then_some(Pane::Cluster)));
     html! {
         <div
-            class="tab-bar"
+            class="tab-bar bar"
             data-views={(!props.views.is_empty()).to_string()}
             data-detail={props.tab.is_some().to_string()}
         >
@@ -107,7 +123,7 @@ pub(crate) fn Tabs(props: &Props) -> Html {
                 <div class="view-tabs">{ main_views }</div>
                 <div class="detail-tabs">{ for main_tabs }</div>
                 if props.is_simple {
-                    <div key="menu" class="more-tabs" data-open={open_other.is_some().to_string()}>
+                    <div key="menu" class="more-tabs quiet" data-open={open_other.is_some().to_string()}>
                         { render_menu(
                             "more-tabs",
                             open_other.unwrap_or_else(|| say("More")),
@@ -119,7 +135,7 @@ pub(crate) fn Tabs(props: &Props) -> Html {
                     <div key="row" class="other-tabs">{ others }</div>
                 }
             </div>
-            <div class="pane-buttons">
+            <div class="pane-buttons quiet">
                 { render_picture_menu("stage") }
                 <button
                     class="borderless present"
@@ -147,10 +163,17 @@ fn render_tab(
     text: AttrValue,
     testid: &'static str,
     is_shown: bool,
+    is_needed: bool,
     onclick: Callback<MouseEvent>,
 ) -> Html {
     html! {
-        <button key={testid} aria-pressed={is_shown.to_string()} data-testid={testid} {onclick}>
+        <button
+            key={testid}
+            class={quiet_unless(is_needed)}
+            aria-pressed={is_shown.to_string()}
+            data-testid={testid}
+            {onclick}
+        >
             { text }
         </button>
     }
@@ -179,7 +202,25 @@ pub(crate) fn render_bottom_nav(controller: &ControllerHandle, state: &State) ->
     let has = |pane: &Pane| learning.open || has_editor || *pane != Pane::Lesson;
     html! {
         <nav class="tabs" aria-label={say("Panes")}>
-            { for Pane::ALL.into_iter().filter(has).map(button) }
+            <>{ for Pane::ALL.into_iter().filter(has).map(button) }</>
+            { render_reveal_button(controller, state.page.reveals_controls, "controls-reveal-nav") }
         </nav>
+    }
+}
+
+/// A touch screen has no pointer to reveal the quiet controls. The style sheet hides this button elsewhere.
+pub(crate) fn render_reveal_button(
+    controller: &ControllerHandle,
+    is_on: bool,
+    testid: &'static str,
+) -> Html {
+    html! {
+        <button
+            class="square reveal"
+            aria-label={say("Show all controls")}
+            aria-pressed={is_on.to_string()}
+            data-testid={testid}
+            onclick={controller.event_callback(PageEvent::RevealControls(!is_on))}
+        />
     }
 }

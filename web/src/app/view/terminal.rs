@@ -1,14 +1,14 @@
 //! Gives the terminal its data.
 
+use crate::activity::screen::{Controls, Screen};
 use crate::activity::workbench::layout::Pane;
 use crate::app::controller::handle::ControllerHandle;
 use crate::app::lazy::{LazyComponent, render_lazy};
+use crate::app::state::State;
 use crate::app::state::suggestions::suggestions;
-use crate::app::state::{Activities, State};
 use crate::browser::dom::is_touch_screen;
 use crate::terminal::view::words::Words;
 use crate::terminal::view::{Props, pane};
-use draw::library::Category;
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -42,7 +42,12 @@ fn pane_props(
     }
 }
 
-pub(crate) fn console_props(controller: &ControllerHandle, state: &State, shown: bool) -> Props {
+pub(crate) fn console_props(
+    controller: &ControllerHandle,
+    state: &State,
+    controls: &Controls,
+) -> Props {
+    let shown = state.page.pane == Pane::Console;
     let consoles = &state.terminal.consoles;
     let is_paging = state.terminal.pager.is_some() && state.page.has_second_module;
     Props {
@@ -62,40 +67,30 @@ pub(crate) fn console_props(controller: &ControllerHandle, state: &State, shown:
             .into_iter()
             .map(|it| (it.clone(), consoles.unread.contains(&it)))
             .collect(),
+        named_hosts: controls.names.clone(),
         new_host: state.new_console_name(),
         is_maximised: state.maximised == Some(Pane::Console),
         suggestions: suggestions(state),
         upload: render_lazy(controller, state, LazyComponent::Upload),
         pager: is_paging.then(|| render_lazy(controller, state, LazyComponent::Pager)),
         branch: (state.session.branches.all.len() > 1
-            && state.offers_faults()
+            && !controls.hides_faults
             && state.shows_branches())
         .then_some(state.session.branches.current),
     }
 }
 
-pub(crate) fn has_words(state: &State) -> bool {
-    let Activities { learning, drill, .. } = &state.activities;
-    let is_lesson = learning.open && learning.category() == Category::Lessons;
-    let has_task =
-        (drill.open && drill.drill.is_some()) || (is_lesson && learning.current_step().is_some());
-    has_task
+pub(crate) fn has_words(state: &State, screen: &Screen) -> bool {
+    screen.words.is_some()
         && state.is_completion_enabled()
         && !state.terminal.console.asks_for_secret()
         && is_touch_screen()
 }
 
 pub(crate) fn render_words(controller: ControllerHandle, state: &State) -> Html {
-    let learning = &state.activities.learning;
-    let solution = match &state.activities.drill.drill {
-        Some(drill) if state.activities.drill.open => {
-            Some(drill.solution.lines().map(String::from).collect())
-        }
-        _ if !learning.allows_help() => Some(Vec::new()),
-        _ => learning.current_step().map(|step| step.solution.clone()),
-    };
+    let screen = state.screen();
     let console = &state.terminal.console;
-    let Some(solution) = solution.filter(|_| has_words(state)) else {
+    let Some(solution) = screen.words.clone().filter(|_| has_words(state, &screen)) else {
         return html! { <span hidden=true /> };
     };
     let reply = state.terminal.completion_reply.clone();

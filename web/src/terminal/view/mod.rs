@@ -38,6 +38,8 @@ pub(crate) struct Props {
     pub(crate) host: Rc<str>,
     /// All consoles, each with whether it has output that has not been shown.
     pub(crate) hosts: Vec<(Rc<str>, bool)>,
+    /// On a calm screen, the tabs of other machines are quiet.
+    pub(crate) named_hosts: Vec<String>,
     /// The name for another console on the active one's machine.
     pub(crate) new_host: String,
     pub(crate) is_maximised: bool,
@@ -86,7 +88,7 @@ fn render_title(props: &Props) -> Html {
     let is_used = props.panes.iter().any(|pane| !pane.console.blocks.is_empty());
     let is_several = props.hosts.len() > 1;
     html! {
-        <div class={classes!("title-row", is_several.then_some("several"), is_used.then_some("used"))}>
+        <div class={classes!("title-row", "bar", is_several.then_some("several"), is_used.then_some("used"))}>
             { render_tabs(props) }
             <span
                 class="terminal-branch"
@@ -99,7 +101,7 @@ fn render_title(props: &Props) -> Html {
                     })
                 }
             </span>
-            <div class="terminal-tools">
+            <div class="terminal-tools quiet">
                 { props.upload.clone() }
                 { render_switch(
                     props,
@@ -185,10 +187,14 @@ fn render_suggestions(props: &Props) -> Html {
 fn render_tabs(props: &Props) -> Html {
     let go = |host: String| props.terminal.session().callback(Request::OpenTerminal(host));
     let tab = |(host, is_unread): &(Rc<str>, bool)| {
+        let is_needed = *host == props.host
+            || *is_unread
+            || host.contains(':')
+            || props.named_hosts.iter().any(|it| **it == **host);
         html! {
             <button
                 key={host.to_string()}
-                class="borderless"
+                class={classes!("borderless", (!is_needed).then_some("quiet"))}
                 aria-pressed={(*host == props.host).to_string()}
                 data-testid="console-host"
                 data-host={host.to_string()}
@@ -207,7 +213,7 @@ fn render_tabs(props: &Props) -> Html {
             { for props.hosts.iter().map(tab) }
             <button
                 key="more"
-                class="borderless"
+                class="borderless quiet"
                 data-testid="console-more"
                 title={fill("New terminal on {0}", &[&machine])}
                 aria-label={fill("New terminal on {0}", &[&machine])}

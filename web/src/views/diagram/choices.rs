@@ -172,3 +172,18 @@ pub(crate) fn isolate_action(frame: &Frame, name: &str) -> Option<Action> {
     let cut = || Action::Cut { groups: vec![vec![name.to_string()], others.clone()] };
     (!others.is_empty()).then(cut)
 }
+
+/// The label of an action's button, with a place for the member's name, and its tooltip.
+pub(crate) fn process_action_texts(kind: ProcessAction) -> (&'static str, &'static str) {
+    texts(match kind {
+        ProcessAction::Stop => ("Stop {0}", "SIGTERM: a leader transfers leadership first (s)"),
+        ProcessAction::Kill => ("Kill {0}", "SIGKILL: unsynced bytes are lost (k)"),
+        ProcessAction::Start => ("Start {0}", "Start it from its data directory (s)"),
+        ProcessAction::Pause => {
+            ("Pause {0}", "SIGSTOP: it freezes, but its connections stay open (p)")
+        }
+        ProcessAction::Resume => ("Resume {0}", "SIGCONT (p)"),
+        ProcessAction::Wipe => ("Wipe {0}", "Delete its data directory"),
+        ProcessAction::Trap => ("Crash {0}", "Make it panic, as a bug in etcd would"),
+    })
+}

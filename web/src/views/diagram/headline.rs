@@ -27,6 +27,9 @@ pub(crate) struct Props {
     pub(crate) is_setting_up: bool,
     #[prop_or_default]
     pub(crate) hides_term: bool,
+    /// Otherwise a calm screen makes the quorum gauge quiet.
+    #[prop_or(true)]
+    pub(crate) needs_gauge: bool,
     /// `None` in a comparison, which has no replays.
     #[prop_or_default]
     pub(crate) caption: Option<Caption>,
@@ -99,8 +102,9 @@ pub(crate) fn Headline(props: &Props) -> Html {
                 {
                     for quorum.map(|gauge| {
                         render_gauge(
-                            gauge,
-                            render_why_button(&props.session, question, "why-cluster", true),
+                        gauge,
+                        props.needs_gauge,
+                        render_why_button(&props.session, question, "why-cluster", true),
                         )
                     })
                 }
@@ -109,13 +113,13 @@ pub(crate) fn Headline(props: &Props) -> Html {
     }
 }
 
-fn render_gauge(gauge: Gauge, why: Html) -> Html {
+fn render_gauge(gauge: Gauge, is_needed: bool, why: Html) -> Html {
     let segment = |(index, state): (usize, &&'static str)| {
         html! { <i class={classes!(*state, (index + 1 == gauge.needed).then_some("threshold"))} /> }
     };
     html! {
         <div
-            class={classes!("gauge", gauge.level)}
+            class={classes!("gauge", gauge.level, (!is_needed).then_some("quiet"))}
             title={gauge.text.clone()}
             data-testid="quorum"
         >

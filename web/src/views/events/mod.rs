@@ -61,7 +61,7 @@ pub(crate) fn Events(props: &Props) -> Html {
                 { render_code_spans(&say("Elections, commits and faults appear here. Try: `lab kill m1`")) }
             </p>
             <ol
-                ref={list}
+                ref={list} data-figure=""
                 {onscroll}
                 tabindex="0"
                 aria-label={say("Event log")}

@@ -21,7 +21,14 @@ pub(super) fn render_exhibit(exhibit: &Exhibit) -> Html {
         }
     };
     html! {
-        <div class="exhibit" tabindex="0" role="group" aria-label={say("Diagnosis")} data-testid="exhibit">
+        <div
+            class="exhibit"
+            data-figure=""
+            tabindex="0"
+            role="group"
+            aria-label={say("Diagnosis")}
+            data-testid="exhibit"
+        >
             <ol class="exhibit-chain">{ for exhibit.chain.iter().map(link) }</ol>
             { for exhibit.excerpts.iter().map(render_excerpt) }
         </div>

@@ -36,6 +36,7 @@ pub(crate) fn render_explanation(session: SessionHandle, state: &SessionState) -
                 question={open.question.clone()}
                 facts={ByIdentity(facts)}
                 guided_step={state.diagram.walkthrough.as_ref().map(|it| it.at)}
+                since_us={state.diagram.walkthrough.as_ref().map_or(0, |it| it.since_us)}
             />
         },
         None => html! { <span hidden=true /> },
@@ -49,6 +50,8 @@ struct Props {
     facts: ByIdentity<Vec<u8>>,
     /// The position of the lesson's walkthrough.
     guided_step: Option<usize>,
+    /// The steps before this time are left out, except the last.
+    since_us: frame::Micros,
 }
 
 fn text_of(sentence: &Sentence) -> String {
@@ -85,7 +88,12 @@ fn use_focus(node: &NodeRef, is_guided: bool) {
 fn ExplanationPanes(props: &Props) -> Html {
     let explanation = use_memo((), |()| {
         let explain = MODULE.get().expect("it was loaded before this was rendered").explain;
-        explain(&frame::decode(&props.facts).unwrap_or_default(), &props.question)
+        let mut explanation =
+            explain(&frame::decode(&props.facts).unwrap_or_default(), &props.question);
+        let earlier =
+            explanation.steps.iter().take_while(|it| it.state.time_us < props.since_us).count();
+        explanation.steps.drain(..earlier.min(explanation.steps.len().saturating_sub(1)));
+        explanation
     });
     let replay = use_memo((), |()| props.session.state().replay_of(&explanation));
     let shown = use_state_eq(|| 0);
@@ -105,6 +113,8 @@ fn ExplanationPanes(props: &Props) -> Html {
     let mut buttons = Vec::from_iter(own_commands.iter().map(|it| player.button(*it).render()));
     buttons.insert(buttons.len() - 1, render_picture_menu("explanation"));
 
+    let controls_class =
+        if is_guided { "explanation-controls bar quiet" } else { "explanation-controls" };
     let pane = use_node_ref();
     let list = use_step_scroller(Some(at));
     use_focus(&pane, is_guided);
@@ -158,12 +168,11 @@ fn ExplanationPanes(props: &Props) -> Html {
                         />
                     }
                 </div>
+                // The lesson's verdict follows, so the summary is only for screen readers and programs.
                 if is_guided {
-                    <div class="explanation-outcome" hidden={at + 1 < count}>
-                        { render_outcome(&explanation) }
-                    </div>
+                    <div class="unseen" hidden={at + 1 < count}>{ render_outcome(&explanation) }</div>
                 }
-                { player.render("explanation-controls", &buttons) }
+                { player.render(controls_class, &buttons) }
             </section>
             <section class="pane explanation-steps" aria-label={say("Steps")}>
                 <h2 data-testid="explanation-question">

@@ -188,7 +188,7 @@ fn MembershipView(props: &Props) -> Html {
                 </span>
                 <p>{ &headline.detail }</p>
             </div>
-            <div class="member-groups">
+            <div class="member-groups" data-figure="">
                 <div class="member-group voters" data-testid="voters">
                     <h3>
                         { say("Voters") }
@@ -481,7 +481,7 @@ impl View<'_> {
             "change-controls"
         };
         html! {
-            <div class="journey" data-testid="journey">
+            <div class="journey bar quiet" data-testid="journey">
                 <b hidden={cluster.journey.steps.is_empty()}>{ &cluster.journey.title }</b>
                 <ol>{ for cluster.journey.steps.iter().map(step) }</ol>
                 <div>
@@ -555,7 +555,7 @@ fn render_forecasts(props: &Props) -> Html {
         _ => "These buttons type the command without running it.",
     });
     html! {
-        <div class="forecasts">
+        <div class="forecasts" data-figure="">
             <p>
                 <b>{ say("What each change would do") }</b>
                 { " " }

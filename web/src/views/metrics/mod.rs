@@ -53,13 +53,13 @@ pub(crate) fn MetricsTab(props: &Props) -> Html {
     };
     html! {
         <div
-            class="metrics-tab"
+            class="metrics-tab bar"
             data-testid="metrics"
             data-machines={props.has_machines.to_string()}
             data-end-s={metrics.end_s.to_string()}
         >
             <div class="metrics-head">
-                <div class="metrics-bar">
+                <div class="metrics-bar quiet">
                     { render_alert_toggle(&rows, *lists_all, on_toggle) }
                     <ul class="metrics-legend" translate="no">
                         {
@@ -77,7 +77,7 @@ pub(crate) fn MetricsTab(props: &Props) -> Html {
                     { say("Charts appear here once a member has run for a second.") }
                 </p>
             } else {
-                <div class="charts" data-crowded={(metrics.members.len() > 3).to_string()}>
+                <div class="charts" data-figure="" data-crowded={(metrics.members.len() > 3).to_string()}>
                     { for Chart::ALL.into_iter().map(chart) }
                 </div>
             }

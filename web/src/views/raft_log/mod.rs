@@ -86,7 +86,7 @@ pub(crate) fn RaftLogTab(props: &Props) -> Html {
                 ref={node}
                 {onscroll}
                 class={classes!("matrix", has_long_names.then_some("long-names"))}
-                data-testid="logs"
+                data-testid="logs" data-figure=""
                 tabindex="0"
                 role="group"
                 aria-label={say("Raft logs of the members")}
@@ -106,7 +106,7 @@ pub(crate) fn RaftLogTab(props: &Props) -> Html {
                     }) }
                 }
             </div>
-            <ul class="log-legend" hidden={is_empty}>{ for LEGEND.iter().map(key) }</ul>
+            <ul class="log-legend" data-figure="" hidden={is_empty}>{ for LEGEND.iter().map(key) }</ul>
         </>
     }
 }

@@ -69,7 +69,7 @@ pub(crate) fn RequestsTab(Props { session }: &Props) -> Html {
                 }
             </p>
             <div
-                class="request-rows"
+                class="request-rows" data-figure=""
                 hidden={*total == 0}
                 tabindex="0"
                 role="group"

@@ -97,11 +97,14 @@ fn page_findings(Source { path, text }: &Source) -> Vec<String> {
 
     let own_view = module.get(2).filter(|_| module[1] == "views");
     // The files beside those directories list each activity's events.
-let own_activity = module.get(2).filter(|it| path.starts_with(&format!("web/src/activity/{it}/")));
-let problem = |name: &str| match Vec::from_iter(name.split("::"))[..] {
-["crate", "activity", other, ..] if own_activity.is_some_and(|own| own != other) => {
-ACTIVITIES.contains(&other).then_some("an activity is named only by itself and by the app")
-}
+    let own_activity =
+        module.get(2).filter(|it| path.starts_with(&format!("web/src/activity/{it}/")));
+    let problem = |name: &str| match Vec::from_iter(name.split("::"))[..] {
+        ["crate", "activity", other, ..] if own_activity.is_some_and(|own| own != other) => {
+            ACTIVITIES
+                .contains(&other)
+                .then_some("an activity is named only by itself and by the app")
+        }
         ["crate", "views", view, ..] if own_view.is_some_and(|own| own != view) => {
             // The types of the table of views are for all of them.
             view.starts_with(char::is_lowercase).then_some("views do not import each other")
@@ -205,10 +208,10 @@ mod tests {
             ("app/a.rs", "use crate::{activity::State, views::keys::Row};", 0),
             ("activity/a.rs", "fn f() { crate::app::start() }", 1),
             ("activity/drill/a.rs", "use crate::activity::{drill::A, workbench::B};", 0),
-("activity/drill/mod.rs", "use super::lesson::A;", 1),
-("activity/workbench/a.rs", "use crate::activity::story::A;", 1),
-("activity/event.rs", "use super::story::A;", 0),
-("views/mod.rs", "use crate::views::keys;", 0),
+            ("activity/drill/mod.rs", "use super::lesson::A;", 1),
+            ("activity/workbench/a.rs", "use crate::activity::story::A;", 1),
+            ("activity/event.rs", "use super::story::A;", 0),
+            ("views/mod.rs", "use crate::views::keys;", 0),
             ("views/keys/a.rs", "use crate::{session::A, views::{keys::B, ViewContext}};", 0),
             ("views/keys/mod.rs", "use super::history::A;", 1),
             ("views/keys/a.rs", "use crate::{activity::State, terminal::A};", 2),

@@ -4,11 +4,10 @@
 mod debrief;
 
 use super::update::LessonEvent;
-use super::view::guidance::render_conditions;
+use super::view::guidance::render_condition;
 use super::view::prose::render_blocks;
-use super::view::{
-    Props, render_back_button, render_goals, render_hints, render_reset_button, render_status,
-};
+use super::view::step::{render_goals, render_hints};
+use super::view::{Props, render_back_button, render_reset_button, render_status};
 use super::{Phase, Run};
 use crate::activity::handle::PageRequest;
 use crate::browser::language::{fill, say};
@@ -68,9 +67,9 @@ pub(crate) fn render_incident(
             data-passed={is_over.to_string()}
         >
             <div class="lesson-head">
-                <div class="breadcrumb">
+                <div class="breadcrumb bar">
                     { render_back_button(page, &crate::browser::language::current_code(), &say("Incidents")) }
-                    <span class="place">{ fill("Seed {0}", &[&seed]) }</span>
+                    <span class="place quiet">{ fill("Seed {0}", &[&seed]) }</span>
                 </div>
             </div>
             { render_status(props, run) }
@@ -119,11 +118,11 @@ fn render_alert(props: &Props, lesson: &Lesson, step: &LessonStep, run: &Run) ->
                 { render_blocks(page, lang, &step.text) }
             </div>
             { render_goals(props, lang, step, run, false) }
-            { render_conditions(&props.page, lang, &props.learning.visible_conditions(run)) }
+            { render_condition(&props.page, lang, &props.learning.visible_conditions(run)) }
             <p class="hint" role="status" hidden={!run.is_skipped}>
                 { say("Running the solution\u{2026}") }
             </p>
-            { render_hints(page, lang, step, run) }
+            { render_hints(props, lang, step, run) }
         </>
     }
 }

@@ -2,6 +2,7 @@
 
 use super::{Props, render_reset_button};
 use crate::activity::handle::{ActivityHandle, PageRequest};
+use crate::activity::lesson::screen::Lead;
 use crate::activity::lesson::sequence::Onward;
 use crate::activity::lesson::update::LessonEvent;
 use crate::activity::lesson::{Phase, Run, timed};
@@ -10,11 +11,12 @@ use crate::activity::workbench::layout::Pane;
 use crate::browser::language::{fill, say};
 use crate::session::diagram::{Walkthrough, WalkthroughEvent};
 use crate::session::handle::Request;
-use crate::session::why_button::ask_callback;
+use crate::session::replay::ReplayEvent;
+use crate::views::diagram::choices::process_action_texts;
 use crate::widgets::icons::Icon;
-use crate::widgets::player::{Button, Command, Player};
+use crate::widgets::player::{Button, Command, Player, Position};
 use crate::widgets::text::render_code_spans;
-use frame::{Lesson, LessonStep};
+use frame::{Action, Lesson, LessonStep};
 use yew::prelude::*;
 
 pub(super) fn render_step_actions(
@@ -25,82 +27,99 @@ pub(super) fn render_step_actions(
 ) -> Html {
     let Props { page, onward, .. } = props;
     if *onward == Onward::Task {
-        let is_typed = step.solution.iter().any(|line| !line.starts_with("lab answer "));
-        return html! {
-            <>
-                <>{ render_help(props, step, run) }</>
-                if props.is_small && is_typed && run.phase == Phase::Open {
-                    <button
-                        class="primary to-terminal"
-                        data-testid="lesson-terminal"
-                        onclick={page.callback(Event::Show(Pane::Console))}
-                    >
-                        { say("Open the terminal") }
-                    </button>
-                }
-            </>
-        };
+        return html! { <><>{ render_help(props, step, run) }</>{ render_lead(props, step, run) }</> };
     }
-
-    let buttons = match &props.walkthrough {
-        Some(walkthrough) => render_player(props, walkthrough, onward_label(*onward, lesson, run)),
-        None => render_onward(page, "lesson", *onward, lesson, run),
-    };
     html! {
         <>
-            { buttons }
+            { render_player(props, onward_label(props.walkthrough.as_ref(), *onward, lesson, run)) }
             { render_skip(page, "lesson", *onward) }
             { render_reset_button(page, say("Reset step")) }
         </>
     }
 }
 
-fn onward_label(onward: Onward, lesson: &Lesson, run: &Run) -> AttrValue {
+/// On a small screen, the button under the thumb. A large one has the action's button on the stage.
+fn render_lead(props: &Props, step: &LessonStep, run: &Run) -> Html {
+    let page = &props.page;
+    let lead = match props.lead.as_ref().filter(|_| props.is_small) {
+        Some(Lead::Act(Action::Member { kind, member })) => {
+            Some(fill(process_action_texts(*kind).0, &[member]).into())
+        }
+        Some(Lead::Act(_)) => Some(say("Heal")),
+        Some(Lead::Show(Pane::Cluster)) => Some(say("Show the cluster")),
+        Some(Lead::Show(Pane::Lesson)) => Some(say("Show the whole task")),
+        Some(Lead::Show(Pane::Console)) | None => None,
+    };
+    let is_typed = step.solution.iter().any(|line| !line.starts_with("lab answer "));
+    let class = if props.lead == Some(Lead::Show(Pane::Console)) {
+        "primary lead"
+    } else {
+        "link-like lead"
+    };
+    let terminal = (props.is_small && is_typed && run.phase == Phase::Open).then(|| {
+        page.render_button(
+            say("Open the terminal"),
+            class,
+            "lesson-terminal",
+            Event::Show(Pane::Console),
+        )
+    });
+    let lead = lead.map(|label| {
+        page.render_button(label, "primary lead lesson-onward", "lesson-lead", LessonEvent::Lead)
+    });
+    lead.into_iter().chain(terminal).collect()
+}
+
+pub(super) fn onward_label(
+    walkthrough: Option<&Walkthrough>,
+    onward: Onward,
+    lesson: &Lesson,
+    run: &Run,
+) -> AttrValue {
     say(match onward {
         Onward::Task | Onward::Return => "Continue",
         Onward::Experiment => "Run the experiment",
         Onward::Watch => "See what happened",
         Onward::Follow => "Follow it step by step",
-        Onward::Advance => "Next",
-        Onward::Close | Onward::Reveal => "Show the result",
+        Onward::Advance if !walkthrough.is_some_and(Walkthrough::is_at_last_step) => "Next",
+        Onward::Advance | Onward::Close | Onward::Reveal => "Show the result",
         Onward::NextStep if run.step_index + 1 < lesson.steps.len() => "Next step",
         Onward::NextStep if lesson.quiz.is_empty() => "Next",
         Onward::NextStep => "Next: quiz",
     })
 }
 
-/// The primary button. Each effect has its own element, so that a click that has begun on one does
-/// not end on another. `place` is the prefix of its test id.
+/// The primary button. It is one element for all its effects, so that it keeps the focus and loses no
+/// click. `place` is the prefix of its test id.
 pub(super) fn render_onward(
     page: &ActivityHandle,
     place: &str,
     onward: Onward,
-    lesson: &Lesson,
-    run: &Run,
+    label: AttrValue,
 ) -> Html {
-    let (name, event) = match onward {
-        Onward::Task | Onward::Return => ("return", LessonEvent::Continue),
-        Onward::Experiment => ("experiment", LessonEvent::Continue),
-        Onward::Watch | Onward::Follow | Onward::Advance => ("watch", LessonEvent::Continue),
-        Onward::Close => ("close", LessonEvent::Continue),
-        Onward::Reveal => ("explain", LessonEvent::Explain),
-        Onward::NextStep => ("next", LessonEvent::NextStep),
+    let name = match onward {
+        Onward::Task | Onward::Return => "return",
+        Onward::Experiment => "experiment",
+        Onward::Watch | Onward::Follow => "watch",
+        Onward::Advance | Onward::NextStep => "next",
+        Onward::Close => "close",
+        Onward::Reveal => "explain",
     };
     html! {
         <button
-            key={name}
+            key="onward"
             class="primary wide lesson-onward"
-            title={(onward == Onward::NextStep).then(|| say("From the terminal: Esc, then n"))}
+            title={say("From the terminal: Esc, then n")}
+            data-command={(onward == Onward::Advance).then_some("next")}
             data-testid={format!("{place}-{name}")}
-            onclick={page.callback(event)}
+            onclick={page.callback(onward.event())}
         >
-            { onward_label(onward, lesson, run) }
+            { label }
         </button>
     }
 }
 
 /// Programs expect `lesson-next` to go on at once, so until the primary button does, this has its id.
-/// It has its key too, so that an element that a program has found stays valid.
 pub(super) fn render_skip(page: &ActivityHandle, place: &str, onward: Onward) -> Html {
     if matches!(onward, Onward::NextStep | Onward::Return) {
         return html! { <span key="skip" hidden=true /> };
@@ -109,7 +128,6 @@ pub(super) fn render_skip(page: &ActivityHandle, place: &str, onward: Onward) ->
         <button
             key="next"
             class="borderless"
-            title={say("From the terminal: Esc, then n")}
             data-testid={format!("{place}-next")}
             onclick={page.callback(LessonEvent::NextStep)}
         >
@@ -127,43 +145,61 @@ fn player(props: &Props, walkthrough: &Walkthrough, name: &'static str) -> Playe
     Player::new(name, position, on_command)
 }
 
-/// The walkthrough's buttons, with the test ids of the view. After its last step, Next leads on.
-fn render_player(props: &Props, walkthrough: &Walkthrough, label: AttrValue) -> Html {
-    let name = if walkthrough.is_inside { "inside" } else { "explanation" };
-    let player = player(props, walkthrough, name);
-    let back = Button { icon: Some(Icon::Back), ..player.button(Command::Back) };
-    let mut next = Button {
-        label,
-        onclick: props.page.callback(LessonEvent::Continue),
-        is_available: walkthrough.titles.is_some(),
-        ..player.button(Command::Next)
-    };
-    if props.onward == Onward::NextStep {
-        next.testid = "lesson-next".into();
+/// The primary button. In a walkthrough it has the test id of the view's Next, with Back beside it.
+fn render_player(props: &Props, label: AttrValue) -> Html {
+    let walkthrough = props.walkthrough.as_ref();
+    let place =
+        walkthrough.map_or("lesson", |it| if it.is_inside { "inside" } else { "explanation" });
+    let back = walkthrough.map(|it| Button {
+        icon: Some(Icon::Back),
+        ..player(props, it, place).button(Command::Back)
+    });
+    html! {
+        <div key="player" class="player wide" data-started={walkthrough.is_some().to_string()}>
+            { back.map_or_else(|| html! { <button hidden=true /> }, Button::render) }
+            { render_onward(&props.page, place, props.onward, label) }
+        </div>
     }
-    html! { <key="player">{ player.render("wide", &[back.render(), next.render()]) }</> }
 }
 
-/// The walkthrough's steps. Those ahead have no text, which would give the outcome away.
+/// A longer list moves along with the current step.
+const LISTED_STEPS: usize = 5;
+
+/// The steps of the walkthrough or the replay. Those ahead have no text, which would give the outcome away.
 pub(super) fn render_steps(props: &Props) -> Html {
-    let walkthrough = props.walkthrough.as_ref();
-    let steps = walkthrough.map(|it| {
-        let player = player(props, it, if it.is_inside { "walkthrough" } else { "explanation" });
+    let list = |player: Player, titles: &[String]| {
         let step = |(at, title): (usize, &String)| {
-            let text = if at <= it.at { render_code_spans(title) } else { "\u{2026}".into() };
+            let is_ahead = player.position.step.is_some_and(|shown| at > shown);
+            let text = if is_ahead { "\u{2026}".into() } else { render_code_spans(title) };
             player.render_step(at, html! { <span>{ text }</span> })
         };
-        it.titles.iter().flat_map(|titles| titles.iter().enumerate()).map(step).collect::<Html>()
-    });
-    let is_shown = props.onward == Onward::Advance;
-    let last = walkthrough.and_then(|it| it.position().count.checked_sub(1));
-    let to_outcome =
-        props.page.session().callback(Request::Walkthrough(WalkthroughEvent::Show(last)));
+        let shown = player.position.step.unwrap_or(titles.len());
+        let first = titles.len().min(shown + 2).saturating_sub(LISTED_STEPS);
+        titles.iter().enumerate().skip(first).take(LISTED_STEPS).map(step).collect::<Html>()
+    };
+    let steps = match (&props.walkthrough, &props.replay) {
+        (Some(it), _) => {
+            let name = if it.is_inside { "walkthrough" } else { "explanation" };
+            Some(list(player(props, it, name), it.titles.as_deref().unwrap_or_default()))
+        }
+        (None, Some((titles, step))) if props.onward == Onward::Reveal && !props.is_presenting => {
+            let position = Position { step: *step, count: titles.len() };
+            let page = props.page.clone();
+            let on_command = Callback::from(move |command| {
+                let offset = position.after(command).unwrap_or(0) as i8
+                    - position.step.unwrap_or(position.count) as i8;
+                page.send(Request::Replay(ReplayEvent::Step(offset)));
+            });
+            Some(list(Player::new("replay", position, on_command), titles))
+        }
+        _ => None,
+    };
+    let to_outcome = props.page.callback(Request::Walkthrough(WalkthroughEvent::Show(None)));
     html! {
-        <div class="walkthrough" hidden={!is_shown}>
+        <div class="walkthrough" hidden={steps.is_none()}>
             <h3>{ say("What happened") }</h3>
-            <ol class="player-steps">{ steps }</ol>
-            if is_shown {
+            <ol class="player-steps">{ steps.clone() }</ol>
+            if props.walkthrough.as_ref().is_some_and(|it| !it.is_at_last_step()) {
                 <button class="link-like" data-testid="lesson-outcome" onclick={to_outcome}>
                     { say("Show the result") }
                 </button>
@@ -172,17 +208,31 @@ pub(super) fn render_steps(props: &Props) -> Html {
     }
 }
 
-/// Opens the answer to the step's question outside the walkthrough, with its summary and repair.
-pub(super) fn render_why_button(props: &Props, run: &Run) -> Html {
-    let Some(question) = props.learning.question(run) else { return Html::default() };
-    html! {
-        <button
-            class="show-why"
-            data-testid="lesson-why"
-            onclick={ask_callback(&props.page.session(), question)}
-        >
-            { say("Show why, step by step") }
-        </button>
+/// The link that plays the step's explanation, request or replay.
+pub(super) fn render_watch_again(props: &Props, run: &Run) -> Html {
+    let learning = &props.learning;
+    let page = &props.page;
+    let has_replay = props.replay.is_some() && learning.is_about_replay(run);
+    let label = if learning.has_walkthrough(run) || has_replay {
+        say("Watch it again, step by step")
+    } else {
+        say("Show why, step by step")
+    };
+    match learning.question(run) {
+        // A presentation has no buttons for a walkthrough.
+        Some(question) if props.is_presenting => page.render_button(
+            say("Show why, step by step"),
+            "link-like show-why",
+            "lesson-why",
+            Request::Why(question),
+        ),
+        Some(_) => {
+            page.render_button(label, "link-like show-why", "lesson-why", LessonEvent::WatchAgain)
+        }
+        None if !props.is_presenting && (has_replay || learning.follows(run)) => {
+            page.render_button(label, "link-like show-why", "lesson-again", LessonEvent::WatchAgain)
+        }
+        None => html! { <span hidden=true /> },
     }
 }
 
@@ -195,8 +245,9 @@ fn render_help(props: &Props, step: &LessonStep, run: &Run) -> Html {
                   event: LessonEvent| {
         html! {
             <button
-                key={testid}
-                {title}
+                    key={testid}
+                    class={(testid != "lesson-hint").then_some("borderless")}
+                    {title}
                 {disabled}
                 data-testid={testid}
                 onclick={props.page.callback(event)}
@@ -227,6 +278,7 @@ fn render_help(props: &Props, step: &LessonStep, run: &Run) -> Html {
     };
     [
         first,
+        reset,
         action(
             say("Show me"),
             say("Watch the solution on a copy of the cluster"),
@@ -234,7 +286,6 @@ fn render_help(props: &Props, step: &LessonStep, run: &Run) -> Html {
             is_busy,
             LessonEvent::ShowSolution,
         ),
-        reset,
         action(
             say("Skip"),
             say("Run the solution and go to the next step"),

@@ -7,7 +7,6 @@ use crate::activity::handle::PageRequest;
 use crate::activity::learner::progress::StepOutcome;
 use crate::activity::lesson::update::LessonEvent;
 use crate::activity::lesson::{localised_card_text, timed};
-use crate::activity::workbench::page::{Dialog, PageEvent};
 use crate::browser::language;
 use crate::browser::language::{fill, say};
 use frame::{Block, Inline, Lesson, Question};
@@ -29,6 +28,7 @@ pub(crate) fn render_content(props: &Props, lesson: &Lesson) -> Html {
             order: timed::option_order(question, lesson, "quiz", at),
             chosen: learning.answers.get(at).copied().flatten(),
             is_revealed: learning.answers.get(at).copied().flatten().is_some(),
+            is_folded: false,
             is_withheld: false,
             is_locked: learning.answers.get(at).copied().flatten().is_some(),
             verdict: Html::default(),
@@ -82,39 +82,19 @@ pub(crate) fn render_content(props: &Props, lesson: &Lesson) -> Html {
 }
 
 /// The button to the next lesson, or to the library if there is none.
-pub(crate) fn render_actions(props: &Props, lesson: &Lesson) -> Html {
-    let learning = &props.learning;
+pub(crate) fn render_actions(props: &Props) -> Html {
     // Until then it keeps away from the place of the button that has led here.
-    let is_due = learning.is_quiz_answered();
+    let is_due = props.learning.is_quiz_answered();
     let class = if is_due { "primary wide" } else { "borderless skip-quiz" };
-    if learning.assigned_item().is_some() {
-        let show = PageEvent::Open(Dialog::Assignment);
-        return props.page.render_button(
-            say("Back to the assignment"),
-            class,
-            "lesson-following",
-            show,
-        );
-    }
-    let Some(card) = props.following.as_ref().filter(|_| !timed::is_timed(lesson)) else {
-        return props.page.render_button(
-            say("All lessons"),
-            class,
-            "lesson-following",
-            PageRequest::LeaveLesson,
-        );
+    let label = match &props.following {
+        _ if props.learning.assigned_item().is_some() => say("Back to the assignment"),
+        None => say("All lessons"),
+        Some(_) if !is_due => say("Skip the quiz"),
+        Some(card) => {
+            let title =
+                localised_card_text(card, &language::current_code()).map_or("", |it| &it.title);
+            fill("Next lesson: {0}", &[&title]).into()
+        }
     };
-    let title = localised_card_text(card, &language::current_code())
-        .map(|text| text.title.clone())
-        .unwrap_or_default();
-    let onclick = props.page.callback(PageRequest::OpenLesson(card.id.clone()));
-    html! {
-        <button key="lesson-following" {class} data-testid="lesson-following" {onclick}>
-            if is_due {
-                { fill("Next lesson: {0}", &[&title]) }
-            } else {
-                { say("Skip the quiz") }
-            }
-        </button>
-    }
+    props.page.render_button(label, class, "lesson-following", PageRequest::OpenNextLesson)
 }

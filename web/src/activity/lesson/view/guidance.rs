@@ -7,8 +7,8 @@ use crate::browser::language::say;
 use practice::Condition;
 use yew::prelude::*;
 
-/// The shown conditions. The container always exists, so that screen readers announce new ones.
-pub(crate) fn render_conditions(
+/// The first of the conditions. The container always exists, so that screen readers announce a new one.
+pub(crate) fn render_condition(
     page: &ActivityHandle,
     lang: &AttrValue,
     shown: &[&Condition],
@@ -38,5 +38,5 @@ pub(crate) fn render_conditions(
             }
         }
     };
-    html! { <div class="conditions" role="status">{ for shown.iter().map(view) }</div> }
+    html! { <div class="conditions" role="status">{ for shown.iter().take(1).map(view) }</div> }
 }

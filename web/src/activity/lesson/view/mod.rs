@@ -8,12 +8,13 @@ pub(crate) mod handout;
 pub(crate) mod prose;
 pub(crate) mod question;
 mod recap;
+pub(crate) mod step;
 pub(crate) mod step_bar;
 
+use super::screen::{Lead, StepPhase};
 use super::sequence::Onward;
 use super::update::LessonEvent;
 use super::{LearningState, Phase, Run, incident};
-use crate::activity::guide::answer::AnswerField;
 use crate::activity::guide::setup::{SetupProgress, render_progress_bar};
 use crate::activity::handle::{ActivityHandle, PageRequest};
 use crate::activity::learner::progress::StepOutcome;
@@ -22,22 +23,15 @@ use crate::activity::workbench::page::{Dialog, PageEvent};
 use crate::browser::language::{fill, say};
 use crate::session::branches::Branches;
 use crate::session::diagram::Walkthrough;
-use crate::session::handle::Request;
+use crate::widgets::ByIdentity;
 use crate::widgets::reveal::use_reveal;
-use crate::widgets::text::render_command_line;
-use crate::widgets::{ByIdentity, goals};
-use actions::{render_step_actions, render_steps, render_why_button};
+use actions::render_step_actions;
 use draw::library::Category;
-use frame::{Action, GoalView, Lesson, LessonCard, LessonStep};
-use guidance::render_conditions;
-use prose::{render_blocks, render_command, render_inlines};
-use question::QuestionView;
+use frame::{Lesson, LessonCard, LessonStep};
 use recap::{recalled_lesson, render_recap};
 use std::rc::Rc;
+use step::render_step;
 use yew::prelude::*;
-
-/// After this many commands without success, the pane points out Reset step and Skip.
-const ATTEMPTS_UNTIL_ADVICE: usize = 4;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
@@ -64,7 +58,10 @@ pub(crate) struct Props {
     pub(crate) is_small: bool,
     pub(crate) pane: Pane,
     pub(crate) onward: Onward,
+    pub(crate) lead: Option<Lead>,
     pub(crate) walkthrough: Option<Walkthrough>,
+    /// The sentences of the last replay, and the step that the diagram shows.
+    pub(crate) replay: Option<(Vec<String>, Option<usize>)>,
 }
 
 #[component]
@@ -85,7 +82,8 @@ pub(crate) fn LessonPane(props: &Props) -> Html {
         }
     });
     let watched = props.walkthrough.as_ref().map_or(0, |it| it.at + 1);
-    let trigger = [run.hints, run.attempts.len() + watched, props.pane as usize];
+    let phase = StepPhase::of(&run, props.onward) as usize + 4 * usize::from(run.is_unfolded);
+    let trigger = [run.hints, run.attempts.len() + watched, props.pane as usize + 3 * phase];
     let scroller = use_reveal(newest_part_selector(props, &run), trigger);
     let is_hidden = library.is_none() && (!learning.open || props.is_covered);
     let body = match lesson {
@@ -133,23 +131,12 @@ fn newest_part_selector(props: &Props, run: &Run) -> Option<&'static str> {
         {
             (props.learning.is_quiz_answered() && !props.is_presenting).then_some(".finish")
         }
-        Phase::Passed if props.is_presenting || props.learning.reading.is_some() => None,
+        _ if props.is_presenting || props.learning.reading.is_some() => None,
         Phase::Passed if props.onward == Onward::Advance => Some(".player-steps [aria-current]"),
-        Phase::Passed if props.onward.withholds_verdict() => None,
-        Phase::Passed if run.is_explained && props.learning.pending_experiment(run).is_some() => {
-            Some(".unmarked")
-        }
-        Phase::Passed if run.is_explained && run.predicted.is_some() => {
-            Some(".bet > .prose, .after")
-        }
-        Phase::Passed if run.is_explained => Some(".bet:not([hidden]) .why, .after"),
         Phase::Open if props.is_blocked => Some(".callout.warn"),
-        Phase::Open if run.is_hint_new => Some(".hints > :last-child"),
-        _ if props.is_presenting => None,
-        _ if run.attempts.is_empty() && run.predicted.is_none() => None,
-        _ if !pins_goals(props, run) => Some(".goal-box"),
-        _ if props.is_small && props.pane != Pane::Lesson => Some(".task .prose > :last-child"),
-        _ => Some(".bet .chosen"),
+        Phase::Open if run.is_hint_new => Some(".hints"),
+        Phase::Open if !run.is_unfolded && !run.attempts.is_empty() => Some(".task,.goal-box"),
+        _ => Some("h2"),
     }
 }
 
@@ -185,14 +172,13 @@ fn render_lesson(props: &Props, lesson: &Lesson, run: &Run, scroller: &NodeRef) 
         None => {
             let is_unready = matches!(run.phase, Phase::Preparing | Phase::Failed(_));
             let reset = is_unready.then(|| render_reset_button(&props.page, say("Reset step")));
-            let actions = [crate::activity::lesson::view::end::render_actions(props, lesson)]
+            let actions = [crate::activity::lesson::view::end::render_actions(props)]
                 .into_iter()
                 .chain(reset);
             (crate::activity::lesson::view::end::render_content(props, lesson), actions.collect())
         }
     };
-    let pinned = step.filter(|_| pins_goals(props, run));
-    let aim = props.onward == Onward::Reveal && !run.is_aiming;
+    let phase = StepPhase::of(run, props.onward);
     html! {
         <div
             key="lesson"
@@ -200,13 +186,13 @@ fn render_lesson(props: &Props, lesson: &Lesson, run: &Run, scroller: &NodeRef) 
             data-lesson={lesson.id.clone()}
             data-step={id.to_string()}
             data-passed={(run.phase == Phase::Passed).to_string()}
-            onmousemove={aim.then(|| props.page.callback(LessonEvent::Aim))}
+            data-phase={step.map(|_| phase.as_str())}
         >
             { render_header(props, lesson, run) }
             { render_status(props, run) }
             <div class="lesson-page">
                 <div
-                    class={classes!("lesson-step", (props.onward == Onward::Advance).then_some("watching"))}
+                    class={classes!("lesson-step", props.walkthrough.is_some().then_some("watching"))}
                     key={format!("{}/{id}", lesson.id)}
                     ref={scroller}
                     tabindex="0"
@@ -215,10 +201,6 @@ fn render_lesson(props: &Props, lesson: &Lesson, run: &Run, scroller: &NodeRef) 
                     { content }
                 </div>
             </div>
-            { for pinned.map(|step| {
-                let lang = AttrValue::from(lesson.language.clone());
-                render_goals(props, &lang, step, run, hides_goals(step, run))
-            }) }
             <div
                 class="lesson-actions"
                 data-end={(step.is_none() || props.learning.reading.is_some()).to_string()}
@@ -312,6 +294,7 @@ fn render_header(props: &Props, lesson: &Lesson, run: &Run) -> Html {
             >
                 if at <= reached && at != run.step_index {
                     <button
+                        class="quiet"
                         aria-label={label}
                         data-testid="lesson-mark"
                         onclick={page.callback(LessonEvent::Read(at))}
@@ -324,12 +307,9 @@ fn render_header(props: &Props, lesson: &Lesson, run: &Run) -> Html {
     };
     html! {
         <div class="lesson-head">
-            <div class="breadcrumb">
+            <div class="breadcrumb bar">
                 { render_back_button(page, &lesson.language, &lesson.title) }
-                <span class="place" data-testid="lesson-place">
-                    { format_step_position(lesson, run.step_index) }
-                </span>
-                <details class="menu more">
+                <details class="menu more quiet">
                     <summary class="borderless" title={say("More")} aria-label={say("More")} />
                     <div class="menu-items">
                         { page.render_button(
@@ -353,284 +333,13 @@ fn render_header(props: &Props, lesson: &Lesson, run: &Run) -> Html {
                         </button>
                     </div>
                 </details>
-            </div>
-            <ol class="marks" aria-label={say("Steps")}>
-                { for lesson.steps.iter().enumerate().map(mark) }
-            </ol>
-        </div>
-    }
-}
-
-/// The goals stay in sight above the buttons, unless their answer fields would take too much room.
-fn pins_goals(props: &Props, run: &Run) -> bool {
-    props.learning.guidance(run).is_none_or(|guidance| guidance.answers.is_empty())
-}
-
-/// Before the bet, the goals would give the answer away.
-fn hides_goals(step: &LessonStep, run: &Run) -> bool {
-    let is_open = run.phase == Phase::Open && !run.is_skipped;
-    step.prediction.is_some() && is_open && run.predicted.is_none() && run.attempts.is_empty()
-}
-
-fn render_step(props: &Props, lesson: &Lesson, step: &LessonStep, run: &Run) -> Html {
-    let page = &props.page;
-    let lang = &AttrValue::from(lesson.language.clone());
-    let is_passed = run.phase == Phase::Passed;
-    let is_open = run.phase == Phase::Open && !run.is_skipped;
-    let asks_prediction = step.prediction.is_some() && (is_open || is_passed);
-    let hides_goals = hides_goals(step, run);
-    let is_revealed = props.learning.is_marked(run, props.is_presenting);
-    let prediction = step.prediction.as_ref().map(|question| {
-        let chooser = page.clone();
-        let question_view = QuestionView {
-            question,
-            title: say("Predict"),
-            order: crate::activity::lesson::timed::option_order(question, lesson, &step.id, 0),
-            chosen: run.predicted,
-            is_revealed,
-            is_withheld: props.onward.withholds_verdict(),
-            is_locked: !run.can_bet(),
-            verdict: render_verdict(run, question.correct_option),
-            choose: Callback::from(move |option| chooser.send(LessonEvent::Bet(option))),
-            testid: "predict",
-        };
-        question_view.render(page, lang)
-    });
-    let awaits_experiment = is_open && run.predicted.is_some() && run.attempts.is_empty();
-    let allows_help = props.learning.allows_help();
-    let notes = if allows_help { &step.notes[..] } else { &[] };
-    let is_stuck = is_open
-        && props.learning.visible_conditions(run).is_empty()
-        && allows_help
-        && !run.is_playing()
-        && run.attempts.len() >= step.solution.len() + ATTEMPTS_UNTIL_ADVICE;
-    html! {
-        <>
-            <h2 tabindex="-1" {lang} data-testid="lesson-title">{ &step.title }</h2>
-            { crate::browser::language::render_fallback_note(lang) }
-            <div class="task" data-testid="lesson-text">
-                { render_blocks(page, lang, &step.text) }
-            </div>
-            <div
-                class="predict bet"
-                hidden={!asks_prediction}
-                data-testid="prediction"
-                data-revealed={is_revealed.to_string()}
-            >
-                { prediction }
-            </div>
-            { render_pending_experiment(props, run) }
-            <p class="hint" hidden={!awaits_experiment}>
-                { say("Now do the task. Your cluster will show whether you are right.") }
-            </p>
-            <p class="hint" hidden={!hides_goals}>
-                { say(if props.is_small {
-                    "Pick an answer to see the goal."
-                } else {
-                    "Pick an answer to see the goal, or just start typing."
-                }) }
-            </p>
-            if !pins_goals(props, run) {
-                { render_goals(props, lang, step, run, hides_goals) }
-            }
-            { render_conditions(page, lang, &props.learning.visible_conditions(run)) }
-            { render_steps(props) }
-            <p class="hint" role="status" hidden={!run.is_skipped}>
-                { say("Running the solution\u{2026}") }
-            </p>
-            <p
-                class="callout"
-                role="status"
-                hidden={!(is_open && run.is_holding)}
-                data-testid="lesson-hold"
-            >
-                <span>
-                    {
-                        say("Take your time: the cluster is paused. You can kill, start and \
-                            partition members now. It runs again when you send it a request.")
-                    }
+                <ol class="marks" aria-label={say("Steps")}>
+                    { for lesson.steps.iter().enumerate().map(mark) }
+                </ol>
+                <span class="unseen" data-testid="lesson-place">
+                    { format_step_position(lesson, run.step_index) }
                 </span>
-                <button onclick={page.callback(Request::Act(Action::Play))}>{ say("Play") }</button>
-            </p>
-            <p
-                class="callout warn"
-                role="status"
-                hidden={!(is_open && props.is_blocked && !run.is_holding)}
-            >
-                <span>{ say("Time is paused, so your command cannot finish.") }</span>
-                <button onclick={page.callback(Request::Act(Action::Play))}>
-                    { say("Resume") }
-                </button>
-            </p>
-            <p class="hint" hidden={!is_stuck}>
-                {
-                    say("Stuck, or already past this step? Reset step restores the cluster to the \
-                        start of the step, and Skip moves on.")
-                }
-            </p>
-            { render_hints(page, lang, step, run) }
-            { render_explanation(props, lang, step, run) }
-            <details class="notes" hidden={notes.is_empty()}>
-                <summary>{ say("Notes for the teacher") }</summary>
-                { render_blocks(page, lang, notes) }
-            </details>
-        </>
-    }
-}
-
-/// What is missing if the step was passed without the prediction's experiment.
-fn render_pending_experiment(props: &Props, run: &Run) -> Html {
-    let is_due = run.is_explained && props.walkthrough.is_none();
-    let pending = props.learning.pending_experiment(run).filter(|_| is_due);
-    let offer = pending.map(|experiment| &experiment.offer).filter(|offer| !offer.is_empty());
-    // Some experiments cannot be repeated once the step is passed, but the solution performs them.
-    let is_own = props.learning.demo_run.is_none() && props.learning.assigned_item().is_none();
-    let offers_copy = pending.is_some() && offer.is_none() && is_own;
-    let text = say(match offer {
-        Some(_) => "Your commands have not answered the question yet. This one is its experiment:",
-        None => "The cluster has not shown the answer to the question yet.",
-    });
-    html! {
-        <div
-            class="unmarked"
-            role="status"
-            hidden={pending.is_none()}
-            data-testid="predict-pending"
-        >
-            <p>{ text }</p>
-            { for offer.map(|lines| render_command(&props.page, 0, lines)) }
-            if offers_copy {
-                { props.page.render_button(
-                    say("Show me on a copy of the cluster"),
-                    "",
-                    "predict-show",
-                    LessonEvent::ShowSolution,
-                ) }
-            }
-        </div>
-    }
-}
-
-/// How the bet turned out, and what its experiment printed.
-fn render_verdict(run: &Run, correct_option: u8) -> Html {
-    let (class, text) = match run.predicted {
-        Some(bet) if bet == correct_option => ("right", say("You were right.")),
-        Some(_) => ("wrong", say("Not this time. The tick marks what happened.")),
-        None => ("", AttrValue::default()),
-    };
-    let evidence = run.evidence.as_deref().unwrap_or_default();
-    let dotted = crate::terminal::console::binary::replace_with_dots(evidence);
-    let lines = dotted.split_inclusive('\n').map(|line| {
-        let text = line.trim_end_matches('\n');
-        html! { <>{ render_command_line(text) }{ &line[text.len()..] }</> }
-    });
-    // A table scrolls, because wrapping would tear its rows apart.
-    let tabindex = evidence
-        .lines()
-        .any(|line| line.starts_with(['|', '│']) || line.trim().contains("   "))
-        .then_some("0");
-    html! {
-        <div class="bet-verdict" data-testid="predict-verdict">
-            <b {class} hidden={text.is_empty()}>{ text }</b>
-            <pre class="evidence" translate="no" {tabindex} hidden={evidence.is_empty()}>
-                { for lines }
-            </pre>
-            <p class="hint" hidden={evidence.is_empty() || evidence.contains('\n')}>
-                { say("It printed nothing.") }
-            </p>
-        </div>
-    }
-}
-
-/// The goals with their answer fields.
-pub(crate) fn render_goals(
-    props: &Props,
-    lang: &AttrValue,
-    step: &LessonStep,
-    run: &Run,
-    is_hidden: bool,
-) -> Html {
-    let answers = props.learning.guidance(run).map_or(&[][..], |guidance| &guidance.answers);
-    let hides_reasons = !props.learning.shows_reasons(step, run);
-    let disabled = run.phase != Phase::Open || run.is_playing();
-    let goal = |(at, goal): (usize, &GoalView)| {
-        let text = step.goals.get(at).map(|words| render_inlines(lang, words));
-        let reason = if hides_reasons { String::new() } else { goal.reason.clone() };
-        let goal = GoalView { reason, ..goal.clone() };
-        let names = answers.iter().filter(|(goal, _)| *goal == at).map(|(_, name)| name);
-        let shows_name = names.clone().count() > 1;
-        let fields = names.map(|name| {
-            html! {
-                <AnswerField
-                    page={props.page.clone()}
-                    name={name.clone()}
-                    {shows_name}
-                    {disabled}
-                />
-            }
-        });
-        goals::render_goal(at, &goal, text, lang, fields.collect())
-    };
-    let lines = run.goals.iter().enumerate().map(goal).collect();
-    goals::render_list("lesson-goals", is_hidden || run.goals.is_empty(), lines)
-}
-
-/// The hints that the learner has asked for.
-pub(crate) fn render_hints(
-    page: &ActivityHandle,
-    lang: &AttrValue,
-    step: &LessonStep,
-    run: &Run,
-) -> Html {
-    let hint = |(at, hint): (usize, &Vec<frame::Block>)| {
-        html! {
-            <div key={at}>
-                <h3>{ fill("Hint {0}", &[&(at + 1)]) }</h3>
-                { render_blocks(page, lang, hint) }
             </div>
-        }
-    };
-    html! {
-        <div class="hints" hidden={run.hints == 0 || run.is_explained}>
-            { for step.hints.iter().take(run.hints).enumerate().map(hint) }
-        </div>
-    }
-}
-
-fn render_explanation(props: &Props, lang: &AttrValue, step: &LessonStep, run: &Run) -> Html {
-    let is_passed = run.phase == Phase::Passed;
-    let keeps_answer = props.onward == Onward::Experiment
-        || (props.is_presenting && step.prediction.is_some() && !run.is_replayed);
-    // Screen readers and programs do not watch the replay, so they get the text at once.
-    let is_shown = run.is_explained && !keeps_answer && !props.onward.withholds_verdict();
-    // A presentation hides the heading, which would leave an empty box.
-    let is_empty =
-        props.is_presenting && step.after.is_empty() && props.learning.question(run).is_none();
-    let class = if is_shown && !is_empty { "after" } else { "unseen" };
-    // The explanation may refer to the model solution, so show it to a learner who took another way.
-    let unquoted = |line: &String| line.replace(['"', '\''], "");
-    let was_entered =
-        |line: &String| run.attempts.iter().any(|it| unquoted(it).contains(&unquoted(line)));
-    let solution = crate::activity::lesson::timed::shown_solution(step);
-    let differs = is_passed && !run.attempts.is_empty() && !solution.iter().all(was_entered);
-    html! {
-        <div {class} hidden={!is_passed} data-testid="lesson-after">
-            <h3>{ say("\u{2713} Step complete") }</h3>
-            { render_blocks(&props.page, lang, &step.after) }
-            if is_shown && props.learning.reading.is_none() && props.walkthrough.is_none() {
-                { render_why_button(props, run) }
-            }
-            <details class="model-solution" hidden={!differs || !is_shown}>
-                <summary>{ say("Model solution") }</summary>
-                <pre translate="no">
-                    {
-                        for crate::activity::lesson::comparison::by_hand(&solution)
-                            .iter()
-                            .filter(|_| differs)
-                            .map(|line| html! { <div>{ render_command_line(line) }</div> })
-                    }
-                </pre>
-            </details>
         </div>
     }
 }
@@ -640,6 +349,7 @@ pub(crate) fn render_reset_button(page: &ActivityHandle, label: AttrValue) -> Ht
     html! {
         <button
             key="lesson-reset-step"
+            class="borderless"
             title={say("Start this step again on a fresh cluster")}
             data-testid="lesson-reset-step"
             onclick={page.callback(LessonEvent::ResetStep)}

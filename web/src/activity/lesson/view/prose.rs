@@ -2,9 +2,13 @@
 
 use crate::activity::handle::ActivityHandle;
 use crate::activity::lesson::update::LessonEvent;
+use crate::activity::workbench::Event;
+use crate::activity::workbench::layout::Pane;
+use crate::activity::workbench::page::PageEvent;
 use crate::activity::workbench::terminal::TerminalEvent;
 use crate::browser::files::copy_or_select;
 use crate::browser::language::say;
+use crate::views::{Tab, View};
 use crate::widgets::text::render_command_line as whole_words;
 use frame::{Alignment, Block, Inline};
 use yew::prelude::*;
@@ -16,6 +20,40 @@ const LONG_COMMAND_BYTES: usize = 240;
 pub(crate) fn render_blocks(page: &ActivityHandle, lang: &AttrValue, blocks: &[Block]) -> Html {
     let blocks = blocks.iter().enumerate().map(|(at, b)| render_block(page, lang, at, b));
     html! { <div class="prose">{ for blocks }</div> }
+}
+
+/// The same, with the name of a view in bold as a link to that view.
+pub(crate) fn render_linked_blocks(
+    page: &ActivityHandle,
+    lang: &AttrValue,
+    blocks: &[Block],
+) -> Html {
+    let inline =
+        |it: &Inline| render_view_link(page, it).unwrap_or_else(|| render_inline(lang, it));
+    let block = |(at, block): (usize, &Block)| match block {
+        Block::Paragraph(words) => {
+            html! { <p key={at}><span {lang}>{ for words.iter().map(inline) }</span></p> }
+        }
+        _ => render_block(page, lang, at, block),
+    };
+    html! { <div class="prose">{ for blocks.iter().enumerate().map(block) }</div> }
+}
+
+fn render_view_link(page: &ActivityHandle, inline: &Inline) -> Option<Html> {
+    let Inline::Strong(name) = inline else { return None };
+    let tab = Tab::simulated().find(|it| it.is_named(name));
+    let has_views = page.session_state().params.options.kubernetes;
+    let view = View::ALL.into_iter().find(|it| has_views && it.is_named(name));
+    let page = (tab.is_some() || view.is_some()).then(|| page.clone())?;
+    let onclick = move |_| {
+        view.into_iter().for_each(|view| page.send(PageEvent::View(view)));
+        for event in [Event::CloseExplanation, Event::Tab(tab), Event::Show(Pane::Cluster)] {
+            page.send(event);
+        }
+    };
+    Some(
+        html! { <button class="link-like view-link" data-testid="view-link" {onclick}>{ name }</button> },
+    )
 }
 
 fn render_block(page: &ActivityHandle, lang: &AttrValue, at: usize, block: &Block) -> Html {
@@ -100,7 +138,7 @@ pub(super) fn render_command(page: &ActivityHandle, at: usize, lines: &[String])
         })
     };
     html! {
-        <div key={at} class="code-box">
+        <div key={at} class="code-box bar">
             <pre translate="no" tabindex={(text.len() > LONG_COMMAND_BYTES).then_some("0")}>
                 { for lines.iter().map(|line| html! { <span>{ whole_words(line) }{ "\n" }</span> }) }
             </pre>
@@ -112,8 +150,8 @@ pub(super) fn render_command(page: &ActivityHandle, at: usize, lines: &[String])
             >
                 { say("Run") }
             </button>
-            <span class="separator" aria-hidden="true">{ "\u{b7}" }</span>
-            <button class="link-like" title={say("Copy it to the clipboard")} onclick={copy}>
+            <span class="separator quiet" aria-hidden="true">{ "\u{b7}" }</span>
+            <button class="link-like quiet" title={say("Copy it to the clipboard")} onclick={copy}>
                 { say("Copy") }
             </button>
         </div>
@@ -121,22 +159,25 @@ pub(super) fn render_command(page: &ActivityHandle, at: usize, lines: &[String])
 }
 
 pub(crate) fn render_inlines(lang: &AttrValue, words: &[Inline]) -> Html {
-    let inline = |(at, inline): (usize, &Inline)| match inline {
-        Inline::Text(text) => html! { <span key={at}>{ text }</span> },
-        Inline::Code(text) => html! { <code key={at} translate="no">{ whole_words(text) }</code> },
-        Inline::Strong(text) => html! { <b key={at}>{ text }</b> },
-        Inline::StrongMarkup(text) => html! { <b key={at}>{ render_inlines(lang, text) }</b> },
-        Inline::Emphasis(text) => html! { <em key={at}>{ render_inlines(lang, text) }</em> },
-        Inline::Strikethrough(text) => html! { <s key={at}>{ render_inlines(lang, text) }</s> },
+    html! { <span {lang}>{ for words.iter().map(|it| render_inline(lang, it)) }</span> }
+}
+
+fn render_inline(lang: &AttrValue, inline: &Inline) -> Html {
+    match inline {
+        Inline::Text(text) => html! { <span>{ text }</span> },
+        Inline::Code(text) => html! { <code translate="no">{ whole_words(text) }</code> },
+        Inline::Strong(text) => html! { <b>{ text }</b> },
+        Inline::StrongMarkup(text) => html! { <b>{ render_inlines(lang, text) }</b> },
+        Inline::Emphasis(text) => html! { <em>{ render_inlines(lang, text) }</em> },
+        Inline::Strikethrough(text) => html! { <s>{ render_inlines(lang, text) }</s> },
         Inline::Link { url, text } => html! {
-            <a key={at} href={url.clone()} target="_blank" rel="noopener noreferrer">
+            <a href={url.clone()} target="_blank" rel="noopener noreferrer">
                 { render_inlines(lang, text) }
             </a>
         },
         Inline::Image { file, alt } => {
-            html! { <img key={at} src={file.clone()} alt={alt.clone()} /> }
+            html! { <img src={file.clone()} alt={alt.clone()} /> }
         }
-        Inline::LineBreak => html! { <br key={at} /> },
-    };
-    html! { <span {lang}>{ for words.iter().enumerate().map(inline) }</span> }
+        Inline::LineBreak => html! { <br /> },
+    }
 }

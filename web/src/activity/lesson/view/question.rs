@@ -1,6 +1,6 @@
 //! A multiple-choice question: a step's prediction, or one question of the quiz.
 
-use super::prose::{render_blocks, render_inlines};
+use super::prose::{render_blocks, render_inlines, render_linked_blocks};
 use crate::activity::handle::ActivityHandle;
 use crate::browser::language::say;
 use frame::Question;
@@ -13,6 +13,8 @@ pub(crate) struct QuestionView<'a> {
     pub(crate) order: Vec<usize>,
     /// Like the argument of `choose`, an index into the question's own list of options.
     pub(crate) chosen: Option<u8>,
+    /// The question and its options are hidden.
+    pub(crate) is_folded: bool,
     /// The correct option and the reason are shown.
     pub(crate) is_revealed: bool,
     /// They wait for the picture of the outcome. Programs can already read the reason.
@@ -32,11 +34,13 @@ impl QuestionView<'_> {
         let QuestionView { question, title, is_revealed, testid, .. } = self;
         html! {
             <>
-                <h3>{ title }</h3>
-                { render_blocks(page, lang, &question.text) }
-                <ul class="options" aria-label={title}>
-                    { for self.order.iter().map(|at| self.render_option(*at, lang)) }
-                </ul>
+                <div class="question" hidden={self.is_folded}>
+                    <h3>{ title }</h3>
+                    { render_blocks(page, lang, &question.text) }
+                    <ul class="options" aria-label={title}>
+                        { for self.order.iter().map(|at| self.render_option(*at, lang)) }
+                    </ul>
+                </div>
                 <div
                     class={if self.is_withheld { "unseen" } else { "why" }}
                     role="status"
@@ -47,7 +51,7 @@ impl QuestionView<'_> {
                     { self.verdict.clone() }
                     {
                         if *is_revealed {
-                            render_blocks(page, lang, &question.explanation)
+                            render_linked_blocks(page, lang, &question.explanation)
                         } else {
                             Html::default()
                         }

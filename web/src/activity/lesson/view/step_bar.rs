@@ -1,6 +1,6 @@
 //! The terminal's bar on small screens: the current step and a hint, or else the button that leads on.
 
-use super::actions::{render_onward, render_skip};
+use super::actions::{onward_label, render_onward, render_skip};
 use super::format_step_position;
 use crate::activity::handle::ActivityHandle;
 use crate::activity::lesson::sequence::Onward;
@@ -59,7 +59,7 @@ pub(crate) fn StepBar(props: &Props) -> Html {
                 { format_step_position(lesson, run.step_index) }
             </button>
             if *onward != Onward::Task {
-                { render_onward(page, "onward", *onward, lesson, &run) }
+                { render_onward(page, "onward", *onward, onward_label(None, *onward, lesson, &run)) }
                 { render_skip(page, "onward", *onward) }
             } else if learning.demo_run.is_none() && run.phase != Phase::Open {
                 { page.render_button(say("Reset step"), "", "onward-reset", LessonEvent::ResetStep) }

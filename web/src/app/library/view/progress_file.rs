@@ -30,6 +30,8 @@ pub(super) fn render_progress_file(
             "Your progress is stored in this browser. Use a file to move it to another one."
         }
     });
+    let is_empty =
+        learning.learner.progress.is_empty() && !progress_file::has_practice(&Stores::of_browser());
     let read = {
         let controller = controller.clone();
         Callback::from(move |event: Event| import(&controller, &event))
@@ -43,7 +45,7 @@ pub(super) fn render_progress_file(
             </p>
             <div class="verbs">
                 <button
-                    disabled={learning.learner.progress.is_empty() && !progress_file::has_practice(&Stores::of_browser())}
+                    disabled={is_empty}
                     data-testid="progress-save"
                     onclick={|_| save()}
                 >

@@ -120,8 +120,8 @@ pub(crate) fn HistoryTab(props: &Props) -> Html {
     };
     let shown = report.as_deref();
     html! {
-        <div ref={tab} class="history-tab">
-            <div class="history-controls">
+        <div ref={tab} class="history-tab bar">
+            <div class="history-controls quiet">
                 <input
                     type="search"
                     value={prefix.clone()}
@@ -148,7 +148,7 @@ pub(crate) fn HistoryTab(props: &Props) -> Html {
                 tabindex="0"
                 role="group"
                 aria-label={say("Keys against revisions. The arrow keys select a version.")}
-                data-testid="history"
+                data-testid="history" data-figure=""
                 data-member={shown.map(|report| report.member.clone())}
                 data-revision={shown.map(|report| report.revision.to_string())}
                 data-compacted={shown.and_then(|report| report.compacted).map(|rev| rev.to_string())}
@@ -162,7 +162,7 @@ pub(crate) fn HistoryTab(props: &Props) -> Html {
                 { shown.map(|report| parts::render_leases(report, holders)) }
                 <p class="hint" data-testid="history-notes" hidden={notes.is_empty()}>{ notes.join(" ") }</p>
             </div>
-            <div class="history-selected" aria-live="polite">
+            <div class="history-selected" data-figure="" aria-live="polite">
                 if let Some((report, (key, version))) = shown.zip(version) {
                     { parts::render_version_details(session, report, key, version, &select) }
                 }

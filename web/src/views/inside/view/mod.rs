@@ -280,7 +280,7 @@ fn InsideView(props: &Props) -> Html {
     html! {
         <div
             ref={root}
-            class="inside"
+            class="inside bar"
             data-testid="inside"
             data-member={shown.disk.member.clone()}
             data-following={subject.is_some().to_string()}
@@ -476,7 +476,7 @@ impl Controls<'_> {
                 key={self.offered.first().map_or(0, |it| it.time_us)}
                 translate="no"
                 aria-label={say("Request to follow")}
-                data-testid="inside-subject"
+                class="quiet" data-testid="inside-subject"
                 {onchange}
             >
                 { for self.offered.iter().enumerate().map(option) }
@@ -573,7 +573,7 @@ impl Controls<'_> {
                 { player.render("", &buttons) }
                 <>{ for has_choice.then(|| self.render_choice()) }</>
                 { rest }
-                <span class="inside-members" role="group" aria-label={say("Member")}>
+                <span class="inside-members quiet" role="group" aria-label={say("Member")}>
                     { for self.props.names.iter().map(|it| self.render_member(it)) }
                 </span>
             </div>

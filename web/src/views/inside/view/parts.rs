@@ -296,7 +296,7 @@ impl Parts<'_> {
             "In memory: lost with the process"
         });
         html! {
-            <div class="inside-parts">
+            <div class="inside-parts" data-figure="">
                 <div class="inside-memory">
                     <h3>{ memory_title }</h3>
                     { self.render_part(

@@ -170,9 +170,9 @@ fn KeyPanel(PanelProps { session, panel, keys: ByIdentity(keys) }: &PanelProps) 
     };
     let is_open = keys.detail.is_some();
     html! {
-        <div class="keys-panel" data-testid="keys" {onkeydown}>
+        <div class="keys-panel bar" data-testid="keys" {onkeydown}>
             <div class="keys-head">
-                <div class="keys-tools" hidden={is_open}>{ render_toolbar(panel, keys) }</div>
+                <div class="keys-tools quiet" hidden={is_open}>{ render_toolbar(panel, keys) }</div>
                 <div class="keys-tools" hidden={!is_open}>
                     { render_button(panel, BACK, "key-back", None, KeysEvent::Detail(None)) }
                     <span key="why" class="why-slot">
@@ -193,7 +193,7 @@ fn KeyPanel(PanelProps { session, panel, keys: ByIdentity(keys) }: &PanelProps) 
                 </p>
             </div>
             { render_rows(panel, keys, grid) }
-            <div class="key-detail" hidden={!is_open} data-testid="key-detail">
+            <div class="key-detail" hidden={!is_open} data-testid="key-detail" data-figure="">
                 { for keys.detail.iter().map(|key| render_detail(key, keys)) }
             </div>
         </div>
@@ -337,7 +337,7 @@ fn render_rows(panel: &Panel, keys: &Keyspace, node: NodeRef) -> Html {
                 aria-label={say("Keys")}
                 aria-rowcount={(count + 1).to_string()}
                 aria-activedescendant={active}
-                data-testid="keys-grid"
+                data-testid="keys-grid" data-figure=""
                 {onscroll}
                 {onclick}
             >

@@ -31,7 +31,7 @@ pub(super) fn render(nodes: &[NodeView]) -> Html {
     html! {
         <>
             <h3>{ say("v2 store") }{ " " }<span>{ say("a tree of directories") }</span></h3>
-            <div class="v2-tree" role="group" aria-label={say("v2 store")} tabindex="0">
+            <div class="v2-tree" data-figure="" role="group" aria-label={say("v2 store")} tabindex="0">
                 <code>{ "/" }</code>
                 <ul>{ for nodes.iter().take(NODES_MAX).map(row) }</ul>
                 <p class="hint" hidden={more == 0}>{ fill("{0} more", &[&more]) }</p>

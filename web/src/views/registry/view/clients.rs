@@ -78,7 +78,7 @@ pub(super) fn render_clients(
     let user = caller.map(|caller| &caller.user).filter(|user| !user.is_empty());
     html! {
         <div class="api-clients" hidden={!is_shown}>
-            <div class="api-graph">
+            <div class="api-graph" data-figure="">
                 <div class="api-callers">{ for callers.iter().map(client) }</div>
                 <div class="api-links">
                     <svg viewBox="0 0 100 100" preserveAspectRatio="none" aria-hidden="true">

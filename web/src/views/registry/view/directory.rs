@@ -122,7 +122,7 @@ fn render_facts(node: &Node, explorer: &Explorer) -> Html {
     let note = ends.find_map(|end| note_for_key(&node.path[..=end]));
     let writes = plural(totals.versions, "{0} revision", "{0} revisions");
     html! {
-        <div class="inspected" data-testid="registry-directory">
+        <div class="inspected" data-testid="registry-directory" data-figure="">
             <h2>{ render_key_pattern(&title, &node.path, explorer) }</h2>
             <p class="chips">
                 <span

@@ -60,9 +60,9 @@ pub(super) fn render_steps(
         chain.cause.clone()
     };
     Some(html! {
-        <div class="follow" data-testid="follow">
+        <div class="follow bar" data-testid="follow">
             <h2>{ title }</h2>
-            <select aria-label={say("Cause")} data-testid="follow-cause" {onchange}>
+            <select aria-label={say("Cause")} class="quiet" data-testid="follow-cause" {onchange}>
                 { for follow.chains.iter().rev().map(option) }
             </select>
             <StepList position={follow.position()}>
@@ -85,7 +85,7 @@ struct ListProps {
 #[component]
 fn StepList(props: &ListProps) -> Html {
     let list = use_step_scroller(props.position);
-    html! { <ol class="player-steps" ref={list}>{ props.children.clone() }</ol> }
+    html! { <ol class="player-steps" ref={list} data-figure="">{ props.children.clone() }</ol> }
 }
 
 /// One of the step's writes, as a diff.
@@ -113,7 +113,7 @@ fn render_write(step: &Step, registry: &Registry, panel: &RegistryController) ->
     let is_unknown = write.kind != WriteKind::Create
         && versions.is_some_and(|it| it.before.is_empty() && !it.after.is_empty());
     Some(html! {
-        <div class="follow-object" key={step.writes[0].revision}>
+        <div class="follow-object" data-figure="" key={step.writes[0].revision}>
             <p>
                 <b>{ title }</b>
                 <span class="muted">{ writer_label(write, &current_language()) }</span>

@@ -91,8 +91,8 @@ pub(super) fn KeyTree(Props { explorer: handle, on_switch, no_match }: &Props) -
     };
     let row = |at: usize| Some(render_row(at, explorer.row(at)?, at == cursor, &explorer, handle));
     html! {
-        <div class="key-tree">
-            <div class="key-tree-tools">
+        <div class="key-tree bar">
+            <div class="key-tree-tools quiet">
                 <input
                     type="search"
                     placeholder={say("Filter keys\u{2026}")}
@@ -110,7 +110,7 @@ pub(super) fn KeyTree(Props { explorer: handle, on_switch, no_match }: &Props) -
             </p>
             <div
                 ref={list}
-                class="key-tree-rows"
+                class="key-tree-rows" data-figure=""
                 role={(rows > 0).then_some("tree")}
                 tabindex={(rows > 0).then_some("0")}
                 aria-label={(rows > 0).then(|| say("Keys"))}

@@ -154,17 +154,17 @@ pub(super) fn SquaresView(props: &Props) -> Html {
         fill(plural(total, "etcd holds {0} key", "etcd holds {0} keys"), &[&format_count(total)]);
     let [right, bottom] = [drawing.width, drawing.height].map(format_coordinate);
     html! {
-        <div class="squares" data-testid="squares">
+        <div class="squares bar" data-testid="squares">
             <h2 aria-live={props.title.is_some().then_some("polite")} data-testid="squares-title">
                 { props.title.clone().unwrap_or(count.into()) }
             </h2>
-            <button class="link-like" data-testid="registry-treemap" onclick={&props.on_map}>
+            <button class="link-like quiet" data-testid="registry-treemap" onclick={&props.on_map}>
                 { say("Tree and treemap") }
             </button>
             { render_path(shown, shown.and_then(find).map_or(1, |it| it.keys), closeup) }
             <div
                 ref={pane}
-                class="squares-pane"
+                class="squares-pane" data-figure=""
                 tabindex="0"
                 role="application"
                 aria-label={say("One square per key. The arrow keys move, and Enter selects.")}
@@ -215,7 +215,7 @@ fn render_namespaces(drawing: &Drawing, chosen: &UseStateHandle<Option<String>>)
             <span class="hint" hidden={chosen.is_some()}>
                 { say("Pale: Kubernetes' own namespaces") }
             </span>
-            <select aria-label={say("Namespace")} data-testid="registry-namespace" {onchange}>
+            <select aria-label={say("Namespace")} class="quiet" data-testid="registry-namespace" {onchange}>
                 <option value="" selected={chosen.is_none()}>{ say("All namespaces") }</option>
                 <>{ for drawing.namespaces.iter().take(NAMESPACES_MAX).map(option) }</>
             </select>
@@ -234,7 +234,7 @@ fn render_path(key: Option<&[u8]>, keys: usize, closeup: Option<&Closeup>) -> Ht
     ];
     let parts = || parts.iter().filter(|it| !it.1.is_empty());
     html! {
-        <p class="squares-path" role="status" data-testid="squares-path">
+        <p class="squares-path" role="status" data-testid="squares-path" data-figure="">
             if let Some(closeup) = closeup.filter(|_| key.is_none()) {
                 <span class="muted">{ &closeup.summary }</span>
             } else if key.is_none() {

@@ -114,21 +114,22 @@ pub(super) fn Treemap(Props { explorer: handle, status, on_switch, on_squares }:
         let onclick =
             handle.action_callback(Action::SizeBy(if is_on { Metric::Keys } else { metric }));
         html! {
-            <button
-                aria-pressed={is_on.to_string()}
-                title={say(metric.explanation())}
-                data-testid={testid}
-                {onclick}
-            >
-                { say(title) }
-            </button>
-        }
+                    <button
+        class={(!is_on).then_some("quiet")}
+        aria-pressed={is_on.to_string()}
+                        title={say(metric.explanation())}
+                        data-testid={testid}
+                        {onclick}
+                    >
+                        { say(title) }
+                    </button>
+                }
     };
     html! {
-        <div class="treemap">
+        <div class="treemap bar">
             { render_breadcrumb(&explorer, handle) }
             <button
-                class="link-like to-squares"
+                class="link-like to-squares quiet"
                 data-testid="registry-squares"
                 onclick={on_squares}
             >
@@ -156,7 +157,7 @@ pub(super) fn Treemap(Props { explorer: handle, status, on_switch, on_squares }:
                     { for tiles.iter().map(|tile| render_tile(tile, &own, &explorer, &on_action)) }
                 </svg>
             </div>
-            <ul class="treemap-legend">
+            <ul class="treemap-legend" data-figure="">
                 { for categories.iter().map(|it| html! { <li class={it.class()}>{ say(it.title()) }</li> }) }
             </ul>
         </div>
@@ -181,14 +182,15 @@ fn render_breadcrumb(explorer: &Explorer, handle: &ExplorerHandle) -> Html {
         };
         let path = draw::byte_text::display_key(&node.path);
         html! {
-            <button
-                translate="no"
-                data-key={path}
-                onclick={handle.action_callback(Action::Zoom(node))}
-            >
-                { name }
-            </button>
-        }
+                    <button
+        class={zoom_out_target(explorer).is_none().then_some("quiet")}
+        translate="no"
+        data-key={path}
+                        onclick={handle.action_callback(Action::Zoom(node))}
+                    >
+                        { name }
+                    </button>
+                }
     };
     let placeholder =
         |part: &&'static str| html! { <span>{ format!("/\u{2039}{}\u{203a}", say(part)) }</span> };

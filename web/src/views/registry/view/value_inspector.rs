@@ -161,7 +161,7 @@ pub(crate) fn ValueInspector(props: &Props) -> Html {
                 </button>
             </div>
             <div
-                class="value-tab"
+                class="value-tab" data-figure=""
                 hidden={tab != Tab::Yaml || *is_editing}
                 tabindex="0"
                 role="group"
@@ -196,7 +196,7 @@ pub(crate) fn ValueInspector(props: &Props) -> Html {
                 </div>
             </div>
             <div
-                class="value-tab"
+                class="value-tab" data-figure=""
                 hidden={tab != Tab::Bytes}
                 tabindex="0"
                 role="group"
@@ -213,7 +213,7 @@ pub(crate) fn ValueInspector(props: &Props) -> Html {
                 }
             </div>
             <div
-                class="value-tab"
+                class="value-tab" data-figure=""
                 hidden={tab != Tab::History || props.value == SelectedValue::Loading}
                 tabindex="0"
                 role="group"

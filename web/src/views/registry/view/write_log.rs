@@ -107,9 +107,9 @@ pub(super) fn WriteLog(props: &Props) -> Html {
         }
     };
     html! {
-        <div class="write-log" hidden={!props.is_shown}>
+        <div class="write-log bar" hidden={!props.is_shown}>
             <button
-                class="write-leases"
+                class="write-leases quiet"
                 title={say("Also show lease renewals, the heartbeats of nodes and control plane components")}
                 aria-pressed={props.has_leases.to_string()}
                 data-testid="registry-leases"
@@ -129,7 +129,7 @@ pub(super) fn WriteLog(props: &Props) -> Html {
                 tabindex="0"
                 role="group"
                 aria-label={say("Writes")}
-                data-testid="ledger"
+                data-testid="ledger" data-figure=""
                 {onscroll}
                 onkeydown={move_focus}
             >

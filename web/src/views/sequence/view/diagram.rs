@@ -109,7 +109,7 @@ pub(crate) fn SequenceView(props: &Props) -> Html {
         <div class="sequence" data-seeks={props.on_seek.is_some().to_string()}>
             <div
                 ref={area}
-                class="sequence-area"
+                class="sequence-area" data-figure=""
                 tabindex="0"
                 role="group"
                 aria-label={

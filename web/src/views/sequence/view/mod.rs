@@ -97,8 +97,8 @@ pub(crate) fn SequenceTab(props: &Props) -> Html {
     });
     let export = |_| save_picture(Format::Svg);
     html! {
-        <div class="sequence-tab">
-            <div class="sequence-controls">
+        <div class="sequence-tab bar">
+            <div class="sequence-controls quiet">
                 <div class="group" role="group" aria-label={say("Messages shown")}>
                     { filter(render_label(say("All messages"), say("All")), "sequence-all", false) }
                     { filter(html! { say("Elections") }, "sequence-elections", true) }

@@ -1,0 +1,167 @@
+//! An activity's description of its screen. The layout and the controls read only this, and have no
+//! flag for a particular activity. Pure.
+
+use super::handle::Message;
+use super::workbench::layout::Layout;
+use crate::browser::language::say;
+use crate::views::{Height, Tab};
+use frame::{Action, Offer, OtherCluster, Tip};
+
+/// The default is the playground's.
+#[derive(Default)]
+pub(crate) struct Screen {
+    pub(crate) has_guide: bool,
+    /// The guide has a result, which stays beside any view.
+    pub(crate) has_result: bool,
+    pub(crate) stage: Stage,
+    /// The user and a cluster with machines can override it.
+    pub(crate) layout: Layout,
+    /// The stage's height above the terminal. It suits every step, so that the panes stay in place.
+    pub(crate) height: Height,
+    /// The detail tabs that have been introduced, the newest first. `None` for the usual ones.
+    pub(crate) tabs: Option<Vec<Tab>>,
+    pub(crate) controls: Controls,
+    /// What the primary button sends. Its shortcut sends the same.
+    pub(crate) primary: Option<Message>,
+    pub(crate) tips: Tips,
+    pub(crate) replays: Replays,
+    /// The step is about what the terminal prints.
+    pub(crate) is_about_output: bool,
+    /// The diagram shows values, because logs and terms have not been introduced.
+    pub(crate) shows_values: bool,
+    /// The solution from which a touch screen offers words to tap, if it offers any.
+    pub(crate) words: Option<Vec<String>>,
+}
+
+/// How much of the stage is shown.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Stage {
+    #[default]
+    Whole,
+    /// The tabs and buttons, without a view or a headline. Programs may click them after opening a
+    /// link to a drill.
+    Controls,
+    /// One view, without controls.
+    View,
+    /// The diagram would be a hint.
+    Nothing,
+}
+
+impl Stage {
+    pub(crate) fn as_str(self) -> &'static str {
+        match self {
+            Stage::Whole => "whole",
+            Stage::Controls => "controls",
+            Stage::View => "view",
+            Stage::Nothing => "nothing",
+        }
+    }
+}
+
+/// The controls that a step needs. On a calm screen, the others are quiet.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(crate) struct Controls {
+    pub(crate) is_calm: bool,
+    /// The words that the text has in bold or as code, which may name tabs, buttons and machines.
+    pub(crate) names: Vec<String>,
+    /// The action that comes next. Its button is the primary one.
+    pub(crate) action: Option<Action>,
+    pub(crate) needs_time: bool,
+    pub(crate) needs_quorum: bool,
+    /// The controls for faults and time are absent, because nothing has introduced them.
+    pub(crate) hides_faults: bool,
+}
+
+impl Controls {
+    /// Whether the text names a label, which a lesson without a translation does in English.
+    pub(crate) fn names(&self, english: &'static str) -> bool {
+        self.names_text(english) || self.names_text(&say(english))
+    }
+
+    pub(crate) fn names_text(&self, label: &str) -> bool {
+        self.names.iter().any(|name| name == label)
+    }
+}
+
+/// The class of a control that may be quiet.
+pub(crate) fn quiet_unless(is_needed: bool) -> Option<&'static str> {
+    (!is_needed).then_some("quiet")
+}
+
+/// What becomes of the replay of a command or an election that nobody has asked for.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Replays {
+    /// An election waits for Next.
+    #[default]
+    Wait,
+    /// It plays by itself, because the activity has its own next step.
+    Play,
+    Skip,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Tips {
+    #[default]
+    All,
+    /// Only those that stay in this cluster, and with these APIs.
+    Within {
+        v2: bool,
+        v3: bool,
+        has_offers: bool,
+    },
+    None,
+}
+
+impl Tips {
+    /// The part of a tip that is shown.
+    pub(crate) fn filter(self, mut tip: Tip) -> Option<Tip> {
+        let Tips::Within { v2, v3, has_offers } = self else {
+            return (self == Tips::All).then_some(tip);
+        };
+        let chooses =
+            |api: &str| tip.offers.iter().any(|it| it.cluster.is_none() && it.line.contains(api));
+        // A tip offers etcd 3.3 for a line that is valid in v2, and says how to write it in v3.
+        let is_for_v2 = |offer: &Offer| matches!(offer.cluster, Some(OtherCluster::Release(_)));
+        let leads_to_v3 = chooses("ETCDCTL_API=3") || tip.offers.iter().any(is_for_v2);
+        if (leads_to_v3 && !v3) || (chooses("ETCDCTL_API=2") && !v2 && tip.offers.len() == 1) {
+            return None;
+        }
+
+        let stays = |offer: &Offer| {
+            offer.cluster.is_none() && (v2 || !offer.line.contains("ETCDCTL_API=2"))
+        };
+        tip.offers.retain(|offer| has_offers && stays(offer));
+        Some(tip)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_tip_offers_no_other_cluster_and_no_other_api() {
+        let release = Some(OtherCluster::Release("3.3".into()));
+        let set_in_v3 = [("etcdctl set a 1", release), ("etcdctl put a 1", None)];
+        let put_in_v2 = [("ETCDCTL_API=3 etcdctl put a 1", None)];
+        let typo = [("etcdctl member list", None)];
+        for (offers, v2, expected) in [
+            (&set_in_v3[..], false, Some(&["etcdctl put a 1"][..])),
+            (&set_in_v3, true, None),
+            (&put_in_v2, false, Some(&["ETCDCTL_API=3 etcdctl put a 1"])),
+            (&put_in_v2, true, None),
+            (&typo, true, Some(&["etcdctl member list"])),
+        ] {
+            let offer = |(line, cluster): &(&str, Option<OtherCluster>)| Offer {
+                line: line.to_string(),
+                cluster: cluster.clone(),
+            };
+            let tip = Tip { offers: offers.iter().map(offer).collect(), ..Tip::default() };
+            assert_eq!(Tips::All.filter(tip.clone()), Some(tip.clone()));
+            let shown = Tips::Within { v2, v3: !v2, has_offers: true }.filter(tip);
+            let lines =
+                shown.as_ref().map(|it| Vec::from_iter(it.offers.iter().map(|it| &*it.line)));
+            assert_eq!(lines.as_deref(), expected, "{offers:?}, v2: {v2}");
+        }
+    }
+}

@@ -125,6 +125,7 @@ fn dropped_lessons_are_checked_by_file_and_line_and_can_be_tried() {
     lab.click(&find(&lab, "course-open"));
     pass_first_step(&lab);
     lab.reload();
+    lab.click(&find(&lab, "lesson-unfold"));
     assert!(lab.text(&find(&lab, "lesson-text")).contains("Dropped."));
     lab.assert_clean();
 }

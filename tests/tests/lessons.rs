@@ -1,6 +1,5 @@
-//! Browser tests of lessons. A sample is solved by typing the solutions, and `cargo xtask
-//! soak page` solves all of them. `crates/native/cli/tests/lessons.rs` checks natively that steps
-//! cannot be passed by accident or with a wrong solution.
+//! Browser tests of lessons. The gallery solves them by typing, and `crates/native/cli/tests/lessons.rs`
+//! checks natively that steps cannot be passed by accident or with a wrong solution.
 
 use std::path::Path;
 use std::time::Duration;
@@ -10,12 +9,10 @@ use etcd_lab_tests::user::{
     console_blocks, enter_line, enter_ok, focus_console, member_selector, tab_to, wait_for_leader,
     wait_for_status,
 };
-use frame::{CTRL_C, CTRL_D, Lesson, LessonStep};
+use frame::{CTRL_C, CTRL_D, Lesson};
 use serde_json::{Value, json};
 use test_support::sample;
 
-/// Only one in this many lessons is solved.
-const SAMPLING_STEP: usize = 100;
 const INPUT: &str = "[data-testid=console-input]";
 const GOALS: &str = "[data-testid=lesson-goals] li";
 const NEXT: &str = "[data-testid=lesson-next]";
@@ -67,16 +64,17 @@ pub(crate) fn has_passed(lab: &LabPage) -> bool {
     lab.attribute("[data-lesson]", "data-passed").as_deref() == Some("true")
 }
 
-/// Presses the lesson's button until a walkthrough has reached its end. No verdict shows before.
+/// Presses the lesson's button through a walkthrough. No verdict shows before its end.
 pub(crate) fn walk_to_verdict(lab: &LabPage) {
-    let button = ".lesson-actions .player > .primary[aria-disabled=false]";
-    lab.wait_until("the walkthrough", || lab.count(button) == 1);
-    while lab.attribute(button, "data-testid").as_deref() != Some("lesson-next") {
+    let number =
+        "return Number(document.querySelector('.walkthrough [aria-current] b')?.textContent ?? 0)";
+    let current = || lab.eval(number).as_u64().expect("a number");
+    lab.wait_until("the walkthrough", || current() > 0);
+    while current() > 0 {
         assert_eq!(lab.count(".after, .options .right, .bet .why:not([hidden])"), 0);
-        let current = || lab.count(".walkthrough li:not(.ahead)");
         let before = current();
-        lab.click(button);
-        lab.wait_until("the next picture", || current() == before + 1);
+        lab.click(".lesson-actions .player > .primary");
+        lab.wait_until("the next picture", || [before + 1, 0].contains(&current()));
     }
     assert_eq!(lab.count(".after"), 1);
 }
@@ -117,33 +115,7 @@ pub(crate) fn type_lines(lab: &LabPage, lines: &[String]) {
     }
 }
 
-/// Works through a lesson, from its first step to its debrief.
-fn solve_lesson(lab: &LabPage, lesson: &Lesson) {
-    for (at, step) in lesson.steps.iter().enumerate() {
-        wait_for_step(lab, &step.id);
-        assert!(!has_passed(lab), "{} {} is passed as it begins", lesson.id, step.id);
-        answer_prediction(lab, step);
-        type_lines(lab, &step.solution);
-        let description = format!("{} step {} ({}) to pass", lesson.id, at + 1, step.id);
-        lab.wait_until(&description, || has_passed(lab));
-        assert!(!lab.text("[data-testid=lesson-after]").is_empty());
-        lab.click(NEXT);
-    }
-    wait_for_step(lab, "end");
-    answer_quiz(lab, lesson);
-}
-
-/// Answers the step's prediction question, if any, wrongly. It is not marked yet.
-fn answer_prediction(lab: &LabPage, step: &LessonStep) {
-    if let Some(question) = &step.prediction {
-        let wrong = usize::from(question.correct_option == 0);
-        lab.click(&format!("[data-testid=predict-option][data-option='{wrong}']"));
-        lab.wait_until("the bet", || lab.count(".bet .chosen") == 1);
-        assert_eq!(lab.text("[data-testid=predict-why]"), "");
-    }
-}
-
-fn answer_quiz(lab: &LabPage, lesson: &Lesson) {
+pub(crate) fn answer_quiz(lab: &LabPage, lesson: &Lesson) {
     lab.wait_until("the questions", || lab.count(".predict") == lesson.quiz.len());
     for (at, question) in lesson.quiz.iter().enumerate() {
         let script = format!(
@@ -169,35 +141,9 @@ fn is_above_the_prompt(lab: &LabPage, testid: &str) -> bool {
     lab.eval(&script) == json!(true)
 }
 
-fn stored_progress(lab: &LabPage) -> String {
+pub(crate) fn stored_progress(lab: &LabPage) -> String {
     let text = lab.eval("return localStorage.getItem('etcd-lab.lessons') || ''");
     text.as_str().expect("a text").to_owned()
-}
-
-#[test]
-fn a_lesson_is_solved_by_typing() {
-    let lab = LabPage::start();
-    for lesson in sample_lessons("v2", SAMPLING_STEP).into_iter().map(|it| &it[0]) {
-        let started = std::time::Instant::now();
-        lab.open(&format!("?lesson={}", lesson.id));
-        wait_for_step(&lab, &lesson.steps[0].id);
-        // Speed up, because some steps wait for leases to expire. The page API would end a hold.
-        if !lesson.steps[0].holds_time {
-            lab.act(json!({"kind": "speed", "value": 10}));
-        }
-        solve_lesson(&lab, lesson);
-        let kept = stored_progress(&lab);
-        for step in &lesson.steps {
-            assert!(kept.contains(&format!("step {} {} alone", lesson.id, step.id)), "{kept}");
-        }
-        println!(
-            "{}: {} steps in {} ms",
-            lesson.id,
-            lesson.steps.len(),
-            started.elapsed().as_millis()
-        );
-        lab.assert_clean();
-    }
 }
 
 #[test]
@@ -326,10 +272,12 @@ fn a_lesson_by_keyboard_alone() {
             lab.type_line(line);
         }
         lab.wait_until("the pass", || has_passed(&lab));
-        if step.prediction.is_some() {
-            lab.wait_until("why", || !lab.text("[data-testid=predict-why]").is_empty());
-        }
         lab.type_keys(Key::Escape);
+        if lab.count("[data-testid=lesson-explain]") > 0 {
+            lab.type_keys("n");
+        }
+        lab.wait_until("the verdict", || lab.count(".after") == 1);
+        assert_eq!(step.prediction.is_some(), lab.count(".bet .why:not([hidden])") == 1);
         lab.type_keys("n");
     }
     wait_for_step(&lab, "end");
@@ -392,8 +340,10 @@ fn one_button_on_a_phone_leads_from_the_bet_through_the_request_to_the_verdict()
     type_lines(&lab, &lesson("i1").steps[1].solution);
 
     lab.click("[data-testid=onward-watch]");
+    let followed = "[data-testid=inside][data-following=true][data-member=m2]";
+    lab.wait_until("the request on m2", || lab.count(followed) == 1);
     walk_to_verdict(&lab);
-    assert_eq!(lab.count("[data-testid=inside][data-following=true][data-member=m2]"), 1);
+
     assert!(lab.text("[data-testid=predict-verdict]").contains("Not this time"));
 
     lab.click(NEXT);
@@ -535,6 +485,10 @@ fn the_explanation_waits_for_the_replay_and_the_next_step_starts_clean() {
         etcdlab.exec('etcdctl put name Alice');
     })";
     assert_eq!(lab.await_promise(at_the_pass, vec![]), json!([0, 1]), "the tick does not wait");
+    lab.wait_until("the replay", || lab.count(".page[data-replay] .player-steps li") > 1);
+    lab.wait_until("its end", || lab.count(".page[data-replay]") == 0);
+    assert_eq!(lab.count(".after"), 0, "the button waits for the learner");
+    lab.click("[data-testid=lesson-explain]");
     lab.wait_until("the explanation", || lab.count(".after, .goals .met") == 2);
     lab.click(&member_selector("m2"));
     lab.wait_until("the selection", || lab.count("[data-testid=act-kill]") == 1);

@@ -135,6 +135,7 @@ fn a_held_step_waits_for_a_slow_learner_and_marks_the_bet_afterwards() {
     assert!(held["members"].as_array().expect("members").iter().any(|it| it["role"] == "leader"));
     assert_eq!(user::enter_line(&lab, "etcdctl put color green").0, 1);
     wait_for(&lab, "[data-testid=prediction][data-revealed=true]");
+    lab.click(&testid("lesson-why"));
     crate::lessons::walk_to_verdict(&lab);
     let verdict = lab.text(&testid("predict-verdict"));
     assert!(

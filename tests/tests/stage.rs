@@ -208,7 +208,7 @@ fn tapping_a_member_on_a_phone_shows_its_actions() {
     lab.click("[data-testid=act-kill]");
     user::wait_for_status(&lab, &first, "stopped");
     // The Next button is available in the current tab.
-    lab.click("[data-testid=onward-next]");
+    lab.click("[data-testid=lesson-next]");
     lab.wait_until("the next step", || {
         lab.attribute("[data-testid=lesson] .lesson-body", "data-step").as_deref() != Some("kill")
     });

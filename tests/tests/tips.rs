@@ -42,21 +42,15 @@ fn a_v2_command_opens_its_cluster_and_the_way_back_survives_a_reload() {
 }
 
 #[test]
-fn a_lesson_is_where_it_was_after_a_visit_to_another_cluster() {
+fn a_tip_in_a_lesson_offers_no_other_cluster() {
     let lab = LabPage::start();
-    lab.open("?lesson=v1");
-    lab.wait_until("the step", || lab.count("[data-testid=lesson-skip]:enabled") > 0);
+    for (query, offers) in [("?seed=1", 1), ("?lesson=v1", 0)] {
+        lab.open(query);
+        enter_line(&lab, "systemctl status etcd");
+        lab.wait_until("the tip", || lab.count(".teacher") == 1);
+        assert_eq!(lab.count("[data-testid=tip-open]"), offers, "{query}");
+    }
     assert_eq!(lab.count("[data-testid=registry-map]"), 0);
-    enter_ok(&lab, "etcdctl put mine kept");
-    enter_line(&lab, "systemctl status etcd");
-    click_newest(&lab, "tip-open");
-    wait_for_output(&lab, "active (running)");
-    assert_eq!(enter_ok(&lab, "hostname"), "etcd-1\n");
-
-    lab.click("[data-testid=way-back]");
-    wait_for_output(&lab, "could not be found");
-    assert!(lab.eval("return location.search").to_string().contains("lesson=v1"));
-    assert_eq!(enter_ok(&lab, "etcdctl get mine"), "mine\nkept\n");
     lab.assert_clean();
 }
 

@@ -128,7 +128,7 @@ impl PageAudit<'_> {
 
     /// Checks the current state of the page. On a phone, checks every pane.
     fn check_page(&mut self, when: &str) {
-        let tabs = if self.is_phone { self.lab.count("nav.tabs button") } else { 1 };
+        let tabs = if self.is_phone { self.lab.count("nav.tabs button:not(.reveal)") } else { 1 };
         for tab in 1..=tabs {
             if self.is_phone {
                 let press =

@@ -3,6 +3,7 @@
 //! The test run takes a sample. `cargo xtask gallery` takes all cases, and writes contact sheets.
 
 mod cases;
+mod lessons;
 mod sheets;
 
 use std::collections::BTreeSet;
@@ -159,14 +160,32 @@ fn examine(lab: &LabPage, name: String, minimum_px: u32) -> Exhibit {
     println!("{name}: {}", if faults.is_empty() { "ok" } else { "FAILED" });
     faults.iter().for_each(|fault| println!("    {fault}"));
 
+    Exhibit { name, faults, png_base64: screenshot(lab), ..Exhibit::default() }
+}
+
+/// Empty unless sheets are written.
+fn screenshot(lab: &LabPage) -> String {
     let has_sheets = std::env::var_os(DIR_VARIABLE).is_some();
     let shot = has_sheets.then(|| lab.call_cdp("Page.captureScreenshot", json!({})));
-    let png_base64 = shot.unwrap_or_default()["data"].as_str().unwrap_or_default().into();
-    Exhibit { name, faults, png_base64, ..Exhibit::default() }
+    shot.unwrap_or_default()["data"].as_str().unwrap_or_default().into()
+}
+
+fn is_wanted(name: &str) -> bool {
+    let filter = std::env::var(FILTER_VARIABLE).unwrap_or_default();
+    filter.split_whitespace().all(|word| name.contains(word))
+}
+
+/// Writes the sheets into a directory of this name, and fails if an exhibit has a fault.
+fn finish(name: &str, exhibits: &[Exhibit]) {
+    if let Some(dir) = std::env::var_os(DIR_VARIABLE).filter(|_| !exhibits.is_empty()) {
+        sheets::write(&LabPage::start(), &PathBuf::from(dir).join(name), exhibits);
+    }
+    let failed = exhibits.iter().filter(|it| !it.faults.is_empty()).count();
+    assert_eq!(failed, 0, "of {} cases have faults", exhibits.len());
 }
 
 /// Shows each screen without tabs, and each state of the terminal, in each window. The languages and themes take turns.
-fn examine_screens(is_wanted: &dyn Fn(&str) -> bool) -> Vec<Exhibit> {
+fn examine_screens() -> Vec<Exhibit> {
     let mut exhibits = Vec::new();
     let screens = SCREENS.map(|(query, view)| (query, "", &[][..], view.to_string()));
     let terminals = TERMINALS
@@ -206,13 +225,10 @@ fn examine_screens(is_wanted: &dyn Fn(&str) -> bool) -> Vec<Exhibit> {
 
 #[test]
 fn every_view_fits_wherever_it_is_shown() {
-    let dir = std::env::var_os(DIR_VARIABLE).map(PathBuf::from);
-    let filter = std::env::var(FILTER_VARIABLE).unwrap_or_default();
-    let is_wanted = |name: &str| filter.split_whitespace().all(|word| name.contains(word));
     let mut cases = pairwise_cases();
     cases.retain(|case| is_wanted(&case.name()));
 
-    let mut exhibits = examine_screens(&is_wanted);
+    let mut exhibits = examine_screens();
     let sessions = cases.chunk_by(|a, b| (a.place, a.cluster) == (b.place, b.cluster));
     for session in sample(sessions, SAMPLING_STEP) {
         let lab = LabPage::start();
@@ -234,12 +250,10 @@ fn every_view_fits_wherever_it_is_shown() {
         lab.assert_clean();
     }
 
-    assert!(!exhibits.is_empty(), "no case has the words {filter}");
-    if let Some(dir) = dir {
-        sheets::write(&LabPage::start(), &dir, &exhibits);
-    }
-    let failed = exhibits.iter().filter(|it| !it.faults.is_empty()).count();
-    assert_eq!(failed, 0, "of {} cases have faults", exhibits.len());
+    let is_filtered = std::env::var(FILTER_VARIABLE)
+        .is_ok_and(|it| it.contains("lesson") || it.contains("drill"));
+    assert!(is_filtered || !exhibits.is_empty(), "no case has the words of the filter");
+    finish("views", &exhibits);
 }
 
 #[test]

@@ -12,6 +12,7 @@ pub(super) enum FaultKind {
     /// A line is missing, repeated or out of order, or has run in another shell.
     Line,
     PromptOutOfSight,
+    FocusLost,
     StoredWork,
     Error,
     Stuck,
@@ -40,11 +41,20 @@ pub(super) fn check(
     check_earlier_lines(before, action, after)?;
     let is_in_sight = !after.has_prompt || after.is_prompt_in_sight || is_scrolled;
     ensure(is_in_sight, FaultKind::PromptOutOfSight, || format!("in {}", after.console))?;
+    // Tab leaves the page after its last control.
+    let keeps_focus = before.has_focus
+        && before.loaded_at == after.loaded_at
+        && *action != Action::Key("Tab".into());
+    ensure(after.has_focus || !keeps_focus, FaultKind::FocusLost, || {
+        "the focus is on the body".into()
+    })?;
     check_stored_work(before, action, after)
 }
 
 pub(super) fn check_log(log: &[String]) -> Result<(), Fault> {
-    let error = log.iter().find(|line| line.starts_with("SEVERE"));
+    // One of a member's actions makes it trap.
+    let trap = log.iter().position(|line| line.contains("was told to trap")).unwrap_or(log.len());
+    let error = log[..trap].iter().find(|line| line.starts_with("SEVERE"));
     ensure(error.is_none(), FaultKind::Error, || format!("{error:?}"))
 }
 
@@ -66,17 +76,24 @@ fn line_marks(blocks: &[Block]) -> Vec<&str> {
 fn check_new_lines(entries: &[String], after: &Sight) -> Result<(), Fault> {
     let Some(first) = entries.first() else { return Ok(()) };
     let start = after.blocks.iter().position(|block| block.lines == *first);
-    let blocks = &after.blocks[start.unwrap_or(after.blocks.len())..];
-    let blocks = &blocks[..blocks.len().min(entries.len())];
-    let describe = || format!("{entries:?} became {blocks:#?}");
+    let all = &after.blocks[start.unwrap_or(after.blocks.len())..];
+    // A lesson that is being played enters its own lines between them.
+    let mut rest = all.iter();
+    let blocks =
+        Vec::from_iter(entries.iter().map_while(|entry| rest.find(|it| it.lines == *entry)));
+    let all = if blocks.len() == entries.len() { &all[..all.len() - rest.len()] } else { all };
+    let is_alone = all.len() == blocks.len();
+    let describe = || format!("{entries:?} became {all:#?}");
     let have_ended = blocks.len() == entries.len() && blocks.iter().all(|block| block.has_ended);
     ensure(have_ended, FaultKind::Unfinished, describe)?;
-    ensure(blocks.iter().map(|block| &block.lines).eq(entries), FaultKind::Line, describe)?;
+    let own = all.iter().map(|block| &block.lines).filter(|lines| entries.contains(lines));
+    ensure(own.eq(entries), FaultKind::Line, describe)?;
 
     let mut logins: Vec<&str> = Vec::new();
     for block in blocks {
         // A machine that is down or cut off refuses the login, and the lines after it stay here.
-        if block.output.contains("ssh: ") {
+        // The lesson's lines may log in or out too.
+        if block.output.contains("ssh: ") || !is_alone {
             break;
         }
         let has_prompt = |machine: &&str| {

@@ -3,7 +3,7 @@
 //
 // A control is named by its test id, or else by its text, and by its position among those of that name.
 (() => {
-  Object.assign(window, { confirm: () => true, print: () => {}, open: () => null });
+  Object.assign(window, { alert: () => {}, confirm: () => true, print: () => {}, open: () => null });
 
   /** @type {(css: string) => HTMLElement[]} */
   const all = (css) => [.../** @type {NodeListOf<HTMLElement>} */ (document.querySelectorAll(css))];
@@ -61,6 +61,8 @@
       hasPrompt: !!prompt,
       isPromptInSight: !!line && !!screen && line.bottom > screen.top && line.top + 8 < screen.bottom,
       isSettingUp: !!byId('setup')?.checkVisibility(),
+      hasFocus: document.activeElement !== document.body,
+      loadedAt: String(performance.timeOrigin),
       isPrinting: !!byId('slides-status'),
       console: all('.terminal-pane[data-active=true]')[0]?.dataset.host ?? '',
       session: `${location.search.replace(/&(step|view|language)=[^&]*/g, '')} ${state.branch} ${state.branches.length}`,

@@ -49,6 +49,9 @@ pub(super) struct Sight {
     pub(super) is_prompt_in_sight: bool,
     is_setting_up: bool,
     pub(super) is_printing: bool,
+    pub(super) has_focus: bool,
+    /// It differs after every load of the page.
+    pub(super) loaded_at: String,
     /// The active terminal's name.
     pub(super) console: String,
     /// It differs after a change of the activity or the branch.
@@ -81,6 +84,8 @@ impl Sight {
             has_prompt: seen["hasPrompt"] == true,
             is_prompt_in_sight: seen["isPromptInSight"] == true,
             is_setting_up: seen["isSettingUp"] == true,
+            has_focus: seen["hasFocus"] == true,
+            loaded_at: text(&seen["loadedAt"]),
             is_printing: seen["isPrinting"] == true,
             console: text(&seen["console"]),
             session: text(&seen["session"]),

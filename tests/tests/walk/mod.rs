@@ -92,7 +92,10 @@ fn random_walks_lose_nothing() {
     if let Some(path) = std::env::var_os(REPLAY_VARIABLE) {
         let text = std::fs::read_to_string(path).expect("a file of actions");
         let (actions, fault) = replay(&Vec::from_iter(text.lines().map(Action::parse)));
-        return fault.into_iter().for_each(|fault| panic!("{}", describe(&actions, &fault)));
+        if let Some(fault) = fault {
+            panic!("{}", describe(&actions, &fault));
+        }
+        return;
     }
 
     let number = |text: &str| text.parse::<u64>().expect("a number");

@@ -152,9 +152,9 @@ fn a_pane_chosen_during_a_lessons_set_up_stays_shown_on_a_phone() {
     lab.resize(390, 844);
     lab.goto("?lesson=v1&step=end");
     lab.wait_until("the quiz", || lab.count("[data-testid=quiz-option]") > 0);
-    lab.click("nav.tabs button:last-child");
+    lab.click("nav.tabs button:has(+ .reveal)");
     lab.wait_until("the end of the set-up", || lab.count("[data-testid=lesson-reset-step]") == 0);
-    assert_eq!(lab.count("nav.tabs button:last-child[aria-current]"), 1);
+    assert_eq!(lab.count("nav.tabs button:has(+ .reveal)[aria-current]"), 1);
     lab.assert_clean();
 }
 
@@ -197,7 +197,7 @@ fn a_command_is_tapped_together_on_a_touch_screen() {
     lab.call_cdp("Emulation.setTouchEmulationEnabled", json!({"enabled": true}));
     lab.open("?lesson=v1&view=simple");
     crate::lessons::wait_for_step(&lab, "put");
-    lab.click("nav.tabs button:last-child");
+    lab.click("nav.tabs button:has(+ .reveal)");
     for word in ["etcdctl", "put", "name", "Alice"] {
         let tap = format!(
             "const word = [...document.querySelectorAll('[data-testid=word]')]

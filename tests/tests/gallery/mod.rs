@@ -116,7 +116,7 @@ fn show(lab: &LabPage, case: &Case) -> Option<&'static str> {
     select_language(lab, case.language);
 
     // A lesson on a phone begins with its text.
-    dispatch_click(lab, "nav.tabs button:nth-last-child(2)");
+    dispatch_click(lab, "nav.tabs button:nth-last-child(2 of :not(.reveal))");
     let diagram = if case.cluster == KUBERNETES { "registry-cluster" } else { "view-cluster" };
     let view = if case.view == "view-cluster" { diagram } else { case.view };
     for tab in [diagram, view] {

@@ -59,16 +59,12 @@ fn no_bet_is_taken_after_the_experiment_or_changed_after_the_first_command() {
 }
 
 #[test]
-fn only_a_step_about_a_replay_takes_a_click_to_show_its_explanation() {
+fn the_verdict_comes_at_once_and_a_click_ends_a_replay_that_was_asked_for() {
     let mut page = at_step(0);
     page.enter("put a");
     assert_eq!(page.state.onward(), Onward::NextStep);
 
-    let mut page = at_step(0);
-    let lesson = Rc::make_mut(&mut page.state.activities.learning).lesson.as_mut();
-    Rc::make_mut(lesson.expect("a lesson")).steps[0].highlights =
-        vec![frame::HighlightTarget::Messages];
-    page.enter("put a");
+    page.send(WatchAgain);
     assert_eq!(page.state.onward(), Onward::Reveal);
     page.send(Continue);
     assert_eq!((page.run().step_index, page.run().is_explained), (0, true));

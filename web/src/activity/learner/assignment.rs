@@ -72,7 +72,7 @@ impl ActiveAssignment {
     }
 
     /// The work of this tab's learner, or else the latest. A result that was handed in is not shown
-    /// in another tab or after leaving, because somebody else may be at the computer now.
+    /// in another tab or after leaving, because another learner may be at the computer now.
     pub(crate) fn load_current(
         stores: &Stores,
         assignment: &Assignment,
@@ -94,7 +94,7 @@ impl ActiveAssignment {
         self.work.ended_ms.is_some() && !self.work.name.trim().is_empty()
     }
 
-    /// Whether somebody else has begun the assignment on this computer.
+    /// Whether another learner has begun the assignment on this computer.
     pub(crate) fn has_other_learners(&self) -> bool {
         self.learner > 0
             || ActiveAssignment::load_all(&Stores::of_browser(), &self.assignment).len() > 1

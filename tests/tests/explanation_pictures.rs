@@ -131,7 +131,7 @@ fn a_reply_says_ok_only_if_it_has_what_the_user_asked_for() {
 fn a_sole_voter_is_not_yet_the_leader_when_its_timer_runs_out() {
     let replay = explain(1, "true", &Question::Leader);
     for at in 0..replay.step_count() {
-        let text = replay.caption(at, &Language::ENGLISH).text;
+        let text = replay.caption(at, &Language::ENGLISH).title;
         let is_leader = replay.picture(at, 1.0).0.members[0].role == frame::Role::Leader;
         assert!(!(is_leader && text.starts_with("The timer")), "{text}");
         assert!(is_leader || !text.contains("won term"), "{text}");

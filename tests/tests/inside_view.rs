@@ -3,10 +3,10 @@
 
 use std::fmt::Write;
 
+use draw::Caption;
 use draw::Language;
 use draw::inside::{
-    Caption, Focus, Maintenance, Part, Picture, Report, Shrinkage, Step, Subject, Tone, query,
-    subjects,
+    Focus, Maintenance, Part, Picture, Report, Shrinkage, Step, Subject, Tone, query, subjects,
 };
 use expect_test::expect_file;
 use frame::session::{RecordedInput, SessionInput, SessionLog};

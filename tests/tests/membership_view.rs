@@ -85,11 +85,11 @@ fn check_entry(before: &Membership, after: &Membership, context: &str) {
     let copies = holders.count();
     let voters = before.voters.len();
     let needed = before.seats.needed;
-    assert!(steps[0].copies == 1 && copies >= needed, "{context}");
+    assert!(steps[0].picture.count == 1 && copies >= needed, "{context}");
     let counts = format!("{copies} of {voters}, with {needed} needed");
-    assert!(steps[1].headline.detail.contains(&counts), "{context}");
+    assert!(steps[1].caption.detail.contains(&counts), "{context}");
     let quorum = format!("the quorum is {} of {}.", after.seats.needed, after.voters.len());
-    assert!(steps[2].headline.detail.ends_with(&quorum), "{context}");
+    assert!(steps[2].caption.detail.ends_with(&quorum), "{context}");
 }
 
 #[test]
@@ -98,7 +98,7 @@ fn a_change_without_a_quorum_waits_in_the_log_until_one_is_back() {
     assert_eq!(membership(&run).entry, None);
     let titles = |run: &InProcess| {
         let steps = membership(run).entry.expect("a change").steps;
-        String::from_iter(steps.iter().map(|it| format!("{}\n", it.headline.text)))
+        String::from_iter(steps.iter().map(|it| format!("{}\n", it.caption.title)))
     };
     assert_ne!(exec(&mut run, &format!("lab pause m2; lab pause m3; {ADD_LEARNER}")).0, 0);
     assert!(membership(&run).learners.is_empty());

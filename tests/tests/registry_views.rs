@@ -113,13 +113,13 @@ impl Session {
     fn check_steps(&self) -> usize {
         let chain = self.last_chain();
         let all = closeups(&chain, &self.writes(), &self.keys(), &Language::ENGLISH);
-        let revisions = chain.steps.iter().map(|it| it.last_write().revision);
+        let revisions = chain.steps.iter().map(|it| it.picture.last_write().revision);
         assert!(revisions.is_sorted_by(|one, next| one < next), "{}", chain.cause);
         let mut counts = 0;
         for (step, closeup) in chain.steps.iter().zip(&all) {
             let context = format!("{}: {}: {:#?}", chain.cause, step.title, closeup.objects);
             assert!(step.writes.is_sorted_by_key(|it| it.revision), "{context}");
-            let (total, store) = self.store_at(step.last_write().revision);
+            let (total, store) = self.store_at(step.picture.last_write().revision);
             let shown = closeup.objects.iter().filter(|it| store.contains_key(&it.key)).count();
             assert!(
                 closeup.share.starts_with(&format!("{shown} of {total} keys")),

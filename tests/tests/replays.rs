@@ -38,7 +38,7 @@ fn steps(setup: &str, line: &str) -> String {
             moving.map(|it| format!(" {}{}{}", it.from, if it.lost { "-x" } else { ">" }, it.to));
         format!(
             "{}. {logs:?}{}\n",
-            replay.caption(at, &Language::ENGLISH).text,
+            replay.caption(at, &Language::ENGLISH).title,
             String::from_iter(messages)
         )
     };

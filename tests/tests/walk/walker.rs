@@ -157,10 +157,19 @@ impl Walker {
             let patience = if is_waiting || sight.is_setting_up { 2 * TIMEOUT } else { GRACE };
             if outcome.is_ok() || start.elapsed() > patience {
                 self.tab.sight = sight;
-                return outcome.and_then(|()| checks::check_log(&self.lab.take_console_log()));
+                let outcome =
+                    outcome.and_then(|()| checks::check_log(&self.lab.take_console_log()));
+                return outcome.map_err(|fault| self.with_picture(fault));
             }
             std::thread::sleep(Duration::from_millis(150));
         }
+    }
+
+    fn with_picture(&self, Fault { kind, text }: Fault) -> Fault {
+        let path = std::env::temp_dir()
+            .join(format!("etcd-lab-walk-{}.png", primitives::fnv1a_32(text.as_bytes())));
+        self.lab.screenshot(&path);
+        Fault { kind, text: format!("{text}\nThe page then: {}", path.display()) }
     }
 
     /// Waits for the page after a navigation, and for its next frame.

@@ -4,6 +4,7 @@
 use super::replay::ReplayState;
 use super::stable_frame;
 use crate::widgets::player::Position;
+use draw::Step;
 use frame::{Frame, MemberView, Micros};
 use std::rc::Rc;
 use why::Question;
@@ -46,8 +47,8 @@ impl DiagramState {
     pub(crate) fn reduce_walkthrough(&mut self, event: WalkthroughEvent) {
         match (&mut self.walkthrough, event) {
             (None, _) => {}
-            (Some(it), WalkthroughEvent::Titles(titles)) => {
-                it.titles = Some(titles.into());
+            (Some(it), WalkthroughEvent::Steps(steps)) => {
+                it.steps = Some(steps.into());
                 it.at = it.at.min(it.position().count.saturating_sub(1));
             }
             (Some(it), WalkthroughEvent::Show(Some(at))) => it.at = at,
@@ -83,7 +84,7 @@ impl DiagramState {
     }
 }
 
-/// The steps of a view, which a lesson plays with its own buttons. The view reports their titles and
+/// The steps of a view, which a lesson plays with its own buttons. The view reports them and
 /// draws the current one.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Walkthrough {
@@ -91,26 +92,26 @@ pub(crate) struct Walkthrough {
     pub(crate) is_inside: bool,
     pub(crate) at: usize,
     /// `None` until the view has its steps.
-    pub(crate) titles: Option<Rc<[String]>>,
+    pub(crate) steps: Option<Rc<[Step<()>]>>,
     /// When the lesson's step began. An explanation leaves out what happened before.
     pub(crate) since_us: Micros,
 }
 
 impl Walkthrough {
     pub(crate) fn position(&self) -> Position {
-        let count = self.titles.as_ref().map_or(0, |it| it.len());
+        let count = self.steps.as_ref().map_or(0, |it| it.len());
         Position { step: Some(self.at), count }
     }
 
     /// Whether the view shows the last step.
     pub(crate) fn is_at_last_step(&self) -> bool {
-        self.titles.is_some() && self.at + 1 >= self.position().count
+        self.steps.is_some() && self.at + 1 >= self.position().count
     }
 }
 
 #[derive(Clone, Debug)]
 pub(crate) enum WalkthroughEvent {
-    Titles(Vec<String>),
+    Steps(Vec<Step<()>>),
     /// Shows a step, or the present.
     Show(Option<usize>),
 }

@@ -8,7 +8,7 @@
 use super::state::SessionState;
 use crate::browser::language::{current_language, fill};
 use crate::widgets::player::{MOVE_MS, Position, STEP_MS};
-use draw::{Highlights, MembershipChange, Replay};
+use draw::{Highlights, MembershipChange, Replay, Step};
 use frame::{CommandEnd, Frame, MemberView, Micros, Role, Speed, Status};
 use std::rc::Rc;
 
@@ -102,7 +102,7 @@ pub(crate) enum ReplayEvent {
 
 /// The text that takes the place of the headline, or of its detail.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Caption {
+pub(crate) struct ShownCaption {
     /// `Replay 2/4`, or empty for a membership change.
     pub(crate) label: String,
     pub(crate) text: String,
@@ -140,12 +140,10 @@ impl ReplayState {
         self.wants_election || self.is_expected
     }
 
-    /// The sentences of the last replay, and the step that is shown.
-    pub(crate) fn titles(&self) -> Option<(Vec<String>, Option<usize>)> {
-        let replay = self.last.as_ref()?;
-        let titles =
-            (0..replay.step_count()).map(|at| replay.caption(at, &current_language()).text);
-        Some((titles.collect(), self.shown.as_ref().map(|it| it.at)))
+    /// The steps of the last replay, and the one that is shown.
+    pub(crate) fn steps(&self) -> Option<(Vec<Step<()>>, Option<usize>)> {
+        let steps = self.last.as_ref()?.steps(&current_language());
+        Some((steps, self.shown.as_ref().map(|it| it.at)))
     }
 
     pub(crate) fn can_repeat(&self) -> bool {
@@ -277,11 +275,11 @@ impl ReplayState {
     }
 
     /// The caption of the replay's current step, or else of a recent membership change.
-    pub(crate) fn caption(&self, now: &Frame) -> Option<Caption> {
+    pub(crate) fn caption(&self, now: &Frame) -> Option<ShownCaption> {
         if let (Some(replay), &Some(ShownStep { at, .. })) = (&self.last, &self.shown) {
-            let draw::Caption { text, detail } = replay.caption(at, &current_language());
+            let draw::Caption { title: text, detail } = replay.caption(at, &current_language());
             let count = replay.step_count();
-            return Some(Caption {
+            return Some(ShownCaption {
                 label: fill("Replay {0}/{1}", &[&(at + 1), &count]),
                 text,
                 detail,
@@ -290,7 +288,10 @@ impl ReplayState {
             });
         }
         let (change, _) = self.change.as_deref().filter(|_| self.frozen.is_none())?;
-        Some(Caption { text: change.describe(now, &current_language()), ..Caption::default() })
+        Some(ShownCaption {
+            text: change.describe(now, &current_language()),
+            ..ShownCaption::default()
+        })
     }
 
     pub(crate) fn reduce(&mut self, event: ReplayEvent, now: &Rc<Frame>, reduced_motion: bool) {

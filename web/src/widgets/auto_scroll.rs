@@ -5,7 +5,7 @@
 //! event does not say who caused it, so it counts as the user's only after a gesture, or if no size has
 //! changed, as with the browser's search.
 
-use super::size::observe_size;
+use super::size::SizeObserver;
 use crate::browser::now_ms;
 use gloo::events::EventListener;
 use std::cell::RefCell;
@@ -116,7 +116,7 @@ impl AutoScroll {
     }
 }
 
-/// Also follows the end when the element is resized, and notes the user's gestures. Call it in an
+/// Also follows the end when the element or its list is resized, and notes the user's gestures. Call it in an
 /// effect; returns the cleanup.
 pub(crate) fn follow_on_resize(
     node: NodeRef,
@@ -131,11 +131,12 @@ pub(crate) fn follow_on_resize(
         }))
     };
     let listeners = ["wheel", "touchmove", "pointerdown", "pointermove", "keydown"].map(listen);
-    let stop = observe_size(&node.clone(), move |_| end.borrow_mut().scroll_to_end(&node));
-    move || {
-        stop();
-        drop(listeners);
-    }
+    // Content that gets its real size later causes no scroll event.
+    let list = node.cast::<Element>().and_then(|it| it.first_element_child());
+    let observer =
+        SizeObserver::new(&[&node.clone()], move || end.borrow_mut().scroll_to_end(&node));
+    list.iter().for_each(|it| observer.observe(it));
+    move || drop((observer, listeners))
 }
 
 fn can_scroll_back(event: &Event) -> bool {

@@ -5,7 +5,9 @@
 
 use super::icons::{Icon, render_icon};
 use super::size::zoom_of;
-use crate::browser::language::say;
+use super::text::render_code_spans;
+use crate::browser::language::{fill, say};
+use draw::Step;
 use gloo::timers::callback::Timeout;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
@@ -56,6 +58,15 @@ pub(crate) struct Position {
 }
 
 impl Position {
+    pub(crate) fn among<P>(steps: &[Step<P>], step: Option<usize>) -> Position {
+        Position { step, count: steps.len() }
+    }
+
+    /// Marks a view as showing the past.
+    pub(crate) fn replay_label(self) -> Option<String> {
+        self.step.map(|at| fill("Replay, step {0} of {1}", &[&(at + 1), &self.count]))
+    }
+
     /// The step after a command. Beyond either end is the present.
     pub(crate) fn after(self, command: Command) -> Option<usize> {
         let step = match command {
@@ -76,6 +87,19 @@ pub(crate) struct Player {
     pub(crate) is_playing: bool,
     pub(crate) on_command: Callback<Command>,
 }
+
+/// How much a list of steps tells.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Listing {
+    Titles,
+    /// The current step has its detail too.
+    WithDetail,
+    /// A few steps that move along with the current one. Those ahead have no text, which would give
+    /// the outcome away.
+    Unfolding,
+}
+
+const UNFOLDING_STEPS: usize = 5;
 
 /// How a player advances by itself.
 #[derive(Clone, Copy)]
@@ -190,18 +214,36 @@ impl Player {
         }
     }
 
-    /// A numbered entry of the list of steps.
-    pub(crate) fn render_step(&self, at: usize, content: Html) -> Html {
-        let Button { testid, onclick, .. } = self.button(Command::GoTo(at));
-        let current = (self.position.step == Some(at)).then_some("step");
-        html! {
-            <li class={self.position.step.is_some_and(|shown| at > shown).then_some("ahead")}>
-                <button aria-current={current} data-testid={testid} {onclick}>
-                    <b>{ at + 1 }</b>
-                    { content }
-                </button>
-            </li>
-        }
+    /// The numbered entries of the list of steps. A note stands beside its step's sentence.
+    pub(crate) fn render_steps<P>(
+        &self,
+        steps: &[Step<P>],
+        listing: Listing,
+        note: impl Fn(&Step<P>) -> Option<Html>,
+    ) -> Html {
+        let entry = |(at, step): (usize, &Step<P>)| {
+            let Button { testid, onclick, .. } = self.button(Command::GoTo(at));
+            let current = (self.position.step == Some(at)).then_some("step");
+            let is_ahead = self.position.step.is_some_and(|shown| at > shown);
+            let is_veiled = is_ahead && listing == Listing::Unfolding;
+            html! {
+                <li class={is_ahead.then_some("ahead")}>
+                    <button aria-current={current} data-testid={testid} {onclick}>
+                        <b>{ at + 1 }</b>
+                        <span>
+                            { render_code_spans(if is_veiled { "\u{2026}" } else { &step.caption.title }) }
+                            if listing == Listing::WithDetail && current.is_some() {
+                                <i>{ render_code_spans(&step.caption.detail) }</i>
+                            }
+                        </span>
+                        { for note(step).map(|it| html! { <small>{ it }</small> }) }
+                    </button>
+                </li>
+            }
+        };
+        let count = if listing == Listing::Unfolding { UNFOLDING_STEPS } else { steps.len() };
+        let end = self.position.step.map_or(steps.len(), |shown| steps.len().min(shown + 2));
+        steps.iter().enumerate().skip(end.saturating_sub(count)).take(count).map(entry).collect()
     }
 }
 

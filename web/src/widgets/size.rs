@@ -15,10 +15,13 @@ impl SizeObserver {
     pub(crate) fn new(nodes: &[&NodeRef], on_resize: impl FnMut() + 'static) -> SizeObserver {
         let on_resize = Closure::<dyn FnMut()>::new(on_resize);
         let observer = ResizeObserver::new(on_resize.as_ref().unchecked_ref()).ok();
-        for element in nodes.iter().filter_map(|node| node.cast::<Element>()) {
-            observer.iter().for_each(|observer| observer.observe(&element));
-        }
-        SizeObserver { observer, _on_resize: on_resize }
+        let own = SizeObserver { observer, _on_resize: on_resize };
+        nodes.iter().filter_map(|node| node.cast::<Element>()).for_each(|it| own.observe(&it));
+        own
+    }
+
+    pub(crate) fn observe(&self, element: &Element) {
+        self.observer.iter().for_each(|observer| observer.observe(element));
     }
 }
 

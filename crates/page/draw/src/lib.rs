@@ -43,6 +43,7 @@ mod replay;
 mod ring;
 pub mod sequence;
 pub mod snapshot;
+mod step;
 pub mod story;
 pub mod timeline;
 mod votes;
@@ -61,7 +62,8 @@ pub use measure::TextBox;
 pub use membership::MembershipChange;
 pub use primitives::{plural, texts};
 pub use quorum::{Gauge, gauge};
-pub use replay::{Caption, Highlights, Replay};
+pub use replay::{Highlights, Replay};
+pub use step::{Caption, Step};
 
 use frame::{Frame, MemberView, MessageKind, Role, Status};
 use geometry::Point;

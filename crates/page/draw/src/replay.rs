@@ -16,7 +16,7 @@ use why::{
     format_seconds,
 };
 
-use crate::Language;
+use crate::{Caption, Language};
 
 /// The time of a step's last frame.
 const TRAVEL_US: Micros = 10_000;
@@ -30,10 +30,11 @@ pub struct Replay {
     steps: Vec<Step>,
 }
 
+/// Its words are a sentence and the details.
+type Step = crate::Step<Movement, (Sentence, Vec<Sentence>)>;
+
 #[derive(Clone, Debug, PartialEq)]
-struct Step {
-    text: Sentence,
-    details: Vec<Sentence>,
+struct Movement {
     /// While the step moves, and once it has come to rest.
     pictures: [(Frame, Rc<Highlights>); 2],
     /// In a race of the timers, the ticks that pass during the step.
@@ -59,13 +60,6 @@ pub struct Highlights {
     pub(crate) is_unanswered: bool,
 }
 
-/// A step's sentence and its detail, in which backticks enclose code.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Caption {
-    pub text: String,
-    pub detail: String,
-}
-
 impl Replay {
     /// `before` is any earlier frame. It may have the labels of entries that were overwritten since.
     pub fn new(explanation: &Explanation, before: &Frame, now: &Frame) -> Replay {
@@ -85,18 +79,28 @@ impl Replay {
 
     /// Whether it follows a client's request, and not an election or the repair of a log.
     pub fn is_about_request(&self) -> bool {
-        self.steps.last().is_some_and(|it| it.pictures[1].1.client.is_some())
+        self.steps.last().is_some_and(|it| it.picture.pictures[1].1.client.is_some())
     }
 
     pub fn caption(&self, at: usize, language: &Language) -> Caption {
-        let Step { text, details, .. } = &self.steps[at];
+        let (text, details) = &self.steps[at].caption;
         let details = details.iter().map(|it| language.fill("{0}.", &[&language.translate(it)]));
-        Caption { text: language.translate(text), detail: Vec::from_iter(details).join(" ") }
+        Caption { title: language.translate(text), detail: Vec::from_iter(details).join(" ") }
+    }
+
+    /// The steps without their pictures.
+    pub fn steps(&self, language: &Language) -> Vec<crate::Step<()>> {
+        let step = |(at, step): (usize, &Step)| crate::Step {
+            time_us: step.time_us,
+            caption: self.caption(at, language),
+            picture: (),
+        };
+        self.steps.iter().enumerate().map(step).collect()
     }
 
     /// A step's picture after `part` of its movement. From 1 on, it is at rest.
     pub fn picture(&self, at: usize, part: f64) -> (Frame, Rc<Highlights>) {
-        let step = &self.steps[at];
+        let step = &self.steps[at].picture;
         let part = if step.is_still { 1.0 } else { part };
         let (mut frame, highlights) = step.pictures[usize::from(part >= 1.0)].clone();
         frame.time_us = (part.min(1.0) * TRAVEL_US as f64) as Micros;
@@ -204,13 +208,12 @@ impl<'a> Builder<'a> {
 
         let moving = Frame { flights: rest.flights.clone(), ..self.frame(&moving) };
         let early = Highlights { notes: Vec::new(), ..highlights.clone() };
-        Step {
-            text: step.text.clone(),
-            details,
+        let picture = Movement {
             pictures: [(moving, early.into()), (rest, highlights.into())],
             race_ticks: (race_us / TIMER_TICK_US) as u32,
             is_still: previous.is_some_and(|it| repeats_append(step, it)),
-        }
+        };
+        Step { time_us: step.state.time_us, caption: (step.text.clone(), details), picture }
     }
 
     fn mark_race(

@@ -5,7 +5,7 @@
 //! picture never disagree.
 //!
 //! In a walkthrough the button drives the player of an explanation or of Inside. The position is then
-//! in the session's state, and the view only reports the steps' titles and draws the current one.
+//! in the session's state, and the view only reports the steps and draws the current one.
 
 use super::update::{LessonEvent, LessonUpdate};
 use super::{LearningState, Phase, timed};
@@ -213,7 +213,7 @@ pub(crate) fn join_following(update: &mut LessonUpdate<'_>) {
 
 pub(super) fn advance(update: &mut LessonUpdate<'_>) {
     let diagram = &mut update.state.session.diagram;
-    let next = diagram.walkthrough.as_ref().and_then(|it| match it.titles {
+    let next = diagram.walkthrough.as_ref().and_then(|it| match it.steps {
         Some(_) => it.position().after(Command::Next),
         // The view is still loading, and will begin at this step.
         None => Some(it.at + 1),

@@ -31,8 +31,8 @@ fn passed(after_step: AfterStep, window: (i32, i32)) -> Page {
 fn press(page: &mut Page) {
     page.send(page.state.onward().event());
     page.wait();
-    let titles = WalkthroughEvent::Titles(vec![String::new(); 3]);
-    page.state.session.diagram.reduce_walkthrough(titles);
+    let steps = WalkthroughEvent::Steps(vec![draw::Step::default(); 3]);
+    page.state.session.diagram.reduce_walkthrough(steps);
 }
 
 #[test]
@@ -93,7 +93,11 @@ fn a_press_before_the_walkthrough_has_loaded_counts() {
     let mut page = passed(AfterStep::Why, LAPTOP);
     page.send(Continue);
     page.send(Continue);
-    page.state.session.diagram.reduce_walkthrough(WalkthroughEvent::Titles(vec![String::new(); 3]));
+    page.state.session.diagram.reduce_walkthrough(WalkthroughEvent::Steps(vec![
+        draw::Step::default(
+        );
+        3
+    ]));
     assert_eq!(page.state.session.diagram.walkthrough.as_ref().map(|it| it.at), Some(1));
 }
 

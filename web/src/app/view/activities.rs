@@ -49,7 +49,7 @@ pub(crate) fn render_lesson_pane(controller: &ControllerHandle, state: &State) -
             pane: state.page.pane,
             onward: state.onward(),
 lead: learning.lead(state),
-replay: state.session.diagram.replays.titles().filter(|_| has_passed),
+replay: state.session.diagram.replays.steps().filter(|_| has_passed),
             walkthrough: state.session.diagram.walkthrough.clone(),
         };
     html! { <LessonPane ..props /> }

@@ -4,7 +4,7 @@
 use crate::browser::dom::keep_focus;
 use crate::browser::language::{current_language, fill, say};
 use crate::session::handle::{Request, SessionHandle};
-use crate::session::replay::{Caption, ReplayEvent};
+use crate::session::replay::{ReplayEvent, ShownCaption};
 use crate::session::why_button::render_why_button;
 use crate::widgets::icons::Icon;
 use crate::widgets::player::{Button, Command, Player};
@@ -32,7 +32,7 @@ pub(crate) struct Props {
     pub(crate) needs_gauge: bool,
     /// `None` in a comparison, which has no replays.
     #[prop_or_default]
-    pub(crate) caption: Option<Caption>,
+    pub(crate) caption: Option<ShownCaption>,
 }
 
 #[component]
@@ -74,7 +74,7 @@ pub(crate) fn Headline(props: &Props) -> Html {
                 class={classes!("headline", summary.is_bad.then_some("bad"))}
                 data-testid="headline"
             >
-                { for caption.map(|Caption { label, text, .. }| html! {
+                { for caption.map(|ShownCaption { label, text, .. }| html! {
     <p
         class={classes!("caption", (text.len() > 48).then_some("long-text"))}
         data-testid="caption"
@@ -131,7 +131,7 @@ fn render_gauge(gauge: Gauge, is_needed: bool, why: Html) -> Html {
     }
 }
 
-fn render_player(session: &SessionHandle, caption: &Caption) -> Html {
+fn render_player(session: &SessionHandle, caption: &ShownCaption) -> Html {
     let (icon, toggle_label, toggle) = if caption.is_paused {
         (Icon::Play, say("Resume the replay"), ReplayEvent::Resume)
     } else {
@@ -181,7 +181,7 @@ fn render_player(session: &SessionHandle, caption: &Caption) -> Html {
 }
 
 /// The line below the diagram: the detail of a replay's step, or what can be clicked.
-pub(crate) fn render_note(session: &SessionHandle, caption: &Caption, now: &Frame) -> Html {
+pub(crate) fn render_note(session: &SessionHandle, caption: &ShownCaption, now: &Frame) -> Html {
     let text = match caption.position.step {
         Some(_) => caption.detail.clone(),
         None if now.held => fill("Time is paused. Click a member, a message or a link.", &[]),

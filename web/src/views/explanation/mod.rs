@@ -11,11 +11,12 @@ use crate::session::state::SessionState;
 use crate::widgets::ByIdentity;
 use crate::widgets::figure::{render_figure, use_drawing, use_motion};
 use crate::widgets::player::{
-    Autoplay, Command, MOVE_MS, Player, Position, STEP_MS, use_player, use_step_scroller,
+    Autoplay, Command, Listing, MOVE_MS, Player, Position, STEP_MS, use_player, use_step_scroller,
 };
 use crate::widgets::save_picture::render_picture_menu;
 use crate::widgets::size::use_size;
 use crate::widgets::text::render_code_spans;
+use draw::Step;
 use gloo::timers::callback::Timeout;
 use std::rc::Rc;
 use wasm_bindgen::JsCast;
@@ -98,7 +99,8 @@ fn ExplanationPanes(props: &Props) -> Html {
     let replay = use_memo((), |()| props.session.state().replay_of(&explanation));
     let shown = use_state_eq(|| 0);
     let is_guided = props.guided_step.is_some();
-    let count = explanation.steps.len();
+    let steps = use_memo(current_language(), |language| replay.steps(language));
+    let count = steps.len();
     let at = props.guided_step.map_or(*shown, |at| at.min(count.saturating_sub(1)));
     let session = props.session.clone();
     let show = Callback::from(move |step| match step {
@@ -107,7 +109,7 @@ fn ExplanationPanes(props: &Props) -> Html {
         None => session.request(Request::CloseExplanation),
     });
     let autoplay = Autoplay { step_ms: STEP_MS, count };
-    let player = use_player("explanation", Position { step: Some(at), count }, autoplay, show);
+    let player = use_player("explanation", Position::among(&steps, Some(at)), autoplay, show);
     let commands = [Command::Back, Command::Next, Command::PlayOrPause, Command::Close];
     let own_commands = if is_guided { &commands[2..] } else { &commands[..] };
     let mut buttons = Vec::from_iter(own_commands.iter().map(|it| player.button(*it).render()));
@@ -120,10 +122,9 @@ fn ExplanationPanes(props: &Props) -> Html {
     use_focus(&pane, is_guided);
     use_effect_with(current_language(), {
         let session = props.session.clone();
-        let explanation = explanation.clone();
+        let steps = steps.clone();
         move |_| {
-            let titles = explanation.steps.iter().map(|step| text_of(&step.text)).collect();
-            session.request(Request::Walkthrough(WalkthroughEvent::Titles(titles)));
+            session.request(Request::Walkthrough(WalkthroughEvent::Steps(steps.to_vec())));
         }
     });
 
@@ -144,14 +145,14 @@ fn ExplanationPanes(props: &Props) -> Html {
                     </h2>
                     <span class="chip" hidden={step.is_none()}>
                         if is_guided {
-                            { fill("Replay, step {0} of {1}", &[&(at + 1), &count]) }
+                            { player.position.replay_label() }
                         } else {
                             { fill("Step {0} of {1}", &[&(at + 1), &count]) }
                         }
                     </span>
                     <p>
                         if step.is_some() {
-                            { render_code_spans(&replay.caption(at, &current_language()).detail) }
+                            { render_code_spans(&steps[at].caption.detail) }
                         } else {
                             { render_code_spans(&explanation.summary_text(text_of)) }
                         }
@@ -179,7 +180,7 @@ fn ExplanationPanes(props: &Props) -> Html {
                     { render_sentence(&explanation.question, "") }
                 </h2>
                 <div ref={list} tabindex="0" role="group" aria-label={say("Answer")}>
-                    { for (!is_guided).then(|| render_answer(&explanation, &player)) }
+                    { for (!is_guided).then(|| render_answer(&explanation, &steps, &player)) }
                 </div>
                 { for explanation.repair.iter().map(|it| render_repair_button(&props.session, it)) }
             </section>
@@ -202,17 +203,15 @@ fn render_outcome(explanation: &Explanation) -> Html {
     }
 }
 
-fn render_answer(explanation: &Explanation, player: &Player) -> Html {
-    let step = |(at, step): (usize, &why::Step)| {
-        let tenths = (step.state.time_us + 50_000) / 100_000;
-        let time = format!("{}.{} s", tenths / 10, tenths % 10);
-        let text = render_sentence(&step.text, "");
-        player.render_step(at, html! { <>{ text }<small translate="no">{ time }</small></> })
+fn render_answer(explanation: &Explanation, steps: &[Step<()>], player: &Player) -> Html {
+    let time = |step: &Step<()>| {
+        let tenths = (step.time_us + 50_000) / 100_000;
+        Some(html! { <span translate="no">{ format!("{}.{} s", tenths / 10, tenths % 10) }</span> })
     };
     html! {
         <>
             { render_outcome(explanation) }
-            <ol class="player-steps">{ for explanation.steps.iter().enumerate().map(step) }</ol>
+            <ol class="player-steps">{ player.render_steps(steps, Listing::Titles, time) }</ol>
             { for explanation.repair.iter().map(render_repair) }
             { for explanation.check.iter().map(|check| html! {
                 <p class="explanation-check">

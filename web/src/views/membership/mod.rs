@@ -9,8 +9,9 @@ use crate::session::poll::{Schedule, use_report};
 use crate::session::query::AllFacts;
 use crate::session::why_button::render_why_button;
 use crate::widgets::ByIdentity;
-use crate::widgets::player::{Button, Command, Player, Position};
+use crate::widgets::player::{Button, Command, Listing, Player, Position};
 use crate::widgets::shapes::render_shapes;
+use draw::Headline;
 use draw::members::{
     Card, Change, DISC_SIZE, EntryCopy, EntryStep, Forecast, JourneyStep, Membership, Outcome,
     Progress, Seat, Seats, memberships, settling_s,
@@ -140,20 +141,19 @@ fn MembershipView(props: &Props) -> Html {
     let followed = use_state_eq(|| None::<((u64, Micros), usize)>);
     let entry = cluster.entry.as_ref().filter(|_| props.offers_explanations);
     let place = (entry.map_or(0, |it| it.index), props.input_us);
-    let position = Position {
-        step: followed.filter(|it| it.0 == place).map(|it| it.1),
-        count: entry.map_or(0, |it| it.steps.len()),
-    };
+    let steps = entry.map_or(&[][..], |it| &it.steps);
+    let position = Position::among(steps, followed.filter(|it| it.0 == place).map(|it| it.1));
     let on_command =
         Callback::from(move |command| followed.set(position.after(command).map(|at| (place, at))));
     let player = Player::new("change", position, on_command);
-    let step = entry.zip(position.step).and_then(|(entry, at)| entry.steps.get(at));
+    let step = position.step.and_then(|at| steps.get(at));
     let view = View { props, pointed: forecast, point: pointed.setter(), player, step };
-    let (headline, voters, learner_cards) = step
-        .map_or((&cluster.headline, &cluster.voters, &cluster.learners), |it| {
-            (&it.headline, &it.voters, &it.learners)
-        });
-    let has_quorum = step.map_or(cluster.quorum_count > 0, |it| it.copies >= it.needed);
+    let Headline { text, detail, is_bad } = &cluster.headline;
+    let (title, detail) = step.map_or((text, detail), |it| (&it.caption.title, &it.caption.detail));
+    let copies = step.map(|it| &it.picture);
+    let (voters, learner_cards) =
+        copies.map_or((&cluster.voters, &cluster.learners), |it| (&it.voters, &it.learners));
+    let has_quorum = copies.map_or(cluster.quorum_count > 0, |it| it.count >= it.needed);
     let voter = |card: &Card| {
         view.render_card(
             card,
@@ -163,22 +163,20 @@ fn MembershipView(props: &Props) -> Html {
     };
     let (level, _) = cluster.seats.outcome().chip(&current_language());
     let seats = &cluster.seats;
-    let (up, needed) = step.map_or((seats.up, seats.needed), |it| (it.copies, it.needed));
+    let (up, needed) = copies.map_or((seats.up, seats.needed), |it| (it.count, it.needed));
     let missing = needed.saturating_sub(up);
     html! {
         <div
             data-crowded={(cluster.voters.len() + cluster.learners.len() > 4).to_string()}
             data-following={step.is_some().to_string()}
         >
-            <div class={classes!("membership-head", headline.is_bad.then_some("bad"))}>
+            <div class={classes!("membership-head", (*is_bad && step.is_none()).then_some("bad"))}>
                 <h2 aria-live={step.map(|_| "polite")} data-testid="membership-headline">
-                    { &headline.text }
+                    { title }
                 </h2>
                 <span>
-                    if let Some(at) = position.step {
-                        <span class="chip accent">
-                            { fill("Replay, step {0} of {1}", &[&(at + 1), &position.count]) }
-                        </span>
+                    if let Some(label) = position.replay_label() {
+                        <span class="chip accent">{ label }</span>
                     } else {
                         { for (missing > 0).then(|| render_why_button(session, Question::Leader, "why-quorum", true)) }
                         <span class={classes!("chip", level)}>
@@ -186,7 +184,7 @@ fn MembershipView(props: &Props) -> Html {
                         </span>
                     }
                 </span>
-                <p>{ &headline.detail }</p>
+                <p>{ detail }</p>
             </div>
             <div class="member-groups" data-figure="">
                 <div class="member-group voters" data-testid="voters">
@@ -378,13 +376,10 @@ impl View<'_> {
     fn render_preview(&self) -> Html {
         let cluster = &self.props.cluster;
         if let Some(entry) = cluster.entry.as_ref().filter(|_| self.step.is_some()) {
-            let item = |(at, step): (usize, &EntryStep)| {
-                self.player.render_step(at, html! { <span>{ &step.headline.text }</span> })
-            };
             return html! {
                 <div class="member-preview" data-testid="member-preview">
                     <h3>{ say("Why a change needs a quorum") }</h3>
-                    <ol class="player-steps">{ for entry.steps.iter().enumerate().map(item) }</ol>
+                    <ol class="player-steps">{ self.player.render_steps(&entry.steps, Listing::Titles, |_| None) }</ol>
                 </div>
             };
         }

@@ -53,7 +53,7 @@ impl Follow {
     }
 
     pub(crate) fn write(&self) -> Option<&WriteView> {
-        let writes = &self.step()?.writes;
+        let writes = &self.step()?.picture.writes;
         writes.get(self.write).or(writes.first())
     }
 }

@@ -41,13 +41,6 @@ pub enum Part {
     Database,
 }
 
-/// A headline and its explanation. Both may have code in backquotes.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub struct Caption {
-    pub title: String,
-    pub detail: String,
-}
-
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Tone {
     Plain,
@@ -246,9 +239,11 @@ impl Picture {
         ];
         parts.retain(|part| !self.has_content(*part));
         for step in steps {
-            let picture = Picture::new(&reports[step.report], &step.focus, language);
+            let picture =
+                Picture::new(&reports[step.picture.report], &step.picture.focus, language);
             parts.retain(|part| {
-                !picture.has_content(*part) && (*part == Part::Copies || !step.parts.contains(part))
+                !picture.has_content(*part)
+                    && (*part == Part::Copies || !step.picture.parts.contains(part))
             });
         }
         // The two share a place.

@@ -4,7 +4,8 @@ use frame::Micros;
 use mvcc_report::inside::Recovery;
 use why::{Effect, Facts};
 
-use super::{Caption, Report};
+use super::Report;
+use crate::Caption;
 use crate::Language;
 
 /// A power cut that the user made at a step.

@@ -2,7 +2,8 @@
 
 use mvcc_report::inside::{Memory, Space};
 
-use super::{Caption, Report};
+use super::Report;
+use crate::Caption;
 use crate::wording::format_bytes;
 use crate::{Language, plural};
 

@@ -1,7 +1,8 @@
 //! The headline of the Inside view, and the explanation of each of its parts.
 
 use super::space::format_size;
-use super::{Caption, Part, Report, restart};
+use super::{Part, Report, restart};
+use crate::Caption;
 use crate::Language;
 
 /// Something that the user can point at.

@@ -8,7 +8,7 @@ use timeline::sequence::ProcessState;
 use super::{Card, Context, DISC_SIZE};
 use crate::geometry::Point;
 use crate::member::{Appearance, draw_portrait};
-use crate::{Headline, texts};
+use crate::{Caption, Step, texts};
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct ChangeEntry {
@@ -18,14 +18,15 @@ pub struct ChangeEntry {
     pub steps: Vec<EntryStep>,
 }
 
+pub type EntryStep = Step<Copies>;
+
 /// The members at one step. A card's `entry` is its copy.
 #[derive(Clone, Debug, PartialEq)]
-pub struct EntryStep {
-    pub headline: Headline,
+pub struct Copies {
     pub voters: Vec<Card>,
     pub learners: Vec<Card>,
     /// The copies that count, and those of a quorum.
-    pub copies: usize,
+    pub count: usize,
     pub needed: usize,
 }
 
@@ -178,15 +179,12 @@ impl<'a> Context<'a> {
                 frame::sort_by(&mut own, |one, other| place(one.0).cmp(&place(other.0)));
                 Vec::from_iter(own.into_iter().map(|it| self.card_then(&logged, *it, copy(it.0))))
             };
-            EntryStep {
-                headline: Headline { text, detail, is_bad: false },
-                voters: cards(false),
-                learners: cards(true),
-                copies: before
-                    .iter()
-                    .filter(|it| !it.1 && copy(it.0) != EntryCopy::Missing)
-                    .count(),
-                needed,
+            let count =
+                before.iter().filter(|it| !it.1 && copy(it.0) != EntryCopy::Missing).count();
+            Step {
+                time_us: state.time_us,
+                caption: Caption { title: text, detail },
+                picture: Copies { voters: cards(false), learners: cards(true), count, needed },
             }
         };
         let copy_if = |has_it: bool, copy| if has_it { copy } else { EntryCopy::Missing };

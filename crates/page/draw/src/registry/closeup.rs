@@ -106,7 +106,7 @@ pub fn closeups(
     let store = Store { log, positions, keys, language };
     let cast = store.related_keys(chain);
     let closeup = |at: usize| match &chain.steps[at] {
-        step if step.is_restore() => store.after_restore(step),
+        step if step.picture.is_restore() => store.after_restore(step),
         _ => store.closeup(chain, at, &cast),
     };
     (0..chain.steps.len()).map(closeup).collect()
@@ -136,7 +136,7 @@ impl Store<'_> {
 
     /// The position after a step's last write.
     fn end_of(&self, step: &Step) -> usize {
-        self.log.iter().rposition(|it| *it == step.last_write()).map_or(0, |at| at + 1)
+        self.log.iter().rposition(|it| *it == step.picture.last_write()).map_or(0, |at| at + 1)
     }
 
     fn owner(&self, key: &str) -> Option<String> {
@@ -151,7 +151,8 @@ impl Store<'_> {
 
     /// The written keys other than Events, their owners, and all Pods of those, each with its owner.
     fn related_keys(&self, chain: &Chain) -> Vec<(String, Option<String>)> {
-        let written = chain.steps.iter().flat_map(|it| &it.writes).filter(|it| !is_event(&it.key));
+        let written =
+            chain.steps.iter().flat_map(|it| &it.picture.writes).filter(|it| !is_event(&it.key));
         let mut seen = BTreeSet::new();
         let mut all = Vec::new();
         for write in written {
@@ -202,7 +203,7 @@ impl Store<'_> {
         let mut closeup = Closeup::default();
         let mut is_complete = true;
         for (key, owner) in cast {
-            let is_written = step.writes.iter().any(|it| it.key == *key);
+            let is_written = step.picture.writes.iter().any(|it| it.key == *key);
             let exists = self.exists(key, end);
             let is_gone = !exists && (is_written || start.is_some_and(|it| self.exists(key, it)));
             let mark = match (exists, is_written) {
@@ -221,12 +222,14 @@ impl Store<'_> {
             };
             let object = Object::new(key, owner.clone(), state, tone);
             is_complete &= !object.is_pod() || !object.state.is_empty();
-            closeup.objects.push(Object { is_subject: step.subjects.contains(key), ..object });
+            closeup
+                .objects
+                .push(Object { is_subject: step.picture.subjects.contains(key), ..object });
         }
 
         let mut events = BTreeSet::new();
         for (index, step) in chain.steps.iter().enumerate() {
-            for write in step.writes.iter().filter(|it| is_event(&it.key)) {
+            for write in step.picture.writes.iter().filter(|it| is_event(&it.key)) {
                 let mark = closeup.marks.entry(write.key.clone().into()).or_insert(Mark::Absent);
                 if self.exists(&write.key, end) {
                     events.insert(&write.key);
@@ -268,11 +271,12 @@ impl Store<'_> {
             own.last().is_some_and(|it| it.object.replicas == Some(0))
         };
         let is_start = |step: &&Step| {
-            is_set(&step.writes[0].key)
-                && (step.action == Action::Create
-                    || (step.action == Action::ScaleUp && was_empty(&step.writes[0])))
+            is_set(&step.picture.writes[0].key)
+                && (step.picture.action == Action::Create
+                    || (step.picture.action == Action::ScaleUp
+                        && was_empty(&step.picture.writes[0])))
         };
-        let new = &steps.iter().rfind(is_start)?.writes[0];
+        let new = &steps.iter().rfind(is_start)?.picture.writes[0];
         let mut sets = Vec::from_iter(objects.iter_mut().filter(|it| is_set(&it.key)));
         let owner = owner_key(new)?;
         if sets.len() < 2 || sets.iter().any(|it| it.owner.as_ref() != Some(&owner)) {
@@ -286,7 +290,7 @@ impl Store<'_> {
     }
 
     fn after_restore(&self, step: &Step) -> Closeup {
-        let (state, tone, mark) = match step.action {
+        let (state, tone, mark) = match step.picture.action {
             Action::Vanish => (texts("vanished"), Tone::Gone, Mark::Deleted),
             Action::Return => (texts("is back"), Tone::Plain, Mark::Written),
             _ => (texts("older value"), Tone::Plain, Mark::Written),
@@ -294,11 +298,11 @@ impl Store<'_> {
         let object =
             |key: &String| Object::new(key, self.owner(key), self.language.say(state).into(), tone);
         Closeup {
-            objects: step.subjects.iter().map(object).collect(),
+            objects: step.picture.subjects.iter().map(object).collect(),
             summary: self.language.say("Each box is one key in etcd.").into(),
             share: String::new(),
             is_standalone: true,
-            marks: step.subjects.iter().map(|key| (key.clone().into(), mark)).collect(),
+            marks: step.picture.subjects.iter().map(|key| (key.clone().into(), mark)).collect(),
         }
     }
 }

@@ -14,7 +14,7 @@ use super::causes::WriteGroup;
 use super::index::KeyIndex;
 use super::resources::ObjectKey;
 use super::writes::{Writer, is_event, is_lease};
-use crate::{Language, plural, texts};
+use crate::{Caption, Language, plural, texts};
 
 /// A restore interrupts the writes for longer than this. Concurrent ones are reordered by less.
 const RESTORE_GAP_US: Micros = 500_000;
@@ -54,10 +54,10 @@ pub struct Chain {
     pub steps: Vec<Step>,
 }
 
+pub type Step = crate::Step<Writes>;
+
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Step {
-    pub title: String,
-    pub detail: String,
+pub struct Writes {
     /// In the order of their revisions. For a restore, these are the writes that were undone.
     pub writes: Vec<WriteView>,
     /// The keys that the title is about.
@@ -83,10 +83,14 @@ pub(super) enum Action {
     Revert,
 }
 
-impl Step {
-    fn new(action: Action, writes: Vec<WriteView>) -> Step {
+impl Writes {
+    fn new(action: Action, writes: Vec<WriteView>) -> Writes {
         let subjects = writes.iter().map(|it| it.key.clone()).collect();
-        Step { title: String::new(), detail: String::new(), writes, subjects, action }
+        Writes { writes, subjects, action }
+    }
+
+    fn into_step(self, caption: Caption) -> Step {
+        Step { time_us: self.last_write().written_us, caption, picture: self }
     }
 
     /// Whether its writes were undone by a restore.
@@ -265,7 +269,7 @@ impl Log<'_> {
         writes.retain(|it| !is_lease(&it.key));
         let rollout_end = self.rollout_end(&writes);
         // Each step has the position of its last write.
-        let mut steps: Vec<(usize, Step)> = Vec::new();
+        let mut steps: Vec<(usize, Writes)> = Vec::new();
         let mut wave_start = 0;
         // The step of the latest write that a title is about, and that write's time.
         let mut latest: Option<(usize, Micros)> = None;
@@ -303,7 +307,7 @@ impl Log<'_> {
                 wave_start = steps.len();
             }
             let at = own.unwrap_or_else(|| {
-                steps.push((position, Step::new(action, Vec::new())));
+                steps.push((position, Writes::new(action, Vec::new())));
                 steps.len() - 1
             });
             steps[at].0 = position;
@@ -313,8 +317,7 @@ impl Log<'_> {
         }
 
         frame::sort_by(&mut steps, |one, other| one.0.cmp(&other.0));
-        let mut steps = Vec::from_iter(steps.into_iter().map(|it| it.1));
-        steps.iter_mut().for_each(|step| self.describe(step));
+        let mut steps = Vec::from_iter(steps.into_iter().map(|it| self.describe(it.1)));
         if rollout_end.is_some() {
             self.describe_rollout(&mut steps);
         }
@@ -328,42 +331,42 @@ impl Log<'_> {
         let mut unmatched = 0;
         let mut new_key = None;
         for step in steps {
-            let first = &step.writes[0];
+            let first = &step.picture.writes[0];
             let before = self.before(first).and_then(|it| it.replicas);
             let fewer = before.zip(first.object.replicas).map_or(0, |(old, new)| old - new);
-            match step.action {
+            match step.picture.action {
                 _ if first.part != "deployment-controller" => {}
                 Action::Create | Action::ScaleUp => {
                     if new_key.replace(first.key.clone()).as_ref() != Some(&first.key) {
                         unmatched = 0;
                     }
-                    step.detail = language
+                    step.caption.detail = language
                         .say("The ReplicaSet controller then creates the missing Pods.")
                         .into();
                 }
                 Action::ScaleDown if (1..=unmatched).contains(&fewer) => {
                     unmatched -= fewer;
-                    step.detail = format!("{}.", step.title);
+                    step.caption.detail = format!("{}.", step.caption.title);
                     let title = plural(
                         fewer.unsigned_abs(),
                         "A new Pod is ready, so {0} old Pod may go",
                         "New Pods are ready, so {0} old Pods may go",
                     );
-                    step.title = language.fill(title, &[&fewer]);
+                    step.caption.title = language.fill(title, &[&fewer]);
                 }
                 _ => {
-                    step.detail = language
+                    step.caption.detail = language
                         .say("The ReplicaSet controller then deletes the surplus Pods.")
                         .into()
                 }
             }
             let is_new =
                 |it: &&WriteView| self.action(it) == Action::Ready && owner_key(it) == new_key;
-            unmatched += step.writes.iter().filter(is_new).count() as i64;
+            unmatched += step.picture.writes.iter().filter(is_new).count() as i64;
         }
     }
 
-    fn writer(&self, step: &Step) -> String {
+    fn writer(&self, step: &Writes) -> String {
         let write = &step.writes[0];
         let is_elsewhere = |it: &WriteView| {
             it.program == write.program
@@ -393,7 +396,7 @@ impl Log<'_> {
     }
 
     /// `Pod web-1`, or `3 Pods`.
-    fn objects(&self, step: &Step) -> String {
+    fn objects(&self, step: &Writes) -> String {
         let object = ObjectKey::parse(&step.writes[0].key);
         let kind = KINDS.iter().find(|it| it.0 == object.resource).map(|it| it.1);
         match (step.subjects.len(), kind) {
@@ -404,7 +407,7 @@ impl Log<'_> {
         }
     }
 
-    fn describe(&self, step: &mut Step) {
+    fn describe(&self, step: Writes) -> Step {
         let write = &step.writes[0];
         let is_client = matches!(Writer::from_program(&write.program), Writer::Client);
         let is_pod = resource(write) == "pods";
@@ -460,8 +463,8 @@ impl Log<'_> {
             ],
             _ => ["{0} changed {1}", ""],
         });
-        step.title = self.language.fill(title, &[&self.writer(step), &self.objects(step)]);
-        step.detail = self.language.say(detail).into();
+        let title = self.language.fill(title, &[&self.writer(&step), &self.objects(&step)]);
+        step.into_step(Caption { title, detail: self.language.say(detail).into() })
     }
 
     /// The latest restore, which shows as a break in the revisions, with the writes that it undid.
@@ -506,11 +509,9 @@ impl Log<'_> {
                     texts("The writes since the snapshot are lost, deletions too."),
                 ),
             };
-            (count > 0).then(|| Step {
-                title: self.language.fill(title, &[&count]),
-                detail: self.language.say(detail).into(),
-                ..Step::new(wanted, writes)
-            })
+            let title = self.language.fill(title, &[&count]);
+            let caption = Caption { title, detail: self.language.say(detail).into() };
+            (count > 0).then(|| Writes::new(wanted, writes).into_step(caption))
         };
         let steps: Vec<Step> =
             [Action::Vanish, Action::Return, Action::Revert].into_iter().filter_map(step).collect();
@@ -530,6 +531,6 @@ fn resource(write: &WriteView) -> &str {
 
 impl Chain {
     pub fn write_count(&self) -> usize {
-        self.steps.iter().map(|step| step.writes.len()).sum()
+        self.steps.iter().map(|step| step.picture.writes.len()).sum()
     }
 }

@@ -14,8 +14,7 @@ use crate::session::handle::Request;
 use crate::session::replay::ReplayEvent;
 use crate::views::diagram::choices::process_action_texts;
 use crate::widgets::icons::Icon;
-use crate::widgets::player::{Button, Command, Player, Position};
-use crate::widgets::text::render_code_spans;
+use crate::widgets::player::{Button, Command, Listing, Player, Position};
 use frame::{Action, Lesson, LessonStep};
 use yew::prelude::*;
 
@@ -162,35 +161,23 @@ fn render_player(props: &Props, label: AttrValue) -> Html {
     }
 }
 
-/// A longer list moves along with the current step.
-const LISTED_STEPS: usize = 5;
-
-/// The steps of the walkthrough or the replay. Those ahead have no text, which would give the outcome away.
+/// The steps of the walkthrough or the replay.
 pub(super) fn render_steps(props: &Props) -> Html {
-    let list = |player: Player, titles: &[String]| {
-        let step = |(at, title): (usize, &String)| {
-            let is_ahead = player.position.step.is_some_and(|shown| at > shown);
-            let text = if is_ahead { "\u{2026}".into() } else { render_code_spans(title) };
-            player.render_step(at, html! { <span>{ text }</span> })
-        };
-        let shown = player.position.step.unwrap_or(titles.len());
-        let first = titles.len().min(shown + 2).saturating_sub(LISTED_STEPS);
-        titles.iter().enumerate().skip(first).take(LISTED_STEPS).map(step).collect::<Html>()
-    };
+    let list = |player: Player, steps| player.render_steps(steps, Listing::Unfolding, |_| None);
     let steps = match (&props.walkthrough, &props.replay) {
         (Some(it), _) => {
             let name = if it.is_inside { "walkthrough" } else { "explanation" };
-            Some(list(player(props, it, name), it.titles.as_deref().unwrap_or_default()))
+            Some(list(player(props, it, name), it.steps.as_deref().unwrap_or_default()))
         }
-        (None, Some((titles, step))) if props.onward == Onward::Reveal && !props.is_presenting => {
-            let position = Position { step: *step, count: titles.len() };
+        (None, Some((steps, step))) if props.onward == Onward::Reveal && !props.is_presenting => {
+            let position = Position::among(steps, *step);
             let page = props.page.clone();
             let on_command = Callback::from(move |command| {
                 let offset = position.after(command).unwrap_or(0) as i8
                     - position.step.unwrap_or(position.count) as i8;
                 page.send(Request::Replay(ReplayEvent::Step(offset)));
             });
-            Some(list(Player::new("replay", position, on_command), titles))
+            Some(list(Player::new("replay", position, on_command), steps))
         }
         _ => None,
     };

@@ -61,7 +61,7 @@ pub(crate) struct Props {
     pub(crate) lead: Option<Lead>,
     pub(crate) walkthrough: Option<Walkthrough>,
     /// The sentences of the last replay, and the step that the diagram shows.
-    pub(crate) replay: Option<(Vec<String>, Option<usize>)>,
+    pub(crate) replay: Option<(Vec<draw::Step<()>>, Option<usize>)>,
 }
 
 #[component]

@@ -15,8 +15,9 @@ use crate::widgets::ByIdentity;
 use crate::widgets::player::{Button, Command, Player, Position};
 use crate::widgets::size::zoom_of;
 use crate::widgets::text::render_code_spans;
+use draw::Caption;
 use draw::inside::{
-    Caption, Picture, PowerCut, Report, Shrinkage, Step, Subject, has_just_started, subjects,
+    Picture, PowerCut, Report, Shrinkage, Step, Subject, has_just_started, subjects,
 };
 use frame::{Action, Micros, ProcessAction};
 use parts::{Parts, Pointed};
@@ -202,8 +203,8 @@ fn InsideView(props: &Props) -> Html {
                 None => set_mode.reform(|()| Mode::Present),
             }
         });
-    let titles = visit.iter().flat_map(|(steps, _)| steps).map(|it| it.caption.title.clone());
-    use_walkthrough(props, is_following, begin, titles.collect());
+    let steps = visit.iter().flat_map(|(steps, _)| steps).map(Step::without_picture);
+    use_walkthrough(props, is_following, begin, steps.collect());
     use_effect_with(props.walkthrough.is_some(), {
         let mode = chosen_mode.setter();
         move |is_guided| {
@@ -224,9 +225,9 @@ fn InsideView(props: &Props) -> Html {
         _ => 0,
     };
     let step = steps.get(at);
-    let shown = step.map_or(present, |step| &reports[step.report]);
+    let shown = step.map_or(present, |step| &reports[step.picture.report]);
     let shrinkage = *shrinkage.borrow();
-    let focus = step.map(|it| it.focus.clone()).unwrap_or_else(|| {
+    let focus = step.map(|it| it.picture.focus.clone()).unwrap_or_else(|| {
         let mut focus =
             offered.iter().find_map(|it| it.present_focus(&language)).unwrap_or_default();
         focus.earlier_size_bytes = shrinkage.map_or(0, |it| it.from_bytes);
@@ -272,7 +273,7 @@ fn InsideView(props: &Props) -> Html {
         report: shown,
         empty: picture.empty_parts(steps, reports, &language),
         picture,
-        active: step.map_or(&[], |it| it.parts),
+        active: step.map_or(&[], |it| it.picture.parts),
         is_present: subject.is_none(),
         pointed: *pointed,
         point: pointed.setter(),
@@ -338,16 +339,16 @@ fn use_walkthrough(
     props: &Props,
     is_following: bool,
     begin: Option<Callback<()>>,
-    titles: Vec<String>,
+    steps: Vec<draw::Step<()>>,
 ) {
     let session = props.session.clone();
-    let has_begun = props.walkthrough.as_ref().map(|it| it.titles.is_some());
-    use_effect_with((has_begun, is_following, begin.is_some(), titles), move |(.., titles)| {
+    let has_begun = props.walkthrough.as_ref().map(|it| it.steps.is_some());
+    use_effect_with((has_begun, is_following, begin.is_some(), steps), move |(.., steps)| {
         let send = |event| session.request(Request::Walkthrough(event));
         match has_begun {
             Some(false) if !is_following => begin.iter().for_each(|begin| begin.emit(())),
             Some(true) if !is_following => send(WalkthroughEvent::Show(None)),
-            Some(_) if !titles.is_empty() => send(WalkthroughEvent::Titles(titles.clone())),
+            Some(_) if !steps.is_empty() => send(WalkthroughEvent::Steps(steps.clone())),
             _ => {}
         }
     });
@@ -382,7 +383,7 @@ impl Controls<'_> {
     fn player(&self) -> Player {
         let mode = self.mode.clone();
         let step = if let Mode::Following { step, .. } = mode { Some(step) } else { None };
-        let position = Position { step, count: self.steps.len() };
+        let position = Position::among(self.steps, step);
         let on_command =
             self.set_mode.reform(move |command| match (mode.clone(), position.after(command)) {
                 (Mode::Following { subject, visited, place, .. }, Some(step)) => {
@@ -485,7 +486,7 @@ impl Controls<'_> {
     }
 
     fn cut_callback(&self, subject: &Subject, step: &Step) -> Callback<MouseEvent> {
-        let cut = subject.power_cut(step, &self.reports[step.report]);
+        let cut = subject.power_cut(step, &self.reports[step.picture.report]);
         let member = self.props.member.clone();
         let parent = self.props.place.0;
         let set_mode = self.set_mode.clone();
@@ -533,7 +534,7 @@ impl Controls<'_> {
                         hidden={self.steps.is_empty()}
                         data-testid="inside-step"
                     >
-                        { fill("Replay, step {0} of {1}", &[&(step + 1), &self.steps.len()]) }
+                        { player.position.replay_label() }
                     </span>
                     <button
                         class="danger"

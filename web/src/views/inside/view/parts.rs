@@ -3,10 +3,8 @@
 use crate::browser::language::{current_language, say};
 use crate::session::HOST;
 use crate::session::handle::{Request, SessionHandle};
-use draw::Language;
-use draw::inside::{
-    Bar, Caption, KeyRow, Maintenance, Panel, Part, Picture, Report, Row, Tone, Topic,
-};
+use draw::inside::{Bar, KeyRow, Maintenance, Panel, Part, Picture, Report, Row, Tone, Topic};
+use draw::{Caption, Language};
 use yew::prelude::*;
 
 const BAR_UNITS: u64 = 1000;

@@ -3,8 +3,7 @@
 use super::RegistryController;
 use crate::browser::language::{current_language, fill, say};
 use crate::views::registry::Registry;
-use crate::widgets::player::{Button, Command, Player, use_step_scroller};
-use crate::widgets::text::render_code_spans;
+use crate::widgets::player::{Button, Command, Listing, Player, use_step_scroller};
 use draw::plural;
 use draw::registry::follow::{Chain, Step};
 use draw::registry::resources::ObjectKey;
@@ -43,17 +42,8 @@ pub(super) fn render_steps(
     let onchange = panel.update_callback(|it, event: Event| {
         it.follow_chain(event.target_unchecked_into::<HtmlSelectElement>().value().parse().ok());
     });
-    let item = |(at, step): (usize, &Step)| {
-        let is_current = follow.position() == Some(at);
-        let detail = is_current.then(|| html! { <i>{ render_code_spans(&step.detail) }</i> });
-        let content = html! {
-            <>
-                <span>{ &step.title }{ for detail }</span>
-                <small hidden={!chain.is_command}>{ count_writes(step.writes.len()) }</small>
-            </>
-        };
-        player.render_step(at, content)
-    };
+    let count =
+        |step: &Step| chain.is_command.then(|| count_writes(step.picture.writes.len()).into());
     let title = if chain.is_command {
         fill("One command, {0}", &[&count_writes(chain.write_count())])
     } else {
@@ -66,7 +56,7 @@ pub(super) fn render_steps(
                 { for follow.chains.iter().rev().map(option) }
             </select>
             <StepList position={follow.position()}>
-                { for chain.steps.iter().enumerate().map(item) }
+                { player.render_steps(&chain.steps, Listing::WithDetail, count) }
             </StepList>
             if chain.is_command && follow.step().is_none() {
                 <p class="hint">{ say("The counts include Events and updates of the status.") }</p>
@@ -107,19 +97,19 @@ fn render_write(step: &Step, registry: &Registry, panel: &RegistryController) ->
         it.show_write(event.target_unchecked_into::<HtmlSelectElement>().selected_index() as usize);
     });
     let title = fill(
-        draw::texts(if step.is_restore() { "Lost revision {0}" } else { "Revision {0}" }),
+        draw::texts(if step.picture.is_restore() { "Lost revision {0}" } else { "Revision {0}" }),
         &[&write.revision],
     );
     let is_unknown = write.kind != WriteKind::Create
         && versions.is_some_and(|it| it.before.is_empty() && !it.after.is_empty());
     Some(html! {
-        <div class="follow-object" data-figure="" key={step.writes[0].revision}>
+        <div class="follow-object" data-figure="" key={step.picture.writes[0].revision}>
             <p>
                 <b>{ title }</b>
                 <span class="muted">{ writer_label(write, &current_language()) }</span>
             </p>
             <select translate="no" aria-label={say("Writes")} data-testid="follow-write" {onchange}>
-                { for step.writes.iter().map(option) }
+                { for step.picture.writes.iter().map(option) }
             </select>
             <div tabindex="0" role="group" aria-label={say("YAML")}>
                 <p class="hint" hidden={!is_unknown}>

@@ -253,7 +253,7 @@ fn render_squares(
             explorer={explorer.clone()}
             owners={Rc::clone(&registry.owners)}
             closeups={follow.position().map(|at| (ByIdentity(Rc::clone(&follow.closeups)), at))}
-            title={follow.step().map(|step| AttrValue::from(step.title.clone())).or(status)}
+            title={follow.step().map(|step| AttrValue::from(step.caption.title.clone())).or(status)}
             on_map={panel.session.callback(Request::Squares(false))}
         >
             { follow::render_controls(player) }

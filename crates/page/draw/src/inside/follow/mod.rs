@@ -18,8 +18,8 @@ use timeline::facts::{
     SnapshotFact, WriteFact, WriteOrigin,
 };
 
-use super::{Caption, Focus, Part, PowerCut, Report, key_text, pair_text};
-use crate::Language;
+use super::{Focus, Part, PowerCut, Report, key_text, pair_text};
+use crate::{Caption, Language};
 use copies::Copies;
 
 const SUBJECTS_MAX: usize = 20;
@@ -62,15 +62,15 @@ enum Kind {
     },
 }
 
+pub type Step = crate::Step<Stage>;
+
+/// How far a request has got in a member.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Step {
-    pub caption: Caption,
+pub struct Stage {
     pub parts: &'static [Part],
     /// The index of its report.
     pub report: usize,
     pub focus: Focus,
-    /// The moment of a power cut at this step.
-    pub time_us: Micros,
 }
 
 /// The latest subjects of a member, the newest first.
@@ -300,8 +300,9 @@ impl Subject {
             Kind::Snapshot { .. } => teller.tell_raft_snapshot(),
         };
         if let Kind::Entry { copies, .. } = &self.kind {
-            for step in teller.steps.iter_mut().filter(|it| it.focus.index > 0) {
-                step.focus.copies = copies.at(step.time_us, step.focus.is_committed, language);
+            for step in teller.steps.iter_mut().filter(|it| it.picture.focus.index > 0) {
+                step.picture.focus.copies =
+                    copies.at(step.time_us, step.picture.focus.is_committed, language);
             }
         }
         teller.steps
@@ -377,7 +378,8 @@ impl<'a> Teller<'a> {
             detail: self.language.fill(detail, &values),
         };
         let time_us = self.reports[report].disk.time_us;
-        self.steps.push(Step { caption, parts, report, focus: self.focus.clone(), time_us });
+        let picture = Stage { parts, report, focus: self.focus.clone() };
+        self.steps.push(Step { time_us, caption, picture });
         self.steps.last_mut().expect("it was just pushed")
     }
 

@@ -477,7 +477,6 @@ fn the_explanation_waits_for_the_replay_and_the_next_step_starts_clean() {
     lab.open("?lesson=v1");
     wait_for_step(&lab, "put");
     wait_for_leader(&lab);
-    assert_eq!(lab.count(".page[data-spots~=console]:not([data-spots~=keys])"), 1);
     let at_the_pass = "new Promise((resolve) => {
         new MutationObserver(() => resolve(['.after', '.goals .met']
                 .map((css) => document.querySelectorAll(css).length)))

@@ -167,7 +167,7 @@ impl Walker {
 
     fn with_picture(&self, Fault { kind, text }: Fault) -> Fault {
         let path = std::env::temp_dir()
-            .join(format!("etcd-lab-walk-{}.png", primitives::fnv1a_32(text.as_bytes())));
+            .join(format!("etcd-lab-walk-{}.png", primitives::fnv1a_32(text.bytes())));
         self.lab.screenshot(&path);
         Fault { kind, text: format!("{text}\nThe page then: {}", path.display()) }
     }

@@ -68,6 +68,7 @@ pub(crate) struct Controls {
     pub(crate) action: Option<Action>,
     pub(crate) needs_time: bool,
     pub(crate) needs_quorum: bool,
+    pub(crate) needs_logs: bool,
     /// The controls for faults and time are absent, because nothing has introduced them.
     pub(crate) hides_faults: bool,
 }

@@ -31,7 +31,9 @@ pub(crate) fn draw(context: &Context, groups: &mut Vec<Group>) {
                 all = with_indexes(all, member, slot, context);
             }
             // The selected member's numbers may need the log's space.
-            let shows_log = size.has_log && !(is_selected && all.len() > size.lines as usize);
+            let is_wanted = view.shows_values || !view.hides_logs;
+            let shows_log =
+                size.has_log && is_wanted && !(is_selected && all.len() > size.lines as usize);
             let mut is_labelled = false;
             let mut items = if shows_log && view.shows_values {
                 log::draw_newest_value(member, cluster, slot)

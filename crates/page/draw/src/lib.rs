@@ -90,6 +90,8 @@ pub struct View {
     pub is_plain: bool,
     /// Shows each member's newest value in place of its log and its term, for a first lesson.
     pub shows_values: bool,
+    /// Leaves the members' log tails out. Their room stays, so that no member moves.
+    pub hides_logs: bool,
     /// The places that the members are leaving, and the part of their way that they have covered.
     pub glide: Option<(Places, f64)>,
     /// Kubernetes calls etcd too, so a call need not come from etcdctl.

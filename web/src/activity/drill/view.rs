@@ -139,7 +139,9 @@ fn render_header(props: &Props) -> Html {
                 { render_all_drills_button(page, set.is_some()) }
                 { render_counts(drill_state, set.is_some()) }
                 { for set.map(render_set_progress) }
-                { render_icon_button(Icon::Close, leave, "drill-leave", page.callback(PageRequest::LeaveDrill)) }
+                <span class={drill_state.drill.is_some().then_some("quiet")}>
+                    { render_icon_button(Icon::Close, leave, "drill-leave", page.callback(PageRequest::LeaveDrill)) }
+                </span>
             </div>
         </div>
     }
@@ -244,12 +246,8 @@ fn render_task(props: &Props, drill: &Drill, pattern: &Pattern) -> Html {
     html! {
         <>
             <h2>{ translate(&drill.title) }</h2>
-            <p class="drill-facts">
-                <span class="chip">{ translate(&drill.topic) }</span>
-                <span class="chip api" hidden={drill.api == 0}>
-                    { fill("API v{0}", &[&drill.api]) }
-                </span>
-                <span class="chip">{ fill("{0} min", &[&drill.minutes]) }</span>
+            <p class="drill-facts" hidden={drill.api == 0}>
+                <span class="chip api">{ fill("API v{0}", &[&drill.api]) }</span>
             </p>
             <p class="prose" data-testid="drill-task">{ prose(&pattern.task) }</p>
             { render_code(&values, &pattern.code, "drill-code") }

@@ -250,47 +250,18 @@ impl LearningState {
         }
     }
 
-    /// The parts of the page that the step highlights, as tokens for the style sheet.
+    /// The members and the controls that the step points at, as tokens for the style sheet.
     pub(crate) fn highlight_tokens(&self) -> Option<String> {
         let run = self.active_run();
         let step = self.current_step().filter(|_| self.open && run.step_index >= run.target)?;
-        // Only one pane is outlined: first the terminal, then the pane that shows the result.
-        let is_typed = step.solution.iter().any(|line| !line.starts_with("lab "))
-            || step.highlights.contains(&HighlightTarget::Console);
-        let awaits_typing = is_typed && run.phase != Phase::Passed;
         let word = |spot: &HighlightTarget| match spot {
-            HighlightTarget::Console => String::new(),
-            HighlightTarget::Log
-            | HighlightTarget::Revision
-            | HighlightTarget::Keys(_)
-            | HighlightTarget::History(_)
-                if awaits_typing =>
-            {
-                String::new()
-            }
-            HighlightTarget::Metrics | HighlightTarget::Membership | HighlightTarget::Inside(_) => {
-                String::new()
-            }
             HighlightTarget::Leader => "leader".into(),
             HighlightTarget::Member(name) => format!("member-{name}"),
             HighlightTarget::Link(from, to) => format!("member-{from} member-{to}"),
-            HighlightTarget::Messages
-            | HighlightTarget::Timers
-            | HighlightTarget::Quorum
-            | HighlightTarget::RegistryKeys
-            | HighlightTarget::RegistrySquares
-            | HighlightTarget::Registry => "picture".into(),
-            HighlightTarget::Log => "log".into(),
-            HighlightTarget::Revision | HighlightTarget::Keys(_) | HighlightTarget::History(_) => {
-                "keys".into()
-            }
             HighlightTarget::Clock => "clock".into(),
+            _ => String::new(),
         };
-        let mut words: Vec<String> = step.highlights.iter().map(word).collect();
-        if awaits_typing && run.phase == Phase::Open && run.attempts.is_empty() {
-            words.push("console".into());
-        }
-        Some(words.join(" "))
+        Some(Vec::from_iter(step.highlights.iter().map(word)).join(" "))
     }
 
     /// The height of the tallest view of any step.
@@ -345,6 +316,7 @@ impl LearningState {
                 .next_command()
                 .and_then(|it| find_action(&it, &state.session.diagram.stable_frame)),
             needs_quorum: has_spot(HighlightTarget::Quorum),
+            needs_logs: has_spot(HighlightTarget::Log),
             hides_faults: !is_in_use
                 && introduced.is_some_and(|steps| !steps.iter().any(uses_faults)),
             ..Controls::default()

@@ -137,12 +137,21 @@ fn render_action_button(
 ) -> Html {
     let disabled = action.is_none();
     let class = props.classes(action.as_ref(), class, props.controls.names(text));
+    // The button has the label that the lesson's text uses.
+    let label = match &action {
+        Some(Action::Member { member, .. })
+            if action == props.controls.action && !props.controls.names(text) =>
+        {
+            fill("Kill {0}", &[member]).into()
+        }
+        _ => say(text),
+    };
     let onclick = action.map(|action| props.controller.action_callback::<MouseEvent>(action));
     html! {
-        <button {key} {class} {disabled} title={say(title)} data-testid={key} {onclick}>
-            { say(text) }
-        </button>
-    }
+            <button {key} {class} {disabled} title={say(title)} data-testid={key} {onclick}>
+    { label }
+            </button>
+        }
 }
 
 /// A partition that puts the leader in the largest possible minority.

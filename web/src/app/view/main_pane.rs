@@ -23,11 +23,14 @@ pub(crate) fn render_main_pane(
     screen: &Screen,
 ) -> Html {
     let controls = &screen.controls;
-    // Time that stands still, or that has gone back, needs the controls that change that.
+    // Time that stands still, or that has gone back, needs the controls that change that. A bet
+    // ends its own pause.
+    let learning = &state.activities.learning;
     let needs_time = controls.needs_time
         || state.session.is_in_the_past()
         || (state.session.is_paused()
-            && !state.activities.learning.shown_lesson().is_some_and(|it| is_timed(it)));
+            && !learning.awaits_bet()
+            && !learning.shown_lesson().is_some_and(|it| is_timed(it)));
     let frame = &state.session.diagram.shown_frame;
     let facts = &state.session.diagram.stable_frame;
     let is_about_kubernetes = state.view() != View::Members
@@ -143,39 +146,42 @@ fn render_views(controller: &ControllerHandle, state: &State, screen: &Screen) -
     } else {
         state.session.diagram_frame()
     };
+    let needs_logs = screen.controls.needs_logs || state.session.diagram.replays.is_playing();
+    let hides_logs = state.page.tab == Some(Tab::Log) || (screen.controls.is_calm && !needs_logs);
     html! {
-        <div class="views">
-            if !state.available_views().is_empty() {
-                <div key="registry" class="view" hidden={!view.shows_kubernetes_data()}>
-                    { render_lazy(controller, state, LazyComponent::Registry) }
+            <div class="views">
+                if !state.available_views().is_empty() {
+                    <div key="registry" class="view" hidden={!view.shows_kubernetes_data()}>
+                        { render_lazy(controller, state, LazyComponent::Registry) }
+                    </div>
+                }
+                if view == View::Kubernetes {
+                    <div key="kubernetes" class="view">
+                        { render_lazy(controller, state, LazyComponent::Kubernetes) }
+                    </div>
+                }
+                if state.shows_registry_offer() {
+                    <div key="offer" class="view">{ render_lazy(controller, state, LazyComponent::RegistryOffer) }</div>
+                }
+                <div key="members" class="view" hidden={view != View::Members || state.shows_registry_offer()}>
+                    <ClusterDiagram
+                        session={controller.session()}
+                        frame={drawn}
+                        current_frame={state.session.diagram.stable_frame.clone()}
+                        highlights={state.session.diagram.replays.highlights().filter(|_| !is_hidden)}
+                        kubernetes={state.session.params.options.kubernetes}
+                        draw={Draw(attached.map_or(draw::draw, |code| code.draw_attached))}
+                        started={state.session.started}
+                        shows_values={screen.shows_values}
+    {hides_logs}
+    selected={state.session.diagram.selected.clone()}
+                        keepalives={state.page.keepalives}
+                        hides_heartbeats={state.page.hides_heartbeats}
+                        still={state.should_skip_animation()}
+                    />
                 </div>
-            }
-            if view == View::Kubernetes {
-                <div key="kubernetes" class="view">
-                    { render_lazy(controller, state, LazyComponent::Kubernetes) }
-                </div>
-            }
-            if state.shows_registry_offer() {
-                <div key="offer" class="view">{ render_lazy(controller, state, LazyComponent::RegistryOffer) }</div>
-            }
-            <div key="members" class="view" hidden={view != View::Members || state.shows_registry_offer()}>
-                <ClusterDiagram
-                    session={controller.session()}
-                    frame={drawn}
-                    current_frame={state.session.diagram.stable_frame.clone()}
-                    highlights={state.session.diagram.replays.highlights().filter(|_| !is_hidden)}
-                    kubernetes={state.session.params.options.kubernetes}
-                    draw={Draw(attached.map_or(draw::draw, |code| code.draw_attached))}
-                    started={state.session.started}
-                    shows_values={screen.shows_values}
-                    selected={state.session.diagram.selected.clone()}
-                    keepalives={state.page.keepalives}
-                    hides_heartbeats={state.page.hides_heartbeats}
-                    still={state.should_skip_animation()}
-                />
             </div>
-        </div>
-    }
+        }
 }
 
 fn render_detail_tabs(controller: &ControllerHandle, state: &State) -> Html {

@@ -243,7 +243,9 @@ fn PieceView(props: &PieceProps) -> Html {
 /// Folds the client's warning to one line until it is clicked. All of its text stays in the document.
 fn render_log_line(line: &str) -> Html {
     match line.strip_suffix('\n').filter(|line| line.starts_with(CLIENT_WARNING)) {
-        Some(text) => html! { <><span class="folded" tabindex="-1">{ text }</span>{ "\n" }</> },
+        Some(text) => {
+            html! { <><span class="folded" tabindex="-1"><bdi dir="ltr">{ text }</bdi></span>{ "\n" }</> }
+        }
         None => render_text_run(line, ""),
     }
 }

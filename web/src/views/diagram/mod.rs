@@ -33,6 +33,8 @@ pub(crate) struct Props {
     pub(crate) hides_heartbeats: bool,
     pub(crate) still: bool,
     pub(crate) shows_values: bool,
+    #[prop_or_default]
+    pub(crate) hides_logs: bool,
 }
 
 /// The function that lays the diagram out. The one that adds real clients is in the second module.
@@ -63,6 +65,7 @@ pub(crate) fn ClusterDiagram(props: &Props) -> Html {
         hides_heartbeats: props.hides_heartbeats,
         still: props.still,
         shows_values: props.shows_values,
+        hides_logs: props.hides_logs,
         replaying: props.highlights.is_some(),
         highlights: props.highlights.clone().unwrap_or_default(),
         kubernetes: props.kubernetes,
@@ -250,7 +253,7 @@ fn DiagramGroup(GroupProps { session, group, open }: &GroupProps) -> Html {
                 draw::Item { class: "target".into(), shape: draw::Shape::Circle { cx, cy, r } };
             html! {
                 <g
-                    class={if is_message { "flight has-menu" } else { "has-menu" }}
+                    class={if is_message { "flight has-menu" } else { "has-menu link-menu" }}
                     role="button"
                     tabindex="0"
                     data-testid={if is_message { "message" } else { "link-menu" }}

@@ -218,7 +218,7 @@ pub(crate) fn render_status(props: &Props, run: &Run) -> Html {
         <div class="lesson-status">
             { render_progress_bar(props.setup) }
             <p class="callout on-copy" role="status" hidden={props.learning.demo_run.is_none()}>
-                <span>{ say("The lesson goes on in a copy, without your changes.") }</span>
+                <span>{ say("Show me ran on a copy of your cluster.") }</span>
                 { props.page.render_button(
                     say("Back to my cluster"),
                     "",

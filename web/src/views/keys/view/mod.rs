@@ -318,11 +318,11 @@ fn render_rows(panel: &Panel, keys: &Keyspace, node: NodeRef) -> Html {
     };
     let is_empty = count == 0;
     let is_open = keys.detail.is_some();
-    let empty = say(if keys.prefix.is_empty() {
-        "No keys yet. Try: `etcdctl put name Alice`"
+    let empty = if keys.prefix.is_empty() {
+        fill("No keys yet. Try: `etcdctl put name Alice`", &[])
     } else {
-        "No keys match this prefix."
-    });
+        fill("No key starts with `{0}`.", &[&why::markup::escape(&keys.prefix)])
+    };
     html! {
         <>
             <p class="hint" role="status" hidden={!is_empty || is_open || keys.is_stale()}>

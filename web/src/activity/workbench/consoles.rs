@@ -144,7 +144,7 @@ impl Workbench {
         self.session.frame.hosts.iter().any(|view| view.name == host && view.reading)
     }
 
-    /// Gives the consoles their machine's name, which is not known before the first frame.
+    /// Gives the consoles their machine's name. An attached page learns that only with its first frame.
     pub(crate) fn rename_consoles(&mut self) {
         let active = self.console_name(&self.terminal.consoles.host);
         let has_name = |host: &Rc<str>| *host == self.console_name(host);
@@ -424,6 +424,16 @@ mod tests {
         state.reduce(Event::FromLab(FromLab::Frame(Box::new(frame))));
         assert_eq!(&*state.terminal.consoles.host, "controller-0");
         assert_eq!(state.console_names().len(), 1);
+    }
+
+    #[test]
+    fn a_scene_has_no_second_tab_for_its_first_machine_before_its_first_frame() {
+        let mut params = crate::session::params::parse("");
+        params
+            .options
+            .machines
+            .push(frame::MachineOptions { name: "controlplane".into(), ..Default::default() });
+        assert_eq!(Workbench::new(params).console_names(), ["controlplane".into()]);
     }
 
     #[test]

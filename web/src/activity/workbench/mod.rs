@@ -85,7 +85,7 @@ pub(crate) enum Event {
 
 impl Workbench {
     pub(crate) fn new(params: Params) -> Workbench {
-        Workbench {
+        let mut workbench = Workbench {
             page: PageState::new(&params),
             session: SessionState::new(params),
             terminal: TerminalState::default(),
@@ -94,7 +94,9 @@ impl Workbench {
             has_chosen_registry: false,
             benchmark: BenchmarkState::Idle,
             sights: Rc::default(),
-        }
+        };
+        workbench.rename_consoles();
+        workbench
     }
 
     /// The one way in which the state changes.

@@ -143,8 +143,9 @@ fn check_forecast(run: &mut InProcess, name: &str, action: Maintenance) {
     assert_eq!(shrinkage.is_some(), space.size_bytes < memory.space.size_bytes);
     if let Some(shrinkage) = shrinkage {
         let (_, steps, reports) = follow(run, name);
-        let bar =
-            Picture::new(&reports[steps[0].report], &steps[0].focus, ENGLISH).bar.expect("a bar");
+        let bar = Picture::new(&reports[steps[0].picture.report], &steps[0].picture.focus, ENGLISH)
+            .bar
+            .expect("a bar");
         assert_eq!(bar.scale_bytes, picture(&before).bar.expect("a bar").scale_bytes);
         let size_bytes = shrinkage.from_bytes - bar.returned.expect("an outline").bytes;
         assert_eq!(json(run, name, "endpoint status")[0]["Status"]["dbSize"], size_bytes);
@@ -261,7 +262,7 @@ fn describe(run: &mut InProcess, name: &str, text: &mut String) {
     let (subject, steps, reports) = follow(run, name);
     writeln!(text, "## {name}: {}", subject.label).expect("a string takes any text");
     for step in steps {
-        let shown = Picture::new(&reports[step.report], &step.focus, ENGLISH);
+        let shown = Picture::new(&reports[step.picture.report], &step.picture.focus, ENGLISH);
         let Caption { title, detail } = step.caption;
         writeln!(
             text,
@@ -310,9 +311,9 @@ fn a_sole_member_shows_a_key_only_from_the_step_that_applies_it() {
     let mut run = start(options(1));
     exec(&mut run, "etcdctl put order paid");
     let (_, steps, reports) = follow(&mut run, "m1");
-    let first = steps
-        .iter()
-        .find(|it| !Picture::new(&reports[it.report], &it.focus, ENGLISH).keys.is_empty());
+    let first = steps.iter().find(|it| {
+        !Picture::new(&reports[it.picture.report], &it.picture.focus, ENGLISH).keys.is_empty()
+    });
     assert!(first.expect("the key").caption.title.contains("applies"));
 }
 
@@ -334,7 +335,7 @@ fn the_copies_of_a_followed_write_are_those_in_the_members_wal_files() {
         let index = read(&mut run, name).disk.wal.last_index;
         let (_, steps, reports) = follow(&mut run, name);
         for step in steps.iter().skip(1) {
-            let shown = Picture::new(&reports[step.report], &step.focus, ENGLISH);
+            let shown = Picture::new(&reports[step.picture.report], &step.picture.focus, ENGLISH);
             assert_eq!(
                 shown.empty_parts(&steps, &reports, ENGLISH),
                 [Part::Watchers, Part::Snapshots]
@@ -353,7 +354,7 @@ fn the_copies_of_a_followed_write_are_those_in_the_members_wal_files() {
                     "{seed}: {step:?}"
                 );
                 synced += usize::from(expected.0);
-                unsynced += usize::from(!expected.0 && step.parts.contains(&Part::Copies));
+                unsynced += usize::from(!expected.0 && step.picture.parts.contains(&Part::Copies));
             }
             let note = format!(
                 "Entry {index} is synced on {synced} of {members} voters, {} needed",
@@ -454,7 +455,7 @@ fn the_verdict_on_a_power_cut_at_any_step_matches_the_key() {
         let index = read(&mut run, name).disk.wal.last_index;
         let log = run.lab().log();
         for step in steps {
-            let cut = subject.power_cut(&step, &reports[step.report]);
+            let cut = subject.power_cut(&step, &reports[step.picture.report]);
             let mut branch = log.until(log.moment_at(cut.time_us));
             let kill = Action::Member { kind: ProcessAction::Kill, member: name.into() };
             branch

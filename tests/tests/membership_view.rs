@@ -74,11 +74,11 @@ fn check_entry(before: &Membership, after: &Membership, context: &str) {
     let context = format!("{context}: {steps:#?}");
     let ids = |cards: &[Card]| std::collections::BTreeSet::from_iter(cards.iter().map(|it| it.id));
     for (step, view) in steps.iter().zip([before, before, after]) {
-        assert_eq!(ids(&step.voters), ids(&view.voters), "{context}");
-        assert_eq!(ids(&step.learners), ids(&view.learners), "{context}");
-        assert_eq!(step.needed, before.seats.needed, "{context}");
+        assert_eq!(ids(&step.picture.voters), ids(&view.voters), "{context}");
+        assert_eq!(ids(&step.picture.learners), ids(&view.learners), "{context}");
+        assert_eq!(step.picture.needed, before.seats.needed, "{context}");
     }
-    let holders = steps[1].voters.iter().filter(|it| it.entry == Some(EntryCopy::Pending));
+    let holders = steps[1].picture.voters.iter().filter(|it| it.entry == Some(EntryCopy::Pending));
     for holder in holders.clone() {
         assert!(before.voters.iter().any(|it| it.id == holder.id && !it.is_failing), "{context}");
     }

@@ -84,8 +84,10 @@ impl Session {
     fn follow(&mut self, line: &str, wait_s: u64) -> String {
         self.exec(line, wait_s);
         let chain = self.last_chain();
-        let steps =
-            chain.steps.iter().map(|it| format!("    {} ({})\n", it.title, it.writes.len()));
+        let steps = chain
+            .steps
+            .iter()
+            .map(|it| format!("    {} ({})\n", it.caption.title, it.picture.writes.len()));
         format!("{}\n{}", chain.cause, String::from_iter(steps))
     }
 }
@@ -117,8 +119,9 @@ impl Session {
         assert!(revisions.is_sorted_by(|one, next| one < next), "{}", chain.cause);
         let mut counts = 0;
         for (step, closeup) in chain.steps.iter().zip(&all) {
-            let context = format!("{}: {}: {:#?}", chain.cause, step.title, closeup.objects);
-            assert!(step.writes.is_sorted_by_key(|it| it.revision), "{context}");
+            let context =
+                format!("{}: {}: {:#?}", chain.cause, step.caption.title, closeup.objects);
+            assert!(step.picture.writes.is_sorted_by_key(|it| it.revision), "{context}");
             let (total, store) = self.store_at(step.picture.last_write().revision);
             let shown = closeup.objects.iter().filter(|it| store.contains_key(&it.key)).count();
             assert!(
@@ -406,7 +409,7 @@ fn a_command_a_failed_node_and_a_restore_are_followed_by_writer_and_reason() {
             5 deleted keys are back (5)
     "#]]
     .assert_eq(&all);
-    let vanished = &session.last_chain().steps[0].writes;
+    let vanished = &session.last_chain().steps[0].picture.writes;
     let listing =
         session.exec(&format!("etcdctl {CERTIFICATES} get /registry/ --prefix --keys-only"), 0);
     assert_eq!(vanished[0].key, "/registry/configmaps/default/later");

@@ -64,9 +64,10 @@ fn audit_both_schemes(lab: &LabPage, axe: &str, when: &str) -> Vec<String> {
 #[ignore = "needs axe-core"]
 fn the_page_has_no_serious_violation_in_its_states() {
     let axe = axe_script();
-    let lab = LabPage::start();
     let mut found = Vec::new();
     for (width, height) in sample([(1366, 768), (390, 844)], 2) {
+        // The other size's bet would still be stored.
+        let lab = LabPage::start();
         lab.resize(width, height);
         let mut is_sampled = sampler(3);
         let mut audit = |state: &str| {

@@ -152,7 +152,10 @@ impl Walker {
             let outcome = checks::check(&before, action, entries, &sight, self.tab.is_scrolled);
             let is_waiting = outcome.as_ref().is_err_and(|it| it.kind == FaultKind::Unfinished);
             if is_waiting && sight.is_paused {
-                self.click("console-play#0");
+                // A low terminal has scrolled its own button out of sight.
+                let is_play =
+                    |name: &&String| ["console-play#0", "hold-play#0"].contains(&name.as_str());
+                sight.controls.iter().find(is_play).into_iter().for_each(|name| self.click(name));
             }
             let patience = if is_waiting || sight.is_setting_up { 2 * TIMEOUT } else { GRACE };
             if outcome.is_ok() || start.elapsed() > patience {

@@ -3,18 +3,18 @@
 
 use crate::browser::dom::is_visible;
 use gloo::events::EventListener;
-use gloo::timers::callback::Timeout;
-use std::cell::RefCell;
+use gloo::timers::callback::Interval;
+use std::cell::{Cell, RefCell};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
 
-const PANES: &str = "dialog, section, header, .story, .manual";
-/// A part that moves the focus itself has done so by then.
-const CHECK_DELAY_MS: u32 = 150;
+const PANES: &str = "dialog, section, header, .story";
+const CHECK_INTERVAL_MS: u32 = 150;
 
 thread_local! {
     /// The element that had the focus last, and its pane.
     static FOCUSED: RefCell<Option<(Element, Option<Element>)>> = const { RefCell::new(None) };
+    static WAS_ON_BODY: Cell<bool> = const { Cell::new(false) };
 }
 
 /// Listens on the document for as long as the page lives.
@@ -25,17 +25,8 @@ pub(crate) fn install() {
         FOCUSED.set(element.map(|it| (it.clone(), it.closest(PANES).ok().flatten())));
     })
     .forget();
-    for kind in ["click", "keydown"] {
-        EventListener::new(&document, kind, |_| _ = Timeout::new(CHECK_DELAY_MS, recover).forget())
-            .forget();
-    }
-}
-
-/// Called after every render.
-pub(crate) fn check_soon() {
-    if is_on_body() && FOCUSED.with_borrow(Option::is_some) {
-        Timeout::new(CHECK_DELAY_MS, recover).forget();
-    }
+    // No event tells of the loss, and any component may cause it.
+    Interval::new(CHECK_INTERVAL_MS, recover).forget();
 }
 
 fn is_on_body() -> bool {
@@ -44,7 +35,12 @@ fn is_on_body() -> bool {
 }
 
 fn recover() {
-    let Some((lost, pane)) = is_on_body().then(|| FOCUSED.take()).flatten() else { return };
+    // A part that moves the focus itself has done so by the second check.
+    let is_lost = is_on_body();
+    let was_lost = WAS_ON_BODY.replace(is_lost);
+    let Some((lost, pane)) = (is_lost && was_lost).then(|| FOCUSED.take()).flatten() else {
+        return;
+    };
     // The user has clicked beside it.
     if is_visible(&lost)
         && !lost.has_attribute("disabled")
@@ -53,20 +49,25 @@ fn recover() {
         return;
     }
 
-    let first_pane = || {
-        let all = web_sys::window()?
-            .document()?
-            .query_selector_all("dialog[open], main > section, .story, .manual")
-            .ok()?;
-        (0..all.length()).filter_map(|at| all.get(at)?.dyn_into::<Element>().ok()).find(is_visible)
+    let Some(pane) = pane.filter(is_visible).or_else(first_pane) else {
+        // The next screen is still loading.
+        return FOCUSED.set(Some((lost, None)));
     };
-    if let Some(pane) = pane.filter(is_visible).or_else(first_pane) {
-        // Otherwise a click on its text would focus it too.
-        let element = pane.clone();
-        if !pane.has_attribute("tabindex") && pane.set_attribute("tabindex", "-1").is_ok() {
-            EventListener::once(&pane, "blur", move |_| _ = element.remove_attribute("tabindex"))
-                .forget();
-        }
-        let _ = pane.unchecked_into::<HtmlElement>().focus();
+
+    // Otherwise a click on its text would focus it too.
+    let element = pane.clone();
+    if !pane.has_attribute("tabindex") && pane.set_attribute("tabindex", "-1").is_ok() {
+        EventListener::once(&pane, "blur", move |_| _ = element.remove_attribute("tabindex"))
+            .forget();
     }
+    let _ = pane.unchecked_into::<HtmlElement>().focus();
+}
+
+/// An open dialog makes everything else inert.
+fn first_pane() -> Option<Element> {
+    let document = web_sys::window()?.document()?;
+    ["dialog[open]", ".story, section"].into_iter().find_map(|css| {
+        let all = document.query_selector_all(css).ok()?;
+        (0..all.length()).filter_map(|at| all.get(at)?.dyn_into::<Element>().ok()).find(is_visible)
+    })
 }

@@ -157,6 +157,7 @@ pub trait PageServer {
             result if is_click => answers.acted(call, result.map(Applied::into_output)),
             Err(text) if is_line => {
                 let output = format!("{text}\n");
+                answers.with_frame(FromLab::Output { call, stderr: true, text: output.clone() });
                 answers.with_frame(FromLab::Done {
                     call,
                     code: 1,

@@ -15,6 +15,7 @@ use crate::activity::workbench::terminal::TerminalEvent;
 use crate::app::state::State;
 use crate::browser::language::fill;
 use crate::browser::promise::Deferred;
+use crate::session::HOST;
 use gloo::timers::callback::Timeout;
 use std::cell::{Cell, RefCell};
 use std::collections::VecDeque;
@@ -100,7 +101,14 @@ pub(crate) fn release_lines(controller: &Rc<Controller>, has_opened: bool) {
     if !has_opened {
         return reject_inputs(controller, lines);
     }
-    for (input, deferred) in lines {
+    for (mut input, deferred) in lines {
+        // It was typed in a terminal of the session that has been left.
+        if let Input::Line { host, .. } = &mut input {
+            let machines = &controller.state().session.params.options.machines;
+            if machines.iter().all(|it| it.name != *host) {
+                *host = HOST.into();
+            }
+        }
         deferred.resolve(&submit_input(controller, input).promise);
     }
 }

@@ -155,7 +155,6 @@ pub(crate) fn App(props: &AppProps) -> Html {
     let state: State = controller.state().clone();
     use_second_module(controller, state.needs_second_module());
     use_reports(controller, &state);
-    use_effect(super::focus::check_soon);
     use_effect_with(state.page.is_simple, {
         let controller = controller.clone();
         move |_| crate::app::controller::requests::remember_view(&controller)

@@ -127,7 +127,8 @@ fn no_failed_download_changes_the_run_or_the_stored_session() {
             continue;
         }
         println!("{file}, {query}, {fault:?}");
-        let expected = undisturbed.entry(query).or_insert_with(|| first_visit(query, "").1);
+        let expected =
+            undisturbed.entry((query, script)).or_insert_with(|| first_visit(query, script).1);
         let name = names.iter().find(|it| source(it).as_deref() == Some(file)).unwrap();
 
         host.site().fault = Some((name.clone(), fault));

@@ -63,8 +63,16 @@ pub(crate) fn read(storage: &dyn Storage, key: &str) -> Option<String> {
 }
 
 /// Writes a summary line and a session's text, and deletes the oldest sessions of the same kind
-/// beyond its limit. `replaces` is the key of an older copy of the same session.
-pub(crate) fn write(storage: &dyn Storage, key: &str, value: &str, replaces: Option<&str>) -> bool {
+/// beyond its limit. `replaces` is the key and the text from which it was resumed.
+pub(crate) fn write(
+    storage: &dyn Storage,
+    key: &str,
+    value: &str,
+    replaces: Option<(&str, &str)>,
+) -> bool {
+    // Another tab may have gone on with that session.
+    let replaces =
+        replaces.filter(|(old, text)| read(storage, old).as_deref() == Some(text)).map(|it| it.0);
     let Some(new) = Summary::parse(key, value) else { return false };
     let limit = if new.is_playground() { PLAYGROUNDS } else { OTHERS };
     if new.chars > limit.chars {
@@ -111,6 +119,17 @@ mod tests {
             assert!(write(&storage, &format!("{KEY_PREFIX}{at}"), &value, None));
         }
         summaries(&storage).iter().rev().map(|it| it.saved_ms.to_string()).collect()
+    }
+
+    #[test]
+    fn a_resumed_session_replaces_its_old_copy_unless_another_tab_has_changed_that() {
+        for (resumed, count) in [("one", 1), ("earlier", 2)] {
+            let storage = MemoryStorage::default();
+            let [old, new] = [1, 2].map(|at| format!("{KEY_PREFIX}{at}"));
+            write(&storage, &old, "1\t1\tseed=1\tls\none", None);
+            write(&storage, &new, "2\t1\tseed=1\tls\ntwo", Some((&old, resumed)));
+            assert_eq!(summaries(&storage).len(), count, "{resumed}");
+        }
     }
 
     #[test]

@@ -10,11 +10,13 @@ use super::requests::change_settings;
 use super::switch::{activity_params, current_activity, start_activity};
 use crate::activity::lesson::timed::is_timed;
 use crate::activity::workbench::Event;
+use crate::activity::workbench::layout::Pane;
 use crate::activity::workbench::page::{Dialog, PageEvent};
 use crate::activity::workbench::terminal::TerminalEvent;
 use crate::activity::{Activity, ActivityKind};
 use crate::app::share::save::{offer_last_playground, offer_way_back};
 use crate::app::state::State;
+use crate::browser::dom::element_by_selector;
 use crate::browser::language::fill;
 use crate::session::params;
 use crate::session::params::Params;
@@ -73,7 +75,12 @@ pub(crate) fn prepare_startup_script(controller: &Rc<Controller>) -> Option<Open
 /// Once the session is ready, shows the tab and member that the scene is about.
 pub(crate) fn show_scene_highlights(controller: &Rc<Controller>) {
     let Some(scene) = controller.state().session.params.scene.clone() else { return };
+    let is_typing = element_by_selector("#console-input:focus").is_some();
     open_highlighted_tab(controller, &scene.picture);
+    // On a small screen, the tab would take the terminal's place.
+    if is_typing && controller.state().has_small_screen() {
+        controller.dispatch(Event::Show(Pane::Console));
+    }
     for spot in &scene.picture {
         if let HighlightTarget::Member(name) = spot {
             controller.dispatch(Event::Select(Some(name.clone())));

@@ -66,8 +66,7 @@ struct OpenOptions {
     is_file: bool,
     /// The address bar already shows the session's URL.
     is_from_url: bool,
-    /// The key of a stored session.
-    replaces: Option<String>,
+    replaces: Option<StoredSession>,
     worker: Option<Worker>,
 }
 
@@ -86,7 +85,7 @@ fn open_stored(
             let content = Reflect::get(uploads.as_ref().ok()?, &key.into()).ok()?;
             Some(content.dyn_into::<Uint8Array>().ok()?.to_vec().into())
         };
-        let replaces = Some(key.clone());
+        let replaces = Some(StoredSession { key: key.clone(), text: stored.to_string() });
         let worker = worker.clone();
         let opening =
             OpenOptions { is_file: true, is_from_url: worker.is_some(), replaces, worker };
@@ -167,9 +166,9 @@ fn open_decoded(
         let _ = history.replace_state_with_url(&JsValue::NULL, "", Some(&query));
     }
     let replaced_session = controller.connection.session_number();
-    let key = replaces.filter(|_| problem.is_none());
+    let source = replaces.filter(|_| problem.is_none());
     *controller.sharing.saver.restoring.borrow_mut() =
-        Some(PendingRestore { replaced_session, key, view: view.clone() });
+        Some(PendingRestore { replaced_session, source, view: view.clone() });
     withdraw_resume_offer(controller);
     let is_first = worker.is_some();
     let deferred = open_recording(controller, recording, worker);

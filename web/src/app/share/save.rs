@@ -61,8 +61,8 @@ pub(crate) enum WayBack {
 pub(super) struct PendingRestore {
     /// The number of the session that it replaces on the page. Its own is higher.
     pub(super) replaced_session: u64,
-    /// The key that it was read from, which is deleted once this page has its own copy.
-    pub(super) key: Option<String>,
+    /// What was read, which is deleted once this page has its own copy.
+    pub(super) source: Option<StoredSession>,
     /// The settings to apply on arrival.
     pub(super) view: Vec<(String, String)>,
 }
@@ -261,8 +261,8 @@ fn write_session(controller: &Rc<Controller>, state: &State, query: &str) -> Sto
     let start_ms = Date::now();
     let restoring = pending_restore(controller);
     let is_replaying = state.session.seeking.is_some() || restoring.is_some();
-    let (view, replaces) =
-        restoring.map_or_else(|| (state.view_settings(), None), |it| (it.view, it.key));
+    let (view, source) =
+        restoring.map_or_else(|| (state.view_settings(), None), |it| (it.view, it.source));
     let mut session = Session {
         url_query: crate::app::share::content_params(query),
         view,
@@ -279,7 +279,8 @@ fn write_session(controller: &Rc<Controller>, state: &State, query: &str) -> Sto
     if state.is_used() && !query.starts_with("exam=") {
         let value = format!("{}\n{text}", state.summary_line(query));
         let shared = Stores::of_browser().shared;
-        if !stored::write(&*shared, &key, &value, replaces.as_deref()) || !is_in_tab {
+        let replaces = source.as_ref().map(|it| (it.key.as_str(), it.text.as_str()));
+        if !stored::write(&*shared, &key, &value, replaces) || !is_in_tab {
             warn_about_storage(controller);
         }
     }

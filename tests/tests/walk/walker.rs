@@ -169,8 +169,10 @@ impl Walker {
     }
 
     fn with_picture(&self, Fault { kind, text }: Fault) -> Fault {
-        let path = std::env::temp_dir()
-            .join(format!("etcd-lab-walk-{}.png", primitives::fnv1a_32(text.bytes())));
+        let path = std::env::temp_dir().join(format!(
+            "etcd-lab-walk-{}.png",
+            std::time::UNIX_EPOCH.elapsed().expect("a clock").as_millis()
+        ));
         self.lab.screenshot(&path);
         Fault { kind, text: format!("{text}\nThe page then: {}", path.display()) }
     }

@@ -1,12 +1,12 @@
 //! Keeps the focus on the page. If the focused control disappears or is disabled, the browser drops the
 //! focus, and a keyboard has to start again from the top. The control's pane takes it instead.
 
-use crate::browser::dom::is_visible;
+use crate::browser::dom::{is_touch_screen, is_visible};
 use gloo::events::EventListener;
 use gloo::timers::callback::Interval;
 use std::cell::{Cell, RefCell};
 use wasm_bindgen::JsCast;
-use web_sys::{Element, HtmlElement};
+use web_sys::{Element, HtmlElement, Node};
 
 const PANES: &str = "dialog, section, header, .story";
 const CHECK_INTERVAL_MS: u32 = 150;
@@ -25,6 +25,14 @@ pub(crate) fn install() {
         FOCUSED.set(element.map(|it| (it.clone(), it.closest(PANES).ok().flatten())));
     })
     .forget();
+    // The user may click beside it.
+    EventListener::new(&document, "mousedown", |event| {
+        let target = event.target().and_then(|it| it.dyn_into::<Node>().ok());
+        let is_beside =
+            |it: &mut (Element, _)| !it.0.contains(target.as_ref()) && !event.default_prevented();
+        FOCUSED.with_borrow_mut(|focused| focused.take_if(is_beside));
+    })
+    .forget();
     // No event tells of the loss, and any component may cause it.
     Interval::new(CHECK_INTERVAL_MS, recover).forget();
 }
@@ -34,26 +42,28 @@ fn is_on_body() -> bool {
     active.is_some_and(|it| it.tag_name() == "BODY")
 }
 
+/// It tries again until it succeeds, because the next screen may still be loading.
 fn recover() {
     // A part that moves the focus itself has done so by the second check.
     let is_lost = is_on_body();
     let was_lost = WAS_ON_BODY.replace(is_lost);
-    let Some((lost, pane)) = (is_lost && was_lost).then(|| FOCUSED.take()).flatten() else {
+    let Some((lost, pane)) = FOCUSED.with_borrow(Clone::clone).filter(|_| is_lost && was_lost)
+    else {
         return;
     };
-    // The user has clicked beside it.
-    if is_visible(&lost)
-        && !lost.has_attribute("disabled")
-        && !lost.matches("details:not([open]) :not(summary)").unwrap_or(false)
-    {
-        return;
+
+    // It may only have moved in the document. On a touch screen, that would bring the keyboard back.
+    if !is_touch_screen() {
+        let _ = lost.unchecked_ref::<HtmlElement>().focus();
     }
+    for pane in pane.into_iter().chain(all_panes()).filter(is_visible) {
+        if is_on_body() {
+            focus_pane(pane);
+        }
+    }
+}
 
-    let Some(pane) = pane.filter(is_visible).or_else(first_pane) else {
-        // The next screen is still loading.
-        return FOCUSED.set(Some((lost, None)));
-    };
-
+fn focus_pane(pane: Element) {
     // Otherwise a click on its text would focus it too.
     let element = pane.clone();
     if !pane.has_attribute("tabindex") && pane.set_attribute("tabindex", "-1").is_ok() {
@@ -63,11 +73,9 @@ fn recover() {
     let _ = pane.unchecked_into::<HtmlElement>().focus();
 }
 
-/// An open dialog makes everything else inert.
-fn first_pane() -> Option<Element> {
-    let document = web_sys::window()?.document()?;
-    ["dialog[open]", ".story, section"].into_iter().find_map(|css| {
-        let all = document.query_selector_all(css).ok()?;
-        (0..all.length()).filter_map(|at| all.get(at)?.dyn_into::<Element>().ok()).find(is_visible)
-    })
+fn all_panes() -> impl Iterator<Item = Element> {
+    let document = web_sys::window().and_then(|it| it.document());
+    let all = document.and_then(|it| it.query_selector_all("dialog, section, .story").ok());
+    all.into_iter()
+        .flat_map(|all| (0..all.length()).filter_map(move |at| all.get(at)?.dyn_into().ok()))
 }

@@ -54,7 +54,7 @@ fn format_cwd(view: Option<&HostView>) -> String {
 impl Workbench {
     /// The name of the tab that shows a console. An unknown machine means the first one, as `client`
     /// does for the conductor. Every name from outside this module passes through here.
-    fn console_name(&self, host: &str) -> Rc<str> {
+    pub(crate) fn console_name(&self, host: &str) -> Rc<str> {
         let (machine, number) = host.split_at(host.find(':').unwrap_or(host.len()));
         let hosts = &self.session.frame.hosts;
         let first = hosts.first().filter(|_| hosts.iter().all(|view| view.name != machine));

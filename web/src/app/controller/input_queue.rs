@@ -15,7 +15,6 @@ use crate::activity::workbench::terminal::TerminalEvent;
 use crate::app::state::State;
 use crate::browser::language::fill;
 use crate::browser::promise::Deferred;
-use crate::session::HOST;
 use gloo::timers::callback::Timeout;
 use std::cell::{Cell, RefCell};
 use std::collections::VecDeque;
@@ -29,6 +28,8 @@ pub(crate) struct InputQueue {
     inputs: RefCell<VecDeque<(Input, Deferred)>>,
     /// While a session is about to be replaced, the lines that are meant for the next one.
     for_next_session: RefCell<Option<Vec<(Input, Deferred)>>>,
+    /// The terminals in which waiting lines were typed. The next session may not have them.
+    typed_in: RefCell<Vec<String>>,
     /// The timer that detects a stalled set-up is running.
     is_watched: Cell<bool>,
 }
@@ -77,6 +78,11 @@ pub(crate) fn submit_input(controller: &Rc<Controller>, input: Input) -> Deferre
     if !is_early && !controller.state().should_queue_input() {
         return controller.perform_input(input);
     }
+    if let Input::Line { host, .. } = &input
+        && **host == *controller.active_host()
+    {
+        controller.queue.typed_in.borrow_mut().push(host.clone());
+    }
     let deferred = Deferred::new();
     match controller.queue.for_next_session.borrow_mut().as_mut().filter(|_| is_early) {
         Some(lines) => lines.push((input, deferred.clone())),
@@ -101,14 +107,7 @@ pub(crate) fn release_lines(controller: &Rc<Controller>, has_opened: bool) {
     if !has_opened {
         return reject_inputs(controller, lines);
     }
-    for (mut input, deferred) in lines {
-        // It was typed in a terminal of the session that has been left.
-        if let Input::Line { host, .. } = &mut input {
-            let machines = &controller.state().session.params.options.machines;
-            if machines.iter().all(|it| it.name != *host) {
-                *host = HOST.into();
-            }
-        }
+    for (input, deferred) in lines {
         deferred.resolve(&submit_input(controller, input).promise);
     }
 }
@@ -165,9 +164,15 @@ pub(crate) fn poll_setup(controller: &Rc<Controller>) {
     }
     // A queued seek holds back the inputs after it.
     while !controller.state().should_queue_input() {
-        let Some((input, deferred)) = controller.queue.inputs.borrow_mut().pop_front() else {
+        let Some((mut input, deferred)) = controller.queue.inputs.borrow_mut().pop_front() else {
+            controller.queue.typed_in.borrow_mut().retain(|_| is_holding_lines(controller));
             break;
         };
+        if let Input::Line { host, .. } = &mut input
+            && controller.queue.typed_in.borrow().contains(host)
+        {
+            *host = controller.state().console_name(host).to_string();
+        }
         // Resolving with a promise adopts its result, including a rejection.
         deferred.resolve(&controller.perform_input(input).promise);
     }

@@ -84,7 +84,14 @@ fn check_new_lines(entries: &[String], after: &Sight) -> Result<(), Fault> {
     let all = if blocks.len() == entries.len() { &all[..all.len() - rest.len()] } else { all };
     let is_alone = all.len() == blocks.len();
     let describe = || format!("{entries:?} became {all:#?}");
-    let have_ended = blocks.len() == entries.len() && blocks.iter().all(|block| block.has_ended);
+    // The lesson's line may never end, after what the walk has done to its cluster.
+    let is_held_up = after
+        .blocks
+        .iter()
+        .find(|it| !it.has_ended)
+        .is_some_and(|it| !entries.contains(&it.lines) && !is_alone);
+    let have_ended =
+        blocks.len() == entries.len() && (is_held_up || blocks.iter().all(|block| block.has_ended));
     ensure(have_ended, FaultKind::Unfinished, describe)?;
     let own = all.iter().map(|block| &block.lines).filter(|lines| entries.contains(lines));
     ensure(own.eq(entries), FaultKind::Line, describe)?;

@@ -79,7 +79,7 @@ pub(crate) fn submit_input(controller: &Rc<Controller>, input: Input) -> Deferre
         return controller.perform_input(input);
     }
     if let Input::Line { host, .. } = &input
-        && **host == *controller.active_host()
+        && **host == *controller.state().terminal.consoles.host
     {
         controller.queue.typed_in.borrow_mut().push(host.clone());
     }

@@ -125,8 +125,9 @@ fn render_rect(
     tone: Option<&'static str>,
     title: Html,
 ) -> Html {
+    // A pane that is being hidden has no room.
     let [x, y, width, height, rx] =
-        [rect.x, rect.y, rect.width, rect.height, radius].map(format_pixels);
+        [rect.x, rect.y, rect.width.max(0.0), rect.height.max(0.0), radius].map(format_pixels);
     html! { <rect {class} {x} {y} {width} {height} {rx} data-tone={tone}>{ title }</rect> }
 }
 

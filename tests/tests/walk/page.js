@@ -46,6 +46,13 @@
     return top && screen?.contains(top) && byId('console-input')?.checkVisibility() ? byId('console-input') : undefined;
   }
 
+  // A control can move away between the look and the click. A click on nothing takes the focus away.
+  let hasMissed = false;
+  addEventListener('mousedown', ({ target }) => {
+    hasMissed = !(target instanceof Element && target.closest(CONTROLS));
+  }, true);
+  addEventListener('focusin', () => { hasMissed = false; }, true);
+
   function look() {
     const prompt = findPrompt();
     const [line, screen] = [prompt, byId('terminal-screen')].map((it) => it?.getBoundingClientRect());
@@ -61,7 +68,7 @@
       hasPrompt: !!prompt,
       isPromptInSight: !!line && !!screen && line.bottom > screen.top && line.top + 8 < screen.bottom,
       isSettingUp: !!byId('setup')?.checkVisibility(),
-      hasFocus: document.activeElement !== document.body,
+      hasFocus: hasMissed || document.activeElement !== document.body,
       loadedAt: String(performance.timeOrigin),
       isPrinting: !!byId('slides-status'),
       console: all('.terminal-pane[data-active=true]')[0]?.dataset.host ?? '',

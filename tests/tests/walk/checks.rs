@@ -93,8 +93,13 @@ fn check_new_lines(entries: &[String], after: &Sight) -> Result<(), Fault> {
     let have_ended =
         blocks.len() == entries.len() && (is_held_up || blocks.iter().all(|block| block.has_ended));
     ensure(have_ended, FaultKind::Unfinished, describe)?;
-    let own = all.iter().map(|block| &block.lines).filter(|lines| entries.contains(lines));
-    ensure(own.eq(entries), FaultKind::Line, describe)?;
+    // One of the lesson's lines may equal one without a mark.
+    let is_own = |lines: &&String| entries.contains(lines) && marks(lines, "line").next().is_some();
+    let own = all.iter().map(|block| &block.lines).filter(is_own);
+    ensure(own.eq(entries.iter().filter(is_own)), FaultKind::Line, describe)?;
+    let has_lesson = after.session.contains("lesson=");
+    let repeats = all.iter().filter(|it| entries.contains(&it.lines)).count() > entries.len();
+    ensure(has_lesson || !repeats, FaultKind::Line, describe)?;
 
     let mut logins: Vec<&str> = Vec::new();
     for block in blocks {

@@ -8,7 +8,7 @@ const { say } = Reflect.get(window, 'etcdlabBoot');
 
 // The first of these that is visible holds the picture. Its parts are stacked without the gaps between them.
 const STAGES = [
-  ['.whiteboard-main', '.whiteboard-body > .headline-text, .logs-pane'],
+  ['.whiteboard-main', '.whiteboard-body > .headline-text, .logs-pane, .figure'],
   ['.board-logs', '.board-body'],
   ['.story', '.story-picture'],
   ['.explanation-picture', '.explanation-head, .figure'],
@@ -16,13 +16,13 @@ const STAGES = [
   ['.registry:has(> .squares-slot:not([hidden]))', '.squares > h2, .squares-pane, .is-following > .registry-aside'],
   ['.pane.cluster', '.stage-head, .views, .details > .tab'],
 ];
-// Controls, and hints about them. A table or a grid of logs has buttons that are a part of the picture.
+// Controls, and hints about them. A table has buttons that are a part of the picture.
 const OMITTED = `
-  button:not(.logs *, table *, .registry *, .inside-parts *, .figure), .registry :is(.link-like, .borderless), .player, .menu,
+  button:not(table *, .registry *, .inside-parts *, .figure), .registry :is(.link-like, .borderless), .player, .menu,
   select, input, textarea, .unseen, .splitter, .diagram-menu, .has-menu:not(.flight), .sequence-controls,
   .history-controls, .inside-controls, .inside-space > div, [data-following=false] .inside-head p, .journey, .forecasts,
   .member-ghost, .member-preview:not(:has(ol)), .membership-slot:has(.membership) ~ *, .board-offers, .board-picker,
-  .logs .add`;
+  .log-cell:has(> .add)`;
 
 const FONTS = [
   { family: 'Lab Sans', file: './inter.woff2', weights: '400 700', fallback: 'Inter, Helvetica, Arial, sans-serif' },

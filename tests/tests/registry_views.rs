@@ -118,11 +118,25 @@ impl Session {
         let revisions = chain.steps.iter().map(|it| it.picture.last_write().revision);
         assert!(revisions.is_sorted_by(|one, next| one < next), "{}", chain.cause);
         let mut counts = 0;
-        for (step, closeup) in chain.steps.iter().zip(&all) {
+        for (at, (step, closeup)) in chain.steps.iter().zip(&all).enumerate() {
             let context =
                 format!("{}: {}: {:#?}", chain.cause, step.caption.title, closeup.objects);
             assert!(step.picture.writes.is_sorted_by_key(|it| it.revision), "{context}");
-            let (total, store) = self.store_at(step.picture.last_write().revision);
+            let revision = step.picture.last_write().revision;
+            let (total, mut store) = self.store_at(revision);
+            // What a later step tells of is not shown yet, even if it has happened.
+            let mut later =
+                Vec::from_iter(chain.steps[at + 1..].iter().flat_map(|it| &it.picture.writes));
+            later.retain(|it| it.revision < revision);
+            later.sort_by_key(|it| -it.revision);
+            for write in later {
+                store.remove(&write.key);
+                store.extend(self.store_at(write.revision - 1).1.remove_entry(&write.key));
+            }
+            if step.caption.detail.contains("without a node") {
+                let mut subjects = closeup.objects.iter().filter(|it| it.is_subject);
+                assert!(subjects.all(|it| it.state == "no node"), "{context}");
+            }
             let shown = closeup.objects.iter().filter(|it| store.contains_key(&it.key)).count();
             assert!(
                 closeup.share.starts_with(&format!("{shown} of {total} keys")),

@@ -2,6 +2,7 @@
 //! Run them with `cargo test-slow`.
 
 mod built_in_scenes;
+mod classics;
 mod conformance;
 mod error_recipes;
 mod explanation_pictures;
@@ -18,6 +19,7 @@ mod simulation;
 mod story;
 mod transfers;
 mod true_pictures;
+mod true_steps;
 mod worker_texts;
 
 /// As in `etcd-lab`.

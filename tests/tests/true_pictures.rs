@@ -5,6 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use draw::log::{Content, EntryState, LogGrid};
 use draw::{Drawing, Language, Replay, Shape};
 use frame::{Frame, MemberView, Role, Status};
 use lab::{InProcess, Lab, SessionOptions};
@@ -12,6 +13,7 @@ use timeline::facts::FaultKind;
 use why::Question;
 
 use crate::explanation_pictures::draw_step;
+use crate::true_steps::check_steps;
 
 /// `@` and `%` stand for two members, and `*` for all but the first of them.
 const FAULTS: [&str; 14] = [
@@ -99,17 +101,31 @@ fn labels<'d>(drawing: &'d Drawing, name: &str) -> Vec<(&'d str, &'d str)> {
         .collect()
 }
 
+fn is_true_log(logs: &LogGrid, member: &MemberView) -> bool {
+    let row = logs.rows.iter().filter(|it| it.name == member.name).flat_map(|it| &it.cells);
+    logs.indexes.iter().zip(row).all(|(index, cell)| match &cell.content {
+        Content::Entry(entry) => {
+            let own = member.cells.iter().find(|it| it.index == *index);
+            *index <= member.last_index
+                && own.is_none_or(|it| it.term == entry.term)
+                && entry.state == EntryState::new(*index <= member.commit)
+        }
+        content => (*content == Content::Unknown) == (*index <= member.last_index),
+    })
+}
+
 /// The first part of a member's picture that is false.
-fn find_falsehood(labels: &[(&str, &str)], member: &MemberView, all: &Frame) -> Option<String> {
+fn find_falsehood(
+    labels: &[(&str, &str)],
+    logs: &LogGrid,
+    member: &MemberView,
+    all: &Frame,
+) -> Option<String> {
     let disc = match (member.status, member.role) {
         (Status::Running, role) => role.as_str(),
         (Status::Paused, _) => "paused",
         _ => "down",
     };
-    let indexes = labels
-        .iter()
-        .filter(|it| it.0.starts_with("index"))
-        .filter_map(|it| it.1.parse::<u64>().ok());
     let filled = labels
         .iter()
         .filter(|it| it.0.starts_with("vote-slot") && it.0.ends_with("filled"))
@@ -120,11 +136,6 @@ fn find_falsehood(labels: &[(&str, &str)], member: &MemberView, all: &Frame) -> 
         ["disc", look] => look == disc,
         ["disc-term"] => {
             text.trim_start_matches(|it: char| !it.is_ascii_digit()) == member.term.to_string()
-        }
-        ["index", state] => {
-            indexes.clone().max() == Some(member.last_index)
-                && ["committed", "earlier"].contains(&state)
-                    == text.parse().is_ok_and(|it: u64| it <= member.commit)
         }
         ["vote-slot", kind, ..] => {
             slots == member.peers.len() / 2 + 1
@@ -148,15 +159,16 @@ fn find_falsehood(labels: &[(&str, &str)], member: &MemberView, all: &Frame) -> 
         _ => true,
     };
     let has_term = member.term == 0 || labels.iter().any(|it| it.0 == "disc-term");
-    let found = labels.iter().find(|it| !is_true(it)).or((!has_term).then_some(&("no term", "")))?;
+    let found = labels.iter().find(|it| !is_true(it)).or((!has_term).then_some(&("no term", "")));
+    let found = found.or((!is_true_log(logs, member)).then_some(&("its log", "")))?;
     let MemberView { name, term, vote, commit, last_index, votes_granted, .. } = member;
     Some(format!(
         "{found:?}, but {name} is {disc} in term {term}, voted {vote}, got {votes_granted:?}, log {commit}/{last_index}"
     ))
 }
 
-/// Returns the number of pictures, and adds what is false to `found`.
-fn check_session(seed: u64, found: &mut BTreeSet<String>) -> usize {
+/// Returns the number of pictures and of stated changes, and adds what is false to `found`.
+fn check_session(seed: u64, found: &mut BTreeSet<String>) -> [usize; 2] {
     let (mut run, script) = generate(seed);
     let facts = crate::facts(&run, 0);
     let now = frame_of(&run);
@@ -187,12 +199,26 @@ fn check_session(seed: u64, found: &mut BTreeSet<String>) -> usize {
     let around = |time_us: u64| [&truths[&time_us], &truths[&time_us.saturating_sub(1)]];
     let gauge = |frame: &Frame| draw::gauge(frame, &Language::ENGLISH).map(|it| it.text);
 
+    let mut changes = 0;
     for explanation in &explanations {
         let replay = Replay::new(explanation, &now, &now);
+        let mut false_steps = Vec::new();
+        changes += check_steps(explanation, &replay, &mut false_steps);
+        found.extend(
+            false_steps
+                .iter()
+                .map(|it| format!("seed {seed}, {}, {it}; {script}", explanation.question)),
+        );
         for (at, step) in explanation.steps.iter().enumerate() {
             let time_us = step.state.time_us;
             let truths = around(time_us);
             let drawing = draw_step(&replay, at, (1100.0, 800.0), &Language::ENGLISH);
+            // With machines, the members have tails of the same cells.
+            let (frame, highlights) = replay.picture(at, 1.0);
+            let logs = &drawing.logs.as_ref().map_or_else(
+                || LogGrid::with_contents(&draw::clusters(&frame)[0], &highlights, 1100.0),
+                |it| it.grid.clone(),
+            );
             let mut report = |text| {
                 found.insert(format!("seed {seed}, {time_us} us, {}: {text}; {script}", step.text))
             };
@@ -228,8 +254,8 @@ fn check_session(seed: u64, found: &mut BTreeSet<String>) -> usize {
                         role: Role::Follower,
                         ..MemberView::default()
                     };
-                    find_falsehood(&labels, &own, truths[0]).filter(|_| {
-                        !is_new || find_falsehood(&labels, &starting, truths[0]).is_some()
+                    find_falsehood(&labels, logs, &own, truths[0]).filter(|_| {
+                        !is_new || find_falsehood(&labels, logs, &starting, truths[0]).is_some()
                     })
                 };
                 check(truths[1]).and(check(truths[0])).map(&mut report);
@@ -260,7 +286,7 @@ fn check_session(seed: u64, found: &mut BTreeSet<String>) -> usize {
             "seed {seed}: the gauge is {level}, and a write says otherwise; {script}"
         ));
     }
-    explanations.iter().map(|it| it.steps.len()).sum()
+    [explanations.iter().map(|it| it.steps.len()).sum(), changes]
 }
 
 #[test]
@@ -271,6 +297,7 @@ fn every_drawn_role_term_vote_log_and_gauge_is_true_of_its_moment() {
     assert!(found.is_empty(), "{} are false: {found:#?}", found.len());
 
     for share in test_support::daily_shares(&pictures, 20) {
-        assert!(share.iter().copied().sum::<usize>() > 5 * share.len(), "{share:?}");
+        let [pictures, changes] = [0, 1].map(|at| share.iter().map(|it| it[at]).sum::<usize>());
+        assert!(pictures > 5 * share.len() && changes > 2 * share.len(), "{share:?}");
     }
 }

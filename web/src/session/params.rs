@@ -1,6 +1,7 @@
 //! The URL parameters: `?seed=S&members=N&profile=P&v2=1&quota=BYTES&workers=0&completion=0&language=L`, or in
 //! place of the first five `?scene=NAME`, `?lesson=ID`, `?drill=ID`, `?incident=ID`, `?exam=ID`,
-//! `?puzzle=ID`, `?logs=TEXT` or `?story=N`. `view=simple` goes with any of them. `practice` opens
+//! `?puzzle=ID`, `?logs=TEXT` or `?story=N`. `raft=paper` goes with the first five.
+//! `view=simple` goes with any of them. `practice` opens
 //! the practice page, or with `drill` continues a set.
 
 use crate::browser::language::{fill, languages};
@@ -15,6 +16,8 @@ const PSEUDO_LOCALE: &str = "en-XA";
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Params {
     pub(crate) options: SessionOptions,
+    /// The playground switches pre-vote and the check of the quorum off, which the Raft paper lacks.
+    pub(crate) is_paper: bool,
     /// Run each member in a separate worker.
     pub(crate) workers: bool,
     /// False disables completion regardless of the saved settings, for exams.
@@ -171,6 +174,8 @@ fn apply_param(params: &mut Params, name: &str, value: &str) -> Result<(), Strin
             (params.is_simple, params.is_full) = (value == "simple", value == "full")
         }
         "view" => return Err(not_known(&["simple", "full"], "full")),
+        "raft" if matches!(value, "paper" | "etcd") => params.is_paper = value == "paper",
+        "raft" => return Err(not_known(&["etcd", "paper"], "etcd")),
         "present" => params.is_presented = true,
         "practice" => params.is_practice = true,
         "assignment" => params.assignment = Some(value.into()),
@@ -264,7 +269,8 @@ pub(crate) fn to_query_string(params: &Params) -> String {
     if let Some(scene) = &params.scene {
         return format!("?scene={}{rest}", scene.name);
     }
-    format!("?seed={seed}&members={members}&profile={profile}{v2}{quota}{rest}")
+    let raft = if params.is_paper { "&raft=paper" } else { "" };
+    format!("?seed={seed}&members={members}&profile={profile}{v2}{quota}{raft}{rest}")
 }
 
 pub(crate) const WHITEBOARD: &str = "logs-whiteboard";

@@ -116,6 +116,10 @@ impl ReplayState {
         self.shown.is_some()
     }
 
+    pub(crate) fn is_about_logs(&self) -> bool {
+        self.is_playing() && self.last.as_ref().is_some_and(|it| it.is_about_logs)
+    }
+
     pub(crate) fn is_paused(&self) -> bool {
         self.is_playing() && self.step_ms.is_none()
     }

@@ -5,7 +5,7 @@ use crate::browser::language::say;
 use why::Question;
 use yew::prelude::*;
 
-pub(crate) fn ask_callback(session: &SessionHandle, question: Question) -> Callback<MouseEvent> {
+fn ask_callback(session: &SessionHandle, question: Question) -> Callback<MouseEvent> {
     let session = session.clone();
     Callback::from(move |event: MouseEvent| {
         // A click in the terminal would also focus its input.

@@ -1,4 +1,4 @@
-//! Auto-scrolling for lists that grow downwards and tables that grow to the right. It stops when
+//! Auto-scrolling for lists that grow downwards. It stops when
 //! the user scrolls back and resumes when they return to the end.
 //!
 //! The browser also lowers the position, when the content shrinks or the element is hidden. A scroll
@@ -19,15 +19,7 @@ const NEAR_PX: i32 = 24;
 /// The scrolling that a gesture causes begins within this time.
 const GESTURE_MS: u64 = 400;
 
-/// The direction of growth.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum GrowthDirection {
-    Down,
-    Right,
-}
-
 pub(crate) struct AutoScroll {
-    direction: GrowthDirection,
     is_following: bool,
     /// As it was last observed.
     extent: Extent,
@@ -35,7 +27,7 @@ pub(crate) struct AutoScroll {
     gesture_ms: u64,
 }
 
-/// An element's lengths in the direction of growth, in px.
+/// An element's vertical lengths, in px.
 #[derive(Clone, Copy, Default)]
 struct Extent {
     position: i32,
@@ -51,19 +43,16 @@ impl Extent {
 }
 
 impl AutoScroll {
-    pub(crate) fn new(direction: GrowthDirection) -> AutoScroll {
-        AutoScroll { direction, is_following: true, extent: Extent::default(), gesture_ms: 0 }
+    pub(crate) fn new() -> AutoScroll {
+        AutoScroll { is_following: true, extent: Extent::default(), gesture_ms: 0 }
     }
 
     /// Scrolls to the end, unless the user has scrolled back.
     pub(crate) fn scroll_to_end(&mut self, node: &NodeRef) {
         if let (true, Some(element)) = (self.is_following, node.cast::<Element>()) {
             let _ = element.remove_attribute("data-held");
-            match self.direction {
-                GrowthDirection::Down => element.set_scroll_top(element.scroll_height()),
-                GrowthDirection::Right => element.set_scroll_left(element.scroll_width()),
-            }
-            self.extent = self.measure(&element);
+            element.set_scroll_top(element.scroll_height());
+            self.extent = Self::measure(&element);
         }
     }
 
@@ -71,23 +60,19 @@ impl AutoScroll {
     pub(crate) fn hold_at(&mut self, element: &Element, top_px: i32) {
         let _ = element.set_attribute("data-held", "");
         element.set_scroll_top(top_px);
-        (self.is_following, self.extent) = (false, self.measure(element));
+        (self.is_following, self.extent) = (false, Self::measure(element));
     }
 
     pub(crate) fn follow(&mut self) {
         self.is_following = true;
     }
 
-    fn measure(&self, element: &Element) -> Extent {
-        let (position, content, visible) = match self.direction {
-            GrowthDirection::Down => {
-                (element.scroll_top(), element.scroll_height(), element.client_height())
-            }
-            GrowthDirection::Right => {
-                (element.scroll_left(), element.scroll_width(), element.client_width())
-            }
-        };
-        Extent { position, content, visible }
+    fn measure(element: &Element) -> Extent {
+        Extent {
+            position: element.scroll_top(),
+            content: element.scroll_height(),
+            visible: element.client_height(),
+        }
     }
 
     /// Any gap to the end that the user has not made is growth, since content gets its real size only
@@ -102,13 +87,12 @@ impl AutoScroll {
 
     fn on_scroll(&mut self, node: &NodeRef) {
         let Some(element) = node.cast::<Element>() else { return };
-        let now = self.measure(&element);
+        let now = Self::measure(&element);
         let is_back = now.position < self.extent.position;
         self.observe(now, now_ms());
         // Allow scroll anchoring only while scrolled back, to keep the position as old rows are
         // dropped.
         let _ = element.toggle_attribute_with_force("data-scrolled-back", !self.is_following);
-        let _ = element.toggle_attribute_with_force("data-scrolled", now.position > 0);
         // Scrolling back begins with steps that stay near the end.
         if now.gap() >= if is_back { NEAR_PX } else { 1 } {
             self.scroll_to_end(node);
@@ -173,8 +157,7 @@ mod tests {
             (800, 100, 0, true),
             (1000, 60, 4_000, true),
         ] {
-            let mut end =
-                AutoScroll { extent: at_end, gesture_ms, ..AutoScroll::new(GrowthDirection::Down) };
+            let mut end = AutoScroll { extent: at_end, gesture_ms, ..AutoScroll::new() };
             end.observe(Extent { position: 0, content, visible }, 5_000);
             assert_eq!(end.is_following, follows, "{content} {visible} {gesture_ms}");
         }

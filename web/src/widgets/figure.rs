@@ -1,7 +1,12 @@
 //! Puts a [`Drawing`] of the cluster on the page, and moves its members to their new places.
 
+use super::ByIdentity;
+use super::log_grid::{Extent, LogGridView};
+use super::player::MOVE_MS;
 use super::shapes::render_shapes;
-use draw::{Drawing, Entity, Group, Places, View, format_coordinate};
+use super::size::use_size;
+use crate::browser::language::current_language;
+use draw::{Drawing, Entity, Group, Language, Places, View, format_coordinate};
 use gloo::render::request_animation_frame;
 use js_sys::Date;
 use yew::prelude::*;
@@ -71,6 +76,11 @@ pub(crate) fn render_group(group: &Group) -> Html {
     }
 }
 
+pub(crate) fn render_logs(logs: Option<draw::log::Placed>) -> Html {
+    logs.map(|it| html! { <LogGridView grid={it.grid} extent={Extent::Within(it.area)} /> })
+        .unwrap_or_default()
+}
+
 /// The diagram without its controls.
 pub(crate) fn render_figure(
     drawing: &Drawing,
@@ -79,7 +89,46 @@ pub(crate) fn render_figure(
 ) -> Html {
     html! {
         <svg viewBox={view_box(drawing)} role="img" aria-label={description} data-testid={testid}>
-            { for drawing.groups.iter().map(render_group) }
+            <>{ for drawing.groups.iter().map(render_group) }</>
+            { render_logs(drawing.logs.clone()) }
         </svg>
     }
+}
+
+#[derive(Properties, PartialEq)]
+pub(crate) struct PictureProps {
+    #[prop_or_else(current_language)]
+    pub(crate) language: Language,
+    pub(crate) replay: ByIdentity<draw::Replay>,
+    pub(crate) at: usize,
+}
+
+/// A step moves if the user goes on to it. Going back or jumping shows its end.
+#[component]
+pub(crate) fn StepPicture(PictureProps { replay, at, language }: &PictureProps) -> Html {
+    let node = use_node_ref();
+    let (width, height) = use_size(&node);
+    let steps = use_mut_ref(|| (None, None));
+    let (previous, current) = &mut *steps.borrow_mut();
+    let is_new = *current != Some(*at);
+    if is_new {
+        *previous = current.replace(*at);
+    }
+    let part = use_motion(is_new, MOVE_MS);
+
+    let (frame, highlights) =
+        replay.picture(*at, if *previous == at.checked_sub(1) { part } else { 1.0 });
+    let language = *language;
+    let view = View {
+        width: width.into(),
+        height: height.into(),
+        replaying: true,
+        hides_logs: !replay.is_about_logs,
+        highlights,
+        language,
+        ..Default::default()
+    };
+    let drawing = use_drawing(view, &|view| draw::draw(&frame, view));
+    let description = draw::wording::describe_briefly(&replay.picture(*at, 1.0).0, &language);
+    html! { <div ref={node}>{ render_figure(&drawing, description, None) }</div> }
 }

@@ -9,6 +9,7 @@ pub(crate) mod figure;
 pub(crate) mod goals;
 pub(crate) mod icons;
 pub(crate) mod link_field;
+pub(crate) mod log_grid;
 pub(crate) mod menu;
 pub(crate) mod modal;
 pub(crate) mod on_demand;

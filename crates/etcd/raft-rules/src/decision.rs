@@ -13,6 +13,13 @@ pub enum Decision {
         timeout_ticks: u32,
     },
     Raft(RaftDecision),
+    /// As the leader, it learnt that a follower has rejected the append after the entry `index`, and
+    /// lowered that follower's next index.
+    Rejected {
+        follower: u64,
+        index: u64,
+        next_index: u64,
+    },
     /// It passed a client's request to the leader, which may be itself. `digest` is that of the log
     /// entry that the request becomes.
     Proposed {

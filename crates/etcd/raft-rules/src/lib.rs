@@ -53,6 +53,8 @@ pub struct Report {
     pub votes: Vec<u64>,
     /// A leader's match index for each member.
     pub matches: Vec<(u64, u64)>,
+    /// The index of the entry that a leader sends to each follower next.
+    pub next_indexes: Vec<(u64, u64)>,
     /// The first keys of its store, with the beginnings of their values.
     pub data: Vec<(String, String)>,
     /// A ReadIndex request is unanswered.

@@ -60,7 +60,7 @@ const WEB_EXTENSIONS: [&str; 7] = ["js", "svg", "png", "tsv", "txt", "woff2", "w
 /// The style sheets, each with the names of the files that it is made of. All other files make up
 /// `later.css`, which loads after the first paint.
 const STYLE_SHEETS: [(&str, &[&str]); 3] = [
-    ("style.css", &["base", "diagram", "header", "layout", "stage", "terminal"]),
+    ("style.css", &["base", "diagram", "header", "layout", "log-grid", "stage", "terminal"]),
     ("embedded.css", &["embedded"]),
     ("course.css", &["course"]),
 ];

@@ -8,6 +8,7 @@ use frame::board::{
 };
 use frame::{MessageKind, Role};
 
+use crate::log::{Cell, Content, Entry, EntryState, LogGrid, Mark, NextIndex, Row, RowLook};
 use crate::{Language, plural, texts};
 
 const COLUMNS_MAX: u64 = 12;
@@ -93,6 +94,67 @@ pub fn columns(board: &Board) -> RangeInclusive<u64> {
         }
     }
     first..=last.max(first + 1)
+}
+
+/// The members' logs. `before` are the members of the position that was shown last.
+pub fn log_grid(board: &Board, before: &[BoardMember], shows_contents: bool) -> LogGrid {
+    let outcomes = board.moves.last().map_or(&[][..], |it| &it.outcomes);
+    let lost = lost_entry(board).map(|(_, entry)| entry);
+    let is_compared = |member: &BoardMember, index: u64| {
+        outcomes.iter().any(|outcome| {
+            let follower = board.members.iter().find(|it| it.name == outcome.member);
+            matches!(outcome.event, Event::AppendRefused { index: own, .. } if own == index)
+                && follower.is_some_and(|it| {
+                    it.name == member.name || it.leader.as_ref() == Some(&member.name)
+                })
+        })
+    };
+
+    let cell = |member: &BoardMember, index: u64| {
+        let earlier = before.iter().find(|it| it.name == member.name).map_or(&[][..], |it| &it.log);
+        let [own, old] =
+            [&member.log[..], earlier].map(|log| log.iter().find(|it| it.entry.index == index));
+        let content = own.map_or(Content::None, |it| {
+            let state =
+                if it.is_durable { EntryState::new(it.is_committed) } else { EntryState::Unsynced };
+            Content::Entry(Entry { term: it.entry.term, label: it.entry.label.clone(), state })
+        });
+        let entry = own.map(|it| &it.entry);
+        let is_marked = (lost.is_some() && lost == entry) || is_compared(member, index);
+        Cell {
+            content,
+            mark: is_marked.then_some(Mark::Conflict),
+            replaced_term: old.filter(|it| Some(&it.entry) != entry).map(|it| it.entry.term),
+            is_shaded: false,
+        }
+    };
+    let row = |member: &BoardMember| Row {
+        name: member.name.clone(),
+        look: match member.role {
+            _ if !member.is_up => RowLook::Down,
+            Role::Leader => RowLook::Leader,
+            _ => RowLook::Plain,
+        },
+        cells: columns(board).map(|index| cell(member, index)).collect(),
+        next_index: board.next_indexes.iter().find(|it| it.0 == member.name).map(|&(_, index)| {
+            NextIndex { index, earlier: earlier_next_index(outcomes, &member.name) }
+        }),
+        ..Row::default()
+    };
+    LogGrid {
+        indexes: columns(board).collect(),
+        rows: board.members.iter().map(row).collect(),
+        shows_contents,
+        caption: None,
+    }
+}
+
+/// Where a move has lowered a follower's next index from.
+pub(crate) fn earlier_next_index(outcomes: &[Outcome], name: &str) -> Option<u64> {
+    outcomes.iter().find_map(|it| match &it.event {
+        Event::NextIndexLowered { follower, earlier, .. } if follower == name => Some(*earlier),
+        _ => None,
+    })
 }
 
 /// Such as `Leader, term 4`.

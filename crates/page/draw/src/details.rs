@@ -2,11 +2,12 @@
 
 use crate::cluster::Cluster;
 use crate::geometry::{Point, Rect};
+use crate::log::tail;
 use crate::measure::Style;
 use crate::member::Appearance;
 use crate::ring::{DetailsSide, LINE_HEIGHT, LOG_HEIGHT, Slot};
 use crate::{
-    Context, Entity, Group, Item, fitted_text, group, is_slow_motion, log, text_item, texts, votes,
+    Context, Entity, Group, Item, fitted_text, group, is_slow_motion, text_item, texts, votes,
     wording,
 };
 use frame::{MemberView, Role};
@@ -20,6 +21,7 @@ pub(crate) fn draw(context: &Context, groups: &mut Vec<Group>) {
     let mut labels_log = !view.shows_values;
     let mut labels_timer = !layout.size.is_small();
     for cluster in context.clusters.iter().filter(|_| !view.starting && !view.is_plain) {
+        let window = tail::window(cluster, layout, &view.highlights);
         for member in &cluster.members {
             let Some(slot) = layout.slot(&member.name) else { continue };
             let look = Appearance::for_member(member, cluster);
@@ -31,25 +33,20 @@ pub(crate) fn draw(context: &Context, groups: &mut Vec<Group>) {
                 all = with_indexes(all, member, slot, context);
             }
             // The selected member's numbers may need the log's space.
-            let is_wanted = view.shows_values || !view.hides_logs;
-            let shows_log =
-                size.has_log && is_wanted && !(is_selected && all.len() > size.lines as usize);
+            let shows_log = size.has_log && !(is_selected && all.len() > size.lines as usize);
             let mut is_labelled = false;
             let mut items = if shows_log && view.shows_values {
-                log::draw_newest_value(member, cluster, slot)
+                tail::draw_newest_value(member, slot)
             } else if shows_log {
-                let marked = view.highlights.entries.iter().find(|it| it.0 == member.name);
-                log::draw_tail(member, cluster, slot, layout, marked.map(|it| it.1))
+                tail::draw(member, &window, slot, &view.highlights)
             } else {
                 Vec::new()
             };
             if labels_log && !items.is_empty() {
-                let label = [(
-                    "note",
-                    texts(["Raft log, by index", "log indexes"])
-                        .map(|it| language.say(it).into())
-                        .into(),
-                )];
+                let range: [&dyn std::fmt::Display; 2] =
+                    [window.indexes.start(), window.indexes.end()];
+                let variants = texts(["terms of entries {0}\u{2013}{1}", "entries {0}\u{2013}{1}"]);
+                let label = [("note", variants.map(|it| language.fill(it, &range)).into())];
                 let y = slot.details.y - LINE_HEIGHT - 2.0;
                 let above = Rect { y, height: LINE_HEIGHT, ..slot.details };
                 if slot.details_side != DetailsSide::Below
@@ -79,7 +76,13 @@ pub(crate) fn draw(context: &Context, groups: &mut Vec<Group>) {
                 labels_timer = label.is_empty();
                 items.extend(label);
             }
-            let title = match member.cells.last() { Some(last) => language.fill("Raft log of {0}. Its last entry is {1}, of term {2}. Pale entries are from earlier terms, and it does not know dashed ones to be committed.", &[&member.name, &last.index, &last.term]), None => language.fill("Raft log of {0}", &[&member.name]) };
+            let title = match member.cells.last() {
+                Some(last) => language.fill(
+                    "Raft log of {0}. Its last entry is {1}, of term {2}.",
+                    &[&member.name, &last.index, &last.term],
+                ),
+                None => language.fill("Raft log of {0}", &[&member.name]),
+            };
             groups.push(group(Entity::Details { name: member.name.clone() }, title, items));
         }
     }

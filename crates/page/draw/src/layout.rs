@@ -13,14 +13,14 @@ use std::f64::consts::PI;
 
 /// The levels of detail, largest first. The last two are only for very low panes and crowded diagrams.
 const SIZES: [MemberSize; 8] = [
-    MemberSize { radius: 42.0, width: 112.0, lines: 2, has_log: true },
-    MemberSize { radius: 35.0, width: 104.0, lines: 2, has_log: true },
-    MemberSize { radius: 35.0, width: 104.0, lines: 1, has_log: true },
-    MemberSize { radius: 26.0, width: 96.0, lines: 2, has_log: true },
-    MemberSize { radius: 22.0, width: 92.0, lines: 1, has_log: true },
-    MemberSize { radius: 19.0, width: 65.0, lines: 1, has_log: true },
-    MemberSize { radius: 17.0, width: 58.0, lines: 1, has_log: false },
-    MemberSize { radius: 15.0, width: 42.0, lines: 1, has_log: false },
+    MemberSize::new(42.0, 112.0, 2, true),
+    MemberSize::new(35.0, 104.0, 2, true),
+    MemberSize::new(35.0, 104.0, 1, true),
+    MemberSize::new(26.0, 96.0, 2, true),
+    MemberSize::new(22.0, 92.0, 1, true),
+    MemberSize::new(19.0, 65.0, 1, true),
+    MemberSize::new(17.0, 58.0, 1, false),
+    MemberSize::new(15.0, 42.0, 1, false),
 ];
 /// Panes larger than this in both directions are drawn enlarged.
 const UNSCALED: (f64, f64) = (560.0, 380.0);
@@ -63,13 +63,15 @@ impl Layout {
         regions: &[Region],
         machines: &[Machine],
         view: &View,
+        (width, height): (f64, f64),
+        has_tails: bool,
         has_extras: bool,
     ) -> Layout {
         let has_column = has_extras && !view.is_plain;
         let reader_size =
             view.is_plain.then_some(if has_extras { READER_SIZE } else { (0.0, 0.0) });
-        let width = view.width.max(200.0);
-        let height = view.height.max(60.0);
+        let width = width.max(200.0);
+        let height = height.max(60.0);
         let mut scale = 1.0 / (width / UNSCALED.0).min(height / UNSCALED.1).max(1.0);
         let empty = |pane, size| Layout {
             pane,
@@ -86,15 +88,25 @@ impl Layout {
             let wants_ring = machines.is_empty() && pane.height >= RING_HEIGHT;
             // A row is a poor substitute for a ring, so first try rings at every size.
             for rows in [false, true].into_iter().filter(|rows| *rows || wants_ring) {
-                for size in SIZES.into_iter().filter(|size| size.has_log || (is_tight && rows)) {
+                for size in SIZES.into_iter().filter(|size| size.has_client || (is_tight && rows)) {
                     let size = match (view.is_plain, has_extras) {
-                        (false, _) => size,
-                        (true, true) => {
-                            MemberSize { width: VALUE_WIDTH, lines: 2, has_log: true, ..size }
-                        }
-                        (true, false) => {
-                            MemberSize { width: 0.0, lines: 0, has_log: false, ..size }
-                        }
+                        (false, _) if has_tails || !size.has_client => size,
+                        // A line of notes takes the tail's place.
+                        (false, _) => MemberSize { lines: 2, has_log: false, ..size },
+                        (true, true) => MemberSize {
+                            width: VALUE_WIDTH,
+                            lines: 2,
+                            has_log: true,
+                            has_client: true,
+                            ..size
+                        },
+                        (true, false) => MemberSize {
+                            width: 0.0,
+                            lines: 0,
+                            has_log: false,
+                            has_client: false,
+                            ..size
+                        },
                     };
                     let mut layout = empty(pane, size);
                     let fits = if machines.is_empty() {
@@ -140,12 +152,12 @@ impl Layout {
         if self.has_column {
             (free.x, free.width) = (self.column_width(), free.right() - self.column_width());
             client.x = -width;
-        } else if size.has_log && is_above {
+        } else if size.has_client && is_above {
             // Above the partition line, since the client reaches both sides.
             client = Rect { x: free.centre().x - width / 2.0, y: 4.0, width, height };
             let top = client.bottom() + 8.0;
             (free.y, free.height) = (top, free.bottom() - top);
-        } else if size.has_log && !is_ring {
+        } else if size.has_client && !is_ring {
             let left = client.right() + margin;
             (free.x, free.width) = (left, free.right() - left);
         }
@@ -183,7 +195,7 @@ impl Layout {
         if let Some((_, first)) = self.slots.first().filter(|_| !is_above) {
             client.y = first.at.y - height / 2.0;
         }
-        let has_client = size.has_log && !self.has_column;
+        let has_client = size.has_client && !self.has_column;
         let is_clear = !has_client || !is_ring || self.is_free(client);
         self.client = has_client.then_some(client);
         is_clear.then_some(())
@@ -192,7 +204,7 @@ impl Layout {
     /// The height of the name and service state at the bottom of a machine's box.
     pub(crate) fn footer_height(&self) -> f64 {
         let is_wide = self.cells.last().is_some_and(|cell| cell.width >= 215.0);
-        if self.size.has_log && !is_wide { 2.0 * FOOTER_LINE } else { FOOTER_LINE + 3.0 }
+        if self.size.has_client && !is_wide { 2.0 * FOOTER_LINE } else { FOOTER_LINE + 3.0 }
     }
 
     /// Machines are always in one row and in the same order, whatever happens to their members.

@@ -1,6 +1,7 @@
 //! The diagram's legend, drawn by the same code as the diagram.
 
 use crate::geometry::{Point, Rect, Route, dot_path};
+use crate::log::EntryState;
 use crate::member::{Appearance, draw_disc, draw_timer};
 use crate::ring::MemberSize;
 use crate::{Item, Language, flight, link, log, path_item, texts};
@@ -15,16 +16,14 @@ pub struct LegendEntry {
 /// Every colour and symbol of the diagram.
 pub fn legend(language: &Language) -> Vec<LegendEntry> {
     let at = |x: f64| Point { x, y: 0.0 };
-    let size = MemberSize { radius: 15.0, width: 0.0, lines: 0, has_log: false };
+    let size = MemberSize::new(15.0, 0.0, 0, false);
     let member = |look: Appearance| {
         let ring = look.has_timer().then(|| draw_timer(at(0.0), size, 0.7)).into_iter().flatten();
         ring.chain(draw_disc(look, at(0.0), size)).collect()
     };
-    let cells = |classes: [&str; 2], first: u64| {
-        let cell = |class, index, x| {
-            log::draw_entry_cell(class, index, Rect::from_centre(at(x), 20.0, 20.0))
-        };
-        [cell(classes[0], first, -12.0), cell(classes[1], first + 1, 12.0)].concat()
+    let cells = |state| {
+        let cell = |term, x| log::draw_term(term, state, Rect::from_centre(at(x), 20.0, 20.0));
+        [cell(2, -12.0), cell(3, 12.0)].concat()
     };
     let pill = |tone, class, label| flight::draw_pill(tone, class, label, at(0.0)).into();
     let line = Route { from: at(-40.0), via: at(0.0), to: at(40.0) };
@@ -50,12 +49,12 @@ pub fn legend(language: &Language) -> Vec<LegendEntry> {
         (member(Appearance::Stopped), texts("A stopped or crashed member.")),
         (member(Appearance::Paused), texts("A paused member.")),
         (
-            cells(["earlier", "committed"], 7),
-            texts("Committed log entries, numbered by index. Those of an earlier term are pale."),
+            cells(EntryState::Committed),
+            texts("Committed log entries. The number and the colour show the term."),
         ),
         (
-            cells(["pending", "conflict"], 9),
-            texts("Uncommitted entries. Red ones conflict with the leader's log."),
+            cells(EntryState::Pending),
+            texts("Entries that the member does not know to be committed."),
         ),
         (
             pill("request", "payload", "a=1"),

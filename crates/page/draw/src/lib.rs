@@ -11,6 +11,7 @@
 
 pub mod board;
 pub mod byte_text;
+pub mod classics;
 mod client;
 mod cluster;
 mod details;
@@ -28,7 +29,7 @@ mod legend;
 pub mod library;
 pub mod linearizability_drill;
 mod link;
-mod log;
+pub mod log;
 mod machines;
 mod measure;
 mod member;
@@ -57,7 +58,7 @@ pub use headline::{Headline, headline};
 pub use language::{Language, pseudo_localise};
 pub use layout::Places;
 pub use legend::{LegendEntry, legend};
-pub use log::entry_class;
+
 pub use measure::TextBox;
 pub use membership::MembershipChange;
 pub use primitives::{plural, texts};
@@ -90,7 +91,7 @@ pub struct View {
     pub is_plain: bool,
     /// Shows each member's newest value in place of its log and its term, for a first lesson.
     pub shows_values: bool,
-    /// Leaves the members' log tails out. Their room stays, so that no member moves.
+    /// Leaves the members' logs out.
     pub hides_logs: bool,
     /// The places that the members are leaving, and the part of their way that they have covered.
     pub glide: Option<(Places, f64)>,
@@ -110,6 +111,8 @@ pub struct Drawing {
     pub width: f64,
     pub height: f64,
     pub groups: Vec<Group>,
+    /// The logs, if there is room for them beside the members.
+    pub logs: Option<log::Placed>,
     pub places: Places,
 }
 
@@ -205,8 +208,18 @@ pub struct Item {
 impl Item {
     /// Whether the text is data that is not translated, such as a name or an etcd method.
     pub fn is_data(&self) -> bool {
-        ["name", "short-name", "client-name", "address", "service", "payload", "voter", "index"]
-            .contains(&self.class.split(' ').next().unwrap_or_default())
+        [
+            "name",
+            "short-name",
+            "client-name",
+            "address",
+            "service",
+            "payload",
+            "voter",
+            "cell-term",
+            "cell-content",
+        ]
+        .contains(&self.class.split(' ').next().unwrap_or_default())
             || self.class.contains(" member-name ")
     }
 }
@@ -243,7 +256,15 @@ fn draw_with_extras(frame: &Frame, view: &View, extras: Option<DrawExtras>) -> D
     let language = &view.language;
     let regions = region::regions(clusters, language);
     let machines = machines::machines(frame, clusters);
-    let mut layout = layout::Layout::new(&regions, &machines, view, extras.is_some());
+    let has_logs = !(view.hides_logs || view.shows_values || view.is_plain);
+    let only_cluster = clusters.first().filter(|_| clusters.len() == 1 && machines.is_empty());
+    let room = only_cluster
+        .filter(|_| has_logs && extras.is_none())
+        .and_then(|it| log::Room::find(it, view));
+    let size = room.as_ref().map_or((view.width, view.height), |it| it.members_size);
+    let has_tails = room.is_none() && (view.shows_values || !view.hides_logs);
+    let mut layout =
+        layout::Layout::new(&regions, &machines, view, size, has_tails, extras.is_some());
     let places = layout.glide(&regions, view.glide.as_ref());
     let layout = &layout;
     let areas = region::areas(&regions, &machines, layout);
@@ -276,7 +297,20 @@ fn draw_with_extras(frame: &Frame, view: &View, extras: Option<DrawExtras>) -> D
     }
     groups.extend(pills);
     groups.extend(calls);
-    Drawing { width: layout.pane.width, height: layout.pane.height, groups, places }
+
+    let Some((room, cluster)) = room.zip(only_cluster) else {
+        return Drawing {
+            width: layout.pane.width,
+            height: layout.pane.height,
+            groups,
+            logs: None,
+            places,
+        };
+    };
+    let scale = layout.pane.width / size.0;
+    let grid = log::LogGrid::beside_members(cluster, &view.highlights, room.columns, language);
+    let logs = Some(log::Placed { grid, area: room.area.map(|it| it * scale) });
+    Drawing { width: view.width * scale, height: view.height * scale, groups, logs, places }
 }
 
 /// Whether time passes slowly enough to read a text about a state that lasts milliseconds.

@@ -71,10 +71,9 @@ impl Style {
             "name" => (18.0, Font::Bold),
             "side" | "short-name" => (14.0, Font::Bold),
             "role" | "client-name" | "tile-name" => (13.0, Font::Bold),
-            "note" | "call" | "service" | "address" | "disc-role" | "band-text" => {
-                (12.0, Font::Regular)
-            }
-            "index" | "disc-term" | "voter" => (12.0, Font::Bold),
+            "note" | "call" | "service" | "address" | "disc-role" | "band-text"
+            | "cell-content" | "marker-label" => (12.0, Font::Regular),
+            "cell-term" | "disc-term" | "voter" => (12.0, Font::Bold),
             "payload" | "label" => (12.0, Font::Mono),
             _ => (13.0, Font::Regular),
         };

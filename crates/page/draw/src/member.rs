@@ -92,7 +92,12 @@ pub(crate) fn draw(member: &MemberView, cluster: &Cluster, context: &Context) ->
         Appearance::PreCandidate if view.is_plain => Appearance::Candidate,
         look => look,
     };
-    let mut items = vec![circle("focus-mark", at, size.outer_radius() + 2.0)];
+    let is_subject = view.highlights.subjects.contains(name);
+    let mut items = vec![circle(
+        if is_subject { "focus-mark subject" } else { "focus-mark" },
+        at,
+        size.outer_radius() + 2.0,
+    )];
     if look.has_timer() && member.election_timeout_ticks > 0 {
         items.extend(draw_timer(at, size, timeout_fraction_left(member, context)));
     }
@@ -202,8 +207,7 @@ pub(crate) fn draw_disc(look: Appearance, at: Point, size: MemberSize) -> Vec<It
 }
 
 /// The size of a disc outside the Raft diagram.
-pub(crate) const PORTRAIT: MemberSize =
-    MemberSize { radius: 36.0, width: 0.0, lines: 0, has_log: false };
+pub(crate) const PORTRAIT: MemberSize = MemberSize::new(36.0, 0.0, 0, false);
 
 /// A disc with its name and role, for views with their own layout.
 pub(crate) fn draw_portrait(

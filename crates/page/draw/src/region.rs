@@ -191,7 +191,8 @@ fn draw_background(region: &Region, cell: Rect, context: &Context) -> Vec<Item> 
 /// A side's caption on the top edge of its machines. A very low pane has no space for it.
 fn draw_badge(region: &Region, run: Rect, context: &Context) -> Vec<Item> {
     let style = Style::for_class("role");
-    let caption = region.captions.first().filter(|_| run.y >= 10.0 && context.layout.size.has_log);
+    let caption =
+        region.captions.first().filter(|_| run.y >= 10.0 && context.layout.size.has_client);
     let Some(caption) = caption.and_then(|(_, all)| style.first_fitting(run.width - 16.0, all))
     else {
         return Vec::new();

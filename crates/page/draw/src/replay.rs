@@ -12,10 +12,11 @@ use frame::{
 };
 use timeline::facts::MemberIndex;
 use why::{
-    ClusterState, Explanation, Mark, MemberState, Message, ProcessState, Sentence, Tone,
+    Change, ClusterState, Explanation, Mark, MemberState, Message, ProcessState, Sentence, Tone,
     format_seconds,
 };
 
+use crate::log::NextIndex;
 use crate::{Caption, Language};
 
 /// The time of a step's last frame.
@@ -28,6 +29,8 @@ const SLOW_DISK_US: Micros = 100_000;
 #[derive(Clone, Debug, PartialEq)]
 pub struct Replay {
     steps: Vec<Step>,
+    /// A step points at an entry.
+    pub is_about_logs: bool,
 }
 
 /// Its words are a sentence and the details.
@@ -52,6 +55,15 @@ pub struct Highlights {
     pub(crate) caveat: Option<Sentence>,
     /// A member, and the index that is outlined in its log.
     pub(crate) entries: Vec<(String, u64)>,
+    /// Like `entries`, for the two that a consistency check or a voter has found to differ.
+    pub(crate) compared: Vec<(String, u64)>,
+    /// A place in a log, and the term of the entry that the step has deleted there.
+    pub(crate) replaced: Vec<((String, u64), u64)>,
+    pub(crate) next_indexes: Vec<(String, NextIndex)>,
+    /// The indexes that any step of the replay marks, so that its columns stay in place.
+    pub(crate) kept_indexes: Vec<u64>,
+    /// The members that the sentence is about.
+    pub(crate) subjects: Vec<String>,
     /// A member, a CSS class, and the variants of a note from longest to shortest.
     pub(crate) notes: Vec<(String, &'static str, Vec<Sentence>)>,
     /// The program, its request, and the member that it calls.
@@ -60,17 +72,32 @@ pub struct Highlights {
     pub(crate) is_unanswered: bool,
 }
 
+impl Highlights {
+    pub(crate) fn marked_indexes(&self) -> impl Iterator<Item = u64> {
+        let markers = self.next_indexes.iter().map(|it| it.1.index);
+        self.compared.iter().chain(&self.entries).map(|it| it.1).chain(markers)
+    }
+}
+
 impl Replay {
     /// `before` is any earlier frame. It may have the labels of entries that were overwritten since.
     pub fn new(explanation: &Explanation, before: &Frame, now: &Frame) -> Replay {
-        let mut builder = Builder {
-            names: &explanation.names,
-            before,
-            now,
-            is_request_sent: false,
-            previous: None,
-        };
-        Replay { steps: explanation.steps.iter().map(|it| builder.step(it)).collect() }
+        Replay::of_steps(&explanation.steps, &explanation.names, before, now)
+    }
+
+    pub(crate) fn of_steps(
+        steps: &[why::Step],
+        names: &[String],
+        before: &Frame,
+        now: &Frame,
+    ) -> Replay {
+        let marked = Vec::from_iter(steps.iter().flat_map(|it| &it.marks).filter_map(marked_index));
+        let is_about_logs = !marked.is_empty();
+        let mut builder = Builder { names, before, now, marked, is_request_sent: false };
+        Replay {
+            steps: (0..steps.len()).map(|at| builder.step(steps, at)).collect(),
+            is_about_logs,
+        }
     }
 
     pub fn step_count(&self) -> usize {
@@ -117,8 +144,9 @@ struct Builder<'a> {
     names: &'a [String],
     before: &'a Frame,
     now: &'a Frame,
+    /// The indexes that any step marks.
+    marked: Vec<u64>,
     is_request_sent: bool,
-    previous: Option<&'a why::Step>,
 }
 
 impl<'a> Builder<'a> {
@@ -140,13 +168,16 @@ impl<'a> Builder<'a> {
         Some(LogCell { index, term, label: known.map(|it| it.label.clone()).unwrap_or_default() })
     }
 
-    fn step(&mut self, step: &'a why::Step) -> Step {
-        let previous = self.previous.replace(step);
+    fn step(&mut self, steps: &[why::Step], at: usize) -> Step {
+        let step = &steps[at];
+        let previous = at.checked_sub(1).map(|it| &steps[it]);
+        let state = shown_state(steps, at);
 
         // Until a message has arrived or a timer has run out, its member is as it was before.
-        let mut moving = step.state.clone();
-        let mut rest = self.frame(&step.state);
-        let mut highlights = Highlights::default();
+        let mut moving = state.clone();
+        let mut rest = self.frame(&state);
+        let mut highlights =
+            Highlights { kept_indexes: self.marked.clone(), ..Highlights::default() };
         let mut details = Vec::from_iter(step.detail.clone());
         let mut race_us = 0;
         for (id, mark) in (1..).zip(&step.marks) {
@@ -181,6 +212,10 @@ impl<'a> Builder<'a> {
                 }
                 Mark::Entry { member, index, note } => {
                     highlights.entries.push((self.name(*member), *index));
+                    highlights.replaced.extend(
+                        replaced_terms(step, *member)
+                            .map(|(index, term)| ((self.name(*member), index), term)),
+                    );
                     highlights
                         .notes
                         .extend(note.clone().map(|it| (self.name(*member), "note warn", vec![it])));
@@ -188,11 +223,29 @@ impl<'a> Builder<'a> {
                 Mark::Race { first, timeout_us } => {
                     race_us = *timeout_us;
                     self.mark_race(step, (*first, race_us), &mut moving, &mut highlights);
-                    // A sole voter wins in the same instant, but that is the next step.
-                    if step.state.members[*first].role == Role::Leader {
-                        rest.members = self.frame(&moving).members;
+                    // Its campaign is a later step, so it rests with its timer run out.
+                    if state.members[*first] != step.state.members[*first] {
+                        let name = self.name(*first);
+                        let own = rest.members.iter_mut().filter(|it| it.name == name);
+                        own.for_each(|it| it.election_elapsed_ticks = it.election_timeout_ticks);
                     }
                 }
+                Mark::Compared { member, index } => {
+                    highlights.compared.push((self.name(*member), *index))
+                }
+                &Mark::NextIndex { follower, index, earlier } => highlights
+                    .next_indexes
+                    .push((self.name(follower), NextIndex { index, earlier })),
+                Mark::Subject(member) => highlights.subjects.push(self.name(*member)),
+                Mark::Note(member, text) => highlights.notes.push((
+                    self.name(*member),
+                    "note warn",
+                    vec![text.clone(), fill("ignores it", &[])],
+                )),
+                Mark::Change(member, _) if at == 0 => {
+                    rewind(&mut moving, &step.before, usize::from(*member))
+                }
+                Mark::Change(..) => {}
                 Mark::Caption(text) => details.insert(0, text.clone()),
             }
         }
@@ -207,7 +260,14 @@ impl<'a> Builder<'a> {
         }
 
         let moving = Frame { flights: rest.flights.clone(), ..self.frame(&moving) };
-        let early = Highlights { notes: Vec::new(), ..highlights.clone() };
+        let early = Highlights {
+            notes: Vec::new(),
+            replaced: Vec::new(),
+            next_indexes: Vec::from_iter(highlights.next_indexes.iter().map(|(name, it)| {
+                (name.clone(), NextIndex { index: it.earlier.unwrap_or(it.index), earlier: None })
+            })),
+            ..highlights.clone()
+        };
         let picture = Movement {
             pictures: [(moving, early.into()), (rest, highlights.into())],
             race_ticks: (race_us / TIMER_TICK_US) as u32,
@@ -330,11 +390,23 @@ impl<'a> Builder<'a> {
                     )
                 })
                 .collect(),
-            cells: (first_index..=own.last_index)
+            cells: self
+                .older_indexes(first_index)
+                .into_iter()
+                .chain(first_index..=own.last_index)
                 .filter_map(|index| self.cell(own, index))
                 .collect(),
             ..known.clone()
         }
+    }
+
+    /// The marked indexes and their neighbours before the newest entries, ascending.
+    fn older_indexes(&self, first_index: u64) -> Vec<u64> {
+        let near = self.marked.iter().flat_map(|it| it.saturating_sub(2)..=it + 2);
+        let mut older = Vec::from_iter(near.filter(|it| *it < first_index));
+        frame::sort_by(&mut older, Ord::cmp);
+        older.dedup();
+        older
     }
 
     /// A mark's message, without its times. Its text is the data that it carries.
@@ -377,6 +449,55 @@ impl<'a> Builder<'a> {
             _ => return None,
         })
     }
+}
+
+fn marked_index(mark: &Mark) -> Option<u64> {
+    match *mark {
+        Mark::Message { message: Message::Entries(_, index), .. }
+        | Mark::Entry { index, .. }
+        | Mark::Compared { index, .. }
+        | Mark::NextIndex { index, .. } => Some(index),
+        _ => None,
+    }
+}
+
+/// A step's state, without the changes of its instant that only later steps tell of.
+fn shown_state(steps: &[why::Step], at: usize) -> ClusterState {
+    let step = &steps[at];
+    let marks = |steps: &'_ [why::Step]| {
+        let same = steps.iter().filter(|it| it.state.time_us == step.state.time_us);
+        Vec::from_iter(same.flat_map(|it| &it.marks).filter_map(|mark| match *mark {
+            Mark::Change(member, change) => Some((usize::from(member), change)),
+            _ => None,
+        }))
+    };
+    let told = marks(&steps[..=at]);
+
+    let mut state = step.state.clone();
+    for (member, change) in marks(&steps[at + 1..]).into_iter().filter(|it| !told.contains(it)) {
+        let Some(before) = step.before.members.get(member) else { continue };
+        // A new role can bring a new entry, but a log can change after the role has.
+        if change == Change::Role {
+            rewind(&mut state, &step.before, member);
+        } else {
+            let own = &mut state.members[member];
+            (own.last_index, own.commit) = (before.last_index, before.commit);
+            own.terms.clone_from(&before.terms);
+        }
+    }
+    state
+}
+
+/// The index and the term of each entry that a member has deleted in a step.
+fn replaced_terms(step: &why::Step, member: MemberIndex) -> impl Iterator<Item = (u64, u64)> {
+    let after = &step.state.members[member];
+    step.before.members.get(usize::from(member)).into_iter().flat_map(move |before| {
+        let pending = (before.commit + 1..=before.last_index).take(LOG_CELLS_MAX);
+        let entries = pending.filter_map(|index| Some((index, before.term_at(index)?)));
+        entries.filter(|(index, term)| {
+            *index > after.last_index || after.term_at(*index).is_some_and(|it| it != *term)
+        })
+    })
 }
 
 /// Whether two steps are about the same append, such as one that overwrites a log and completes it.

@@ -18,11 +18,17 @@ pub(crate) struct MemberSize {
     pub(crate) width: f64,
     /// The number of lines of notes.
     pub(crate) lines: u32,
-    /// Whether the log tail and the client are drawn.
+    /// Whether the log tail is drawn.
     pub(crate) has_log: bool,
+    pub(crate) has_client: bool,
 }
 
 impl MemberSize {
+    /// A roomy one has a log tail and a client.
+    pub(crate) const fn new(radius: f64, width: f64, lines: u32, is_roomy: bool) -> MemberSize {
+        MemberSize { radius, width, lines, has_log: is_roomy, has_client: is_roomy }
+    }
+
     /// A small disc holds only the name; the role is then a note.
     pub(crate) fn is_small(self) -> bool {
         self.radius < 30.0

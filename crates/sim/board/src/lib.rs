@@ -33,6 +33,8 @@ pub struct Board {
     pub is_busy: bool,
     pub rules_off: Vec<Rule>,
     pub members: Vec<BoardMember>,
+    /// For each follower of the newest leader, the index of the entry that it sends next.
+    pub next_indexes: Vec<(String, u64)>,
     /// The messages in flight, oldest first.
     pub messages: Vec<Message>,
     /// Request N is at index N - 1.

@@ -52,12 +52,19 @@ pub enum Event {
     /// A follower accepted entries up to `index`.
     Accepted {
         index: u64,
-        replaces_entries: bool,
+        /// The conflicting entries that it deleted.
+        replaced: Vec<LogEntry>,
     },
     /// A follower lacks the append's preceding entry.
     AppendRefused {
         index: u64,
         term: u64,
+    },
+    /// A leader learnt of that refusal. It had sent the entries from `earlier` on.
+    NextIndexLowered {
+        follower: String,
+        earlier: u64,
+        index: u64,
     },
     /// A leader learnt that the follower's log matches up to `index`.
     Acknowledged {

@@ -44,10 +44,10 @@ impl Outcome {
             Event::Appended { entry } => {
                 fill("{0} appended entry {1} ({2}).", &[member, &entry.index, &entry.label])
             }
-            Event::Accepted { index, replaces_entries: false } => {
+            Event::Accepted { index, replaced } if replaced.is_empty() => {
                 fill("{0} accepted entry {1}.", &[member, index])
             }
-            Event::Accepted { index, replaces_entries: true } => fill(
+            Event::Accepted { index, .. } => fill(
                 "{0} accepted entry {1} and deleted its conflicting entries.",
                 &[member, index],
             ),
@@ -55,6 +55,9 @@ impl Outcome {
                 "{0} refused the append, because it has no entry {1} of term {2}.",
                 &[member, index, term],
             ),
+            Event::NextIndexLowered { follower, index, .. } => {
+                fill("{0} moved its next index for {1} back to {2}.", &[member, follower, index])
+            }
             Event::Acknowledged { follower, index } => {
                 fill("{0} learnt that {1} has entry {2}.", &[member, follower, index])
             }

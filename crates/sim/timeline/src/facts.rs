@@ -27,6 +27,7 @@ pub struct Facts {
     pub data_dirs: Vec<world_view::DataDirReport>,
     pub faults: VecDeque<Fault>,
     pub raft: VecDeque<RaftFact>,
+    pub rejections: VecDeque<Rejection>,
     pub runs: VecDeque<Run>,
     /// The writes of the user's commands, and all that do more than change keys.
     pub writes: VecDeque<WriteFact>,
@@ -281,6 +282,16 @@ pub enum RaftEvent {
     Snapshot {
         index: u64,
     },
+}
+
+/// A follower has rejected the append after the entry `index`, and its leader has lowered its next index.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Rejection {
+    pub leader: MemberIndex,
+    pub follower: MemberIndex,
+    pub index: u64,
+    pub next_index: u64,
+    pub state: ClusterState,
 }
 
 /// One invocation of etcdctl or kubectl by the user.

@@ -10,7 +10,9 @@ use timeline::facts::{
 use timeline::sequence::ProcessState;
 
 use crate::diagnosis::{self, Fix, Machines};
-use crate::{Check, Explanation, Mark, Message, Sentence, Step, fill, format_seconds, markup};
+use crate::{
+    Change, Check, Explanation, Mark, Message, Sentence, Step, fill, format_seconds, markup,
+};
 
 /// With more faults than this, those that took members down in the same way share a step.
 const SEPARATE_FAULTS_MAX: usize = 3;
@@ -68,6 +70,14 @@ impl Step {
     pub(crate) fn mark(&mut self, mark: Mark) -> &mut Step {
         self.marks.push(mark);
         self
+    }
+
+    pub(crate) fn about(&mut self, member: MemberIndex) -> &mut Step {
+        self.mark(Mark::Subject(member))
+    }
+
+    pub(crate) fn changes(&mut self, member: MemberIndex, change: Change) -> &mut Step {
+        self.about(member).mark(Mark::Change(member, change))
     }
 
     /// A message, which is drawn as lost if its link is cut or its receiver is not running.
@@ -369,6 +379,9 @@ impl<'f> Draft<'f> {
             let step = self.main_step(&fault.state, text);
             step.typed(fault.inputs.last().filter(|_| group.len() < 2));
             step.detail = detail.or(step.detail.take());
+            if let FaultKind::Down { member, .. } | FaultKind::Paused { member } = fault.kind {
+                step.about(member);
+            }
             // A member exits at the end of the turn that failed, so after its other steps.
             if matches!(fault.kind, FaultKind::Down { end: ProcessState::Crashed, .. }) {
                 step.state.time_us += 1;
@@ -553,7 +566,10 @@ impl<'f> Draft<'f> {
             if self.out.steps.iter().all(|step| step.text != text) {
                 let state =
                     self.loaded_state(fault, until_us).unwrap_or_else(|| repair.state.clone());
-                self.step(&state, text).typed(repair.input.as_ref());
+                let step = self.step(&state, text).typed(repair.input.as_ref());
+                if let FaultKind::Down { member, .. } | FaultKind::Paused { member } = fault.kind {
+                    step.about(member);
+                }
             }
             inputs.extend(&repair.input);
         }

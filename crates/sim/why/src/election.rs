@@ -14,7 +14,7 @@ use crate::model::{
     Model, SLOW_DISK_US, faults_between, member_with_id, peer_with_id, quorum_of, voters_of,
 };
 use crate::rounds::{Round, TimerOrder, rounds, tell_rounds, timeout_us};
-use crate::{Mark, Message, Sentence, fill, member};
+use crate::{Change, Mark, Message, Sentence, fill, member};
 
 /// A new leader repairs its followers' logs within this time.
 const REPAIR_US: Micros = 1_000_000;
@@ -164,7 +164,8 @@ fn tell_win(draft: &mut Draft<'_>, win: &RaftFact, term: u64, votes: &[MemberInd
     }
     let granted = [leader].into_iter().chain(voters).collect();
     let needed = quorum_of(&win.state.members[leader]);
-    step.mark(Mark::Votes { candidate: leader, granted, needed, is_pre_vote: false });
+    step.mark(Mark::Votes { candidate: leader, granted, needed, is_pre_vote: false })
+        .changes(leader, Change::Role);
 }
 
 /// Tells why a member gave up on the old leader, who won at `old_win`. Returns the place of its timer
@@ -220,7 +221,7 @@ fn tell_root_cause<'f>(
     if candidate != old_leader && blamed.iter().all(|it| it.state.time_us < old_win.state.time_us) {
         let term = old_win.state.members[old_leader].term;
         let text = fill("Meanwhile, {0} became the leader of term {1}", &[names[1], &term]);
-        draft.main_step(&old_win.state, text);
+        draft.main_step(&old_win.state, text).changes(old_leader, Change::Role);
         draft.conclude(fill("{0} got no heartbeats from {1}", &names));
         return TimerOrder::Later;
     }
@@ -316,7 +317,7 @@ fn find_silence<'f>(
 pub(crate) fn tell_new_leader(draft: &mut Draft<'_>, win: &RaftFact) {
     let term = win.state.members[win.member].term;
     let text = fill("{0} was elected as the leader of term {1}", &[&draft.name(win.member), &term]);
-    draft.step(&win.state, text);
+    draft.step(&win.state, text).changes(win.member, Change::Role);
 }
 
 pub(crate) fn tell_step_down(draft: &mut Draft<'_>, fact: &RaftFact) {
@@ -324,7 +325,8 @@ pub(crate) fn tell_step_down(draft: &mut Draft<'_>, fact: &RaftFact) {
     let RaftEvent::Decided(RaftDecision::Deposed { by, term }) = fact.event else {
         let step =
             draft.step(&fact.state, fill("{0} heard from no quorum, and stepped down", &[&name]));
-        step.detail(fill("A leader checks this once in every election timeout", &[]));
+        step.detail(fill("A leader checks this once in every election timeout", &[]))
+            .changes(fact.member, Change::Role);
         return;
     };
     let Some(by) = member_with_id(&fact.state, by) else { return };
@@ -333,7 +335,7 @@ pub(crate) fn tell_step_down(draft: &mut Draft<'_>, fact: &RaftFact) {
     let step = draft
         .step(&fact.state, text)
         .detail(fill("A higher term in any message ends a leadership", &[]));
-    step.message((by, fact.member), Message::HigherTerm(term));
+    step.message((by, fact.member), Message::HigherTerm(term)).changes(fact.member, Change::Role);
 }
 
 /// Tells of a member's campaigns since it last had a leader, without an election.

@@ -303,12 +303,36 @@ pub enum Mark {
         index: u64,
         note: Option<Sentence>,
     },
+    /// One of the two entries of a failed comparison. It may be one that the member lacks.
+    Compared {
+        member: MemberIndex,
+        index: u64,
+    },
+    /// The leader's next index for a follower, and where a rejection has moved it from.
+    NextIndex {
+        follower: MemberIndex,
+        index: u64,
+        earlier: Option<u64>,
+    },
+    /// The sentence is about this member.
+    Subject(MemberIndex),
+    /// The sentence tells of this change, so no earlier step of the same instant shows it.
+    Change(MemberIndex, Change),
+    /// A few words beside a member.
+    Note(MemberIndex, Sentence),
     /// This member's timer has just run out. The others' are in the step's state.
     Race {
         first: MemberIndex,
         timeout_us: Micros,
     },
     Caption(Sentence),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Change {
+    /// With its term and its vote.
+    Role,
+    Log,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -4,6 +4,7 @@
 use primitives::{Micros, Role};
 use timeline::facts::{
     ClusterState, Facts, Fault, FaultKind, MemberIndex, RaftDecision, RaftEvent, RaftFact,
+    Rejection,
 };
 use timeline::sequence::ProcessState;
 
@@ -13,12 +14,14 @@ use crate::model::{
     Model, SLOW_DISK_US, faults_between, member_with_id, peer_with_id, quorum_of, voters_of,
 };
 use crate::request::{holders, tell_proposal, tell_sending};
-use crate::{Mark, Message, Sentence, election, fill, servers};
+use crate::{Change, Mark, Message, Sentence, election, fill, servers};
 
 /// A disk that takes this long makes its member fall behind.
 const LAGGING_DISK_US: Micros = 100_000;
 /// The steps of one repair of a log follow each other within this time.
 const REPAIR_US: Micros = 1_000_000;
+/// Only the last rejections of a repair get a step.
+const REJECTIONS_MAX: usize = 2;
 
 pub(crate) fn explain(draft: &mut Draft<'_>, name: &str) {
     let facts = draft.facts;
@@ -182,6 +185,13 @@ pub(crate) fn explain_recovery(draft: &mut Draft<'_>, member: MemberIndex) {
 
     draft.out.question = fill("Why did {0} have to catch up?", &[&draft.name(member)]);
     tell_absence(draft, member, &repairs);
+    let is_own = |it: &&Rejection| {
+        it.follower == member
+            && (last_us.saturating_sub(REPAIR_US)..last_us).contains(&it.state.time_us)
+    };
+    for rejection in draft.facts.rejections.iter().rev().filter(is_own).take(REJECTIONS_MAX) {
+        tell_rejection(draft, rejection);
+    }
     for fact in repairs.into_iter().rev().take(2).rev() {
         let text = tell_repair(draft, fact);
         draft.conclude(text);
@@ -264,7 +274,7 @@ fn tell_absence(draft: &mut Draft<'_>, member: MemberIndex, repairs: &[&RaftFact
         let term = win.state.members[win.member].term;
         let text =
             fill("Meanwhile, {0} became the leader of term {1}", &[&draft.name(win.member), &term]);
-        draft.main_step(&win.state, text);
+        draft.main_step(&win.state, text).changes(win.member, Change::Role);
     }
 
     let ahead = MemberIndex::all()
@@ -306,6 +316,31 @@ fn tell_absence(draft: &mut Draft<'_>, member: MemberIndex, repairs: &[&RaftFact
             election::tell_step_down(draft, fact);
         }
     }
+}
+
+/// A failed consistency check. If the follower has the entry by now, its answer was overtaken.
+fn tell_rejection(draft: &mut Draft<'_>, rejection: &Rejection) {
+    let &Rejection { leader, follower, index, next_index, ref state } = rejection;
+    let [own, wanted] = [follower, leader].map(|it| state.members[it].term_at(index));
+    let name = draft.name(follower);
+    let text = match own {
+        _ if index > state.members[follower].last_index => {
+            fill("{0} rejected the append: it has no entry {1}", &[&name, &index])
+        }
+        Some(term) if own != wanted => {
+            fill("{0} rejected the append: its entry {1} is from term {2}", &[&name, &index, &term])
+        }
+        _ => return,
+    };
+
+    let detail = fill(
+        "{0} moved its next index back to {1}, and tried again",
+        &[&draft.name(leader), &next_index],
+    );
+    let step = draft.step(state, text).detail(detail);
+    step.message((follower, leader), Message::Rejection).about(follower);
+    step.marks.extend([leader, follower].map(|member| Mark::Compared { member, index }));
+    step.mark(Mark::NextIndex { follower, index: next_index, earlier: Some(index + 1) });
 }
 
 /// Adds the step of a repair of a member's log, and returns its sentence.
@@ -352,11 +387,9 @@ pub(crate) fn tell_repair(draft: &mut Draft<'_>, fact: &RaftFact) -> Sentence {
     };
 
     let step = draft.step(&fact.state, text.clone()).detail(detail);
-    step.message((leader, member), message).mark(Mark::Entry {
-        member,
-        index: mark.0,
-        note: mark.1,
-    });
+    step.message((leader, member), message)
+        .mark(Mark::Entry { member, index: mark.0, note: mark.1 })
+        .changes(member, Change::Log);
     text
 }
 

@@ -10,6 +10,8 @@ pub enum Message {
     /// With the first and the last index.
     Entries(u64, u64),
     Stored,
+    /// The reply after a failed consistency check.
+    Rejection,
     Commit,
     Snapshot,
     ReadIndexRequest,
@@ -34,7 +36,9 @@ impl Message {
         match self {
             Message::Proposal => MessageKind::Propose,
             Message::Entries(..) | Message::Commit => MessageKind::Append,
-            Message::Stored | Message::HigherTerm(_) => MessageKind::AppendReply,
+            Message::Stored | Message::Rejection | Message::HigherTerm(_) => {
+                MessageKind::AppendReply
+            }
             Message::Snapshot => MessageKind::Snapshot,
             Message::ReadIndexRequest => MessageKind::ReadIndex,
             Message::Heartbeat => MessageKind::Heartbeat,
@@ -54,7 +58,7 @@ impl Message {
                 Tone::Reply
             }
             Message::VoteRequest { .. } | Message::Transfer => Tone::Vote,
-            Message::Refusal(_) | Message::HigherTerm(_) => Tone::Refused,
+            Message::Refusal(_) | Message::Rejection | Message::HigherTerm(_) => Tone::Refused,
             _ => Tone::Request,
         }
     }
@@ -64,6 +68,7 @@ impl Message {
             Message::Proposal => fill("proposal", &[]),
             Message::Entries(first, last) => fill("entry {0}", &[&format_range(*first, *last)]),
             Message::Stored => fill("stored", &[]),
+            Message::Rejection => fill("No", &[]),
             Message::Commit => fill("commit", &[]),
             Message::Snapshot => fill("snapshot", &[]),
             Message::ReadIndexRequest => fill("read index?", &[]),

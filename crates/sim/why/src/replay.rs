@@ -52,7 +52,9 @@ fn moving_steps(draft: Draft<'_>, input_us: Micros) -> Option<Explanation> {
     let mut explanation = draft.finish();
     explanation.steps.retain(|step| step.state.time_us >= input_us);
     // The user has just seen the input itself.
-    let moves = |mark: &Mark| !matches!(mark, Mark::Entry { .. } | Mark::Caption(_));
+    let moves = |mark: &Mark| {
+        !matches!(mark, Mark::Entry { .. } | Mark::Caption(_) | Mark::Subject(_) | Mark::Change(..))
+    };
     let first = explanation.steps.iter().position(|step| step.marks.iter().any(moves))?;
     explanation.steps.drain(..first);
 

@@ -304,7 +304,7 @@ pub(crate) fn tell_proposal<'f>(draft: &mut Draft<'f>, run: &Run, call: &'f Call
     let is_alone = voters.len() == 1;
     let text =
         if is_alone { fill("{0} appended it as entry {1}", &[&leader_name, &index]) } else { text };
-    let step = draft.step(&copied, text).client(run, call, Tone::Request);
+    let step = draft.step(&copied, text).client(run, call, Tone::Request).about(leader);
     for voter in &voters {
         step.message((leader, *voter), Message::Entries(index, index));
     }
@@ -331,7 +331,7 @@ pub(crate) fn tell_proposal<'f>(draft: &mut Draft<'f>, run: &Run, call: &'f Call
                 ),
             );
             copies.iter().for_each(|copy| _ = step.message((*copy, *by), Message::Stored));
-            step
+            step.about(*by)
         }
         None if count < needed => {
             let step = draft.step(&copied, fill("Entry {0} reached only {1}", &[&index, &names]));
@@ -387,7 +387,7 @@ fn tell_effect<'f>(draft: &mut Draft<'f>, run: &Run, call: &'f Call) {
         } else {
             fill("A later leader, {0}, had entry {1} too, and committed it", &values)
         };
-        draft.step(state, text).mark(Mark::Entry { member: *by, index, note: None });
+        draft.step(state, text).mark(Mark::Entry { member: *by, index, note: None }).about(*by);
     }
 
     let now = &draft.facts.now;

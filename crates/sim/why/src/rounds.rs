@@ -2,16 +2,15 @@
 
 use std::collections::BTreeSet;
 
-use primitives::Micros;
+use primitives::{Micros, Role};
 use timeline::facts::{
-    CampaignTrigger, Fault, MemberIndex, MemberState, RaftDecision, RaftEvent, RaftFact,
-    VoteRefusal,
+    CampaignTrigger, Fault, MemberIndex, RaftDecision, RaftEvent, RaftFact, VoteRefusal,
 };
 
 use crate::draft::Draft;
 use crate::interventions::forced_timeouts;
 use crate::model::{member_with_id, quorum_of, voters_of};
-use crate::{Mark, Message, fill, format_seconds};
+use crate::{Change, Mark, Message, fill, format_seconds};
 
 /// One request for votes or pre-votes, and its answers.
 pub(crate) struct Round<'f> {
@@ -54,6 +53,22 @@ impl Round<'_> {
             && self.term == other.term
             && link.0 != link.1
             && voters.into_iter().any(|voter| reaches(link.0, voter) && reaches(link.1, voter))
+    }
+
+    /// Says beside each member that ignores the request why it does so.
+    fn ignoring_marks(&self) -> impl Iterator<Item = Mark> {
+        let ignoring = self.answers.iter().filter(|it| it.1 == Some(VoteRefusal::LeaderLease));
+        ignoring.map(|(fact, _)| {
+            let leads = fact.state.members[fact.member].role == Role::Leader;
+            Mark::Note(
+                fact.member,
+                if leads {
+                    fill("leads, so ignores it", &[])
+                } else {
+                    fill("has a leader, so ignores it", &[])
+                },
+            )
+        })
     }
 
     fn needed(&self) -> usize {
@@ -197,7 +212,10 @@ fn tell_failed_rounds(
         } else {
             fill("{0} kept campaigning, and its term rose to {1}", &[&name, &retry.term])
         };
-        draft.step(&retry.campaign.state, text).mark(retry.votes(Micros::MAX));
+        draft
+            .step(&retry.campaign.state, text)
+            .mark(retry.votes(Micros::MAX))
+            .changes(retry.candidate(), Change::Role);
     }
 }
 
@@ -228,7 +246,8 @@ fn tell_timer(
             _ => fill("You made several timers run out at once: {0}", &[&draft.names(&forced)]),
         };
         faults.iter().for_each(|it| draft.blame_line(it.inputs.last()));
-        draft.main_step(state, text).typed(faults[0].inputs.last()).mark(round.votes(0));
+        let step = draft.main_step(state, text).typed(faults[0].inputs.last()).mark(round.votes(0));
+        step.marks.extend(forced.into_iter().map(Mark::Subject));
         return;
     }
 
@@ -248,7 +267,8 @@ fn tell_timer(
         }
         None => fill("The timer of {0} ran out", &[&name]),
     };
-    let step = draft.step(state, text).mark(Mark::Race { first, timeout_us });
+    let step = draft.step(state, text).mark(Mark::Race { first, timeout_us }).about(first);
+    step.marks.extend(tied.map(|it| Mark::Subject(it.candidate())));
     step.detail(fill(
         "Each member waits for a heartbeat for a time that it chooses at random",
         &[],
@@ -276,6 +296,7 @@ fn tell_request(draft: &mut Draft<'_>, round: &Round<'_>) {
     for voter in voters_of(&state.members[candidate]) {
         step.message((candidate, voter), Message::VoteRequest { is_pre_vote: round.is_pre_vote });
     }
+    step.changes(candidate, Change::Role).marks.extend(round.ignoring_marks());
 }
 
 /// `rivals` are at least two rounds of one term.
@@ -301,10 +322,17 @@ fn tell_split(draft: &mut Draft<'_>, rivals: &[&Round<'_>]) {
         &[],
     ));
     step.marks.extend(rivals.iter().map(|it| it.votes(Micros::MAX)));
-    step.message(
-        (other.candidate(), one.candidate()),
-        Message::Refusal(fill("No: I have voted", &[])),
-    );
+    for (at, round) in rivals.iter().enumerate() {
+        let next = rivals[(at + 1) % rivals.len()].candidate();
+        // Between two candidates, the two refusals would cover each other.
+        if at == 0 || rivals.len() > 2 {
+            step.message(
+                (next, round.candidate()),
+                Message::Refusal(fill("No: I have voted", &[])),
+            );
+        }
+        step.about(round.candidate());
+    }
     step.marks.extend(ignored);
 }
 
@@ -365,7 +393,7 @@ fn tell_refusal(draft: &mut Draft<'_>, round: &Round<'_>) {
     } else {
         draft.step(&fact.state, text)
     };
-    step.mark(round.votes(Micros::MAX));
+    step.mark(round.votes(Micros::MAX)).about(voter).marks.extend(round.ignoring_marks());
 
     // A member that has just heard from its leader ignores the request, so there is no answer to
     // draw.
@@ -375,30 +403,8 @@ fn tell_refusal(draft: &mut Draft<'_>, round: &Round<'_>) {
     }
 
     if is_about_logs(refusal) {
-        // The cells show only indexes, which may be the same.
-        let last_term =
-            |it: &MemberState| fill("from term {0}", &[&it.term_at(it.last_index).unwrap_or(0)]);
         step.detail(fill("A leader must have every committed entry: the election restriction, section 5.4.1 of the Raft paper", &[]));
-        step.mark(Mark::Entry {
-            member: voter,
-            index: own.last_index,
-            note: Some(if refusal == VoteRefusal::ShorterLog {
-                fill("newer", &[])
-            } else {
-                last_term(own)
-            }),
-        });
-        step.mark(match refusal {
-            VoteRefusal::ShorterLog => Mark::Entry {
-                member: candidate,
-                index: other.last_index + 1,
-                note: Some(fill("missing", &[])),
-            },
-            _ => Mark::Entry {
-                member: candidate,
-                index: other.last_index,
-                note: Some(last_term(other)),
-            },
-        });
+        step.mark(Mark::Compared { member: voter, index: own.last_index });
+        step.mark(Mark::Compared { member: candidate, index: other.last_index });
     }
 }

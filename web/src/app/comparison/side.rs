@@ -194,7 +194,7 @@ fn render_tab_content(props: &Props, frame: &Rc<Frame>) -> Html {
         }
         SideTab::Log => {
             html! {
-                <RaftLogTab session={controller.session()} {frame} started=true is_visible=true />
+                <RaftLogTab session={controller.session()} {frame} />
             }
         }
         SideTab::Keys => {

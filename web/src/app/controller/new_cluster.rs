@@ -26,6 +26,7 @@ use frame::{Action, HighlightTarget, OpeningScript, ProcessAction, Scene};
 use std::rc::Rc;
 
 const PLAIN_ELECTION_SEED: u64 = 4;
+const PAPER_SCRIPT: &str = "lab rule off pre-vote; lab rule off check-quorum";
 
 /// Loads the scene named in the URL and starts its session, or the default session if that
 /// fails.
@@ -65,7 +66,10 @@ pub(crate) fn prepare_startup_script(controller: &Rc<Controller>) -> Option<Open
         return Some(OpeningScript { call: controller.connection.next_call_id(), script });
     }
 
-    let scene = controller.state().session.params.scene.clone()?;
+    let params = Rc::clone(&controller.state().session.params);
+    let is_paper = params.is_paper && current_activity(controller).kind == ActivityKind::Playground;
+    let paper = is_paper.then(|| Scene { script: PAPER_SCRIPT.into(), ..Scene::default() }.into());
+    let scene = params.scene.clone().or(paper)?;
     let script = scene.opening()?;
     let call = controller.connection.next_call_id();
     controller.dispatch(TerminalEvent::ActionSent { call, line: scene.script.clone() });
@@ -108,8 +112,8 @@ pub(crate) fn confirm_end_session(controller: &Controller, question: &str) -> bo
     let is_used = {
         let state = controller.state();
         // The scene's own block does not count as use.
-        let opening =
-            state.session.params.scene.as_ref().is_some_and(|scene| !scene.script.is_empty());
+        let opening = state.session.params.is_paper
+            || state.session.params.scene.as_ref().is_some_and(|scene| !scene.script.is_empty());
         state.terminal.console.blocks.len() > usize::from(opening)
     };
     let leaves_exam = fill(
@@ -142,7 +146,7 @@ pub(crate) fn start_from_query(controller: &Rc<Controller>, query: &str) {
     let params = (*controller.state().session.params).clone();
     confirm_and_replace_cluster(
         controller,
-        Params { options: requested.options, scene: None, ..params },
+        Params { options: requested.options, is_paper: requested.is_paper, scene: None, ..params },
     );
 }
 
@@ -177,7 +181,12 @@ pub(super) fn replace_cluster(controller: &Rc<Controller>, params: Params) {
 }
 
 pub(super) fn scene_params(params: Params, scene: Scene) -> Params {
-    Params { options: scene.options.clone(), scene: Some(Rc::new(scene)), ..params }
+    Params {
+        options: scene.options.clone(),
+        scene: Some(Rc::new(scene)),
+        is_paper: false,
+        ..params
+    }
 }
 
 /// Reloads the page with another etcd release. Returns false if the user keeps a used session.

@@ -14,7 +14,7 @@ use crate::views::board::BoardPanes;
 use crate::widgets::ByIdentity;
 use frame::ToLab;
 use frame::board::whiteboard::{Kind, Question};
-use frame::board::{Board, Puzzle};
+use frame::board::{Board, Puzzle, Rule};
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -106,8 +106,9 @@ fn ManualMode(props: &ManualProps) -> Html {
     let id = props.puzzle_id.as_ref().filter(|_| !props.is_loading);
     let question = id.and_then(|id| Question::from_id(id));
     let sheet = id.filter(|id| whiteboard::is_sheet(id, question.as_ref()));
-    let is_on_grid = question.as_ref().is_some_and(|it| matches!(it.kind, Kind::Show(_)))
-        && *on_board != props.puzzle_id;
+    let is_on_grid =
+        question.as_ref().is_some_and(|it| matches!(it.kind, Kind::Show(_) | Kind::Classic(_)))
+            && *on_board != props.puzzle_id;
     let needs_pages = sheet.is_some() || is_on_grid;
     let pages = whiteboard::use_pages(needs_pages);
     if let Some((id, pages)) = sheet.zip(pages) {
@@ -119,7 +120,8 @@ fn ManualMode(props: &ManualProps) -> Html {
     }
 
     let position = position.filter(|_| !needs_pages || pages.is_some());
-    let free_play = question.filter(|it| matches!(it.kind, Kind::Play(_) | Kind::Show(_)));
+    let free_play =
+        question.filter(|it| matches!(it.kind, Kind::Play(_) | Kind::Show(_) | Kind::Classic(_)));
     let page = match (&position, puzzle, free_play) {
         (Some(position), Some(puzzle), Some(question)) if is_on_grid => {
             let id = props.puzzle_id.clone();
@@ -183,7 +185,13 @@ fn render_bar(controller: &ControllerHandle, board: &Board) -> Option<Html> {
     let names: Vec<&str> = board.rules_off.iter().map(|rule| rule.name()).collect();
     let texts = [
         board.is_manual.then(|| fill("Manual mode: nothing happens until you choose a move.", &[])),
-        (!names.is_empty()).then(|| fill("Rules switched off: {0}.", &[&names.join(", ")])),
+        match board.rules_off[..] {
+            [] => None,
+            [Rule::PreVote, Rule::CheckQuorum] => {
+                Some(fill("Raft as in the paper: no pre-vote, and no check of the quorum.", &[]))
+            }
+            _ => Some(fill("Rules switched off: {0}.", &[&names.join(", ")])),
+        },
     ];
     let text = texts.into_iter().flatten().collect::<Vec<_>>().join(" ");
     let show = if board.is_manual {

@@ -146,7 +146,7 @@ fn render_views(controller: &ControllerHandle, state: &State, screen: &Screen) -
     } else {
         state.session.diagram_frame()
     };
-    let needs_logs = screen.controls.needs_logs || state.session.diagram.replays.is_playing();
+    let needs_logs = screen.controls.needs_logs || state.session.diagram.replays.is_about_logs();
     let hides_logs = state.page.tab == Some(Tab::Log) || (screen.controls.is_calm && !needs_logs);
     html! {
             <div class="views">

@@ -15,6 +15,7 @@ use crate::app::controller::switch::{presence_of, show_activity};
 use crate::app::library::{close_library, open_library, toggle_lesson_list};
 use crate::app::state::State;
 use crate::browser::language::say;
+use crate::session::params::WHITEBOARD;
 use draw::library::{Category, TEACHER_AUDIENCE};
 use std::rc::Rc;
 use yew::prelude::*;
@@ -36,8 +37,8 @@ impl Section {
                 return Section::Teach;
             }
             _ if state.page.library.open => state.page.library.category,
-            _ if shown_puzzle(controller).as_deref()
-                == Some(crate::session::params::WHITEBOARD) =>
+            _ if shown_puzzle(controller)
+                .is_some_and(|id| id == WHITEBOARD || id.starts_with("logs-classic-")) =>
             {
                 return Section::Teach;
             }

@@ -25,16 +25,16 @@ pub(crate) struct Props {
 
 #[component]
 pub(crate) fn StartDialog(props: &Props) -> Html {
-    let [members, profile, seed, v2] =
-        [use_node_ref(), use_node_ref(), use_node_ref(), use_node_ref()];
+    let [members, profile, seed, v2, paper] =
+        [use_node_ref(), use_node_ref(), use_node_ref(), use_node_ref(), use_node_ref()];
     // The switch depends on the chosen release.
     let redraw = use_force_update();
     let release =
         profile.cast::<HtmlSelectElement>().map_or(props.options.profile.clone(), |it| it.value());
     let body = if props.open {
         let begin = {
-            let [members, profile, seed, v2] =
-                [members.clone(), profile.clone(), seed.clone(), v2.clone()];
+            let [members, profile, seed, v2, paper] =
+                [&members, &profile, &seed, &v2, &paper].map(NodeRef::clone);
             click_callback(&props.controller, move |controller| {
                 let chosen = |list: &NodeRef| {
                     list.cast::<HtmlSelectElement>().map(|list| list.value()).unwrap_or_default()
@@ -46,14 +46,18 @@ pub(crate) fn StartDialog(props: &Props) -> Html {
                 let v2 = u8::from(
                     v2.cast::<HtmlInputElement>().is_some_and(|it| it.checked() && !it.disabled()),
                 );
+                let is_paper = paper.cast::<HtmlInputElement>().is_some_and(|it| it.checked());
+                let raft = if is_paper { "paper" } else { "etcd" };
                 start_from_query(
                     controller,
-                    &format!("members={members}&profile={profile}&seed={seed}&v2={v2}"),
+                    &format!("members={members}&profile={profile}&seed={seed}&v2={v2}&raft={raft}"),
                 );
             })
         };
         let counts: Vec<String> = (1..=MEMBERS_MAX).map(|count| count.to_string()).collect();
         let counts: Vec<&str> = counts.iter().map(String::as_str).collect();
+        let chosen = paper.cast::<HtmlInputElement>().map(|it| it.checked());
+        let is_paper = chosen.unwrap_or(props.controller.state().session.params.is_paper);
         // Yew writes `value` into the field with every render, so it must be the typed text.
         let seed_text = seed
             .cast::<HtmlInputElement>()
@@ -72,6 +76,11 @@ pub(crate) fn StartDialog(props: &Props) -> Html {
                     ) }
                     { render_select("etcd".into(), "door-profile", &profile, &PROFILES, &props.options.profile) }
                     { render_v2_switch(&v2, &release, props.options.v2) }
+                    <label title={say("No pre-vote and no check of the quorum, so no vote request is ignored")}>
+                        <input ref={paper} type="checkbox" data-testid="door-paper" checked={is_paper} />
+                        { " " }
+                        { say("Raft as in the paper") }
+                    </label>
                     <label title={say("The same seed and the same actions give the same run")}>
                         { say("Seed") }
                         { " " }

@@ -8,7 +8,7 @@ use crate::session::handle::Request;
 use crate::terminal::console::Console;
 use crate::terminal::line_editor::History;
 use crate::terminal::{TerminalHandle, TerminalRequest};
-use crate::widgets::auto_scroll::{AutoScroll, GrowthDirection, follow_on_resize, scroll_handler};
+use crate::widgets::auto_scroll::{AutoScroll, follow_on_resize, scroll_handler};
 use crate::widgets::icons::{Icon, render_icon, render_icon_button};
 use frame::{Action, Completion};
 use std::rc::Rc;
@@ -74,7 +74,7 @@ impl Props {
 #[component]
 pub(crate) fn Pane(props: &Props) -> Html {
     let screen = use_node_ref();
-    let end = use_mut_ref(|| AutoScroll::new(GrowthDirection::Down));
+    let end = use_mut_ref(AutoScroll::new);
     // The position belongs to the console that the pane has shown before.
     use_effect_with(props.host.clone(), {
         let end = end.clone();

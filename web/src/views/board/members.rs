@@ -1,14 +1,14 @@
 //! The board's rows: each member with its log and its moves, and the clients' requests.
 
-use super::{TERM_COLOURS, Table};
+use super::Table;
 use crate::browser::language::{current_language, fill, say};
+use crate::widgets::log_grid::{Extent, LogGridView};
 use crate::widgets::menu::render_menu;
 use draw::board::{
-    button_label, columns, describe_offer, entry_label, lost_entry, member_facts, member_role,
-    move_label, request_state,
+    button_label, columns, describe_offer, member_facts, member_role, move_label, request_state,
 };
 use frame::Role;
-use frame::board::{BoardMember, Cell, GroupAction, LogEntry, MemberAction, Move, Request};
+use frame::board::{BoardMember, GroupAction, MemberAction, Move, Request};
 use yew::prelude::*;
 
 /// A row with more moves keeps the rare ones in a menu.
@@ -17,68 +17,32 @@ const BUTTONS_MAX: usize = 5;
 type Draft = UseStateHandle<Option<Move>>;
 
 impl Table<'_> {
-    /// The labels have the structure of a member's row, so that they shrink with its cells.
-    fn render_indexes(&self) -> Html {
-        let index = |index: u64| {
-            html! {
-                <li key={index}>
-                    <span class="long">{ fill("index {0}", &[&index]) }</span>
-                    <span class="short">{ index }</span>
-                </li>
-            }
-        };
-        html! {
-            <div class="board-indexes" aria-hidden="true">
-                <div class="board-log">
-                    <span />
-                    <ol class="board-cells">{ for columns(self.board).map(index) }</ol>
-                </div>
-            </div>
-        }
-    }
-
     /// The logs alone. On a phone they stay in view, in place of those in the members' rows.
     pub(super) fn render_strip(&self) -> Html {
-        let row = |member: &BoardMember| {
-            html! {
-                <div key={member.name.clone()} class="board-log" data-role={role_name(member)}>
-                    <b translate="no">{ &member.name }</b>
-                    { self.render_cells(member) }
-                </div>
-            }
-        };
         html! {
             <div class="board-strip" data-testid="board-strip">
-                { self.render_indexes() }
-                <>{ for self.board.members.iter().map(row) }</>
+                <LogGridView grid={self.grid.clone()} />
             </div>
         }
     }
 
-    fn render_cells(&self, member: &BoardMember) -> Html {
-        let before =
-            self.before.iter().find(|it| it.name == member.name).map_or(&[][..], |it| &it.log);
-        let lost = lost_entry(self.board).map(|(_, entry)| entry);
-        let cell = |index| {
-            let [cell, old] =
-                [&member.log[..], before].map(|log| log.iter().find(|it| it.entry.index == index));
-            let gone =
-                old.map(|it| &it.entry).filter(|old| cell.is_none_or(|it| it.entry != **old));
-            render_cell(index, cell, gone, lost)
-        };
-        html! { <ol class="board-cells">{ for columns(self.board).map(cell) }</ol> }
+    /// A member's cells, or else the indexes.
+    fn render_cells(&self, row: Option<usize>) -> Html {
+        html! { <LogGridView grid={self.grid.clone()} extent={Extent::Band(row)} /> }
     }
 
     pub(super) fn render_members(&self, draft: &Draft) -> Html {
         html! {
             <div class={classes!("board-members", self.is_dense.then_some("dense"))}>
-                { self.render_indexes() }
+                <div class="board-indexes" aria-hidden="true">
+                    <div class="board-log"><span />{ self.render_cells(None) }</div>
+                </div>
                 <ul>{ for self.board.members.iter().map(|it| self.render_member(it, draft)) }</ul>
                 <p class="hint">
                     {
-                        say("A border is dashed until the member knows that the entry is \
-                            committed. Stripes mean not on disk yet. Each new leader appends an \
-                            empty entry.")
+                        say("A cell shows its term. It is solid once the member knows that the entry is \
+                            committed, and dotted while it is not on disk. Each new leader appends \
+                            an empty entry.")
                     }
                     { " " }
                     { (*columns(self.board).start() > 1).then(|| say("Earlier indexes are the same everywhere.")) }
@@ -133,7 +97,7 @@ impl Table<'_> {
                             { member_facts(self.board, member, &language).join(" \u{b7} ") }
                         </span>
                     </p>
-                    { self.render_cells(member) }
+                    { self.render_cells(self.board.members.iter().position(|it| it.name == name)) }
                 </div>
                 <div
                     class="board-offers"
@@ -264,45 +228,5 @@ fn with_peers(offer: &Move, peers: Vec<String>) -> Move {
     match offer.clone() {
         Move::Group { action, member, .. } => Move::Group { action, member, peers },
         other => other,
-    }
-}
-
-/// `gone` is the entry that the cell had before, and `lost` a committed one that the leader lacks.
-fn render_cell(
-    index: u64,
-    cell: Option<&Cell>,
-    gone: Option<&LogEntry>,
-    lost: Option<&LogEntry>,
-) -> Html {
-    let ghost = gone.map(|it| {
-        html! {
-            <i class={format!("term-{}", it.term % TERM_COLOURS)} aria-hidden="true">{ it.term }</i>
-        }
-    });
-    let Some(Cell { entry, is_committed, is_durable }) = cell else {
-        return html! { <li key={index} aria-hidden="true">{ ghost }</li> };
-    };
-    let class = classes!(
-        (lost == Some(entry)).then_some("lost"),
-        format!("term-{}", entry.term % TERM_COLOURS),
-        is_committed.then_some("committed"),
-        (!is_durable).then_some("unsynced"),
-        (entry.label == "empty").then_some("empty"),
-    );
-    let state = say(match (is_committed, is_durable) {
-        (_, false) => "not on disk",
-        (true, _) => "committed",
-        (false, _) => "not committed",
-    });
-    let label = entry_label(&entry.label, &current_language());
-    html! {
-        <li key={format!("{index}-{}", entry.term)} {class} title={label.clone()}>
-            <span class="unseen">{ fill("index {0}", &[&index]) }</span>
-            <span class="long">{ fill("term {0}", &[&entry.term]) }</span>
-            <span class="short" aria-hidden="true">{ entry.term }</span>
-            <b>{ label }</b>
-            <span class="unseen">{ state }</span>
-            { ghost }
-        </li>
     }
 }

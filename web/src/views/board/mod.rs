@@ -7,6 +7,7 @@ use crate::browser::language::{current_language, fill, say};
 use crate::widgets::ByIdentity;
 use crate::widgets::save_picture::render_picture_menu;
 use draw::board::{explain, move_count, played_label};
+use draw::log::LogGrid;
 use frame::board::{Board, BoardMember, Event, Move, Outcome, PlayedMove, Property};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
@@ -14,8 +15,6 @@ use yew::prelude::*;
 
 /// A board with more members or columns is dense.
 const ROOMY_MAX: (usize, usize) = (5, 6);
-/// The number of colours for terms in the style sheet.
-pub(crate) const TERM_COLOURS: u64 = 8;
 
 #[derive(Clone)]
 pub(crate) enum BoardEvent {
@@ -46,8 +45,7 @@ pub(crate) struct PanesProps {
 /// The board and the moves that the user can make on it.
 struct Table<'t> {
     board: &'t Board,
-    /// The members before the last change, whose overwritten entries fade away.
-    before: &'t [BoardMember],
+    grid: LogGrid,
     /// A row has one line, and keeps all but its two main moves in the menu.
     is_dense: bool,
     offers: &'t [Move],
@@ -112,7 +110,7 @@ pub(crate) fn BoardPanes(props: &PanesProps) -> Html {
     let table = Table {
         board,
         is_dense: *is_dense.borrow(),
-        before: &history[0],
+        grid: draw::board::log_grid(board, &history[0], !*is_dense.borrow()),
         offers: if props.is_locked { &[] } else { &board.offers },
         play: on_event.reform(BoardEvent::Play),
     };

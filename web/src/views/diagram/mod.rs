@@ -8,7 +8,7 @@ mod menu;
 
 use crate::browser::language::{current_language, fill, say};
 use crate::session::handle::{Request, SessionHandle};
-use crate::widgets::figure::{render_group, use_drawing, view_box};
+use crate::widgets::figure::{render_group, render_logs, use_drawing, view_box};
 use crate::widgets::shapes::render_shapes;
 use crate::widgets::size::use_size;
 use draw::{Entity, Group, View};
@@ -124,7 +124,8 @@ pub(crate) fn ClusterDiagram(props: &Props) -> Html {
                 aria-label={say("Diagram of the cluster")}
                 aria-describedby="diagram-text"
             >
-                { for scene.groups.into_iter().map(group) }
+                <>{ for scene.groups.into_iter().map(group) }</>
+                { render_logs(scene.logs) }
             </svg>
             <div>{ for menu }</div>
             <Description

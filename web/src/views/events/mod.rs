@@ -6,7 +6,7 @@ use crate::session::handle::SessionHandle;
 use crate::session::poll::{Schedule, use_report};
 use crate::session::query::EventSentences;
 use crate::session::state::SessionState;
-use crate::widgets::auto_scroll::{AutoScroll, GrowthDirection, follow_on_resize, scroll_handler};
+use crate::widgets::auto_scroll::{AutoScroll, follow_on_resize, scroll_handler};
 use crate::widgets::text::render_code_spans;
 use draw::texts;
 use frame::{Frame, LogKind, LogLine, Sentence};
@@ -24,7 +24,7 @@ pub(crate) struct Props {
 #[component]
 pub(crate) fn Events(props: &Props) -> Html {
     let list = use_node_ref();
-    let end = use_mut_ref(|| AutoScroll::new(GrowthDirection::Down));
+    let end = use_mut_ref(AutoScroll::new);
     let onscroll = scroll_handler(&list, &end);
     use_effect_with((), {
         let list = list.clone();

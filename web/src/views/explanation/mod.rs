@@ -9,12 +9,11 @@ use crate::session::diagram::WalkthroughEvent;
 use crate::session::handle::{Request, SessionHandle};
 use crate::session::state::SessionState;
 use crate::widgets::ByIdentity;
-use crate::widgets::figure::{render_figure, use_drawing, use_motion};
+use crate::widgets::figure::StepPicture;
 use crate::widgets::player::{
-    Autoplay, Command, Listing, MOVE_MS, Player, Position, STEP_MS, use_player, use_step_scroller,
+    Autoplay, Command, Listing, Player, Position, STEP_MS, use_player, use_step_scroller,
 };
 use crate::widgets::save_picture::render_picture_menu;
-use crate::widgets::size::use_size;
 use crate::widgets::text::render_code_spans;
 use draw::Step;
 use gloo::timers::callback::Timeout;
@@ -163,7 +162,6 @@ fn ExplanationPanes(props: &Props) -> Html {
                         { exhibit::render_exhibit(exhibit) }
                     } else if step.is_some() {
                         <StepPicture
-                            session={props.session.clone()}
                             replay={ByIdentity(replay.clone())}
                             {at}
                         />
@@ -251,40 +249,4 @@ fn render_repair_button(session: &SessionHandle, repair: &Repair) -> Html {
             { say("Try the repair in a branch") }
         </button>
     }
-}
-
-#[derive(Properties, PartialEq)]
-struct PictureProps {
-    session: SessionHandle,
-    replay: ByIdentity<draw::Replay>,
-    at: usize,
-}
-
-/// A step moves if the user goes on to it. Going back or jumping shows its end.
-#[component]
-fn StepPicture(PictureProps { replay, at, .. }: &PictureProps) -> Html {
-    let node = use_node_ref();
-    let (width, height) = use_size(&node);
-    let steps = use_mut_ref(|| (None, None));
-    let (previous, current) = &mut *steps.borrow_mut();
-    let is_new = *current != Some(*at);
-    if is_new {
-        *previous = current.replace(*at);
-    }
-    let part = use_motion(is_new, MOVE_MS);
-
-    let (frame, highlights) =
-        replay.picture(*at, if *previous == at.checked_sub(1) { part } else { 1.0 });
-    let language = current_language();
-    let view = draw::View {
-        width: width.into(),
-        height: height.into(),
-        replaying: true,
-        highlights,
-        language,
-        ..Default::default()
-    };
-    let drawing = use_drawing(view, &|view| draw::draw(&frame, view));
-    let description = draw::wording::describe_briefly(&replay.picture(*at, 1.0).0, &language);
-    html! { <div ref={node}>{ render_figure(&drawing, description, None) }</div> }
 }

@@ -57,11 +57,30 @@ impl Node {
         let kind = message.get_msg_type();
         let is_settled = matches!(raft.state, StateRole::Follower | StateRole::Leader);
         let is_request = matches!(kind, MsgRequestVote | MsgRequestPreVote);
-        if is_settled && !is_request && kind != MsgTimeoutNow && message.term <= raft.term {
+        if kind == MessageType::MsgAppendResponse && message.reject && message.term <= raft.term {
+            self.step_rejection(message);
+        } else if is_settled && !is_request && kind != MsgTimeoutNow && message.term <= raft.term {
             let _ = self.raw.step(message);
         } else {
             self.step_and_record(message, is_request);
         }
+    }
+
+    /// Records where a leader goes on after a failed consistency check. raft-rs skips back over all
+    /// entries that cannot match, so that may be more than one entry earlier.
+    #[cold]
+    fn step_rejection(&mut self, message: Message) {
+        let Message { from: follower, index, .. } = message;
+        let next_index = |node: &Node| node.raw.raft.prs().get(follower).map(|it| it.next_idx);
+        let before = next_index(self);
+        let _ = self.raw.step(message);
+
+        let after = next_index(self).filter(|it| Some(*it) < before && *it <= index);
+        self.decisions.extend(after.map(|next_index| Decision::Rejected {
+            follower,
+            index,
+            next_index,
+        }));
     }
 
     /// Steps a message that may affect an election, and records what raft made of it.

@@ -25,6 +25,13 @@ impl Consensus {
         self.node.log().tail(count).iter().map(|entry| describe(entry, &label)).collect()
     }
 
+    /// Each follower's next index, by id. Empty unless this is the leader.
+    pub(crate) fn next_indexes(&self) -> Vec<(u64, u64)> {
+        let raft = &self.node.raw.raft;
+        let followers = self.node.match_indexes().into_iter().filter(|it| it.0 != raft.id);
+        followers.filter_map(|(id, _)| Some((id, raft.prs().get(id)?.next_idx))).collect()
+    }
+
     /// The raft fields of the status; `label` returns a short label for a request.
     pub(crate) fn status(&self, label: impl Fn(&Bytes) -> String) -> MemberStatus {
         let node = &self.node;

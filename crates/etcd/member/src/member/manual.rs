@@ -128,6 +128,7 @@ impl MemberProcess {
         report.voters = self.state.membership().voters().map(|member| member.id).collect();
         report.votes = status.votes_granted;
         report.matches = status.matches;
+        report.next_indexes = self.consensus.next_indexes();
         report.data = pairs.map(|pair| (text(&pair.key), text(&pair.value))).collect();
         report.is_reading = self.requests.has_read_round();
         report.turn = self.consensus.take_notes();

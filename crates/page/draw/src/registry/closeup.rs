@@ -139,6 +139,15 @@ impl Store<'_> {
         self.log.iter().rposition(|it| *it == step.picture.last_write()).map_or(0, |at| at + 1)
     }
 
+    /// Components work at the same time, so a later step may have written a key before `end`. Returns
+    /// the position of that write, which is not shown yet.
+    fn end_for(&self, key: &str, end: usize, later: &[Step]) -> usize {
+        let is_later =
+            |at: &usize| later.iter().any(|it| it.picture.writes.contains(self.log[*at]));
+        let positions = self.positions.get(key).into_iter().flatten().copied();
+        positions.take_while(|at| *at < end).find(is_later).unwrap_or(end)
+    }
+
     fn owner(&self, key: &str) -> Option<String> {
         let is_known = |key: &String| {
             self.positions.contains_key(key.as_str()) || self.keys.get(key.as_bytes()).is_some()
@@ -204,8 +213,13 @@ impl Store<'_> {
         let mut is_complete = true;
         for (key, owner) in cast {
             let is_written = step.picture.writes.iter().any(|it| it.key == *key);
+            let end = self.end_for(key, end, &chain.steps[at + 1..]);
             let exists = self.exists(key, end);
-            let is_gone = !exists && (is_written || start.is_some_and(|it| self.exists(key, it)));
+            let is_gone = !exists
+                && (is_written
+                    || start.is_some_and(|it| {
+                        self.exists(key, self.end_for(key, it, &chain.steps[at..]))
+                    }));
             let mark = match (exists, is_written) {
                 (true, true) => Mark::Written,
                 (true, false) => Mark::Present,

@@ -4,6 +4,7 @@
 //! [`Possibility`]. [`Answers`] come with the moves that prove them on real members.
 
 mod answers;
+mod classics;
 mod history;
 mod logs;
 mod plans;
@@ -13,6 +14,7 @@ mod reader;
 mod violations;
 
 pub use answers::Answers;
+pub use classics::Classic;
 pub use logs::{ENTRIES_MAX, HOLE, Log, Logs, TERM_MAX, name};
 pub use plans::{Plan, Possibility};
 pub use practice::{LEVELS, generate};

@@ -3,6 +3,7 @@
 use session_input::SessionOptions;
 
 use super::answers::Answers;
+use super::classics::Classic;
 use super::logs::{Logs, name};
 use super::plans::{Plan, Possibility};
 use crate::{Command, Offer, Puzzle};
@@ -33,6 +34,8 @@ pub enum Kind {
     Play(Option<Goal>),
     /// The whiteboard shows the lab's moves towards a goal, or else a history of the logs.
     Show(Option<Goal>),
+    /// Real members play a scene, which has its own logs.
+    Classic(Classic),
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -86,6 +89,7 @@ impl Question {
     /// Such as `logs-elect-m2_1-1-2_1-1_1`.
     pub fn to_id(&self) -> String {
         let kind = match self.kind {
+            Kind::Classic(scene) => return scene.id(),
             Kind::Violation => "violation".into(),
             Kind::Winners => "winners".into(),
             Kind::Safe => "safe".into(),
@@ -102,6 +106,9 @@ impl Question {
 
     /// `None` for any other id, and for a question that the lab cannot pose about its logs.
     pub fn from_id(id: &str) -> Option<Question> {
+        if let Some(scene) = Classic::ALL.into_iter().find(|it| it.id() == id) {
+            return Some(Question { kind: Kind::Classic(scene), logs: scene.logs() });
+        }
         let (kind, code) = id.strip_prefix(ID_PREFIX)?.split_once('_')?;
         let word = |word| match word {
             "x" => "_",
@@ -133,6 +140,9 @@ impl Question {
                 Some(answers.plan(goal))
             }
             Kind::Play(None) => None,
+            Kind::Classic(scene) => {
+                Some(Plan { start: scene.logs(), moves: scene.moves(), ..Plan::default() })
+            }
             Kind::Show(None) => match answers.possibility() {
                 Possibility::Possible(plan) => Some(plan),
                 Possibility::Impossible | Possibility::Unknown => None,
@@ -141,6 +151,9 @@ impl Question {
         let plan = plan.unwrap_or(Plan { start: answers.logs, ..Plan::default() });
         puzzle.options = SessionOptions { members: self.logs.0.len() as u32, ..puzzle.options };
         puzzle.position.push(Command::Logs(plan.start).to_input());
+        if let Kind::Classic(scene) = self.kind {
+            puzzle.position.extend(scene.cut());
+        }
         (puzzle.rules_off, puzzle.solution) = (plan.rules_off, plan.moves);
         if let Kind::Puzzle(goal) = self.kind {
             let moves = match goal {

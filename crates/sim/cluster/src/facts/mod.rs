@@ -114,6 +114,10 @@ impl Recorder {
         Facts {
             faults: all.faults.clone(),
             raft: copy_tail(&all.raft, skipped_raft),
+            rejections: copy_tail(
+                &all.rejections,
+                all.rejections.iter().take_while(|it| it.state.time_us < since_us).count(),
+            ),
             runs: copy_tail(&all.runs, skipped_runs),
             writes: copy_tail(&all.writes, skipped_writes),
             other_writes: copy_tail(&all.other_writes, skipped_other_writes),

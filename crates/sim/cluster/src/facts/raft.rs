@@ -3,7 +3,7 @@
 use member::{LogDigest, Trace};
 use primitives::{Micros, Role};
 use raft_rules::{Decision, RaftDecision};
-use timeline::facts::{RaftEvent, RaftFact, Timer, WriteOrigin};
+use timeline::facts::{RaftEvent, RaftFact, Rejection, Timer, WriteOrigin};
 
 use super::push_bounded;
 use crate::{MemberIndex, World};
@@ -11,6 +11,7 @@ use crate::{MemberIndex, World};
 const RAFT_FACTS_MAX: usize = 1024;
 /// The terms that are kept of each log.
 const TERMS_MAX: usize = 6;
+const REJECTIONS_MAX: usize = 16;
 const EXPIRED_LEASES_MAX: usize = 64;
 
 impl World {
@@ -33,6 +34,9 @@ impl World {
                     slot.notes.timer = None;
                 }
                 self.push_raft_fact(time, actor, RaftEvent::Decided(decision));
+            }
+            Decision::Rejected { follower, index, next_index } => {
+                self.record_rejection(time, (actor, follower), index, next_index);
             }
             Decision::Proposed { .. } => {}
             Decision::ReadIndex { call, leader, index } => {
@@ -59,6 +63,26 @@ impl World {
                     Some(WriteOrigin::Quota { member: actor, line, size_bytes, quota_bytes });
             }
         }
+    }
+
+    #[cold]
+    fn record_rejection(
+        &mut self,
+        time: Micros,
+        (leader, id): (MemberIndex, u64),
+        index: u64,
+        next_index: u64,
+    ) {
+        let cluster_id = self.members[leader].cluster_id;
+        let Some(at) =
+            self.members.iter().rposition(|it| (it.id, it.cluster_id) == (id, cluster_id))
+        else {
+            return;
+        };
+        let follower = MemberIndex::at(at);
+        let state = self.cluster_state(time);
+        let rejection = Rejection { leader, follower, index, next_index, state };
+        push_bounded(&mut self.recorder.facts.rejections, rejection, REJECTIONS_MAX);
     }
 
     #[cold]

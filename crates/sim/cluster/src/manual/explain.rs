@@ -179,9 +179,20 @@ impl World {
             }
             MessageKind::Append if before.log != after.log => {
                 let first = after.log.first().map_or(0, |entry| entry.index);
-                let replaces_entries =
-                    before.log.iter().any(|it| it.index >= first && !after.log.contains(it));
-                Event::Accepted { index: last_entry(after).1, replaces_entries }
+                let replaced =
+                    before.log.iter().filter(|it| it.index >= first && !after.log.contains(it));
+                Event::Accepted {
+                    index: last_entry(after).1,
+                    replaced: replaced.cloned().collect(),
+                }
+            }
+            MessageKind::AppendReply if label.rejected => {
+                let id = self.members[message.from].id;
+                let [was, is] =
+                    [before, after].map(|it| it.next_indexes.iter().find(|it| it.0 == id));
+                let index = Some(is?.1)
+                    .filter(|it| was.is_some_and(|was| *it < was.1) && *it <= label.index)?;
+                Event::NextIndexLowered { follower: from, earlier: label.index + 1, index }
             }
             MessageKind::AppendReply
                 if before.matches != after.matches && after.role == Role::Leader =>
@@ -322,23 +333,25 @@ pub(super) fn summarise(played: &Move, outcomes: Vec<Outcome>) -> Vec<Outcome> {
     }
     let is_kept = |(at, outcome): &(usize, &Outcome)| {
         let mut later = outcomes[at + 1..].iter().filter(|it| it.member == outcome.member);
-        match outcome.event {
-            Event::Received { .. } | Event::Acknowledged { .. } | Event::LearntCommit { .. } => {
-                false
-            }
+        match &outcome.event {
+            Event::Received { .. }
+            | Event::Acknowledged { .. }
+            | Event::LearntCommit { .. }
+            | Event::NextIndexLowered { .. } => false,
             Event::VotesCounted { .. } | Event::EarlierTermNotCommitted { .. } => later
                 .all(|it| matches!(it.event, Event::Received { .. } | Event::Acknowledged { .. })),
             Event::AppendRefused { .. } => {
                 later.all(|it| !matches!(it.event, Event::Accepted { .. }))
             }
-            Event::Accepted { replaces_entries: false, .. }
-            | Event::Committed { .. }
-            | Event::Voted { .. } => {
+            Event::Accepted { replaced, .. } if !replaced.is_empty() => true,
+            Event::Accepted { .. } | Event::Committed { .. } | Event::Voted { .. } => {
                 later.all(|it| discriminant(&it.event) != discriminant(&outcome.event))
             }
-            Event::Waived(_) | Event::VoteRefused { .. } | Event::StaleMessage { .. } => {
+            Event::Waived(_) | Event::VoteRefused { .. } => {
                 later.all(|it| it.event != outcome.event)
             }
+            Event::StaleMessage { .. } => later
+                .all(|it| it.event != outcome.event && !matches!(it.event, Event::Accepted { .. })),
             _ => true,
         }
     };

@@ -36,12 +36,20 @@ impl World {
             is_busy: manual.playing.is_some(),
             rules_off,
             members: (0..self.members.len()).map(|at| self.board_member(manual, at)).collect(),
+            next_indexes: self.next_indexes(manual),
             messages: manual.messages.iter().map(|it| self.board_message(manual, it)).collect(),
             requests: manual.requests.iter().map(|(_, request)| request.clone()).collect(),
             properties: checked.map(|property| (property, violation(property))).collect(),
             cuts: cuts.map(|link| (link.from, link.to)).collect(),
             ..Board::default()
         }
+    }
+
+    fn next_indexes(&self, manual: &Manual) -> Vec<(String, u64)> {
+        let running = manual.members.iter().zip(&self.members).filter(|it| it.1.process.is_alive());
+        let leaders = running.map(|it| &it.0.report).filter(|it| it.role == Role::Leader);
+        let indexes = leaders.max_by_key(|it| it.term).into_iter().flat_map(|it| &it.next_indexes);
+        indexes.filter_map(|(id, index)| Some((self.name_of(*id)?, *index))).collect()
     }
 
     /// Pre-vote is off by default up to 3.4.

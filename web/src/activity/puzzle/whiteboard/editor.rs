@@ -215,7 +215,7 @@ pub(super) fn Whiteboard(Props { page }: &Props) -> Html {
                 aria-label={say("Whiteboard")}
                 data-testid="whiteboard"
             >
-                { render_head(page, examples) }
+                { render_head(page, say("Whiteboard"), examples) }
                 <div class="whiteboard-body">
                     <div class="whiteboard-title">
                         <p class="headline-text">{ say("Draw any logs, then ask") }</p>

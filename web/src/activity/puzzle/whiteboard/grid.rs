@@ -1,8 +1,9 @@
-//! Drawn logs as a grid: one row for each member, and one column for each index.
+//! Drawn logs as a grid, with the lab's answers about them.
 
 use crate::browser::language::{current_language, fill, say};
-use crate::views::board::TERM_COLOURS;
-use frame::board::whiteboard::{Answers, ENTRIES_MAX, HOLE, Log, Logs, name};
+use crate::widgets::log_grid::{Clicks, LogGridView};
+use draw::log::{Cell, Content, Entry, EntryState, LogGrid, Mark, Row, RowLook};
+use frame::board::whiteboard::{Answers, ENTRIES_MAX, HOLE, Log, Logs};
 use yew::prelude::*;
 
 /// A member and an index. The index 0 is the member itself.
@@ -28,32 +29,18 @@ impl Grid<'_> {
         let longest = all.map(|log| log.entries.len()).max().unwrap_or(0);
         let has_spare = self.select.is_some() && longest < ENTRIES_MAX;
         let columns = (longest + usize::from(has_spare)).max(4);
-        let bracket = |index: usize| {
-            let class = classes!(
-                (index <= self.safe_through()).then_some("inside"),
-                (index == 1).then_some("first"),
-                (index == self.safe_through()).then_some("last")
-            );
-            html! { <span key={index} {class} /> }
+        let grid = LogGrid {
+            indexes: (1..=columns as u64).collect(),
+            rows: logs.iter().enumerate().map(|(at, log)| self.row(at, log, columns)).collect(),
+            ..LogGrid::default()
         };
-        let index = |index: usize| html! { <span key={index}>{ index }</span> };
-        let has_long_label = logs.iter().flat_map(|log| &log.label).any(|it| it.len() > 3);
-        let class = classes!("logs", has_long_label.then_some("has-long-label"));
-        let row = |(member, log)| self.render_row(member, log, columns);
+
+        let edit =
+            |it: &Callback<Place>| Clicks::Edit(it.reform(|(at, index)| (at, index as usize)));
         html! {
             <div class="logs-pane" tabindex="0" role="group" aria-label={say("Raft log")}>
-                <div {class} data-testid="logs" data-members={logs.len().to_string()}>
-                    <div class="logs-row logs-indexes" aria-hidden="true">
-                        <span class="logs-name">{ say("index") }</span>
-                        { for (1..=columns).map(index) }
-                        <span class="logs-facts" />
-                    </div>
-                    <>{ for logs.iter().enumerate().map(row) }</>
-                    <div class="logs-row logs-bracket" hidden={self.safe_through() == 0}>
-                        <span class="logs-name" />
-                        { for (1..=columns).map(bracket) }
-                        <span class="logs-facts" />
-                    </div>
+                <div class="logs" data-testid="logs" data-members={logs.len().to_string()}>
+                    <LogGridView {grid} clicks={self.select.as_ref().map(edit)} />
                 </div>
                 <p class="logs-legend" hidden={self.safe_through() == 0}>
                     { fill("Every future leader has the shaded entries, up to index {0}", &[&self.safe_through()]) }
@@ -70,107 +57,58 @@ impl Grid<'_> {
         self.answers.filter(|answers| answers.violations.is_empty())
     }
 
-    /// A button, if the grid can be changed.
-    fn render_place(&self, place: Place, class: Classes, label: String, text: String) -> Html {
+    fn mark(&self, place: Place) -> Option<Mark> {
         let mut violations = self.answers.iter().flat_map(|answers| &answers.violations);
         let is_wrong = violations.any(|it| it.places.contains(&place));
-        let class = classes!(class, is_wrong.then_some("wrong"));
-        let Some(select) = &self.select else {
-            return html! { <b {class} role="img" aria-label={label}>{ text }</b> };
+        (self.selected == Some(place))
+            .then_some(Mark::Selected)
+            .or(is_wrong.then_some(Mark::Conflict))
+    }
+
+    fn cell(&self, member: usize, log: &Log, index: usize) -> Cell {
+        let own = log.entries.get(index - 1);
+        let content = match own {
+            Some(&HOLE) => Content::Hole,
+            Some(&term) => {
+                let state = EntryState::new(index <= log.commit);
+                Content::Entry(Entry { term, label: String::new(), state })
+            }
+            None if index == log.entries.len() + 1 && self.select.is_some() => Content::Addable,
+            None => Content::None,
         };
-        html! {
-            <button
-                {class}
-                aria-label={label}
-                aria-pressed={(self.selected == Some(place)).to_string()}
-                data-place={format!("{}-{}", name(place.0), place.1)}
-                onclick={select.reform(move |_| place)}
-            >
-                { text }
-            </button>
+        let drawn = self.drawn.filter(|_| self.strikes_lost);
+        let drawn = drawn.and_then(|drawn| drawn.0.get(member)?.entries.get(index - 1));
+        let is_safe = own.is_none() || self.answers.is_some_and(|it| it.is_safe(member, index));
+        Cell {
+            content,
+            mark: self.mark((member, index)),
+            replaced_term: drawn.filter(|term| own != Some(term)).copied(),
+            is_shaded: index <= self.safe_through() && is_safe,
         }
     }
 
-    fn render_row(&self, member: usize, log: &Log, columns: usize) -> Html {
+    fn row(&self, member: usize, log: &Log, columns: usize) -> Row {
         let logs = self.logs;
-        let own = logs.label(member);
-        let cell = |index: usize| {
-            let place = (member, index);
-            let content = match log.entries.get(index - 1) {
-                Some(&HOLE) => self.render_place(
-                    place,
-                    classes!("hole"),
-                    fill("{0}, entry {1} is missing", &[&own, &index]),
-                    String::new(),
-                ),
-                Some(term) => {
-                    let class = classes!(
-                        format!("term-{}", term % TERM_COLOURS),
-                        (index <= log.commit).then_some("committed")
-                    );
-                    self.render_place(
-                        place,
-                        class,
-                        fill("{0}, entry {1}, term {2}", &[&own, &index, term]),
-                        term.to_string(),
-                    )
-                }
-                None if index == log.entries.len() + 1 && self.select.is_some() => self
-                    .render_place(
-                        place,
-                        classes!("add"),
-                        fill("Add an entry to {0}", &[&own]),
-                        "+".into(),
-                    ),
-                None => Html::default(),
-            };
-            let is_safe = index <= self.safe_through()
-                && (index > log.entries.len()
-                    || self.answers.is_some_and(|it| it.is_safe(member, index)));
-            let drawn = self.drawn.filter(|_| self.strikes_lost);
-            let drawn = drawn.and_then(|drawn| drawn.0.get(member)?.entries.get(index - 1));
-            let lost = drawn.filter(|term| log.entries.get(index - 1) != Some(term)).map(|term| {
-                let label = fill("{0} has lost entry {1} of term {2}", &[&own, &index, term]);
-                html! { <s role="img" aria-label={label.clone()} title={label}>{ term }</s> }
-            });
-            html! { <span key={index} class={is_safe.then_some("safe")}>{ content }{ lost }</span> }
-        };
+        let chance = self.answers_without_violations().map(|_| {
+            let class = if logs.can_win(member) { "note good" } else { "note" };
+            (class, draw::whiteboard::chance(logs, member, &current_language()))
+        });
+        let term = log.is_leader.then(|| fill("Leader, term {0}", &[&logs.term(member)]));
         let facts = [
-            log.is_leader
-                .then(|| fill("Leader, term {0}", &[&logs.term(member)]))
-                .or(log.term.map(|term| fill("term {0}", &[&term]))),
+            term.or(log.term.map(|term| fill("term {0}", &[&term]))),
             (log.commit > 0).then(|| fill("commit {0}", &[&log.commit])),
         ];
-        let chance = self.answers_without_violations().map(|_| {
-            html! {
-                <span class={classes!("chip", logs.can_win(member).then_some("good"))}>
-                    { draw::whiteboard::chance(logs, member, &current_language()) }
-                </span>
-            }
-        });
-        html! {
-            <div key={member} class="logs-row" data-member={name(member)}>
-                <span class="logs-name" translate="no">
-                    { self.render_place(
-                        (member, 0),
-                        classes!(log.is_leader.then_some("leader")),
-                        own.clone(),
-                        own.clone(),
-                    ) }
-                </span>
-                <>{ for (1..=columns).map(cell) }</>
-                <span class="logs-facts">
-                    <span>{ chance }</span>
-                    <small>
-                        {
-                            Vec::from_iter(facts.into_iter().flatten())
-                                .join(", ")
-                                .replace(' ', "\u{a0}")
-                                .replace(",\u{a0}", ", ")
-                        }
-                    </small>
-                </span>
-            </div>
+        let facts = Vec::from_iter(facts.into_iter().flatten()).join(", ");
+        Row {
+            name: logs.label(member),
+            look: if log.is_leader { RowLook::Leader } else { RowLook::Plain },
+            mark: self.mark((member, 0)),
+            cells: (1..=columns).map(|index| self.cell(member, log, index)).collect(),
+            next_index: None,
+            notes: chance
+                .into_iter()
+                .chain((!facts.is_empty()).then_some(("note", facts)))
+                .collect(),
         }
     }
 }

@@ -5,6 +5,7 @@
 //! `inside.wasm`, so that other puzzles need not wait for them.
 
 mod answers;
+mod classic;
 mod editor;
 mod grid;
 pub(crate) mod play;
@@ -76,10 +77,10 @@ fn render_sheet(page: ActivityHandle, id: &str, allows_help: bool) -> Html {
 }
 
 /// The title bar of the whiteboard's pages, with a page's own `tools`.
-fn render_head(page: &ActivityHandle, tools: Html) -> Html {
+fn render_head(page: &ActivityHandle, title: AttrValue, tools: Html) -> Html {
     html! {
         <div class="board-head">
-            <h2>{ say("Whiteboard") }</h2>
+            <h2>{ title }</h2>
             <>{ tools }</>
             { render_picture_menu("whiteboard") }
             { page.render_button(say("Present"), "borderless", "whiteboard-present", PageRequest::Present) }

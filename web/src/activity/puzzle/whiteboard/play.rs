@@ -34,7 +34,7 @@ pub(crate) fn render_plan(page: &ActivityHandle, puzzle: &Puzzle, board: &Board)
     }
 }
 
-fn is_followed(puzzle: &Puzzle, board: &Board) -> bool {
+pub(super) fn is_followed(puzzle: &Puzzle, board: &Board) -> bool {
     board.moves.iter().zip(&puzzle.solution).all(|(made, planned)| made.played == *planned)
 }
 

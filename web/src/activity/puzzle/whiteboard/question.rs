@@ -103,7 +103,7 @@ fn Sheet(props: &SheetProps) -> Html {
             data-id={question.to_id()}
             data-outcome={outcome}
         >
-            { crate::activity::puzzle::whiteboard::render_head(page, Html::default()) }
+            { crate::activity::puzzle::whiteboard::render_head(page, say("Whiteboard"), Html::default()) }
             <div class="whiteboard-body">
                 <h2 class="headline-text">{ shown.question }</h2>
                 <p class="muted">

@@ -24,6 +24,9 @@ pub(crate) struct Props {
 }
 
 pub(super) fn render(props: Props) -> Html {
+    if let Kind::Classic(scene) = props.question.kind {
+        return super::classic::render(&props, scene);
+    }
     let key = format!("show {}", props.puzzle.id);
     html! { <Show {key} ..props /> }
 }
@@ -59,7 +62,7 @@ fn Show(props: &Props) -> Html {
     html! {
         <BoardRoot class="whiteboard" board={board.clone()} is_hidden={props.is_hidden}>
             <section class="pane whiteboard-main" aria-label={say("Whiteboard")}>
-                { render_head(page, Html::default()) }
+                { render_head(page, say("Whiteboard"), Html::default()) }
                 <div class="whiteboard-body">
                     <p class="headline-text" data-testid="board-headline">{ headline }</p>
                     { grid.render() }

@@ -3,10 +3,12 @@
 use super::{Listing, render_row};
 use crate::app::controller::handle::click_callback;
 use crate::app::controller::lesson::choose_lesson;
+use crate::app::controller::puzzle::begin_puzzle;
 use crate::app::library::open_library;
 use crate::browser::language::{fill, say};
 use draw::library::{Category, Path, TEACHER_AUDIENCE};
 use draw::texts;
+use frame::board::whiteboard::Classic;
 use frame::{LessonCard, TrackCard};
 use yew::prelude::*;
 
@@ -69,6 +71,7 @@ impl Listing<'_> {
         html! {
             <div key="lessons">
                 <div>
+                    { for is_teach_page.then(|| self.render_classics()) }
                     { for is_teach_page.then(|| crate::app::classroom::view::render_cards(self.controller)) }
                     { for is_teach_page.then(|| crate::app::demonstration::render_drafts(self.controller)) }
                 </div>
@@ -87,6 +90,20 @@ impl Listing<'_> {
                     { for tracks.iter().map(|track| self.render_track(track, audience, next)) }
                 </div>
             </div>
+        }
+    }
+
+    fn render_classics(&self) -> Html {
+        let button = |scene: Classic| {
+            let onclick = click_callback(self.controller, move |it| begin_puzzle(it, scene.id()));
+            let title = say(draw::classics::describe(scene)[0]);
+            html! { <button data-testid={scene.id()} {onclick}>{ title }</button> }
+        };
+        html! {
+            <section class="classics">
+                <h3>{ say("The classic scenes of Raft") }</h3>
+                <div class="verbs">{ for Classic::ALL.map(button) }</div>
+            </section>
         }
     }
 

@@ -1,0 +1,266 @@
+//! The texts of Raft's classic scenes, and the picture of a position in one.
+//!
+//! A move and its outcomes become a step of an explanation, so a scene is drawn like any replay.
+
+use frame::board::whiteboard::Classic;
+use frame::board::{Board, BoardMember, Event, LogEntry, Outcome, VoteRefusal};
+use frame::{Frame, LogCell, MessageKind, Role, fill};
+use timeline::facts::{ClusterState, MemberIndex, MemberState};
+use timeline::sequence::ProcessState;
+use why::{Mark, Message, Sentence};
+
+use crate::{Replay, placeholder_frame, texts};
+
+/// A scene's title, its situation before the first move, and its conclusion after the last.
+pub fn describe(scene: Classic) -> [&'static str; 3] {
+    texts(match scene {
+        Classic::Election => [
+            "An election",
+            "Five members have no leader",
+            "A quorum of votes makes a leader. It does not wait for the others.",
+        ],
+        Classic::SplitVote => [
+            "A split vote",
+            "Four members have no leader, and a quorum is three",
+            "Term 2 had no leader. Random timeouts make a second tie unlikely.",
+        ],
+        Classic::RefusedVote => [
+            "A refused vote",
+            "m3 lacks two committed entries",
+            "A member that lacks a committed entry cannot get a quorum of votes.",
+        ],
+        Classic::TwoLeaders => [
+            "Two leaders in different terms",
+            "A partition has left the leader with only m2",
+            "Both believe that they lead, but only the one with a quorum can commit.",
+        ],
+        Classic::DeposedLeader => [
+            "A deposed leader",
+            "m1 has missed an election, and believes that it still leads",
+            "A higher term in any message ends a leadership. The old leader's write was never committed.",
+        ],
+        Classic::CatchingUp => [
+            "Catching up",
+            "m3 was down, and the leader does not know how much it lacks",
+            "The leader finds the last entry that both have, and sends everything after it.",
+        ],
+        Classic::LogRepair => [
+            "Repairing a conflicting log",
+            "m1 has two entries of term 2 that no other member has",
+            "Where two logs conflict, the leader's wins. Only uncommitted entries can conflict.",
+        ],
+        Classic::Figure8 => [
+            "Figure 8 of the Raft paper",
+            "m1 has copied entry 2 only to m2",
+            "An entry of an earlier term can be on a quorum and still be lost. So a leader counts copies only for its own term.",
+        ],
+    })
+}
+
+/// The position after a board's last move, as a replay with one step.
+pub fn replay(scene: Classic, board: &Board) -> Replay {
+    let outcomes = board.moves.last().map_or(&[][..], |it| &it.outcomes);
+    let main = outcomes.iter().rev().max_by_key(|it| weight(&it.event));
+    let sentence = |outcome: &Outcome| outcome.sentence();
+    let state = state_of(board);
+    let mut step = why::Step {
+        text: main.map_or_else(|| fill(describe(scene)[1], &[]), sentence),
+        detail: None,
+        before: state.clone(),
+        state,
+        marks: Vec::new(),
+        exhibit: None,
+    };
+
+    let teller = Teller { board };
+    step.marks.extend(main.map(|it| Mark::Subject(teller.index_of(&it.member))));
+    for outcome in outcomes {
+        teller.mark(outcome, outcomes, &mut step);
+    }
+    teller.mark_next_indexes(outcomes, &mut step);
+
+    let frame = frame_of(board);
+    let names = Vec::from_iter(board.members.iter().map(|it| it.name.clone()));
+    let mut replay = Replay::of_steps(&[step], &names, &frame, &frame);
+    replay.is_about_logs = true;
+    replay
+}
+
+/// The last move's sentences after the main one.
+pub fn details(board: &Board) -> Vec<Sentence> {
+    let outcomes = board.moves.last().map_or(&[][..], |it| &it.outcomes);
+    let main = outcomes.iter().rev().max_by_key(|it| weight(&it.event));
+    let others = outcomes.iter().filter(|it| Some(*it) != main && weight(&it.event) > 0);
+    others.map(Outcome::sentence).collect()
+}
+
+/// Of a move's outcomes, the first of the heaviest is its headline. Those of no weight are not told.
+fn weight(event: &Event) -> u8 {
+    match event {
+        Event::Received { .. } | Event::LearntCommit { .. } | Event::Acknowledged { .. } => 0,
+        Event::Elected { .. } | Event::SteppedDown { .. } => 5,
+        Event::Accepted { replaced, .. } if !replaced.is_empty() => 5,
+        Event::AppendRefused { .. } | Event::VoteRefused { .. } => 4,
+        Event::Committed { .. } | Event::EarlierTermNotCommitted { .. } => 3,
+        Event::Accepted { .. } | Event::Voted { .. } => 2,
+        _ => 1,
+    }
+}
+
+struct Teller<'b> {
+    board: &'b Board,
+}
+
+impl Teller<'_> {
+    fn index_of(&self, name: &str) -> MemberIndex {
+        MemberIndex::at(self.board.members.iter().position(|it| it.name == name).unwrap_or(0))
+    }
+
+    fn member(&self, at: MemberIndex) -> &BoardMember {
+        &self.board.members[usize::from(at)]
+    }
+
+    fn mark(&self, outcome: &Outcome, all: &[Outcome], step: &mut why::Step) {
+        let own = self.index_of(&outcome.member);
+        let leader = self.member(own).leader.as_deref().map(|it| self.index_of(it));
+        let entry = |member, index| Mark::Entry { member, index, note: None };
+        let message = |from, to, message| Mark::Message { from, to, message, is_lost: false };
+        let marks = &mut step.marks;
+        match &outcome.event {
+            Event::Campaigned { .. } if all.len() == 1 => {
+                let requests = self.board.messages.iter().map(|it| &it.reference);
+                let requests =
+                    requests.filter(|it| it.from == outcome.member && it.kind == MessageKind::Vote);
+                let request = || Message::VoteRequest { is_pre_vote: false };
+                marks.extend(requests.map(|it| message(own, self.index_of(&it.to), request())));
+            }
+            Event::Voted { candidate, .. } => {
+                marks.push(message(own, self.index_of(candidate), Message::Vote));
+            }
+            Event::VoteRefused { candidate, reason } => {
+                let candidate = self.index_of(candidate);
+                marks.push(message(own, candidate, Message::Refusal(fill("No", &[]))));
+                if matches!(reason, VoteRefusal::OlderLastTerm | VoteRefusal::ShorterLog) {
+                    let end = |member| Mark::Compared {
+                        member,
+                        index: step.state.members[member].last_index,
+                    };
+                    marks.extend([own, candidate].map(end));
+                }
+            }
+            Event::Elected { .. } => {
+                let voters =
+                    self.board.members.iter().filter(|it| has_voted_for(it, self.member(own)));
+                let granted = voters.map(|it| self.index_of(&it.name)).collect();
+                let needed = self.board.members.len() / 2 + 1;
+                marks.push(Mark::Votes { candidate: own, granted, needed, is_pre_vote: false });
+            }
+            Event::StaleMessage { from, .. } => {
+                let term = self.member(own).term;
+                marks.push(message(own, self.index_of(from), Message::HigherTerm(term)));
+            }
+            Event::Appended { entry: LogEntry { index, .. } } | Event::Committed { index } => {
+                marks.push(entry(own, *index));
+            }
+            Event::EarlierTermNotCommitted { index } => {
+                let term = step.state.members[own].term_at(*index);
+                let holders = MemberIndex::all().zip(&step.state.members);
+                let holders = holders.filter(|it| it.1.term_at(*index) == term);
+                marks.extend(holders.map(|it| entry(it.0, *index)));
+            }
+            &Event::AppendRefused { index, .. } => {
+                marks.extend(leader.map(|to| message(own, to, Message::Rejection)));
+                marks.extend(
+                    leader.into_iter().chain([own]).map(|member| Mark::Compared { member, index }),
+                );
+            }
+            Event::Accepted { index, replaced } => {
+                marks.extend(
+                    leader.map(|from| message(from, own, Message::Entries(*index, *index))),
+                );
+                marks.push(entry(own, *index));
+                let first = replaced.first().map_or(*index, |it| it.index);
+                let kept =
+                    self.member(own).log.iter().map(|it| &it.entry).filter(|it| it.index < first);
+                set_log(&mut step.before.members[own], kept.chain(replaced));
+            }
+            _ => {}
+        }
+    }
+
+    /// Those of the followers to which the leader has something to send.
+    fn mark_next_indexes(&self, outcomes: &[Outcome], step: &mut why::Step) {
+        let leaders = step.state.members.iter().filter(|it| it.role == Role::Leader);
+        let last_index = leaders.max_by_key(|it| it.term).map_or(0, |it| it.last_index);
+        let is_about_appends = |it: &Outcome, name: &String| {
+            it.member == *name
+                && matches!(it.event, Event::AppendRefused { .. } | Event::Accepted { .. })
+        };
+        for (name, index) in &self.board.next_indexes {
+            let follower = self.index_of(name);
+            let is_behind = step.state.members[follower].last_index + 1 != *index;
+            let is_shown = *index <= last_index
+                && self.member(follower).is_up
+                && (is_behind || outcomes.iter().any(|it| is_about_appends(it, name)));
+            let earlier = crate::board::earlier_next_index(outcomes, name);
+            step.marks.extend(is_shown.then_some(Mark::NextIndex {
+                follower,
+                index: *index,
+                earlier,
+            }));
+        }
+    }
+}
+
+fn has_voted_for(voter: &BoardMember, candidate: &BoardMember) -> bool {
+    voter.term == candidate.term && voter.vote.as_ref() == Some(&candidate.name)
+}
+
+fn set_log<'e>(member: &mut MemberState, log: impl Iterator<Item = &'e LogEntry>) {
+    member.terms = log.map(|it| (it.index, it.term)).collect();
+    member.last_index = member.terms.last().map_or(0, |it| it.0);
+}
+
+fn state_of(board: &Board) -> ClusterState {
+    let position = |name: &String| board.members.iter().position(|it| it.name == *name);
+    let id = |name: &String| position(name).map_or(0, |at| at as u64 + 1);
+    let member = |own: &BoardMember| {
+        let voters = board.members.iter().filter(|it| has_voted_for(it, own));
+        let mut state = MemberState {
+            id: id(&own.name),
+            cluster_id: 1,
+            process: if own.is_up { ProcessState::Running } else { ProcessState::Killed },
+            role: own.role,
+            term: own.term,
+            leader: own.leader.as_ref().map_or(0, id),
+            commit: own.commit,
+            voters: (1 << board.members.len()) - 1,
+            vote: own.vote.as_ref().map_or(0, id),
+            votes: voters.filter(|_| own.role == Role::Candidate).map(|it| id(&it.name)).collect(),
+            ..MemberState::default()
+        };
+        set_log(&mut state, own.log.iter().map(|it| &it.entry));
+        state
+    };
+    let link = |(from, to): &(String, String)| {
+        Some((MemberIndex::at(position(from)?), MemberIndex::at(position(to)?)))
+    };
+    ClusterState {
+        members: board.members.iter().map(member).collect(),
+        cuts: board.cuts.iter().filter_map(link).collect(),
+        ..ClusterState::default()
+    }
+}
+
+/// The names and links. Drawn entries have made-up contents, which are left out.
+fn frame_of(board: &Board) -> Frame {
+    let mut frame = placeholder_frame(board.members.len() as u32);
+    for (view, own) in frame.members.iter_mut().zip(&board.members) {
+        let cell =
+            |it: &LogEntry| LogCell { index: it.index, term: it.term, label: it.label.clone() };
+        let entries = own.log.iter().map(|it| &it.entry).filter(|it| !it.label.contains('.'));
+        view.cells = entries.map(cell).collect();
+        view.cluster_id = 1;
+    }
+    frame
+}

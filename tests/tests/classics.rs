@@ -1,0 +1,119 @@
+//! Plays Raft's classic scenes on real members, and checks each scene's conclusion against them.
+
+use draw::log::{Content, LogGrid, Mark, NextIndex};
+use draw::{Language, classics};
+use frame::Role;
+use frame::board::whiteboard::{Classic, Question};
+use frame::board::{Board, BoardMember};
+use lab::manual::Game;
+
+use crate::explanation_pictures::draw_step;
+use crate::story::{LANGUAGES, find_overlaps, find_overlaps_in};
+
+const LAPTOP: (f64, f64) = (1300.0, 480.0);
+
+/// The position before the first move, and after each.
+fn play(scene: Classic) -> Vec<Board> {
+    let puzzle = Question::from_id(&scene.id()).expect("its own id").to_puzzle();
+    let mut game = Game::new(&puzzle.start()).expect("possible logs");
+    let mut boards = vec![game.board()];
+    for played in &puzzle.solution {
+        game.play_move(played).unwrap_or_else(|it| panic!("{scene:?}, {played}: {it}"));
+        boards.push(game.board());
+    }
+    boards
+}
+
+fn terms(member: &BoardMember) -> Vec<u64> {
+    member.log.iter().map(|it| it.entry.term).collect()
+}
+
+fn leaders(board: &Board) -> Vec<(&str, u64)> {
+    let leaders = board.members.iter().filter(|it| it.is_up && it.role == Role::Leader);
+    leaders.map(|it| (it.name.as_str(), it.term)).collect()
+}
+
+fn grid(scene: Classic, board: &Board) -> LogGrid {
+    draw_step(&classics::replay(scene, board), 0, LAPTOP, &Language::ENGLISH)
+        .logs
+        .expect("room")
+        .grid
+}
+
+#[test]
+fn each_scene_ends_as_its_conclusion_says() {
+    for scene in Classic::ALL {
+        let boards = play(scene);
+        let last = boards.last().expect("a position");
+        let logs = Vec::from_iter(last.members.iter().map(terms));
+        let commits = Vec::from_iter(last.members.iter().map(|it| it.commit));
+        let ever_leads = |name: &str| boards.iter().flat_map(leaders).any(|it| it.0 == name);
+        let holds = match scene {
+            Classic::Election => leaders(last) == [("m1", 2)] && last.members[4].term == 1,
+            Classic::SplitVote => boards.iter().flat_map(leaders).eq([("m2", 3)]),
+            Classic::RefusedVote => !ever_leads("m3") && ever_leads("m1"),
+            Classic::TwoLeaders => {
+                leaders(last) == [("m1", 1), ("m3", 2)] && commits == [1, 1, 3, 3, 3]
+            }
+            Classic::DeposedLeader => leaders(last) == [("m2", 2)] && logs[0] == [1, 2],
+            Classic::CatchingUp => logs.iter().all(|it| *it == [1, 1, 2, 2, 2]),
+            Classic::LogRepair => logs.iter().all(|it| *it == [1, 1, 2, 3, 3, 4]),
+            Classic::Figure8 => {
+                let copies = |board: &Board| {
+                    board.members.iter().filter(|it| terms(it).get(1) == Some(&2)).count()
+                };
+                boards.iter().map(copies).max() == Some(3) && (copies(last), commits[0]) == (1, 1)
+            }
+        };
+        assert!(holds && last.violations().count() == 0, "{scene:?}:\n{last}");
+    }
+}
+
+#[test]
+fn every_picture_has_the_members_logs_and_no_overlap() {
+    let mut found = Vec::new();
+    for (scene, board) in
+        Classic::ALL.into_iter().flat_map(|it| play(it).into_iter().map(move |board| (it, board)))
+    {
+        let shown = grid(scene, &board);
+        for (row, member) in shown.rows.iter().zip(&board.members) {
+            let entries = row.cells.iter().filter_map(|it| match &it.content {
+                Content::Entry(entry) => Some(entry.term),
+                _ => None,
+            });
+            assert!(entries.eq(terms(member)), "{scene:?}: {row:?}\n{board}");
+        }
+
+        let replay = classics::replay(scene, &board);
+        let views =
+            [(350.0, 560.0), LAPTOP, (1860.0, 720.0)].map(|pane| LANGUAGES.map(|it| (pane, it)));
+        for (pane, language) in views.concat() {
+            let picture = draw_step(&replay, 0, pane, &language);
+            let logs = picture.logs.as_ref().expect("room for the logs").grid.draw(&language);
+            // What is shown only under the pointer takes the caption's place.
+            let mut groups = Vec::from_iter(logs.parts.into_iter().map(|it| it.items));
+            groups.iter_mut().for_each(|it| it.retain(|it| it.class != "note pointed"));
+            let overlaps =
+                [find_overlaps_in(&picture), find_overlaps(&groups, logs.width, logs.height)];
+            found.extend(
+                overlaps
+                    .concat()
+                    .iter()
+                    .map(|it| format!("{scene:?} {} {pane:?}: {it}", board.moves.len())),
+            );
+        }
+    }
+    assert!(found.is_empty(), "{found:#?}");
+}
+
+#[test]
+fn a_rejection_marks_both_entries_and_moves_the_marker_back_and_the_overwrite_follows() {
+    let boards = play(Classic::LogRepair);
+    let [rejected, overwritten] = [3, 4].map(|at| grid(Classic::LogRepair, &boards[at]));
+    let marks = Vec::from_iter(rejected.rows.iter().map(|it| it.cells[4].mark));
+    assert_eq!(marks, [Some(Mark::Conflict), None, Some(Mark::Conflict)]);
+    // raft-rs skips entry 4, whose term cannot match either.
+    assert_eq!(rejected.rows[0].next_index, Some(NextIndex { index: 4, earlier: Some(6) }));
+    let replaced = Vec::from_iter(overwritten.rows[0].cells.iter().map(|it| it.replaced_term));
+    assert_eq!(replaced[2..6], [None, Some(2), Some(2), None]);
+}

@@ -1,0 +1,55 @@
+//! One of Raft's classic scenes: real members play its moves, with one sentence and one picture each.
+
+use super::play::{is_followed, render_player};
+use super::render_head;
+use super::show::Props;
+use crate::browser::language::{current_language, fill, say};
+use crate::views::board::BoardRoot;
+use crate::widgets::ByIdentity;
+use crate::widgets::figure::StepPicture;
+use draw::classics;
+use frame::board::whiteboard::Classic;
+use std::rc::Rc;
+use yew::prelude::*;
+
+pub(super) fn render(props: &Props, scene: Classic) -> Html {
+    let Props { page, puzzle, board, .. } = props;
+    let language = current_language();
+    let [title, _, conclusion] = classics::describe(scene);
+    let replay = classics::replay(scene, board);
+    let headline = replay.caption(0, &language).title;
+    let details = classics::details(board);
+    let details = Vec::from_iter(details.iter().map(|it| language.translate(it))).join(" ");
+
+    let done = board.moves.len();
+    let count = puzzle.solution.len();
+    let is_followed = is_followed(puzzle, board) && done <= count;
+    html! {
+        <BoardRoot class="whiteboard classic" board={board.clone()} is_hidden={props.is_hidden}>
+            <section class="pane whiteboard-main" aria-label={say(title)}>
+                { render_head(page, say(title), Html::default()) }
+                <div class="whiteboard-body">
+                    <p class="headline-text" aria-live="polite" data-testid="board-headline">
+                        { headline.trim_end_matches(['.', '。']).to_owned() }
+                    </p>
+                    <p class="muted" data-testid="board-explanation">{ details }</p>
+                    <div class="figure">
+                        <StepPicture replay={ByIdentity(Rc::new(replay))} at=0 />
+                    </div>
+                    <p class="conclusion" role="status" data-testid="classic-conclusion">
+                        { (is_followed && done == count).then(|| say(conclusion)) }
+                    </p>
+                </div>
+                <div class="whiteboard-foot">
+                    { render_player(page, puzzle, board) }
+                    <button data-testid="whiteboard-moves" onclick={props.open_board.clone()}>
+                        { say("Make your own moves") }
+                    </button>
+                    <span class="chip" hidden={!is_followed}>
+                        { fill("Step {0} of {1}", &[&(done + 1), &(count + 1)]) }
+                    </span>
+                </div>
+            </section>
+        </BoardRoot>
+    }
+}

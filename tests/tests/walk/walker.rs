@@ -142,13 +142,16 @@ impl Walker {
         // A tab's storage is as new as the latest look of any tab.
         let before = Sight { stored, ..self.tab.sight.clone() };
 
+        let mut entries = match action {
+            Action::Enter(entries) if has_entered => &entries[..],
+            _ => &[],
+        };
         let start = Instant::now();
         loop {
             let sight = self.look();
-            let entries = match action {
-                Action::Enter(entries) if has_entered => &entries[..],
-                _ => &[],
-            };
+            if !entries.is_empty() && sight.console != before.console && sight.session.contains("lesson=") {
+                entries = &entries[self.count_hidden(entries, &before.console, &sight.console)..];
+            }
             let outcome = checks::check(&before, action, entries, &sight, self.tab.is_scrolled);
             let is_waiting = outcome.as_ref().is_err_and(|it| it.kind == FaultKind::Unfinished);
             if is_waiting && sight.is_paused {
@@ -166,6 +169,19 @@ impl Walker {
             }
             std::thread::sleep(Duration::from_millis(150));
         }
+    }
+
+    /// A lesson that is being played brings its own terminal to the front, also between two entries.
+    /// Returns the number of those that are in the terminal before.
+    fn count_hidden(&self, entries: &[String], earlier: &str, active: &str) -> usize {
+        let open = |host: &str| {
+            let tab = format!("[data-testid=console-host][data-host='{host}']");
+            self.lab.eval(&format!("document.querySelector({})?.click()", json!(tab)));
+            self.look().blocks
+        };
+        let blocks = open(earlier);
+        open(active);
+        entries.iter().take_while(|entry| blocks.iter().any(|it| it.lines == **entry)).count()
     }
 
     fn with_picture(&self, Fault { kind, text }: Fault) -> Fault {

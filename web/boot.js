@@ -1,5 +1,5 @@
 // Starts the conductor's worker and the UI, and downloads the modules that the URL's activity needs.
-import { loadModule, loadScript, loadStyle, offerCancellation, prefetch, reporter, whenLoaded } from './downloads.js';
+import { loadModule, loadModuleAhead, loadScript, loadStyle, offerCancellation, prefetch, reporter, whenLoaded } from './downloads.js';
 import { fetchFile, importFile, reportLoads, reportMissing } from './files.js';
 
 // The bundler fills it in; see its module `boot`.
@@ -25,6 +25,8 @@ const boot = (globalThis.etcdlabBoot = {
   fetchPractice: () => fetchIndex('catalogue', './lessons/practice.bin'),
   fetchWords,
   loadModule: (name) => loadModule(...BUILD.modules[name]),
+  mayFetchAhead: () => whenLoaded().then(() => isBuiltIn && !isEmbedded && !navigator.connection?.saveData),
+  fetchAhead,
   previewLessons,
   savePicture: (format) => loadScript('./picture.js').then((picture) => picture.save(format)),
   capturePicture: () => loadScript('./picture.js').then((picture) => picture.capture()),
@@ -125,6 +127,13 @@ function neededModules() {
   if (location.hash.startsWith('#s=') || has('course', 'drill', 'incident', 'exam', 'assignment')) return ['ui', 'shared', 'later', 'lab'];
   if (has('story', 'lesson', 'puzzle', 'logs', 'practice')) return ['ui', 'shared', 'later', 'lab', ...machines];
   return ['ui', 'lab', ...machines, 'shared', 'later'];
+}
+
+// Downloads and compiles the modules of an activity that is likely to follow, such as `lesson=k1`.
+/** @type {(link: string) => Promise<void>} */
+async function fetchAhead(link) {
+  const names = BUILD.kubernetes.includes(link) ? ['kube'] : ['console', 'tools'];
+  names.filter((name) => name in BUILD.modules).forEach((name) => loadModuleAhead(...BUILD.modules[name]));
 }
 
 // Answers a conductor's request for the machines' module. Only a new cluster without machines of its own
@@ -368,7 +377,9 @@ function start() {
   // The browser has tried to load the first style sheet by now.
   const isStyled = getComputedStyle(document.documentElement).getPropertyValue('--accent');
   if (!isStyled) loadStyle('./style.css', document.querySelector('link[rel=stylesheet]'));
-  neededModules().filter((name) => name in BUILD.modules).forEach(boot.loadModule);
+  // Kubernetes takes longest, so it does not wait for its turn.
+  const needed = neededModules().filter((name) => name in BUILD.modules);
+  needed.forEach((name) => loadModule(...BUILD.modules[name], name === 'kube'));
   try {
     boot.conductor = boot.attached ? attach() : spawnConductor('conductor');
     boot.conductor.addEventListener('error', (event) => {

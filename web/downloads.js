@@ -37,7 +37,8 @@ const problems = new Map();
  */
 const cancellations = new Map();
 /**
- * The modules whose commands were cancelled. Their problems are not shown.
+ * The modules that nothing waits for: those that are fetched ahead, and those whose commands were
+ * cancelled. Their progress and their problems are not shown.
  * @type {Set<string>}
  */
 const unwanted = new Set();
@@ -56,7 +57,7 @@ const setProperties = (id, properties) => void Object.assign(document.getElement
 function renderProgress() {
   const all = [...progress].filter(([address]) => !unwanted.has(address)).map(([, own]) => own);
   const hidden = all.every(({ isDone }) => isDone);
-  if (hidden) progress.clear();
+  if (hidden) progress.forEach(({ isDone }, address) => isDone && progress.delete(address));
   const value = all.reduce((sum, { bytes }) => sum + bytes, 0);
   const max = all.reduce((sum, { size }) => sum + size, 1);
   setProperties('download-progress', { hidden, max, value });
@@ -154,14 +155,19 @@ async function compile(address, response) {
   return { module: await module, version };
 }
 
-/** @type {(address: string, size: number) => Promise<Compiled>} */
-async function downloadModule(address, size) {
+/**
+ * A download that is `beside` the others neither waits for its turn nor delays theirs.
+ * @type {(address: string, size: number, isBeside: boolean) => Promise<Compiled>}
+ */
+async function downloadModule(address, size, isBeside) {
   const own = { bytes: 0, size, isDone: false };
   progress.set(address, own);
   let endTurn = () => {};
-  const turn = lastTurn;
-  lastTurn = new Promise((resolve) => (endTurn = () => resolve(null)));
-  await turn;
+  if (!isBeside) {
+    const turn = lastTurn;
+    lastTurn = new Promise((resolve) => (endTurn = () => resolve(null)));
+    await turn;
+  }
 
   let silence = 0;
   const compiled = await retrying(address, async ({ url, signal, expectData }) => {
@@ -176,7 +182,7 @@ async function downloadModule(address, size) {
       if (size - bytes < OVERLAP_BYTES) endTurn();
     };
     count(0);
-    const response = await fetchFile(url, { signal });
+    const response = await fetchFile(url, { signal, priority: isBeside ? 'low' : 'auto' });
     const reader = response.clone().body?.getReader();
     const compiling = compile(address, response);
     // If the connection breaks, the reader has the better error.
@@ -192,16 +198,23 @@ async function downloadModule(address, size) {
 
 /**
  * `size` is the file's length, or 0 if that is not known.
- * @type {typeof downloadModule}
+ * @type {(address: string, size: number, isBeside?: boolean) => Promise<Compiled>}
  */
-export function loadModule(address, size) {
+export function loadModule(address, size, isBeside = false) {
   // The command that waited before may belong to a session that has ended.
   if (cancellations.delete(address)) renderProblems();
   const problem = problems.get(address);
   if (unwanted.delete(address) || problem?.error) problem?.retry();
-  const loading = modules.get(address) ?? downloadModule(address, size);
+  const loading = modules.get(address) ?? downloadModule(address, size, isBeside);
   modules.set(address, loading);
   return loading;
+}
+
+/** @type {(address: string, size: number) => void} */
+export function loadModuleAhead(address, size) {
+  if (modules.has(address)) return;
+  unwanted.add(address);
+  modules.set(address, downloadModule(address, size, true));
 }
 
 /** @type {Map<string, Promise<any>>} */
@@ -243,4 +256,4 @@ export function loadStyle(address, link = document.head.appendChild(document.cre
   });
 }
 
-export const whenLoaded = () => Promise.all(modules.values());
+export const whenLoaded = () => Promise.all([...modules].map(([address, loading]) => unwanted.has(address) || loading));

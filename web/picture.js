@@ -13,7 +13,7 @@ const STAGES = [
   ['.story', '.story-picture'],
   ['.explanation-picture', '.explanation-head, .figure'],
   ['.comparison', ':scope > *'],
-  ['.registry:has(> .squares-slot:not([hidden]))', '.squares > h2, .squares-pane, .is-following > .registry-aside'],
+  ['.registry[data-picture]', '.registry-title, .key-tree, .squares-pane, .treemap, :is(.is-following, .has-key) .registry-aside'],
   ['.pane.cluster', '.stage-head, .views, .details > .tab'],
 ];
 // Controls, and hints about them. A table has buttons that are a part of the picture.
@@ -22,7 +22,7 @@ const OMITTED = `
   select, input, textarea, .unseen, .splitter, .diagram-menu, .has-menu:not(.flight), .sequence-controls,
   .history-controls, .inside-controls, .inside-space > div, [data-following=false] .inside-head p, .journey, .forecasts,
   .member-ghost, .member-preview:not(:has(ol)), .membership-slot:has(.membership) ~ *, .board-offers, .board-picker,
-  .log-cell:has(> .add)`;
+  .same-command b, .log-cell:has(> .add)`;
 
 const FONTS = [
   { family: 'Lab Sans', file: './inter.woff2', weights: '400 700', fallback: 'Inter, Helvetica, Arial, sans-serif' },

@@ -6,6 +6,9 @@ use etcd_lab_tests::user::{enter_ok, focus_console, wait_for_result};
 
 const RETRY: &str = "#download-problem:not([hidden]) #download-retry";
 
+/// A lesson without Kubernetes, whose next one has it.
+const BEFORE_KUBERNETES: &str = "h5";
+
 /// Does not use the pointer, because an automatic attempt may hide the button first.
 pub(crate) fn retry_downloads(lab: &LabPage) {
     lab.eval("document.getElementById('download-retry').click()");
@@ -106,4 +109,33 @@ fn each_activity_begins_without_the_modules_that_follow() {
     lab.wait_until("the reason", || lab.text(".banner").contains("could not be downloaded"));
     host.site().fault = None;
     assert_eq!(enter_ok(&lab, awk), "b\n");
+}
+
+/// What is fetched ahead is not a part of the visit: it begins after the lesson is usable, and the lesson
+/// does not notice its failure.
+#[test]
+#[ignore = "needs Rust 1.95"]
+fn a_lesson_fetches_the_next_ones_module_quietly_unless_the_browser_saves_data() {
+    let host = MockHost::start(&dist_dir());
+    let kube = host.site().find_file_name("kube-", ".wasm");
+    let lab = LabPage::from_url(&host.url());
+    let is_asked = || {
+        lab.eval("return performance.getEntriesByType('resource').some((it) => /kube-.*wasm/.test(it.name))") == true
+    };
+    let open = || {
+        lab.open(&format!("?lesson={BEFORE_KUBERNETES}"));
+        enter_ok(&lab, "true");
+    };
+
+    host.site().fault = Some((kube, Fault::Cut));
+    open();
+    lab.wait_until("the request", is_asked);
+    assert_eq!(lab.count("#download-progress[hidden], #download-problem[hidden]"), 2);
+
+    lab.run_in_every_document(
+        "Object.defineProperty(navigator.connection, 'saveData', { value: true })",
+    );
+    open();
+    assert_eq!(lab.await_promise("etcdlabBoot.mayFetchAhead()", vec![]), false);
+    assert!(!is_asked());
 }

@@ -99,6 +99,7 @@ fn a_deployment_appears_as_writes_by_several_components() {
     lab.exec_api(&format!("{etcdctl} del /registry/configmaps/default/odd"));
 
     lab.click("[data-testid=registry-map]");
+    lab.click("[data-testid=registry-treemap]");
     lab.wait_until("an area for pods", || lab.count("[data-testid=treemap] [data-name=pods]") == 1);
     // Pods are few but large, so their area grows when it shows bytes.
     let pods_area = || {
@@ -114,8 +115,13 @@ fn a_deployment_appears_as_writes_by_several_components() {
     let selected = || lab.attribute("[data-testid=registry-tree] [aria-selected=true]", "data-key");
     lab.wait_until("a tile for each node", || lab.count("[data-name='minions/node01']") == 1);
     assert_eq!(selected().as_deref(), Some("/registry/minions/"));
+    lab.click("[data-testid=registry-paths]");
     lab.eval("document.querySelector('[data-testid=registry-tree]').focus()");
-    lab.type_keys(TypingData::from(Key::Down) + Key::Down + Key::Enter);
+    lab.type_keys(TypingData::from(Key::Right) + Key::Down + Key::Enter);
+    lab.wait_until("its path", || {
+        lab.text("[data-testid=registry-key]") == "/registry/minions/node01"
+    });
+    lab.click("[data-testid=registry-treemap]");
     lab.wait_until("its tile", || lab.count("[data-name='minions/node01'][aria-current]") == 1);
     lab.wait_until("its value", || lab.text("[data-testid=letter-yaml]").contains("kind: Node"));
     lab.click("[data-testid=treemap-path] [data-key='/registry/']");
@@ -201,7 +207,7 @@ until kubectl get --raw /readyz > /dev/null 2>&1; do sleep 0.2; done",
 }
 
 #[test]
-fn the_squares_follow_a_command_step_by_step() {
+fn the_paths_and_the_squares_follow_a_command_step_by_step() {
     let lab = LabPage::start();
     lab.resize(1366, 768);
     lab.open("?scene=kubeadm&view=simple");
@@ -211,6 +217,10 @@ fn the_squares_follow_a_command_step_by_step() {
         let css = format!("[data-testid={testid}]");
         lab.wait_until(text, || lab.count(&css) > 0 && lab.text(&css).contains(text));
     };
+    lab.click("[role=treeitem][data-key='/registry/minions/']");
+    lab.click("[data-testid=registry-run]");
+    wait_for_text("console-log", "/registry/minions/node02");
+    lab.click("[data-testid=registry-squares]");
     lab.wait_until("a lit lease", || lab.count(&format!("{}.lit", square("leases/"))) > 0);
     lab.exec_api("kubectl create deployment web --image=nginx --replicas=3");
     wait_for_text("follow", "reported 3 Pods as ready");
@@ -221,6 +231,7 @@ fn the_squares_follow_a_command_step_by_step() {
     assert_eq!(lab.count(&format!("{}.lit", square("pods/"))), 3);
     assert_eq!(lab.count("[data-testid=registry-object][data-key^='/registry/pods/']"), 3);
     wait_for_text("squares-path", "Ready Pods: 0.");
+    wait_for_text("registry-key", "/registry/pods/default/web-");
     lab.click("[data-testid=follow-next]");
     lab.wait_until("the changed line", || lab.count("[data-testid=follow-yaml] mark") > 0);
     wait_for_text("follow-yaml", "nodeName: node0");
@@ -232,6 +243,8 @@ fn the_squares_follow_a_command_step_by_step() {
     lab.click(&square("deployments/default/web"));
     wait_for_text("letter-yaml", "readyReplicas: 3");
     assert!(!lab.text("[data-testid=letter-yaml]").contains("fieldsV1"), "it is folded");
+    lab.click("[data-testid=registry-paths]");
+    assert_eq!(lab.text("[role=treeitem][aria-selected=true] .chip"), "new");
     lab.exec_api("kubectl delete deployment web");
     lab.wait_until("no pods", || lab.count(&square("pods/default/")) == 0);
     lab.assert_clean();

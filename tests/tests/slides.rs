@@ -119,7 +119,7 @@ fn a_link_and_a_frame_of_a_moment_open_its_tab() {
         lab.goto("manual/glossary.html");
         lab.open(address.as_str().expect("an address"));
         wait_for(&lab, "[data-testid=side-log][aria-pressed=true]");
-        lab.wait_until("the entry", || lab.text(".matrix").contains("name"));
+        lab.wait_until("the entry", || lab.text(".raft-logs").contains("name"));
     }
 }
 
@@ -198,7 +198,7 @@ fn the_arrow_keys_lead_through_each_demonstration_and_back() {
 }
 
 #[test]
-fn a_presented_raft_log_shows_its_first_column_whole() {
+fn a_presented_raft_log_fits_its_tab_and_has_the_newest_entry() {
     let lab = LabPage::start();
     lab.resize(1280, 720);
     lab.open("?seed=1");
@@ -206,9 +206,9 @@ fn a_presented_raft_log_shows_its_first_column_whole() {
     lab.exec_api("for key in a b; do etcdctl put $key 1; done");
     lab.click("[data-testid=side-log]");
     lab.click("[data-testid=present]");
-    wait_for(&lab, "[data-presenting=true] .matrix th.early");
-    let fits = "const it = document.querySelector('.matrix'); \
-        return it.scrollWidth <= it.clientWidth && !('scrolled' in it.dataset)";
+    wait_for(&lab, "[data-presenting=true] .raft-logs .log-cell");
+    let fits = "const it = document.querySelector('.raft-logs'); \
+        return it.scrollWidth <= it.clientWidth && it.textContent.includes('b=1')";
     lab.wait_until("all columns", || lab.eval(fits) == true);
     lab.assert_clean();
 }

@@ -68,7 +68,7 @@ fn the_registry_tab_downloads_kubernetes_when_pointed_at_and_opens_it() {
     lab.wait_until("the download", has_kubernetes);
 
     lab.click("[data-testid=registry-open]");
-    lab.wait_until("the keys", || lab.count(".key-square") > 100);
+    lab.wait_until("the keys", || lab.count(".tree-row") > 10);
     enter_ok(&lab, "kubectl create namespace mine");
     assert_eq!(lab.count("[data-testid=registry-map][aria-pressed=true]"), 1);
 

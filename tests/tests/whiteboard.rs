@@ -118,10 +118,11 @@ fn a_link_to_a_moment_opens_in_a_tab_that_has_played_the_same_position() {
 #[test]
 fn figure_7_fits_the_board_and_its_labels_stay_above_their_cells() {
     const MISALIGNED: &str = "
-        const shown = (css) => [...document.querySelectorAll(css)].filter((it) => it.offsetWidth > 0);
-        const lefts = (list) => [...list.children].map((it) => it.offsetWidth && Math.round(it.getBoundingClientRect().left));
-        const [labels, ...logs] = shown('.board-cells').map(lefts);
-        return [logs.length, logs.filter((log) => log.some((left, at) => Math.abs(left - labels[at]) > 1)).length]";
+        const cells = [...document.querySelectorAll('.board-log > .log-grid')].filter((it) => it.checkVisibility());
+        const rows = cells.length ? cells : [...document.querySelectorAll('.board-strip > .log-grid')];
+        const edges = new Set(rows.map((it) => it.getBoundingClientRect()).map((it) => [it.left, it.right].map(Math.round).join()));
+        const names = document.querySelectorAll('.board-strip .short-name').length;
+        return [cells.length ? cells.length - 1 : names, edges.size - 1]";
     let lab = LabPage::start();
     for language in ["en", "de", "zh"] {
         lab.open(&format!("?logs={FIGURE_7}&language={language}"));

@@ -7,7 +7,7 @@
 const MEMBERS = '[data-testid=member] .disc, [data-testid=member-card] .figure';
 const MAIN_ACTIONS = `button.primary, .tab-bar :is(button, summary), .stage-actions button,
   .lesson-actions button, .player button, .journey button, .member-actions button`;
-const HEADLINES = '.headline-text, .squares > h2';
+const HEADLINES = '.headline-text, .registry-title > h2';
 // These scroll only downwards.
 const COLUMNS = '.lesson-step, .library-pane';
 

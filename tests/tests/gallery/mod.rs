@@ -125,7 +125,7 @@ fn show(lab: &LabPage, case: &Case) -> Option<&'static str> {
     }
     match case.view {
         "side-inside" => wait_for(lab, ".inside"),
-        "registry-map" => wait_for(lab, ".key-square, .treemap-pane svg"),
+        "registry-map" => wait_for(lab, ".tree-row"),
         _ => {}
     }
     if !case.is_explained {

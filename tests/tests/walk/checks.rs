@@ -13,6 +13,7 @@ pub(super) enum FaultKind {
     Line,
     PromptOutOfSight,
     FocusLost,
+    ViewOutOfReach,
     StoredWork,
     Error,
     Stuck,
@@ -41,6 +42,8 @@ pub(super) fn check(
     check_earlier_lines(before, action, after)?;
     let is_in_sight = !after.has_prompt || after.is_prompt_in_sight || is_scrolled;
     ensure(is_in_sight, FaultKind::PromptOutOfSight, || format!("in {}", after.console))?;
+    let lost = &after.lost_views;
+    ensure(lost.is_empty(), FaultKind::ViewOutOfReach, || format!("{lost:?}"))?;
     // Tab leaves the page after its last control.
     let keeps_focus = before.has_focus
         && before.loaded_at == after.loaded_at

@@ -53,6 +53,13 @@
   }, true);
   addEventListener('focusin', () => { hasMissed = false; }, true);
 
+  /** The tabs of a visible tab bar that are neither in sight nor in a menu that is. */
+  function lostViews() {
+    const isThere = (/** @type {Element | null | undefined} */ it) => it?.checkVisibility() && it.getBoundingClientRect().right <= innerWidth;
+    const tabs = all('.tab-list').some((it) => it.offsetWidth > 1) ? all('.tab-list button') : [];
+    return tabs.filter((it) => !isThere(it.closest('details')?.querySelector('summary') ?? it)).map((it) => it.dataset.testid);
+  }
+
   function look() {
     const prompt = findPrompt();
     const [line, screen] = [prompt, byId('terminal-screen')].map((it) => it?.getBoundingClientRect());
@@ -65,6 +72,7 @@
       fields: named(FIELDS).map(([name]) => name),
       lists: named(LISTS).map(([name]) => name),
       machines: all('[data-testid=console-host]').map((it) => it.dataset.host).filter((it) => !it?.includes(':')),
+      lostViews: lostViews(),
       hasPrompt: !!prompt,
       isPromptInSight: !!line && !!screen && line.bottom > screen.top && line.top + 8 < screen.bottom,
       isSettingUp: !!byId('setup')?.checkVisibility(),

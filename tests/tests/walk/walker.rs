@@ -45,6 +45,7 @@ pub(super) struct Sight {
     pub(super) fields: Vec<String>,
     pub(super) lists: Vec<String>,
     pub(super) machines: Vec<String>,
+    pub(super) lost_views: Vec<String>,
     pub(super) has_prompt: bool,
     pub(super) is_prompt_in_sight: bool,
     is_setting_up: bool,
@@ -81,6 +82,7 @@ impl Sight {
             fields: texts("fields"),
             lists: texts("lists"),
             machines: texts("machines"),
+            lost_views: texts("lostViews"),
             has_prompt: seen["hasPrompt"] == true,
             is_prompt_in_sight: seen["isPromptInSight"] == true,
             is_setting_up: seen["isSettingUp"] == true,
@@ -149,7 +151,10 @@ impl Walker {
         let start = Instant::now();
         loop {
             let sight = self.look();
-            if !entries.is_empty() && sight.console != before.console && sight.session.contains("lesson=") {
+            if !entries.is_empty()
+                && sight.console != before.console
+                && sight.session.contains("lesson=")
+            {
                 entries = &entries[self.count_hidden(entries, &before.console, &sight.console)..];
             }
             let outcome = checks::check(&before, action, entries, &sight, self.tab.is_scrolled);

@@ -81,6 +81,7 @@ pub(crate) enum LazyComponent {
     Upload,
     /// The line on the welcome strip that names the next lesson.
     NextLesson,
+    FetchAhead,
     Words,
 }
 
@@ -277,7 +278,8 @@ LazyComponent::StepBar => {
                 />
             }
         }
-        LazyComponent::Words => crate::app::view::terminal::render_words(controller, state),
+        LazyComponent::FetchAhead => crate::app::library::ahead::render(&controller, state),
+LazyComponent::Words => crate::app::view::terminal::render_words(controller, state),
         LazyComponent::Upload => html! { <Upload terminal={controller.terminal()} /> },
         LazyComponent::Registry => {
             let view = state.view();
@@ -289,7 +291,7 @@ LazyComponent::StepBar => {
                     commands={ByIdentity(state.session.commands.clone())}
                     {view}
                     is_etcd_running={revision.is_some()}
-                    has_squares={state.has_squares()}
+                    picture={state.page.key_picture}
                 />
             }
         }

@@ -57,7 +57,7 @@ pub(crate) enum Request {
         ask: Rc<dyn Fn()>,
     },
     /// Shows `/registry` as squares, or else as the tree and the treemap.
-    Squares(bool),
+    KeyPicture(draw::registry::KeyPicture),
     Redraw,
 }
 

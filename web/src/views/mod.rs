@@ -20,6 +20,7 @@ use crate::browser::language::say;
 use crate::session::handle::{Request, SessionHandle};
 use crate::session::state::SessionState;
 use crate::widgets::on_demand::split_point;
+use draw::registry::KeyPicture;
 use draw::texts;
 use frame::HighlightTarget;
 use std::cell::Cell;
@@ -187,13 +188,21 @@ impl View {
     /// The view that shows what a lesson step or a scene highlights.
     pub(crate) fn for_highlights(spots: &[HighlightTarget]) -> View {
         match spots {
-            _ if spots.contains(&HighlightTarget::RegistryKeys) => View::Registry,
-            _ if spots.contains(&HighlightTarget::RegistrySquares) => View::Registry,
+            _ if spots.iter().any(|it| key_picture_of(it).is_some()) => View::Registry,
             _ if spots.contains(&HighlightTarget::Membership) => View::Members,
             _ if spots.contains(&HighlightTarget::Registry) => View::Writes,
             _ if spots.iter().any(is_about_raft) => View::Members,
             _ => View::Kubernetes,
         }
+    }
+}
+
+pub(crate) fn key_picture_of(spot: &HighlightTarget) -> Option<KeyPicture> {
+    match spot {
+        HighlightTarget::RegistryKeys => Some(KeyPicture::Paths),
+        HighlightTarget::RegistrySquares => Some(KeyPicture::Squares),
+        HighlightTarget::RegistrySizes => Some(KeyPicture::Sizes),
+        _ => None,
     }
 }
 

@@ -296,7 +296,7 @@ pub enum HighlightTarget {
     History(String),
     /// `metrics`: the members' metrics and alerts.
     Metrics,
-    /// `registry keys`: the tree and the treemap of `/registry`.
+    /// `registry keys`: the paths of `/registry`.
     RegistryKeys,
     /// `registry squares`: one square for each key of `/registry`.
     RegistrySquares,
@@ -304,6 +304,8 @@ pub enum HighlightTarget {
     Membership,
     /// `inside NAME`, or `inside` for the first member: its memory and its disk.
     Inside(String),
+    /// `registry sizes`: the treemap of `/registry`.
+    RegistrySizes,
 }
 
 impl HighlightTarget {
@@ -326,6 +328,7 @@ impl HighlightTarget {
             ["registry"] => HighlightTarget::Registry,
             ["registry", "keys"] => HighlightTarget::RegistryKeys,
             ["registry", "squares"] => HighlightTarget::RegistrySquares,
+            ["registry", "sizes"] => HighlightTarget::RegistrySizes,
             ["members"] => HighlightTarget::Membership,
             ["history"] => HighlightTarget::History(String::new()),
             ["history", prefix] => HighlightTarget::History(prefix.into()),

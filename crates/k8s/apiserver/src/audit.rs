@@ -37,6 +37,8 @@ pub(crate) struct Audit {
     writes: RefCell<VecDeque<Record>>,
     leases: RefCell<VecDeque<Record>>,
     callers: RefCell<Vec<CallerView>>,
+    /// That of the API server that has started last.
+    pub(crate) etcd_client: RefCell<Option<kube_report::EtcdClient>>,
 }
 
 struct Record {
@@ -271,7 +273,8 @@ impl Audit {
         let all = writes.iter().chain(leases.iter()).filter(is_settled);
         let mut writes: Vec<WriteView> = all.map(Record::view).collect();
         writes.sort_by_key(|write| (write.written_us, write.revision));
-        ServerView { writes, callers: self.callers.borrow().clone() }
+        let etcd_clients = Vec::from_iter(self.etcd_client.borrow().clone());
+        ServerView { writes, callers: self.callers.borrow().clone(), etcd_clients }
     }
 }
 

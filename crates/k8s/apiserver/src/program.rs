@@ -279,6 +279,7 @@ async fn connect_etcd(
         }
         Ok(tls) => {
             let kernel = &process.kernel;
+            report_etcd_client(&**kernel, flags);
             let tls = Rc::new(tls);
             let own = process.clone();
             let given = flags.clone();
@@ -316,6 +317,21 @@ async fn connect_etcd(
             Err(Exit(255))
         }
     }
+}
+
+/// Lets the page offer etcdctl commands that reach the same etcd.
+fn report_etcd_client(kernel: &dyn posix::Kernel, flags: &Flags) {
+    let file = |name: &str| flags.text(name).to_string();
+    let values = [
+        ("--endpoints", flags.etcd_servers().join(",")),
+        ("--cacert", file("etcd-cafile")),
+        ("--cert", file("etcd-certfile")),
+        ("--key", file("etcd-keyfile")),
+    ];
+    let values = values.into_iter().filter(|it| !it.1.is_empty());
+    let flags = values.flat_map(|(name, value)| [name.into(), value]).collect();
+    let client = kube_report::EtcdClient { machine: kernel.name().into(), flags };
+    crate::audit::Audit::for_machine(kernel).etcd_client.replace(Some(client));
 }
 
 /// The clients for `--etcd-servers-overrides`, by key prefix. Resources with the same servers share

@@ -22,7 +22,7 @@ use crate::driver::Driver;
 
 /// The shortest time between two frames, and that for an idle page and a quiet cluster.
 const FRAME_INTERVAL: Duration = Duration::from_millis(25);
-const IDLE_FRAME_INTERVAL: Duration = Duration::from_millis(500);
+const IDLE_FRAME_INTERVAL: Duration = Duration::from_secs(1);
 /// How long the diagram shows a message.
 const FLIGHT_LINGER: Duration = Duration::from_millis(FLIGHT_LINGER_WALL_MS);
 const NOT_ATTACHED: &str = "this is not available in a page that is attached to etcd-lab up";

@@ -83,6 +83,7 @@ pub fn replay(scene: Classic, board: &Board) -> Replay {
     let names = Vec::from_iter(board.members.iter().map(|it| it.name.clone()));
     let mut replay = Replay::of_steps(&[step], &names, &frame, &frame);
     replay.is_about_logs = true;
+    replay.set_manual();
     replay
 }
 
@@ -127,19 +128,46 @@ impl Teller<'_> {
         let message = |from, to, message| Mark::Message { from, to, message, is_lost: false };
         let marks = &mut step.marks;
         match &outcome.event {
-            Event::Campaigned { .. } if all.len() == 1 => {
-                let requests = self.board.messages.iter().map(|it| &it.reference);
-                let requests =
-                    requests.filter(|it| it.from == outcome.member && it.kind == MessageKind::Vote);
-                let request = || Message::VoteRequest { is_pre_vote: false };
-                marks.extend(requests.map(|it| message(own, self.index_of(&it.to), request())));
+            _ if all.len() == 1 && is_sending(&outcome.event) => {
+                if let Event::Appended { entry: LogEntry { index, .. } } = outcome.event {
+                    marks.push(entry(own, index));
+                }
+                let sent = self.board.messages.iter().map(|it| &it.reference);
+                for sent in sent.filter(|it| it.from == outcome.member) {
+                    let last_index = step.state.members[own].last_index;
+                    let content = match (sent.kind, &outcome.event) {
+                        (MessageKind::Vote, _) => Message::VoteRequest { is_pre_vote: false },
+                        (MessageKind::Append, Event::Appended { .. }) => {
+                            Message::Entries(last_index, last_index)
+                        }
+                        (MessageKind::Heartbeat, _) => Message::Heartbeat,
+                        _ => continue,
+                    };
+                    marks.push(message(own, self.index_of(&sent.to), content));
+                }
             }
             Event::Voted { candidate, .. } => {
-                marks.push(message(own, self.index_of(candidate), Message::Vote));
+                let candidate = self.index_of(candidate);
+                marks.push(message(own, candidate, Message::Vote));
+                let [own_term, other_term] =
+                    [own, candidate].map(|it| last_term_before_win(self.member(it)));
+                if own_term < other_term {
+                    marks.push(Mark::Entry {
+                        member: own,
+                        index: step.state.members[own].last_index,
+                        note: Some(fill("its log is older", &[])),
+                    });
+                }
             }
             Event::VoteRefused { candidate, reason } => {
                 let candidate = self.index_of(candidate);
-                marks.push(message(own, candidate, Message::Refusal(fill("No", &[]))));
+                let text = match reason {
+                    VoteRefusal::AlreadyVoted { .. } => fill("No: I have voted", &[]),
+                    VoteRefusal::OlderLastTerm => fill("No: my log is newer", &[]),
+                    VoteRefusal::ShorterLog => fill("No: my log is longer", &[]),
+                    VoteRefusal::HasLeader | VoteRefusal::LeaderLease => fill("No", &[]),
+                };
+                marks.push(message(own, candidate, Message::Refusal(text)));
                 if matches!(reason, VoteRefusal::OlderLastTerm | VoteRefusal::ShorterLog) {
                     let end = |member| Mark::Compared {
                         member,
@@ -159,49 +187,64 @@ impl Teller<'_> {
                 let term = self.member(own).term;
                 marks.push(message(own, self.index_of(from), Message::HigherTerm(term)));
             }
-            Event::Appended { entry: LogEntry { index, .. } } | Event::Committed { index } => {
-                marks.push(entry(own, *index));
+            Event::Committed { index } => marks.push(entry(own, *index)),
+            Event::SteppedDown { term } => {
+                marks.push(Mark::Entry {
+                    member: own,
+                    index: step.state.members[own].last_index,
+                    note: Some(fill("has heard of term {0}", &[term])),
+                });
             }
             Event::EarlierTermNotCommitted { index } => {
                 let term = step.state.members[own].term_at(*index);
                 let holders = MemberIndex::all().zip(&step.state.members);
                 let holders = holders.filter(|it| it.1.term_at(*index) == term);
                 marks.extend(holders.map(|it| entry(it.0, *index)));
+                let note = fill("entry {0} is from an earlier term", &[index]);
+                marks.push(Mark::Entry { member: own, index: *index, note: Some(note) });
+                marks.push(Mark::Entry {
+                    member: own,
+                    index: *index,
+                    note: Some(fill("so it cannot commit it", &[])),
+                });
             }
             &Event::AppendRefused { index, .. } => {
-                marks.extend(leader.map(|to| message(own, to, Message::Rejection)));
+                let has_entry = index <= step.state.members[own].last_index;
+                marks.extend(
+                    leader.map(|to| message(own, to, Message::Rejection { index, has_entry })),
+                );
                 marks.extend(
                     leader.into_iter().chain([own]).map(|member| Mark::Compared { member, index }),
                 );
             }
             Event::Accepted { index, replaced } => {
-                marks.extend(
-                    leader.map(|from| message(from, own, Message::Entries(*index, *index))),
-                );
+                let commits = all.iter().any(|it| matches!(it.event, Event::Committed { .. }));
+                marks.extend(leader.map(|leader| match commits {
+                    true => message(own, leader, Message::Stored),
+                    false => message(leader, own, Message::Entries(*index, *index)),
+                }));
                 marks.push(entry(own, *index));
                 let first = replaced.first().map_or(*index, |it| it.index);
                 let kept =
                     self.member(own).log.iter().map(|it| &it.entry).filter(|it| it.index < first);
-                set_log(&mut step.before.members[own], kept.chain(replaced));
+                let before = &mut step.before.members[own];
+                set_log(before, kept.chain(replaced));
+                before.commit = before.commit.min(first - 1);
             }
             _ => {}
         }
     }
 
-    /// Those of the followers to which the leader has something to send.
+    /// Those of the followers that the move has sent entries to.
     fn mark_next_indexes(&self, outcomes: &[Outcome], step: &mut why::Step) {
-        let leaders = step.state.members.iter().filter(|it| it.role == Role::Leader);
-        let last_index = leaders.max_by_key(|it| it.term).map_or(0, |it| it.last_index);
         let is_about_appends = |it: &Outcome, name: &String| {
             it.member == *name
                 && matches!(it.event, Event::AppendRefused { .. } | Event::Accepted { .. })
+                && outcomes.iter().all(|it| !matches!(it.event, Event::Committed { .. }))
         };
         for (name, index) in &self.board.next_indexes {
             let follower = self.index_of(name);
-            let is_behind = step.state.members[follower].last_index + 1 != *index;
-            let is_shown = *index <= last_index
-                && self.member(follower).is_up
-                && (is_behind || outcomes.iter().any(|it| is_about_appends(it, name)));
+            let is_shown = outcomes.iter().any(|it| is_about_appends(it, name));
             let earlier = crate::board::earlier_next_index(outcomes, name);
             step.marks.extend(is_shown.then_some(Mark::NextIndex {
                 follower,
@@ -210,6 +253,16 @@ impl Teller<'_> {
             }));
         }
     }
+}
+
+/// Whether a move with only this outcome leaves its messages on their way.
+fn is_sending(event: &Event) -> bool {
+    matches!(event, Event::Campaigned { .. } | Event::Appended { .. } | Event::HeartbeatsSent)
+}
+
+/// The term of its last entry, without the one that it appends when it wins.
+fn last_term_before_win(member: &BoardMember) -> Option<u64> {
+    member.log.iter().map(|it| it.entry.term).rfind(|term| *term < member.term)
 }
 
 fn has_voted_for(voter: &BoardMember, candidate: &BoardMember) -> bool {

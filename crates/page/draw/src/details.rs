@@ -19,7 +19,7 @@ pub(crate) fn draw(context: &Context, groups: &mut Vec<Group>) {
     let Context { layout, language, view, .. } = context;
     // The log and the ring are each labelled once, at the first member that has space.
     let mut labels_log = !view.shows_values;
-    let mut labels_timer = !layout.size.is_small();
+    let mut labels_timer = !layout.size.is_small() && !view.highlights.is_manual;
     for cluster in context.clusters.iter().filter(|_| !view.starting && !view.is_plain) {
         let window = tail::window(cluster, layout, &view.highlights);
         for member in &cluster.members {
@@ -130,7 +130,9 @@ fn member_notes(
 
     // These matter more than the role, which the colour shows too.
     let urgent = all.len();
-    all.extend(state_note(member, look, cluster, context));
+    all.extend(
+        state_note(member, look, cluster, context).filter(|_| !context.view.highlights.is_manual),
+    );
     if !look.is_label_inside(size, language) {
         let label = look.label(language).to_string();
         match all.get_mut(urgent).filter(|_| size.lines < 2) {

@@ -60,6 +60,7 @@ pub use layout::Places;
 pub use legend::{LegendEntry, legend};
 
 pub use measure::TextBox;
+pub use member::initials;
 pub use membership::MembershipChange;
 pub use primitives::{plural, texts};
 pub use quorum::{Gauge, gauge};

@@ -166,7 +166,7 @@ pub(crate) fn peer_name(peer: &PeerView) -> String {
 }
 
 /// Abbreviates `controller-0` to `c0`: each part's first letter and trailing number.
-pub(crate) fn initials(name: &str) -> String {
+pub fn initials(name: &str) -> String {
     let name = name.replace("controlplane", "control-plane");
     let parts = name.split(|c: char| !c.is_alphanumeric()).filter(|part| !part.is_empty());
     let short = |part: &str| {

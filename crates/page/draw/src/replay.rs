@@ -64,6 +64,8 @@ pub struct Highlights {
     pub(crate) kept_indexes: Vec<u64>,
     /// The members that the sentence is about.
     pub(crate) subjects: Vec<String>,
+    /// The members have no timers, and no notes but those of the step. The user makes every move.
+    pub(crate) is_manual: bool,
     /// A member, a CSS class, and the variants of a note from longest to shortest.
     pub(crate) notes: Vec<(String, &'static str, Vec<Sentence>)>,
     /// The program, its request, and the member that it calls.
@@ -97,6 +99,13 @@ impl Replay {
         Replay {
             steps: (0..steps.len()).map(|at| builder.step(steps, at)).collect(),
             is_about_logs,
+        }
+    }
+
+    pub(crate) fn set_manual(&mut self) {
+        for (frame, highlights) in self.steps.iter_mut().flat_map(|it| &mut it.picture.pictures) {
+            frame.members.iter_mut().for_each(|it| it.election_timeout_ticks = 0);
+            Rc::make_mut(highlights).is_manual = true;
         }
     }
 
@@ -236,7 +245,15 @@ impl<'a> Builder<'a> {
                 &Mark::NextIndex { follower, index, earlier } => highlights
                     .next_indexes
                     .push((self.name(follower), NextIndex { index, earlier })),
-                Mark::Subject(member) => highlights.subjects.push(self.name(*member)),
+                Mark::Subject(member) => {
+                    highlights.subjects.push(self.name(*member));
+                    // No earlier step shows its process as it was.
+                    let before = step.before.members.get(usize::from(*member));
+                    let own = &mut moving.members[*member];
+                    if let Some(before) = before.filter(|it| at == 0 && it.process != own.process) {
+                        own.clone_from(before);
+                    }
+                }
                 Mark::Note(member, text) => highlights.notes.push((
                     self.name(*member),
                     "note warn",

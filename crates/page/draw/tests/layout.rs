@@ -1,6 +1,7 @@
 //! Checks that text never overlaps other text, a member's disc or the edge, for each member count
 //! and state, at desktop and phone sizes, in each language and the pseudo-locale.
 
+use draw::log::Content;
 use draw::{Drawing, Entity, Item, Language, Shape, TextBox, View, draw, pseudo_localise};
 use frame::{
     CallView, Frame, HostView, LinkView, LogCell, MemberView, Outcome, PeerView, Role, Status,
@@ -268,6 +269,13 @@ fn member_texts(scene: &Drawing, name: &str) -> String {
     texts.map(|item| item.shape.to_string().to_lowercase()).collect()
 }
 
+/// Whether the member's entries, which are of term 12, are in the grid or in its tail.
+fn shows_log(scene: &Drawing, name: &str) -> bool {
+    let Some(logs) = &scene.logs else { return member_texts(scene, name).contains("\"12\"") };
+    let cells = logs.grid.rows.iter().filter(|row| row.name == name).flat_map(|row| &row.cells);
+    cells.filter(|it| matches!(&it.content, Content::Entry(entry) if entry.term == 12)).count() > 2
+}
+
 /// Guards against avoiding overlaps by dropping or shrinking text.
 #[test]
 fn roles_and_logs_are_readable_at_the_usual_sizes() {
@@ -291,7 +299,7 @@ fn roles_and_logs_are_readable_at_the_usual_sizes() {
                 };
                 for member in &frame.members {
                     let read = member_texts(&scene, &member.name);
-                    let is_complete = read.contains(word) && read.contains("1240");
+                    let is_complete = read.contains(word) && shows_log(&scene, &member.name);
                     assert!(is_complete, "{sizes:?} {size:?}: {read} for {word}");
                 }
             }
@@ -348,8 +356,11 @@ fn text_never_overlaps_in_a_partition() {
 #[test]
 fn a_larger_pane_is_drawn_larger() {
     let frame = frame(&[3], 0, false, false);
-    let zoom = |width, height| width / render(&frame, (width, height)).width;
-    assert_eq!(zoom(390.0, 300.0), 1.0);
-    assert!(zoom(760.0, 560.0) > 1.3);
-    assert!(zoom(1600.0, 900.0) > 2.2);
+    let zoom = |width, height, hides_logs| {
+        width / draw(&frame, &View { width, height, hides_logs, ..View::default() }).width
+    };
+    assert_eq!(zoom(390.0, 300.0, true), 1.0);
+    assert!(zoom(760.0, 560.0, true) > 1.3);
+    assert!(zoom(1600.0, 900.0, true) > 2.2);
+    assert!(zoom(1600.0, 900.0, false) > 1.5, "the members share the pane with their logs");
 }

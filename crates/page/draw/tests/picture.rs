@@ -112,9 +112,9 @@ fn log_tails_distinguish_committed_uncommitted_and_conflicting_entries() {
     frame.members.iter_mut().for_each(|member| member.term = 3);
     let all = ["m1", "m2", "m3"].map(|name| labels(&frame, &format!("details-{name}")).join(", "));
     expect![[r#"
-        index earlier: 4, index earlier: 5, index pending: 6, note east: Raft log, by index, note good east: not committed yet
-        index earlier: 4, index earlier: 5, index conflict: 6
-        index earlier: 4, index earlier: 5"#]].assert_eq(&all.join("\n"));
+        cell-term term-1 committed: 1, cell-term term-2 committed: 2, cell-term term-3 pending: 3, note east: terms of entries 2–6, note good east: not committed yet
+        cell-term term-1 committed: 1, cell-term term-2 committed: 2, cell-term term-2 pending: 2
+        cell-term term-1 committed: 1, cell-term term-2 committed: 2"#]].assert_eq(&all.join("\n"));
     assert!(format_groups(&frame, "details-m3").contains("cell missing"));
 }
 

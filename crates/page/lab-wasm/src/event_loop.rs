@@ -24,14 +24,14 @@ const SLEEP_MS_MAX: f64 = 8.0;
 const QUIET_SLEEP_MS_MAX: f64 = 40.0;
 /// The sleep while the page is idle and no call is pending. The events that fall due meanwhile run
 /// in one batch, which costs far less than waking up for each.
-const BATCH_SLEEP_MS: f64 = 250.0;
+const BATCH_SLEEP_MS: f64 = 500.0;
 /// The same for a hidden tab. It must stay below the wall time that `Pace` catches up on.
 const HIDDEN_SLEEP_MS: f64 = 1000.0;
 /// A page that has not asked for a frame for this long is hidden: it gets no animation frames.
 const HIDDEN_AFTER_MS: f64 = 1000.0;
 /// The frame interval for an idle page and a cluster that only has routine traffic. Each frame
 /// costs work on the page's thread and on every member's.
-const QUIET_FRAME_MS: f64 = 500.0;
+const QUIET_FRAME_MS: f64 = 1000.0;
 /// The frame interval during an opening. The user is not watching, and on two cores each frame
 /// delays its end.
 const STARTUP_FRAME_MS: f64 = 1000.0;

@@ -41,6 +41,15 @@ pub struct ServerView {
     pub writes: Vec<WriteView>,
     /// Its clients.
     pub callers: Vec<CallerView>,
+    /// How each API server reaches etcd.
+    pub etcd_clients: Vec<EtcdClient>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct EtcdClient {
+    pub machine: String,
+    /// The flags with which etcdctl does the same on that machine.
+    pub flags: Vec<String>,
 }
 
 /// How a key was written.

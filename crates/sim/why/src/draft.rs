@@ -185,7 +185,28 @@ impl<'f> Draft<'f> {
         });
     }
 
+    /// The first state from `from_us` on in which an entry has all the copies that it has at `until_us`.
+    pub(crate) fn state_after_copies(
+        &self,
+        entry: (u64, u64),
+        mut from_us: Micros,
+        mut until_us: Micros,
+    ) -> ClusterState {
+        let holders = |time_us| crate::request::holders(&self.state_at(time_us), entry);
+        let wanted = holders(until_us);
+        while from_us < until_us && !wanted.is_empty() {
+            let middle_us = from_us.midpoint(until_us);
+            if holders(middle_us) == wanted {
+                until_us = middle_us;
+            } else {
+                from_us = middle_us + 1;
+            }
+        }
+        self.state_at(until_us)
+    }
+
     pub(crate) fn finish(mut self) -> Explanation {
+        crate::election::tell_missing_wins(&mut self);
         crate::interventions::annotate(&mut self);
 
         let mut steps = std::mem::take(&mut self.out.steps);

@@ -320,6 +320,32 @@ pub(crate) fn tell_new_leader(draft: &mut Draft<'_>, win: &RaftFact) {
     draft.step(&win.state, text).changes(win.member, Change::Role);
 }
 
+/// A member can be seen to step down only if the step before shows it as a leader.
+pub(crate) fn tell_missing_wins(draft: &mut Draft<'_>) {
+    let steps = &draft.out.steps;
+    let missing_win = |step: &crate::Step| {
+        let time_us = step.state.time_us;
+        let earlier = steps.iter().map(|it| it.state.time_us).filter(|it| *it < time_us).max()?;
+        let raft = || draft.facts.raft.iter();
+        let loss = raft().find(|it| {
+            it.state.time_us == time_us
+                && step.marks.contains(&Mark::Change(it.member, Change::Role))
+                && matches!(
+                    it.event,
+                    RaftEvent::Decided(RaftDecision::LostQuorum | RaftDecision::Deposed { .. })
+                )
+        })?;
+        raft().rfind(|it| {
+            it.member == loss.member
+                && is_win(it)
+                && (earlier + 1..time_us).contains(&it.state.time_us)
+        })
+    };
+    for win in Vec::from_iter(steps.iter().filter_map(missing_win)) {
+        tell_new_leader(draft, win);
+    }
+}
+
 pub(crate) fn tell_step_down(draft: &mut Draft<'_>, fact: &RaftFact) {
     let name = draft.name(fact.member);
     let RaftEvent::Decided(RaftDecision::Deposed { by, term }) = fact.event else {

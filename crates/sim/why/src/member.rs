@@ -338,7 +338,11 @@ fn tell_rejection(draft: &mut Draft<'_>, rejection: &Rejection) {
         &[&draft.name(leader), &next_index],
     );
     let step = draft.step(state, text).detail(detail);
-    step.message((follower, leader), Message::Rejection).about(follower);
+    step.message(
+        (follower, leader),
+        Message::Rejection { index, has_entry: index <= state.members[follower].last_index },
+    )
+    .about(follower);
     step.marks.extend([leader, follower].map(|member| Mark::Compared { member, index }));
     step.mark(Mark::NextIndex { follower, index: next_index, earlier: Some(index + 1) });
 }

@@ -10,8 +10,11 @@ pub enum Message {
     /// With the first and the last index.
     Entries(u64, u64),
     Stored,
-    /// The reply after a failed consistency check.
-    Rejection,
+    /// The reply after a failed consistency check of this entry.
+    Rejection {
+        index: u64,
+        has_entry: bool,
+    },
     Commit,
     Snapshot,
     ReadIndexRequest,
@@ -36,7 +39,7 @@ impl Message {
         match self {
             Message::Proposal => MessageKind::Propose,
             Message::Entries(..) | Message::Commit => MessageKind::Append,
-            Message::Stored | Message::Rejection | Message::HigherTerm(_) => {
+            Message::Stored | Message::Rejection { .. } | Message::HigherTerm(_) => {
                 MessageKind::AppendReply
             }
             Message::Snapshot => MessageKind::Snapshot,
@@ -58,7 +61,9 @@ impl Message {
                 Tone::Reply
             }
             Message::VoteRequest { .. } | Message::Transfer => Tone::Vote,
-            Message::Refusal(_) | Message::Rejection | Message::HigherTerm(_) => Tone::Refused,
+            Message::Refusal(_) | Message::Rejection { .. } | Message::HigherTerm(_) => {
+                Tone::Refused
+            }
             _ => Tone::Request,
         }
     }
@@ -68,7 +73,10 @@ impl Message {
             Message::Proposal => fill("proposal", &[]),
             Message::Entries(first, last) => fill("entry {0}", &[&format_range(*first, *last)]),
             Message::Stored => fill("stored", &[]),
-            Message::Rejection => fill("No", &[]),
+            Message::Rejection { index, has_entry: true } => {
+                fill("No: my entry {0} differs", &[index])
+            }
+            Message::Rejection { index, .. } => fill("No: I lack entry {0}", &[index]),
             Message::Commit => fill("commit", &[]),
             Message::Snapshot => fill("snapshot", &[]),
             Message::ReadIndexRequest => fill("read index?", &[]),

@@ -292,7 +292,7 @@ pub(crate) fn tell_proposal<'f>(draft: &mut Draft<'f>, run: &Run, call: &'f Call
     let copied = if copied.time_us <= call.answered_us {
         copied.clone()
     } else {
-        draft.state_at(call.answered_us)
+        draft.state_after_copies(entry, proposal.proposed.time_us, call.answered_us)
     };
 
     let copies = holders(&copied, entry);

@@ -29,6 +29,21 @@ const WAIT_SCRIPT: &str = "(async ([selector, line]) => {
     return performance.now() / 1000;
 })(args)";
 
+/// The label, a lesson, and a command for the one after it.
+const NEXT_ROWS: [[&str; 3]; 2] = [
+    ["from Next lesson", "v1", "etcdctl get a"],
+    ["from Next lesson, with Kubernetes", "h5", "kubectl get nodes"],
+];
+const NEXT_LESSON: &str = "[data-testid=lesson-following]";
+const READING_TIME: Duration = Duration::from_secs(6);
+const NEXT_SCRIPT: &str = "(async ([button, line]) => {
+    const [start, before] = [performance.now(), location.search];
+    document.querySelector(button).click();
+    while (location.search === before) await new Promise((done) => setTimeout(done, 20));
+    if ((await etcdlab.exec(line)).code !== 0) throw new Error(line);
+    return (performance.now() - start) / 1000;
+})(args)";
+
 pub(crate) fn measure() {
     let baseline = std::env::var_os(BASELINE_VARIABLE).map(|dir| ("baseline", PathBuf::from(dir)));
     let builds = baseline.into_iter().chain([("this build", dist_dir())]);
@@ -46,6 +61,25 @@ pub(crate) fn measure() {
             print_row(row[0], format!("{first_s:.1} s, {megabytes:.1} MB"), &mode);
         }
     }
+    for [label, lesson, line] in NEXT_ROWS {
+        for (name, host) in &hosts {
+            let mut times = [(); VISITS].map(|()| go_on(host, lesson, line));
+            times.sort_by(f64::total_cmp);
+            print_row(label, format!("{:.1} s", times[VISITS / 2]), name);
+        }
+    }
+}
+
+/// The seconds from **Next lesson** to the end of a command there, after a short stay in a lesson.
+fn go_on(host: &MockHost, lesson: &str, line: &str) -> f64 {
+    let lab = LabPage::visit(&host.url());
+    host.site().link_free_at = Some(Instant::now());
+    lab.goto(&format!("?lesson={lesson}&step=end&view=simple"));
+    lab.await_promise(WAIT_SCRIPT, vec![NEXT_LESSON.into(), "true".into()]);
+    std::thread::sleep(READING_TIME);
+    let time = lab.await_promise(NEXT_SCRIPT, vec![NEXT_LESSON.into(), line.into()]);
+    host.site().link_free_at = None;
+    time.as_f64().expect("a number")
 }
 
 /// The seconds and megabytes of a first visit, and the seconds of a second one.

@@ -18,12 +18,7 @@ const HIDE_TAB_SCRIPT: &str = "window.requestAnimationFrame = () => 0";
 pub(crate) fn measure() {
     for (query, mode, label, view) in [
         ("", "3 members", "untouched membership view", &["side-members"][..]),
-        (
-            "?scene=kubeadm",
-            "scene kubeadm",
-            "untouched squares",
-            &["registry-map", "registry-squares"],
-        ),
+        ("?scene=kubeadm", "scene kubeadm", "untouched /registry", &["registry-map"]),
     ] {
         let lab = LabPage::start_as_visitor();
         lab.open(query);

@@ -267,8 +267,8 @@ impl LearningState {
     /// The height of the tallest view of any step.
     fn height(&self, lesson: &Lesson, state: &Workbench) -> Height {
         let of_spot = |spot: &HighlightTarget| match spot {
-            HighlightTarget::RegistrySquares => Height::Tallest,
-            HighlightTarget::RegistryKeys | HighlightTarget::Registry => Height::Tall,
+            _ if crate::views::key_picture_of(spot).is_some() => Height::Tallest,
+            HighlightTarget::Registry => Height::Tall,
             _ => Height::Strip,
         };
         let of_tabs = lesson.steps.iter().flat_map(tabs_of).map(Tab::height);

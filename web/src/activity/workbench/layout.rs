@@ -74,11 +74,6 @@ impl Workbench {
         self.page.tab == Some(Tab::Members) && self.session.diagram.selected.is_none()
     }
 
-    /// Whether `/registry` is drawn as squares.
-    pub(crate) fn has_squares(&self) -> bool {
-        self.page.chose_squares.unwrap_or(self.page.is_simple)
-    }
-
     /// The view that the main pane shows.
     pub(crate) fn view(&self) -> View {
         if self.available_views().contains(&self.page.chosen_view) {

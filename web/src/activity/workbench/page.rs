@@ -7,6 +7,7 @@ use super::settings::Settings;
 use crate::terminal::cheat_sheet::CheatSheetState;
 use crate::terminal::line_editor::History;
 use crate::views::{Tab, View};
+use draw::registry::KeyPicture;
 use std::rc::Rc;
 
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -25,8 +26,7 @@ pub(crate) struct PageState {
     pub(crate) tab: Option<Tab>,
     /// See [`super::Workbench::view`].
     pub(crate) chosen_view: View,
-    /// The choice of how `/registry` is shown. Without one, the simple view has squares.
-    pub(crate) chose_squares: Option<bool>,
+    pub(crate) key_picture: KeyPicture,
     pub(crate) keepalives: bool,
     pub(crate) hides_heartbeats: bool,
     /// Presenter mode is on.
@@ -85,8 +85,7 @@ pub(crate) enum PageEvent {
     CheatSheet(CheatSheetState),
     Library(Library),
     View(View),
-    /// Shows `/registry` as squares, or else as the tree and the treemap.
-    Squares(bool),
+    KeyPicture(KeyPicture),
     Keepalives(bool),
     Heartbeats(bool),
     Present(bool),
@@ -142,7 +141,7 @@ impl PageState {
             PageEvent::CheatSheet(cheats) => self.cheat_sheet = Rc::new(cheats),
             PageEvent::Library(library) => self.library = Rc::new(library),
             PageEvent::View(view) => self.chosen_view = view,
-            PageEvent::Squares(on) => self.chose_squares = Some(on),
+            PageEvent::KeyPicture(picture) => self.key_picture = picture,
             PageEvent::Keepalives(on) => self.keepalives = on,
             PageEvent::Heartbeats(on) => self.hides_heartbeats = !on,
             PageEvent::Present(on) => self.is_presenting = on,

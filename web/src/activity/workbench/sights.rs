@@ -32,7 +32,7 @@ impl Workbench {
             alarms: Rc::clone(&self.session.reports.alarms),
             view: self.view(),
             tab: self.page.tab,
-            has_squares: self.has_squares(),
+            has_squares: self.page.key_picture == draw::registry::KeyPicture::Squares,
         }
     }
 

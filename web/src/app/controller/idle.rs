@@ -1,6 +1,6 @@
 //! Idle mode, entered after a period without user input.
 //!
-//! While only heartbeats are exchanged, the conductor then sends two frames a second and heartbeats
+//! While only heartbeats are exchanged, the conductor then sends one frame a second and heartbeats
 //! are not animated. Other events are drawn at once, and any input ends idle mode. Animating
 //! heartbeats at 60 frames a second would waste much of a CPU core.
 

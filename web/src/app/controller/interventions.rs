@@ -76,6 +76,16 @@ pub(super) fn time_out(controller: &Rc<Controller>, names: &str) {
     after(controller, &run_until(controller, until_ms), act);
 }
 
+/// A member reads its log in its first turn, which it would not get while time is paused.
+pub(super) fn let_member_start(controller: &Rc<Controller>, start: &Deferred) {
+    after(controller, start, |controller| {
+        let state = controller.state().session.clone();
+        if state.is_paused() && !state.is_manual() {
+            run_until(controller, state.frame.time_us.div_ceil(1000) + REACTIONS_MS[0]);
+        }
+    });
+}
+
 pub(super) fn run_to_reaction(controller: &Rc<Controller>, cause_us: Micros) {
     let [soon_ms, later_ms] = REACTIONS_MS.map(|it| cause_us.div_ceil(1000) + it);
     after(controller, &run_until(controller, soon_ms), move |controller| {

@@ -499,9 +499,8 @@ pub(crate) fn run_lesson_lines(controller: &Rc<Controller>, lines: &[String]) {
 /// Opens the tab that a step or a scene is about.
 pub(crate) fn open_highlighted_tab(controller: &Rc<Controller>, highlights: &[HighlightTarget]) {
     controller.dispatch(PageEvent::View(View::for_highlights(highlights)));
-    let has_squares = highlights.contains(&HighlightTarget::RegistrySquares);
-    if has_squares || highlights.contains(&HighlightTarget::RegistryKeys) {
-        controller.dispatch(PageEvent::Squares(has_squares));
+    if let Some(picture) = highlights.iter().find_map(crate::views::key_picture_of) {
+        controller.dispatch(PageEvent::KeyPicture(picture));
     }
     if let Some(HighlightTarget::History(prefix)) =
         highlights.iter().find(|it| matches!(it, HighlightTarget::History(_)))

@@ -410,7 +410,13 @@ impl Controller {
             Some(machine) => {
                 self.run_line(HOST, format!("ssh {machine} systemctl start --no-block etcd"))
             }
-            None => drop(self.submit_action(action)),
+            None => {
+                let starts = matches!(action, Action::Member { kind: ProcessAction::Start, .. });
+                let done = self.submit_action(action);
+                if starts {
+                    interventions::let_member_start(self, &done);
+                }
+            }
         }
     }
 

@@ -60,7 +60,7 @@ pub(crate) fn open_other_cluster(
             // A second click, or another activity, has come first.
             _ if handle.connection.session_number() != session => {}
             Ok(scene) if line.is_none() => {
-                let scene = Scene { picture: vec![HighlightTarget::RegistrySquares], ..scene };
+                let scene = Scene { picture: vec![HighlightTarget::RegistryKeys], ..scene };
                 start(&handle, scene_params(present.clone(), scene), None, None)
             }
             Ok(scene) => {

@@ -15,14 +15,14 @@ use yew::prelude::*;
 const ALARMS: Schedule = Schedule {
     version: |state| [state.frame.members.iter().map(|member| member.applied).sum(), 0],
     interval_ticks: 3,
-    idle_interval_ticks: 4,
+    idle_interval_ticks: 5,
     rest_ticks: 0,
 };
 
 const CONTROL_PLANE: Schedule = Schedule {
     version: |state| [state.frame.time_us, state.frame.console_loads.into()],
     interval_ticks: 2,
-    idle_interval_ticks: 3,
+    idle_interval_ticks: 5,
     rest_ticks: 0,
 };
 

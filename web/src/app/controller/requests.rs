@@ -134,7 +134,7 @@ impl SessionOwner for Controller {
                 visit(&self, &times_us, &*ask);
                 send(&self, ActivityEvent::Help);
             }
-            Request::Squares(is_on) => self.dispatch(PageEvent::Squares(is_on)),
+            Request::KeyPicture(picture) => self.dispatch(PageEvent::KeyPicture(picture)),
             Request::Redraw => self.redraw_after_switch(),
         }
     }

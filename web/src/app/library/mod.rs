@@ -3,6 +3,7 @@
 //! The library only covers the panes. The session behind it keeps running until the user starts
 //! something else.
 
+pub(crate) mod ahead;
 pub(crate) mod course;
 pub(crate) mod next;
 pub(crate) mod review;

@@ -51,6 +51,7 @@ pub(crate) struct Snapshot {
     pub(crate) phase: Phase,
     pub(crate) shows_keys: bool,
     pub(crate) with_history: bool,
+    pub(crate) picture: draw::registry::KeyPicture,
     pub(crate) explorer: Rc<RefCell<Explorer>>,
     /// The keys received so far of the listing that is loading.
     incoming: Option<Vec<Entry>>,
@@ -149,6 +150,8 @@ impl Snapshot {
                 [] => explorer.all_keys().common_directory().to_vec(),
                 _ => ROOT.into(),
             };
+            // A snapshot is mostly opened to see what fills it.
+            self.picture = draw::registry::KeyPicture::Sizes;
             explorer.reduce(Action::SizeBy(Metric::Bytes));
             explorer.reduce(Action::Zoom(Node::directory(&start)));
         }

@@ -88,10 +88,13 @@ impl State {
         })
     }
 
-    /// Whether the detail tab's headline takes the place of the cluster's.
+    /// Whether the headline of the view or the detail tab takes the place of the cluster's.
     pub(crate) fn has_own_headline(&self) -> bool {
-        self.detail_share() == Some(Share::All)
-            && matches!(self.page.tab, Some(Tab::Members | Tab::Inside))
+        match self.page.tab {
+            Some(Tab::Members | Tab::Inside) => self.detail_share() == Some(Share::All),
+            Some(_) => false,
+            None => self.view() == View::Registry && self.session.reports.alarms.is_empty(),
+        }
     }
 
     /// Whether the Raft diagram is in sight.

@@ -84,7 +84,7 @@ fn layout_needs(state: &State, screen: &Screen) -> Needs {
         _ => StageContent::Diagram,
     };
     let view_height = match state.view() {
-        View::Registry if state.has_squares() => Height::Tallest,
+        View::Registry => Height::Tallest,
         view if view.shows_kubernetes_data() => Height::Tall,
         _ => Height::Strip,
     };
@@ -190,118 +190,119 @@ pub(crate) fn App(props: &AppProps) -> Html {
         () => "task",
     };
     html! {
-        <div
-            class="page"
-            data-layout={layout.as_str()}
-            data-tall-lesson={(needs.tallest >= Height::Tall).to_string()}
-            data-tall={(needs.height >= crate::views::Height::Tall).to_string()}
-            data-primary={primary_owner(&state, &screen, &needs, &grid)}
-            data-maximised={state.maximised.map(Pane::as_str)}
-            data-pane={state.page.pane.as_str()}
-            data-drilling={state.activities.drill.open.to_string()}
-            data-stage={state.stage().as_str()}
-            data-hides-answer={state.activities.drill.hides_answer().to_string()}
-            data-comparing={state.session.timeline.comparison.is_some().to_string()}
-            data-explaining={state.session.is_explaining().to_string()}
-            data-walkthrough={needs.has_walkthrough.then_some("")}
-            data-explains={state.offers_explanations().to_string()}
-            data-lanes={state.lane_count().to_string()}
-            data-presenting={state.page.is_presenting.to_string()}
-            data-learning={needs.has_guide.to_string()}
-            data-guided={learning.is_guiding().then_some(guided)}
-            data-library={state.covers_panes().to_string()}
-            data-story={state.activities.story.is_some().to_string()}
-            data-board={state.shows_board(controller).to_string()}
-            data-view={if state.page.is_simple { "simple" } else { "full" }}
-            data-welcome={needs.is_front_page.to_string()}
-            data-faults={(!screen.controls.hides_faults).to_string()}
-            data-calm={(screen.controls.is_calm && !state.covers_panes()).then_some("")}
-            data-revealed={state.page.reveals_controls.then_some("")}
-            data-replay={state.session.diagram.replays.stage().filter(|_| state.shows_diagram())}
-            data-spots={state.activities.learning.highlight_tokens()}
-        >
-            <button class="unseen skip" onclick={click_callback(controller, focus_console)}>
-                { say("Skip to the terminal") }
-            </button>
-            <Header
-                controller={controller.clone()}
-                frame={state.session.diagram.stable_frame.clone()}
-                section={Section::new(controller, &state)}
-                scene={scene.map(|text| AttrValue::from(text.title.clone()))}
-                is_simple={state.page.is_simple}
-                reveals_controls={state.page.reveals_controls}
-                offers_release={state.should_offer_release()}
-                has_way_back={has_way_back(controller)}
-                resumable={resume_offer(controller, &state)}
-            />
-            <Banner
-                controller={controller.clone()}
-                notices={state.page.notices.clone()}
-                fatal={state.session.fatal.clone()}
-            />
-            { render_lazy(controller, &state, LazyComponent::Story) }
-            { render_lazy(controller, &state, LazyComponent::Teaching) }
-            { render_lazy(controller, &state, LazyComponent::ManualMode) }
-            <Welcome
-                controller={controller.clone()}
-                is_shown={state.shows_welcome()}
-                is_simple={state.page.is_simple}
-                has_progress={!state.activities.learning.learner.progress.is_empty()}
-                next_lesson={render_lazy(controller, &state, LazyComponent::NextLesson)}
-            />
-            { render_lazy(controller, &state, LazyComponent::Attached) }
-            { render_lazy(controller, &state, LazyComponent::SceneIntro) }
-            { render_violations(&state.session.diagram.shown_frame) }
-            <main ref={main} data-slots={grid.slot_names()} data-picture={has_picture.to_string()}>
-                <div class="unseen shortcut-target" tabindex="-1">
-                    { say("Keyboard, in the diagram") }
-                </div>
-                { render_lazy(controller, &state, LazyComponent::LessonPane) }
-                { render_lazy(controller, &state, LazyComponent::DrillPanel) }
-                { render_lazy(controller, &state, LazyComponent::Demonstration) }
-                { render_main_pane(controller, &state, &screen) }
-                { render_lazy(controller, &state, LazyComponent::Explanation) }
-                <section class="pane console" aria-label={say("Terminal")} data-testid="terminal">
-                    { render_lazy(controller, &state, LazyComponent::StepBar) }
-                    { render_lazy(controller, &state, LazyComponent::SetupNotice) }
-                    <ConsolePane ..console />
-                    { render_lazy(controller, &state, LazyComponent::Words) }
-                    { render_lazy(controller, &state, LazyComponent::Editor) }
-                </section>
-                if is_guide_resizable {
-                    <Splitter
-                        key="lesson"
-                        controller={controller.clone()}
-                        edge={SplitterId::Lesson}
-                        {panes}
-                    />
-                }
-                if grid.is_resizable {
-                    <Splitter key="stage" controller={controller.clone()} {edge} {panes} />
-                }
-            </main>
-            { tabs::render_bottom_nav(controller, &state) }
-            { render_lazy(controller, &state, LazyComponent::PresentBar) }
-            { render_lazy(controller, &state, LazyComponent::Title) }
-            { render_lazy(controller, &state, LazyComponent::Handout) }
             <div
-                class="unseen"
-                aria-live="polite"
-                hidden={state.stage() != Stage::Whole}
-                data-testid="picture-news"
+                class="page"
+                data-layout={layout.as_str()}
+                data-tall-lesson={(needs.tallest >= Height::Tall).to_string()}
+                data-tall={(needs.height >= crate::views::Height::Tall).to_string()}
+                data-primary={primary_owner(&state, &screen, &needs, &grid)}
+                data-maximised={state.maximised.map(Pane::as_str)}
+                data-pane={state.page.pane.as_str()}
+                data-drilling={state.activities.drill.open.to_string()}
+                data-stage={state.stage().as_str()}
+                data-hides-answer={state.activities.drill.hides_answer().to_string()}
+                data-comparing={state.session.timeline.comparison.is_some().to_string()}
+                data-explaining={state.session.is_explaining().to_string()}
+                data-walkthrough={needs.has_walkthrough.then_some("")}
+                data-explains={state.offers_explanations().to_string()}
+                data-lanes={state.lane_count().to_string()}
+                data-presenting={state.page.is_presenting.to_string()}
+                data-learning={needs.has_guide.to_string()}
+                data-guided={learning.is_guiding().then_some(guided)}
+                data-library={state.covers_panes().to_string()}
+                data-story={state.activities.story.is_some().to_string()}
+                data-board={state.shows_board(controller).to_string()}
+                data-view={if state.page.is_simple { "simple" } else { "full" }}
+                data-welcome={needs.is_front_page.to_string()}
+                data-faults={(!screen.controls.hides_faults).to_string()}
+                data-calm={(screen.controls.is_calm && !state.covers_panes()).then_some("")}
+                data-revealed={state.page.reveals_controls.then_some("")}
+                data-replay={state.session.diagram.replays.stage().filter(|_| state.shows_diagram())}
+                data-spots={state.activities.learning.highlight_tokens()}
             >
-                { &state.session.diagram.announcement }
+                <button class="unseen skip" onclick={click_callback(controller, focus_console)}>
+                    { say("Skip to the terminal") }
+                </button>
+                <Header
+                    controller={controller.clone()}
+                    frame={state.session.diagram.stable_frame.clone()}
+                    section={Section::new(controller, &state)}
+                    scene={scene.map(|text| AttrValue::from(text.title.clone()))}
+                    is_simple={state.page.is_simple}
+                    reveals_controls={state.page.reveals_controls}
+                    offers_release={state.should_offer_release()}
+                    has_way_back={has_way_back(controller)}
+                    resumable={resume_offer(controller, &state)}
+                />
+                <Banner
+                    controller={controller.clone()}
+                    notices={state.page.notices.clone()}
+                    fatal={state.session.fatal.clone()}
+                />
+                { render_lazy(controller, &state, LazyComponent::Story) }
+                { render_lazy(controller, &state, LazyComponent::Teaching) }
+                { render_lazy(controller, &state, LazyComponent::ManualMode) }
+                <Welcome
+                    controller={controller.clone()}
+                    is_shown={state.shows_welcome()}
+                    is_simple={state.page.is_simple}
+                    has_progress={!state.activities.learning.learner.progress.is_empty()}
+                    next_lesson={render_lazy(controller, &state, LazyComponent::NextLesson)}
+                />
+                { render_lazy(controller, &state, LazyComponent::Attached) }
+                { render_lazy(controller, &state, LazyComponent::SceneIntro) }
+                { render_violations(&state.session.diagram.shown_frame) }
+                <main ref={main} data-slots={grid.slot_names()} data-picture={has_picture.to_string()}>
+                    <div class="unseen shortcut-target" tabindex="-1">
+                        { say("Keyboard, in the diagram") }
+                    </div>
+                    { render_lazy(controller, &state, LazyComponent::LessonPane) }
+                    { render_lazy(controller, &state, LazyComponent::DrillPanel) }
+                    { render_lazy(controller, &state, LazyComponent::Demonstration) }
+                    { render_main_pane(controller, &state, &screen) }
+                    { render_lazy(controller, &state, LazyComponent::Explanation) }
+                    <section class="pane console" aria-label={say("Terminal")} data-testid="terminal">
+                        { render_lazy(controller, &state, LazyComponent::StepBar) }
+                        { render_lazy(controller, &state, LazyComponent::SetupNotice) }
+                        <ConsolePane ..console />
+                        { render_lazy(controller, &state, LazyComponent::Words) }
+                        { render_lazy(controller, &state, LazyComponent::Editor) }
+                    </section>
+                    if is_guide_resizable {
+                        <Splitter
+                            key="lesson"
+                            controller={controller.clone()}
+                            edge={SplitterId::Lesson}
+                            {panes}
+                        />
+                    }
+                    if grid.is_resizable {
+                        <Splitter key="stage" controller={controller.clone()} {edge} {panes} />
+                    }
+                </main>
+                { tabs::render_bottom_nav(controller, &state) }
+                { render_lazy(controller, &state, LazyComponent::PresentBar) }
+                { render_lazy(controller, &state, LazyComponent::Title) }
+    { render_lazy(controller, &state, LazyComponent::FetchAhead) }
+                { render_lazy(controller, &state, LazyComponent::Handout) }
+                <div
+                    class="unseen"
+                    aria-live="polite"
+                    hidden={state.stage() != Stage::Whole}
+                    data-testid="picture-news"
+                >
+                    { &state.session.diagram.announcement }
+                </div>
+                <div class="unseen" aria-live="polite">{ &state.terminal.announcement }</div>
+                { render_lazy(controller, &state, LazyComponent::WhatIsReal) }
+                { render_lazy(controller, &state, LazyComponent::Help) }
+                { render_lazy(controller, &state, LazyComponent::Linearizability) }
+                { render_lazy(controller, &state, LazyComponent::Snapshot) }
+                { crate::app::snapshot::input::render_snapshot_input(controller) }
+                { render_lazy(controller, &state, LazyComponent::StartDialog) }
+                { render_lazy(controller, &state, LazyComponent::Share) }
+                { render_lazy(controller, &state, LazyComponent::SeekProgress) }
+                { render_lazy(controller, &state, LazyComponent::CheatSheet) }
             </div>
-            <div class="unseen" aria-live="polite">{ &state.terminal.announcement }</div>
-            { render_lazy(controller, &state, LazyComponent::WhatIsReal) }
-            { render_lazy(controller, &state, LazyComponent::Help) }
-            { render_lazy(controller, &state, LazyComponent::Linearizability) }
-            { render_lazy(controller, &state, LazyComponent::Snapshot) }
-            { crate::app::snapshot::input::render_snapshot_input(controller) }
-            { render_lazy(controller, &state, LazyComponent::StartDialog) }
-            { render_lazy(controller, &state, LazyComponent::Share) }
-            { render_lazy(controller, &state, LazyComponent::SeekProgress) }
-            { render_lazy(controller, &state, LazyComponent::CheatSheet) }
-        </div>
-    }
+        }
 }

@@ -224,6 +224,16 @@ fn MembershipView(props: &Props) -> Html {
     }
 }
 
+/// The class and the note of a member's card while a change to it is pointed at.
+fn describe_afterwards(change: Change) -> (&'static str, &'static str) {
+    match change {
+        Change::Promote => ("rising", draw::texts("would vote")),
+        Change::Remove => ("leaving", draw::texts("would leave")),
+        _ if change.is_fault() => ("leaving", draw::texts("would be down")),
+        _ => ("returning", draw::texts("would be up")),
+    }
+}
+
 /// The seats that a quorum needs, while some are empty.
 fn render_missing_seats(up: usize, needed: usize) -> Html {
     let missing = needed.saturating_sub(up);
@@ -292,21 +302,17 @@ impl View<'_> {
     fn render_card(&self, card: &Card, is_in_quorum: bool, was_promoted: bool) -> Html {
         let session = &self.props.session;
         let actions = self.props.cluster.forecasts.iter().filter(|it| it.subject == Some(card.id));
-        let preview =
-            self.pointed.filter(|it| it.subject == Some(card.id)).map(|it| match it.change {
-                Change::Start | Change::Resume | Change::Recover => "returning",
-                Change::Promote => "rising",
-                _ => "leaving",
-            });
-        let is_dropped = self
-            .pointed
-            .is_some_and(|it| it.change == Change::Recover && it.subject != Some(card.id));
+        let change = self.pointed.and_then(|it| match it.change {
+            change if it.subject == Some(card.id) => Some(change),
+            Change::Recover => Some(Change::Remove),
+            _ => None,
+        });
+        let (preview, afterwards) = change.map(describe_afterwards).unzip();
         let class = classes!(
             "member-card",
             is_in_quorum.then_some("in-quorum"),
             was_promoted.then_some("promoted"),
-            preview,
-            is_dropped.then_some("leaving")
+            preview
         );
         let select = session.callback(Request::Select(Some(card.name.clone())));
         html! {
@@ -338,7 +344,8 @@ impl View<'_> {
                     aria-label={say("Its part of the leader's log")}
                 />
                 <span class={classes!("member-note", card.is_failing.then_some("bad"))}>
-                    { &card.note }
+                    <b hidden={afterwards.is_none()} data-testid="member-afterwards">{ afterwards.map(say) }</b>
+                    <span>{ &card.note }</span>
                     {
                         for (card.is_failing && card.has_started).then(|| {
                             render_why_button(
@@ -361,13 +368,17 @@ impl View<'_> {
     /// pointing moves nothing.
     fn render_ghost(&self, changes: &[Change], text: AttrValue) -> Html {
         let forecast = self.pointed.filter(|it| changes.contains(&it.change));
+        let name = forecast.map(|it| match it.name.len() {
+            ..=SHORT_NAME_BYTES => it.name.clone(),
+            _ => draw::initials(&it.name),
+        });
         html! {
             <div
                 class="member-ghost"
                 data-shown={forecast.is_some().to_string()}
                 aria-hidden="true"
             >
-                <span><b translate="no">{ forecast.map(|it| it.name.clone()) }</b>{ text }</span>
+                <span><b translate="no">{ name }</b>{ text }</span>
             </div>
         }
     }
@@ -457,7 +468,8 @@ impl View<'_> {
             .iter()
             .enumerate()
             .filter(|(at, it)| it.subject.is_none() && !it.is_template && Some(*at) != next);
-        let is_full = cluster.forecasts.iter().any(|it| it.is_template)
+        let is_full = cluster.journey.steps.is_empty()
+            && cluster.forecasts.iter().any(|it| it.is_template)
             && cluster.forecasts.iter().all(|it| it.change != Change::Join);
         let mut buttons =
             [Command::Back, Command::Next, Command::Close].map(|it| self.player.button(it));
@@ -489,7 +501,7 @@ impl View<'_> {
                         { fill("Removed: {0}", &[&cluster.removed.join(", ")]) }
                     </span>
                     <span class="hint" hidden={!is_full}>
-                        { say("No machine is ready for another member.") }
+                        { say("No machine is free for another member.") }
                     </span>
                     <>
                         { for others.map(|(_, it)| self.render_action(it, it.label.clone().into(), "cluster-action")) }

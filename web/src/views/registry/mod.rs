@@ -3,9 +3,10 @@
 //! It is only in the second wasm module, and its queries never affect a run. One query is pending
 //! at a time. Nothing is queried while the store does not change or the views are hidden.
 
+mod etcdctl;
 mod follow;
 mod listing;
-mod put;
+
 pub(crate) mod view;
 
 use super::View;
@@ -19,12 +20,12 @@ use follow::Follow;
 use frame::kubernetes::{DecodedValue, KubeQuery, KubeReply, ServerView, Versions, WriteView};
 use frame::{Frame, FromLab, KeyQuery, KeyQueryRange, Micros, PairView, Status, ToLab};
 use listing::Listing;
-pub(crate) use put::build_command as put_line;
+
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-/// While nobody touches the squares, the write log is read this rarely. It is the largest reply.
+/// While nobody touches `/registry`, the write log is read this rarely. It is the largest reply.
 const IDLE_SERVER_INTERVAL_MS: f64 = 8_000.0;
 
 /// The value of the selected key.
@@ -57,8 +58,7 @@ pub(crate) struct Registry {
     pub(crate) value: SelectedValue,
     /// The program selected in the API clients view.
     pub(crate) client: Option<String>,
-    /// `/registry` is shown as squares, which need the write log too.
-    has_squares: bool,
+
     pub(crate) follow: Follow,
     pub(crate) owners: Rc<BTreeMap<Vec<u8>, Vec<u8>>>,
     /// The key and the revision of the last write whose object was asked for, and the answer.
@@ -106,11 +106,6 @@ impl Registry {
         if view != View::Registry {
             self.apply_action(Action::Deselect);
         }
-        self.regroup_writes();
-    }
-
-    pub(crate) fn set_squares(&mut self, has_squares: bool) {
-        self.has_squares = has_squares;
         self.regroup_writes();
     }
 
@@ -187,12 +182,9 @@ impl Registry {
 
     /// Whether [`Registry::tick`] has anything to do.
     pub(crate) fn wants_tick(&self, revision: Option<i64>) -> bool {
-        let wants_keys = self.stale.keys && self.view == View::Registry;
+        let wants_more = self.view == View::Registry && (self.stale.keys || self.stale.server);
         self.view.shows_kubernetes_data()
-            && (self.revision != Some(revision)
-                || self.stale.server_again
-                || wants_keys
-                || (self.stale.server && self.has_squares))
+            && (self.revision != Some(revision) || self.stale.server_again || wants_more)
     }
 
     /// Notes which results are out of date. The caller limits how often that happens.
@@ -218,8 +210,7 @@ impl Registry {
         let request = |request| ToLab::Kubernetes { call, question: frame::encode(&request) };
         let key = self.selected_key();
         let is_resting = self.is_idle && self.tick_ms < self.server_ms + IDLE_SERVER_INTERVAL_MS;
-        let needs_server =
-            self.view != View::Registry || (self.has_squares && !is_resting) || key.is_some();
+        let needs_server = self.view != View::Registry || !is_resting;
         let (query, message) = if let Some(pair) = &self.undecoded {
             (Query::Decode, request(KubeQuery::Decode { value: pair.value.clone() }))
         } else if let Some(key) = key.filter(|_| self.stale.value) {
@@ -341,6 +332,9 @@ impl Registry {
         all.retain(|key, _| explorer.all_keys().get(key).is_some());
         all.extend(owners(writes));
         drop(explorer);
+        let command = self.follow.chains.iter().rfind(|it| it.is_command);
+        let writes = command.into_iter().flat_map(|it| &it.steps).flat_map(|it| &it.picture.writes);
+        self.explorer.borrow_mut().set_marks(writes.map(|it| (it.key.as_bytes(), it.kind)));
         self.rebuild_closeups();
     }
 
@@ -356,8 +350,12 @@ impl Registry {
         // More writes are likely to follow.
         self.server_ms = 0.0;
         // A restore's chain compares the writes with the keys, so it waits for those.
-        self.has_stale_chains = self.has_squares;
-        if self.has_squares && self.has_keys() && !self.listing.is_reading() && !self.stale.keys {
+        self.has_stale_chains = self.view == View::Registry;
+        if self.has_stale_chains
+            && self.has_keys()
+            && !self.listing.is_reading()
+            && !self.stale.keys
+        {
             self.rebuild_chains();
         }
         if self.view == View::Writes {

@@ -64,9 +64,9 @@ fn the_server_is_queried_twice_per_revision_and_only_while_shown() {
 }
 
 #[test]
-fn idle_squares_rarely_query_the_write_log_until_it_has_news() {
+fn an_idle_view_rarely_queries_the_write_log_until_it_has_news() {
     let mut registry = registry_with_view(View::Registry);
-    registry.set_squares(true);
+
     registry.is_idle = true;
     let mut queried = Vec::new();
     for second in 10..30 {
@@ -133,18 +133,27 @@ fn a_late_value_is_not_shown_for_another_key() {
 
 #[test]
 fn an_edited_object_is_put_with_a_shell_command() {
-    let plain = put_line(None, "/registry/a", "{\"kind\":\"A\"}\n", false);
-    assert_eq!(plain, "etcdctl put '/registry/a' <<'END'\n{\"kind\":\"A\"}\nEND");
-    let client_urls = vec!["https://172.30.1.2:2379".to_string()];
-    let member = MemberView { client_urls, ..MemberView::default() };
-    let text = "a: |\n  b\nEND\n";
-    let line = put_line(Some(&member), "/registry/it's", text, true);
-    assert!(line.starts_with(
-        "auger encode <<'END_' | etcdctl --endpoints https://172.30.1.2:2379 --cacert "
-    ));
-    assert!(
-        line.ends_with(r"put '/registry/it'\''s'") || line.contains("put '/registry/it'\\''s'\n"),
-        "{line}"
-    );
-    assert!(line.ends_with("\nEND\nEND_"), "{line}");
+    let plain = etcdctl::put_line("etcdctl", "/registry/a", "{\"kind\":\"A\"}\n", false);
+    assert_eq!(plain, "etcdctl put /registry/a <<'END'\n{\"kind\":\"A\"}\nEND");
+    let line = etcdctl::put_line("etcdctl", "/registry/it's", "a: |\n  b\nEND\n", true);
+    let head = r"auger encode <<'END_' | etcdctl put '/registry/it'\''s'";
+    assert_eq!(line, format!("{head}\na: |\n  b\nEND\nEND_"));
+}
+
+#[test]
+fn etcdctl_runs_where_an_api_server_has_a_running_member() {
+    let member = |machine: &str, status| MemberView {
+        machine: machine.into(),
+        status,
+        version: "3.3.27".into(),
+        ..MemberView::default()
+    };
+    let members = vec![member("a", Status::Paused), member("b", Status::Running)];
+    let client = |machine: &str| frame::kubernetes::EtcdClient {
+        machine: machine.into(),
+        flags: vec!["--cacert".into(), format!("/{machine} ca")],
+    };
+    let found =
+        etcdctl::find_etcdctl(&Frame { members, ..Frame::default() }, &["a", "b"].map(client));
+    assert_eq!(found, ("b".into(), "ETCDCTL_API=3 etcdctl --cacert '/b ca'".into()));
 }

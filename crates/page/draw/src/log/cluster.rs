@@ -78,7 +78,7 @@ impl LogGrid {
             let cell = member.cells.iter().find(|it| it.index == *index && !it.label.is_empty())?;
             Some(describe(*index, &cell.label, language))
         });
-        let usual = || language.say("Each cell shows the term of its entry").into();
+        let usual = || language.say("Number: the term. Solid: committed").into();
         let caption = Some(subject.unwrap_or_else(usual));
         LogGrid { caption, ..LogGrid::of_cluster(cluster, highlights, indexes) }
     }

@@ -8,11 +8,13 @@ use crate::geometry::{Rect, rounded_rect_path};
 use crate::measure::Style;
 use crate::{Item, Language, fitted_text, format_coordinate, path_item, text_item};
 
+/// The label of the entry without content that every new leader appends.
+const EMPTY_LABEL: &str = "empty";
 const CELL: f64 = 38.0;
 const WIDE_CELL: f64 = 78.0;
 const COLUMN_GAP: f64 = 5.0;
 /// The room for the marker of the next index.
-const ROW_GAP: f64 = 15.0;
+const ROW_GAP: f64 = 17.0;
 /// The further distance between two columns whose indexes do not follow each other.
 const SKIP: f64 = 16.0;
 const HEADER: f64 = 22.0;
@@ -286,17 +288,17 @@ impl Painter<'_> {
             items.push(path_item("next-index earlier", format!("M{from} {y}H{to}")));
         }
 
-        let label = self.language.say("next index");
-        let width = Style::for_class("marker-label").width(label);
+        let label = self.language.fill("next index for {0}", &[&self.grid.rows[row].name]);
+        let width = Style::for_class("marker-label").width(&label);
         let end_x = earlier_x.unwrap_or(x) + 10.0;
-        let has_room_before = x - 10.0 - width >= self.lefts[0];
+        let has_room_before = x - 10.0 - width >= 0.0;
         if has_room_before || end_x + width <= self.width {
             let (class, x) = if has_room_before {
                 ("marker-label west", x - 10.0)
             } else {
                 ("marker-label east", end_x)
             };
-            items.push(text_item(class, x, top + 8.5, label));
+            items.push(text_item(class, x, top + 9.5, label));
         }
         Some(items)
     }
@@ -305,19 +307,22 @@ impl Painter<'_> {
 /// The old term, struck out, over the cell's corner.
 fn draw_replaced(term: u64, cell: Rect) -> [Item; 3] {
     let text = term.to_string();
-    let width = Style::for_class("cell-term").width(&text) + 9.0;
-    let badge = Rect { x: cell.right() + 3.0 - width, y: cell.y - 3.0, width, height: 16.0 };
+    let width = Style::for_class("cell-term").width(&text) * 1.25 + 10.0;
+    let badge = Rect { x: cell.right() + 4.0 - width, y: cell.y - 4.0, width, height: 19.0 };
     let [left, top, right, bottom] =
         [badge.x + 2.0, badge.y + 2.0, badge.right() - 2.0, badge.bottom() - 2.0]
             .map(format_coordinate);
     [
         path_item("replaced", rounded_rect_path(badge, 4.0)),
-        text_item("replaced-term", badge.centre().x, badge.y + 12.0, text),
+        text_item("replaced-term", badge.centre().x, badge.y + 14.5, text),
         path_item("replaced", format!("M{left} {bottom}L{right} {top}")),
     ]
 }
 
 /// Such as `Entry 14: put a=1`.
 pub(super) fn describe(index: u64, label: &str, language: &Language) -> String {
-    language.fill("Entry {0}: {1}", &[&index, &label])
+    match label {
+        EMPTY_LABEL => language.fill("Entry {0}: a new leader's first entry", &[&index]),
+        _ => language.fill("Entry {0}: {1}", &[&index, &label]),
+    }
 }

@@ -275,6 +275,9 @@ impl Context<'_> {
         let reason = texts(match change {
             Change::Wipe => "It stays in the member list, but can only be replaced.",
             _ if peer.learner => "A learner does not vote, so the quorum stays the same.",
+            Change::Destroy => {
+                "An empty machine takes its name. Its member still counts for the quorum."
+            }
             _ => "A failed member stays in the member list, and still counts for the quorum.",
         });
         Some(self.forecast(change, Some(peer), command, reason, |frame| {

@@ -226,8 +226,18 @@ impl Context<'_> {
             steps.push((language.fill("Let it catch up", &[]), has_caught_up, None));
             steps.push((language.fill("Promote {0}", &[&name]), false, find(Change::Promote, id)));
         }
+        let title = match &replaced {
+            Some(replaced) => language.fill("Replace {0}", &[replaced]),
+            None => language.fill("Grow to {0} voters", &[&((old_voters + 1) | 1)]),
+        };
         let next = steps.iter().position(|it| !it.1);
         if next.is_none_or(|at| steps[at].2.is_none() && Some(at) != waiting) {
+            // The command that added the member, such as `kubeadm join`, may be about to start it.
+            if newcomer.is_some() && self.frame.hosts.iter().any(|host| host.busy) {
+                let label = language.fill("Wait for the running command", &[]);
+                let steps = vec![JourneyStep { label, progress: Progress::Next(None) }];
+                return Journey { title, steps };
+            }
             return self.way_out(forecasts);
         }
         let step = |(at, (label, is_done, forecast))| {
@@ -237,10 +247,6 @@ impl Context<'_> {
                 _ => Progress::Later,
             };
             JourneyStep { label, progress }
-        };
-        let title = match &replaced {
-            Some(replaced) => language.fill("Replace {0}", &[replaced]),
-            None => language.fill("Grow to {0} voters", &[&((old_voters + 1) | 1)]),
         };
         Journey { title, steps: steps.into_iter().enumerate().map(step).collect() }
     }

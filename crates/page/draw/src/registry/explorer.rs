@@ -1,16 +1,19 @@
 //! The state that links the key tree, the treemap and the value inspector: the keys, the filter,
-//! the open directories, the zoom and the selection.
+//! the columns, the zoom and the selection.
 //!
 //! It does not know where the keys come from. A source feeds it with [`Explorer::replace_range`],
 //! or with [`Explorer::load_all`] if it is not limited to `/registry`.
 
 use super::ROOT;
-use super::index::{Child, Entry, KeyIndex, Totals};
+use super::index::{Entry, KeyIndex, Totals};
+use super::paths::{Column, Route, columns};
 use super::resources::has_subdirectories;
 use crate::{Language, texts};
+use frame::kubernetes::WriteKind;
+use std::collections::BTreeMap;
 
-/// With at most this many matches, a filter opens all directories.
-const MATCHES_OPENED: usize = 200;
+/// The rows that Page Up and Page Down move by.
+const PAGE_ROWS: usize = 10;
 
 /// A key or directory, by its path.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -85,25 +88,15 @@ impl Metric {
     }
 }
 
-/// A row of the tree.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Row {
-    pub node: Node,
-    /// The depth, from 1.
-    pub level: usize,
-    pub keys: usize,
-    pub is_open: bool,
-}
-
 /// Something that the user does in the tree or the treemap.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Action {
     Filter(String),
     SizeBy(Metric),
-    /// Moves the tree's keyboard cursor.
+    /// Like `Select`, but a key's value opens only in the place of another.
     Cursor(Node),
-    /// Opens or closes a directory of the tree.
-    Toggle(Node),
+    /// Lists all resources.
+    Unfold,
     /// Selects a node and makes it visible in the tree and the treemap.
     Select(Node),
     Deselect,
@@ -123,15 +116,19 @@ pub struct Explorer {
     pub filter: String,
     pub metric: Metric,
     pub selected: Option<Node>,
-    pub cursor: Node,
+    /// The end of the columns, once the user has chosen one. It outlasts the selection.
+    cursor: Option<Node>,
     /// The treemap's directory, if it is not the root.
     zoom: Option<Node>,
     /// The children of that directory that the treemap leaves out.
     pub skipped: Vec<Node>,
-    /// The directories that the user has opened or closed.
-    toggled: Vec<(Vec<u8>, bool)>,
-    /// The visible rows with their depth.
-    rows: Vec<(Child, usize)>,
+    is_unfolded: bool,
+    /// The keys that the last command has written, and the first of them.
+    marks: BTreeMap<Vec<u8>, WriteKind>,
+    first_mark: Option<Node>,
+    columns: Vec<Column>,
+    /// Increases when keys come or go, but not when they are written.
+    pub names_version: u64,
     /// Increases with every change.
     pub version: u64,
     /// Increases when the treemap's contents change.
@@ -156,8 +153,11 @@ impl Explorer {
             let own = entries.iter().filter(|entry| is_match(entry, &self.filter));
             matches.replace_range(from, to, own.cloned().collect());
         }
+        let is_own = |it: &&Entry| (from..to).contains(&&*it.key);
+        let old = self.all.entries_from(from).iter().take_while(is_own);
+        self.names_version += u64::from(old.map(|it| &it.key).ne(entries.iter().map(|it| &it.key)));
         self.all.replace_range(from, to, entries);
-        self.rows.clear();
+        self.columns.clear();
         self.map_version += 1;
     }
 
@@ -166,6 +166,7 @@ impl Explorer {
         (self.all, self.has_all_keys) = (KeyIndex::new(entries), true);
         self.apply_filter();
         self.map_version += 1;
+        self.names_version += 1;
         self.refresh();
     }
 
@@ -182,29 +183,42 @@ impl Explorer {
         self.matches = (!filter.is_empty()).then(|| self.all.filtered(|it| is_match(it, filter)));
     }
 
-    /// Rebuilds the tree's rows, and leaves a directory that no longer has keys.
+    /// Rebuilds the columns, and leaves a directory that no longer has keys.
     pub fn refresh(&mut self) {
-        let root = self.matching_keys().directory(self.root());
         if self.matching_keys().entries_with_prefix(self.zoomed_dir()).is_empty() {
             self.zoom_to(self.root());
         }
-        let mut rows = Vec::new();
-        // An explicit stack, because a key may have any number of segments.
-        let mut stack = vec![vec![root; root.keys.min(1)].into_iter()];
-        while let Some(siblings) = stack.last_mut() {
-            let Some(child) = siblings.next() else {
-                stack.pop();
-                continue;
-            };
-            rows.push((child, stack.len()));
-            if child.is_directory && self.is_open(self.matching_keys().path(child)) {
-                stack.push(
-                    self.matching_keys().children(self.matching_keys().path(child)).into_iter(),
-                );
-            }
-        }
-        self.rows = rows;
+        let pods = Node::directory(b"/registry/pods/");
+        let has_filter = !self.filter.is_empty();
+        let root = Node::directory(self.root());
+        let usual = if has_filter { &root } else { self.first_mark.as_ref().unwrap_or(&pods) };
+        let is_unfolded = |path: &[u8]| {
+            self.is_unfolded || has_filter || self.mark(&Node::directory(path)).is_some()
+        };
+        let route = Route {
+            root: self.root(),
+            target: self.cursor.as_ref().unwrap_or(usual),
+            opens_all: has_filter,
+            is_unfolded: &is_unfolded,
+        };
+        self.columns = columns(self.matching_keys(), &route);
         self.version += 1;
+    }
+
+    /// Marks the keys of the last command's writes, which come in their order.
+    pub fn set_marks<'w>(&mut self, writes: impl Iterator<Item = (&'w [u8], WriteKind)>) {
+        (self.marks, self.first_mark) = Default::default();
+        for (key, kind) in writes {
+            self.first_mark.get_or_insert_with(|| Node::directory(Node::key(key).parent()));
+            self.marks.entry(key.into()).or_insert(kind);
+        }
+        self.refresh();
+    }
+
+    /// The last command's first write of this key, or of the first such key in this directory.
+    pub fn mark(&self, node: &Node) -> Option<WriteKind> {
+        let (key, kind) = self.marks.range(node.path.clone()..).next()?;
+        node.contains(&Node::key(key)).then_some(*kind)
     }
 
     pub fn reduce(&mut self, action: Action) {
@@ -215,32 +229,33 @@ impl Explorer {
             Action::Filter(filter) => {
                 self.filter = filter;
                 self.apply_filter();
-                self.toggled.clear();
+
                 self.skipped.clear();
-                self.cursor = Node::default();
+                self.cursor = None;
+                self.selected.take_if(|it| it.is_directory);
             }
             Action::SizeBy(metric) => {
                 self.metric = metric;
                 self.skipped.clear();
             }
             Action::Cursor(node) => {
-                // The rows stay the same.
-                (self.cursor, self.version) = (node, self.version + 1);
-                return;
+                let has_value = self.selected.as_ref().is_some_and(|it| !it.is_directory);
+                self.selected = (node.is_directory || has_value).then(|| node.clone());
+                self.cursor = Some(node);
             }
-            Action::Toggle(node) => self.set_open(&node.path, !self.is_open(&node.path)),
+            Action::Unfold => self.is_unfolded = true,
             Action::Select(node) => {
                 let is_skipped = self.skipped.iter().any(|it| it.contains(&node));
                 if is_skipped || !node.path.starts_with(self.zoomed_dir()) {
                     self.zoom_to(self.root());
                 }
-                self.select(node);
+                (self.cursor, self.selected) = (Some(node.clone()), Some(node));
             }
             Action::Deselect => self.selected = None,
             Action::Zoom(node) => {
                 self.zoom_to(&node.path);
-                self.set_open(&node.path, true);
-                self.select(node);
+
+                (self.cursor, self.selected) = (Some(node.clone()), Some(node));
             }
             Action::ZoomPast(nodes) => self.skipped.extend(nodes),
         }
@@ -253,51 +268,62 @@ impl Explorer {
         self.skipped.clear();
     }
 
-    fn select(&mut self, node: Node) {
-        for end in (0..node.parent().len()).filter(|at| node.path[*at] == b'/') {
-            self.set_open(&node.path[..=end], true);
-        }
-        self.cursor = node.clone();
-        self.selected = Some(node);
+    pub fn columns(&self) -> &[Column] {
+        &self.columns
     }
 
-    fn is_open(&self, path: &[u8]) -> bool {
-        let toggled = self.toggled.iter().find(|(own, _)| own == path);
-        let are_few = |matches: &KeyIndex| matches.entries_with_prefix(&[]).len() <= MATCHES_OPENED;
-        let by_default = || {
-            path == self.root()
-                || path == ROOT.as_bytes()
-                || self.matches.as_ref().is_some_and(are_few)
-        };
-        toggled.map_or_else(by_default, |(_, is_open)| *is_open)
-    }
-
-    fn set_open(&mut self, path: &[u8], is_open: bool) {
-        self.toggled.retain(|(own, _)| own != path);
-        self.toggled.push((path.into(), is_open));
-    }
-
-    pub fn row_count(&self) -> usize {
-        self.rows.len()
-    }
-
-    pub fn row(&self, at: usize) -> Option<Row> {
-        let (child, level) = *self.rows.get(at)?;
-        let node = Node {
+    pub fn node(&self, column: usize, row: usize) -> Option<Node> {
+        let child = *self.columns.get(column)?.rows.get(row)?;
+        Some(Node {
             path: self.matching_keys().path(child).into(),
             is_directory: child.is_directory,
-        };
-        let is_open = child.is_directory && self.is_open(&node.path);
-        Some(Row { node, level, keys: child.keys, is_open })
+        })
     }
 
-    /// The row of a node, or else the row that follows its place.
-    pub fn row_of(&self, node: &Node) -> usize {
-        let wanted = (node.path.as_slice(), !node.is_directory);
-        let at = self
-            .rows
-            .partition_point(|(it, _)| (self.matching_keys().path(*it), !it.is_directory) < wanted);
-        at.min(self.rows.len().saturating_sub(1))
+    /// The directory of the last column.
+    pub fn open_directory(&self) -> Node {
+        Node::directory(self.columns.last().map_or(self.root(), |it| &it.directory))
+    }
+
+    /// The next or previous column that has rows.
+    pub fn neighbour_column(&self, column: usize, step: isize) -> Option<usize> {
+        let next = column.checked_add_signed(step)?;
+        if self.columns.get(next)?.rows.is_empty() {
+            self.neighbour_column(next, step)
+        } else {
+            Some(next)
+        }
+    }
+
+    pub fn cursor_column(&self) -> usize {
+        let open = |at: usize| self.node(at, self.columns[at].open?);
+        (0..self.columns.len()).find(|at| open(*at) == self.cursor).unwrap_or(0)
+    }
+
+    /// What a key does in a column, and the column that has the focus afterwards.
+    pub fn action_for_key(&self, column: usize, key: &str) -> Option<(usize, Action)> {
+        let Column { rows, open, folded, .. } = self.columns.get(column)?;
+        let at = open.unwrap_or(0);
+        let row = match key {
+            "Enter" | " " => return Some((column, Action::Select(self.node(column, at)?))),
+            "ArrowLeft" | "ArrowRight" => {
+                let next =
+                    self.neighbour_column(column, if key == "ArrowLeft" { -1 } else { 1 })?;
+                let node = self.node(next, self.columns[next].open.unwrap_or(0))?;
+                return Some((next, Action::Cursor(node)));
+            }
+            "ArrowDown" if at + 1 == rows.len() && folded.is_some() => {
+                return Some((column, Action::Unfold));
+            }
+            "ArrowDown" => open.map_or(0, |at| at + 1),
+            "ArrowUp" => at.saturating_sub(1),
+            "PageDown" => at + PAGE_ROWS,
+            "PageUp" => at.saturating_sub(PAGE_ROWS),
+            "Home" => 0,
+            "End" => usize::MAX,
+            _ => return None,
+        };
+        Some((column, Action::Cursor(self.node(column, row.min(rows.len().checked_sub(1)?))?)))
     }
 
     /// The directory that the treemap shows.
@@ -369,23 +395,31 @@ pub(super) mod tests {
         explorer(["minions/n1", "pods/a/x", "pods/a/y", "pods/b/z", "secrets/a/db"])
     }
 
+    /// Each column's rows, with a star for the open one.
     fn rows(explorer: &Explorer) -> String {
-        let rows = (0..explorer.row_count()).filter_map(|at| explorer.row(at));
-        rows.map(|row| format!("{}:{} ", row.node.name(), row.keys)).collect()
+        let column = |(at, column): (usize, &Column)| {
+            let row = |row| {
+                let path = explorer.node(at, row).expect("a row").path;
+                let star = if column.open == Some(row) { "*" } else { "" };
+                format!("{star}{}", String::from_utf8_lossy(&path[column.directory.len()..]))
+            };
+            let folded = column.folded.map(|(resources, _)| format!("+{resources}"));
+            Vec::from_iter((0..column.rows.len()).map(row).chain(folded)).join(" ")
+        };
+        Vec::from_iter(explorer.columns.iter().enumerate().map(column)).join(" | ")
     }
 
     #[test]
     fn zooming_opens_the_directory_in_the_tree_and_selecting_elsewhere_zooms_out() {
         let mut explorer = sample();
-        assert_eq!(rows(&explorer), "registry:5 minions:1 pods:3 secrets:1 ");
-        explorer.reduce(Action::Zoom(Node::directory(b"/registry/pods/a/")));
-        assert_eq!(rows(&explorer), "registry:5 minions:1 pods:3 a:2 x:1 y:1 b:1 secrets:1 ");
-        assert_eq!(explorer.row_of(&explorer.cursor), 3);
+        assert_eq!(rows(&explorer), "minions/ *pods/ secrets/ | *a/ b/ | x y");
+        explorer.reduce(Action::Zoom(Node::directory(b"/registry/pods/b/")));
+        assert_eq!(rows(&explorer), "minions/ *pods/ secrets/ | a/ *b/ | z");
         let names: Vec<String> = explorer.breadcrumb().iter().map(Node::name).collect();
-        assert_eq!(names, ["registry", "pods", "a"]);
-        explorer.reduce(Action::Select(Node::key(b"/registry/secrets/a/db")));
+        assert_eq!(names, ["registry", "pods", "b"]);
+        explorer.reduce(Action::Select(Node::key(b"/registry/minions/n1")));
         assert_eq!(explorer.zoomed_dir(), ROOT.as_bytes());
-        assert!(rows(&explorer).ends_with("secrets:1 a:1 db:1 "));
+        assert_eq!(rows(&explorer), "*minions/ pods/ secrets/ |  | *n1");
     }
 
     #[test]
@@ -394,32 +428,60 @@ pub(super) mod tests {
         let mut explorer = Explorer::default();
         explorer.load_all(keys.map(|key| Entry::new(key.as_bytes(), 1, 1, 2)).into());
         explorer.reduce(Action::Zoom(Node::directory(b"/app/")));
-        let labels = |nodes: Vec<Node>| -> Vec<String> {
-            nodes.iter().map(|node| node.label(&Language::ENGLISH)).collect()
-        };
-        let rows = (0..explorer.row_count()).filter_map(|at| Some(explorer.row(at)?.node));
-        assert_eq!(
-            labels(rows.collect()),
-            ["All keys", "/\"\"", "/app", "a", "/registry", "pods", "/top", "dir", "plain"]
-        );
-        assert_eq!(labels(explorer.breadcrumb()), ["All keys", "/app"]);
+        assert_eq!(rows(&explorer), "/ */app/ /registry/ /top dir/ plain | a");
+        let labels = explorer.breadcrumb().into_iter().map(|node| node.label(&Language::ENGLISH));
+        assert!(labels.eq(["All keys", "/app"]));
         assert!(explorer.key_placeholders(b"/app/").is_empty());
     }
 
     #[test]
-    fn a_filter_opens_its_matches_and_follows_updates() {
+    fn a_filter_opens_its_first_match_and_follows_updates() {
         let mut explorer = sample();
         explorer.reduce(Action::Filter("db".into()));
-        assert_eq!(rows(&explorer), "registry:1 secrets:1 a:1 db:1 ");
+        assert_eq!(rows(&explorer), "*secrets/ | *a/ | db");
         let entries = ["/registry/pods/b/db", "/registry/pods/b/web"];
         let entries = entries.map(|key| Entry::new(key.as_bytes(), 1, 1, 2));
         explorer.replace_range(b"/registry/pods/", b"/registry/pods0", entries.into());
         explorer.refresh();
-        assert_eq!(rows(&explorer), "registry:2 pods:1 b:1 db:1 secrets:1 a:1 db:1 ");
+        assert_eq!(rows(&explorer), "*pods/ secrets/ | *b/ | db");
         explorer.reduce(Action::Filter("nodes".into()));
-        assert_eq!(rows(&explorer), "registry:1 minions:1 n1:1 ");
+        assert_eq!(rows(&explorer), "*minions/ |  | n1");
         explorer.reduce(Action::Filter("nothing".into()));
         assert_eq!(rows(&explorer), "");
+    }
+
+    #[test]
+    fn the_keyboard_reaches_every_resource_and_opens_a_value() {
+        let mut explorer = explorer(["minions/n1", "minions/n2", "pods/a/x", "roles/a/r"]);
+        let mut column = 0;
+        let mut press = |keys: &[&str]| {
+            for key in keys {
+                let action;
+                (column, action) = explorer.action_for_key(column, key).expect(key);
+                explorer.reduce(action);
+            }
+            (rows(&explorer), explorer.selected.as_ref().map(Node::name))
+        };
+        let name = |it: &str| Some(it.to_string());
+        assert_eq!(press(&["Home", "ArrowRight"]), ("*minions/ pods/ +1 |  | *n1 n2".into(), None));
+        assert_eq!(press(&["Enter", "ArrowDown"]).1, name("n2"));
+        let last = press(&["ArrowLeft", "End", "ArrowDown", "ArrowDown"]);
+        assert_eq!(last, ("minions/ pods/ *roles/ | *a/ | r".into(), name("roles")));
+    }
+
+    #[test]
+    fn the_last_command_marks_and_opens_its_keys_until_the_user_has_chosen_others() {
+        let mut explorer = explorer(["pods/a/x", "roles/a/r", "roles/b/r", "roles/b/s"]);
+        let writes =
+            [WriteKind::Create, WriteKind::Update].map(|it| (&b"/registry/roles/b/r"[..], it));
+        explorer.set_marks(writes.into_iter());
+        assert_eq!(rows(&explorer), "pods/ *roles/ | a/ *b/ | r s");
+        let marks = [(0, 0), (0, 1), (1, 0), (2, 0), (2, 1)]
+            .map(|(column, row)| explorer.mark(&explorer.node(column, row).expect("a row")));
+        assert_eq!(marks, [None, Some(WriteKind::Create), None, Some(WriteKind::Create), None]);
+        explorer.reduce(Action::Select(Node::directory(b"/registry/pods/")));
+        explorer.set_marks(writes.into_iter());
+        assert_eq!(rows(&explorer), "*pods/ roles/ | *a/ | x");
     }
 
     #[test]
@@ -434,7 +496,6 @@ pub(super) mod tests {
     fn a_key_may_end_with_a_slash_or_have_empty_segments() {
         let mut explorer = explorer(["a/", "a//b"]);
         explorer.reduce(Action::Select(Node::key(b"/registry/a//b")));
-        assert_eq!(rows(&explorer), "registry:2 a:2 \"\":1 \"\":1 b:1 ");
-        assert_eq!(explorer.row_of(&Node::key(b"/registry/a/")), 2);
+        assert_eq!(rows(&explorer), "*a/ |  */ | *b");
     }
 }

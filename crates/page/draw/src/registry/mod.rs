@@ -1,6 +1,6 @@
 //! Views of Kubernetes' data in etcd.
 //!
-//! [`explorer`], [`squares`], [`treemap`] and [`value`] show a set of keys from any source. [`writes`],
+//! [`explorer`], [`paths`], [`squares`], [`treemap`] and [`value`] show a set of keys from any source. [`writes`],
 //! [`causes`], [`follow`], [`closeup`] and [`clients`] show the API servers' reports ([`frame::kubernetes`]).
 
 pub mod causes;
@@ -9,6 +9,7 @@ pub mod closeup;
 pub mod explorer;
 pub mod follow;
 pub mod index;
+pub mod paths;
 pub mod resources;
 mod split;
 pub mod squares;
@@ -19,6 +20,15 @@ pub mod yaml;
 
 /// Where an API server keeps its objects: the default of its `--etcd-prefix`.
 pub const ROOT: &str = "/registry/";
+
+/// How the keys are shown.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum KeyPicture {
+    #[default]
+    Paths,
+    Squares,
+    Sizes,
+}
 
 /// Formats a count with a narrow no-break space between groups of digits, from 10 000 on.
 pub fn format_count(number: u64) -> String {

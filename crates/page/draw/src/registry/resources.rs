@@ -40,6 +40,8 @@ pub fn kubectl_name(directory: &str) -> Option<&'static str> {
     match directory {
         "minions" => Some("nodes"),
         "controllers" => Some("replicationcontrollers"),
+        "services/specs" => Some("services"),
+        "services/endpoints" => Some("endpoints"),
         _ => None,
     }
 }

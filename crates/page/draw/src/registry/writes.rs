@@ -98,6 +98,7 @@ pub fn merge_views(all: Vec<ServerView>) -> ServerView {
     let mut joined = ServerView::default();
     for view in all {
         joined.callers.extend(view.callers);
+        joined.etcd_clients.extend(view.etcd_clients);
         joined.writes.extend(view.writes);
     }
     // Among duplicates of a write, keep the one that names its writer.

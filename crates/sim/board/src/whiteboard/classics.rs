@@ -55,7 +55,7 @@ impl Classic {
             Classic::DeposedLeader => [
                 "deposed-leader",
                 "1 leader term=1 commit=1 / 1 2 leader commit=2 / 1 2 commit=2",
-                "put m1 x=1; deliver m1 m3 append; deliver m3 m1 append-reply; heartbeat m2; \
+                "put m1 x=1; deliver m1 m2 append; deliver m2 m1 append-reply; heartbeat m2; \
                  exchange m2 m1",
             ],
             Classic::CatchingUp => [
@@ -75,7 +75,8 @@ impl Classic {
                 "1 2 leader commit=1 / 1 2 commit=1 / 1 term=2 commit=1 / 1 term=2 commit=1 / 1 term=2 commit=1",
                 "crash m1; elect m5 m3,m4; crash m5; restart m1; elect m1 m2,m3; elect m1 m2,m3; \
                  reply m1 m2 append; reply m1 m3 append; reply m1 m3 append; crash m1; restart m5; \
-                 elect m5 m3,m4; elect m5 m3,m4; exchange m5 m2,m3,m4",
+                 elect m5 m3,m4; elect m5 m3,m4; reply m5 m3 append; reply m5 m3 append; \
+                 reply m5 m2 append; reply m5 m2 append; exchange m5 m3,m4",
             ],
         }
     }

@@ -54,6 +54,7 @@ pub(super) fn render_keys(
     let no_match = hides_deleted_keys.then(|| {
         say("No live keys match this filter. Choose With history to search deleted keys too.")
     });
+    let on_picture = inspection.update_callback(|it, picture| it.picture = picture);
     let inspector =
         snapshot.selection.as_ref().map(|selection| render_inspector(selection, inspection));
     html! {
@@ -70,7 +71,7 @@ pub(super) fn render_keys(
                 </span>
                 <p class="hint">{ note }</p>
             </div>
-            <KeyBrowser {explorer} {status} {no_match} {inspector} />
+            <KeyBrowser {explorer} picture={snapshot.picture} {on_picture} {status} {no_match} {inspector} />
         </div>
     }
 }

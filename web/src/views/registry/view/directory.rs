@@ -111,11 +111,7 @@ fn render_key_layout(explorer: &Explorer, handle: &ExplorerHandle) -> Html {
 
 fn render_facts(node: &Node, explorer: &Explorer) -> Html {
     let path = draw::byte_text::display_key(&node.path);
-    let (title, argument) = if path.is_empty() {
-        (node.label(&current_language()), "''")
-    } else {
-        (path.clone(), path.as_str())
-    };
+    let title = if path.is_empty() { node.label(&current_language()) } else { path.clone() };
     let totals = explorer.all_keys().totals(explorer.all_keys().directory(&node.path));
     let category = Category::for_path(&path);
     let mut ends = (ROOT.len()..node.path.len()).rev().filter(|at| node.path[*at] == b'/');
@@ -141,9 +137,6 @@ fn render_facts(node: &Node, explorer: &Explorer) -> Html {
             <p class="hint">
                 { say("etcd has no directories. These keys only share a prefix, and one range request lists them:") }
             </p>
-            <pre class="range-request" translate="no">
-                { format!("etcdctl get {argument} \\\n  --prefix --keys-only") }
-            </pre>
-        </div>
+            </div>
     }
 }

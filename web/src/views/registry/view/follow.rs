@@ -6,7 +6,6 @@ use crate::views::registry::Registry;
 use crate::widgets::player::{Button, Command, Listing, Player, use_step_scroller};
 use draw::plural;
 use draw::registry::follow::{Chain, Step};
-use draw::registry::resources::ObjectKey;
 use draw::registry::writes::{verb, writer_label};
 use draw::registry::yaml::{Edit, diff};
 use draw::wording::ellipsise;
@@ -89,8 +88,7 @@ fn render_write(step: &Step, registry: &Registry, panel: &RegistryController) ->
         Edit::Added => html! { <mark>{ text }</mark> },
     };
     let option = |it: &WriteView| {
-        let ObjectKey { resource, name, .. } = ObjectKey::parse(&it.key);
-        let label = format!("{} {} {resource}/{name}", it.revision, verb(it.kind));
+        let label = format!("{} {} {}", it.revision, verb(it.kind), it.key);
         html! { <option selected={it == write}>{ label }</option> }
     };
     let onchange = panel.update_callback(|it, event: Event| {

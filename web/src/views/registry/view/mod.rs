@@ -1,7 +1,7 @@
 //! The views of Kubernetes' data: `/registry`, the write log and the API clients.
 //!
-//! [`squares`], [`key_tree`], [`treemap`], [`directory`] and [`value_inspector`] show an `Explorer` and a value
-//! from any source. This module connects them to the running cluster.
+//! [`browser`] shows an `Explorer` and a value from any source.
+//! This module connects them to the running cluster.
 
 mod browser;
 mod clients;
@@ -15,35 +15,34 @@ mod value_inspector;
 mod write_log;
 mod yaml;
 
-use super::{Registry, SelectedValue, newest_revision, put_line};
+use super::etcdctl::{find_etcdctl, put_line};
+use super::{Registry, SelectedValue, newest_revision};
 use crate::browser::language::{current_language, say};
 use crate::browser::now_ms;
-use crate::session::HOST;
 use crate::session::handle::{Request, SessionHandle};
 use crate::session::poll::{Schedule, poll};
 use crate::views::View;
 use crate::widgets::ByIdentity;
-use crate::widgets::player::{Autoplay, Player, Position, STEP_MS, use_player};
+use crate::widgets::player::{Autoplay, Position, STEP_MS, use_player};
 pub(crate) use browser::KeyBrowser;
+use browser::{ClusterParts, FollowedStep};
+use draw::registry::KeyPicture;
 use draw::registry::causes::Command;
-use draw::registry::explorer::{Action, Explorer};
+use draw::registry::explorer::{Action, Explorer, Node};
 use draw::registry::writes::writer_label;
-use key_tree::KeyTree;
 pub(crate) use squares::SquareLayer;
-use squares::SquaresView;
-use std::cell::{Cell, RefCell};
+use std::cell::RefCell;
 use std::rc::Rc;
-use treemap::Treemap;
 use value_inspector::Edit;
 pub(crate) use value_inspector::ValueInspector;
-use wasm_bindgen::JsCast;
-use web_sys::{Element, HtmlElement};
 use write_log::WriteLog;
 use yew::prelude::*;
 
+/// The size at which a hidden picture is drawn.
+const HIDDEN_PANE_PX: (i32, i32) = (900, 400);
+
 /// Reading the keys takes several queries, so [`Registry::wants_tick`] decides at every tick.
-const SCHEDULE: Schedule =
-    Schedule { version: |_| [now_ms(), 0], idle_interval_ticks: 6, ..Schedule::EVERY_MOMENT };
+const SCHEDULE: Schedule = Schedule { version: |_| [now_ms(), 0], ..Schedule::EVERY_MOMENT };
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
@@ -53,7 +52,7 @@ pub(crate) struct Props {
     pub(crate) commands: ByIdentity<Vec<Command>>,
     pub(crate) view: View,
     pub(crate) is_etcd_running: bool,
-    pub(crate) has_squares: bool,
+    pub(crate) picture: KeyPicture,
 }
 
 /// An `Explorer` as a property: its views render again when its version changes.
@@ -74,6 +73,12 @@ impl PartialEq for ExplorerHandle {
 }
 
 impl ExplorerHandle {
+    /// A hidden picture is drawn again only if keys have come or gone, and not for each write.
+    fn for_picture(&self, is_shown: bool) -> ExplorerHandle {
+        let version = if is_shown { self.version } else { self.state.borrow().names_version };
+        ExplorerHandle { version, ..self.clone() }
+    }
+
     fn action_callback<E>(&self, action: Action) -> Callback<E> {
         let on_action = self.on_action.clone();
         Callback::from(move |_| on_action.emit(action.clone()))
@@ -106,6 +111,17 @@ impl RegistryController {
             if panel.registry.borrow().wants_redraw() {
                 panel.redraw.force_update();
             }
+        })
+    }
+
+    /// A callback that runs a line. `line` gets `etcdctl` with the flags that reach this cluster.
+    fn run_callback<E>(&self, line: impl Fn(&str, E) -> String + 'static) -> Callback<E> {
+        let panel = self.clone();
+        Callback::from(move |event| {
+            let frame = Rc::clone(&panel.session.state().frame);
+            let (host, etcdctl) =
+                find_etcdctl(&frame, &panel.registry.borrow().server.etcd_clients);
+            panel.session.request(Request::Run { host, line: line(&etcdctl, event) });
         })
     }
 
@@ -144,10 +160,9 @@ pub(crate) fn RegistryPanel(props: &Props) -> Html {
         let panel = panel.clone();
         move |_| move || drop(panel.registry.take())
     });
-    use_effect_with((props.epoch, props.view, props.has_squares), {
+    use_effect_with((props.epoch, props.view), {
         let panel = panel.clone();
-        move |(_, view, has_squares)| {
-            panel.registry.borrow_mut().set_squares(*has_squares);
+        move |(_, view)| {
             panel.registry.borrow_mut().set_view(*view);
             panel.redraw.force_update();
             let interval = view
@@ -160,9 +175,6 @@ pub(crate) fn RegistryPanel(props: &Props) -> Html {
         let update = panel.update_callback(|registry, commands| registry.set_commands(&commands));
         move |(_, commands)| update.emit(Rc::clone(&commands.0))
     });
-    // On a small screen, the tree and the treemap take turns.
-    let shows_tree = use_state(|| false);
-    let on_switch = use_callback(shows_tree.clone(), |_: MouseEvent, it| it.set(!**it));
     let registry = panel.registry.borrow();
     let explorer = ExplorerHandle {
         state: Rc::clone(&registry.explorer),
@@ -175,58 +187,13 @@ pub(crate) fn RegistryPanel(props: &Props) -> Html {
     let show_step = panel.update_callback(Registry::show_step);
     let player = use_player("follow", position, Autoplay { step_ms: STEP_MS, count }, show_step);
     let view = props.view;
-    let key = registry.selected_key();
-    let has_key = key.is_some();
-    let pane = use_focus_keeper(has_key);
-    let content = match key {
-        Some(key) => render_inspector(key, &registry, &panel),
-        None => (props
-            .has_squares
-            .then(|| follow::render_steps(&registry, &panel, &player))
-            .flatten())
-        .unwrap_or_else(|| {
-            html! {
-                <directory::Directory explorer={explorer.clone()} has_squares={props.has_squares} />
-            }
-        }),
-    };
     let status = if view.shows_kubernetes_data() && !props.is_etcd_running {
         Some(say("No etcd member is running."))
     } else {
         (!registry.has_keys()).then(|| say("Reading the keys\u{2026}"))
     };
-    let is_following =
-        registry.follow.step().is_some() && props.has_squares && view == View::Registry;
-    let classes = classes!(
-        "registry",
-        has_key.then_some("has-key"),
-        shows_tree.then_some("shows-tree"),
-        is_following.then_some("is-following")
-    );
-    html! {
-        <div
-            ref={pane}
-            class={classes}
-            data-open={view.shows_kubernetes_data().to_string()}
-            data-testid="registry"
-        >
-            if props.has_squares {
-                <div class="squares-slot" hidden={view != View::Registry}>
-                    { render_squares(&explorer, &registry, &panel, &player, status.clone()) }
-                </div>
-            }
-            <div
-                class="registry-explorer"
-                hidden={view != View::Registry || props.has_squares}
-            >
-                <KeyTree explorer={explorer.clone()} on_switch={on_switch.clone()} />
-                <Treemap
-                    explorer={explorer.clone()}
-                    {status}
-                    {on_switch}
-                    on_squares={props.session.callback(Request::Squares(true))}
-                />
-            </div>
+    let other_views = html! {
+        <>
             <WriteLog
                 panel={panel.clone()}
                 groups={Rc::clone(&registry.groups)}
@@ -235,82 +202,35 @@ pub(crate) fn RegistryPanel(props: &Props) -> Html {
                 is_shown={view == View::Writes}
             />
             { clients::render_clients(&registry, &panel, view == View::Clients) }
-            { render_inspector_pane(&explorer, has_key, !has_key && view != View::Registry, content) }
-        </div>
-    }
-}
-
-fn render_squares(
-    explorer: &ExplorerHandle,
-    registry: &Registry,
-    panel: &RegistryController,
-    player: &Player,
-    status: Option<AttrValue>,
-) -> Html {
+        </>
+    };
     let follow = &registry.follow;
-    html! {
-        <SquaresView
-            explorer={explorer.clone()}
-            owners={Rc::clone(&registry.owners)}
-            closeups={follow.position().map(|at| (ByIdentity(Rc::clone(&follow.closeups)), at))}
-            title={follow.step().map(|step| AttrValue::from(step.caption.title.clone())).or(status)}
-            on_map={panel.session.callback(Request::Squares(false))}
-        >
-            { follow::render_controls(player) }
-        </SquaresView>
-    }
-}
-
-/// The pane of the value inspector.
-fn render_inspector_pane(
-    explorer: &ExplorerHandle,
-    has_key: bool,
-    is_hidden: bool,
-    content: Html,
-) -> Html {
-    html! {
-        <aside class="registry-aside" aria-label={say("Value inspector")} hidden={is_hidden}>
-            <button
-                class="borderless square registry-close"
-                hidden={!has_key}
-                title={say("Close")}
-                aria-label={say("Close")}
-                data-testid="registry-back"
-                onclick={explorer.action_callback(Action::Deselect)}
-            >
-                { crate::widgets::icons::render_icon(crate::widgets::icons::Icon::Close) }
-            </button>
-            { content }
-        </aside>
-    }
-}
-
-/// Returns the reference for the views' element, in which [`keep_focus`] runs.
-#[hook]
-fn use_focus_keeper(has_key: bool) -> NodeRef {
-    let panel = use_node_ref();
-    let had_key = use_memo((), |()| Cell::new(false));
-    use_effect_with((panel.clone(), has_key), move |(panel, has_key)| {
-        if had_key.replace(*has_key) != *has_key {
-            panel.cast().and_then(|panel| keep_focus(&panel));
-        }
+    let followed = follow.step().zip(follow.position()).map(|(step, at)| FollowedStep {
+        title: step.caption.title.clone().into(),
+        key: follow.write().map(|it| Node::key(it.key.as_bytes())),
+        closeups: (ByIdentity(Rc::clone(&follow.closeups)), at),
     });
-    panel
-}
-
-/// Moves the focus to a visible part of the views when the inspector's opening or closing has
-/// hidden the focused element.
-fn keep_focus(panel: &Element) -> Option<()> {
-    const TARGETS: [&str; 5] =
-        [".registry-close", ".write-groups", ".squares-pane", ".key-tree-rows", ".treemap-pane"];
-    let is_visible = |element: &Element| element.get_bounding_client_rect().width() > 0.0;
-    // The browser may already have moved the focus to the body.
-    panel
-        .owner_document()?
-        .active_element()
-        .filter(|it| it.tag_name() == "BODY" || !is_visible(it))?;
-    let mut targets = TARGETS.iter().filter_map(|selector| panel.query_selector(selector).ok()?);
-    targets.find(is_visible)?.dyn_into::<HtmlElement>().ok()?.focus().ok()
+    let cluster = ClusterParts {
+        is_open: view.shows_kubernetes_data(),
+        other_views,
+        shows_keys: view == View::Registry,
+        owners: Rc::clone(&registry.owners),
+        steps: follow::render_steps(&registry, &panel, &player),
+        player: follow::render_controls(&player),
+        followed,
+        on_run: panel.run_callback(|etcdctl, arguments| format!("{etcdctl} {arguments}")),
+    };
+    let session = props.session.clone();
+    html! {
+        <KeyBrowser
+            {explorer}
+            picture={props.picture}
+            on_picture={move |it| session.request(Request::KeyPicture(it))}
+            {status}
+            inspector={registry.selected_key().map(|key| render_inspector(key, &registry, &panel))}
+            cluster={Some(cluster)}
+        />
+    }
 }
 
 fn render_inspector(key: Vec<u8>, registry: &Registry, panel: &RegistryController) -> Html {
@@ -326,11 +246,10 @@ fn render_inspector(key: Vec<u8>, registry: &Registry, panel: &RegistryControlle
         SelectedValue::Loaded(loaded) => registry.versions_of(&name, loaded.0.mod_revision),
         _ => None,
     };
-    let on_put = {
-        let session = panel.session.clone();
+    let on_put = panel.run_callback({
         let name = name.clone();
-        Callback::from(move |edit: Edit| run_put(&session, &name, &edit))
-    };
+        move |etcdctl, edit: Edit| put_line(etcdctl, &name, &edit.yaml, edit.is_protobuf)
+    });
     html! {
         <ValueInspector
             key={name.clone()}
@@ -343,20 +262,4 @@ fn render_inspector(key: Vec<u8>, registry: &Registry, panel: &RegistryControlle
             {on_put}
         />
     }
-}
-
-/// Runs the put command on a machine that runs etcd.
-fn run_put(session: &SessionHandle, key: &str, edit: &Edit) {
-    let (line, machine) = {
-        let frame = &session.state().frame;
-        let member = frame.members.iter().find(|member| member.status == frame::Status::Running);
-        let is_first = |name: &String| frame.hosts.first().is_none_or(|host| host.name == *name);
-        let machine = member.map(|member| member.machine.clone()).filter(|name| !name.is_empty());
-        (
-            put_line(member, key, &edit.yaml, edit.is_protobuf),
-            machine.filter(|name| !is_first(name)),
-        )
-    };
-    let host = machine.unwrap_or_else(|| HOST.to_string());
-    session.request(Request::Run { host, line });
 }

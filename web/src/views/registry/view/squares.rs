@@ -1,18 +1,15 @@
-//! One square per key or the boxes of a followed step, with the path of the key that is pointed at,
-//! and the choice of a namespace.
+//! One square per key or the boxes of a followed step, and the choice of a namespace.
 
 use super::ExplorerHandle;
-use crate::browser::language::{current_language, fill, say};
+use crate::browser::language::{current_language, say};
 use crate::widgets::ByIdentity;
 use crate::widgets::shapes::render_shapes;
 use crate::widgets::size::use_size;
 use draw::byte_text::display_key;
+use draw::format_coordinate;
 use draw::registry::closeup::Closeup;
 use draw::registry::explorer::{Action, Node};
-use draw::registry::resources::ObjectKey;
 use draw::registry::squares::{Drawing, DrawnSquare, Emphasis, ObjectBox, Squares, Zoom};
-use draw::registry::{ROOT, format_count};
-use draw::{format_coordinate, plural};
 use gloo::timers::callback::Timeout;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -33,16 +30,12 @@ const LARGE_FROM_PX: (i32, i32) = (1_100, 480);
 #[derive(Properties, PartialEq)]
 pub(super) struct Props {
     pub(super) explorer: ExplorerHandle,
-    #[prop_or_default]
+    pub(super) is_shown: bool,
     pub(super) owners: Rc<BTreeMap<Vec<u8>, Vec<u8>>>,
     /// Those of all steps, and the index of the shown one.
-    #[prop_or_default]
     pub(super) closeups: Option<(ByIdentity<Vec<Closeup>>, usize)>,
-    /// Replaces the number of keys.
-    pub(super) title: Option<AttrValue>,
-    pub(super) on_map: Callback<MouseEvent>,
-    /// The controls below the squares.
-    pub(super) children: Html,
+    /// Gets the key that is pointed at, and the number of keys that its square stands for.
+    pub(super) on_point: Callback<Option<(Node, usize)>>,
 }
 
 #[component]
@@ -50,7 +43,8 @@ pub(super) fn SquaresView(props: &Props) -> Html {
     let handle = &props.explorer;
     let explorer = handle.state.borrow();
     let pane = use_node_ref();
-    let (width, height) = use_size(&pane);
+    let size = use_size(&pane);
+    let (width, height) = if props.is_shown { size } else { super::HIDDEN_PANE_PX };
     let scale = if width >= LARGE_FROM_PX.0 && height >= LARGE_FROM_PX.1 { 1.25 } else { 1.0 };
     let namespace = use_state_eq(|| None::<String>);
     let pointed = use_state_eq(|| None::<Rc<[u8]>>);
@@ -60,7 +54,9 @@ pub(super) fn SquaresView(props: &Props) -> Html {
         (Rc::as_ptr(&squares), explorer.map_version, handle.is_complete && width > 0),
         |(.., is_due)| {
             if *is_due {
-                squares.borrow_mut().update(explorer.all_keys(), js_sys::Date::now());
+                // Hidden squares do not light up.
+                let now_ms = if props.is_shown { js_sys::Date::now() } else { 0.0 };
+                squares.borrow_mut().update(explorer.all_keys(), now_ms);
             }
         },
     );
@@ -148,46 +144,34 @@ pub(super) fn SquaresView(props: &Props) -> Html {
     };
     let rings =
         [pointed.as_deref(), selected.as_deref()].into_iter().flatten().filter_map(find).map(ring);
-    let shown = pointed.as_deref().or(selected.as_deref());
-    let total = explorer.all_keys().entries_with_prefix(b"").len() as u64;
-    let count =
-        fill(plural(total, "etcd holds {0} key", "etcd holds {0} keys"), &[&format_count(total)]);
+    let square = pointed.as_deref().map(|key| (Node::key(key), find(key).map_or(1, |it| it.keys)));
+    use_effect_with((square, props.on_point.clone()), |(square, tell)| tell.emit(square.clone()));
     let [right, bottom] = [drawing.width, drawing.height].map(format_coordinate);
     html! {
-        <div class="squares bar" data-testid="squares">
-            <h2 aria-live={props.title.is_some().then_some("polite")} data-testid="squares-title">
-                { props.title.clone().unwrap_or(count.into()) }
-            </h2>
-            <button class="link-like quiet" data-testid="registry-treemap" onclick={&props.on_map}>
-                { say("Tree and treemap") }
-            </button>
-            { render_path(shown, shown.and_then(find).map_or(1, |it| it.keys), closeup) }
-            <div
-                ref={pane}
-                class="squares-pane" data-figure=""
-                tabindex="0"
-                role="application"
-                aria-label={say("One square per key. The arrow keys move, and Enter selects.")}
-                {onkeydown}
-            >
-                if width > 0 {
-                    <svg
-                        viewBox={format!("0 0 {right} {bottom}")}
-                        aria-hidden="true"
-                        {onmouseover}
-                        {onmouseleave}
-                        {onclick}
-                    >
-                        <SquareLayer drawing={ByIdentity(Rc::clone(&drawing))} />
-                        <g>{ for rings }</g>
-                    </svg>
-                }
-            </div>
-            <div class="squares-foot">
-                { props.children.clone() }
+            <div class="squares bar" hidden={!props.is_shown} data-testid="squares">
+    <div
+                    ref={pane}
+                    class="squares-pane" data-figure=""
+                    tabindex="0"
+                    role="application"
+                    aria-label={say("One square per key. The arrow keys move, and Enter selects.")}
+                    {onkeydown}
+                >
+                    if width > 0 {
+                        <svg
+                            viewBox={format!("0 0 {right} {bottom}")}
+                            aria-hidden="true"
+                            {onmouseover}
+                            {onmouseleave}
+                            {onclick}
+                        >
+                            <SquareLayer drawing={ByIdentity(Rc::clone(&drawing))} />
+                            <g>{ for rings }</g>
+                        </svg>
+                    }
+                </div>
                 { render_namespaces(&drawing, &namespace) }
-            </div>
-        </div>
+    </div>
     }
 }
 
@@ -220,44 +204,6 @@ fn render_namespaces(drawing: &Drawing, chosen: &UseStateHandle<Option<String>>)
                 <>{ for drawing.namespaces.iter().take(NAMESPACES_MAX).map(option) }</>
             </select>
         </span>
-    }
-}
-
-/// A key with its parts in colours, and their names. `keys` is the number that its square stands for.
-fn render_path(key: Option<&[u8]>, keys: usize, closeup: Option<&Closeup>) -> Html {
-    let text = key.map(display_key).unwrap_or_default();
-    let object = ObjectKey::parse(&text);
-    let parts = [
-        ("of-resource", object.resource, say("resource")),
-        ("of-namespace", object.namespace, say("namespace")),
-        ("of-name", object.name, say("name")),
-    ];
-    let parts = || parts.iter().filter(|it| !it.1.is_empty());
-    html! {
-        <p class="squares-path" role="status" data-testid="squares-path" data-figure="">
-            if let Some(closeup) = closeup.filter(|_| key.is_none()) {
-                <span class="muted">{ &closeup.summary }</span>
-            } else if key.is_none() {
-                <span class="muted">
-                    { say("Each square is a key, and lights up when it is written. Point at one, or tap it.") }
-                </span>
-            } else if text.starts_with(ROOT) {
-                <code translate="no">
-                    { ROOT.trim_end_matches('/') }
-                    { for parts().map(|(class, value, _)| html! { <>{ "/" }<span class={*class}>{ value }</span></> }) }
-                </code>
-                <span class="legend">
-                    { for parts().map(|(class, _, name)| html! { <span class={*class}>{ name }</span> }) }
-                </span>
-            } else {
-                <code translate="no">{ &text }</code>
-            }
-            if keys > 1 {
-                <span class="muted">{ fill("and the next {0} keys", &[&(keys - 1)]) }</span>
-            } else if keys == 0 {
-                <span class="muted">{ say("deleted") }</span>
-            }
-        </p>
     }
 }
 

@@ -26,17 +26,14 @@ const METRICS: [(Metric, &str, &str); 3] = [
 #[derive(Properties, PartialEq)]
 pub(super) struct Props {
     pub(super) explorer: ExplorerHandle,
-    /// A message about the source of the keys.
-    pub(super) status: Option<AttrValue>,
-    /// Shows the tree instead, on a small screen.
-    pub(super) on_switch: Callback<MouseEvent>,
-    pub(super) on_squares: Callback<MouseEvent>,
+    pub(super) is_shown: bool,
 }
 
 #[component]
-pub(super) fn Treemap(Props { explorer: handle, status, on_switch, on_squares }: &Props) -> Html {
+pub(super) fn Treemap(Props { explorer: handle, is_shown }: &Props) -> Html {
     let pane = use_node_ref();
-    let (width, height) = use_size(&pane);
+    let size = use_size(&pane);
+    let (width, height) = if *is_shown { size } else { super::HIDDEN_PANE_PX };
     let is_large = width >= LARGE_FROM_PX.0 && height >= LARGE_FROM_PX.1;
     let percent = if is_large { LARGE_PERCENT } else { 100 };
     let width = width * 100 / percent;
@@ -113,9 +110,10 @@ pub(super) fn Treemap(Props { explorer: handle, status, on_switch, on_squares }:
         // The page API describes `registry-bytes` as a toggle.
         let onclick =
             handle.action_callback(Action::SizeBy(if is_on { Metric::Keys } else { metric }));
+        let class = (!is_on).then_some("quiet");
         html! {
                     <button
-        class={(!is_on).then_some("quiet")}
+        {class}
         aria-pressed={is_on.to_string()}
                         title={say(metric.explanation())}
                         data-testid={testid}
@@ -126,22 +124,12 @@ pub(super) fn Treemap(Props { explorer: handle, status, on_switch, on_squares }:
                 }
     };
     html! {
-        <div class="treemap bar">
+        <div class="treemap bar" hidden={!is_shown}>
             { render_breadcrumb(&explorer, handle) }
-            <button
-                class="link-like to-squares quiet"
-                data-testid="registry-squares"
-                onclick={on_squares}
-            >
-                { say("One square per key") }
-            </button>
-            <button class="registry-switch" onclick={on_switch}>{ say("Tree") }</button>
             <p class="hint treemap-summary">
                 { summary }
                 { " " }
-                <span class={status.is_none().then_some("advice")}>
-                    { status.clone().unwrap_or(advice) }
-                </span>
+                <span class="advice">{ advice }</span>
             </p>
             <div class="treemap-metric" role="group" aria-label={say("Size by")}>
                 <span aria-hidden="true">{ say("Size by") }</span>
@@ -173,7 +161,7 @@ fn zoom_out_target(explorer: &Explorer) -> Option<Node> {
     directories.pop()
 }
 
-/// The zoomed directory as links, followed by placeholders for the rest of its keys.
+/// The zoomed directory as links.
 fn render_breadcrumb(explorer: &Explorer, handle: &ExplorerHandle) -> Html {
     let link = |node: Node| {
         let name = match node.parent() {
@@ -192,12 +180,10 @@ fn render_breadcrumb(explorer: &Explorer, handle: &ExplorerHandle) -> Html {
                     </button>
                 }
     };
-    let placeholder =
-        |part: &&'static str| html! { <span>{ format!("/\u{2039}{}\u{203a}", say(part)) }</span> };
     html! {
         <nav class="treemap-path" aria-label={say("Zoom out")} data-testid="treemap-path">
             { for explorer.breadcrumb().into_iter().map(link) }
-            { for explorer.key_placeholders(explorer.zoomed_dir()).iter().map(placeholder) }
+
             if let Some(outer) = zoom_out_target(explorer) {
                 <button class="treemap-out" onclick={handle.action_callback(Action::Zoom(outer))}>
                     { say("Zoom out") }

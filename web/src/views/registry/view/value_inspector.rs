@@ -263,7 +263,7 @@ fn render_summary(pair: &PairView, decoded: &DecodedValue, writer: Option<&str>)
                 </span>
                 { format }
                 <span class="chip">
-                    { fill("{0}, without the key", &[&wording::format_bytes(pair.value_bytes)]) }
+                    { fill("value: {0}", &[&wording::format_bytes(pair.value_bytes)]) }
                 </span>
                 <span class="chip" hidden={pair.lease == 0}>
                     { fill("lease of {0} s", &[&pair.lease_ttl_s]) }

@@ -27,6 +27,7 @@ pub(super) struct FinishedLine<'a> {
     /// The shell scripts in the working directory, by name.
     pub(super) scripts: Vec<String>,
     pub(super) has_kubernetes: bool,
+    pub(super) machine: Option<&'a dyn Kernel>,
     /// The static pod of this machine.
     pub(super) etcd_pod: Option<String>,
 }
@@ -59,12 +60,14 @@ impl<'a> FinishedLine<'a> {
             members: Vec::new(),
             scripts: Vec::new(),
             has_kubernetes: false,
+            machine: None,
             etcd_pod: None,
         }
     }
 
     /// Adds the facts about the machine on which the line ran.
-    pub(super) fn on_machine(mut self, kernel: &dyn Kernel, has_kubernetes: bool) -> Self {
+    pub(super) fn on_machine(mut self, kernel: &'a dyn Kernel, has_kubernetes: bool) -> Self {
+        self.machine = Some(kernel);
         self.has_kubernetes = has_kubernetes;
         self.members = lab_members(kernel.files());
         if has_kubernetes && kernel.files().node(ETCD_MANIFEST).is_ok() {

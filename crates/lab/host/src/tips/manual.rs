@@ -7,6 +7,7 @@ use posix::{Cause, Outcome};
 use super::finished_line::FinishedLine;
 use super::server_errors::find_known_error;
 
+pub(super) const NO_SUCH_FILE: &str = "no such file or directory";
 pub(super) const SYNTAX_ERROR: &str = "syntax error near unexpected token";
 
 /// Links the tip to this entry, unless it has one.
@@ -65,7 +66,7 @@ fn entry_for_cause(case: &FinishedLine<'_>, cause: &Cause) -> Option<&'static st
         Cause::NoLeaderEndpoint => "no leader endpoint given",
 
         Cause::IncompleteKeyPair => "KeyFile and CertFile must both be present",
-        Cause::UnreadableFile(_) => "no such file or directory",
+        Cause::UnreadableFile(_) => NO_SUCH_FILE,
         Cause::DataDirExists(_) => "not empty or could not be read",
         Cause::MissingSnapshotHash => "snapshot missing hash",
 

@@ -64,13 +64,26 @@ fn offer_on_machine(case: &FinishedLine<'_>, tip: Tip, line: &str) -> Tip {
     tip.offer_in(machines(SYSTEMD_SCENE, Some(SYSTEMD_MACHINE)), line)
 }
 
-/// `systemctl start etcd` where the lab's own members run.
+/// `systemctl start etcd` where the lab's own members run, or on the wrong machine.
 fn missing_unit_tip(case: &FinishedLine<'_>) -> Option<Tip> {
     let is_journal = case.commands.iter().any(|it| {
         let has = |word: &str| it.words.iter().flatten().any(|it| it == word);
         has("journalctl") && (has("etcd") || has("etcd.service"))
     });
     let is_unit = case.outcome() == Some(&Outcome::UnitNotFound("etcd.service".into()));
+    if is_unit && case.members.is_empty() {
+        return Some(match &case.etcd_pod {
+            Some(pod) => fill(
+                "etcd is not a systemd service here. The kubelet runs it as the static pod {0}.",
+                &[pod],
+            ),
+            None => fill(
+                "You are on {0}, which has no etcd.service. If it is on another machine, log in there \
+                 with ssh first.",
+                &[&case.machine?.name()],
+            ),
+        });
+    }
     ((is_unit || is_journal) && !case.members.is_empty()).then(|| {
         let tip =
             say("These members are not systemd services. Use lab start m1, lab stop m1, lab \

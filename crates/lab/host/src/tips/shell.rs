@@ -3,7 +3,7 @@
 
 use etcdctl::outline::{self, Api};
 use host_query::Tip;
-use host_query::command_line::{Change, quote, quote_text, unquoted_chars};
+use host_query::command_line::{Change, join, quote, quote_text, unquoted_chars};
 use posix::Outcome;
 
 use super::finished_line::FinishedLine;
@@ -21,11 +21,15 @@ pub(super) const RULES: &[Rule] = &[
     broken_line_tip,
     pasted_output_tip,
     local_script_tip,
+    local_tool_tip,
     bare_subcommand_tip,
+    fault_verb_tip,
+    key_verb_tip,
     misspelt_command_tip,
     unsupported_program_tip,
     sudo_env_tip,
     curl_redirect_tip,
+    old_port_tip,
     release_archive_tip,
     unclosed_quote_tip,
     placeholder_tip,
@@ -41,11 +45,16 @@ fn is_syntax_error(case: &FinishedLine<'_>) -> bool {
     matches!(case.outcome(), Some(Outcome::Syntax { .. }))
 }
 
-/// `$ etcdctl get x`
+/// `$ etcdctl get x`, or `[root@etcd1 ~]# etcdctl get x`
 fn pasted_prompt_tip(case: &FinishedLine<'_>) -> Option<Tip> {
-    let name = unknown_command_name(case)?;
-    let is_prompt = name.ends_with(['$', '#', '➜', '%']) && case.first_word() == name;
-    let rest = case.line.trim_start().strip_prefix(name)?.trim();
+    let word = unknown_command_name(case)?;
+    let line = case.line.trim_start();
+    let name = match word.starts_with('[') {
+        true => line.split_inclusive(['$', '#']).next().filter(|it| it.contains(']'))?,
+        false => word,
+    };
+    let is_prompt = name.ends_with(['$', '#', '➜', '%']) && case.first_word() == word;
+    let rest = line.strip_prefix(name)?.trim();
     let first = rest.lines().next().unwrap_or_default();
     is_prompt.then(|| {
         fill(
@@ -271,6 +280,81 @@ fn bare_subcommand_tip(case: &FinishedLine<'_>) -> Option<Tip> {
     })
 }
 
+/// `./etcdctl get x`, from a guide that runs it in the directory of an extracted release.
+fn local_tool_tip(case: &FinishedLine<'_>) -> Option<Tip> {
+    let typed = case.first_word();
+    let name = typed.strip_prefix("./")?.rsplit('/').next()?;
+    let is_tool = ["etcd", "etcdctl", "etcdutl"].contains(&name);
+    let is_installed = ["/usr/bin", "/usr/local/bin"].iter().any(|dir| {
+        case.machine.is_some_and(|it| it.files().node(format!("{dir}/{name}").as_bytes()).is_ok())
+    });
+    (case.code == 127 && case.commands.len() == 1 && is_tool && is_installed).then(|| {
+        manual::link(
+            fill(
+                "There is no file {0}, but {1} is installed. Type only its name.",
+                &[&typed, &name],
+            )
+            .offer(case.with_replaced(typed, name)),
+            Some(manual::NO_SUCH_FILE),
+        )
+    })
+}
+
+/// The words of a line that is one command without expansions.
+fn only_command<'c>(case: &'c FinishedLine<'_>) -> Option<Vec<&'c str>> {
+    let [command] = &case.commands[..] else { return None };
+    command.words.iter().map(Option::as_deref).collect()
+}
+
+/// `kill m3`, where a task says "Kill m3".
+fn fault_verb_tip(case: &FinishedLine<'_>) -> Option<Tip> {
+    let is_member = |name: &str| {
+        name == "leader"
+            || case.members.iter().any(|it| it == name)
+            || name.starts_with(char::is_alphabetic)
+                && case.machine.is_some_and(|it| it.resolve(name).is_some())
+    };
+    let line = match only_command(case).filter(|_| case.code != 0)?[..] {
+        [verb @ ("kill" | "stop" | "start" | "pause" | "resume" | "wipe"), name]
+        | [verb @ ("kill" | "stop" | "pause"), "the", name]
+            if is_member(name) =>
+        {
+            format!("lab {verb} {name}")
+        }
+        ["heal"] => "lab heal".into(),
+        _ => return None,
+    };
+    Some(manual::link(
+        fill("The lab command controls the members. Type: {0}", &[&line]).offer(line),
+        Some("command not found"),
+    ))
+}
+
+/// `store name Alice` or `etcdctl read name`, where a task says "Store" or "Read". bash has its own
+/// `set` and `read`, which report no error.
+fn key_verb_tip(case: &FinishedLine<'_>) -> Option<Tip> {
+    let words = only_command(case)?;
+    let is_v2 = case.names.exported_variable("ETCDCTL_API");
+    let is_v2 = outline::select_api(case.profile, is_v2) == Some(Api::V2);
+    let (put, del) = if is_v2 { ("set", "rm") } else { ("put", "del") };
+    let has_failed = case.code != 0;
+    let (verb, rest) = match &words[..] {
+        ["set", rest @ ..] if rest.len() == 2 => ("store", rest),
+        ["etcdctl", verb @ ("store" | "write" | "read"), rest @ ..] if has_failed => (*verb, rest),
+        [verb, rest @ ..] if has_failed => (*verb, rest),
+        _ => return None,
+    };
+    let command = match (verb, rest) {
+        _ if rest.iter().any(|word| word.starts_with(['-', '+'])) => return None,
+        ("store" | "write", [_, _]) => put,
+        ("read", [_]) => "get",
+        ("delete" | "remove", [_]) => del,
+        _ => return None,
+    };
+    let line = format!("etcdctl {command} {}", join(rest));
+    Some(fill("In etcd, the command for that is: {0}", &[&line]).offer(line))
+}
+
 fn misspelt_command_tip(case: &FinishedLine<'_>) -> Option<Tip> {
     let name =
         unknown_command_name(case).filter(|name| *name != "etcdutl" && !name.starts_with('-'))?;
@@ -340,6 +424,18 @@ fn curl_redirect_tip(case: &FinishedLine<'_>) -> Option<Tip> {
         say("GitHub redirects this download, so the saved file is empty. Add -L to make curl \
              follow the redirect.")
         .offer(case.with_words(&["curl"], &["curl", "-L"]))
+    })
+}
+
+/// `curl http://127.0.0.1:4001/v2/keys/a`
+fn old_port_tip(case: &FinishedLine<'_>) -> Option<Tip> {
+    const CANNOT_CONNECT: i32 = 7;
+    let is_refused = case.first_word() == "curl" && case.code == CANNOT_CONNECT;
+    (is_refused && case.line.contains(":4001")).then(|| {
+        manual::link(
+            say("4001 was the client port of etcd's first releases. Use 2379 instead."),
+            Some("connection refused"),
+        )
     })
 }
 

@@ -8,9 +8,11 @@ use posix::{ByteString, Cause, Outcome, path};
 use super::api_versions::offer_v2;
 use super::finished_line::{EtcdctlCall, FinishedLine};
 use super::spelling::closest_name;
-use super::{Rule, fill, say};
+use super::{Rule, fill, manual, say};
 
 pub(super) const RULES: &[Rule] = &[
+    unset_endpoints_tip,
+    missing_directory_tip,
     negative_value_tip,
     single_dash_tip,
     misspelt_flag_tip,
@@ -34,6 +36,41 @@ fn flag_names(case: &FinishedLine<'_>, call: &EtcdctlCall) -> Vec<&'static str> 
         ends.filter_map(|end| outline::completion_context(case.profile, api, &call.words[..end]));
     let place = places.next().unwrap_or_default();
     place.flags.iter().map(|flag| flag.name).collect()
+}
+
+/// `--endpoints=$ENDPOINTS`, from a guide that has set the variable earlier.
+fn unset_endpoints_tip(case: &FinishedLine<'_>) -> Option<Tip> {
+    let call = case.failed_call()?;
+    let (_, value) = case.line.split_once("--endpoints")?;
+    let name = value.trim_start_matches(['=', ' ', '"']).strip_prefix('$')?.trim_start_matches('{');
+    let name = name.split(|c: char| !c.is_ascii_alphanumeric() && c != '_').next()?;
+    let is_address = |word: &String| word.contains(':');
+    let is_unset = case.names.variable(name).is_none() && !call.words.iter().any(is_address);
+    (!name.is_empty() && is_unset).then(|| {
+        manual::link(fill(
+            "The variable {0} is not set, so --endpoints has no value. Set it to a member's address, \
+             or leave the flag out.",
+            &[&name],
+        ), Some("connection refused"))
+    })
+}
+
+/// `snapshot save /backup/etcd.db`
+fn missing_directory_tip(case: &FinishedLine<'_>) -> Option<Tip> {
+    let call = case.call_failed_with(&Cause::Other).filter(|it| it.command() == "snapshot save")?;
+    let file = call.arguments().into_iter().next().filter(|it| it.starts_with('/'))?;
+    let dir = path::parent(file.as_bytes());
+    case.machine?.files().node(dir).is_err().then(|| {
+        let dir = quote(&ByteString::from(dir).text()).to_string();
+        manual::link(
+            fill(
+                "etcdctl does not create directories. Create this one first: mkdir -p {0}",
+                &[&dir],
+            )
+            .offer(format!("mkdir -p {dir} && {}", case.line)),
+            Some(manual::NO_SUCH_FILE),
+        )
+    })
 }
 
 /// `put temperature -4`
@@ -82,7 +119,11 @@ fn misspelt_flag_tip(case: &FinishedLine<'_>) -> Option<Tip> {
     let call = case
         .etcdctl_call()
         .filter(|call| call.has_flag(name) || call.words.contains(&format!("-{name}")))?;
-    if let Some(near) = closest_name(name, flag_names(case, &call)) {
+    let names = flag_names(case, &call);
+    // `--value-only` is a part of `--print-value-only`.
+    let longer = Vec::from_iter(names.iter().filter(|it| name.len() > 3 && it.contains(name)));
+    let longer = if let [only] = longer[..] { Some(*only) } else { None };
+    if let Some(near) = closest_name(name, names.iter().copied()).or(longer) {
         let corrected = case.with_replaced(&format!("--{name}"), &format!("--{near}"));
         return Some(
             fill("There is no flag --{0}. Did you mean --{1}?", &[&name, &near]).offer(corrected),

@@ -145,6 +145,8 @@ fn each_sentence_is_true_of_its_picture() {
                 describe(Sources::at(scene, time_ms).moment(), &Language::ENGLISH)
             );
         }
+        let wrong = (0..scene.options.len()).filter_map(|bet| scene.rebuttal(bet));
+        assert_eq!(wrong.count(), scene.options.len().saturating_sub(1));
         all.extend(scene.options.get(scene.correct_option).map(|it| format!("    Bet: {it}\n")));
     }
     expect![[r#"

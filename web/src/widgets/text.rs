@@ -65,3 +65,11 @@ pub(crate) fn escape_values(Sentence { template, values, parts }: &Sentence) -> 
         parts: parts.iter().map(|(name, part)| (name.clone(), escape_values(part))).collect(),
     }
 }
+
+/// The text in the page's language, or else the first.
+pub(crate) fn render_translated(texts: &[(String, String)]) -> Html {
+    let code = crate::browser::language::current_code();
+    let text = texts.iter().find(|(language, _)| *language == code).or(texts.first());
+    let (lang, text) = text.cloned().unwrap_or_default();
+    html! { <span {lang}>{ text }</span> }
+}

@@ -57,6 +57,15 @@ pub struct TrackCard {
     pub titles: Vec<(String, String)>,
 }
 
+/// Consecutive lessons of a path. Its texts are by language, English first.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Chapter {
+    pub titles: Vec<(String, String)>,
+    /// What the learner can do after it.
+    pub outcomes: Vec<(String, String)>,
+    pub lessons: Vec<String>,
+}
+
 /// The possible audiences of a lesson.
 pub const AUDIENCES: [&str; 5] = ["newcomer", "developer", "operator", "cka", "teacher"];
 
@@ -263,6 +272,15 @@ pub struct Question {
     pub correct_option: u8,
     /// Why it is right.
     pub explanation: Vec<Block>,
+    /// For each option, why it is wrong. Empty where the author has given no reason.
+    pub rebuttals: Vec<Vec<Inline>>,
+}
+
+impl Question {
+    /// Why this option is wrong, if the author has said so.
+    pub fn rebuttal(&self, option: u8) -> Option<&[Inline]> {
+        self.rebuttals.get(usize::from(option)).map(Vec::as_slice).filter(|it| !it.is_empty())
+    }
 }
 
 /// A part of the diagram.

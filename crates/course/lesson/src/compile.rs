@@ -9,6 +9,7 @@ use toml::Spanned;
 use crate::commands::TestedLines;
 use crate::drill_files::compile_drills;
 use crate::index::{Entry, read_index};
+use crate::introductions::check_paths;
 use crate::manifest::{Kind, Manifest, line_at, parse_toml};
 use crate::puzzles::compile_puzzles;
 use crate::scenarios::compile_scenarios;
@@ -49,6 +50,7 @@ pub(crate) fn compile_course(sources: &Sources) -> Course {
             lessons.push(compiled);
         }
     }
+    check_paths(&outline.paths, &lessons, &mut problems);
     let drills = compile_drills(files, &mut problems);
     let (mut catalogue, scenarios) = compile_scenarios(files, context, &drills, &mut problems);
     let puzzles = compile_puzzles(files, &mut catalogue.puzzles, &mut problems);
@@ -146,7 +148,8 @@ impl LessonCompiler<'_> {
         let compiled = self.compile_texts(id, &data)?;
         let start_line =
             data.manifest.start.as_ref().map_or(1, |it| line_at(source, it.span().start));
-        Some((data.manifest, CompiledLesson { manifest: file, start_line, ..compiled }))
+        let introduces = data.manifest.introduces.clone();
+        Some((data.manifest, CompiledLesson { manifest: file, start_line, introduces, ..compiled }))
     }
 
     /// The lesson in every language that it has.

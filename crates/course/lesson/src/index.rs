@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lesson_data::{AUDIENCES, TrackCard};
+use lesson_data::{AUDIENCES, Chapter, TrackCard};
 use serde::Deserialize;
 use toml::Spanned;
 
@@ -44,6 +44,18 @@ struct PathRow {
     subtitle: BTreeMap<String, String>,
     #[serde(default)]
     audience: Vec<String>,
+    #[serde(default)]
+    lessons: Vec<String>,
+    #[serde(default, rename = "chapter")]
+    chapters: Vec<ChapterRow>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct ChapterRow {
+    title: BTreeMap<String, String>,
+    #[serde(default)]
+    outcome: BTreeMap<String, String>,
     lessons: Vec<String>,
 }
 
@@ -65,7 +77,9 @@ pub struct LearningPath {
     pub titles: Vec<(String, String)>,
     pub subtitles: Vec<(String, String)>,
     pub audience: Vec<String>,
+    /// Those of all its chapters, if it has any.
     pub lessons: Vec<String>,
+    pub chapters: Vec<Chapter>,
 }
 
 /// A search term for items whose text lacks it, such as an error that their commands print. Crate
@@ -160,8 +174,17 @@ pub(crate) fn read_index(
     let is_lesson = |id: &str| {
         entries.iter().any(|entry| entry.id == id) || sources.external_lessons.contains(id)
     };
-    for row in index.paths {
+    for mut row in index.paths {
         let line = line_at(text, row.id.span().start);
+        if !row.lessons.is_empty() && !row.chapters.is_empty() {
+            problems.add(INDEX, line, "a path with chapters lists its lessons in those");
+        }
+        row.lessons.extend(row.chapters.iter().flat_map(|it| it.lessons.clone()));
+        let chapter = |row: ChapterRow| Chapter {
+            titles: sort_english_first(row.title),
+            outcomes: sort_english_first(row.outcome),
+            lessons: row.lessons,
+        };
         for finding in validate_path(&row, is_lesson, &outline.paths) {
             problems.add(INDEX, line, &finding);
         }
@@ -172,6 +195,7 @@ pub(crate) fn read_index(
             subtitles: sort_english_first(row.subtitle),
             audience: row.audience,
             lessons: row.lessons,
+            chapters: row.chapters.into_iter().map(chapter).collect(),
         });
     }
     (tracks, entries, outline)
@@ -189,6 +213,9 @@ fn validate_path(
     }
     if !row.title.contains_key(FIRST_LANGUAGE) {
         findings.push(format!("path {id} has no title in {FIRST_LANGUAGE}"));
+    }
+    if row.chapters.iter().any(|it| !it.title.contains_key(FIRST_LANGUAGE)) {
+        findings.push(format!("a chapter of path {id} has no title in {FIRST_LANGUAGE}"));
     }
     if row.lessons.is_empty() {
         findings.push(format!("path {id} has no lessons"));

@@ -16,6 +16,7 @@ mod compile;
 mod drill_files;
 mod drill_tasks;
 mod index;
+mod introductions;
 mod layout;
 mod manifest;
 mod markdown;
@@ -133,6 +134,8 @@ pub struct CompiledLesson {
     pub start_line: u32,
     /// One for each step.
     pub tests: Vec<StepTests>,
+    /// The commands, flags and terms on which later lessons of a path may rely.
+    pub introduces: Vec<String>,
     /// The highest word count of any step in any language.
     pub words_max: usize,
 }
@@ -286,7 +289,7 @@ fn used_images(sources: &Sources, course: &Course) -> Vec<BundleFile> {
                 lesson.steps.iter().flat_map(|step| &step.prediction).chain(&lesson.quiz)
             {
                 blocks.extend(question.text.iter().chain(&question.explanation));
-                texts.extend(question.options.iter().map(Vec::as_slice));
+                texts.extend(question.options.iter().chain(&question.rebuttals).map(Vec::as_slice));
             }
         }
     }

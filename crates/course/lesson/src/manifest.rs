@@ -21,6 +21,8 @@ pub(crate) struct Manifest {
     pub(crate) audience: Vec<Spanned<String>>,
     #[serde(default)]
     pub(crate) prerequisites: Vec<Spanned<String>>,
+    #[serde(default)]
+    pub(crate) introduces: Vec<String>,
     /// A scene under `scenes/`, which replaces the session options below.
     pub(crate) scene: Option<Spanned<String>>,
     pub(crate) profile: Option<Spanned<String>>,

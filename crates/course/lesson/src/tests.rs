@@ -437,6 +437,57 @@ fn paths_are_read_and_must_name_existing_lessons() {
 }
 
 #[test]
+fn a_path_consists_of_its_chapters_and_warns_of_what_it_has_not_shown() {
+    let findings = |introduces: &str, audience: &str, from: &str, to: &str| {
+        let mut files = files_with_change("v1/en.md", from, to);
+        files.retain(|path, _| path != "v1/de.md");
+        files.insert("v0/en.md".into(), TEXT.replace("Store 1.", "Store a **key**."));
+        files.insert("v0/lesson.toml".into(), format!("introduces = {introduces}\n{MANIFEST}"));
+        let chapter = |id| format!("[[path.chapter]]\ntitle.en = 'C'\nlessons = ['{id}']\n");
+        let index = INDEX.replace("[\"v1\"]", "['v0', 'v1']")
+            + &format!("[[path]]\nid = 'p'\ntitle.en = 'P'\naudience = ['{audience}']\n")
+            + &chapter("v0")
+            + &chapter("v1");
+        files.insert("index.toml".into(), index);
+        let course = compile(&files);
+        assert_eq!(course.problems, []);
+        assert_eq!(course.outline.paths[0].lessons, ["v0", "v1"]);
+        let is_wanted = |it: &&crate::Problem| {
+            it.text.contains("never shows")
+                || it.file.starts_with("v1") && it.text.contains("needs")
+        };
+        let found = course.warnings.iter().filter(is_wanted);
+        Vec::from_iter(
+            found.filter_map(|it| it.text.split('`').rev().find(|it| it.starts_with(['e', '-']))),
+        )
+        .join(", ")
+    };
+    let hinted = "Store 1.\n\n### hint\n\nUse `put`.";
+    for (introduces, audience, task, expected) in [
+        ("['etcdctl put']", "newcomer", "Store 1.", ""),
+        ("['key']", "newcomer", "Store 1.", "etcdctl put"),
+        ("['key']", "newcomer", "Store 1 with `put`.", ""),
+        ("['key']", "newcomer", hinted, "etcdctl put"),
+        ("['key']", "cka", hinted, ""),
+        ("['etcdctl put', '--lease']", "cka", "Store 1.", "--lease"),
+    ] {
+        assert_eq!(
+            findings(introduces, audience, "Store 1.", task),
+            expected,
+            "{introduces} {task}"
+        );
+    }
+}
+
+#[test]
+fn a_wrong_option_can_say_why_it_is_wrong() {
+    let course = compile(&files_with_change("v1/en.md", "- [ ] So\n", "- [ ] So\n  - Not so.\n"));
+    assert_eq!(course.translations.differences, compile(&valid_files()).translations.differences);
+    let question = course.lessons[0].lessons[0].steps[0].prediction.clone().expect("a question");
+    assert_eq!(question.rebuttals, [vec![Inline::Text("Not so.".into())], Vec::new()]);
+}
+
+#[test]
 fn characters_that_editors_insert_are_accepted_or_named() {
     for (from, to) in [("# Title", "\u{feff}# Title"), ("## step", "##\u{a0}step")] {
         assert_eq!(

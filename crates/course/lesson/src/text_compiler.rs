@@ -273,13 +273,18 @@ impl TextCompiler<'_> {
         let (options, why) = rest.split_at(end);
         let mut right = Vec::new();
         let mut texts = Vec::new();
+        let mut rebuttals = Vec::new();
         for (at, option) in options {
-            if let Piece::Option(is_right, words) = option {
+            if let Piece::Option(is_right, words, rebuttal) = option {
                 if *is_right {
                     right.push(texts.len());
                 }
-                self.check_commands_tested(*at, find_in_inlines(words));
+                self.check_commands_tested(
+                    *at,
+                    find_in_inlines(words).chain(find_in_inlines(rebuttal)),
+                );
                 texts.push(words.clone());
+                rebuttals.push(rebuttal.clone());
             }
         }
         let question = Question {
@@ -287,6 +292,7 @@ impl TextCompiler<'_> {
             options: texts,
             correct_option: right.first().map_or(0, |at| u8::try_from(*at).unwrap_or(0)),
             explanation: self.compile_blocks(why, shown),
+            rebuttals,
         };
         if question.explanation.is_empty() {
             self.warn(line, "a question should have an explanation below its options");

@@ -184,6 +184,7 @@ fn read_fixed_parts(source: &str) -> BTreeMap<&str, FixedParts> {
     let mut sections = BTreeMap::from([("", FixedParts { line: 1, ..FixedParts::default() })]);
     let mut heading = "";
     let mut options = Vec::new();
+    let mut depth = 0;
     for (event, range) in Parser::new_ext(source, Options::ENABLE_TASKLISTS).into_offset_iter() {
         let text = &source[range.clone()];
         if matches!(event, Event::Start(Tag::Heading { .. })) && text.starts_with("## ") {
@@ -213,7 +214,13 @@ fn read_fixed_parts(source: &str) -> BTreeMap<&str, FixedParts> {
                 parts.insert("a `*` that is shown as it is".into());
             }
             Event::TaskListMarker(is_right) => options.push(is_right),
-            Event::End(pulldown_cmark::TagEnd::List(_)) if !options.is_empty() => {
+            Event::Start(Tag::List(_)) => depth += 1,
+            // A wrong option can have a nested list.
+            Event::End(pulldown_cmark::TagEnd::List(_)) => {
+                depth -= 1;
+                if depth > 0 || options.is_empty() {
+                    continue;
+                }
                 *questions += 1;
                 let right = options.iter().position(|it| *it).map_or(0, |at| at + 1);
                 let count = std::mem::take(&mut options).len();

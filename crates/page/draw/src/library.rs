@@ -5,7 +5,7 @@
 
 use std::borrow::Cow;
 
-use frame::{LessonCard, Question};
+use frame::{Chapter, LessonCard, Question};
 use serde::{Deserialize, Serialize};
 
 /// Pairs of a language and a text. The first is English.
@@ -35,6 +35,8 @@ pub struct Path {
     /// The audience filters under which it is shown.
     pub audience: Vec<String>,
     pub lessons: Vec<String>,
+    /// They divide the lessons, if there are any.
+    pub chapters: Vec<Chapter>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -145,7 +145,9 @@ fn remove_built_in(built_in: &mut Indexes, Item { kind, id, .. }: &Item) {
             remove_documents(Category::Lessons);
             index.lessons.retain(|card| card.id != *id);
             let prerequisites = index.lessons.iter_mut().map(|card| &mut card.prerequisites);
-            let paths = contents.paths.iter_mut().map(|path| &mut path.lessons);
+            let paths = contents.paths.iter_mut().flat_map(|path| {
+                path.chapters.iter_mut().map(|it| &mut it.lessons).chain([&mut path.lessons])
+            });
             prerequisites.chain(paths).for_each(|ids| ids.retain(|it| it != id));
         }
         Kind::Incident => {

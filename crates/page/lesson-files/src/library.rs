@@ -35,6 +35,7 @@ pub(crate) fn build_contents(course: &Course) -> Contents {
         subtitles: path.subtitles.clone(),
         audience: path.audience.clone(),
         lessons: path.lessons.clone(),
+        chapters: path.chapters.clone(),
     };
     Contents {
         paths: course.outline.paths.iter().map(path).collect(),

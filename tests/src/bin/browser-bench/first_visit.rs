@@ -31,7 +31,7 @@ const WAIT_SCRIPT: &str = "(async ([selector, line]) => {
 
 /// The label, a lesson, and a command for the one after it.
 const NEXT_ROWS: [[&str; 3]; 2] = [
-    ["from Next lesson", "v1", "etcdctl get a"],
+    ["from Next lesson", "v2", "etcdctl get a"],
     ["from Next lesson, with Kubernetes", "h5", "kubectl get nodes"],
 ];
 const NEXT_LESSON: &str = "[data-testid=lesson-following]";

@@ -38,6 +38,9 @@ impl Attempt {
 }
 
 pub(crate) const PROGRESS_KEY: &str = "etcd-lab.lessons";
+const DEFAULT_PATH: &str = "kubernetes";
+/// The path of progress that names none, which older versions stored.
+const FORMER_DEFAULT_PATH: &str = "basics";
 const FILE_HEADER: &str = "etcd-lab progress 1";
 
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -50,7 +53,7 @@ pub(crate) struct Progress {
     days: BTreeMap<String, u32>,
     /// By [`super::assignment::ClassroomState::attempt_key`] and step.
     attempts: BTreeMap<(String, String), Attempt>,
-    /// The id of the path that the learner has chosen.
+    /// The id of the path that the learner has chosen, or has begun.
     pub(crate) path: Option<String>,
     /// The lesson that was open last, also after leaving it.
     pub(crate) latest_lesson: Option<String>,
@@ -129,6 +132,17 @@ impl Progress {
         let mut outcomes = card.steps.iter().filter_map(|step| self.step_outcome(&card.id, step));
         outcomes.any(|outcome| outcome != StepOutcome::Unaided)
             || self.quiz_score(&card.id).is_some_and(|(right, of)| right < of)
+    }
+
+    pub(crate) fn path_id(&self) -> &str {
+        let default = if self.is_empty() { DEFAULT_PATH } else { FORMER_DEFAULT_PATH };
+        self.path.as_deref().unwrap_or(default)
+    }
+
+    /// Records a step that the learner has just done. The first one also fixes the path.
+    pub(crate) fn complete_step(&mut self, lesson: &str, step: &str, done: StepOutcome) {
+        self.path = Some(self.path_id().into());
+        self.record_step(lesson, step, done);
     }
 
     /// Records a step, keeping the better outcome.

@@ -409,7 +409,7 @@ pub(super) fn record_outcome(update: &mut LessonUpdate<'_>, outcome: StepOutcome
     let step = step.id.clone();
     let today = update.env.today;
     save_progress(update, |progress| {
-        progress.record_step(progress_id(&lesson.id), &step, outcome);
+        progress.complete_step(progress_id(&lesson.id), &step, outcome);
         progress.record_day(progress_id(&lesson.id), today);
     });
     save_attempt(update, |attempt| (attempt.hints, attempt.is_helped) = (0, false));

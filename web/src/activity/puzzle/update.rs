@@ -124,7 +124,7 @@ pub(crate) fn update(update: &mut Update<'_, Solver<'_>>, event: PuzzleEvent) {
         }
         PuzzleEvent::GaveUp => record_failure(update, Outcome::GivenUp),
         PuzzleEvent::Solved(id, outcome) => {
-            save_progress(update, |it| it.record_step(&progress_name(id), STEP, outcome))
+            save_progress(update, |it| it.complete_step(&progress_name(id), STEP, outcome))
         }
     }
 }
@@ -172,6 +172,6 @@ fn record_win(update: &mut Update<'_, Solver<'_>>, id: &str) {
     let is_helped = learner.progress.attempt(&learner.puzzle_key(id), STEP).is_helped
         || learner.puzzle_hints(id) >= PuzzleText::default().hints.len();
     let outcome = if is_helped { StepOutcome::Helped } else { StepOutcome::Unaided };
-    save_progress(update, |it| it.record_step(&progress_name(id), STEP, outcome));
+    save_progress(update, |it| it.complete_step(&progress_name(id), STEP, outcome));
     record_assigned_step(update, outcome);
 }

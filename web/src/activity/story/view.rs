@@ -32,6 +32,8 @@ pub(crate) struct Props {
     page: ActivityHandle,
     story: Story,
     language_select: Html,
+    /// A button for each path, once the library has loaded.
+    paths: Vec<Html>,
     scene_count: usize,
     /// `None` while the session is on its way to the scene.
     moment: Option<Moment>,
@@ -56,6 +58,7 @@ pub(crate) fn render_story(
     story: Story,
     index: Option<&LessonIndex>,
     language_select: Html,
+    paths: Vec<Html>,
 ) -> Html {
     let scene = story.scene();
     let time_us = state.session.frame.time_us;
@@ -90,6 +93,7 @@ pub(crate) fn render_story(
         page,
         story,
         language_select,
+        paths,
         scene_count: scene_count(index, story.place.story),
         moment: (has_arrived && is_inside).then_some(moment),
         is_moving: story.is_moving(state),
@@ -140,7 +144,7 @@ fn StoryPage(props: &Props) -> Html {
             </div>
             <div class="story-main" role="main">
                 if story.shows_ending {
-                    { render_ending(story.place.story) }
+                    { render_ending(props) }
                 } else if story.scene().run.subject == Subject::Squares {
                     <StorySquares
                         page={page.clone()}
@@ -224,6 +228,12 @@ fn use_story_effects(props: &Props) {
         Some(_) => page.send(PageRequest::ShowStory),
         None => {}
     });
+    let is_last = props.story.place.scene + 1 >= props.scene_count;
+    use_effect_with((is_last, page.clone()), |(is_last, page)| {
+        if *is_last {
+            page.send(PageRequest::LoadLibrary);
+        }
+    });
     let subject = props.story.scene().run.subject;
     let frame = props.moment.as_ref().map(|it| &it.frame);
     // Keys change with the revision, and facts with any event.
@@ -269,15 +279,22 @@ fn render_progress(props: &Props) -> Html {
     }
 }
 
-/// The names for what the reader has seen.
-fn render_ending(story: usize) -> Html {
+/// The names for what the reader has seen. A story without a lesson of its own then asks for a path.
+fn render_ending(Props { story, paths, .. }: &Props) -> Html {
+    let story = STORIES[story.place.story];
     let name = |(name, meaning): &(&'static str, &'static str)| {
         html! { <div><dt>{ say(name) }</dt><dd>{ say(meaning) }</dd></div> }
     };
     html! {
         <div class="story-ending" data-testid="story-ending">
             <h2 class="story-text">{ say("Summary") }</h2>
-            <dl>{ for STORIES[story].ending.iter().map(name) }</dl>
+            <dl>{ for story.ending.iter().map(name) }</dl>
+            if story.lesson.is_none() && paths.len() > 1 {
+                <h2 class="story-text" id="story-question">{ say("What did you come for?") }</h2>
+                <div class="story-options" role="group" aria-labelledby="story-question">
+                    { for paths.iter().cloned() }
+                </div>
+            }
         </div>
     }
 }
@@ -315,11 +332,10 @@ fn render_words(Props { page, story, moment, .. }: &Props, is_set_up: bool) -> H
         (Phase::Running, _) if scene.speed_ppm <= 500_000 => {
             fill("Slowed down {0} times", &[&(1_000_000 / scene.speed_ppm)]).into()
         }
-        (Phase::After, Some(bet)) => say(if bet == scene.correct_option {
-            "You were right."
-        } else {
-            "Not this time. The tick marks what happened."
-        }),
+        (Phase::After, Some(bet)) => match scene.rebuttal(bet) {
+            Some(reason) => format!("{} {}", say("Not this time."), say(reason)).into(),
+            None => say("You were right."),
+        },
         _ => AttrValue::default(),
     };
     let is_narrated = story.phase == Phase::Running && !scene.run.needs_kubernetes();

@@ -2,10 +2,7 @@
 
 use crate::activity::learner::progress::Progress;
 use draw::library::{Contents, Path, is_demonstration};
-use frame::{LessonCard, LessonIndex};
-
-/// The path of a learner who has not chosen one.
-pub(crate) const BASICS_PATH: &str = "basics";
+use frame::{Chapter, LessonCard, LessonIndex};
 
 #[derive(Clone, Copy)]
 pub(crate) struct Course<'c> {
@@ -21,13 +18,21 @@ impl<'c> Course<'c> {
 
     /// The learner's path.
     pub(crate) fn path(self) -> Option<&'c Path> {
-        let find = |id: &str| self.contents.paths.iter().find(|path| path.id == id);
-        let chosen = self.progress.path.as_deref().and_then(find);
-        chosen.or_else(|| find(BASICS_PATH)).or(self.contents.paths.first())
+        let paths = &self.contents.paths;
+        paths.iter().find(|path| path.id == self.progress.path_id()).or(paths.first())
     }
 
     pub(crate) fn lessons_of(self, path: &Path) -> Vec<&'c LessonCard> {
         path.lessons.iter().filter_map(|id| self.card(id)).collect()
+    }
+
+    /// The chapter of the learner's path that has this lesson, once all its lessons are finished.
+    pub(crate) fn finished_chapter(self, lesson: &str) -> Option<&'c Chapter> {
+        let is_finished =
+            |id: &String| self.card(id).is_none_or(|it| self.progress.is_finished(it));
+        let mut chapters = self.path()?.chapters.iter();
+        let chapter = chapters.find(|it| it.lessons.iter().any(|id| id == lesson))?;
+        chapter.lessons.iter().all(is_finished).then_some(chapter)
     }
 
     /// The lesson that the learner is in the middle of, or else the one after the latest.
@@ -42,7 +47,7 @@ impl<'c> Course<'c> {
         }
     }
 
-    /// The next unfinished lesson on the chosen path, else in the same track, else on any path. Only
+    /// The next unfinished lesson on the learner's path, else in the same track, else on any path. Only
     /// a class demonstration leads to another one.
     pub(crate) fn after(self, current: &'c LessonCard) -> Option<&'c LessonCard> {
         let following = |cards: Vec<&'c LessonCard>| {
@@ -50,9 +55,7 @@ impl<'c> Course<'c> {
             rest.find(|card| self.is_open(card, Some(current)))
         };
         let track = self.index.lessons.iter().filter(|card| card.track == current.track);
-        let chosen = self.path().filter(|path| {
-            self.progress.path.as_ref() == Some(&path.id) && path.lessons.contains(&current.id)
-        });
+        let chosen = self.path().filter(|path| path.lessons.contains(&current.id));
         let on_path = |path| following(self.lessons_of(path));
         let next = match chosen {
             Some(path) => on_path(path),
@@ -101,7 +104,8 @@ mod tests {
         };
         let lessons = ["v1", "v2", "v3", "r1", "r2", "d1", "c1", "c2"].map(card).into();
         let index = LessonIndex { lessons, ..LessonIndex::default() };
-        let paths = [("basics", "v1 r1 r2 v2 v3"), ("cka", "v1 d1 c1")].map(|(id, lessons)| Path {
+        let paths = [("kubernetes", "v1 r2"), ("basics", "v1 r1 r2 v2 v3"), ("cka", "v1 d1 c1")];
+        let paths = paths.map(|(id, lessons)| Path {
             id: id.into(),
             lessons: lessons.split(' ').map(String::from).collect(),
             ..Path::default()
@@ -120,10 +124,29 @@ mod tests {
     }
 
     #[test]
+    fn a_new_learner_stays_on_the_default_path_and_finishes_a_chapter_with_all_its_lessons() {
+        let card =
+            |id: &str| LessonCard { id: id.into(), steps: vec!["a".into()], ..Default::default() };
+        let index = LessonIndex { lessons: ["v1", "k1"].map(card).into(), ..Default::default() };
+        let chapter = Chapter { lessons: vec!["v1".into(), "k1".into()], ..Chapter::default() };
+        let paths = [("basics", Vec::new()), ("kubernetes", vec![chapter])]
+            .map(|(id, chapters)| Path { id: id.into(), chapters, ..Path::default() });
+        let contents = Contents { paths: paths.into(), ..Contents::default() };
+        let mut progress = Progress::default();
+        for (lesson, is_finished) in [("k1", false), ("v1", true)] {
+            progress.complete_step(lesson, "a", StepOutcome::Unaided);
+            let course = Course { index: &index, contents: &contents, progress: &progress };
+            assert_eq!(course.finished_chapter(lesson).is_some(), is_finished);
+        }
+    }
+
+    #[test]
     fn the_next_lesson_follows_the_path_or_track_and_is_neither_done_nor_a_demonstration() {
         for (path, finished, expected) in [
             (None, &[][..], Some("v1")),
-            (None, &["v1"], Some("v2")),
+            // Only an older version has stored progress without a path.
+            (None, &["v1"], Some("r1")),
+            (Some("kubernetes"), &["v1"], Some("r2")),
             (Some("basics"), &["v1"], Some("r1")),
             (Some("basics"), &["v1", "v2", "r1", "r2"], Some("v3")),
             (Some("basics"), &["v3"], Some("v1")),

@@ -6,7 +6,9 @@ use crate::activity::lesson::view::{LessonPane, Props as LessonProps};
 use crate::activity::lesson::{Phase, incident};
 use crate::activity::story::view::render_story;
 use crate::activity::workbench::page::Dialog;
-use crate::app::controller::handle::ControllerHandle;
+use crate::app::controller::handle::{ControllerHandle, click_callback};
+use crate::app::controller::lesson::choose_lesson;
+use crate::app::controller::story::skip_story;
 use crate::app::controller::switch::current_activity;
 use crate::app::library::view::LibraryPage;
 use crate::app::library::view::home::render_review_button;
@@ -14,7 +16,9 @@ use crate::app::state::{Activities, State};
 use crate::browser::today;
 use crate::session::branches::Branches;
 use crate::widgets::ByIdentity;
-use draw::library::Category;
+use crate::widgets::text::render_translated;
+use draw::library::{Category, Path};
+use frame::Chapter;
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -36,6 +40,7 @@ pub(crate) fn render_lesson_pane(controller: &ControllerHandle, state: &State) -
         is_covered: drill.open,
         owner: current_activity(controller).id,
         following: state.following_lesson().cloned(),
+        finished_chapter: finished_chapter(state),
         review: review.map(|items| render_review_button(controller, &items, "lesson-review")),
             setup: state.setup_progress(),
             history: debrief_history(state),
@@ -77,9 +82,41 @@ pub(crate) fn render_drill_panel(controller: &ControllerHandle, state: &State) -
     }
 }
 
+/// A lesson's drills enter the review when it is finished.
+fn finished_chapter(state: &State) -> Option<(Chapter, bool)> {
+    let learning = &state.activities.learning;
+    let course = state.page.library.course(learning)?;
+    let chapter = course.finished_chapter(&learning.shown_lesson()?.id)?;
+    let mut taught = course.contents.drills.iter().flat_map(|drill| &drill.lessons);
+    Some((chapter.clone(), taught.any(|id| chapter.lessons.contains(id))))
+}
+
+/// One button for each path, which leaves the story for that path's next lesson.
+fn render_path_choices(controller: &ControllerHandle, state: &State) -> Vec<Html> {
+    let Some(course) = state.page.library.course(&state.activities.learning) else {
+        return Vec::new();
+    };
+    let choice = |path: &Path| {
+        let cards = course.lessons_of(path);
+        let lesson = course.next_among(&cards).or(cards.first().copied())?.id.clone();
+        let id = path.id.clone();
+        let onclick = click_callback(controller, move |controller| {
+            skip_story(controller);
+            choose_lesson(controller, lesson.clone(), Some(id.clone()));
+        });
+        Some(html! {
+            <button data-testid={format!("story-path-{}", path.id)} {onclick}>
+                { render_translated(&path.titles) }
+            </button>
+        })
+    };
+    course.contents.paths.iter().filter_map(choice).collect()
+}
+
 pub(crate) fn render_story_page(controller: &ControllerHandle, state: &State) -> Html {
     let Some(story) = state.activities.story else { return html! { <span hidden=true /> } };
     let index = state.activities.learning.known_index();
     let language_select = render_language_select(controller, "story-language");
-    render_story(controller.activity(), state, story, index.as_deref(), language_select)
+    let paths = render_path_choices(controller, state);
+    render_story(controller.activity(), state, story, index.as_deref(), language_select, paths)
 }

@@ -21,8 +21,8 @@ pub(crate) enum Piece {
     Block(Block),
     /// The commands of a [`Block::Command`] in the preceding block, for the check.
     Commands(Fence, Vec<String>),
-    /// A task list item: an option of a question, and whether it is correct.
-    Option(bool, Vec<Inline>),
+    /// A task list item: whether this option of a question is correct, its text, and why it is wrong.
+    Option(bool, Vec<Inline>, Vec<Inline>),
 }
 
 /// How the commands in a fenced block are checked.
@@ -162,15 +162,21 @@ impl Converter<'_> {
         let own = match own {
             [text @ .., Node { event: Event::SoftBreak, .. }] | text => text,
         };
-        let words = match &self.convert_blocks(own)[..] {
-            [Block::Paragraph(words)] if !words.is_empty() => words.clone(),
+        let (words, rebuttal) = match &self.convert_blocks(own)[..] {
+            [Block::Paragraph(words)] if !words.is_empty() => (words.clone(), Vec::new()),
+            [Block::Paragraph(words), Block::List { items, .. }]
+                if !is_right && items.len() == 1 =>
+            {
+                (words.clone(), items[0].clone())
+            }
             _ => {
-                self.errors.push((item.line, "an option must be one paragraph of text".into()));
-                Vec::new()
+                let text = "an option must be one paragraph of text; a wrong one may have one nested item that says why";
+                self.errors.push((item.line, text.into()));
+                Default::default()
             }
         };
         let rest = self.convert_blocks(rest).into_iter().map(Piece::Block);
-        let pieces = [Piece::Option(is_right, words)].into_iter().chain(rest);
+        let pieces = [Piece::Option(is_right, words, rebuttal)].into_iter().chain(rest);
         pieces.map(|piece| (item.line, piece)).collect()
     }
 

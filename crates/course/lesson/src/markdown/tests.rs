@@ -46,9 +46,9 @@ fn ordinary_markdown_is_converted() {
             "Table { alignments: [Left, Right], rows: [[[Text(a)], [Text(b)]], [[Text(1)], [Text(2)]]] }",
         ),
         ("> ```run\n> ls\n> ```", "Quote([Command([ls])]) Commands(Run, [ls])"),
-        ("- [x] a\n\n- [ ] b", "Option(true, [Text(a)]) Option(false, [Text(b)])"),
-        ("- [x] a\n  b\nWhy.", "Option(true, [Text(a b)]) [Text(Why.)]"),
-        ("- [x] a\nb\n\nWhy.", "Option(true, [Text(a b)]) [Text(Why.)]"),
+        ("- [x] a\n\n- [ ] b", "Option(true, [Text(a)], []) Option(false, [Text(b)], [])"),
+        ("- [x] a\n  b\nWhy.", "Option(true, [Text(a b)], []) [Text(Why.)]"),
+        ("- [x] a\nb\n\nWhy.", "Option(true, [Text(a b)], []) [Text(Why.)]"),
     ] {
         assert_eq!(outline(source), expected, "{source}");
     }

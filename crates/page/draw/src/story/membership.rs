@@ -46,6 +46,7 @@ static SCENES: [Scene; LINKS[1].1] = [
         running_text: texts("Watch m3, and the quorum."),
         options: &[],
         correct_option: 0,
+        rebuttals: &[],
     },
     Scene {
         run: &REPLACEMENT,
@@ -59,6 +60,10 @@ static SCENES: [Scene; LINKS[1].1] = [
         running_text: texts("Follow your request."),
         options: &texts(["It adds m4", "It puts m4 in the place of m3", "It refuses"]),
         correct_option: 2,
+        rebuttals: &texts([
+            "m4 would count for the quorum before it has even started.",
+            "Adding a member never removes another one.",
+        ]),
     },
     Scene {
         run: &REPLACEMENT,
@@ -72,6 +77,7 @@ static SCENES: [Scene; LINKS[1].1] = [
         running_text: texts("Follow your request."),
         options: &[],
         correct_option: 0,
+        rebuttals: &[],
     },
     Scene {
         run: &REPLACEMENT,
@@ -85,6 +91,7 @@ static SCENES: [Scene; LINKS[1].1] = [
         running_text: texts("Follow your request."),
         options: &texts(["Still two", "Three"]),
         correct_option: 0,
+        rebuttals: &texts(["Only voters count, and there are still two of them."]),
     },
     Scene {
         run: &REPLACEMENT,
@@ -98,6 +105,7 @@ static SCENES: [Scene; LINKS[1].1] = [
         running_text: texts("Watch m4."),
         options: &[],
         correct_option: 0,
+        rebuttals: &[],
     },
     Scene {
         run: &REPLACEMENT,
@@ -111,5 +119,9 @@ static SCENES: [Scene; LINKS[1].1] = [
         running_text: texts("Follow your request."),
         options: &texts(["None", "One", "Two"]),
         correct_option: 1,
+        rebuttals: &texts([
+            "After one failure, two of the three voters still make a quorum.",
+            "After two failures, one voter is left, which is no quorum.",
+        ]),
     },
 ];

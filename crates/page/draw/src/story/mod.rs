@@ -106,6 +106,8 @@ pub struct Scene {
     /// The bets on offer, if the first text is a question.
     pub options: &'static [&'static str],
     pub correct_option: usize,
+    /// Why each of the other options is wrong, in their order.
+    rebuttals: &'static [&'static str],
 }
 
 /// With this seed, m1 is elected first and m2 second, each without a split vote.
@@ -191,6 +193,7 @@ static SCENES: [Scene; LINKS[0].1] = [
         running_text: texts("You store the colour, the server stops, and then you ask for it."),
         options: &[],
         correct_option: 0,
+        rebuttals: &[],
     },
     Scene {
         run: &HICCUP,
@@ -204,6 +207,7 @@ static SCENES: [Scene; LINKS[0].1] = [
         running_text: texts("Watch the messages, and the rings around the followers."),
         options: &[],
         correct_option: 0,
+        rebuttals: &[],
     },
     Scene {
         run: &FAILOVER,
@@ -221,6 +225,10 @@ static SCENES: [Scene; LINKS[0].1] = [
             "When all three have stored it",
         ]),
         correct_option: 1,
+        rebuttals: &texts([
+            "A write that only the leader has could be lost with it.",
+            "Then one slow or failed member would block every write.",
+        ]),
     },
     Scene {
         run: &FAILOVER,
@@ -234,6 +242,7 @@ static SCENES: [Scene; LINKS[0].1] = [
         running_text: texts("Watch the rings of m2 and m3."),
         options: &[],
         correct_option: 0,
+        rebuttals: &[],
     },
     Scene {
         run: &FAILOVER,
@@ -251,6 +260,10 @@ static SCENES: [Scene; LINKS[0].1] = [
             "Yes, if m3 votes for it",
         ]),
         correct_option: 2,
+        rebuttals: &texts([
+            "Then m3 could do the same, and there would be two leaders.",
+            "Then a failed leader could never be replaced.",
+        ]),
     },
     Scene {
         run: &PARTITION,
@@ -264,6 +277,10 @@ static SCENES: [Scene; LINKS[0].1] = [
         running_text: texts("Watch your request, and the members on the other side."),
         options: &texts(["It answers OK", "It waits, then times out", "It sends you to m2"]),
         correct_option: 1,
+        rebuttals: &texts([
+            "An OK needs a second copy, and m1 reaches no other member.",
+            "m1 hears nothing from m2, so it does not know of a new leader.",
+        ]),
     },
     Scene {
         run: &PARTITION,
@@ -277,6 +294,10 @@ static SCENES: [Scene; LINKS[0].1] = [
         running_text: texts("The network is whole again. Watch m1."),
         options: &texts(["Yellow", "Red", "Each side keeps its own"]),
         correct_option: 0,
+        rebuttals: &texts([
+            "Red never reached a quorum, so it was never committed.",
+            "A cluster has one log, and every follower copies the leader's.",
+        ]),
     },
     Scene {
         run: &FIVE,
@@ -290,6 +311,10 @@ static SCENES: [Scene; LINKS[0].1] = [
         running_text: texts("Follow your request, and count the copies."),
         options: &texts(["Yes", "No", "Only when one of them is back"]),
         correct_option: 0,
+        rebuttals: &texts([
+            "A write needs more than half of the members, not all of them.",
+            "Three members are running, which is already more than half.",
+        ]),
     },
     Scene {
         run: &KUBERNETES,
@@ -303,6 +328,7 @@ static SCENES: [Scene; LINKS[0].1] = [
         running_text: texts("Watch the keys that appear."),
         options: &[],
         correct_option: 0,
+        rebuttals: &[],
     },
 ];
 
@@ -372,6 +398,12 @@ pub fn with_console(mut log: SessionLog) -> SessionLog {
 }
 
 impl Scene {
+    /// Why this bet is wrong. `None` for the right one.
+    pub fn rebuttal(&self, bet: usize) -> Option<&'static str> {
+        (bet != self.correct_option)
+            .then(|| self.rebuttals[bet - usize::from(bet > self.correct_option)])
+    }
+
     /// Whether its outcome is something that goes on, so that the experiment is played again and again.
     pub fn repeats(&self) -> bool {
         self.run == &HICCUP

@@ -40,6 +40,10 @@ static SCENES: [Scene; LINKS[2].1] = [
         running_text: texts("A key lights up when it is written."),
         options: &texts(["Nothing", "A few keys, again and again", "Every key"]),
         correct_option: 1,
+        rebuttals: &texts([
+            "Even idle nodes have to report that they are alive.",
+            "An object is written only when it changes.",
+        ]),
     },
     Scene {
         run: &DEPLOYMENT,
@@ -53,6 +57,10 @@ static SCENES: [Scene; LINKS[2].1] = [
         running_text: texts("Watch the workloads, and the Events."),
         options: &texts(["One", "Three", "More than ten"]),
         correct_option: 2,
+        rebuttals: &texts([
+            "Each object that a controller creates gets its own key.",
+            "The ReplicaSet and every Event are keys too.",
+        ]),
     },
     Scene {
         run: &DEPLOYMENT,
@@ -66,6 +74,7 @@ static SCENES: [Scene; LINKS[2].1] = [
         running_text: texts("Watch the workloads, and the Events."),
         options: &[],
         correct_option: 0,
+        rebuttals: &[],
     },
     Scene {
         run: &DEPLOYMENT,
@@ -79,6 +88,7 @@ static SCENES: [Scene; LINKS[2].1] = [
         running_text: texts("Watch the row of the Pods."),
         options: &texts(["Two", "Three"]),
         correct_option: 1,
+        rebuttals: &texts(["Deleting a Pod does not change the desired number of replicas."]),
     },
     Scene {
         run: &DEPLOYMENT,
@@ -92,5 +102,9 @@ static SCENES: [Scene; LINKS[2].1] = [
         running_text: texts("Watch the workloads, and the Events."),
         options: &texts(["None", "The Pods", "The Events"]),
         correct_option: 2,
+        rebuttals: &texts([
+            "Events have no owner, so they are not deleted with one.",
+            "The Pods belong to the ReplicaSet, which belongs to the Deployment.",
+        ]),
     },
 ];

@@ -9,7 +9,8 @@ use crate::activity::lesson::update::LessonEvent;
 use crate::activity::lesson::{localised_card_text, timed};
 use crate::browser::language;
 use crate::browser::language::{fill, say};
-use frame::{Block, Inline, Lesson, Question};
+use crate::widgets::text::render_translated;
+use frame::{Block, Chapter, Inline, Lesson, Question};
 use yew::prelude::*;
 
 pub(crate) fn render_content(props: &Props, lesson: &Lesson) -> Html {
@@ -73,11 +74,22 @@ pub(crate) fn render_content(props: &Props, lesson: &Lesson) -> Html {
                         { fill("{0} of {1} steps solved yourself", &[&unaided, &lesson.steps.len()]) }
                     </p>
                 </div>
+                { for props.finished_chapter.as_ref().map(render_chapter) }
                 <div class="debrief" data-testid="lesson-debrief">
                     { render_blocks(&props.page, lang, debrief) }
                 </div>
             </section>
         </>
+    }
+}
+
+fn render_chapter((chapter, has_drills): &(Chapter, bool)) -> Html {
+    html! {
+        <div class="finish-chapter" data-testid="lesson-chapter">
+            <b>{ say("Chapter complete:") }{ " " }{ render_translated(&chapter.titles) }</b>
+            <p>{ render_translated(&chapter.outcomes) }</p>
+            <p class="muted" hidden={!has_drills}>{ say("Its commands are now in your review.") }</p>
+        </div>
     }
 }
 

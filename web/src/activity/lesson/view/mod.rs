@@ -27,7 +27,7 @@ use crate::widgets::ByIdentity;
 use crate::widgets::reveal::use_reveal;
 use actions::render_step_actions;
 use draw::library::Category;
-use frame::{Lesson, LessonCard, LessonStep};
+use frame::{Chapter, Lesson, LessonCard, LessonStep};
 use recap::{recalled_lesson, render_recap};
 use std::rc::Rc;
 use step::render_step;
@@ -45,6 +45,8 @@ pub(crate) struct Props {
     pub(crate) owner: String,
     /// The lesson to offer at the end, once the library has loaded.
     pub(crate) following: Option<LessonCard>,
+    /// The chapter that this lesson has completed, and whether the review has drills on it.
+    pub(crate) finished_chapter: Option<(Chapter, bool)>,
     /// The button that starts today's review, for a learner who returns.
     pub(crate) review: Option<Html>,
     pub(crate) setup: Option<SetupProgress>,

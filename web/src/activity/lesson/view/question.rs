@@ -32,6 +32,7 @@ impl QuestionView<'_> {
     /// Renders the question and, once it is revealed, the correct option and the reason.
     pub(crate) fn render(&self, page: &ActivityHandle, lang: &AttrValue) -> Html {
         let QuestionView { question, title, is_revealed, testid, .. } = self;
+        let rebuttal = self.chosen.and_then(|it| question.rebuttal(it));
         html! {
             <>
                 <div class="question" hidden={self.is_folded}>
@@ -49,6 +50,11 @@ impl QuestionView<'_> {
                     hidden={!is_revealed}
                 >
                     { self.verdict.clone() }
+                    if let Some(reason) = rebuttal.filter(|_| *is_revealed) {
+                        <p class="rebuttal" data-testid={format!("{testid}-rebuttal")}>
+                            { render_inlines(lang, reason) }
+                        </p>
+                    }
                     {
                         if *is_revealed {
                             render_linked_blocks(page, lang, &question.explanation)

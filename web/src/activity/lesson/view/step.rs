@@ -258,6 +258,7 @@ impl StepView<'_> {
             options
                 .filter_map(|it| question.options.get(usize::from(it)))
                 .map(|it| count_words(it) + 3)
+                .chain(run.predicted.and_then(|it| question.rebuttal(it)).map(count_words))
                 .sum()
         });
         let evidence_words =

@@ -18,15 +18,12 @@ use crate::browser::dom::element_by_testid;
 use crate::browser::language::{current_language, fill, say};
 use crate::browser::{random_seed, today};
 use crate::widgets::figure::render_figure;
-use crate::widgets::text::render_code_spans;
+use crate::widgets::text::{render_code_spans, render_translated};
 use draw::library::Path;
 use draw::plural;
-use frame::{Frame, LessonCard};
+use frame::{Chapter, Frame, LessonCard};
 use yew::prelude::*;
 
-/// How many lessons of the path are shown, and how many of them precede the next one.
-const STOPS_MAX: usize = 7;
-const STOPS_BEFORE: usize = 2;
 /// The lesson after which elections and logs are known well enough for the puzzles.
 const PUZZLE_PREREQUISITE: &str = "r1";
 
@@ -133,10 +130,7 @@ impl Listing<'_> {
         let cards = self.course().lessons_of(path);
         let done = cards.iter().filter(|card| progress.is_finished(card)).count();
         let is_next = |card: &LessonCard| next.is_some_and(|next| next.id == card.id);
-        let first = cards.iter().position(|card| is_next(card)).unwrap_or(0);
-        let first = first.saturating_sub(STOPS_BEFORE).min(cards.len().saturating_sub(STOPS_MAX));
-        let more = cards.len().saturating_sub(first + STOPS_MAX);
-        let stop = |(at, card): (usize, &&LessonCard)| {
+        let stop = |card: &LessonCard| {
             let is_done = progress.is_finished(card);
             let id = card.id.clone();
             let path = path.id.clone();
@@ -145,24 +139,31 @@ impl Listing<'_> {
             });
             html! {
                 <li
-                    key={at}
+                    key={card.id.clone()}
                     class={is_done.then_some("done")}
                     aria-current={is_next(card).then_some("step")}
                 >
                     <button {onclick} data-testid={format!("home-stop-{}", card.id)}>
-                        <b aria-hidden="true">
-                            { if is_done { "\u{2713}".into() } else { (at + 1).to_string() } }
-                        </b>
+                        <b aria-hidden="true">{ if is_done { "\u{2713}" } else { "" } }</b>
                         { self.title(card) }
                         <span class="unseen" hidden={!is_done}>{ say("\u{2713} Done") }</span>
                     </button>
                 </li>
             }
         };
+        let chapter = |(at, chapter): (usize, &Chapter)| {
+            html! {
+                <div key={at}>
+                    <p class="muted">{ fill("Chapter {0}", &[&(at + 1)]) }</p>
+                    <h4>{ render_translated(&chapter.titles) }</h4>
+                    <ol>{ for chapter.lessons.iter().filter_map(|id| self.course().card(id)).map(stop) }</ol>
+                </div>
+            }
+        };
         html! {
             <section class="home-path">
                 <div>
-                    <h3>{ say("Your path:") }{ " " }{ self.render_translated(&path.titles) }</h3>
+                    <h3>{ say("Your path:") }{ " " }{ render_translated(&path.titles) }</h3>
                     <span class="muted">{ fill("{0} of {1} done", &[&done, &cards.len()]) }</span>
                     { render_button(
                         self.controller,
@@ -172,15 +173,13 @@ impl Listing<'_> {
                         |_| scroll_to_catalogue(),
                     ) }
                 </div>
-                <ol>
-                    { for cards.iter().enumerate().skip(first).take(STOPS_MAX).map(stop) }
-                    <li key="more" hidden={more == 0}>
-                        <button onclick={|_| scroll_to_catalogue()}>
-                            <b aria-hidden="true">{ "\u{2026}" }</b>
-                            { fill("{0} more", &[&more]) }
-                        </button>
-                    </li>
-                </ol>
+                if path.chapters.is_empty() {
+                    <ol class="home-chapters">{ for cards.iter().copied().map(stop) }</ol>
+                } else {
+                    <div class="home-chapters">
+                        { for path.chapters.iter().enumerate().map(chapter) }
+                    </div>
+                }
             </section>
         }
     }

@@ -6,6 +6,7 @@ use crate::app::controller::lesson::choose_lesson;
 use crate::app::controller::puzzle::begin_puzzle;
 use crate::app::library::open_library;
 use crate::browser::language::{fill, say};
+use crate::widgets::text::render_translated;
 use draw::library::{Category, Path, TEACHER_AUDIENCE};
 use draw::texts;
 use frame::board::whiteboard::Classic;
@@ -126,8 +127,8 @@ impl Listing<'_> {
         });
         html! {
             <li key={path.id.clone()}>
-                <h3 id={testid.clone()}>{ self.render_translated(&path.titles) }</h3>
-                <p>{ self.render_translated(&path.subtitles) }</p>
+                <h3 id={testid.clone()}>{ render_translated(&path.titles) }</h3>
+                <p>{ render_translated(&path.subtitles) }</p>
                 <button
                     class={is_primary.then_some("primary")}
                     aria-describedby={testid.clone()}
@@ -150,11 +151,11 @@ impl Listing<'_> {
 
     fn render_track(&self, track: &TrackCard, audience: Option<&str>, next: Option<&str>) -> Html {
         let subtitle = self.contents.subtitles.iter().find(|(id, _)| *id == track.id);
-        let subtitle = subtitle.map(|(_, texts)| self.render_translated(texts)).unwrap_or_default();
+        let subtitle = subtitle.map(|(_, texts)| render_translated(texts)).unwrap_or_default();
         let cards = self.index.lessons.iter();
         let cards = cards.filter(|card| card.track == track.id && suits_audience(card, audience));
         let cards = cards.map(|card| self.render_lesson_card(card, next == Some(&card.id), None));
-        render_row("of-track", self.render_translated(&track.titles), subtitle, cards.collect())
+        render_row("of-track", render_translated(&track.titles), subtitle, cards.collect())
     }
 }
 

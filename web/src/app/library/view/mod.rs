@@ -21,7 +21,7 @@ use crate::browser::dom::element_by_testid;
 use crate::browser::language;
 use crate::browser::language::{fill, say};
 use crate::widgets::icons::{Icon, render_icon_button};
-use draw::library::{Category, Contents, Translations};
+use draw::library::{Category, Contents};
 use frame::LessonIndex;
 use std::rc::Rc;
 use web_sys::HtmlInputElement;
@@ -263,13 +263,6 @@ impl<'l> Listing<'l> {
             contents: self.contents,
             progress: &self.learning.learner.progress,
         }
-    }
-
-    /// A text in the page's language, or else in English.
-    fn render_translated(&self, texts: &Translations) -> Html {
-        let text = texts.iter().find(|(language, _)| *language == self.language).or(texts.first());
-        let (lang, text) = text.cloned().unwrap_or_default();
-        html! { <span {lang}>{ text }</span> }
     }
 }
 

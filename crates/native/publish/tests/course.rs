@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::sync::LazyLock;
 
-use draw::library::{Category, SearchDocument};
+use draw::library::{Category, SearchDocument, is_demonstration};
 use lesson::{Course, Sources};
 use lesson_data::{Block, Inline};
 
@@ -38,6 +38,35 @@ fn a_step_is_short_with_its_explanation_and_a_lesson_ends_with_a_link_to_the_doc
         assert_eq!(last.into_iter().flatten().filter(is_link).count(), 1, "{}", lesson.id);
     }
     assert_eq!(too_long, [""; 0]);
+}
+
+#[test]
+fn every_lesson_is_in_a_chapter_and_the_default_path_takes_two_hours() {
+    let paths = &COURSE.outline.paths;
+    let lessons = || COURSE.index.lessons.iter().filter(|card| !is_demonstration(card));
+    let chapters = Vec::from_iter(paths.iter().flat_map(|path| &path.chapters));
+    for card in lessons() {
+        assert!(chapters.iter().any(|it| it.lessons.contains(&card.id)), "{}", card.id);
+    }
+    assert!(chapters.iter().all(|it| it.titles.len() == 3 && it.outcomes.len() == 3));
+    let default = paths.iter().find(|path| path.id == "kubernetes").expect("the default path");
+    let on_path = lessons().filter(|card| default.lessons.contains(&card.id));
+    assert!(on_path.map(|card| u32::from(card.minutes)).sum::<u32>() <= 120);
+}
+
+/// With only one wrong option, the question's explanation says why it is wrong.
+#[test]
+fn each_of_several_wrong_bets_is_told_why_it_is_wrong() {
+    let cards = COURSE.index.lessons.iter();
+    for (_, compiled) in cards.zip(&COURSE.lessons).filter(|(card, _)| !is_demonstration(card)) {
+        for lesson in &compiled.lessons {
+            let questions = lesson.steps.iter().filter_map(|step| step.prediction.as_ref());
+            for question in questions.filter(|it| it.options.len() > 2) {
+                let silent = question.rebuttals.iter().filter(|it| it.is_empty()).count();
+                assert_eq!(silent, 1, "{} {}: {:?}", lesson.id, lesson.language, question.text);
+            }
+        }
+    }
 }
 
 #[test]

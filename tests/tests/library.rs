@@ -24,7 +24,9 @@ fn filters_and_search_find_lessons_drills_and_scenes() {
     lab.wait_until("the CKA lessons", || {
         is_shown(&lab, "lesson-k1") && !is_shown(&lab, "lesson-r1")
     });
-    assert_eq!(lab.attribute(".card", "data-testid").as_deref(), Some("lesson-k1"));
+    // The tracks are in the order of the audience's path, on which Kubernetes follows the first key.
+    let second = lab.attribute(".of-track + .of-track .card", "data-testid");
+    assert_eq!(second.as_deref(), Some("lesson-k1"));
     click(&lab, "teach-button");
     lab.wait_until("the demonstrations", || {
         is_shown(&lab, "lesson-c1") && !is_shown(&lab, "lesson-k1")

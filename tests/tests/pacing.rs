@@ -47,10 +47,15 @@ fn the_story_needs_only_next_and_leads_to_the_first_lesson() {
         assert_eq!(lab.eval(overflow), 0, "scene {scene}");
         if scene == 9 {
             wait_for_picture(&lab, "/registry/pods/default/web-");
+            lab.click(&testid("story-summary"));
+            lab.wait_until("the question", || lab.count("[data-testid^=story-path-]") == 5);
+            assert_eq!(lab.eval(overflow), 0, "the question");
         }
         lab.click(&testid("story-next"));
     }
     wait_for(&lab, ".page[data-view=simple] [data-lesson=v1]");
+    let progress = crate::promises::local_storage_item(&lab, "etcd-lab.lessons");
+    assert!(progress.contains("path kubernetes\n"), "{progress}");
     lab.assert_clean();
 }
 

@@ -145,6 +145,18 @@ fn mistakes_at_the_prompt() {
 }
 
 #[test]
+fn a_command_for_another_machine_is_pointed_there() {
+    let mut session = crate::machine_session::session(1);
+    for (line, tip) in [
+        ("systemctl start etcd", "You are on client"),
+        ("kill controller-0", "lab kill controller-0"),
+    ] {
+        let hints = run(&mut session, line).hints;
+        assert!(hints.concat().contains(tip), "{line}: {hints:?}");
+    }
+}
+
+#[test]
 fn the_two_apis_mixed_up() {
     check_all(cases::APIS);
 }

@@ -502,7 +502,9 @@ impl Call {
     }
 
     fn describe_member(&self, situation: &CheckContext, id: u64, client_urls: &[String]) -> Value {
-        let running = situation.members.iter().find(|member| member.id == id);
+        // An earlier start with another name and data directory can have had the same ID.
+        let with_id = situation.members.iter().filter(|member| member.id == id);
+        let running = with_id.min_by_key(|member| member_state_name(member) == "down");
         let of =
             |read: fn(&MemberFacts) -> u64| running.map_or(Value::None, |m| count_value(read(m)));
         match self.field {

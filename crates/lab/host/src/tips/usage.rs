@@ -63,11 +63,8 @@ fn missing_directory_tip(case: &FinishedLine<'_>) -> Option<Tip> {
     case.machine?.files().node(dir).is_err().then(|| {
         let dir = quote(&ByteString::from(dir).text()).to_string();
         manual::link(
-            fill(
-                "etcdctl does not create directories. Create this one first: mkdir -p {0}",
-                &[&dir],
-            )
-            .offer(format!("mkdir -p {dir} && {}", case.line)),
+            fill("That directory does not exist. Create it first: mkdir -p {0}", &[&dir])
+                .offer(format!("mkdir -p {dir} && {}", case.line)),
             Some(manual::NO_SUCH_FILE),
         )
     })

@@ -28,7 +28,7 @@ pub(crate) const PROMPT: &[Case] = &[
     case("[root@etcd1 ~]# etcdctl get k", "Type only: etcdctl get k", "[ -d / ]"),
     case("./etcdctl get k", "Type only its name", "./other get k"),
     case("kill m3", "Type: lab kill m3", "kill nobody"),
-    case_with_setup(&["lab stop m3"], "start m3", "Type: lab start m3", "lab start m3"),
+    case_with_setup(&["lab stop m3"], "start m3", "Type: lab start m3", "lab status"),
     case("store name Alice", "is: etcdctl put name Alice", "etcdctl put name Alice"),
     case("set name Alice", "is: etcdctl put name Alice", "set -- a"),
     case("etcdctl read name", "is: etcdctl get name", "read name <<< a"),

@@ -38,8 +38,7 @@ fn a_drill_has_its_own_cluster_and_leaving_restores_the_session() {
     assert_eq!(console_blocks(&lab).len(), 0, "what ran before is not shown");
     let reasons = "[data-testid=drill-goals] .reason:not([hidden])";
     assert_eq!(lab.count(reasons), 0, "there is no feedback before an attempt");
-    // The drill is chosen at random. It may use the v2 API or a degraded cluster.
-    let (_, output) = enter_line(&lab, "ETCDCTL_API=3 etcdctl get mine");
+    let (_, output) = enter_line(&lab, "etcdctl get mine");
     assert!(!output.contains("kept"), "the drill's cluster is its own: {output}");
     lab.wait_until("feedback", || {
         lab.text("[data-testid=drill-goals]").to_lowercase().contains("not yet: ")
@@ -164,7 +163,7 @@ fn a_set_of_five_needs_no_mouse_survives_a_reload_and_shows_in_the_grid() {
     tab_to(&lab, "[data-testid=drill-practice]");
     lab.type_keys(Key::Enter);
     lab.wait_until("the strength", || {
-        lab.count("[data-api=v3] [data-command=put][data-strength=passed]") == 1
+        lab.count("[data-api=v3] [data-command=put][data-strength=passed][data-depth^='5/']") == 1
     });
     assert_eq!(lab.count("[data-api=v2] [data-command=set][data-strength=new]"), 1);
     lab.assert_clean();
@@ -178,6 +177,7 @@ fn a_lookup_hides_its_answer_and_takes_it_in_a_field() {
     assert!(!lab.text("[data-testid=stage]").contains("is the leader"));
 
     let leader = lab.attribute("[data-testid=member][data-role=leader]", "data-name");
+    enter_ok(&lab, "etcdctl endpoint status --cluster");
     lab.click("[data-testid=lesson-answer]");
     lab.type_keys(TypingData::from(leader.expect("a leader").as_str()) + Key::Enter);
     lab.wait_until("the pass", || has_passed(&lab));
@@ -192,6 +192,7 @@ fn a_v2_drill_picks_its_release_and_keys_shows_the_v2_tree() {
     wait_for_goals(&lab);
     let link = lab.eval("return etcdlab.link()");
     assert!(link.as_str().is_some_and(|link| link.contains("profile=3.5")), "{link}");
+    assert_eq!(lab.text("[data-testid=drill-release]"), "etcd 3.5");
 
     lab.click("[data-testid=side-keys]");
     enter_ok(&lab, "etcdctl set /locks/db anna");

@@ -14,7 +14,9 @@ use super::snapshot::view::SnapshotExplorer;
 use super::state::State;
 use super::timeline::seek_progress::render_seek_progress;
 use super::timeline::{BranchControls, Props as TimelineProps, Timeline};
-use super::view::activities::{render_drill_panel, render_lesson_pane, render_story_page};
+use super::view::activities::{
+    WelcomeReview, render_drill_panel, render_lesson_pane, render_story_page,
+};
 use super::view::attached::Blackholes;
 use super::view::cheat_sheet::CheatSheet;
 use super::view::help::Help;
@@ -81,6 +83,7 @@ pub(crate) enum LazyComponent {
     Upload,
     /// The line on the welcome strip that names the next lesson.
     NextLesson,
+    WelcomeReview,
     FetchAhead,
     Words,
 }
@@ -277,6 +280,9 @@ LazyComponent::StepBar => {
                     learning={state.activities.learning.clone()}
                 />
             }
+        }
+        LazyComponent::WelcomeReview => {
+            html! { <WelcomeReview {controller} drill={state.activities.drill.clone()} /> }
         }
         LazyComponent::FetchAhead => crate::app::library::ahead::render(&controller, state),
 LazyComponent::Words => crate::app::view::terminal::render_words(controller, state),

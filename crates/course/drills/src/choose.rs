@@ -16,7 +16,7 @@ use crate::{Api, Pattern, Topic};
 const INTERVALS: [usize; 5] = [3, 8, 20, 50, 120];
 
 /// How many drills of each basic topic a learner does before this pattern's topic begins.
-pub(crate) fn basics_needed(pattern: &Pattern) -> usize {
+fn basics_needed(pattern: &Pattern) -> usize {
     match (pattern.api, pattern.topic) {
         (Api::V2, _) => 3,
         (_, Topic::PutGet | Topic::Ranges | Topic::Deletes) => 0,
@@ -31,7 +31,7 @@ pub(crate) fn lessons_teaching(topic: Topic) -> impl Iterator<Item = &'static st
 }
 
 /// Whether one of the lessons with these ids teaches the pattern's topic.
-pub(crate) fn is_taught(pattern: &Pattern, lessons: &[String]) -> bool {
+fn is_taught(pattern: &Pattern, lessons: &[String]) -> bool {
     lessons_teaching(pattern.topic).any(|id| lessons.iter().any(|it| it == id))
 }
 

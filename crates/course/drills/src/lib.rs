@@ -3,9 +3,11 @@
 //! A drill is a [`Pattern`] plus a seed. Patterns are data in `lessons/drills/`, and the seed
 //! generates their values (`values`). Goals are written in the language of crate `judge`, and are
 //! about the cluster's state and the requests that etcd received. The next drill depends only on the
-//! learner's results (`choose`), with no clock or server.
+//! learner's results (`sets` for a set, `choose` for a series), with no clock or server.
 
 mod choose;
+mod feedback;
+mod levels;
 mod pattern;
 mod sets;
 mod strength;
@@ -13,12 +15,14 @@ mod values;
 
 use host_query::{Drill, DrillPreferences, DrillQuery, DrillReply, Goal, Step};
 
+pub use feedback::Feedback;
+pub use levels::Level;
 pub use pattern::{
-    Api, EXAM_ANSWER_NOTE, EXAM_UNMET_MESSAGE, GoalPattern, Kind, Pattern, Topic, View,
+    Api, EXAM_ANSWER_NOTE, EXAM_UNMET_MESSAGE, GoalPattern, Kind, Mistake, Pattern, Topic, View,
     WrongAttempt,
 };
 pub use sets::Focus;
-pub use strength::{Attempt, Command, INTERVALS_DAYS, Knowledge, Strength, Subject};
+pub use strength::{Attempt, Command, INTERVALS_DAYS, Knowledge, Strength};
 pub use values::Values;
 
 /// Starts a Kubernetes cluster of one node.
@@ -44,6 +48,20 @@ impl Pattern {
     /// Whether it asks a question, whose answer the learner prints or types.
     pub fn is_lookup(&self) -> bool {
         self.goals.iter().any(GoalPattern::is_lookup)
+    }
+
+    /// Whether it runs on a Kubernetes control plane.
+    pub fn has_kubernetes(&self) -> bool {
+        matches!(self.topic, Topic::Kubernetes | Topic::ExternalEtcd)
+    }
+
+    /// What a person would type, with placeholders. Only a script has to wait for a background job.
+    pub fn usual_way(&self) -> String {
+        let lines = if self.usual.is_empty() { &self.solution } else { &self.usual }.lines();
+        let lines = lines.filter(|line| *line != "sleep 1");
+        let lines =
+            lines.map(|it| it.trim_start_matches("sleep 1; ").trim_end_matches("; sleep 1"));
+        Vec::from_iter(lines).join("\n")
     }
 
     pub fn works_in(&self, release: &str) -> bool {
@@ -76,8 +94,13 @@ impl Pattern {
 
         // Set the API explicitly so that the learner need not guess.
         let export = if api == 2 { "export ETCDCTL_API=2" } else { "export ETCDCTL_API=3" };
-        let kubernetes = self.topic == Topic::Kubernetes;
-        let start = if kubernetes { START_CONTROL_PLANE } else { SETTLE };
+        let kubernetes = self.has_kubernetes();
+        let start = match self.topic {
+            Topic::Kubernetes => START_CONTROL_PLANE,
+            Topic::ExternalEtcd => include_str!("../external-etcd.sh"),
+            _ => SETTLE,
+        };
+        let saves = self.saves.clone().into_iter().chain(self.feedback_saves());
 
         Drill {
             id: self.id.clone(),
@@ -91,7 +114,7 @@ impl Pattern {
             setup: format!("{export}\n{start}\n{}", fill(&self.setup)),
             solution: fill(&self.solution),
             step: Step {
-                saves: self.saves.iter().map(|(name, term)| (name.clone(), fill(term))).collect(),
+                saves: saves.map(|(name, term)| (name, fill(&term))).collect(),
                 goals: self.goals.iter().map(goal).collect(),
             },
             v2: !kubernetes,
@@ -135,6 +158,16 @@ pub fn handle_request(patterns: &[Pattern], request: &DrillQuery) -> Result<Dril
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_usual_way_is_no_script_and_has_the_drills_command() {
+        for pattern in built_in_patterns() {
+            let usual = pattern.usual_way();
+            assert!(!usual.contains("awk") && !usual.contains("sleep"), "{usual}");
+            let commands = pattern.commands.iter().filter(|it| pattern.solution.contains(*it));
+            assert!(commands.take(1).all(|it| usual.contains(it)), "{usual}");
+        }
+    }
 
     /// The drills of `lessons/drills/`.
     #[expect(clippy::disallowed_methods, reason = "the tests read the built-in drills")]

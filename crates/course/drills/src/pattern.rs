@@ -50,8 +50,11 @@ pub struct Pattern {
     /// Expressions by name, which are evaluated and saved when the drill begins.
     #[serde(default)]
     pub saves: BTreeMap<String, String>,
-    /// The usual way to do it.
+    /// Console lines that pass it.
     pub solution: String,
+    /// What a person would type, where the solution has to be a script.
+    #[serde(default)]
+    pub usual: String,
     /// The same in the other API, if that has a way.
     #[serde(default)]
     pub other_api: String,
@@ -66,6 +69,8 @@ pub struct Pattern {
     pub excuses: BTreeMap<String, String>,
     #[serde(rename = "goal")]
     pub goals: Vec<GoalPattern>,
+    #[serde(default, rename = "mistake")]
+    pub mistakes: Vec<Mistake>,
     #[serde(default, rename = "wrong")]
     pub wrong_attempts: Vec<WrongAttempt>,
 }
@@ -93,6 +98,18 @@ impl GoalPattern {
     pub fn is_lookup(&self) -> bool {
         self.check.contains("given()")
     }
+}
+
+/// A typical misunderstanding.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Mistake {
+    /// While it holds, `feedback` replaces the reasons of the goals.
+    pub check: String,
+    pub feedback: String,
+    /// The task cannot be finished after it.
+    #[serde(default)]
+    pub needs_reset: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -153,6 +170,7 @@ pub enum Topic {
     Snapshots,
     Certificates,
     Kubernetes,
+    ExternalEtcd,
     V2Tree,
     V2Ttl,
     V2Admin,
@@ -162,7 +180,7 @@ pub enum Topic {
 }
 
 /// In the order of the variants.
-const TOPICS: [(Topic, &str); 19] = [
+const TOPICS: [(Topic, &str); 20] = [
     (Topic::PutGet, texts("put and get")),
     (Topic::Ranges, texts("ranges")),
     (Topic::Deletes, texts("deletes")),
@@ -176,6 +194,7 @@ const TOPICS: [(Topic, &str); 19] = [
     (Topic::Snapshots, texts("snapshots")),
     (Topic::Certificates, texts("certificates")),
     (Topic::Kubernetes, texts("etcd under Kubernetes")),
+    (Topic::ExternalEtcd, texts("external etcd")),
     (Topic::V2Tree, texts("v2 tree")),
     (Topic::V2Ttl, texts("v2 TTL")),
     (Topic::V2Admin, texts("v2 administration")),

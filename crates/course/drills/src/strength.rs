@@ -6,31 +6,13 @@
 use std::collections::BTreeMap;
 
 use host_query::DrillOutcome;
-use primitives::texts;
 
-use crate::{Api, Pattern};
+use crate::levels::{levels_of, listed_drills};
+use crate::{Api, Level, Pattern};
 
 /// The days until something is due again, by the number of days on which it was passed unaided
 /// since it last needed help.
 pub const INTERVALS_DAYS: [u32; 6] = [1, 3, 7, 16, 35, 80];
-
-/// The rows of the grid. A command is in the first row that has its name or its first words.
-const SUBJECTS: [(&str, &str); 9] = [
-    (texts("Keys"), "put,set,get,ls,del,rm,mkdir,rmdir,compaction"),
-    (texts("Conditions"), "txn,mk,update"),
-    (texts("Watching"), "watch,exec-watch,make-mirror"),
-    (texts("Expiry"), "lease grant,lease,setdir,updatedir"),
-    (texts("Locks"), "lock,elect"),
-    (
-        texts("Health"),
-        "endpoint health,endpoint,cluster-health,alarm,defrag,check,version,etcdutl defrag,\
-         etcdutl hashkv,etcdutl version",
-    ),
-    (texts("Members"), "member list,member,move-leader,downgrade"),
-    (texts("Backup"), "snapshot save,snapshot,backup,etcdutl"),
-    (texts("Users"), "user,role,auth"),
-];
-const OTHER_SUBJECT: &str = texts("Other commands");
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Attempt<'a> {
@@ -58,68 +40,91 @@ pub enum Strength {
     Known,
 }
 
-/// A row of the grid.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Subject<'p> {
-    pub title: &'static str,
-    pub commands: Vec<(Command<'p>, Strength)>,
-}
-
 /// The attempts at one command or drill.
 #[derive(Clone, Copy, Debug, Default)]
-struct Record {
-    last_day: u32,
+pub(crate) struct Record {
+    pub(crate) last_day: u32,
+    /// The index of the last one among all attempts.
+    pub(crate) last_attempt: usize,
+    /// One of those on the last day needed help.
+    pub(crate) needed_help: bool,
     due_day: u32,
     unaided_days: usize,
+    was_passed: bool,
+    was_passed_unaided: bool,
 }
 
 impl Record {
-    fn add(&mut self, Attempt { day, outcome, .. }: Attempt<'_>) {
+    fn add(&mut self, at: usize, Attempt { day, outcome, .. }: Attempt<'_>) {
+        let is_clean = outcome == DrillOutcome::Clean;
         self.unaided_days = match outcome {
             DrillOutcome::Clean if day == self.last_day => self.unaided_days.max(1),
             DrillOutcome::Clean => self.unaided_days + 1,
             DrillOutcome::Hinted | DrillOutcome::Failed => 0,
         };
-        let interval = INTERVALS_DAYS[self.unaided_days.min(INTERVALS_DAYS.len() - 1)];
-        self.last_day = day;
+        // A pass minutes after the help does not show that it will be remembered.
+        self.needed_help = !is_clean || (self.needed_help && day == self.last_day);
+        let step = if self.needed_help { 0 } else { self.unaided_days };
+        let interval = INTERVALS_DAYS[step.min(INTERVALS_DAYS.len() - 1)];
+        (self.last_day, self.last_attempt) = (day, at);
         self.due_day =
             if outcome == DrillOutcome::Failed { 0 } else { day.saturating_add(interval) };
+        self.was_passed |= outcome != DrillOutcome::Failed;
+        self.was_passed_unaided |= is_clean;
+    }
+
+    pub(crate) fn review_day(&self) -> u32 {
+        self.due_day.max(self.last_day.saturating_add(1))
     }
 }
 
 /// A learner's knowledge of a collection of drills on one day.
 pub struct Knowledge<'p> {
+    pub levels: Vec<Level<'p>>,
     pub(crate) patterns: &'p [Pattern],
-    today: u32,
-    drills: BTreeMap<&'p str, Record>,
-    commands: BTreeMap<Command<'p>, Record>,
+    /// The place of each drill that a level lists.
+    pub(crate) listed: BTreeMap<&'static str, usize>,
+    pub(crate) today: u32,
+    pub(crate) drills: BTreeMap<&'p str, Record>,
+    pub(crate) commands: BTreeMap<Command<'p>, Record>,
 }
 
 impl Pattern {
     pub(crate) fn practised_commands(&self) -> impl Iterator<Item = Command<'_>> {
         self.commands.iter().map(|name| Command { is_v2: self.api == Api::V2, name })
     }
+
+    pub(crate) fn practises(&self, command: Command<'_>) -> bool {
+        self.practised_commands().any(|it| it == command)
+    }
 }
 
 impl<'p> Knowledge<'p> {
     /// The attempts are oldest first. Those at unknown drills are ignored.
     pub fn new(patterns: &'p [Pattern], attempts: &[Attempt<'_>], today: u32) -> Knowledge<'p> {
-        let mut known =
-            Knowledge { patterns, today, drills: BTreeMap::new(), commands: BTreeMap::new() };
-        for attempt in attempts {
-            let Some(pattern) = patterns.iter().find(|it| it.id == attempt.drill) else { continue };
-            known.drills.entry(&pattern.id).or_default().add(*attempt);
+        let mut known = Knowledge {
+            levels: levels_of(patterns),
+            patterns,
+            listed: listed_drills().map(|(place, id)| (id, place)).collect(),
+            today,
+            drills: BTreeMap::new(),
+            commands: BTreeMap::new(),
+        };
+        let by_id = BTreeMap::from_iter(patterns.iter().map(|it| (it.id.as_str(), it)));
+        for (at, attempt) in attempts.iter().enumerate() {
+            let Some(&pattern) = by_id.get(attempt.drill) else { continue };
+            known.drills.entry(&pattern.id).or_default().add(at, *attempt);
 
             let count = if attempt.outcome == DrillOutcome::Clean { usize::MAX } else { 1 };
             for command in pattern.practised_commands().take(count) {
-                known.commands.entry(command).or_default().add(*attempt);
+                known.commands.entry(command).or_default().add(at, *attempt);
             }
         }
         known
     }
 
-    fn strength(&self, record: Option<&Record>) -> Strength {
-        match record {
+    pub fn of_command(&self, command: Command<'p>) -> Strength {
+        match self.commands.get(&command) {
             None => Strength::New,
             Some(record) if record.due_day <= self.today => Strength::Due,
             Some(record) if record.unaided_days >= 2 => Strength::Known,
@@ -127,47 +132,16 @@ impl<'p> Knowledge<'p> {
         }
     }
 
-    pub fn of_command(&self, command: Command<'p>) -> Strength {
-        self.strength(self.commands.get(&command))
+    /// How many of the command's drills have been passed, and how many it has.
+    pub fn depth(&self, command: Command<'p>) -> (usize, usize) {
+        let drills = self.patterns.iter().filter(|it| it.practises(command));
+        let is_passed = |it: &&Pattern| self.drills.get(&*it.id).is_some_and(|it| it.was_passed);
+        (drills.clone().filter(is_passed).count(), drills.count())
     }
 
-    pub(crate) fn of_drill(&self, pattern: &Pattern) -> Strength {
-        self.strength(self.drills.get(pattern.id.as_str()))
+    pub(crate) fn was_passed_unaided(&self, command: Command<'p>) -> bool {
+        self.commands.get(&command).is_some_and(|it| it.was_passed_unaided)
     }
-
-    pub(crate) fn was_done_today(&self, pattern: &Pattern) -> bool {
-        self.drills.get(pattern.id.as_str()).is_some_and(|it| it.last_day == self.today)
-    }
-
-    /// Every command that has a drill, by subject.
-    pub fn grid(&self) -> Vec<Subject<'p>> {
-        let titles = SUBJECTS.iter().map(|(title, _)| *title).chain([OTHER_SUBJECT]);
-        let mut rows = Vec::from_iter(titles.map(|title| Subject { title, commands: Vec::new() }));
-        for command in self.patterns.iter().flat_map(Pattern::practised_commands) {
-            let place = place_of(command);
-            let row = &mut rows[place.0].commands;
-            if let Err(at) = row.binary_search_by_key(&place, |(it, _)| place_of(*it)) {
-                row.insert(at, (command, self.of_command(command)));
-            }
-        }
-        rows.retain(|row| !row.commands.is_empty());
-        rows
-    }
-}
-
-/// The command's row, and its order within the row.
-fn place_of(command: Command<'_>) -> (usize, usize, Command<'_>) {
-    let matches = |start: &str| {
-        command
-            .name
-            .strip_prefix(start)
-            .is_some_and(|rest| rest.is_empty() || rest.starts_with(' '))
-    };
-    let found = SUBJECTS
-        .iter()
-        .enumerate()
-        .find_map(|(row, (_, starts))| Some((row, starts.split(',').position(matches)?, command)));
-    found.unwrap_or((SUBJECTS.len(), 0, command))
 }
 
 #[cfg(test)]
@@ -211,27 +185,18 @@ pub(crate) mod tests {
     }
 
     #[test]
-    fn the_grid_has_each_command_once_and_a_row_for_unknown_ones() {
-        let patterns = [
-            pattern("a", Api::Either, &["lease list", "lease grant", "mkfs", "etcdutl defrag"]),
-            pattern("b", Api::V2, &["mk", "mk"]),
-            pattern("c", Api::V3, &["lease list"]),
-        ];
-        let rows = Knowledge::new(&patterns, &[], 1).grid().into_iter().map(|row| {
-            format!(
-                "{}: {}",
-                row.title,
-                Vec::from_iter(row.commands.iter().map(|it| it.0.name)).join(", ")
-            )
-        });
-        assert_eq!(
-            Vec::from_iter(rows),
-            [
-                "Conditions: mk",
-                "Expiry: lease grant, lease list",
-                "Health: etcdutl defrag",
-                "Other commands: mkfs"
-            ]
-        );
+    fn a_retry_on_the_day_of_the_help_is_still_due_on_the_next() {
+        assert_eq!(strengths(&[(10, Failed), (10, Clean)], 10), [Passed; 2]);
+        assert_eq!(strengths(&[(10, Failed), (10, Clean)], 11), [Due, Passed]);
+        assert_eq!(strengths(&[(10, Failed), (10, Clean), (11, Clean)], 12), [Known; 2]);
+    }
+
+    #[test]
+    fn depth_counts_different_passed_drills() {
+        let patterns = ["a", "b", "c"].map(|id| pattern(id, Api::V3, &["get"]));
+        let attempts = [("a", Clean), ("a", Hinted), ("b", Failed)]
+            .map(|(drill, outcome)| Attempt { day: 1, drill, outcome });
+        let get = Command { is_v2: false, name: "get" };
+        assert_eq!(Knowledge::new(&patterns, &attempts, 1).depth(get), (1, 3));
     }
 }

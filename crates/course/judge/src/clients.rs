@@ -1,28 +1,25 @@
 //! Evaluates `received` and `etcdctl`, which count the requests and commands that meet conditions.
 //!
-//! A reason describes the learner's last attempt and never the conditions, which are the answer.
+//! A reason is about the learner's closest attempt, and names one difference (`differences`).
 
-use host_query::{ClientEvent, ClientEventKind, Value};
+use host_query::{ClientEvent, ClientEventKind, ReasonKind, Value};
 use primitives::{Sentence, fill};
 
 use crate::Facts;
+use crate::differences::{self, subcommand};
 use crate::eval::count_value;
-use crate::reasons::abbreviate;
 use crate::terms::{Call, Function};
 
 /// Longer signs come first, because they contain the shorter ones.
 const SIGNS: [&str; 8] = ["!=", "!~", "<=", ">=", "=", "~", "<", ">"];
-/// Requests that etcdctl sends in addition to those of its command.
-const INCIDENTAL: [&str; 2] = ["Authenticate", "LeaseKeepAlive"];
-const ATTEMPT_CHARS_MAX: usize = 200;
-const MASK: &str = "***";
 
 /// One condition, such as `key=/a`, `limit>=2` or `!prev_kv`.
+#[derive(Clone, Copy)]
 pub(crate) struct Condition<'c> {
-    field: &'c str,
+    pub(crate) field: &'c str,
     /// Empty for a bare name, and `!` for a negated one.
-    sign: &'c str,
-    operand: &'c str,
+    pub(crate) sign: &'c str,
+    pub(crate) operand: &'c str,
 }
 
 impl<'c> Condition<'c> {
@@ -59,7 +56,7 @@ impl<'c> Condition<'c> {
     }
 }
 
-fn values<'e>(event: &'e ClientEvent, field: &'e str) -> impl Iterator<Item = &'e str> {
+pub(crate) fn values<'e>(event: &'e ClientEvent, field: &'e str) -> impl Iterator<Item = &'e str> {
     let all = event.fields.iter().chain(&event.context);
     all.filter(move |(name, _)| name == field).map(|(_, value)| value.as_str())
 }
@@ -80,10 +77,13 @@ impl Call {
         self.arg(0).split('|').any(|name| name == "*" || name == event.name)
     }
 
+    fn conditions(&self) -> Vec<Condition<'_>> {
+        self.args[1..].iter().filter_map(|it| Condition::parse(it)).collect()
+    }
+
     /// A failure counts only for a check that asks for one.
     fn matching_events<'f>(&self, facts: &Facts<'f>) -> Vec<&'f ClientEvent> {
-        let conditions =
-            Vec::from_iter(self.args[1..].iter().filter_map(|it| Condition::parse(it)));
+        let conditions = self.conditions();
         let wants_error = conditions.iter().any(|it| it.field == "error");
         let matches = |event: &&ClientEvent| {
             self.names(event)
@@ -112,79 +112,85 @@ impl Call {
         if !self.matching_events(facts).is_empty() {
             return None;
         }
-        let is_request = self.function == Function::Received;
-        let is_own = |event: &&ClientEvent| !INCIDENTAL.contains(&event.name.as_str());
-        let named = self.events(facts).rfind(|event| self.names(event));
-        let Some(last) = named.or_else(|| self.events(facts).rfind(is_own)) else {
-            return Some(if is_request {
-                fill("etcd has received no request yet", &[])
-            } else {
-                fill("no valid etcdctl command has run yet", &[])
-            });
+        // One command may send several requests, of which the closest is the attempt.
+        let last_command = last_command(facts);
+        let since_us = last_command.map_or(0, |it| it.time_us);
+        let conditions = self.conditions();
+        let closeness = |event: &&ClientEvent| {
+            let met = conditions.iter().filter(|it| it.holds(event)).count();
+            (event.time_us.min(since_us), met)
+        };
+        let named = self.events(facts).filter(|event| self.names(event));
+        let Some(attempt) = named.max_by_key(closeness) else {
+            return Some(self.other_command_reason(facts));
         };
 
-        let attempt = self.describe(last);
-        let has_failed = last.name == "Txn" && values(last, "response.succeeded").next().is_none();
-        Some(match (is_request, values(last, "error").next()) {
-            (true, None) if has_failed => {
-                fill("etcd received {0}, and its comparison was false", &[&attempt])
+        let unmet = conditions.iter().find(|it| it.field != "error" && !it.holds(attempt));
+        let is_about_result = |it: &&Condition<'_>| {
+            it.field.starts_with("response.") || ["stdout", "running"].contains(&it.field)
+        };
+        Some(match (unmet.filter(|it| !is_about_result(it)), failure_reason(attempt), unmet) {
+            (Some(unmet), ..) | (None, None, Some(unmet)) => differences::describe(attempt, unmet),
+            (None, Some(failure), _) => ReasonKind::NearMiss.mark(failure),
+            (None, None, None) => {
+                fill("{0} did not fail as the task expects", &[&subcommand(attempt)])
             }
-            (true, Some("")) => fill("etcd has not answered {0} yet", &[&attempt]),
-            (true, Some(error)) => fill("etcd refused {0}: {1}", &[&attempt, &error]),
-            // A request of another method may well be a right step towards another goal.
-            (true, None) if named.is_none() => {
-                fill("etcd received {0}, but not yet the request for this goal", &[&attempt])
-            }
-            (true, None) => {
-                fill("etcd received {0}, which is not what the task asks for", &[&attempt])
-            }
-            (false, Some(status)) => fill("{0} failed with exit status {1}", &[&attempt, &status]),
-            (false, None) => fill("you ran {0}, which is not what the task asks for", &[&attempt]),
         })
+    }
+
+    /// The reason if the learner has not used the call's method or subcommand.
+    fn other_command_reason(&self, facts: &Facts<'_>) -> Sentence {
+        let other = |event| {
+            fill("this goal needs another command or flag than your {0}", &[&subcommand(event)])
+        };
+        let Some(command) = last_command(facts) else {
+            let failed = facts
+                .situation
+                .results
+                .last()
+                .filter(|it| it.code != 0 && it.line.contains("etcd"));
+            return match (self.events(facts).next_back(), failed) {
+                (Some(event), _) => other(event),
+                (None, Some(it)) => {
+                    fill("the last command failed with exit status {0}", &[&it.code])
+                }
+                (None, None) => ReasonKind::Vague.mark(if self.function == Function::Received {
+                    fill("etcd has received no request yet", &[])
+                } else {
+                    fill("no valid etcdctl command has run yet", &[])
+                }),
+            };
+        };
+        let is_its_request = |it: &&ClientEvent| {
+            it.kind == ClientEventKind::Request && it.time_us >= command.time_us
+        };
+        let refusal = facts.situation.client_events.iter().rfind(is_its_request);
+        let failure =
+            failure_reason(command).map(|it| refusal.and_then(failure_reason).unwrap_or(it));
+        failure.unwrap_or_else(|| other(command))
     }
 
     /// The reason for a negated call that matches.
     pub(crate) fn forbidden_event_reason(&self, facts: &Facts<'_>) -> Option<Sentence> {
-        let attempt = self.describe(self.matching_events(facts).last()?);
-        Some(if self.function == Function::Received {
-            fill("etcd received {0}, which the task does not allow", &[&attempt])
-        } else {
-            fill("you ran {0}, which the task does not allow", &[&attempt])
-        })
-    }
-
-    /// The endpoint is left out unless it matters to the check.
-    fn describe(&self, event: &ClientEvent) -> String {
-        describe(event, self.args[1..].iter().any(|it| it.starts_with("endpoint")))
+        let attempt = subcommand(self.matching_events(facts).last()?);
+        Some(fill("you used {0}, which the task does not allow", &[&attempt]))
     }
 }
 
-/// One line with passwords masked: `Put (key: a, value: 1)` or `etcdctl put a 1 --prev-kv`.
-fn describe(event: &ClientEvent, has_endpoint: bool) -> String {
-    let is_login = |name: &str| name.starts_with("user") || event.name == "user add";
-    let shown = |name: &str, value: &str| match value.split_once(':') {
-        _ if name.to_ascii_lowercase().contains("password") && value != "true" => MASK.into(),
-        Some((user, _)) if is_login(name) => format!("{user}:{MASK}"),
-        _ if value.is_empty() => "\"\"".into(),
-        _ => value.to_string(),
-    };
-    let fields = event.fields.iter();
+fn last_command<'f>(facts: &Facts<'f>) -> Option<&'f ClientEvent> {
+    facts.situation.client_events.iter().rfind(|it| it.kind == ClientEventKind::Command)
+}
 
-    let text = if event.kind == ClientEventKind::Request {
-        let is_shown = |name: &str| name == "user" || (name == "endpoint" && has_endpoint);
-        let fields = fields.chain(event.context.iter().filter(|(name, _)| is_shown(name)));
-        let parts = fields.map(|(name, value)| format!("{name}: {}", shown(name, value)));
-        format!("{} ({})", event.name, Vec::from_iter(parts).join(", ")).replace(" ()", "")
-    } else {
-        let word = |(name, value): &(String, String)| match (name.as_str(), shown(name, value)) {
-            ("arg", value) => format!(" {value}"),
-            (_, value) if value == "true" => format!(" --{name}"),
-            (_, value) => format!(" --{name}={value}"),
-        };
-        let tool = values(event, "tool").next().unwrap_or_default();
-        format!("{tool} {}{}", event.name, String::from_iter(fields.map(word)))
-    };
-    abbreviate(&text, ATTEMPT_CHARS_MAX)
+/// `None` unless the request or command has failed.
+fn failure_reason(event: &ClientEvent) -> Option<Sentence> {
+    let attempt = subcommand(event);
+    Some(match (event.kind, values(event, "error").next()?) {
+        (ClientEventKind::Request, "") => fill("etcd has not answered {0} yet", &[&attempt]),
+        (ClientEventKind::Request, error) => fill("etcd refused {0}: {1}", &[&attempt, &error]),
+        (ClientEventKind::Command, status) => {
+            fill("{0} failed with exit status {1}", &[&attempt, &status])
+        }
+    })
 }
 
 #[cfg(test)]

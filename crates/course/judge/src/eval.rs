@@ -1,6 +1,6 @@
 //! Evaluates a check against the facts, with a reason if it is not met.
 
-use host_query::{CheckContext, MemberFacts, RemoteTerm, Value};
+use host_query::{CheckContext, MemberFacts, ReasonKind, RemoteTerm, Value};
 use key_query::{KeyQuery, KeyQueryRange, KeyReply, NodeView, PairView, PairsView};
 use primitives::{Role, Status};
 use primitives::{Sentence, fill};
@@ -62,10 +62,15 @@ impl Check {
                 }
                 reasons.dedup();
 
-                // Such alternatives are forms of one request, and each describes the same attempt.
-                let mut is_about_clients = false;
-                self.visit_calls(&mut |call| is_about_clients |= call.is_about_clients());
-                reasons.truncate(if is_about_clients { 1 } else { usize::MAX });
+                // Such alternatives are forms of one request or answer, and each describes the same attempt.
+                let mut is_one_attempt = false;
+                self.visit_calls(&mut |call| {
+                    is_one_attempt |= call.is_about_clients() || call.function == Function::Given;
+                });
+                if is_one_attempt {
+                    reasons.sort_by_key(|reason| !ReasonKind::NearMiss.is_on(reason));
+                    reasons.truncate(1);
+                }
                 Err(reasons
                     .into_iter()
                     .rev()
@@ -156,7 +161,8 @@ fn compare(facts: &Facts<'_>, left: &Term, op: Op, right: &Term) -> Result<(), S
         _ => compare_values(value, op, &other),
     };
     if left.is_given() {
-        return given::check(facts, &is_met);
+        let answer = Some(format_value(&other)).filter(|_| op == Op::Equal || op == Op::Contains);
+        return given::check(facts, &is_met, answer.as_deref());
     }
     if is_met(&value) {
         return Ok(());
@@ -166,7 +172,9 @@ fn compare(facts: &Facts<'_>, left: &Term, op: Op, right: &Term) -> Result<(), S
         return Err(reason);
     }
     Err(match (left.client_call().map(|call| call.field), op) {
-        (Some("first" | "last"), _) => fill("the steps did not happen in the required order", &[]),
+        (Some("first" | "last"), _) => {
+            ReasonKind::NearMiss.mark(fill("the steps did not happen in the required order", &[]))
+        }
         (_, Op::Matches) => reasons::no_match_reason(left, &value),
         _ => reasons::comparison_reason(left, &value, op, &other),
     })

@@ -2,7 +2,9 @@
 //!
 //! A reason quotes only the learner's own answer, never the expected one.
 
-use host_query::{CommandResult, Value};
+use std::cmp::Ordering;
+
+use host_query::{CommandResult, ReasonKind, Value};
 use primitives::{Sentence, fill};
 
 use crate::Facts;
@@ -57,8 +59,12 @@ fn candidates(facts: &Facts<'_>) -> Vec<Candidate> {
 }
 
 /// `Ok` if any output is right, or the learner's last own answer, so that listing guesses does not
-/// pass. Line breaks and runs of spaces count as one space.
-pub(crate) fn check(facts: &Facts<'_>, is_right: &dyn Fn(&Value) -> bool) -> Result<(), Sentence> {
+/// pass. Line breaks and runs of spaces count as one space. `answer` is unknown for a pattern.
+pub(crate) fn check(
+    facts: &Facts<'_>,
+    is_right: &dyn Fn(&Value) -> bool,
+    answer: Option<&str>,
+) -> Result<(), Sentence> {
     let words = |text: &str| Vec::from_iter(text.split_whitespace()).join(" ");
     let mut all = candidates(facts);
     all.retain(|candidate| !candidate.text.trim().is_empty());
@@ -69,14 +75,53 @@ pub(crate) fn check(facts: &Facts<'_>, is_right: &dyn Fn(&Value) -> bool) -> Res
         return Ok(());
     }
 
-    let Some(last) = all.last() else { return Err(fill("you have not given an answer", &[])) };
-    let text = last.text.trim();
-    let is_one_word = text != TOO_LONG && !text.contains(char::is_whitespace);
-    Err(if last.origin != Origin::Printed {
-        fill("{0} is not the answer", &[&abbreviate(text, ANSWER_CHARS_MAX)])
-    } else if is_one_word && text.chars().count() <= ANSWER_CHARS_MAX {
-        fill("the last output, {0}, is not just the answer", &[&text])
-    } else {
-        fill("the last output is not just the answer; print only the answer, or type it", &[])
+    let result = facts.situation.results.last();
+    let is_silent = |it: &&CommandResult| {
+        candidate_of(it).text.trim().is_empty() && !it.line.contains("answer.txt")
+    };
+    Err(match (result.filter(is_silent), all.last()) {
+        (Some(result), _) if result.code != 0 => {
+            fill("the last command failed with exit status {0}", &[&result.code])
+        }
+        (Some(_), _) => fill("the last command printed nothing", &[]),
+        (None, None) => ReasonKind::Vague.mark(fill("you have not given an answer", &[])),
+        (None, Some(last)) => wrong_answer_reason(last, answer),
     })
+}
+
+/// Whether the text has the word, and not only a longer one such as `/a/10` for `/a/1`.
+fn has_word(text: &str, word: &str) -> bool {
+    let joins = |it: char| it.is_alphanumeric() || "/.-_".contains(it);
+    text.match_indices(word)
+        .any(|(at, _)| !text[..at].ends_with(joins) && !text[at + word.len()..].starts_with(joins))
+}
+
+fn wrong_answer_reason(given: &Candidate, answer: Option<&str>) -> Sentence {
+    let shown = abbreviate(given.text.trim(), ANSWER_CHARS_MAX);
+    let wanted = Vec::from_iter(answer.unwrap_or_default().split_whitespace());
+    let found = wanted.iter().filter(|word| has_word(&given.text, word)).count();
+    let count = given.text.split_whitespace().count();
+
+    // Whether a list of guesses contains the answer stays a secret.
+    if given.origin != Origin::Printed || wanted.is_empty() {
+        return match count.cmp(&wanted.len()) {
+            Ordering::Greater if answer.is_some() => {
+                fill("{0} is not the answer, which has fewer words", &[&shown])
+            }
+            Ordering::Less => fill("{0} is not the answer, which has more words", &[&shown]),
+            _ => fill("{0} is not the answer", &[&shown]),
+        };
+    }
+    match found {
+        _ if given.text == TOO_LONG => fill("the last output is much longer than the answer", &[]),
+        0 => fill("the last output, {0}, does not contain the answer", &[&shown]),
+        _ if found < wanted.len() => fill("the last output has only a part of the answer", &[]),
+        _ if count == found && count > 1 => {
+            fill("the last output has the right items in another order", &[])
+        }
+        _ => fill(
+            "the last output contains the answer, but also more; print only the answer, or type it",
+            &[],
+        ),
+    }
 }

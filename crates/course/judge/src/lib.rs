@@ -10,6 +10,7 @@
 
 mod board;
 mod clients;
+mod differences;
 mod eval;
 mod given;
 mod host;

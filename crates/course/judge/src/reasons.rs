@@ -4,7 +4,7 @@
 //! The reasons that drills can give are templates, which the page translates. The others stay
 //! English, because lessons bring their own messages.
 
-use host_query::Value;
+use host_query::{ReasonKind, Value};
 pub(crate) use primitives::texts;
 use primitives::{Sentence, fill};
 
@@ -344,9 +344,9 @@ fn not_run_reason(call: &Call) -> Sentence {
         }
         (_, "rc!=0") => format!("{command} has failed yet").into(),
         (_, "rc==0") if is_plain => fill("no command with {0} has succeeded yet", &[&pattern]),
-        (_, "rc==0") => fill("no such command has succeeded yet", &[]),
+        (_, "rc==0") => ReasonKind::Vague.mark(fill("no such command has succeeded yet", &[])),
         _ if is_plain => fill("no command with {0} has finished yet", &[&pattern]),
-        _ => fill("no such command has finished yet", &[]),
+        _ => ReasonKind::Vague.mark(fill("no such command has finished yet", &[])),
     }
 }
 
@@ -356,7 +356,7 @@ pub(crate) fn no_match_reason(term: &Term, value: &Value) -> Sentence {
         _ if is_empty(value) => "{subject} is empty, which is not in the expected format",
         _ => "{subject} is {0}, which is not in the expected format",
     });
-    with_actual(term, value, fill(template, &[&abbreviate_value(value)]))
+    ReasonKind::Vague.mark(with_actual(term, value, fill(template, &[&abbreviate_value(value)])))
 }
 
 /// A comparison that does not hold.

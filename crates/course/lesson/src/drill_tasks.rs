@@ -80,6 +80,8 @@ fn compile_lesson(
     let goals = Vec::from_iter(pattern.goals.iter().map(|goal| inlines(&goal.text)));
 
     let mut step = drill.step.clone();
+    // An exam gives no feedback while it runs.
+    step.saves.retain(|(name, _)| pattern.saves.contains_key(name));
     for (Goal { text, because, .. }, inlines) in step.goals.iter_mut().zip(&goals) {
         *text = plain_text(inlines);
         // The result sheet keeps the judge's reason as English text.

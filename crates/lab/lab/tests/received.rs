@@ -135,32 +135,39 @@ fn a_reason_describes_the_attempt_without_the_answer_or_a_password() {
         (
             "etcdctl put a 1",
             "received(Txn, success=put secret 1)",
-            "etcd received Put (key: a, value: 1), but not yet the request for this goal",
+            "this goal needs another command or flag than your etcdctl put",
         ),
         (
             "curl -s http://127.0.0.1:2379/v2/keys/a -X PUT -d value=",
             "received(v2.PUT, endpoint~:22379)",
-            "etcd received v2.PUT (key: /a, value: \"\", endpoint: 127.0.0.1:2379), which is not what the task asks for",
+            "the request went to 127.0.0.1:2379, not to :22379",
         ),
         (
             "etcdctl compaction 99",
-            "received(Compact, revision=2)",
-            "etcd refused Compact (revision: 99): etcdserver: mvcc: required revision is a future revision",
+            "received(Compact)",
+            "etcd refused compaction: etcdserver: mvcc: required revision is a future revision",
+        ),
+        ("etcdctl compaction 99", "received(Compact, revision=2)", "the revision is 99, not 2"),
+        (
+            "etcdctl get a",
+            "received(Range, serializable)",
+            "the option for a local read is missing from your command",
         ),
         (
-            "etcdctl del a",
-            "!received(DeleteRange)",
-            "etcd received DeleteRange (key: a), which the task does not allow",
+            "etcdctl get a",
+            "received(Range, response.kvs.value=secret)",
+            "etcd's response lacks something that the task asks for",
         ),
+        ("etcdctl del a", "!received(DeleteRange)", "you used del, which the task does not allow"),
         (
             "etcdctl user add ann:pw",
-            "received(UserAdd, name=bob)",
-            "etcd received UserAdd (name: ann, password: ***), which is not what the task asks for",
+            "received(UserAdd, name=ann, password=secret)",
+            "the password is not the one in the task",
         ),
         (
             "etcdctl user add cy:pw",
             "etcdctl(user add, arg~bob)",
-            "you ran etcdctl user add cy:***, which is not what the task asks for",
+            "the argument is `cy:***`, but the task needs another",
         ),
     ] {
         assert_eq!(reasons(&mut session, lines, &[check]), [reason], "{lines}");
@@ -178,11 +185,13 @@ fn an_answer_is_printed_or_typed_and_a_list_of_guesses_does_not_pass() {
         ("echo 41\necho 42 > answer.txt", ""),
         ("", "you have not given an answer"),
         ("echo 41 > answer.txt", "41 is not the answer"),
-        ("etcdctl put b 1", "the last output, OK, is not just the answer"),
+        ("etcdctl put b 1", "the last output, OK, does not contain the answer"),
+        ("etcdctl get b", "the last command printed nothing"),
+        ("echo 41 42", "41 42 is not the answer, which has fewer words"),
         ("echo 42\necho 43", "43 is not the answer"),
         (
             "etcdctl get a",
-            "the last output is not just the answer; print only the answer, or type it",
+            "the last output contains the answer, but also more; print only the answer, or type it",
         ),
     ] {
         let mut session = plain();

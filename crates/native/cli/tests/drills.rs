@@ -74,6 +74,7 @@ fn mutations_find_a_goal_that_is_too_lax_or_judges_spelling() {
     let excuse = "excuses = { \"get: drop --keys-only\" = \"Values do no harm.\" }\n[[drill.goal]]";
     for (edits, finding) in [
         (&[][..], "1 passed, 0 failed"),
+        (&[], "is now \"the request is for the single key"),
         (&[(", keys_only", "")], "the change \"get: drop --keys-only\" passes"),
         (&[(", keys_only", ""), ("[[drill.goal]]", excuse)], "1 of them excused"),
         (
@@ -138,6 +139,16 @@ fn a_transaction_can_be_typed_line_by_line_at_the_prompt() {
         let (code, text) = try_drill(&["txn-both"], &typed);
         assert!(code == 0 && text.contains("The usual way:"), "{text}");
     }
+}
+
+#[test]
+fn a_right_first_step_gets_no_feedback_and_a_destroyed_task_can_be_reset() {
+    let (_, text) = try_drill(&["lease-put"], "etcdctl lease grant 600\n");
+    assert!(text.contains("[    ]") && !text.contains("not yet"), "{text}");
+
+    let (_, text) = try_drill(&["del-one"], "etcdctl del / --prefix\nreset\netcdctl version\n");
+    let (destroyed, again) = text.split_once("Reset the drill").expect("the offer");
+    assert!(destroyed.contains("etcd 3.4") && again.contains("is still there"), "{text}");
 }
 
 #[test]

@@ -84,17 +84,24 @@ pub struct Drill {
 }
 
 impl Drill {
+    /// The topic whose control plane has its etcd on a machine of its own.
+    pub const EXTERNAL_ETCD_TOPIC: &str = "external etcd";
+
     /// The options of its session with an etcd release.
     pub fn session_options(&self, profile: &str) -> SessionOptions {
-        let name = "controlplane".into();
-        let address = "172.30.1.2".into();
-        let machine = self.kubernetes.then_some(MachineOptions { name, address, has_etcd: true });
+        let machines = [
+            ("controlplane", "172.30.1.2", self.kubernetes),
+            ("etcd-server", "172.30.3.2", self.topic == Drill::EXTERNAL_ETCD_TOPIC),
+        ];
+        let machines = machines.into_iter().filter(|it| it.2).map(|(name, address, _)| {
+            MachineOptions { name: name.into(), address: address.into(), has_etcd: true }
+        });
         SessionOptions {
             seed: self.seed,
             profile: profile.into(),
             v2: self.v2,
             quota_backend_bytes: self.quota_backend_bytes,
-            machines: machine.into_iter().collect(),
+            machines: machines.collect(),
             kubernetes: self.kubernetes,
             ..SessionOptions::default()
         }

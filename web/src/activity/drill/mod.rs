@@ -1,7 +1,7 @@
 //! The drill panel's state: the current drill, its goals and the learner's results. Pure.
 
 pub(crate) mod linearizability;
-mod practice;
+pub(crate) mod practice;
 pub(crate) mod results;
 pub(crate) mod set;
 pub(crate) mod update;
@@ -11,7 +11,7 @@ use super::screen::{Controls, Replays, Screen, Stage, Tips};
 use super::workbench::Workbench;
 use super::workbench::layout::Layout;
 use crate::widgets::ByIdentity;
-use drills::{Pattern, View};
+use drills::{Feedback, Knowledge, Pattern, View};
 use frame::{Drill, GoalView};
 use results::Results;
 use set::DrillSet;
@@ -32,6 +32,8 @@ pub(crate) struct DrillState {
     /// The drill asks a question, so nothing on the page may show its answer.
     pub(crate) is_lookup: bool,
     pub(crate) goals: Vec<GoalView>,
+    /// About the learner's attempt so far.
+    pub(crate) feedback: Option<Feedback>,
     /// The nudge is shown, which precedes the hint.
     pub(crate) shows_nudge: bool,
     /// The hint is shown.
@@ -128,6 +130,12 @@ impl DrillState {
 
     fn find_pattern(&self, id: &str) -> Option<&Pattern> {
         self.patterns.as_ref()?.iter().find(|pattern| pattern.id == id)
+    }
+
+    /// It is empty until the patterns have been downloaded.
+    pub(crate) fn knowledge(&self, today: u32) -> Knowledge<'_> {
+        let patterns = self.patterns.as_deref().map_or(&[][..], Vec::as_slice);
+        Knowledge::new(patterns, &self.results.attempts(), today)
     }
 
     /// The release in which a drill runs.

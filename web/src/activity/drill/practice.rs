@@ -1,4 +1,4 @@
-//! The practice page: the grid of commands with their strength, or the summary of a set.
+//! The practice page: the levels with each command's strength and depth, or the summary of a set.
 //!
 //! It is the drill panel without a drill, and covers the panes as the library does.
 
@@ -13,8 +13,8 @@ use crate::browser::language::{fill, say, translate};
 use crate::browser::{random_seed, today};
 use crate::widgets::icons::{Icon, render_icon_button};
 use draw::library::Category;
-use draw::{plural, texts};
-use drills::{Command, Focus, Knowledge, Pattern, Strength, Subject};
+use draw::texts;
+use drills::{Command, Focus, Knowledge, Level, Pattern, Strength};
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -32,8 +32,7 @@ const REPEATS_MAX: usize = 12;
 pub(super) struct Props {
     pub(super) page: ActivityHandle,
     pub(super) drill: Rc<DrillState>,
-    /// The ids of the lessons that the learner has begun.
-    pub(super) lessons: Vec<String>,
+    pub(super) is_simple: bool,
 }
 
 /// Everything that the page is drawn from.
@@ -42,22 +41,19 @@ struct Practice<'p> {
     state: &'p Rc<DrillState>,
     patterns: &'p [Pattern],
     knowledge: Knowledge<'p>,
-    lessons: &'p [String],
-    /// It is fixed while the page is shown, so that the button names the length of the set it starts.
-    seed: u64,
+    is_simple: bool,
 }
 
 #[component]
-pub(super) fn PracticePage(Props { page, drill: state, lessons }: &Props) -> Html {
-    let seed = *use_state(random_seed);
+pub(super) fn PracticePage(Props { page, drill: state, is_simple }: &Props) -> Html {
     let summary = state.set.as_ref().filter(|set| set.is_finished());
     use_effect_with((summary.is_some(), state.patterns.is_some()), |_| {
         restore_lost_focus("[data-testid=drill-next]".into());
     });
 
     let patterns = state.patterns.as_deref().map_or(&[][..], Vec::as_slice);
-    let knowledge = Knowledge::new(patterns, &state.results.attempts(), today());
-    let practice = Practice { page, state, patterns, knowledge, lessons, seed };
+    let knowledge = state.knowledge(today());
+    let practice = Practice { page, state, patterns, knowledge, is_simple: *is_simple };
     html! {
         <div class="practice" data-testid="practice">
             { match summary {
@@ -74,7 +70,35 @@ pub(super) fn PracticePage(Props { page, drill: state, lessons }: &Props) -> Htm
     }
 }
 
-impl Practice<'_> {
+/// When the next review is due, for a day on which none is.
+pub(crate) fn describe_next_review(day: u32) -> String {
+    match day.saturating_sub(today()) {
+        1 => fill("Nothing is due today. Your next review is tomorrow.", &[]),
+        days => fill("Nothing is due today. Your next review is in {0} days.", &[&days]),
+    }
+}
+
+/// A mark for each of the last seven days, which is filled if the learner practised.
+pub(crate) fn render_week(state: &DrillState) -> Html {
+    let days = state.results.days();
+    let week = today().saturating_sub(6)..=today();
+    let label = fill("Practised on {0} of the last 7 days", &[&days.range(week.clone()).count()]);
+    let mark = |day| html! { <span data-outcome={days.contains(&day).then_some("c")} /> };
+    html! {
+        <span
+            class="set-marks week"
+            role="img"
+            hidden={days.is_empty()}
+            title={label.clone()}
+            aria-label={label}
+            data-testid="practice-week"
+        >
+            { for week.map(mark) }
+        </span>
+    }
+}
+
+impl<'p> Practice<'p> {
     /// `focus` is given the name of a command, which it may use.
     fn set_callback(
         &self,
@@ -83,67 +107,69 @@ impl Practice<'_> {
     ) -> Callback<MouseEvent> {
         let page = self.page.clone();
         let state = Rc::clone(self.state);
-        let lessons = self.lessons.to_vec();
         let name = name.to_owned();
-        let seed = self.seed;
         Callback::from(move |_| {
-            let Some(patterns) = &state.patterns else { return };
-            let knowledge = Knowledge::new(patterns, &state.results.attempts(), today());
-            let set = knowledge.choose_set(focus(&name), &lessons, seed);
+            let set = state.knowledge(today()).choose_set(focus(&name));
             let ids = set.into_iter().map(|it| it.id.clone()).collect();
-            page.send(DrillEvent::BeginSet(DrillSet::new(ids, seed, false)));
+            page.send(DrillEvent::BeginSet(DrillSet::new(ids, random_seed(), false)));
         })
     }
 
     fn render_start_button(&self) -> Html {
-        let set = self.knowledge.choose_set(Focus::All, self.lessons, self.seed);
+        let set = self.knowledge.choose_set(Focus::Today);
         let minutes: u32 = set.iter().map(|it| u32::from(it.minutes)).sum();
+        let has_practised = self.state.results.days().contains(&today());
+        let text = texts(if has_practised {
+            "Another set, {0} minutes"
+        } else {
+            "Today\u{2019}s set, {0} minutes"
+        });
         html! {
-            <button class="primary" data-testid="drill-next" onclick={self.set_callback("", |_| Focus::All)}>
-                { fill("Practise five, about {0} minutes", &[&minutes]) }
+            <button class="primary" data-testid="drill-next" onclick={self.set_callback("", |_| Focus::Today)}>
+                { fill(text, &[&minutes]) }
             </button>
         }
     }
 
+    /// The days practised, and when more is due.
+    fn render_days(&self) -> Html {
+        let next_day =
+            self.knowledge.next_review_day().filter(|_| self.knowledge.reviews().is_empty());
+        html! {
+            <p class="muted practice-days">
+                { render_week(self.state) }
+                { next_day.map(describe_next_review) }
+            </p>
+        }
+    }
+
     fn render_overview(&self) -> Html {
-        let grid = self.knowledge.grid();
-        let count = |strength| {
-            grid.iter().flat_map(|row| &row.commands).filter(|it| it.1 == strength).count() as u64
+        let set = self.knowledge.choose_set(Focus::Today);
+        let reviews = self.knowledge.reviews();
+        let due = set.iter().filter(|it| reviews.contains(it)).count();
+        let days = self.state.results.days();
+        let day = days.range(..today()).count() + 1;
+        let title = match due {
+            _ if days.is_empty() => fill("Practise etcdctl", &[]),
+            0 => fill("Day {0} of practice", &[&day]),
+            _ => fill("Day {0}: {1} to review, {2} new", &[&day, &due, &(set.len() - due)]),
         };
-        let title = match (count(Strength::Known), count(Strength::Passed)) {
-            (0, 0) => fill("Practise etcdctl", &[]),
-            (0, n) => fill(
-                plural(
-                    n,
-                    "You have passed {0} etcdctl command",
-                    "You have passed {0} etcdctl commands",
-                ),
-                &[&n],
-            ),
-            (n, _) => fill(
-                plural(
-                    n,
-                    "You know {0} etcdctl command well",
-                    "You know {0} etcdctl commands well",
-                ),
-                &[&n],
-            ),
-        };
-        let due = count(Strength::Due);
         let has_translations = self.patterns.iter().any(|it| it.kind == drills::Kind::Translate);
+
+        let levels = &self.knowledge.levels;
+        let current = levels.iter().position(|it| !self.knowledge.has_passed(it));
+        let rows = |is_rare: bool| {
+            let levels = levels.iter().enumerate().filter(move |it| it.1.is_rare == is_rare);
+            levels.map(move |(at, level)| self.render_level(at, level, current == Some(at)))
+        };
+        let rare = levels.last().filter(|it| it.is_rare);
 
         html! {
             <div key="overview">
                 <div class="practice-head">
                     <div>
                         <h2 data-testid="practice-title">{ title }</h2>
-                        <p class="muted">
-                            <span hidden={due == 0}>
-                                { fill(plural(due, "{0} is due again today.", "{0} are due again today."), &[&due]) }
-                                { " " }
-                            </span>
-                            { say("Click any command to practise it.") }
-                        </p>
+                        { self.render_days() }
                     </div>
                     <div class="practice-buttons">
                         <button
@@ -154,6 +180,13 @@ impl Practice<'_> {
                             { say("Translate v2 \u{2194} v3") }
                         </button>
                         <button
+                            data-testid="practice-cka"
+                            hidden={!self.patterns.iter().any(Pattern::has_kubernetes)}
+                            onclick={self.set_callback("", |_| Focus::Kubernetes)}
+                        >
+                            { say("CKA tasks") }
+                        </button>
+                        <button
                             data-testid="practice-exam"
                             onclick={self.page.callback(PageRequest::OpenExam(EXAM.into(), None))}
                         >
@@ -162,12 +195,18 @@ impl Practice<'_> {
                         { self.render_start_button() }
                     </div>
                 </div>
-                <table class="command-grid" data-testid="practice-grid">
-                    <thead>
-                        <tr><td />{ for [false, true].map(|it| self.render_api_heading(it)) }</tr>
-                    </thead>
-                    <tbody>{ for grid.iter().map(|row| self.render_subject(row)) }</tbody>
-                </table>
+                <div class="levels" data-testid="practice-grid">
+                    <table class="command-grid">
+                        <thead>
+                            <tr><td />{ for [false, true].map(|it| self.render_api_heading(it)) }</tr>
+                        </thead>
+                        <tbody>{ for rows(false) }</tbody>
+                    </table>
+                    <details hidden={rare.is_none()} open={!self.is_simple || levels.len() == 1}>
+                        <summary data-testid="practice-rare">{ rare.map(|it| say(it.title)) }</summary>
+                        <table class="command-grid"><tbody>{ for rows(true) }</tbody></table>
+                    </details>
+                </div>
                 { self.render_footer() }
             </div>
         }
@@ -189,36 +228,47 @@ impl Practice<'_> {
         }
     }
 
-    fn render_subject(&self, subject: &Subject<'_>) -> Html {
+    fn render_level(&self, at: usize, level: &Level<'p>, is_current: bool) -> Html {
         let cell = |is_v2: bool| {
-            let mut previous = "";
-            let commands = subject.commands.iter().filter(|(it, _)| it.is_v2 == is_v2);
-            let buttons = Vec::from_iter(commands.map(|&(command, strength)| {
-                // After `lease grant`, the label of `lease revoke` is `revoke`.
-                let (parent, last) = command.name.rsplit_once(' ').unwrap_or_default();
-                let is_sibling = std::mem::replace(&mut previous, parent) == parent;
-                let label = if is_sibling && !["", "etcdutl"].contains(&parent) {
-                    last
-                } else {
-                    command.name
-                };
-                self.render_command(command, label, strength)
-            }));
+            let commands = level.commands.iter().filter(|it| it.is_v2 == is_v2);
             html! {
                 <td data-api={if is_v2 { "v2" } else { "v3" }}>
-                    <div translate="no">{ for buttons.into_iter() }</div>
+                    <div>{ for commands.map(|it| self.render_command(*it)) }</div>
                 </td>
             }
         };
+        let is_passed = self.knowledge.has_passed(level);
         html! {
-            <tr key={subject.title}>
-                <th scope="row">{ say(subject.title) }</th>
+            <tr
+                key={level.title}
+                aria-current={is_current.then_some("step")}
+                data-testid="practice-level"
+                data-passed={is_passed.to_string()}
+            >
+                <th scope="row">
+                    <span class="muted">
+                        { fill("Level {0}", &[&(at + 1)]) }
+                        <span hidden={!is_passed}>{ " \u{2713}" }</span>
+                        <button
+                            class="link-like"
+                            hidden={is_passed || level.is_rare}
+                            title={say("Pass this level with one drill for each command")}
+                            data-testid="practice-level-test"
+                            onclick={self.set_callback("", move |_| Focus::Level(at))}
+                        >
+                            { say("Take the test") }
+                        </button>
+                    </span>
+                    <b hidden={level.is_rare}>{ say(level.title) }</b>
+                </th>
                 { for [false, true].map(cell) }
             </tr>
         }
     }
 
-    fn render_command(&self, command: Command<'_>, label: &str, strength: Strength) -> Html {
+    fn render_command(&self, command: Command<'p>) -> Html {
+        let strength = self.knowledge.of_command(command);
+        let (passed, total) = self.knowledge.depth(command);
         let (_, token, sign, description) =
             STRENGTHS.into_iter().find(|it| it.0 == strength).unwrap_or(STRENGTHS[3]);
         let is_v2 = command.is_v2;
@@ -230,10 +280,15 @@ impl Practice<'_> {
                 data-testid="practice-command"
                 data-command={command.name.to_string()}
                 data-strength={token}
+                data-depth={format!("{passed}/{total}")}
                 {onclick}
             >
-                <span class="sign" aria-hidden="true" hidden={sign.is_empty()}>{ sign }</span>
-                { label }
+                <code translate="no">
+                    <span class="sign" aria-hidden="true" hidden={sign.is_empty()}>{ sign }</span>
+                    { command.name }
+                </code>
+                <small>{ fill("{0} of {1}", &[&passed, &total]) }</small>
+                <progress aria-hidden="true" value={passed.to_string()} max={total.to_string()} />
             </button>
         }
     }
@@ -314,9 +369,7 @@ impl Practice<'_> {
         html! {
             <div key="summary" class="practice-summary" data-testid="practice-summary">
                 <h2>{ fill("You solved {0} of {1} without help", &[&unaided, &set.drills.len()]) }</h2>
-                <p class="muted">
-                    { say("You know a command well once you have solved it unaided on two different days.") }
-                </p>
+                { self.render_days() }
                 <ol>{ for set.drills.iter().filter_map(row) }</ol>
                 <div class="practice-buttons">
                     { self.page.render_button(

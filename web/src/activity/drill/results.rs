@@ -3,6 +3,7 @@
 use crate::browser::storage::Stores;
 use drills::Attempt;
 use frame::{DrillOutcome, DrillResult};
+use std::collections::BTreeSet;
 
 pub(crate) const RESULTS_KEY: &str = "etcd-lab.drills";
 /// The maximum number of stored results. At ten drills a day, they outlast the longest interval.
@@ -52,6 +53,11 @@ impl Results {
     pub(crate) fn add(&mut self, day: u32, drill: &str, outcome: Outcome) {
         self.0.push((day, drill.into(), outcome));
         self.0.drain(..self.0.len().saturating_sub(RESULTS_MAX));
+    }
+
+    /// The days with a result.
+    pub(crate) fn days(&self) -> BTreeSet<u32> {
+        self.0.iter().map(|(day, ..)| *day).collect()
     }
 
     /// The days and outcomes of one drill.

@@ -46,6 +46,8 @@ pub(crate) enum DrillEvent {
     PatternsLoaded(Result<ByIdentity<Vec<Pattern>>, String>),
     /// Requests the drill with this id, or else one that suits the learner, with this seed.
     Request(Option<String>, u64),
+    /// An exam's tasks were missed, which makes their drills due.
+    Missed(Vec<String>),
     /// Its set-up has stalled.
     Fail(String),
 }
@@ -102,6 +104,9 @@ pub(crate) fn update(update: &mut DrillUpdate<'_>, event: DrillEvent) {
         DrillEvent::LoadPatterns => update.push(Effect::LoadDrills),
         DrillEvent::PatternsLoaded(patterns) => receive_patterns(update, patterns),
         DrillEvent::Request(id, seed) => request(update, id, seed),
+        DrillEvent::Missed(ids) => {
+            ids.iter().for_each(|id| add_result(update, id, Outcome::Failed))
+        }
         DrillEvent::Fail(text) => {
             if update.drill().setup_call != 0 {
                 update.push(Effect::Input(Input::Interrupt { host: HOST.into() }));
@@ -395,6 +400,8 @@ fn apply_evaluation(update: &mut DrillUpdate<'_>, evaluation: &StepEvaluation) {
     let drill = update.drill_mut();
     (drill.evaluation_call, drill.evaluated_us) = (0, now_us);
     drill.goals.clone_from(&evaluation.goals);
+    let task = drill.pattern.as_ref().zip(drill.drill.as_ref());
+    drill.feedback = task.and_then(|(pattern, it)| pattern.feedback(it.seed, evaluation));
     if drill.phase == Phase::Open && evaluation.passes() {
         (drill.phase, drill.passed_ms, drill.is_mistake_pending) = (Phase::Passed, now_ms, false);
         let outcome = match (drill.was_helped(), drill.has_mistake) {
@@ -418,17 +425,22 @@ fn record_outcome(update: &mut DrillUpdate<'_>, outcome: Outcome) {
     let Some(drill) = update.drill().drill.clone().filter(|_| !update.drill().is_recorded) else {
         return;
     };
-    // Another tab may have stored results meanwhile.
-    let mut results = Results::load(&update.env.stores);
-    results.add(update.env.today, &drill.id, outcome);
-    update.store(RESULTS_KEY, &results.to_text());
-    save_help(update, |drill| (drill.results, drill.is_recorded) = (results, true));
-    list_repeats(update);
+    add_result(update, &drill.id, outcome);
+    save_help(update, |drill| drill.is_recorded = true);
 
     if let Some(mut set) = update.drill().set.clone() {
         set.drills.get_mut(set.at).into_iter().for_each(|it| it.1 = Some(outcome));
         save_set(update, set);
     }
+}
+
+fn add_result(update: &mut DrillUpdate<'_>, id: &str, outcome: Outcome) {
+    // Another tab may have stored results meanwhile.
+    let mut results = Results::load(&update.env.stores);
+    results.add(update.env.today, id, outcome);
+    update.store(RESULTS_KEY, &results.to_text());
+    update.drill_mut().results = results;
+    list_repeats(update);
 }
 
 fn help_name(state: &DrillState) -> String {

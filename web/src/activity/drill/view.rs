@@ -9,7 +9,6 @@ use super::{DrillState, Phase};
 use crate::activity::guide::answer::AnswerField;
 use crate::activity::guide::setup::{SetupProgress, render_progress_bar};
 use crate::activity::handle::{ActivityHandle, PageRequest};
-use crate::activity::learner::Learner;
 use crate::browser::dom::keep_focus;
 use crate::browser::language::{current_code, fill, say, translate};
 use crate::browser::today;
@@ -19,7 +18,7 @@ use crate::widgets::reveal::use_reveal;
 use crate::widgets::text::{render_command_line, render_sentence};
 use draw::library::Category;
 use draw::texts;
-use drills::{Pattern, Values};
+use drills::{Feedback, Pattern, Values};
 use frame::{Drill, GoalView};
 use std::rc::Rc;
 use yew::prelude::*;
@@ -31,8 +30,9 @@ pub(crate) struct Props {
     pub(crate) setup: Option<SetupProgress>,
     /// The library is open, and takes the place of the practice page.
     pub(crate) in_library: bool,
-    /// The learner, whose lessons decide which drills come first.
-    pub(crate) learner: Rc<Learner>,
+    pub(crate) is_simple: bool,
+    /// The etcd release of the shown session.
+    pub(crate) release: String,
 }
 
 #[component]
@@ -47,6 +47,15 @@ pub(crate) fn DrillPanel(props: &Props) -> Html {
         _ => (drill_state.tries > 0).then_some(".goal-box"),
     };
     let scroller = use_reveal(newest, [usize::from(drill_state.shows_hint), 0, 0]);
+    // The first screen and the learner's home offer the review, which is chosen from the patterns.
+    use_effect_with(drill_state.results.days().is_empty(), {
+        let page = page.clone();
+        move |is_new| {
+            if !is_new {
+                page.send(DrillEvent::LoadPatterns);
+            }
+        }
+    });
     if drill_state.shows_practice_page() {
         return html! {
             <section
@@ -59,7 +68,7 @@ pub(crate) fn DrillPanel(props: &Props) -> Html {
                 <PracticePage
                     page={page.clone()}
                     drill={drill_state.clone()}
-                    lessons={props.learner.progress.started_lessons()}
+                    is_simple={props.is_simple}
                 />
             </section>
         };
@@ -78,7 +87,7 @@ pub(crate) fn DrillPanel(props: &Props) -> Html {
                     Some(_) => "Show the summary",
                     None => "Next drill",
                 });
-            let actions = html! { <>{ next(text) }{ render_reset_button(page) }</> };
+            let actions = html! { <>{ next(text) }{ render_reset_button(props) }</> };
             (render_task(props, drill, pattern), actions)
         }
         (Some((drill, pattern)), _) => {
@@ -90,7 +99,7 @@ pub(crate) fn DrillPanel(props: &Props) -> Html {
         ),
         _ => (
             render_progress_bar(props.setup),
-            drill_state.drill.iter().map(|_| render_reset_button(page)).collect(),
+            drill_state.drill.iter().map(|_| render_reset_button(props)).collect(),
         ),
     };
 
@@ -107,6 +116,7 @@ pub(crate) fn DrillPanel(props: &Props) -> Html {
                 data-drill={running.map(|(drill, _)| drill.id.clone())}
                 data-passed={running.map(|_| (drill_state.phase == Phase::Passed).to_string())}
                 data-tried={(drill_state.tries > 0).to_string()}
+                data-feedback={drill_state.feedback.is_some().to_string()}
             >
                 if drill_state.open {
                     { render_header(props) }
@@ -209,19 +219,16 @@ fn render_task(props: &Props, drill: &Drill, pattern: &Pattern) -> Html {
     let prose = |template: &str| render_sentence(&values.sentence(template));
     let is_passed = drill_state.phase == Phase::Passed;
 
-    let first_unmet = drill_state.goals.iter().position(|it| !it.met && !it.reason.is_empty());
+    // There is no feedback before the first attempt.
+    let feedback = drill_state.feedback.as_ref().filter(|_| drill_state.tries > 0);
     let goal = |(at, goal): (usize, &GoalView)| {
         let text = pattern
             .goals
             .get(at)
             .map(|it| html! { <span lang={current_code()}>{ prose(&it.text) }</span> });
-        // A reason is feedback on an attempt, so there is none before the first.
-        let mut goal = goal.clone();
-        if drill_state.tries == 0 || first_unmet != Some(at) {
-            goal.reason.clear();
-        }
-        let feedback = pattern.goals.get(at).map(|it| &it.feedback).filter(|it| !it.is_empty());
-        goal.sentence = feedback.map(|it| values.sentence(it)).or(goal.sentence);
+        let sentence = feedback.filter(|it| it.goal == at).map(Feedback::text);
+        let reason = sentence.as_ref().map(ToString::to_string).unwrap_or_default();
+        let goal = GoalView { reason, sentence, ..goal.clone() };
         goals::render_goal(at, &goal, text, "en", Html::default())
     };
     let goals = drill_state.goals.iter().enumerate().map(goal).collect();
@@ -246,8 +253,11 @@ fn render_task(props: &Props, drill: &Drill, pattern: &Pattern) -> Html {
     html! {
         <>
             <h2>{ translate(&drill.title) }</h2>
-            <p class="drill-facts" hidden={drill.api == 0}>
-                <span class="chip api">{ fill("API v{0}", &[&drill.api]) }</span>
+            <p class="drill-facts">
+                <span class="chip api" hidden={drill.api == 0}>{ fill("API v{0}", &[&drill.api]) }</span>
+                <span class="chip api" data-testid="drill-release">
+                    { fill("etcd {0}", &[&props.release]) }
+                </span>
             </p>
             <p class="prose" data-testid="drill-task">{ prose(&pattern.task) }</p>
             { render_code(&values, &pattern.code, "drill-code") }
@@ -286,7 +296,7 @@ fn render_usual_way(drill: &Drill, pattern: &Pattern, values: &Values) -> Html {
     html! {
         <div class="usual-way">
             <h3>{ say("The usual way") }</h3>
-            { render_code(values, &pattern.solution, "drill-usual") }
+            { render_code(values, &pattern.usual_way(), "drill-usual") }
             <h3 hidden={other_api.is_empty()}>{ fill("In API v{0}", &[&other_version]) }</h3>
             { render_code(values, other_api, "drill-other-api") }
             <p class="prose muted" hidden={pattern.note.is_empty()} data-testid="drill-note">
@@ -315,7 +325,7 @@ fn render_task_actions(props: &Props) -> Html {
             >
                 { say("Solution") }
             </button>
-            { render_reset_button(page) }
+            { render_reset_button(props) }
             { page.render_button(
                 say(if drill_state.shows_solution { "Next" } else { "Skip" }),
                 "",
@@ -326,6 +336,8 @@ fn render_task_actions(props: &Props) -> Html {
     }
 }
 
-fn render_reset_button(page: &ActivityHandle) -> Html {
-    page.render_button(say("Reset"), "", "drill-reset", DrillEvent::Reset)
+fn render_reset_button(props: &Props) -> Html {
+    let is_needed = props.drill.feedback.as_ref().is_some_and(|it| it.needs_reset);
+    let class = if is_needed { "primary" } else { "" };
+    props.page.render_button(say("Reset"), class, "drill-reset", DrillEvent::Reset)
 }

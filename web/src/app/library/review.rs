@@ -1,117 +1,106 @@
-//! Chooses the drills of a review, which bring back commands at growing intervals. Pure.
+//! Today's review: the set of the practice page if something is due, or else a first drill for each
+//! topic that a finished lesson has taught. Pure.
 
 use super::next::Course;
-use crate::activity::drill::results::{Outcome, Results};
+use crate::activity::drill::DrillState;
 use draw::library::DrillCard;
-use drills::INTERVALS_DAYS;
+use drills::{Focus, INTERVALS_DAYS};
 use frame::LessonCard;
 
-const DRILLS_MAX: usize = 3;
+const LESSON_DRILLS_MAX: usize = 3;
 
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub(crate) enum Reason<'c> {
-    /// The outcome of its last attempt.
-    Drill(Outcome),
-    /// A lesson has taught it, and the learner has not done it yet.
-    Lesson(&'c LessonCard),
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct Review<'c> {
+    pub(crate) ids: Vec<String>,
+    pub(crate) minutes: u32,
+    /// How many of the drills are due. The others are new.
+    pub(crate) due: usize,
+    /// The lesson that has taught the first drill, if that is why it is due.
+    pub(crate) lesson: Option<&'c LessonCard>,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub(crate) struct Item<'c> {
-    pub(crate) drill: &'c DrillCard,
-    pub(crate) reason: Reason<'c>,
-    pub(crate) due_day: u32,
-    clean_days: usize,
+/// If nothing is due, the error has the next day on which something is.
+pub(crate) fn review<'c>(
+    course: Option<Course<'c>>,
+    state: &DrillState,
+    today: u32,
+) -> Result<Review<'c>, Option<u32>> {
+    let knowledge = state.knowledge(today);
+    let reviews = knowledge.reviews();
+    if !reviews.is_empty() {
+        let set = knowledge.choose_set(Focus::Today);
+        return Ok(Review {
+            ids: set.iter().map(|it| it.id.clone()).collect(),
+            minutes: set.iter().map(|it| u32::from(it.minutes)).sum(),
+            due: set.iter().filter(|it| reviews.contains(it)).count(),
+            lesson: None,
+        });
+    }
+
+    let mut taught = course.map(|it| it.unpractised_topics(state)).unwrap_or_default();
+    taught.sort_by_key(|it| it.0);
+    let next_day =
+        taught.first().map(|it| it.0).into_iter().chain(knowledge.next_review_day()).min();
+    taught.retain(|it| it.0 <= today);
+    taught.truncate(LESSON_DRILLS_MAX);
+    Ok(Review {
+        lesson: Some(taught.first().ok_or(next_day)?.1),
+        ids: taught.iter().map(|it| it.2.id.clone()).collect(),
+        minutes: taught.iter().map(|it| u32::from(it.2.minutes)).sum(),
+        due: taught.len(),
+    })
 }
 
 impl<'c> Course<'c> {
-    /// The drills for today: first those that went badly, then the longest overdue. If none is due,
-    /// the error has the next day on which one is.
-    pub(crate) fn review(
-        self,
-        results: &Results,
-        today: u32,
-    ) -> Result<Vec<Item<'c>>, Option<u32>> {
-        let items = self.contents.drills.iter().filter_map(|drill| self.schedule(drill, results));
-        let (mut due, later): (Vec<_>, Vec<_>) = items.partition(|item| item.due_day <= today);
-        if due.is_empty() {
-            return Err(later.iter().map(|item| item.due_day).min());
-        }
-        let mut chosen: Vec<Item<'c>> = Vec::new();
-        while chosen.len() < DRILLS_MAX {
-            let is_same_topic =
-                |item: &Item<'_>| chosen.iter().any(|it| it.drill.topic == item.drill.topic);
-            let rank =
-                |at: &usize| (due[*at].clean_days > 0, is_same_topic(&due[*at]), due[*at].due_day);
-            let Some(at) = (0..due.len()).min_by_key(rank) else { break };
-            chosen.push(due.remove(at));
-        }
-        Ok(chosen)
-    }
-
-    /// The interval grows with each day in a row without a hint or a mistake. A finished lesson counts
-    /// as one such day, if it went that well.
-    fn schedule(self, drill: &'c DrillCard, results: &Results) -> Option<Item<'c>> {
-        let (day, clean_days, reason) = match results.of(&drill.id).next_back() {
-            Some((day, outcome)) => {
-                let clean = results.of(&drill.id).rev().take_while(|(_, it)| *it == Outcome::Clean);
-                let mut days: Vec<u32> = clean.map(|(day, _)| day).collect();
-                days.dedup();
-                (day, days.len(), Reason::Drill(outcome))
-            }
-            None => {
-                let mut lessons = drill.lessons.iter().filter_map(|id| self.card(id));
-                let lesson = lessons.find(|card| self.progress.is_finished(card))?;
-                let day = self.progress.day(&lesson.id).unwrap_or(0);
-                (day, usize::from(!self.progress.had_trouble(lesson)), Reason::Lesson(lesson))
-            }
+    /// For each taught topic without a result: the day on which it is due, its lesson and a drill.
+    fn unpractised_topics(self, state: &DrillState) -> Vec<(u32, &'c LessonCard, &'c DrillCard)> {
+        let first_drill = |drills: &'c [DrillCard]| {
+            let is_new = drills.iter().all(|it| state.results.of(&it.id).next().is_none());
+            let drill = drills.iter().find(|it| is_new && !it.lessons.is_empty())?;
+            let mut lessons = drill.lessons.iter().filter_map(|id| self.card(id));
+            let lesson = lessons.find(|card| self.progress.is_finished(card))?;
+            let interval = INTERVALS_DAYS[usize::from(!self.progress.had_trouble(lesson))];
+            Some((
+                self.progress.day(&lesson.id).unwrap_or(0).saturating_add(interval),
+                lesson,
+                drill,
+            ))
         };
-        let interval = INTERVALS_DAYS[clean_days.min(INTERVALS_DAYS.len() - 1)];
-        Some(Item { drill, reason, due_day: day.saturating_add(interval), clean_days })
+        self.contents.drills.chunk_by(|a, b| a.topic == b.topic).filter_map(first_drill).collect()
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::activity::learner::progress::Progress;
-    use crate::activity::learner::progress::StepOutcome;
+    use crate::activity::drill::results::Outcome;
+    use crate::activity::learner::progress::{Progress, StepOutcome};
     use draw::library::Contents;
     use frame::LessonIndex;
 
-    /// The days on which a daily visitor reviews the only drill of a lesson from day 100.
-    fn review_days(lesson: StepOutcome, outcomes: &[Outcome]) -> Vec<u32> {
+    #[test]
+    fn a_lessons_topic_is_due_sooner_after_help_and_only_until_it_is_practised() {
         let card = LessonCard { id: "v1".into(), steps: vec!["a".into()], ..LessonCard::default() };
         let index = LessonIndex { lessons: vec![card], ..LessonIndex::default() };
-        let drill =
-            |id: &str| DrillCard { id: id.into(), lessons: vec![id.into()], ..Default::default() };
-        let contents = Contents { drills: vec![drill("v1"), drill("v2")], ..Contents::default() };
-        let mut progress = Progress::default();
-        progress.record_step("v1", "a", lesson);
-        progress.record_day("v1", 100);
-        let course = Course { index: &index, contents: &contents, progress: &progress };
-        let mut results = Results::default();
-        let mut today = 100;
-        let review = |outcome: &Outcome| {
-            today = course.review(&results, today).expect_err("it was just done").expect("a day");
-            assert!(course.review(&results, today - 1).is_err());
-            let due = course.review(&results, today).expect("it is due");
-            assert_eq!(Vec::from_iter(due.iter().map(|it| &it.drill.id)), ["v1"]);
-            // Repeating it on the same day proves nothing more.
-            (0..2).for_each(|_| results.add(today, "v1", *outcome));
-            today
+        let drill = |(id, lesson): (&str, &str)| DrillCard {
+            id: id.into(),
+            topic: lesson.into(),
+            lessons: vec![lesson.into()],
+            ..DrillCard::default()
         };
-        outcomes.iter().map(review).collect()
-    }
+        let drills = [("a", "v1"), ("b", "v1"), ("c", "v2")].map(drill).into();
+        let contents = Contents { drills, ..Contents::default() };
 
-    #[test]
-    fn intervals_grow_and_start_again_after_a_hint_or_a_mistake() {
-        use Outcome::{Clean, Hinted, Mistaken};
-        assert_eq!(review_days(StepOutcome::Unaided, &[Clean; 4]), [103, 106, 113, 129]);
-        assert_eq!(review_days(StepOutcome::Helped, &[Clean; 2]), [101, 104]);
-        for trouble in [Hinted, Mistaken] {
-            let days = review_days(StepOutcome::Unaided, &[Clean, Clean, trouble, Clean, Clean]);
-            assert_eq!(days, [103, 106, 113, 114, 117]);
+        for (outcome, day) in [(StepOutcome::Unaided, 103), (StepOutcome::Helped, 101)] {
+            let mut progress = Progress::default();
+            progress.record_step("v1", "a", outcome);
+            progress.record_day("v1", 100);
+            let course = Some(Course { index: &index, contents: &contents, progress: &progress });
+            let mut state = DrillState::default();
+            assert_eq!(review(course, &state, day - 1), Err(Some(day)));
+            assert_eq!(review(course, &state, day).expect("it is due").ids, ["a"]);
+            state.results.add(day, "b", Outcome::Clean);
+            assert_eq!(review(course, &state, day), Err(None));
         }
     }
 }

@@ -23,6 +23,8 @@ pub(crate) struct Props {
     pub(crate) has_progress: bool,
     /// Words about the next lesson, from the second module.
     pub(crate) next_lesson: Html,
+    /// The button for today's review, from the second module.
+    pub(crate) review: Html,
 }
 
 #[component]
@@ -37,6 +39,7 @@ pub(crate) fn Welcome(props: &Props) -> Html {
                 <h2>{ say("An etcd cluster in your browser") }</h2>
                 <p>{ say("etcd is the database behind Kubernetes. Break it and fix it.") }</p>
             </div>
+            { props.review.clone() }
             if props.is_simple {
                 <div key="simple" class="welcome-start">
                     { render_button(

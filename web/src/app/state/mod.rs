@@ -151,7 +151,8 @@ impl State {
             || self.session.params.scene.is_some();
         let is_wanted = self.session.params.is_front_page
             || !self.page.is_simple
-            || !learning.learner.progress.is_empty();
+            || !learning.learner.progress.is_empty()
+            || drill.results != Default::default();
         is_wanted
             && !is_busy
             && !self.session.params.is_attached

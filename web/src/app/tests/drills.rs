@@ -5,12 +5,14 @@ use crate::activity::drill::Phase;
 use crate::activity::drill::results::{Outcome, Results};
 use crate::activity::drill::set::DrillSet;
 use crate::activity::drill::update::DrillEvent::{
-    BeginSet, EmptyLine, Hint, Look, Next, PatternsLoaded, Reset, RestoreSet, Skip, Solution,
+    BeginSet, EmptyLine, Hint, Look, Missed, Next, PatternsLoaded, Reset, RestoreSet, Skip,
+    Solution,
 };
 use crate::activity::screen::Stage;
 use crate::activity::update::Effect;
 use crate::activity::workbench::Event;
 use crate::activity::workbench::terminal::TerminalEvent;
+use crate::app::library::review::review;
 use crate::session::HOST;
 use frame::FromLab;
 use std::rc::Rc;
@@ -168,6 +170,19 @@ fn a_drill_picks_its_release_and_the_next_returns_to_the_learners() {
     Rc::make_mut(&mut page.state.session.params).options.profile = "3.7".into();
     page.open_drill("x", 1);
     assert_eq!(page.state.activities.drill.release_for("x"), "3.4");
+}
+
+#[test]
+fn a_missed_exam_task_is_reviewed_on_the_next_day() {
+    let mut page = Page::new();
+    page.open_drill("ask", 1);
+    page.send(Missed(vec!["x".into()]));
+    assert_eq!(outcomes(&page), [Outcome::Failed]);
+
+    let drill = &page.state.activities.drill;
+    let day = drill.results.days().pop_first().expect("it was recorded");
+    assert_eq!(review(None, drill, day), Err(Some(day + 1)));
+    assert_eq!(review(None, drill, day + 1).expect("it is due").ids[0], "x");
 }
 
 #[test]

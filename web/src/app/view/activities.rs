@@ -1,6 +1,7 @@
 //! Gives each activity's guide its data.
 
 use super::language_select::render_language_select;
+use crate::activity::drill::DrillState;
 use crate::activity::drill::view::DrillPanel;
 use crate::activity::lesson::view::{LessonPane, Props as LessonProps};
 use crate::activity::lesson::{Phase, incident};
@@ -10,6 +11,7 @@ use crate::app::controller::handle::{ControllerHandle, click_callback};
 use crate::app::controller::lesson::choose_lesson;
 use crate::app::controller::story::skip_story;
 use crate::app::controller::switch::current_activity;
+use crate::app::library::review::review;
 use crate::app::library::view::LibraryPage;
 use crate::app::library::view::home::render_review_button;
 use crate::app::state::{Activities, State};
@@ -28,7 +30,7 @@ pub(crate) fn render_lesson_pane(controller: &ControllerHandle, state: &State) -
     let course = library.course(learning).filter(|_| learning.open);
     let has_returned = learning.learner.progress.lesson_before(today()).is_some();
     let review =
-        course.filter(|_| has_returned).and_then(|it| it.review(&drill.results, today()).ok());
+        course.filter(|_| has_returned).and_then(|it| review(Some(it), drill, today()).ok());
 
     let has_passed = learning.open && learning.active_run().phase == Phase::Passed;
     let props =  LessonProps {
@@ -41,7 +43,7 @@ pub(crate) fn render_lesson_pane(controller: &ControllerHandle, state: &State) -
         owner: current_activity(controller).id,
         following: state.following_lesson().cloned(),
         finished_chapter: finished_chapter(state),
-        review: review.map(|items| render_review_button(controller, &items, "lesson-review")),
+        review: review.map(|it| render_review_button(controller, &it, "lesson-review")),
             setup: state.setup_progress(),
             history: debrief_history(state),
             shows_exam_result: state.page.dialog == Dialog::ExamResult,
@@ -75,7 +77,8 @@ pub(crate) fn render_drill_panel(controller: &ControllerHandle, state: &State) -
         <DrillPanel
             page={controller.activity()}
             drill={state.activities.drill.clone()}
-            learner={state.activities.learning.learner.clone()}
+            is_simple={state.page.is_simple}
+            release={state.session.params.options.profile.clone()}
             setup={state.setup_progress()}
             in_library={state.page.library.open}
         />
@@ -111,6 +114,21 @@ fn render_path_choices(controller: &ControllerHandle, state: &State) -> Vec<Html
         })
     };
     course.contents.paths.iter().filter_map(choice).collect()
+}
+
+#[derive(Properties, PartialEq)]
+pub(crate) struct ReviewProps {
+    pub(crate) controller: ControllerHandle,
+    pub(crate) drill: Rc<DrillState>,
+}
+
+/// The button on the welcome strip, if a review is due.
+#[component]
+pub(crate) fn WelcomeReview(ReviewProps { controller, drill }: &ReviewProps) -> Html {
+    match review(None, drill, today()) {
+        Ok(review) => render_review_button(controller, &review, "welcome-review"),
+        Err(_) => html! { <span hidden=true /> },
+    }
 }
 
 pub(crate) fn render_story_page(controller: &ControllerHandle, state: &State) -> Html {

@@ -248,6 +248,7 @@ pub(crate) fn App(props: &AppProps) -> Html {
                     is_simple={state.page.is_simple}
                     has_progress={!state.activities.learning.learner.progress.is_empty()}
                     next_lesson={render_lazy(controller, &state, LazyComponent::NextLesson)}
+                    review={render_lazy(controller, &state, LazyComponent::WelcomeReview)}
                 />
                 { render_lazy(controller, &state, LazyComponent::Attached) }
                 { render_lazy(controller, &state, LazyComponent::SceneIntro) }

@@ -8,11 +8,11 @@ use clap::ArgMatches;
 use drills::Pattern;
 use frame::{Drill, PROFILES_COMPARED};
 use lab::{InProcess, Micros, attempt_drill, begin_drill, format_unmet_goals};
-use lesson::Problem;
 use proto::Profile;
+use serde::{Deserialize, Serialize};
 
 use crate::mutations::{Setting, mutate};
-use crate::output::{Progress, outln};
+use crate::output::{Progress, errln, outln};
 use crate::session::SECOND_US;
 use crate::{args, fork};
 
@@ -23,6 +23,10 @@ pub(super) const LINE_US_MAX: Micros = 120 * SECOND_US;
 /// than the solution took.
 const CHANGE_EXTRA_US: Micros = 10 * SECOND_US;
 
+/// Earlier versions gave reasons with these words, and an author's wrong answers may expect them.
+const FORMER_REASONS: [&str; 6] =
+    ["etcd received", "etcd refused", "you ran", "asks for", "not just the", "not yet the request"];
+
 #[derive(Default)]
 struct Counts {
     passed: usize,
@@ -31,6 +35,19 @@ struct Counts {
     equivalents: usize,
     changes: usize,
     excused: usize,
+    /// The wrong answers and changes that failed.
+    rejected: Vec<Rejection>,
+}
+
+#[derive(Serialize, Deserialize)]
+struct Rejection {
+    drill: String,
+    typed: String,
+    /// Those of all unmet goals.
+    reasons: String,
+    /// The sentence that the learner gets, if any.
+    feedback: Option<String>,
+    is_vague: bool,
 }
 
 pub(super) fn run(matches: &ArgMatches, patterns: &[&Pattern]) -> Result<u8> {
@@ -73,10 +90,17 @@ pub(super) fn run(matches: &ArgMatches, patterns: &[&Pattern]) -> Result<u8> {
         progress.advance();
     }
 
-    let Counts { passed, failed, wrong, equivalents, changes, excused } = counts;
+    let Counts { passed, failed, wrong, equivalents, changes, excused, rejected } = counts;
     if passed + failed == 0 {
         bail!("no selected drill supports profile '{}'", only.unwrap_or_default());
     }
+    for it in rejected.iter().filter(|_| matches.get_flag("feedback")) {
+        let kind = if it.is_vague { "vague" } else { "" };
+        let feedback = it.feedback.as_deref().unwrap_or_default();
+        outln!("{}\t{:?}\t{kind}\t{feedback}\t{}", it.drill, it.typed, it.reasons)?;
+    }
+    let vague = rejected.iter().filter(|it| it.is_vague).count();
+    outln!("{vague} of {} rejected answers get feedback that names no difference", rejected.len())?;
     outln!(
         "{passed} passed, {failed} failed; {wrong} wrong answers rejected; {equivalents} equivalents \
          and {changes} changes tried, {excused} of them excused"
@@ -102,25 +126,32 @@ impl<'p> Trial<'p> {
         Ok(Trial { pattern, drill, release, session })
     }
 
-    /// Types an answer in a copy of the session. Returns the feedback, or `None` if it passes.
-    fn attempt(&mut self, template: &str, timeout_us: Micros) -> Option<String> {
-        let typed = self.pattern.values(self.drill.seed).fill_placeholders(template);
+    /// Types an answer in a copy of the session. `None` if it passes.
+    fn attempt(&mut self, template: &str, timeout_us: Micros) -> Option<Rejection> {
+        let pattern = self.pattern;
+        let seed = self.drill.seed;
+        let typed = pattern.values(seed).fill_placeholders(template);
         let attempt = |session: &mut InProcess| {
-            let text = match attempt_drill(session, &typed, timeout_us) {
-                Ok((evaluation, _)) if evaluation.passes() => return Vec::new(),
-                Ok((evaluation, None)) => format_unmet_goals(&evaluation),
-                Ok((evaluation, Some(error))) => {
-                    format!("{}; {error}", format_unmet_goals(&evaluation))
+            let (reasons, feedback) = match attempt_drill(session, &typed, timeout_us) {
+                Ok((evaluation, _)) if evaluation.passes() => return None,
+                Ok((evaluation, error)) => {
+                    let reasons = [format_unmet_goals(&evaluation)].into_iter().chain(error);
+                    (Vec::from_iter(reasons).join("; "), pattern.feedback(seed, &evaluation))
                 }
-                Err(error) => error,
+                Err(error) => (error, None),
             };
-            vec![Problem { file: String::new(), line: 0, text }]
+            Some(Rejection {
+                drill: pattern.id.clone(),
+                typed: template.into(),
+                reasons,
+                is_vague: feedback.as_ref().is_none_or(|it| it.is_vague),
+                feedback: feedback.map(|it| it.text().to_string()),
+            })
         };
-        let mut feedback = fork::run_in_child(|| attempt(&mut self.session)).unwrap_or_else(|| {
+        fork::run_in_child(|| attempt(&mut self.session)).unwrap_or_else(|| {
             let begun = begin_drill(&self.drill, self.release);
             attempt(&mut begun.expect("the same set-up has succeeded before").0)
-        });
-        feedback.pop().map(|problem| problem.text)
+        })
     }
 
     fn find_faults(
@@ -130,8 +161,8 @@ impl<'p> Trial<'p> {
         needed_excuses: &mut BTreeSet<String>,
     ) -> Vec<String> {
         let pattern = self.pattern;
-        if let Some(feedback) = self.attempt(&pattern.solution, LINE_US_MAX) {
-            return vec![format!("its solution does not pass: {feedback}")];
+        if let Some(Rejection { reasons, .. }) = self.attempt(&pattern.solution, LINE_US_MAX) {
+            return vec![format!("its solution does not pass: {reasons}")];
         }
         let mut faults = self.check_listed_answers(counts);
 
@@ -153,15 +184,14 @@ impl<'p> Trial<'p> {
 
             let name = mutation.name;
             if feedback.is_none() == mutation.is_equivalent {
-                continue;
+                // A change that drops the only line is no attempt, and the learner gets no feedback on it.
+                counts.rejected.extend(feedback.filter(|it| !it.typed.is_empty()));
             } else if pattern.excuses.contains_key(&name) {
                 counts.excused += 1;
                 needed_excuses.insert(name);
-            } else if let Some(feedback) = feedback {
-                faults.push(format!(
-                    "the equivalent {name:?} fails: {:?}: {feedback}",
-                    mutation.text
-                ));
+            } else if let Some(Rejection { reasons, .. }) = feedback {
+                faults
+                    .push(format!("the equivalent {name:?} fails: {:?}: {reasons}", mutation.text));
             } else {
                 faults.push(format!("the change {name:?} passes: {:?}", mutation.text));
             }
@@ -175,7 +205,9 @@ impl<'p> Trial<'p> {
         let mut faults = Vec::new();
         for typed in &pattern.alternatives {
             let feedback = self.attempt(typed, LINE_US_MAX);
-            faults.extend(feedback.map(|it| format!("an alternative fails: {typed:?}: {it}")));
+            faults.extend(
+                feedback.map(|it| format!("an alternative fails: {typed:?}: {}", it.reasons)),
+            );
         }
         if !pattern.code.is_empty() && self.attempt(&pattern.code, CHANGE_EXTRA_US).is_none() {
             faults.push("its code passes unchanged".into());
@@ -184,19 +216,34 @@ impl<'p> Trial<'p> {
         if pattern.wrong_attempts.is_empty() {
             faults.push("it has no wrong way".into());
         }
+        let values = pattern.values(self.drill.seed);
+        let mut unshown = Vec::from_iter(
+            pattern.mistakes.iter().map(|it| values.fill_placeholders(&it.feedback)),
+        );
         for wrong in &pattern.wrong_attempts {
             let typed = &wrong.typed;
-            let reason = pattern.values(self.drill.seed).fill_placeholders(&wrong.reason);
-            match self.attempt(typed, LINE_US_MAX) {
-                None => faults.push(format!("a wrong way passes: {typed:?}")),
-                Some(got) if !got.contains(&reason) || got.contains("does not end") => {
-                    faults.push(format!(
-                        "a wrong way fails otherwise: {typed:?}: {got:?} without {reason:?}"
-                    ));
-                }
-                Some(_) => counts.wrong += 1,
+            let reason = values.fill_placeholders(&wrong.reason);
+            let Some(rejection) = self.attempt(typed, LINE_US_MAX) else {
+                faults.push(format!("a wrong way passes: {typed:?}"));
+                continue;
+            };
+            let got = &rejection.reasons;
+            let is_former =
+                !got.contains(&reason) && FORMER_REASONS.iter().any(|it| reason.contains(it));
+            if is_former {
+                errln!("warning: {}: the reason {reason:?} is now {got:?}", pattern.id);
             }
+            if !(is_former || got.contains(&reason)) || got.contains("does not end") {
+                faults.push(format!(
+                    "a wrong way fails otherwise: {typed:?}: {got:?} without {reason:?}"
+                ));
+            } else {
+                counts.wrong += 1;
+            }
+            unshown.retain(|text| !rejection.feedback.iter().any(|it| it.starts_with(text)));
+            counts.rejected.push(rejection);
         }
+        faults.extend(unshown.iter().map(|it| format!("no wrong way makes the mistake {it:?}")));
         faults
     }
 }

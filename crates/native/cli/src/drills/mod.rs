@@ -44,6 +44,7 @@ pub(crate) fn command() -> Command {
         .arg(ids.clone().help("Drills to check [default: all]"))
         .arg(args::profile_option("Check only this etcd release [default: 3.4 to 3.7]"))
         .arg(args::number_option("seed", "Check only this seed [default: 1 to 3]"))
+        .arg(flag("feedback", "Print the feedback that each wrong answer and change gets"))
         .arg(flag("quick", "Leave out the mutations of the solutions"))
         .arg(lessons.clone())
         .after_help(CHECK_EXAMPLES);

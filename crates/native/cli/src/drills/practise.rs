@@ -69,7 +69,8 @@ enum End {
 
 struct Practice<'p> {
     pattern: &'p Pattern,
-    values: drills::Values,
+    seed: u64,
+    release: &'p str,
     cluster: Rc<RefCell<InProcess>>,
     hints_shown: usize,
     /// The outcome if it is passed now.
@@ -77,15 +78,16 @@ struct Practice<'p> {
 }
 
 impl<'p> Practice<'p> {
-    fn begin(pattern: &'p Pattern, seed: u64, release: &str) -> Result<Practice<'p>> {
+    fn begin(pattern: &'p Pattern, seed: u64, release: &'p str) -> Result<Practice<'p>> {
+        let release = pattern.choose_release(release);
         let (mut cluster, _) =
-            begin_drill(&pattern.instantiate(seed), pattern.choose_release(release))
-                .map_err(Error::msg)?;
+            begin_drill(&pattern.instantiate(seed), release).map_err(Error::msg)?;
         // Discard the output of the set-up.
         drop(cluster.take_events());
         Ok(Practice {
             pattern,
-            values: pattern.values(seed),
+            seed,
+            release,
             cluster: Rc::new(RefCell::new(cluster)),
             hints_shown: 0,
             outcome: DrillOutcome::Clean,
@@ -97,13 +99,14 @@ impl<'p> Practice<'p> {
         if text.is_empty() {
             return Ok(());
         }
-        outln!("{heading}{}", self.values.fill_placeholders(text).trim_end())
+        outln!("{heading}{}", self.pattern.values(self.seed).fill_placeholders(text).trim_end())
     }
 
     fn run(&mut self) -> Result<End> {
         self.print("", &self.pattern.task)?;
         self.print("\n", &self.pattern.code)?;
-        outln!("\nEnter commands, or type 'hint', 'solution', 'skip' or 'exit'.")?;
+        outln!("\nThis drill runs on etcd {}.", self.release)?;
+        outln!("Enter commands, or type 'hint', 'solution', 'reset', 'skip' or 'exit'.")?;
 
         let mut source = LineSource::new(&self.cluster, std::io::stdin().is_terminal())?;
         loop {
@@ -117,6 +120,10 @@ impl<'p> Practice<'p> {
                 Some("") => {}
                 Some("exit") => return Ok(End::Left),
                 Some("skip") => return Ok(End::Skipped),
+                Some("reset") => {
+                    self.cluster = Practice::begin(self.pattern, self.seed, self.release)?.cluster;
+                    source = LineSource::new(&self.cluster, std::io::stdin().is_terminal())?;
+                }
                 Some("hint") => self.print_hint()?,
                 Some("solution") => {
                     self.outcome = DrillOutcome::Failed;
@@ -149,17 +156,17 @@ impl<'p> Practice<'p> {
     /// Prints the state of each goal and returns whether all are met.
     fn print_goals(&self) -> Result<bool> {
         let evaluation = self.cluster.borrow_mut().judge().map_err(Error::msg)?;
-        for goal in &evaluation.goals {
-            if goal.met {
-                outln!("[done] {}", goal.text)?;
-            } else {
-                outln!("[    ] {}: not yet, {}", goal.text, goal.reason)?;
+        let feedback = self.pattern.feedback(self.seed, &evaluation);
+        for (at, goal) in evaluation.goals.iter().enumerate() {
+            match feedback.as_ref().filter(|it| it.goal == at) {
+                Some(feedback) => outln!("[    ] {}: not yet, {}", goal.text, feedback.text())?,
+                None => outln!("[{}] {}", if goal.met { "done" } else { "    " }, goal.text)?,
             }
         }
 
         if evaluation.passes() {
             outln!("Passed.")?;
-            self.print("\nThe usual way:\n", &self.pattern.solution)?;
+            self.print("\nThe usual way:\n", &self.pattern.usual_way())?;
             self.print("\nIn the other API:\n", &self.pattern.other_api)?;
             self.print("\n", &self.pattern.note)?;
         }

@@ -2,7 +2,7 @@
 //! other things to do.
 
 use super::{Listing, focus_by_testid};
-use crate::activity::drill::results::Outcome;
+use crate::activity::drill::practice::{describe_next_review, render_week};
 use crate::activity::drill::set::DrillSet;
 use crate::activity::drill::update::DrillEvent;
 use crate::activity::lesson::localised_card_text;
@@ -13,7 +13,7 @@ use crate::app::controller::lesson::choose_lesson;
 use crate::app::controller::puzzle::begin_puzzle;
 use crate::app::controller::story::begin_story;
 use crate::app::library::continue_learning;
-use crate::app::library::review::{Item, Reason};
+use crate::app::library::review::{Review, review};
 use crate::browser::dom::element_by_testid;
 use crate::browser::language::{current_language, fill, say};
 use crate::browser::{random_seed, today};
@@ -185,55 +185,27 @@ impl Listing<'_> {
     }
 
     fn render_review(&self) -> Html {
-        let items = match self.course().review(&self.drill.results, today()) {
-            Ok(items) => items,
+        let (title, text, button) = match review(Some(self.course()), self.drill, today()) {
+            Ok(review) => {
+                let lesson = review.lesson.and_then(|it| localised_card_text(it, &self.language));
+                let text = lesson.map(|it| {
+                    fill("Do you remember the commands from \u{201c}{0}\u{201d}?", &[&it.title])
+                });
+                let title = plural(review.due as u64, "Review {0} command", "Review {0} commands");
+                let button = render_review_button(self.controller, &review, "home-review");
+                (fill(title, &[&review.due]).into(), text.unwrap_or_default(), button)
+            }
             Err(next_day) => {
-                let text = match next_day.map(|day| day - today()) {
-                    None => fill(
-                        "Commands from your lessons come back here, at growing intervals.",
-                        &[],
-                    ),
-                    Some(1) => fill("Nothing is due today. Your next review is tomorrow.", &[]),
-                    Some(days) => {
-                        fill("Nothing is due today. Your next review is in {0} days.", &[&days])
-                    }
-                };
-                let button = render_button(
-                    self.controller,
-                    say("Practise now"),
-                    "",
-                    "home-practise",
-                    |it| start_drill_series(it, None),
-                );
-                return render_card(say("Review"), text.into(), button);
+                let text = next_day.map(describe_next_review).unwrap_or_else(|| {
+                    fill("Commands from your lessons come back here, at growing intervals.", &[])
+                });
+                let start = |it: &_| start_drill_series(it, None);
+                let button =
+                    render_button(self.controller, say("Practise now"), "", "home-practise", start);
+                (say("Review"), text, button)
             }
         };
-        let drill = &crate::browser::language::translate(&items[0].drill.title);
-        let text = match items[0].reason {
-            Reason::Lesson(card) => {
-                let text = localised_card_text(card, &self.language).cloned().unwrap_or_default();
-                fill("Do you remember the commands from \u{201c}{0}\u{201d}?", &[&text.title])
-            }
-            Reason::Drill(Outcome::Clean) => {
-                fill("It is time to repeat \u{201c}{0}\u{201d}, with new values.", &[drill])
-            }
-            Reason::Drill(Outcome::Mistaken) => {
-                fill("A command failed in \u{201c}{0}\u{201d}. Try it with new values.", &[drill])
-            }
-            Reason::Drill(Outcome::Hinted) => {
-                fill("You needed a hint for \u{201c}{0}\u{201d}. Try it with new values.", &[drill])
-            }
-            Reason::Drill(Outcome::Failed) => fill(
-                "You have not solved \u{201c}{0}\u{201d} yet. Try it with new values.",
-                &[drill],
-            ),
-        };
-        let title = plural(items.len() as u64, "Review {0} command", "Review {0} commands");
-        render_card(
-            fill(title, &[&items.len()]).into(),
-            text.into(),
-            render_review_button(self.controller, &items, "home-review"),
-        )
+        render_card(title, html! { <>{ text }{ render_week(self.drill) }</> }, button)
     }
 
     /// The next puzzle for a learner who knows elections, and the story for any other.
@@ -262,11 +234,10 @@ impl Listing<'_> {
 
 pub(crate) fn render_review_button(
     controller: &ControllerHandle,
-    items: &[Item<'_>],
+    review: &Review<'_>,
     testid: &'static str,
 ) -> Html {
-    let minutes: u32 = items.iter().map(|item| u32::from(item.drill.minutes)).sum();
-    let ids = Vec::from_iter(items.iter().map(|it| it.drill.id.clone()));
+    let Review { ids, minutes, .. } = review.clone();
     let onclick = click_callback(controller, move |controller| {
         send(controller, DrillEvent::BeginSet(DrillSet::new(ids.clone(), random_seed(), true)));
     });

@@ -42,7 +42,7 @@ pub(super) fn KeyTree(Props { explorer: handle, is_shown, no_match }: &Props) ->
     let has_moved = use_mut_ref(|| false);
     use_effect({
         let tree = tree.clone();
-let has_moved = has_moved.clone();
+        let has_moved = has_moved.clone();
         move || {
             let column = tree.cast::<Element>().filter(|_| has_moved.take());
             let column = column.and_then(|it| it.query_selector(".current > [role=tree]").ok()?);
@@ -56,7 +56,7 @@ let has_moved = has_moved.clone();
 
     let onkeydown = {
         let handle = handle.clone();
-let enter = enter.clone();
+        let enter = enter.clone();
         move |event: KeyboardEvent| {
             let is_plain = !(event.ctrl_key() || event.meta_key() || event.alt_key());
             let target = event.target_unchecked_into::<Element>();
@@ -236,8 +236,8 @@ fn render_row(props: &ColumnProps, explorer: &Explorer, row: usize) -> Option<Ht
     });
 
     let handle = props.explorer.clone();
-let enter = props.enter.clone();
-let own = node.clone();
+    let enter = props.enter.clone();
+    let own = node.clone();
     let onclick = move |event: MouseEvent| {
         // Where the columns stand side by side, the arrow keys go on from the clicked row.
         let target = event.target_unchecked_into::<Element>();

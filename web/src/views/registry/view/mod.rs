@@ -221,7 +221,7 @@ pub(crate) fn RegistryPanel(props: &Props) -> Html {
         on_run: panel.run_callback(|etcdctl, arguments| format!("{etcdctl} {arguments}")),
     };
     let session = props.session.clone();
-html! {
+    html! {
         <KeyBrowser
             {explorer}
             picture={props.picture}

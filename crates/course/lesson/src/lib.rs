@@ -253,7 +253,8 @@ pub fn bundle(
         text.file = name(&source, &bytes);
         out.push(BundleFile { source, name: text.file.clone(), bytes });
     }
-    let tasks = exams.iter_mut().flat_map(|exam| &mut exam.tasks).map(|task| &mut task.scenario);
+    let tasks =
+        exams.iter_mut().flat_map(practice::Exam::all_tasks_mut).map(|task| &mut task.scenario);
     let scenarios = incidents.iter_mut().map(|incident| &mut incident.scenario).chain(tasks);
     for text in scenarios.flat_map(|scenario| &mut scenario.texts) {
         let all = course.scenarios.iter().flat_map(|it| &it.variants);

@@ -19,6 +19,8 @@ use crate::variants::{Replacements, find_placeholders};
 use crate::{CompiledLesson, FIRST_LANGUAGE, Files, Variants, file_name};
 
 const DEFAULT_VARIANTS: u8 = 5;
+/// A task of the pool is drawn less often, so it needs fewer.
+const POOL_VARIANTS: u8 = 2;
 const VARIANTS_MAX: u8 = 20;
 
 /// `exam.toml`.
@@ -31,6 +33,12 @@ struct ExamManifest {
     tasks: Option<Spanned<Vec<Spanned<String>>>>,
     /// Ids of drills, which are tasks of equal weight.
     drills: Option<Spanned<Vec<Spanned<String>>>>,
+    /// For a drill, those that a seed may draw in its place.
+    #[serde(default)]
+    pool: BTreeMap<String, Spanned<Vec<Spanned<String>>>>,
+    /// For a task, the drill that practises it.
+    #[serde(default)]
+    practise: BTreeMap<String, Spanned<String>>,
     /// By language.
     title: BTreeMap<String, String>,
     summary: BTreeMap<String, String>,
@@ -95,14 +103,26 @@ impl Compiler<'_> {
         for (_, text) in findings.iter().filter(|(is_found, _)| *is_found) {
             self.problems.add(&file, 1, text);
         }
-        let tasks = match (&manifest.tasks, &manifest.drills) {
+        let mut tasks = match (&manifest.tasks, &manifest.drills) {
             (Some(names), None) => self.compile_tasks(id, &file, names)?,
-            (None, Some(ids)) => self.compile_drill_tasks(id, &file, ids),
+            (None, Some(ids)) => self.compile_drill_tasks(id, &file, ids, DEFAULT_VARIANTS),
             _ => {
                 self.problems.add(&file, 1, "an exam has either `tasks` or `drills`");
                 return None;
             }
         };
+        for (name, drill) in &manifest.practise {
+            let is_known = self.drills.iter().any(|it| it.id == *drill.get_ref());
+            match tasks.iter_mut().find(|it| it.scenario.id == *name).filter(|_| is_known) {
+                Some(task) => task.drill = Some(drill.get_ref().clone()),
+                None => self.add_problem(
+                    &file,
+                    drill,
+                    &format!("there is no task {name}, or no such drill"),
+                ),
+            }
+        }
+        let pool = self.compile_pool(id, &file, &manifest, &tasks);
         let text = |(language, title): (String, String)| CardText {
             summary: manifest.summary.get(&language).cloned().unwrap_or_default(),
             file: String::new(),
@@ -111,7 +131,34 @@ impl Compiler<'_> {
         };
         let texts = sort_english_first(manifest.title.clone()).into_iter().map(text).collect();
         let ExamManifest { minutes, pass_percent, .. } = manifest;
-        Some(Exam { id: id.into(), minutes, pass_percent, texts, tasks })
+        Some(Exam { id: id.into(), minutes, pass_percent, texts, tasks, pool })
+    }
+
+    fn compile_pool(
+        &mut self,
+        exam: &str,
+        file: &str,
+        manifest: &ExamManifest,
+        tasks: &[Task],
+    ) -> Vec<Vec<Task>> {
+        let mut pool = vec![Vec::new(); tasks.len()];
+        let mut known = Vec::from_iter(tasks.iter().map(|it| &it.scenario.id));
+        for (name, ids) in &manifest.pool {
+            let at = tasks.iter().position(|it| it.scenario.id == *name);
+            let is_repeated = ids.get_ref().iter().any(|id| known.contains(&id.get_ref()));
+            known.extend(ids.get_ref().iter().map(Spanned::get_ref));
+            let Some(at) = at.filter(|_| !is_repeated) else {
+                self.add_problem(
+                    file,
+                    ids,
+                    &format!("there is no task {name}, or a drill is listed twice"),
+                );
+                continue;
+            };
+            pool[at] = self.compile_drill_tasks(exam, file, ids, POOL_VARIANTS);
+            pool[at].iter_mut().for_each(|it| it.weight = tasks[at].weight);
+        }
+        pool
     }
 
     fn compile_tasks(
@@ -130,7 +177,7 @@ impl Compiler<'_> {
                 self.add_problem(file, task, &format!("task {name} is listed twice"));
             } else if let Some((manifest, scenario)) = self.compile_scenario(&dir, name, Kind::Task)
             {
-                tasks.push(Task { scenario, weight: manifest.weight?.into_inner() });
+                tasks.push(Task { scenario, weight: manifest.weight?.into_inner(), drill: None });
             }
         }
         let total: u32 = tasks.iter().map(|task| u32::from(task.weight)).sum();
@@ -146,6 +193,7 @@ impl Compiler<'_> {
         exam: &str,
         file: &str,
         ids: &Spanned<Vec<Spanned<String>>>,
+        variants: u8,
     ) -> Vec<Task> {
         let count = ids.get_ref().len();
         if !(1..=100).contains(&count) {
@@ -166,7 +214,7 @@ impl Compiler<'_> {
             }
 
             let dir = format!("exams/{exam}/{id}");
-            let seeds = 1..=u64::from(DEFAULT_VARIANTS);
+            let seeds = 1..=u64::from(variants);
             let variants =
                 seeds.map(|seed| compile_task(self.context.sources, pattern, &dir, seed)).collect();
             let lessons = pattern.lessons().filter(|id| self.context.lesson_ids.contains(id));
@@ -174,8 +222,11 @@ impl Compiler<'_> {
             // The first tasks share the remainder.
             let weight = (100 / count + usize::from(at < 100 % count)) as u8;
             tasks.extend(
-                self.add_scenario(id, lessons, Variants { dir, variants })
-                    .map(|scenario| Task { scenario, weight }),
+                self.add_scenario(id, lessons, Variants { dir, variants }).map(|scenario| Task {
+                    scenario,
+                    weight,
+                    drill: Some(id.clone()),
+                }),
             );
         }
         tasks

@@ -123,6 +123,12 @@ impl Attempt {
         self.limit_s - self.elapsed_s(now_ms)
     }
 
+    /// The drills that practise the tasks which are not solved.
+    pub fn missed_drills(&self, exam: &Exam) -> Vec<String> {
+        let missed = exam.tasks.iter().zip(&self.tasks).filter(|(_, result)| !result.is_solved());
+        missed.filter_map(|(task, _)| task.drill.clone()).collect()
+    }
+
     /// The score in percent, since an exam's weights add up to 100.
     pub fn score(&self) -> u32 {
         self.tasks.iter().map(|task| u32::from(task.points())).sum::<u32>().min(100)
@@ -231,6 +237,7 @@ mod tests {
 
     fn exam(tasks: &[(&str, u8)]) -> Exam {
         let task = |(id, weight): &(&str, u8)| Task {
+            drill: Some(format!("{id}-drill")),
             scenario: Scenario { id: (*id).into(), variants: 5, ..Scenario::default() },
             weight: *weight,
         };
@@ -267,6 +274,14 @@ mod tests {
         assert_eq!(merged.clone().merged_with(reset, &merged).score(), 40);
         other.started_ms = Some(5);
         assert_eq!(one.merged_with(other, &base).score(), 40);
+    }
+
+    #[test]
+    fn the_drills_of_unsolved_tasks_are_missed() {
+        let exam = exam(&[("a", 60), ("b", 40)]);
+        let mut attempt = Attempt::new(&exam, 1);
+        solve(&mut attempt, "a");
+        assert_eq!(attempt.missed_drills(&exam), ["b-drill"]);
     }
 
     #[test]

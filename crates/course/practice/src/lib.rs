@@ -21,6 +21,15 @@ pub use task::{GoalState, InputsHash, Observation, TaskAttempt, TaskVersion, Ver
 /// Name of the [`Catalogue`]'s file, relative to the page.
 pub const CATALOGUE_FILE: &str = "lessons/practice.bin";
 
+/// Only these seeds draw tasks from an exam's pool. Attempts, assignments and links store just a seed,
+/// and those from before the pool must keep their tasks.
+const DRAWING_SEEDS: std::ops::Range<u64> = 7_000_000..8_000_000;
+
+/// The seed of a new exam, from a random number.
+pub fn drawing_seed(random: u64) -> u64 {
+    DRAWING_SEEDS.start + random % (DRAWING_SEEDS.end - DRAWING_SEEDS.start)
+}
+
 /// The fields of the check `traffic` that an incident's step saves, each under its own name. Every
 /// goal check reports their current values.
 pub const TRAFFIC_FIELDS: [&str; 6] =
@@ -89,6 +98,8 @@ pub struct Exam {
     /// One for each language; the first is English. They name no file.
     pub texts: Vec<CardText>,
     pub tasks: Vec<Task>,
+    /// For each of the first tasks, those that a seed may draw in its place.
+    pub pool: Vec<Vec<Task>>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -96,6 +107,8 @@ pub struct Task {
     pub scenario: Scenario,
     /// Its share of the exam, in percent.
     pub weight: u8,
+    /// The id of the drill that practises it.
+    pub drill: Option<String>,
 }
 
 impl Catalogue {
@@ -132,6 +145,25 @@ impl Scenario {
 }
 
 impl Exam {
+    /// The exam with the tasks of a seed.
+    #[must_use]
+    pub fn drawn(&self, seed: u64) -> Exam {
+        let mut tasks = self.tasks.clone();
+        let pool = if DRAWING_SEEDS.contains(&seed) { &self.pool[..] } else { &[] };
+        for (position, (task, others)) in tasks.iter_mut().zip(pool).enumerate() {
+            let hash = primitives::fnv1a_64(format!("{seed} {position} task").as_bytes());
+            if let Some(other) = others.get((hash >> 32) as usize % (others.len() + 1)) {
+                task.clone_from(other);
+            }
+        }
+        Exam { id: self.id.clone(), texts: self.texts.clone(), tasks, pool: Vec::new(), ..*self }
+    }
+
+    /// Every task that a seed can give.
+    pub fn all_tasks_mut(&mut self) -> impl Iterator<Item = &mut Task> {
+        self.tasks.iter_mut().chain(self.pool.iter_mut().flatten())
+    }
+
     /// The text in a language, or else in English.
     pub fn text(&self, language: &str) -> Option<&CardText> {
         text_in_language(&self.texts, language)
@@ -169,6 +201,21 @@ mod tests {
             assert_eq!(chosen, [0, 1, 2, 3, 4]);
         }
         assert!(select_variant(0, 3, 5) < 5 && select_variant(u64::MAX, 3, 5) < 5);
+    }
+
+    #[test]
+    fn only_the_drawing_seeds_change_an_exams_tasks() {
+        let task = |id: &str| Task { drill: Some(id.into()), ..Task::default() };
+        let pool = vec![vec![task("b"), task("c")], vec![task("y")]];
+        let exam = Exam { tasks: vec![task("a"), task("x"), task("z")], pool, ..Exam::default() };
+        let draws = |first: u64| {
+            let ids = |seed| {
+                String::from_iter(exam.drawn(seed).tasks.into_iter().flat_map(|it| it.drill))
+            };
+            Vec::from_iter(BTreeSet::from_iter((first..first + 50).map(ids)))
+        };
+        assert_eq!(draws(999_950), ["axz"]);
+        assert_eq!(draws(drawing_seed(5)), ["axz", "ayz", "bxz", "byz", "cxz", "cyz"]);
     }
 
     #[test]

@@ -70,8 +70,8 @@ impl Indexes {
         cards.extend(catalogue.incidents.iter_mut().map(|it| &mut it.scenario.texts));
         cards.extend(catalogue.puzzles.iter_mut().map(|it| &mut it.texts));
         for exam in &mut catalogue.exams {
-            cards.push(&mut exam.texts);
-            cards.extend(exam.tasks.iter_mut().map(|it| &mut it.scenario.texts));
+            exam.texts.retain(|it| is_kept(&it.language));
+            cards.extend(exam.all_tasks_mut().map(|it| &mut it.scenario.texts));
         }
         cards.into_iter().for_each(|texts| texts.retain(|it| is_kept(&it.language)));
         [(INDEX_FILE, primitives::encode(&index)), (CATALOGUE_FILE, primitives::encode(&catalogue))]

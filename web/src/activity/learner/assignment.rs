@@ -146,7 +146,7 @@ impl ActiveAssignment {
     }
 
     pub(crate) fn attempt(&self, exam: &Exam) -> Attempt {
-        self.attempt.clone().unwrap_or_default().with_tasks_of(exam)
+        self.attempt.clone().unwrap_or_default().with_tasks_of(&exam.drawn(self.assignment.seed))
     }
 }
 

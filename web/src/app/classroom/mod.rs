@@ -99,7 +99,7 @@ pub(crate) fn hand_in_assignment(controller: &Rc<Controller>) {
     let exam = active.assignment.exam().and_then(|id| learning.practice.catalogue()?.exam(id));
     if let Some(exam) = exam {
         let end = &mut |attempt: &mut Attempt| _ = attempt.ended_ms.get_or_insert(now_ms());
-        attempt_place(controller, exam, seed).update(end);
+        attempt_place(controller, &exam.drawn(seed), seed).update(end);
     }
     send(controller, AssignmentEvent::HandIn);
 }
@@ -109,6 +109,7 @@ pub(crate) fn ungraded_assigned_exam(controller: &Controller) -> Option<(String,
     let active = active_assignment(controller).filter(|it| it.work.ended_ms.is_some())?;
     let learning = Rc::clone(&controller.state().activities.learning);
     let exam = learning.practice.catalogue()?.exam(active.assignment.exam()?)?;
+    let exam = &exam.drawn(active.assignment.seed);
     let attempt = attempt_place(controller, exam, active.assignment.seed).load();
     crate::activity::lesson::exam::unsettled_task(&attempt, exam)
         .map(|_| (exam.id.clone(), active.assignment.seed))

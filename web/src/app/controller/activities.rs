@@ -48,7 +48,10 @@ fn handle_page_request(controller: &Rc<Controller>, request: PageRequest) {
             exam::open_exam(controller, id, seed);
         }
         PageRequest::Exam(request) => exam::handle_request(controller, request),
-        PageRequest::OpenDrill(id) => drill::start_drill(controller, id),
+        PageRequest::OpenDrill(id) => {
+            controller.dispatch(PageEvent::Open(Dialog::None));
+            drill::start_drill(controller, id);
+        }
         PageRequest::OpenPracticePage => drill::show_practice_page(controller),
         PageRequest::LeaveDrill => drill::leave_drill(controller),
         PageRequest::OpenPuzzle(id) => puzzle::begin_puzzle(controller, id),

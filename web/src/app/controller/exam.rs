@@ -6,6 +6,7 @@ use super::input_queue::{has_queued_input, hold_lines, release_lines};
 use super::lesson::{begin_lesson, leave_lesson, start_lesson_session, update_learning};
 use super::switch::current_activity;
 use crate::activity::ActivityKind;
+use crate::activity::drill::update::DrillEvent;
 use crate::activity::handle::ExamRequest;
 use crate::activity::learner::exam_store;
 use crate::activity::learner::exam_store::AttemptPlace;
@@ -233,7 +234,7 @@ pub(crate) fn undo_exam_reset(controller: &Rc<Controller>) {
 
 /// Opens an exam with this seed, or with new details.
 pub(crate) fn open_exam(controller: &Rc<Controller>, id: String, seed: Option<u64>) {
-    let seed = seed.unwrap_or_else(crate::browser::random_seed);
+    let seed = seed.unwrap_or_else(|| practice::drawing_seed(crate::browser::random_seed()));
     begin_lesson(controller, Reference::Exam { id, seed, task: None }.to_string());
 }
 
@@ -291,10 +292,15 @@ pub(crate) fn hand_in_exam(controller: &Rc<Controller>) {
     let ended_ms = now_ms();
     spawn_local(async move {
         run_queued_input(&controller, &task).await;
+        let was_running = attempt_place(&controller, &task.exam, task.seed).load().is_running();
         update_attempt(&controller, &task, &mut |attempt| {
             _ = attempt.ended_ms.get_or_insert(ended_ms)
         });
-        let is_shown = settle_all(&controller, task).await;
+        let is_shown = settle_all(&controller, task.clone()).await;
+        if was_running {
+            let attempt = attempt_place(&controller, &task.exam, task.seed).load();
+            send(&controller, DrillEvent::Missed(attempt.missed_drills(&task.exam)));
+        }
         update_exam(&controller, |exam| exam.is_grading = false);
         if is_shown {
             let is_assigned = has_assigned_attempt(&controller);

@@ -83,7 +83,7 @@ fn resolve_scenario(
         }
         Reference::Exam { id, seed, task } => {
             let unknown = || fill("There is no exam {0}. Choose one below.", &[id]);
-            let exam = catalogue.exam(id).ok_or_else(unknown)?;
+            let exam = &catalogue.exam(id).ok_or_else(unknown)?.drawn(*seed);
             let attempt = attempt_place(controller, exam, *seed).load();
             let position_of = |id: &String| exam.tasks.iter().position(|it| it.scenario.id == *id);
             let mut ids = task.iter().chain(&attempt.open_task);

@@ -25,6 +25,7 @@ fn exam(version: u32) -> Exam {
     let task = |(id, weight): (&str, u8)| Task {
         scenario: Scenario { id: id.into(), variants: 5, ..Scenario::default() },
         weight,
+        drill: None,
     };
     let weight = 50 + (version % 3) as u8 * 10;
     let mut tasks =

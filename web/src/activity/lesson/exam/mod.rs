@@ -53,7 +53,7 @@ impl LearningState {
     /// The task that a lesson id names, if it names one.
     pub(crate) fn exam_task(&self, lesson: &str) -> Option<TaskRef> {
         let Reference::Exam { id, seed, task } = Reference::parse(lesson)? else { return None };
-        let exam = self.practice.catalogue()?.exam(&id)?.clone();
+        let exam = self.practice.catalogue()?.exam(&id)?.drawn(seed);
         let position = exam.tasks.iter().position(|it| Some(&it.scenario.id) == task.as_ref())?;
         Some(TaskRef { exam, seed, position })
     }

@@ -128,7 +128,7 @@ pub(super) fn AssignDialog(props: &Props) -> Html {
     let draft = use_reducer(|| {
         let draft = Draft {
             assignment: Assignment { allows_hints: true, ..Assignment::default() },
-            seed: crate::browser::random_seed().to_string(),
+            seed: practice::drawing_seed(crate::browser::random_seed()).to_string(),
             ..Draft::default()
         };
         draft.restore(&Stores::of_browser().read_own(DRAFT_KEY).unwrap_or_default())

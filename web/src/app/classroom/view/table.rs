@@ -82,7 +82,10 @@ impl View<'_> {
             }
             (_, Part::Task(id)) => {
                 let exam = self.course.catalogue.as_ref().and_then(|it| it.exam(item.id()));
-                let task = exam.and_then(|it| it.tasks.iter().find(|task| task.scenario.id == id));
+                let exam = exam.map(|it| it.drawn(self.assignment.seed));
+                let task = exam
+                    .as_ref()
+                    .and_then(|it| it.tasks.iter().find(|task| task.scenario.id == id));
                 task.and_then(|it| it.scenario.text(&language)).map_or(id, |it| &it.title).into()
             }
         }

@@ -32,6 +32,7 @@ pub(super) fn ResultSheet(props: &Props) -> Html {
     let Some(exam) = practice.catalogue().and_then(|it| it.exam(&attempt.exam)) else {
         return Html::default();
     };
+    let exam = &exam.drawn(attempt.seed);
     let score = attempt.score();
     let removed = attempt.tasks.iter().skip(exam.tasks.len());
     let removed_points: u32 = removed.map(|task| u32::from(task.points())).sum();
@@ -172,6 +173,10 @@ fn render_explanation(props: &TaskProps, lesson: &Lesson) -> Html {
                     <h3>{ say("Model solution") }</h3>
                     <pre translate="no">{ step.solution.join("\n") }</pre>
                 </div>
+                { for props.task.drill.iter().filter(|_| !result.is_solved()).map(|id| {
+                    let request = PageRequest::OpenDrill(id.clone());
+                    page.render_button(say("Practise this"), "", "exam-practise", request)
+                }) }
             }
         </div>
     }

@@ -48,7 +48,7 @@ impl Pattern {
         let command = self.commands.first()?;
         let mut runs = self.solution.lines().filter_map(|it| Some(it.split_once("etcdctl ")?.1));
         let first = runs.next()?;
-        let last = runs.last()?;
+        let last = runs.next_back()?;
         let is_plain = command.chars().all(|it| it.is_ascii_lowercase() || " -".contains(it));
         let is_first = first.starts_with(command) && !last.contains(command);
         (is_plain && is_first && !self.is_lookup()).then_some(command)

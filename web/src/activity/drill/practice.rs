@@ -233,7 +233,7 @@ impl<'p> Practice<'p> {
             let commands = level.commands.iter().filter(|it| it.is_v2 == is_v2);
             html! {
                 <td data-api={if is_v2 { "v2" } else { "v3" }}>
-                    <div>{ for commands.map(|it| self.render_command(*it)) }</div>
+                    <div translate="no">{ for commands.map(|it| self.render_command(*it)) }</div>
                 </td>
             }
         };
@@ -283,7 +283,7 @@ impl<'p> Practice<'p> {
                 data-depth={format!("{passed}/{total}")}
                 {onclick}
             >
-                <code translate="no">
+                <code>
                     <span class="sign" aria-hidden="true" hidden={sign.is_empty()}>{ sign }</span>
                     { command.name }
                 </code>

@@ -151,8 +151,7 @@ impl State {
             || self.session.params.scene.is_some();
         let is_wanted = self.session.params.is_front_page
             || !self.page.is_simple
-            || !learning.learner.progress.is_empty()
-            || drill.results != Default::default();
+            || !learning.learner.progress.is_empty();
         is_wanted
             && !is_busy
             && !self.session.params.is_attached

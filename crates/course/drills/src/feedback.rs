@@ -27,7 +27,8 @@ impl Pattern {
     pub(crate) fn feedback_saves(&self) -> Vec<(String, String)> {
         let flag =
             |name: String, check: &str| (format!("{PREFIX}{name}"), format!("({check}) && true"));
-        let mut saves = Vec::new();
+        // Only a step that asks about requests gets them, and a reason may name the last one.
+        let mut saves = vec![(format!("{PREFIX}requests"), "received(*)".into())];
         for (at, mistake) in self.mistakes.iter().enumerate() {
             saves.push(flag(format!("mistake-{at}"), &mistake.check));
         }

@@ -3,13 +3,15 @@
 //! A sentence names a wrong value, and the right one if it is data such as a key or a TTL. It
 //! describes a missing flag by its purpose, because the flag is the solution.
 
-use host_query::{ClientEvent, ClientEventKind, ReasonKind};
+use host_query::{CheckContext, ClientEvent, ClientEventKind, ReasonKind};
 use primitives::{Sentence, fill, texts};
 
 use crate::clients::{Condition, values};
 use crate::reasons::abbreviate;
 
 const VALUE_CHARS_MAX: usize = 80;
+/// What etcdctl prints with the v2 and the v3 API.
+const UNKNOWN_COMMAND: [&str; 2] = ["No help topic for", "unknown command"];
 
 /// The fields and flags whose values a task states.
 const DATA: [(&str, &str); 14] = [
@@ -107,7 +109,8 @@ pub(crate) fn describe(event: &ClientEvent, condition: &Condition<'_>) -> Senten
             fill("etcd's response has more than the task asks for", &[])
         }
         _ if field.starts_with("response.") => {
-            fill("etcd's response lacks something that the task asks for", &[])
+            let request = has("key").map_or_else(|| subcommand(event), String::from);
+            fill("etcd's response for {0} lacks something that the task asks for", &[&request])
         }
         ("prefix", _) if has("key").is_some() && has("range_end").is_none() => {
             fill("the request is for the single key {0}", &[&has("key").unwrap_or_default()])
@@ -133,6 +136,31 @@ pub(crate) fn describe(event: &ClientEvent, condition: &Condition<'_>) -> Senten
     let is_typed = event.kind == ClientEventKind::Command && data.is_none() && !actual.is_empty();
     let subject = noun.filter(|_| !is_typed).unwrap_or_else(|| Sentence::verbatim(&flag));
     ReasonKind::NearMiss.mark(sentence.with("subject", subject))
+}
+
+/// Adds to the reason for a missing key what the learner's last command did instead.
+pub(crate) fn explain_missing_key(
+    situation: &CheckContext,
+    key: &str,
+    reason: Sentence,
+) -> Sentence {
+    let is_unknown = situation.results.last().is_some_and(|it| {
+        it.code != 0 && UNKNOWN_COMMAND.iter().any(|text| it.output.contains(text))
+    });
+    let request = situation.client_events.iter().rfind(|it| it.kind == ClientEventKind::Request);
+    let write = request.filter(|it| ["put", "set"].contains(&subcommand(it).as_str()));
+    let field = |name| values(write?, name).next();
+    let sentence = match (field("key").filter(|it| *it != key), field("value")) {
+        _ if is_unknown => fill("{reason}; the selected API has no such command", &[]),
+        (Some(_), Some(value)) if value == key => {
+            fill("{reason}; the key comes first, and then the value", &[])
+        }
+        (Some(other), _) if field("error").is_none() => {
+            fill("{reason}; your last write was to {0}", &[&abbreviate(other, VALUE_CHARS_MAX)])
+        }
+        _ => return reason,
+    };
+    sentence.with("reason", reason)
 }
 
 /// The subcommand that sends such a request, or the command itself, without arguments.

@@ -5,6 +5,7 @@ use key_query::{KeyQuery, KeyQueryRange, KeyReply, NodeView, PairView, PairsView
 use primitives::{Role, Status};
 use primitives::{Sentence, fill};
 
+use crate::differences::explain_missing_key;
 use crate::terms::{Call, Function, Term};
 use crate::traffic::Traffic;
 use crate::{Facts, format_value, given, range, reasons};
@@ -176,7 +177,16 @@ fn compare(facts: &Facts<'_>, left: &Term, op: Op, right: &Term) -> Result<(), S
             ReasonKind::NearMiss.mark(fill("the steps did not happen in the required order", &[]))
         }
         (_, Op::Matches) => reasons::no_match_reason(left, &value),
-        _ => reasons::comparison_reason(left, &value, op, &other),
+        _ => {
+            let reason = reasons::comparison_reason(left, &value, op, &other);
+            let is_key = |it: &&Call| {
+                matches!(it.function, Function::Key | Function::Node) && it.field.is_empty()
+            };
+            match left.call().filter(is_key).filter(|_| value == Value::None) {
+                Some(call) => explain_missing_key(facts.situation, call.arg(0), reason),
+                None => reason,
+            }
+        }
     })
 }
 

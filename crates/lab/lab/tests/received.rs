@@ -156,7 +156,22 @@ fn a_reason_describes_the_attempt_without_the_answer_or_a_password() {
         (
             "etcdctl get a",
             "received(Range, response.kvs.value=secret)",
-            "etcd's response lacks something that the task asks for",
+            "etcd's response for a lacks something that the task asks for",
+        ),
+        (
+            "etcdctl put b 1",
+            "key(c)==1 && received(Put)",
+            "key c does not exist; your last write was to b",
+        ),
+        (
+            "etcdctl put 1 c",
+            "key(c)==1 && received(Put)",
+            "key c does not exist; the key comes first, and then the value",
+        ),
+        (
+            "etcdctl set c 1",
+            "key(c)==1 && received(Put)",
+            "key c does not exist; the selected API has no such command",
         ),
         ("etcdctl del a", "!received(DeleteRange)", "you used del, which the task does not allow"),
         (

@@ -176,9 +176,12 @@ fn commands_and_flags(line: &str) -> Vec<String> {
                 let is_value = |before: &str| before.starts_with('-') && !before.contains('=');
                 let pairs = words[at..].windows(2).filter(|it| is_name(it[1]) && !is_value(it[0]));
                 let mut names = pairs.map(|pair| pair[1]);
-                found.extend(names.next().and_then(|name| match GROUPS.contains(&name) {
-                    true => Some(format!("{word} {name} {}", names.next()?)),
-                    false => Some(format!("{word} {name}")),
+                found.extend(names.next().and_then(|name| {
+                    if GROUPS.contains(&name) {
+                        Some(format!("{word} {name} {}", names.next()?))
+                    } else {
+                        Some(format!("{word} {name}"))
+                    }
                 }));
             }
         }

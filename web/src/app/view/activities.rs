@@ -3,6 +3,7 @@
 use super::language_select::render_language_select;
 use crate::activity::drill::DrillState;
 use crate::activity::drill::view::DrillPanel;
+use crate::activity::lesson::view::end::FinishedChapter;
 use crate::activity::lesson::view::{LessonPane, Props as LessonProps};
 use crate::activity::lesson::{Phase, incident};
 use crate::activity::story::view::render_story;
@@ -20,7 +21,6 @@ use crate::session::branches::Branches;
 use crate::widgets::ByIdentity;
 use crate::widgets::text::render_translated;
 use draw::library::{Category, Path};
-use frame::Chapter;
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -33,10 +33,10 @@ pub(crate) fn render_lesson_pane(controller: &ControllerHandle, state: &State) -
         course.filter(|_| has_returned).and_then(|it| review(Some(it), drill, today()).ok());
 
     let has_passed = learning.open && learning.active_run().phase == Phase::Passed;
-    let props =  LessonProps {
-            page: controller.activity(),
-            learning: Rc::clone(&state.activities.learning),
-            library: library.open.then(|| html! {
+    let props = LessonProps {
+        page: controller.activity(),
+        learning: Rc::clone(&state.activities.learning),
+        library: library.open.then(|| html! {
             <LibraryPage key="library" controller={controller.clone()} {library} {learning} {drill} />
         }),
         is_covered: drill.open,
@@ -44,21 +44,21 @@ pub(crate) fn render_lesson_pane(controller: &ControllerHandle, state: &State) -
         following: state.following_lesson().cloned(),
         finished_chapter: finished_chapter(state),
         review: review.map(|it| render_review_button(controller, &it, "lesson-review")),
-            setup: state.setup_progress(),
-            history: debrief_history(state),
-            shows_exam_result: state.page.dialog == Dialog::ExamResult,
-            is_blocked: state.session.frame.held
-                && !state.activities.learning.active_run().is_playing_script()
-                && state.session.frame.hosts.iter().any(|host| host.busy),
-            is_presenting: state.page.is_presenting,
-            has_left_script: state.has_left_script(),
-            is_small: state.has_small_screen(),
-            pane: state.page.pane,
-            onward: state.onward(),
-lead: learning.lead(state),
-replay: state.session.diagram.replays.steps().filter(|_| has_passed),
-            walkthrough: state.session.diagram.walkthrough.clone(),
-        };
+        setup: state.setup_progress(),
+        history: debrief_history(state),
+        shows_exam_result: state.page.dialog == Dialog::ExamResult,
+        is_blocked: state.session.frame.held
+            && !state.activities.learning.active_run().is_playing_script()
+            && state.session.frame.hosts.iter().any(|host| host.busy),
+        is_presenting: state.page.is_presenting,
+        has_left_script: state.has_left_script(),
+        is_small: state.has_small_screen(),
+        pane: state.page.pane,
+        onward: state.onward(),
+        lead: learning.lead(state),
+        replay: state.session.diagram.replays.steps().filter(|_| has_passed),
+        walkthrough: state.session.diagram.walkthrough.clone(),
+    };
     html! { <LessonPane ..props /> }
 }
 
@@ -86,12 +86,17 @@ pub(crate) fn render_drill_panel(controller: &ControllerHandle, state: &State) -
 }
 
 /// A lesson's drills enter the review when it is finished.
-fn finished_chapter(state: &State) -> Option<(Chapter, bool)> {
+fn finished_chapter(state: &State) -> Option<FinishedChapter> {
     let learning = &state.activities.learning;
     let course = state.page.library.course(learning)?;
     let chapter = course.finished_chapter(&learning.shown_lesson()?.id)?;
     let mut taught = course.contents.drills.iter().flat_map(|drill| &drill.lessons);
-    Some((chapter.clone(), taught.any(|id| chapter.lessons.contains(id))))
+    let is_finished = |path: &&Path| course.next_among(&course.lessons_of(path)).is_none();
+    Some(FinishedChapter {
+        chapter: chapter.clone(),
+        has_drills: taught.any(|id| chapter.lessons.contains(id)),
+        path_titles: course.path().filter(is_finished).map(|it| it.titles.clone()),
+    })
 }
 
 /// One button for each path, which leaves the story for that path's next lesson.

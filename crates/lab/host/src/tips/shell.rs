@@ -49,9 +49,10 @@ fn is_syntax_error(case: &FinishedLine<'_>) -> bool {
 fn pasted_prompt_tip(case: &FinishedLine<'_>) -> Option<Tip> {
     let word = unknown_command_name(case)?;
     let line = case.line.trim_start();
-    let name = match word.starts_with('[') {
-        true => line.split_inclusive(['$', '#']).next().filter(|it| it.contains(']'))?,
-        false => word,
+    let name = if word.starts_with('[') {
+        line.split_inclusive(['$', '#']).next().filter(|it| it.contains(']'))?
+    } else {
+        word
     };
     let is_prompt = name.ends_with(['$', '#', '➜', '%']) && case.first_word() == word;
     let rest = line.strip_prefix(name)?.trim();

@@ -123,7 +123,7 @@ fn a_reply_says_ok_only_if_it_has_what_the_user_asked_for() {
             Shape::Text { text, .. } => Some(text.as_str()),
             _ => None,
         });
-        assert_eq!(label, Some(wanted), "{line}");
+        assert_eq!(label, Some(wanted), "{line}: {items:?}");
     }
 }
 

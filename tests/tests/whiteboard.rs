@@ -61,10 +61,10 @@ fn logs_are_drawn_answered_and_played_and_survive_a_reload() {
         lab.type_keys(key);
         wait_for_moves(&lab, moves);
     }
-    assert_eq!([lab.count(".logs .term-2"), lab.count(".logs s")], [0, 2]);
+    assert_eq!([lab.count(".logs .term-2"), lab.count(".logs .replaced-term")], [0, 2]);
     lab.click(&testid("whiteboard-moves"));
-    wait_for(&lab, ".board-member li.term-3");
-    assert_eq!(lab.count(".board-member li.term-2"), 0);
+    wait_for(&lab, ".board-member text.term-3");
+    assert_eq!(lab.count(".board-member text.term-2"), 0);
     lab.eval("history.back()");
     wait_for_text(&lab, "1 2 / 1 2 / 1 3");
     lab.click("[data-place=m1-1]");
@@ -89,7 +89,7 @@ fn pasted_logs_get_a_history_and_only_certain_answers_are_marked() {
         lab.type_keys(Key::Right);
     }
     wait_for_moves(&lab, count);
-    assert_eq!([1, 2, 3].map(|term| lab.count(&format!(".logs .term-{term}"))), [3, 1, 1]);
+    assert_eq!([1, 2, 3].map(|term| lab.count(&format!(".logs text.term-{term}"))), [3, 1, 1]);
 
     for (logs, outcome) in [("1-1_1-2_1-3", "right"), ("1-3-c1_1-3_2", "unmarked")] {
         lab.open(&format!("?puzzle=logs-violation_{logs}"));

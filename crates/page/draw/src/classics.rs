@@ -219,9 +219,12 @@ impl Teller<'_> {
             }
             Event::Accepted { index, replaced } => {
                 let commits = all.iter().any(|it| matches!(it.event, Event::Committed { .. }));
-                marks.extend(leader.map(|leader| match commits {
-                    true => message(own, leader, Message::Stored),
-                    false => message(leader, own, Message::Entries(*index, *index)),
+                marks.extend(leader.map(|leader| {
+                    if commits {
+                        message(own, leader, Message::Stored)
+                    } else {
+                        message(leader, own, Message::Entries(*index, *index))
+                    }
                 }));
                 marks.push(entry(own, *index));
                 let first = replaced.first().map_or(*index, |it| it.index);

@@ -12,6 +12,8 @@ use crate::{
     Context, Entity, Group, Item, Language, group, is_slow_motion, path_item, plural, text_item,
     texts, wording,
 };
+use std::f64::consts::FRAC_PI_2;
+
 use frame::{FLIGHT_LINGER_WALL_MS, Flight, Frame, MessageKind as K, Micros, Speed, Status};
 
 /// Only this many of the newest messages are drawn. At high speed more would be a blur.
@@ -22,6 +24,8 @@ const FADE_US: Micros = 4_000;
 const LOST_AT: f64 = 0.5;
 /// In a replay the arrow goes on to the receiver, and the label stays at one of these places.
 const RESTS: [f64; 5] = [0.5, 0.65, 0.35, 0.8, 0.2];
+/// How far from its arrow a pill rests if it does not fit on it.
+const BESIDE: f64 = 36.0;
 const PILL_HEIGHT: f64 = 21.0;
 
 /// All heartbeats as one path, so that a frame of a quiet cluster changes a single attribute.
@@ -204,11 +208,19 @@ fn draw_message(
     let is_empty =
         matches!(flight.kind, K::AppendReply | K::Append | K::Reply) && flight.entries == 0;
     let cell = if view.replaying {
-        let rest = RESTS.into_iter().find(|it| {
-            !flight.lost && is_apart(&cell_at(*it)) && layout.is_free(cell_at(*it).inset(1.0))
+        // On a route that is shorter than the pill, it rests beside the arrow.
+        let beside = |part, side: f64| {
+            let at = route.point_at(part).offset_polar(route.angle() + FRAC_PI_2, side * BESIDE);
+            Rect::from_centre(inside.nearest_point(at), width, PILL_HEIGHT)
+        };
+        let mut rests =
+            RESTS.into_iter().map(|it| (it, 0.0)).chain([-1.0, 1.0, -1.5, 1.5].map(|it| (0.5, it)));
+        let rest = rests.find(|&(at, side)| {
+            let cell = beside(at, side);
+            !flight.lost && is_apart(&cell) && layout.is_free(cell.inset(1.0))
         });
-        pills.extend(rest.map(cell_at));
-        rest.map(|it| cell_at(it.min(part)))
+        pills.extend(rest.map(|(at, side)| beside(at, side)));
+        rest.map(|(at, side)| beside(at.min(part), side))
     } else {
         let cell = Some(cell_at(part)).filter(|it| {
             !(is_beat

@@ -14,7 +14,7 @@ const CELL: f64 = 38.0;
 const WIDE_CELL: f64 = 78.0;
 const COLUMN_GAP: f64 = 5.0;
 /// The room for the marker of the next index.
-const ROW_GAP: f64 = 17.0;
+const ROW_GAP: f64 = 15.0;
 /// The further distance between two columns whose indexes do not follow each other.
 const SKIP: f64 = 16.0;
 const HEADER: f64 = 22.0;

@@ -115,9 +115,10 @@ pub struct Column {
 fn resources(keys: &KeyIndex) -> Vec<Child> {
     let expand = |child: Child| {
         let name = String::from_utf8_lossy(&keys.path(child)[ROOT.len()..]);
-        match name.strip_suffix('/').is_some_and(has_subdirectories) && child.is_directory {
-            true => keys.children(keys.path(child)),
-            false => vec![child],
+        if name.strip_suffix('/').is_some_and(has_subdirectories) && child.is_directory {
+            keys.children(keys.path(child))
+        } else {
+            vec![child]
         }
     };
     keys.children(ROOT.as_bytes()).into_iter().flat_map(expand).collect()

@@ -76,7 +76,7 @@ impl Classic {
                 "crash m1; elect m5 m3,m4; crash m5; restart m1; elect m1 m2,m3; elect m1 m2,m3; \
                  reply m1 m2 append; reply m1 m3 append; reply m1 m3 append; crash m1; restart m5; \
                  elect m5 m3,m4; elect m5 m3,m4; reply m5 m3 append; reply m5 m3 append; \
-                 reply m5 m2 append; reply m5 m2 append; exchange m5 m3,m4",
+                 reply m5 m2 append; reply m5 m2 append; exchange m5 m2,m3,m4",
             ],
         }
     }

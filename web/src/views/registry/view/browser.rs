@@ -84,7 +84,14 @@ pub(crate) fn KeyBrowser(props: &Props) -> Html {
 
     let shows_keys = cluster.is_none_or(|it| it.shows_keys);
     let followed = cluster.and_then(|it| it.followed.as_ref()).filter(|_| shows_keys);
-    let picture = if followed.is_some() { KeyPicture::Squares } else { props.picture };
+    let has_no_match =
+        !explorer.filter.is_empty() && explorer.matching_keys().entries_with_prefix(b"").is_empty();
+    let picture = match followed {
+        Some(_) => KeyPicture::Squares,
+        // The paths say that nothing matches, where a treemap would just be blank.
+        None if has_no_match && props.picture == KeyPicture::Sizes => KeyPicture::Paths,
+        None => props.picture,
+    };
     let shows = |it: KeyPicture| shows_keys && picture == it;
     let has_squares = picture == KeyPicture::Squares;
 
@@ -173,9 +180,10 @@ fn render_headline(
     let has_squares = picture == KeyPicture::Squares;
     let news = followed.map(|it| it.title.clone()).or(props.status.clone());
     let total = explorer.all_keys().entries_with_prefix(b"").len() as u64;
-    let count = match explorer.has_all_keys() {
-        true => plural(total, "{0} key", "{0} keys"),
-        false => plural(total, "{0} key under /registry", "{0} keys under /registry"),
+    let count = if explorer.has_all_keys() {
+        plural(total, "{0} key", "{0} keys")
+    } else {
+        plural(total, "{0} key under /registry", "{0} keys under /registry")
     };
 
     let selected = explorer.selected.clone().filter(|it| !has_squares || !it.is_directory);
@@ -248,7 +256,6 @@ fn render_tools(props: &Props, explorer: &Explorer, is_following: bool) -> Html 
         <div class="registry-pictures" hidden={is_following}>
             <input
                 type="search"
-                class={explorer.filter.is_empty().then_some("quiet")}
                 hidden={props.picture == KeyPicture::Squares}
                 placeholder={say("Filter keys\u{2026}")}
                 aria-label={say("Filter keys")}
